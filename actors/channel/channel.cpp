@@ -7,6 +7,7 @@
 #include <chrono>
 #include <utility>
 
+#include <caf/send.hpp>
 #include <caf/system_messages.hpp>
 
 #include "storage/model/assert.hpp"
@@ -110,6 +111,10 @@ void channel_state::begin_at(const channel_place& place) {
   if (std::exchange(begun_, true))
     return become_ready();
   begin_clocks(place);
+  if (place.scheduled.count > 0 && wiring_.spawn_schedule) {
+    may_have_waiting_ = true;
+    schedule();
+  }
   reset_window(start_);
   for (auto& x : std::exchange(early_, {}))
     x.answer();
@@ -127,7 +132,7 @@ void channel_state::become_ready() {
 void channel_state::take_parked() {
   while (ready_ && !parked_.empty()) {
     if (!can_take(parked_.front()))
-      return load_window();
+      return unloaded_ ? load_window() : check_parked();
     auto x = std::move(parked_.front());
     parked_.pop_front();
     queue_bytes_ -= x.batch.records().size();
@@ -306,6 +311,9 @@ void channel_state::configure(const channel_settings& settings) {
   else
     window_.set_window(settings.dedup_window_ms);
   retention_due_ms_ = 0;
+  if (schedule_)
+    caf::anon_send(caf::actor_cast<caf::actor>(schedule_), atom::configure_v,
+                   settings);
   tick_in(tick_ms);
 }
 
@@ -355,6 +363,15 @@ channel_whole_actor::behavior_type channel(channel_state::pointer self,
     [self](atom::retain, log_offset end) { self->state.note_consumed(end); },
     [self](atom::transfer, event_batch& batch) {
       return self->state.append(std::move(batch), true);
+    },
+    [self](atom::schedule, event_batch& events, schedule_request& what) {
+      return self->state.pass_on(std::move(events), std::move(what));
+    },
+    [self](atom::find, event_batch& events) {
+      return self->state.find(std::move(events));
+    },
+    [self](atom::release, event_batch& events, shared_bytes& command) {
+      return self->state.release(std::move(events), std::move(command));
     },
   };
 }

@@ -49,12 +49,18 @@ namespace eventd::actors {
 
 /// All that CHANNEL takes.
 using channel_whole_actor
-  = channel_self_actor::extend_with<source_sink_actor>::extend<
+  = channel_self_actor::extend_with<source_sink_actor, schedule_actor>::extend<
     // From its QUEUE or EXCHANGE: retention may remove what is below this.
     caf::reacts_to<atom::retain, log_offset>,
     // An append of dead letters. They free room elsewhere once they are stored,
     // so they may exceed a quota by `limits::overdraft_bytes_max`.
-    caf::replies_to<atom::transfer, event_batch>::with<append_result>>;
+    caf::replies_to<atom::transfer, event_batch>::with<append_result>,
+    // From its SCHEDULE: for each event, whether the dedup window has it.
+    caf::replies_to<atom::find, event_batch>::with<std::vector<append_result>>,
+    // From its SCHEDULE: an append of events that were counted when they began
+    // to wait. The entry also gets the command.
+    caf::replies_to<atom::release, event_batch,
+                    shared_bytes>::with<append_result>>;
 
 struct channel_wiring {
   shard_actor shard; ///< Of the channel.
@@ -65,6 +71,10 @@ struct channel_wiring {
   std::function<int64_t()> wall_ms;
   std::shared_ptr<storage::disk_reserve> reserve; ///< Null: never low.
   std::shared_ptr<const shard_map> map;           ///< Null: alone.
+  /// Starts the SCHEDULE for this CHANNEL. Null if it cannot have one.
+  schedule_actor (*spawn_schedule)(const caf::actor& log, const channel_info&,
+                                   const channel_wiring&)
+    = nullptr;
 };
 
 /// Gives offsets, finds duplicates, joins requests into entries; serves reads
@@ -102,6 +112,12 @@ public:
     claims_.release(uid, token);
   }
 
+  // -- for events that wait: channel_schedule.cpp
+  caf::result<schedule_answer> pass_on(event_batch events,
+                                       schedule_request what);
+  caf::result<std::vector<append_result>> find(event_batch events);
+  caf::result<append_result> release(event_batch events, shared_bytes command);
+
 private:
   /// Takes no memory until it is used, nor when it is empty at a tick, as most
   /// are; std::deque takes 0.6 KB.
@@ -125,6 +141,10 @@ private:
     log_offset durable_at;     ///< Answered when the end is here or beyond.
     bool has_position = false; ///< Of a source, in its last event.
     bool may_overdraw = false;
+    bool only_finds = false; ///< It stores nothing.
+    bool is_checked = false; ///< The SCHEDULE has seen its events.
+    std::vector<bool> waits; ///< Which of them it has; empty: none.
+    std::shared_ptr<const std::string> command; ///< For its entry; may be null.
     std::variant<caf::typed_response_promise<append_result>,
                  caf::typed_response_promise<std::vector<append_result>>>
       promise;
@@ -165,6 +185,15 @@ private:
   void end_loading();
   bool has_large_window() const;
   void limit_window(int64_t idle_ms);
+  // -- the events that wait: channel_schedule.cpp
+  const schedule_actor& schedule();
+  bool needs_check(const request& x) const {
+    return may_have_waiting_ && !x.is_checked && !x.batch.empty();
+  }
+  void check_parked();
+  void end_check(const std::vector<bool>& waits);
+  template <class Answer>
+  caf::result<Answer> accept_first(request&& x);
   // -- appending
   result<void> admit(const request& x);
   template <class Answer>
@@ -245,7 +274,11 @@ private:
   size_t counted_window_bytes_ = 0; ///< Its part of `node_stats::dedup_bytes`.
   int64_t published_ms_ = 0; ///< Last use of the window, by the steady clock.
   source_claims claims_;
-  queue<request> parked_;     ///< Wait for `ready_`, or for the window.
+  schedule_actor schedule_; ///< Null until an event has waited.
+  bool may_have_waiting_ = false;
+  uint64_t passed_publishes_ = 0; ///< To the SCHEDULE.
+  size_t checking_ = 0;       ///< So many parked requests wait for its answer.
+  queue<request> parked_;     ///< Wait for `ready_`, the window, or a check.
   queue<request> queue_;      ///< Have offsets, not proposed.
   queue<request> in_flight_;  ///< Proposed; by offset.
   queue<request> copies_;     ///< Nothing new: wait for their originals.

@@ -79,7 +79,7 @@ channel_state::append(joined_append what) {
 
 /// The claim of a source has no events, and so needs no window.
 bool channel_state::can_take(const request& x) const {
-  return ready_ && (!unloaded_ || x.batch.empty());
+  return ready_ && (!unloaded_ || x.batch.empty()) && !needs_check(x);
 }
 
 template <class Answer>
@@ -102,7 +102,7 @@ template caf::result<append_result> channel_state::accept(request&&);
 
 void channel_state::take(request&& x) {
   auto some_new = place_events(x);
-  duplicates_ += x.duplicates;
+  duplicates_ += x.only_finds ? 0 : x.duplicates;
   if (memory_)
     return append_in_memory(std::move(x));
   if (!some_new) {
@@ -125,17 +125,24 @@ append_result channel_state::place_part(request& x,
                                         size_t begin, size_t end,
                                         log_time now) {
   append_result part;
-  log_offset first_copy;
+  std::optional<log_offset> first_copy;
   for (auto i = begin; i < end; ++i) {
-    if (auto at = window_.find_or_add(prints[i], next_, now)) {
+    auto waits = i < x.waits.size() && x.waits[i];
+    auto at = waits          ? std::nullopt
+              : x.only_finds ? window_.find(x.batch[i], now)
+                             : window_.find_or_add(prints[i], next_, now);
+    if (at || waits) {
       if (part.duplicates++ == 0)
-        first_copy = *at;
-      x.durable_at = std::max(x.durable_at, *at + 1);
+        first_copy = at;
+      if (at)
+        x.durable_at = std::max(x.durable_at, *at + 1);
       // From here on the records that are stored are not those that came.
       if (x.duplicates++ == 0)
         x.own_records = x.batch.slice(0, i).records();
       continue;
     }
+    if (x.only_finds)
+      continue;
     if (part.stored++ == 0)
       part.first = next_;
     if (x.stored++ == 0)
@@ -144,8 +151,10 @@ append_result channel_state::place_part(request& x,
     if (x.duplicates > 0)
       x.own_records.append(x.batch.slice(i, i + 1).records());
   }
-  if (part.stored == 0)
-    part.first = first_copy;
+  if (part.stored == 0) {
+    part.first = first_copy.value_or(log_offset{});
+    part.has_offset = first_copy || part.duplicates == 0;
+  }
   return part;
 }
 
@@ -172,12 +181,17 @@ bool channel_state::place_events(request& x) {
 
 std::string channel_state::make_entry(uint32_t& count, size_t& n_requests) {
   size_t bytes = storage::events_header_bytes;
+  std::string_view command;
   for (const auto& x : queue_) {
     if (n_requests > 0 && bytes + x.records().size() > limits::entry_bytes_max)
       break;
     bytes += x.records().size();
     count += x.stored;
     ++n_requests;
+    if (x.command) {
+      command = *x.command;
+      break;
+    }
   }
   storage::events_header header;
   header.channel = info_.id;
@@ -186,9 +200,12 @@ std::string channel_state::make_entry(uint32_t& count, size_t& n_requests) {
   header.count = count;
   header.logged_at = log_now();
   header.stored_at = wall_now(header.first);
+  header.command_bytes = static_cast<uint32_t>(command.size());
   std::string entry;
-  entry.reserve(bytes);
+  entry.reserve(bytes + command.size());
   storage::put_events_header(entry, header);
+  if (!command.empty())
+    entry.append(command);
   for (size_t i = 0; i < n_requests; ++i) {
     entry.append(queue_[i].records());
     if (queue_[i].has_position)

@@ -74,6 +74,9 @@ result<void> reconciler::fit_members(const resource_kind& kind,
   if (&kind == &knative_service_kind)
     if (auto ok = workloads_.check_traffic(document); !ok)
       return ok;
+  if (annotation_of(document, exchange_key("type")) == delayed_exchange_type)
+    return core_.wiring.members.all_speak(schedule_protocol,
+                                          "delayed exchanges");
   if (!annotation_of(document, exchange_key("type")).empty())
     return core_.wiring.members.all_speak(queue_kind.since, "exchanges");
   if (auto form = newer_form_in(document); !form.empty())

@@ -50,6 +50,9 @@ public:
       [this](atom::locate, log_time x) { pass(atom::locate_v, x); },
       [this](atom::status) { pass(atom::status_v); },
       [this](atom::probe) { probe(); },
+      [this](atom::schedule, event_batch& events, schedule_request& x) {
+        pass_to_schedule(std::move(events), std::move(x));
+      },
       [](atom::open, const std::string&, uint64_t) {
         return to_caf(failure{ec::not_found, "the channel is in an engine"});
       },
@@ -90,6 +93,20 @@ private:
     else if (wiring_.topic && wiring_.topic->is_sink)
       answer.deliver(to_caf(failure{
         ec::invalid_request, "a sink takes events, but cannot be read"}));
+    else
+      answer.deliver(to_caf(wiring_.refusal.value_or(ec::not_leader)));
+  }
+
+  /// Events can begin to wait while the engine is away.
+  void pass_to_schedule(event_batch events, schedule_request x) {
+    auto answer = make_response_promise();
+    if (wiring_.schedule)
+      answer.delegate(wiring_.schedule, atom::schedule_v, std::move(events),
+                      std::move(x));
+    else if (wiring_.topic && wiring_.topic->is_sink)
+      answer.deliver(to_caf(failure{
+        ec::invalid_request, "a sink keeps no events for later; publish them "
+                             "to a Channel whose subscriber is the sink"}));
     else
       answer.deliver(to_caf(wiring_.refusal.value_or(ec::not_leader)));
   }

@@ -23,7 +23,8 @@ struct partitioner_wiring {
   std::shared_ptr<engine> engines;
   /// Why it takes no events now, if it does not.
   std::optional<failure> refusal;
-  caf::actor bridge = {}; ///< A FORWARDER to the BRIDGE, if there is one.
+  caf::actor bridge = {};   ///< A FORWARDER to the BRIDGE, if there is one.
+  caf::actor schedule = {}; ///< A FORWARDER to the SCHEDULE. A sink has none.
 };
 
 /// PARTITIONER stands for a whole channel in an engine, on each node. It splits

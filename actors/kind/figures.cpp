@@ -124,6 +124,14 @@ void add_figures(json::object& status, const channel_status& report) {
   own["duplicates"] = report.duplicates;
   if (report.corrupt_offset)
     own["corruptOffset"] = *report.corrupt_offset;
+  const auto& later = report.scheduled;
+  if (later.count == 0)
+    return;
+  own["scheduled"] = later.count;
+  own["scheduledBytes"] = later.bytes;
+  own["nextDeliverAt"] = to_rfc3339(later.first_ms);
+  if (!later.problem.empty())
+    own["overdue"] = readable(later.problem);
 }
 
 void add_figures(json::object& status, const subscription_status& report) {

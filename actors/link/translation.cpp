@@ -41,6 +41,10 @@ void each_field(auto& f, report_query& x) {
   f("chosen", x.chosen);
 }
 
+void each_field(auto& f, channel_status& x) {
+  f("scheduled", x.scheduled);
+}
+
 void each_field(auto& f, subscription_status& x) {
   f("filterErrors", x.filter_errors);
   f("passed", x.filter_passed);
@@ -225,6 +229,10 @@ constexpr auto call_forms = std::to_array<call_form>({
    as_member_words,
    as_text<cluster_view>},
   {{call_target::channel, atom::write::value}, 4, {}, as_text<append_report>},
+  {{call_target::channel, atom::schedule::value},
+   schedule_protocol,
+   as_text<schedule_request>,
+   as_text<schedule_answer>},
   {{call_target::workload, atom::hook::value},
    4,
    as_text<proxied_request>,
@@ -271,6 +279,7 @@ void each_payload(caf::message& x, auto& f) {
 
 void each_with_tail(caf::message& x, auto f) {
   each_payload<subscription_status>(x, f);
+  each_payload<channel_status>(x, f);
   each_payload<report_query>(x, f);
   each_payload<delivery_request>(x, f);
   each_payload<delivery_outcome>(x, f);

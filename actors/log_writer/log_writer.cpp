@@ -66,13 +66,14 @@ log_writer(log_writer_actor::stateful_pointer<log_writer_state> self,
       state.needs_sync = state.needs_sync || job.sync;
       auto promise = self->make_response_promise<uint64_t>();
       state.promises.push_back({job.epoch, promise});
-      if (state.needs_sync && self->mailbox().empty()) {
+      auto is_urgent = state.needs_sync || job.is_awaited;
+      if (is_urgent && self->mailbox().empty()) {
         flush();
-      } else if (state.needs_sync && !state.flush_scheduled) {
+      } else if (is_urgent && !state.flush_scheduled) {
         // Behind everything that is in the mailbox now.
         state.flush_scheduled = true;
         self->send(self, atom::flush_v);
-      } else if (!state.needs_sync && !state.linger_scheduled) {
+      } else if (!is_urgent && !state.linger_scheduled) {
         state.linger_scheduled = true;
         self->delayed_send(self, std::chrono::milliseconds(unsynced_linger_ms),
                            atom::tick_v);

@@ -96,7 +96,15 @@ EVENTD_FIELDS_IN_ORDER(channel_settings) {
 }
 
 EVENTD_FIELDS_IN_ORDER(append_result) {
-  return f(x.first, x.stored, x.duplicates);
+  // The duplicate of an event that waits has no offset.
+  constexpr log_offset none{UINT64_MAX};
+  auto first = x.has_offset ? x.first : none;
+  auto load = [&]() -> caf::error {
+    x.has_offset = first != none;
+    x.first = x.has_offset ? first : log_offset{};
+    return caf::none;
+  };
+  return f(first, x.stored, x.duplicates, caf::meta::load_callback(load));
 }
 
 EVENTD_FIELDS_IN_ORDER(joined_append) {

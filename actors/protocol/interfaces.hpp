@@ -104,6 +104,8 @@ using reader_actor = caf::typed_actor<
   // on that holds the offset, as they are here and only if applied here.
   // Fails: corrupt_record (damaged here, too), not_found, conflict.
   caf::replies_to<atom::mend, damaged_place>::with<log_chunk>,
+  // Fails: corrupt_record, corrupt_store, io_error.
+  caf::replies_to<atom::schedule, schedule_query>::with<schedule_page>,
   // Reads the shard's applied state anew.
   caf::replies_to<atom::load,
                   shard_id>::with<std::shared_ptr<storage::shard_state>>>;
@@ -152,6 +154,9 @@ using shard_actor = replica_actor::extend<
   // Where a channel stands, once all that was proposed before is applied.
   // Makes the next proposal of the channel begin there.
   caf::replies_to<atom::place, channel_id>::with<channel_place>,
+  // The same for its SCHEDULE, whose rows are then written, too. Admits one
+  // change of them.
+  caf::replies_to<atom::schedule, channel_id>::with<channel_place>,
   // All channel ids below it are used up, as applied now. Shard 0 only.
   caf::replies_to<atom::resource>::with<uint64_t>,
   // Writes what waits (cursors) and proposes nothing more.

@@ -14,6 +14,7 @@
 #include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/resolved_destination.hpp"
 #include "actors/protocol/resource_calls.hpp"
+#include "actors/protocol/schedule.hpp"
 #include "storage/log/clock_steps.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
@@ -56,11 +57,11 @@ struct append_result {
   log_offset first;        ///< Of the first event stored now, else of its copy.
   uint32_t stored = 0;     ///< Events stored by this request.
   uint32_t duplicates = 0; ///< Events that were there already.
-  // Only a channel in an engine sets these, on the node of the publisher.
-  std::optional<uint32_t> partition = {}; ///< Of `first`.
+  std::optional<uint32_t> partition = {}; ///< Of `first`. Never sent.
   bool has_offset = true;                 ///< False: `first` means nothing.
   /// One of several joined requests has failed, though others may not have.
   std::shared_ptr<const failure> refusal = nullptr;
+  int64_t due_ms = 0; ///< Set by the bus if the publish has named a time.
 };
 
 /// Requests that came together: each is so many of the events, in their order.
@@ -105,6 +106,7 @@ struct channel_status {
   uint64_t published = 0;  ///< Events stored since the actor started.
   uint64_t duplicates = 0; ///< Events refused as duplicates since then.
   std::optional<uint64_t> corrupt_offset; ///< First damaged offset met.
+  schedule_report scheduled = {};
 };
 
 /// Waits until the channel's end is beyond `seen`, or `wait_ms` have passed.
@@ -213,6 +215,8 @@ struct channel_place {
   log_time stored_at;       ///< Wall time of the last entry.
   raft_term term;           ///< Of the leader that says so.
   storage::clock_steps clock_steps;
+  schedule_totals scheduled;
+  uint64_t shard_scheduled_bytes = 0; ///< Of all channels of the shard.
 };
 
 /// Where retention puts a channel's start.

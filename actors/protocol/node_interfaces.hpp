@@ -35,6 +35,8 @@ using controller_node_actor = controller_actor::extend<
 
 /// SUPERVISOR, as the CONTROLLERs of all nodes see it.
 using supervisor_node_actor = supervisor_self_actor::extend<
+  // From the SCHEDULE of the log with this id.
+  caf::reacts_to<atom::report, channel_id, schedule_report>,
   // The newest reports of this node.
   caf::replies_to<atom::subs,
                   report_query>::with<std::vector<subscription_status>>,

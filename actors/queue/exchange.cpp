@@ -1,6 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include "actors/protocol/schedule.hpp"
 #include "actors/queue/message.hpp"
 #include "actors/queue/target_actor.hpp"
 #include "storage/model/limits.hpp"
@@ -51,15 +52,47 @@ private:
   void serve(queue_request& x, ticket number) override {
     if (x.verb != queue_verb::publish)
       return answer(number, queue_answer{.report = with_publishers(report())});
-    auto stored = [this, number](const result<append_result>& done) {
+    // It is answered at the first failure, or when all parts are stored.
+    auto open = std::make_shared<size_t>(0);
+    auto end_part = [this, number, open](const auto& done) {
       if (!done)
-        return answer(number, done.error());
+        answer(number, done.error());
+      else if (--*open == 0)
+        answer(number, queue_answer{});
+    };
+    std::erase_if(x.events, [&](const event_batch& event) {
+      auto delay_ms = delay_in(event[0]);
+      if (delay_ms > 0) {
+        ++*open;
+        ask<schedule_answer>(
+          caf::actor_cast<schedule_actor>(log_), end_part, atom::schedule_v,
+          event, schedule_request{schedule_verb::publish, {delay_ms, true}});
+      }
+      return delay_ms > 0;
+    });
+    if (x.events.empty() && *open > 0)
+      return;
+    ++*open;
+    auto stored = [this, end_part](const result<append_result>& done) {
+      end_part(done);
+      if (!done)
+        return;
       grow(done->first.value + done->stored);
       if (!is_busy_ && next_ == done->first)
         advance(next_ + done->stored, skip_store_ms);
-      answer(number, queue_answer{});
     };
     append(joined(x.events), x.has_dead_letters, stored);
+  }
+
+  /// Returns for how long this exchange holds a message back. Such a message is
+  /// not routed until it has entered the log.
+  int64_t delay_in(const event_view& event) const {
+    auto x = target_->exchange && target_->exchange->is_delayed
+               ? envelope::of(event)
+               : std::nullopt;
+    return x ? std::min(delay_of(x->parsed().get(property::headers)),
+                        limits::delay_ms_max)
+             : 0;
   }
 
   queue_report report() const {
@@ -109,7 +142,8 @@ private:
     auto store_ms = skip_store_ms;
     for (const auto& batch : read.batches)
       for (size_t i = 0; i < batch.size(); ++i)
-        if (auto event = batch[i]; !envelope::of(event)) {
+        if (auto event = batch[i];
+            !envelope::of(event) || delay_in(event) > 0) {
           route(event, batch.first_offset + i, all);
           store_ms = limits::owner_retry_ms;
         }
@@ -124,14 +158,19 @@ private:
   void route(const event_view& event, log_offset at, parcels& all) {
     std::string memory;
     auto x = envelope::of(event, memory);
-    x.exchange = target_->spec().name;
-    auto targets = hub().routes.route(target_->namespace_name, x.exchange,
-                                      x.key, headers_to_match(event, x));
+    const auto& own = target_->spec().name;
+    if (delay_in(event) > 0)
+      x.properties = memory = properties_after_delay(x);
+    else
+      x.exchange = own;
+    auto targets = hub().routes.route(target_->namespace_name, own, x.key,
+                                      headers_to_match(event, x));
     std::erase_if(targets,
                   [&](const auto& y) { return y->uid == target_->uid; });
     if (targets.empty())
       return;
-    auto copy = with_envelope(event, x, event.data(), token_for(at));
+    auto copy = with_envelope(event, x, body_of(event), token_for(at),
+                              deaths_of(event));
     for (const auto& to : targets)
       add_to(all, to, copy);
   }

@@ -8,6 +8,7 @@
 #include "actors/channel/lineage.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/queue/field_table.hpp"
+#include "storage/model/scheduled.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/source_rows.hpp"
 
@@ -194,6 +195,34 @@ std::string_view body_of(const event_view& event) {
 uint64_t deaths_of(const event_view& event) {
   auto own = event.find_header(deaths_header);
   return own ? parse_number(own->value).value_or(0) : 0;
+}
+
+int64_t delay_of(std::string_view headers) {
+  auto field = find_field(headers, "x-delay");
+  if (!field)
+    return 0;
+  auto x = field->to_json();
+  if (x.is_string())
+    if (auto parsed = parse_json(x.get_string()))
+      x = std::move(*parsed);
+  constexpr auto too_long = static_cast<double>(limits::delay_ms_max + 1);
+  auto ms = x.is_number() ? x.to_number<double>() : 0.0;
+  return ms >= 1 ? static_cast<int64_t>(std::min(ms, too_long)) : 0;
+}
+
+std::string properties_after_delay(const envelope& x) {
+  auto properties = x.parsed();
+  auto given = properties.get(property::headers);
+  auto headers = without_field(given, "x-delay");
+  auto ms = -delay_of(given);
+  // Some clients read it only as 32 bits, as the plugin writes it.
+  std::string bytes;
+  storage::put_big_endian(bytes, static_cast<uint64_t>(ms));
+  auto is_short = ms >= INT32_MIN;
+  add_field(headers, {"x-delay", is_short ? 'I' : 'l',
+                      std::string_view{bytes}.substr(is_short ? 4 : 0)});
+  properties[property::headers] = headers;
+  return properties.encode();
 }
 
 event_batch with_envelope(const event_view& event, const envelope& x,

@@ -97,6 +97,15 @@ using routing_key_list = boost::container::small_vector<std::string_view, 1>;
 /// Returns the routing key, and those in the headers CC and BCC.
 routing_key_list routing_keys(std::string_view key, std::string_view headers);
 
+/// Returns the milliseconds in the header x-delay. Like RabbitMQ's plugin, it
+/// takes any number, also as a text. It returns 0 if there is no such number
+/// above 0.
+int64_t delay_of(std::string_view headers);
+
+/// Returns the properties with which a delayed message goes on. Its x-delay is
+/// negative, so no other exchange holds it back.
+std::string properties_after_delay(const envelope& x);
+
 /// Returns what a headers exchange sees. An event that has not come as a
 /// message has its attributes there with and without "ce-".
 std::string headers_to_match(const event_view& event, const envelope& x);

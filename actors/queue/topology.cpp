@@ -308,6 +308,8 @@ void topology::visit(full_name exchange, routing& x) const {
   if (!found || !x.visited.emplace(exchange.second, found).second)
     return;
   const auto& spec = found->exchange.value();
+  if (spec.is_delayed && delay_of(x.table) > 0)
+    return; // Its EXCHANGE routes the message when it is due.
   auto has_matched = false;
   auto take = [&](const target_ptr& to) {
     has_matched = true;

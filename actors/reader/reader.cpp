@@ -9,6 +9,7 @@
 #include "storage/model/limits.hpp"
 #include "storage/read/channel_reader.hpp"
 #include "storage/state/mend.hpp"
+#include "storage/state/schedule_rows.hpp"
 
 namespace eventd::actors {
 
@@ -212,6 +213,9 @@ reader(reader_actor::stateful_pointer<reader_state> self,
     },
     [self](atom::mend, const damaged_place& place) {
       return to_caf(self->state.give(place));
+    },
+    [self](atom::schedule, const schedule_query& what) {
+      return to_caf(storage::read_schedule(*self->state.database, what));
     },
     [self](atom::load, shard_id shard)
       -> caf::result<std::shared_ptr<storage::shard_state>> {

@@ -9,8 +9,10 @@
 #include <vector>
 
 #include "storage/codec/key.hpp"
+#include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/rocks/reclaim.hpp"
+#include "storage/state/schedule_rows.hpp"
 
 namespace eventd::actors {
 
@@ -33,6 +35,11 @@ constexpr uint64_t write_ahead_bytes_min = uint64_t{16} << 20;
 /// given back, and at least so much.
 constexpr uint64_t index_divisor = 4;
 constexpr uint64_t index_bytes_min = uint64_t{64} << 20;
+
+/// The rows of waiting events are rewritten if their files take twice as much
+/// as they do, and this much more. It looks so often.
+constexpr uint64_t schedule_slack_bytes = uint64_t{16} << 20;
+constexpr int64_t schedule_look_ms = 10'000;
 
 } // namespace
 
@@ -70,6 +77,8 @@ void reclaimer_state::look() {
       wanted_.insert(shard_id{i});
   if (!wanted_.empty() && now >= next_try_ms_)
     give_back();
+  if (now >= next_schedule_ms_)
+    shrink_schedule();
 }
 
 /// Tells the log when the disk gets full, and when it has space again.
@@ -197,6 +206,29 @@ void reclaimer_state::shrink_index() {
   // If it fails, the rows take their space until the next time.
   (void)database.compact(storage::idx_family, "", std::string(13, '\xff'));
   index_overdue_ = 0;
+}
+
+/// Removes the rows of events that wait no more. RocksDB would leave them until
+/// others are written.
+void reclaimer_state::shrink_schedule() {
+  auto& database = *wiring_.database;
+  next_schedule_ms_ = clock_ms(self_) + schedule_look_ms;
+  auto stored = database.disk_bytes(storage::schedule_family);
+  if (stored < schedule_slack_bytes)
+    return;
+  uint64_t live = 0;
+  auto add = [&live](const std::string&, storage::byte_reader in) {
+    live += storage::decode_totals(in).bytes;
+  };
+  for (uint32_t i = 0; i < database.shards(); ++i)
+    if (!each_row(database, storage::state_row::schedule, shard_id{i}, add))
+      return;
+  if (stored < 2 * live + schedule_slack_bytes
+      || (is_full() && wiring_.reserve->free_now() < live + left_free_bytes))
+    return;
+  auto done = database.compact(storage::schedule_family, "", "\xff");
+  if (!done && done.error() != ec::shutting_down)
+    report("giving space back failed: " + done.error().detail);
 }
 
 reclaimer_actor::behavior_type reclaimer(reclaimer_state::pointer self,

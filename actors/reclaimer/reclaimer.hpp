@@ -51,6 +51,7 @@ private:
   void give_back();
   void carry_out(const storage::reclaim_step& step);
   void shrink_index();
+  void shrink_schedule();
   void report(std::string text);
   void show_progress();
 
@@ -58,6 +59,7 @@ private:
   reclaimer_wiring wiring_;
   std::set<shard_id> wanted_;
   int64_t next_look_ms_ = 0;
+  int64_t next_schedule_ms_ = 0;
   int64_t next_try_ms_ = 0;    ///< After something failed.
   uint64_t seen_version_ = 0;  ///< Of the rules that were carried out last.
   uint64_t given_back_ = 0;    ///< Bytes, since the disk is full.

@@ -75,6 +75,18 @@ public:
                   [settle = std::move(settle)](uint64_t) { settle(); });
   }
 
+  /// Calls `then` once a READER finds the rows of all that is applied.
+  void when_written(std::function<void()> then) {
+    auto job = host_.new_job(driver_.last());
+    job.is_awaited = true;
+    auto settle = take_held(job);
+    host_.store(std::move(job), [settle, then = std::move(then)](uint64_t) {
+      if (settle)
+        settle();
+      then();
+    });
+  }
+
   void on_timer() {
     has_timer_ = false;
     write_held();
@@ -120,7 +132,8 @@ public:
 
 private:
   void meter(const storage::channel_row& x) const {
-    stats_.storage.set(x.id, x.namespace_name, x.bytes_end - x.bytes_below);
+    stats_.storage.set(x.id, x.namespace_name,
+                       x.bytes_end - x.bytes_below + x.scheduled.bytes);
   }
 
   void measure_channels() {
@@ -189,7 +202,7 @@ private:
         hidden = trim->bytes_below - row->bytes_below;
     } else if (auto* close = std::get_if<storage::close_channel>(&*command)) {
       if (auto* row = state_.channel(close->id)) {
-        hidden = row->bytes_end - row->bytes_below;
+        hidden = row->bytes_end - row->bytes_below + row->scheduled.bytes;
         stats_.storage.set(row->id, row->namespace_name, 0);
       }
     }
@@ -218,6 +231,10 @@ private:
                          id = close->id] { rules->close_channel(shard, id); });
       wiring_.tail->drop(close->id);
       queue_.block(close->id);
+      queue_.block_schedule(close->id);
+    } else if (auto change = storage::version_in(payload)) {
+      if (const auto* row = state_.channel(change->id))
+        meter(*row);
     }
   }
 

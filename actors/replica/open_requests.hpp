@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include "actors/replica/entry_applier.hpp"
 #include "actors/replica/proposal_queue.hpp"
 #include "actors/replica/raft_members.hpp"
 #include "storage/log/clock_steps.hpp"
@@ -17,6 +18,7 @@ public:
     raft_index after; ///< Answer when this entry is applied.
     channel_id channel;
     caf::typed_response_promise<channel_place> promise;
+    bool is_for_schedule = false;
   };
 
   void add_place(place_request x) { places_.push_back(std::move(x)); }
@@ -47,8 +49,9 @@ public:
         x.after = x.after + 1;
   }
 
-  void answer_places(const storage::shard_state& state, raft_term term,
+  void answer_places(entry_applier& applier, raft_term term,
                      proposal_queue& queue) {
+    const auto& state = applier.state();
     std::erase_if(places_, [&](place_request& x) {
       if (state.applied() < x.after)
         return false;
@@ -67,9 +70,18 @@ public:
         if (auto steps = storage::clock_steps::decode(
               state.cursor_of(storage::clock_steps::row_of(x.channel))))
           answer.clock_steps = std::move(*steps);
-        queue.expect(x.channel, row->end);
+        answer.scheduled = row->scheduled;
+        answer.shard_scheduled_bytes = state.scheduled_bytes();
+        if (x.is_for_schedule)
+          queue.expect_schedule(x.channel, row->scheduled.version);
+        else
+          queue.expect(x.channel, row->end);
       }
-      x.promise.deliver(answer);
+      if (x.is_for_schedule)
+        applier.when_written(
+          [promise = x.promise, answer]() mutable { promise.deliver(answer); });
+      else
+        x.promise.deliver(answer);
       return true;
     });
   }

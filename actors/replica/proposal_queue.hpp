@@ -13,7 +13,8 @@
 namespace eventd::actors {
 
 /// Proposals that wait for room in flight. It admits the entries of a channel
-/// only without a gap, so that none passes one that was refused.
+/// only without a gap, so that none passes one that was refused. It admits a
+/// change of waiting events only from a proposer who has seen the last one.
 class proposal_queue {
 public:
   using answer = caf::typed_response_promise<proposed>;
@@ -26,16 +27,22 @@ public:
   /// Nothing of the channel passes until the next `expect`.
   void block(channel_id id) { expected_.erase(id); }
 
+  /// One change of the channel's waiting events may pass, from this version on.
+  void expect_schedule(channel_id id, raft_index version) {
+    schedules_[id] = version;
+  }
+  void block_schedule(channel_id id) { schedules_.erase(id); }
+
   /// Call `push` if it succeeds.
   result<void> admit(std::string_view payload, bool is_disk_full) {
     if (bytes_ + payload.size() > limits::shard_queue_bytes_max)
       return failure{ec::overloaded,
                      "too many writes are waiting for the disk"};
     // Commands may use the reserve: trims and cursors free what is short.
-    if (!storage::holds_events(payload))
-      return {};
-    if (is_disk_full)
+    if (is_disk_full && storage::needs_room(payload))
       return failure{ec::no_space, "the disk is nearly full"};
+    if (!storage::holds_events(payload))
+      return admit_change(payload);
     auto header = storage::decode_events_header(payload);
     if (!header)
       return header.error();
@@ -43,6 +50,10 @@ public:
     if (known == expected_.end() || known->second != header->first)
       return failure{ec::conflict,
                      "an earlier entry of the channel was refused"};
+    if (header->command_bytes > 0)
+      if (auto ok = admit_change(payload.substr(storage::events_header_bytes));
+          !ok)
+        return ok;
     known->second = header->first + header->count;
     return {};
   }
@@ -87,9 +98,20 @@ public:
   }
 
 private:
+  result<void> admit_change(std::string_view command) {
+    auto seen = storage::version_in(command);
+    if (!seen)
+      return {};
+    auto known = schedules_.extract(seen->id);
+    if (!known || known.mapped() != seen->version)
+      return failure{ec::not_leader, "the channel has moved in the meantime"};
+    return {};
+  }
+
   std::deque<std::pair<shared_bytes, answer>> queue_;
   size_t bytes_ = 0;
   std::unordered_map<channel_id, log_offset> expected_;
+  std::unordered_map<channel_id, raft_index> schedules_;
 };
 
 } // namespace eventd::actors

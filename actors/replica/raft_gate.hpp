@@ -32,7 +32,7 @@ public:
       = std::find_if(x.records.begin(), x.records.end(),
                      [](const storage::log_record& record) {
                        return record.type == storage::entry_type::command
-                              && storage::holds_events(*record.payload);
+                              && storage::needs_room(*record.payload);
                      });
     if (first == x.records.end())
       return true;

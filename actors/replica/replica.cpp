@@ -120,7 +120,7 @@ void replica_state::advance() {
       publish();
     }
     if (ready_)
-      requests_.answer_places(state_, driver_.term(), queue_);
+      requests_.answer_places(applier_, driver_.term(), queue_);
     answer_indexes();
     pump();
   } else if (host_.has_failed()) {
@@ -165,18 +165,22 @@ void replica_state::load_state() {
 
 // -- other requests -----------------------------------------------------------
 
-caf::result<channel_place> replica_state::place(channel_id channel) {
+caf::result<channel_place> replica_state::place(channel_id channel,
+                                                bool is_for_schedule) {
   // Nothing of the channel passes until it begins at the place answered.
-  queue_.block(channel);
+  if (is_for_schedule)
+    queue_.block_schedule(channel);
+  else
+    queue_.block(channel);
   auto after = driver_.last() + queue_.size();
   if (!leads())
     return not_leading();
   if (!ready_ && after < barrier_)
     after = barrier_;
   auto promise = self_->make_response_promise<channel_place>();
-  requests_.add_place({after, channel, promise});
+  requests_.add_place({after, channel, promise, is_for_schedule});
   if (ready_)
-    requests_.answer_places(state_, driver_.term(), queue_);
+    requests_.answer_places(applier_, driver_.term(), queue_);
   return promise;
 }
 
@@ -317,7 +321,7 @@ shard_actor::behavior_type replica_state::make_behavior() {
     [this](atom::cursor, const std::string& uid) {
       return cursors_.find(uid, state_);
     },
-    [this](atom::place, channel_id channel) { return place(channel); },
+    [this](atom::place, channel_id channel) { return place(channel, false); },
     [this](atom::resource) { return state_.channel_ids_end(); },
     [this](atom::stop) { return stop(); },
     [this](atom::await, raft_index index) { return await(index); },
@@ -344,6 +348,7 @@ shard_actor::behavior_type replica_state::make_behavior() {
     [this](atom::tick) { tick(); },
     [this](atom::flush) { cursors_.end_interval(ready_); },
     [this](atom::write) { applier_.on_timer(); },
+    [this](atom::schedule, channel_id channel) { return place(channel, true); },
   };
 }
 

@@ -218,7 +218,7 @@ void replica_state::go_on() {
     return;
   pump();
   if (ready_)
-    requests_.answer_places(state_, driver_.term(), queue_);
+    requests_.answer_places(applier_, driver_.term(), queue_);
   answer_indexes();
 }
 

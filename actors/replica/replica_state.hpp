@@ -39,7 +39,7 @@ private:
   void install(storage::raft_driver::jobs jobs,
                std::optional<raft_index> snapshot);
   void load_state();
-  caf::result<channel_place> place(channel_id channel);
+  caf::result<channel_place> place(channel_id channel, bool is_for_schedule);
   caf::result<raft_index> confirm();
   caf::result<raft_index> await(raft_index index);
   void answer_indexes();

@@ -14,6 +14,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
+#include "actors/schedule/schedule.hpp"
 
 namespace eventd::actors {
 
@@ -194,6 +195,14 @@ channel_actor log_runner::make_partitioner(const log_part* log,
                                                   {},
                                                   false});
   }
+  if (!x.partitions.empty())
+    made.schedule = core.self->spawn(forwarder, core.wiring.forwarding,
+                                     call_address{0,
+                                                  call_target::channel,
+                                                  x.partitions.front().shard,
+                                                  schedule_id(x.id).value,
+                                                  {},
+                                                  true});
   return spawn_partitioner(core.self->system(), std::move(made));
 }
 

@@ -12,6 +12,7 @@
 #include "actors/engine/bridge.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
+#include "actors/schedule/schedule.hpp"
 #include "actors/subscription/subscription.hpp"
 
 namespace eventd::actors {
@@ -51,6 +52,7 @@ void supervisor_state::start(channel_child& x) {
   self_->monitor(actor);
   x.actor = caf::actor_cast<channel_actor>(actor);
   start_bridge(x);
+  start_schedule(x);
   channel_ids_[actor.address()] = x.info.id;
   x.policy.started(clock_ms(self_));
   if (wiring_.locals)
@@ -64,6 +66,8 @@ void supervisor_state::leave(const channel_child& x) {
     wiring_.locals->erase_channel(x.info.id);
   if (wiring_.locals && x.bridge)
     wiring_.locals->erase_channel(bridge_id(x.info.id));
+  if (wiring_.locals && partition_in(x.info.name) == 0)
+    wiring_.locals->erase_channel(schedule_id(whole_id(x.info.id)));
   channel_reports_.erase(report_key(x.info));
   if (x.actor)
     channel_ids_.erase(x.actor.address());
@@ -150,6 +154,8 @@ void supervisor_state::end(const caf::actor_addr& address,
 
 void supervisor_state::restart(channel_child& x, const caf::error& why) {
   x.actor = nullptr;
+  if (x.info.in_memory)
+    report(x.info.id, {});
   auto delay = x.policy.died(clock_ms(self_));
   due_channels_.emplace(clock_ms(self_) + delay, x.info.id);
   tell_restart("channel " + label_of(x.info), why, delay);
@@ -349,6 +355,9 @@ supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
     },
     [self](atom::report, channel_status& x) {
       self->state.report(std::move(x));
+    },
+    [self](atom::report, channel_id id, schedule_report& x) {
+      self->state.report(id, std::move(x));
     },
     [self](atom::subs) { return self->state.subscriptions().with_prefix(""); },
     [self](atom::chans) { return self->state.channels().with_prefix(""); },

@@ -81,6 +81,7 @@ public:
   caf::result<subscription_actor> lookup(const std::string& name) const;
   void report(subscription_status x);
   void report(channel_status x);
+  void report(channel_id id, schedule_report x);
   caf::result<bool> await(const std::string& uid);
   const report_table<subscription_status>& subscriptions() const {
     return subscription_reports_;
@@ -134,6 +135,7 @@ private:
   void start(channel_child& x);
   caf::actor spawn_log(const channel_child& x);
   void start_bridge(channel_child& x);
+  void start_schedule(const channel_child& x);
   void start(subscription_child& x);
   void end(const caf::actor_addr& address, const caf::error& why);
   void restart(channel_child& x, const caf::error& why);

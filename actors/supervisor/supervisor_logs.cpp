@@ -7,6 +7,7 @@
 #include "actors/engine/bridge.hpp"
 #include "actors/engine/partition_log.hpp"
 #include "actors/protocol/partition.hpp"
+#include "actors/schedule/schedule.hpp"
 #include "actors/supervisor/supervisor.hpp"
 
 namespace eventd::actors {
@@ -24,6 +25,22 @@ auto flaw_reporter(const supervisor_wiring& wiring, const channel_settings& x) {
     due_ms = now_ms() + 60'000;
     warn("topic " + topic->name + ": " + cause);
   };
+}
+
+schedule_actor spawn_schedule_beside(const caf::actor& log,
+                                     const channel_info& info,
+                                     const channel_wiring& x) {
+  return spawn_schedule(log->home_system(),
+                        {info,
+                         log,
+                         x.shard,
+                         x.reader,
+                         {},
+                         caf::actor_cast<supervisor_node_actor>(x.supervisor),
+                         x.stats,
+                         x.wall_ms,
+                         x.reserve,
+                         x.map});
 }
 
 } // namespace
@@ -44,8 +61,26 @@ caf::actor supervisor_state::spawn_log(const channel_child& x) {
   wiring.wall_ms = wiring_.wall_ms;
   wiring.reserve = wiring_.reserve;
   wiring.map = wiring_.map;
+  if (!partition_in(x.info.name))
+    wiring.spawn_schedule = spawn_schedule_beside;
   return caf::actor_cast<caf::actor>(
     self_->spawn(channel, x.info, x.settings, std::move(wiring)));
+}
+
+/// A CHANNEL starts its own SCHEDULE when it needs one. That of a channel in an
+/// engine runs beside the first partition, and ends with it.
+void supervisor_state::start_schedule(const channel_child& x) {
+  if (partition_in(x.info.name) != 0 || !wiring_.locals)
+    return;
+  auto made = spawn_schedule(
+    self_->system(),
+    {x.info, caf::actor_cast<caf::actor>(x.actor),
+     wiring_.shards.at(x.info.shard.value),
+     wiring_.readers.at(next_reader_++ % wiring_.readers.size()),
+     wiring_.directory, supervisor_node_actor{self_}, wiring_.stats,
+     wiring_.wall_ms, wiring_.reserve, wiring_.map});
+  wiring_.locals->set_channel(schedule_id(whole_id(x.info.id)),
+                              caf::actor_cast<caf::actor>(made));
 }
 
 /// A BRIDGE ends by itself when its CHANNEL does.

@@ -60,7 +60,19 @@ void supervisor_state::report(channel_status x) {
     return;
   // An in-memory channel gets a new epoch each time that it starts.
   found->second.info.epoch = x.info.epoch;
-  channel_reports_.put(report_key(found->second.info), std::move(x));
+  auto key = report_key(found->second.info);
+  x.scheduled = channel_reports_.at(key).scheduled;
+  channel_reports_.put(key, std::move(x));
+}
+
+void supervisor_state::report(channel_id id, schedule_report x) {
+  auto found = channels_.find(id);
+  if (found == channels_.end())
+    return;
+  auto key = report_key(found->second.info);
+  auto status = channel_reports_.at(key);
+  status.scheduled = std::move(x);
+  channel_reports_.put(key, std::move(status));
 }
 
 /// SUBSCRIPTION answers `status` only after it has handled its new spec.

@@ -31,12 +31,20 @@ refusal default_exchange() {
 }
 
 outcome<actors::exchange_spec> exchange_of(const method& x) {
-  const auto* type = std::ranges::find(actors::exchange_types, x.type);
+  actors::exchange_spec made;
+  made.is_delayed = x.type == actors::delayed_exchange_type;
+  auto inner = actors::find_field(x.table, "x-delayed-type");
+  const auto* type = std::ranges::find(
+    actors::exchange_types, made.is_delayed && inner ? inner->value : x.type);
+  if (type == actors::exchange_types.end() && made.is_delayed)
+    return refusal{reply_code::precondition_failed,
+                   "Invalid argument, 'x-delayed-type' must be an existing "
+                   "exchange type: direct, fanout, topic or headers"};
   if (type == actors::exchange_types.end())
     return refusal{reply_code::precondition_failed,
                    "unknown exchange type '" + std::string{x.type}
-                     + "'; eventd has direct, fanout, topic and headers"};
-  actors::exchange_spec made;
+                     + "'; eventd has direct, fanout, topic, headers and "
+                       "x-delayed-message"};
   made.name = x.exchange;
   made.type
     = static_cast<actors::exchange_type>(type - actors::exchange_types.begin());
@@ -192,8 +200,10 @@ outcome<target_ptr> declarations::find_exchange(std::string_view name) const {
 outcome<> declarations::compare(const actors::route_target& x,
                                 const actors::exchange_spec& wanted) const {
   auto traits = [](const actors::exchange_spec& y) {
+    auto type = actors::exchange_types.at(static_cast<size_t>(y.type));
     return json::object{
-      {"type", actors::exchange_types.at(static_cast<size_t>(y.type))},
+      {"type", y.is_delayed ? actors::delayed_exchange_type : type},
+      {"x-delayed-type", type},
       {"durable", y.is_durable},
       {"auto_delete", y.auto_deletes},
       {"internal", y.is_internal},

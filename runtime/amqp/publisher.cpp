@@ -168,7 +168,14 @@ outcome<> publisher::finish(std::string_view body,
     {}};
   std::erase_if(made.targets,
                 [this](const auto& x) { return client_.hub().has_ended(*x); });
-  made.is_mandatory = is_mandatory_;
+  auto delays
+    = [](const auto& x) { return x->exchange && x->exchange->is_delayed; };
+  auto delay_ms
+    = std::ranges::any_of(made.targets, delays) ? actors::delay_of(headers) : 0;
+  if (delay_ms > limits::delay_ms_max)
+    return precondition("invalid x-delay: it is more than ten years");
+  // Where a delayed message goes is not known yet.
+  made.is_mandatory = is_mandatory_ && delay_ms == 0;
   std::string changed;
   if (properties.get(property::reply_to) == actors::reply_queue) {
     if (!replies)
@@ -187,6 +194,8 @@ outcome<> publisher::finish(std::string_view body,
   if (origin)
     source_ += origin->log_key;
   made.events = events_of(message, body, client_.new_id(), source_);
+  if (delay_ms > 0) // The queues would lose what a Channel takes for a repeat.
+    made.events.for_exchange = made.events.for_queue;
   client_.caller()->count_more(body.size());
   if (mode() != ledger::mode::transactions) {
     pass_on(made);

@@ -93,7 +93,7 @@ public:
           channel.row.epoch = channel.row.in_memory || in_engines_.contains(id)
                                 ? channel.row.epoch
                                 : known->second;
-        else if (channel.runs.empty())
+        else if (channel.runs.empty() && channel.scheduled.empty())
           continue; // The renewal closes it.
         else
           adopt(channel.row, i);
@@ -104,6 +104,11 @@ public:
                        channel.runs.size() > 1
                          ? "; the later events move down to close the gap"
                          : "");
+        if (auto known = channel.row.scheduled.count;
+            known != channel.scheduled.size())
+          spdlog::warn("salvage: {} events waited for their time in the "
+                       "channel {}, and {} were found",
+                       known, label(channel.row), channel.scheduled.size());
         if (!channel.row.in_memory && !in_engines_.contains(id))
           spdlog::info("salvage: if the channel {} had events from offset {} "
                        "on, they are gone",

@@ -9,6 +9,7 @@
 #include <boost/asio/post.hpp>
 
 #include "runtime/bus/bus.hpp"
+#include "runtime/bus/later.hpp"
 #include "runtime/net/status.hpp"
 #include "runtime/schedule/io_loop.hpp"
 #include "storage/model/assert.hpp"
@@ -46,8 +47,10 @@ struct append_joiner::group {
 
   std::string key;
   size_t key_hash = std::hash<std::string_view>{}(key); ///< Compared first.
-  /// Grows until the group is sent. Null for a large request, which goes alone.
+  /// Grows until the group is sent. Null for a request that goes alone: a large
+  /// one, or one for later.
   std::shared_ptr<std::string> records;
+  std::optional<actors::delivery_time> when;
   uint32_t events = 0;
   actors::joined_append message;
   std::vector<publish_handler> waiters;
@@ -63,7 +66,8 @@ append_joiner::~append_joiner() = default;
 ///   `into(records)` appends those of a small one and returns their number
 template <class Whole, class Into>
 void append_joiner::add(std::string_view key, size_t size, size_t bytes,
-                        publish_handler& done, Whole whole, Into into) {
+                        publish_handler& done, Whole whole, Into into,
+                        const std::optional<actors::delivery_time>& when) {
   auto alone = [&] {
     auto made = std::make_unique<group>(key);
     made->add(std::move(done), bytes);
@@ -78,14 +82,15 @@ void append_joiner::add(std::string_view key, size_t size, size_t bytes,
     return answer_alone(
       failure{ec::overloaded, "the node holds too many bytes"});
   }
-  if (size > limits::joined_body_bytes_max) {
+  if (size > limits::joined_body_bytes_max || when) {
     result<event_batch> events = whole();
     if (!events)
       return answer_alone(events.error());
-    if (events->empty())
+    if (events->empty() && !when)
       return answer_alone(std::vector<append_result>(1));
     groups_.push_back(alone());
     groups_.back()->message.events = std::move(*events);
+    groups_.back()->when = when;
     no_help for_large_batch;
     return send_all();
   }
@@ -106,12 +111,14 @@ void append_joiner::add(std::string_view key, size_t size, size_t bytes,
 void append_joiner::append(std::string_view key,
                            std::span<const cloudevents::field> fields,
                            std::string_view body, size_t bytes,
-                           publish_handler done) {
+                           publish_handler done,
+                           const std::optional<actors::delivery_time>& when) {
   const auto& bounds = bus_.shared().event_bounds;
   auto whole = [&] { return cloudevents::parse_request(fields, body, bounds); };
-  add(key, body.size(), bytes, done, whole, [&](std::string& records) {
+  auto into = [&](std::string& records) {
     return cloudevents::append_request(records, fields, body, bounds);
-  });
+  };
+  add(key, body.size(), bytes, done, whole, into, when);
 }
 
 void append_joiner::append(std::string_view key, event_batch events,
@@ -177,8 +184,11 @@ task<> append_joiner::send_patiently(group_ptr x) {
     stored = co_await bus_.ask_channel<std::vector<append_result>>(
       x->key, append_v, x->message);
   } else {
-    auto one = co_await bus_.ask_channel<append_result>(x->key, append_v,
-                                                        x->message.events);
+    const auto& events = x->message.events;
+    auto asking = x->when
+                    ? publish_later(bus_, x->key, events, *x->when)
+                    : bus_.ask_channel<append_result>(x->key, append_v, events);
+    auto one = co_await std::move(asking);
     if (one)
       stored->push_back(std::move(*one));
     else

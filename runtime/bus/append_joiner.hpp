@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -33,7 +34,8 @@ public:
 
   /// Does the work of `bus::publish_then`.
   void append(std::string_view key, std::span<const cloudevents::field> fields,
-              std::string_view body, size_t bytes, publish_handler done);
+              std::string_view body, size_t bytes, publish_handler done,
+              const std::optional<actors::delivery_time>& when);
   void append(std::string_view key, event_batch events, publish_handler done);
 
 private:
@@ -43,7 +45,8 @@ private:
 
   template <class Whole, class Into>
   void add(std::string_view key, size_t size, size_t bytes,
-           publish_handler& done, Whole whole, Into into);
+           publish_handler& done, Whole whole, Into into,
+           const std::optional<actors::delivery_time>& when = {});
   group& group_of(std::string_view key);
   void send_all();
   void send(group_ptr x);

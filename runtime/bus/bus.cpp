@@ -138,11 +138,11 @@ task<result<channel_route>> bus::look_up(std::string_view channel) {
 task<result<actors::append_result>>
 bus::publish(std::string_view channel,
              std::span<const cloudevents::field> fields, std::string_view body,
-             size_t bytes) {
+             size_t bytes, std::optional<actors::delivery_time> when) {
   return net::async_initiate<decltype(use_task),
                              void(result<actors::append_result>)>(
-    [this, channel, fields, body, bytes](auto handler) {
-      appends_.append(channel, fields, body, bytes, std::move(handler));
+    [this, channel, fields, body, bytes, when](auto handler) {
+      appends_.append(channel, fields, body, bytes, std::move(handler), when);
     },
     use_task);
 }

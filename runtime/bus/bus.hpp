@@ -124,10 +124,12 @@ public:
   /// @param fields say how to read the body, as in `cloudevents::parse_request`
   /// @param bytes what to take from `bus_shared::bodies` meanwhile, if the
   ///   caller has not done so
+  /// @param when if it is set, the events wait until then
   /// @errors those of the parser and of the channel; `ec::overloaded`
   task<result<actors::append_result>>
   publish(std::string_view channel, std::span<const cloudevents::field> fields,
-          std::string_view body, size_t bytes = 0);
+          std::string_view body, size_t bytes = 0,
+          std::optional<actors::delivery_time> when = {});
 
   /// The same for one event in JSON, or a list of them.
   task<result<actors::append_result>> publish(std::string_view channel,
@@ -143,14 +145,16 @@ public:
   /// `done` never runs inside it.
   void publish_then(std::string_view channel,
                     std::span<const cloudevents::field> fields,
-                    std::string_view body, size_t bytes, publish_handler done) {
-    appends_.append(channel, fields, body, bytes, std::move(done));
+                    std::string_view body, size_t bytes, publish_handler done,
+                    const std::optional<actors::delivery_time>& when = {}) {
+    appends_.append(channel, fields, body, bytes, std::move(done), when);
   }
 
   void publish_then(std::string_view channel, std::string_view json,
-                    publish_handler done) {
+                    publish_handler done,
+                    const std::optional<actors::delivery_time>& when = {}) {
     publish_then(channel, cloudevents::json_mode_of(json), json, json.size(),
-                 std::move(done));
+                 std::move(done), when);
   }
 
   void publish_then(std::string_view channel, event_batch events,

@@ -7,6 +7,7 @@
 #include "actors/registry/registry.hpp"
 #include "actors/text/token.hpp"
 #include "runtime/bus/call_text.hpp"
+#include "runtime/bus/later.hpp"
 #include "runtime/bus/member_text.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "storage/model/limits.hpp"
@@ -89,6 +90,18 @@ void read_publish(json_fields& in, client_message& x) {
   x.channel = log_in(in);
   in.need("event");
   x.event = in.any("event").value_or(cloudevents::json_value{}).raw;
+  if (auto ms = in.number("delayMs"))
+    x.when = {static_cast<int64_t>(*ms), true};
+  auto at = in.any("deliverAt");
+  if (!at)
+    return;
+  if (x.when)
+    in.refuse("deliverAt", "cannot be given with delayMs");
+  else if (at->raw.starts_with('"'))
+    x.when = checked(in, "deliverAt",
+                     parse_deliver_at(in.text("deliverAt").value_or("")));
+  else
+    x.when = {static_cast<int64_t>(in.number("deliverAt").value_or(0))};
 }
 
 void read_join(json_fields& in, client_message& x) {

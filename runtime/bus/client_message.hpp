@@ -45,6 +45,7 @@ struct client_message {
   read_query query;    ///< It has an epoch if the client recovers.
   std::optional<uint64_t> credit;
   std::string_view event; ///< A view of the message.
+  std::optional<actors::delivery_time> when;
 
   actors::group_request request;
   /// As long as a stream keeps this, the right to it is checked regularly.

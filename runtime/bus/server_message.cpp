@@ -103,6 +103,8 @@ std::string published_message(const message_tag& tag,
   server_message out{"published", tag};
   if (x.has_offset && x.stored + x.duplicates > 0)
     out.number("offset", x.first.value);
+  if (x.due_ms != 0)
+    out.number("deliverAt", static_cast<uint64_t>(x.due_ms));
   return out.partition(x.partition)
     .number("count", x.stored)
     .number("duplicates", x.duplicates)

@@ -18,6 +18,7 @@
 #include "actors/text/utf8.hpp"
 #include "runtime/bus/event_search.hpp"
 #include "runtime/bus/inquiries.hpp"
+#include "runtime/bus/later.hpp"
 #include "runtime/bus/queue_trace.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -72,6 +73,26 @@ struct traced_follower {
     = failure{ec::timeout, "the trace has taken too long"};
 };
 
+/// Returns the trace of an event that waits for its time.
+boost::json::object scheduled_trace(const std::string& key,
+                                    const actors::listed_event& x,
+                                    const std::vector<traced_follower>& all) {
+  auto log = actors::named_by(actors::kind_role::log, key);
+  boost::json::object event{{"namespace", log.namespace_name},
+                            {"resource", log.kind->plural},
+                            {"channel", log.name},
+                            {"state", "scheduled"}};
+  add_scheduled(event, x);
+  boost::json::array fates;
+  for (const auto& y : all)
+    fates.push_back(
+      {{"name", y.object->name()},
+       {"kind", y.object->kind->name},
+       {"state", "scheduled"},
+       {"detail", "it enters the channel at " + to_rfc3339(x.key.due_ms)}});
+  return {{"event", std::move(event)}, {"subscriptions", std::move(fates)}};
+}
+
 /// One trace. It goes through the tree depth first.
 class tracer {
 public:
@@ -91,12 +112,22 @@ public:
     if (!has_room_)
       co_return failure{ec::overloaded,
                         "too many traces are running on this node"};
+    result<std::optional<actors::listed_event>> waiting;
+    if (!query.offset) {
+      auto end_ms = bus_.now_ms() + trace_ms_max / 2;
+      waiting = co_await find_scheduled(
+        bus_, key, query.source, query.id,
+        [this, end_ms] { return bus_.now_ms() >= end_ms || is_over(); });
+    }
+    if (waiting && *waiting)
+      co_return co_await scheduled_node(key, **waiting);
     auto search = query.offset ? search_.at(key, *query.offset, query.partition)
                                : search_.by_id(key, query.id, query.source,
                                                query.partition);
     auto found = co_await std::move(search);
     if (!found)
-      co_return found.error();
+      co_return found.error() == ec::not_found && !waiting ? waiting.error()
+                                                           : found.error();
     co_return co_await node_of(*found, 0);
   }
 
@@ -137,6 +168,14 @@ private:
       }
     }
     co_return all;
+  }
+
+  task<result<boost::json::object>> scheduled_node(std::string key,
+                                                   actors::listed_event x) {
+    auto followers = co_await followers_of(key);
+    if (!followers)
+      co_return followers.error();
+    co_return scheduled_trace(key, x, *followers);
   }
 
   task<result<boost::json::object>> node_of(const found_event& x,

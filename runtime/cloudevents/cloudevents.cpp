@@ -39,7 +39,9 @@ result<void> note_header(const field& x, origin from, envelope& out) {
     auto is_server = starts_with_lowered(x.name, "eventd")
                      || starts_with_lowered(x.name, "ce-eventd")
                      || starts_with_lowered(x.name, "ce-x-eventd");
-    if (is_server && from == origin::publisher)
+    // These two are about the publish, and no part of its events.
+    if (is_server && from == origin::publisher && !is("eventd-delay")
+        && !is("eventd-deliver-at"))
       return header_failure(ec::invalid_event, x.name,
                             "begins with 'eventd': only the server sets it");
   }

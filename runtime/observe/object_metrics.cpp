@@ -91,9 +91,17 @@ std::string partition_label(std::string_view name) {
   return number ? ',' + text_label("partition", std::to_string(*number)) : "";
 }
 
+uint64_t waited_s(int64_t since_ms, int64_t wall_ms) {
+  return since_ms > 0 && since_ms < wall_ms ? (wall_ms - since_ms) / 1'000 : 0;
+}
+
 size_t channel_metrics(metrics_page& out,
-                       const std::vector<actors::channel_status>& all) {
-  auto rank = [](const auto& x) { return std::bit_width(x.bytes >> 20U); };
+                       const std::vector<actors::channel_status>& all,
+                       int64_t wall_ms) {
+  auto rank = [](const auto& x) {
+    return std::pair{!x.scheduled.problem.empty(),
+                     std::bit_width(x.bytes >> 20U)};
+  };
   auto labels = [](const auto& x) {
     return name_label("channel", x.info.namespace_name, x.info.name)
            + partition_label(x.info.name);
@@ -111,6 +119,19 @@ size_t channel_metrics(metrics_page& out,
                         ? std::optional{x.bytes}
                         : std::nullopt;
              });
+  auto if_any = [](const auto& x, uint64_t number) {
+    return x.scheduled.count > 0 ? std::optional{number} : std::nullopt;
+  };
+  rows.write("eventd_channel_scheduled_events",
+             "Events that wait for their time, if there are any.",
+             [&](const auto& x) { return if_any(x, x.scheduled.count); });
+  rows.write("eventd_channel_overdue_seconds",
+             "For how long the first of them is overdue; 0 if it is not.",
+             [&](const auto& x) {
+               return if_any(x, x.scheduled.problem.empty()
+                                  ? 0
+                                  : waited_s(x.scheduled.first_ms, wall_ms));
+             });
   return rows.left_out();
 }
 
@@ -120,10 +141,6 @@ uint64_t lag_in(const actors::subscription_status& x) {
 
 uint64_t failed_in(const actors::subscription_status& x) {
   return x.failed + x.failed_lacking;
-}
-
-uint64_t waited_s(int64_t since_ms, int64_t wall_ms) {
-  return since_ms > 0 && since_ms < wall_ms ? (wall_ms - since_ms) / 1'000 : 0;
 }
 
 void backlog_metrics(metric_rows<actors::subscription_status>& rows,
@@ -319,7 +336,7 @@ void write_object_metrics(metrics_page& out, const metrics_input& x) {
   auto objects = x.stats.objects.get();
   kind_metrics(out, objects.kinds);
   const std::pair<const char*, size_t> left_out[]{
-    {"channels", channel_metrics(out, x.channels)},
+    {"channels", channel_metrics(out, x.channels, x.wall_ms)},
     {"subscriptions", subscription_metrics(out, x.subscriptions, x.wall_ms)},
     {"queues", queue_metrics(out, x.queues, x.wall_ms)},
     {"sources", source_metrics(out, x.sources)},

@@ -3,8 +3,10 @@
 
 #include <algorithm>
 
+#include "runtime/bus/later.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/rest/routes.hpp"
+#include "storage/model/calendar.hpp"
 
 /// POST and OPTIONS on a channel: the hot path of a single event is one look
 /// into the route table, one parse, one question, one write.
@@ -22,6 +24,8 @@ task<> answer_stored(http_session& session,
   add_header(out, "Eventd-Count", uint64_t{stored.stored});
   if (stored.duplicates > 0)
     add_header(out, "Eventd-Duplicates", uint64_t{stored.duplicates});
+  if (stored.due_ms != 0)
+    add_header(out, "Eventd-Deliver-At", to_rfc3339(stored.due_ms));
   return session.finish({});
 }
 
@@ -54,8 +58,12 @@ task<> store_events(http_session& session) {
     body = session.take_body(bytes_max);
   else
     body = co_await session.read_body(bytes_max);
-  if (body) {
-    auto stored = co_await on.publish(key, session.fields(), *body);
+  auto when = delivery_time_of(session.fields());
+  if (body && !when) {
+    co_await session.fail(when.error());
+    counts->count(session.status());
+  } else if (body) {
+    auto stored = co_await on.publish(key, session.fields(), *body, 0, *when);
     if (stored)
       co_await answer_stored(session, *stored);
     else

@@ -21,6 +21,7 @@ task<> handle_resume(http_session& session);
 task<> handle_seek(http_session& session);
 task<> handle_failed(http_session& session);
 task<> handle_trace(http_session& session);
+task<> handle_scheduled(http_session& session);
 task<> handle_members(http_session& session);
 task<> handle_member(http_session& session);
 task<> handle_drain(http_session& session);
@@ -69,6 +70,8 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    handle_failed, route_kinds::subscriptions, "seek"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/trace", "GET", handle_trace,
    route_kinds::logs, "events"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/scheduled", "GET, DELETE",
+   handle_scheduled, route_kinds::logs, "events"},
 
   for_streams({"/v1/namespaces/{namespace}/{resource}/{name}/members", "GET",
                handle_members, route_kinds::groups, "members"}),

@@ -4,6 +4,7 @@
 // Takes the events that an instance posts to its K_SINK, and those that a
 // client posts to an EventTransform.
 
+#include "runtime/bus/later.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/serving/routes.hpp"
 
@@ -96,6 +97,12 @@ task<> answer_for_sink(http_session& session,
 
 task<> pass_to_sink(http_session& session, const access::sink_grant& grant,
                     const event_batch& events) {
+  if (auto when = delivery_time_of(session.fields()); !when || *when) {
+    failure why{ec::invalid_request,
+                "only a Channel or Broker keeps events for later; publish "
+                "them to its own address"};
+    co_return co_await session.fail(why);
+  }
   const auto& running = session.protocol().services.running;
   auto patience_ms
     = running && running->find_url(grant.target, grant.namespace_name)

@@ -339,13 +339,13 @@ void v1_session::end_request(size_t bytes) {
 void v1_session::publish(const client_message& x, size_t bytes) {
   ++requests_;
   request_bytes_ += bytes;
-  bus_.publish_then(x.channel, x.event,
-                    [self = shared_from_this(), tag = x.tag,
-                     bytes](const result<actors::append_result>& stored) {
-                      self->send(stored ? published_message(tag, *stored)
-                                        : error_message(tag, stored.error()));
-                      self->end_request(bytes);
-                    });
+  auto then = [self = shared_from_this(), tag = x.tag,
+               bytes](const result<actors::append_result>& stored) {
+    self->send(stored ? published_message(tag, *stored)
+                      : error_message(tag, stored.error()));
+    self->end_request(bytes);
+  };
+  bus_.publish_then(x.channel, x.event, std::move(then), x.when);
 }
 
 void v1_session::answer(message_tag tag, actors::group_request&& request,

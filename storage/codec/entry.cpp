@@ -39,7 +39,7 @@ result<event_batch> open_with(std::shared_ptr<const std::string> buffer,
     = decode_events_header(std::string_view{*buffer}.substr(payload_begin));
   if (!header)
     return header.error();
-  auto batch = open(std::move(buffer), payload_begin + events_header_bytes,
+  auto batch = open(std::move(buffer), payload_begin + header->records_begin(),
                     header->count);
   if (!batch)
     return batch.error();
@@ -82,13 +82,14 @@ result<record_header> decode_record(std::string_view record) {
 
 void put_events_header(std::string& out, const events_header& x) {
   put_fixed(out, static_cast<uint8_t>(payload_kind::events));
-  put_fixed(out, uint8_t{0});
+  // The codec keeps older versions from taking the command for a record.
+  put_fixed(out, static_cast<uint8_t>(x.command_bytes > 0));
   put_fixed(out, uint16_t{0});
   put_fixed(out, static_cast<uint32_t>(x.channel.value));
   put_fixed(out, x.epoch.value);
   put_fixed(out, x.first.value);
   put_fixed(out, x.count);
-  put_fixed(out, uint32_t{0});
+  put_fixed(out, x.command_bytes);
   put_fixed(out, x.logged_at.value);
   put_fixed(out, x.stored_at.value);
 }
@@ -103,13 +104,15 @@ result<events_header> decode_events_header(std::string_view payload) {
   x.epoch = incarnation{in.fixed<uint64_t>()};
   x.first = log_offset{in.fixed<uint64_t>()};
   x.count = in.fixed<uint32_t>();
-  in.fixed<uint32_t>();
+  x.command_bytes = in.fixed<uint32_t>();
   x.logged_at = log_time{in.fixed<uint64_t>()};
   x.stored_at = log_time{in.fixed<uint64_t>()};
-  if (!in.ok() || kind != static_cast<uint8_t>(payload_kind::events))
-    return failure{ec::corrupt_record, "entry of events: bad head"};
-  if (codec != 0)
+  auto is_events = kind == static_cast<uint8_t>(payload_kind::events);
+  if (in.ok() && is_events && codec > 1)
     return too_new("entry of events", codec);
+  if (!in.ok() || !is_events || x.command_bytes > in.rest().size()
+      || (codec == 1) != (x.command_bytes > 0))
+    return failure{ec::corrupt_record, "entry of events: bad head"};
   return x;
 }
 

@@ -51,11 +51,13 @@ enum class payload_kind : uint8_t {
   put_cursors = 5,
   put_resource = 6,
   remove_resource = 7,
+  schedule_events = 8,
+  unschedule_events = 9,
 };
 
 /// Before the records of an entry of events, LE:
-/// [1 kind][1 codec = 0][2 zero][4 channel][8 incarnation][8 first offset]
-/// [4 count][4 zero][8 log time][8 wall time]
+/// [1 kind][1 codec][2 zero][4 channel][8 incarnation][8 first offset]
+/// [4 count][4 command bytes][8 log time][8 wall time]
 inline constexpr size_t events_header_bytes = 48;
 
 struct events_header {
@@ -65,6 +67,11 @@ struct events_header {
   uint32_t count = 0;
   log_time logged_at; ///< For windows and retention; never jumps.
   log_time stored_at; ///< Wall clock; may go back: `clock_steps`.
+  /// So many bytes between the header and the records are a command, which is
+  /// applied together with the events.
+  uint32_t command_bytes = 0;
+
+  size_t records_begin() const { return events_header_bytes + command_bytes; }
 };
 
 /// Whether the payload of a command has events.
@@ -73,7 +80,14 @@ inline bool holds_events(std::string_view payload) {
          && static_cast<payload_kind>(payload[0]) == payload_kind::events;
 }
 
-/// Appends the header; records follow it.
+/// Whether it brings events, for now or for later. A full disk refuses those.
+inline bool needs_room(std::string_view payload) {
+  return holds_events(payload)
+         || payload.starts_with(
+           static_cast<char>(payload_kind::schedule_events));
+}
+
+/// Appends the header; its command and the records follow it.
 void put_events_header(std::string& out, const events_header& x);
 
 /// @errors `ec::corrupt_record`, `ec::format_too_new` (unknown codec)

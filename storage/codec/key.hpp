@@ -50,7 +50,12 @@ enum class state_row : char {
   resource = 'R',      ///< One resource; rest: its key. Shard 0 only.
   terms = 't',         ///< First index of each term.
   cursor = 'u',        ///< One cursor; rest: the subscription's uid.
+  schedule = 'w',      ///< What waits for a channel; rest: 4 bytes channel id.
   node = 'z',          ///< The node itself; shard is 0.
+  // These are in the family of the events that wait. Their rest begins with 4
+  // bytes channel id.
+  by_hash = 'H', ///< When an event is due; rest: its hash.
+  by_time = 'T', ///< The event; rest: its `due_key`.
 };
 
 std::string state_key(state_row row, shard_id shard,

@@ -49,6 +49,7 @@ struct write_job {
   raft_index log_end;  ///< Last index before this job.
   std::vector<log_record> records;
   std::vector<row_change> rows;
+  bool is_awaited = false; ///< Write it at once, even if it needs no sync.
 };
 
 /// Adds the job to a batch. Nothing is durable before the batch is written.

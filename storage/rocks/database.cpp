@@ -71,7 +71,9 @@ database::impl::open(const rocksdb::DBOptions& options,
   auto idx = plain;
   idx.memtable_insert_with_hint_prefix_extractor = insert_hints(idx_family);
   std::vector<rocksdb::ColumnFamilyDescriptor> families{
-    {rocksdb::kDefaultColumnFamilyName, plain}, {"state", state}, {"idx", idx}};
+    {rocksdb::kDefaultColumnFamilyName, schedule_options(plain)},
+    {"state", state},
+    {"idx", idx}};
   for (uint32_t i = 0; i < n_shards; ++i) {
     auto log = log_options(plain);
     log.compaction_filter_factory = reclaiming_filter(self->rules, shard_id{i});

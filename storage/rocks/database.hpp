@@ -27,12 +27,15 @@ struct log_file;
 
 /// One of the database's column families.
 struct family {
-  enum class kind : uint8_t { state, idx, log } which = kind::state;
+  enum class kind : uint8_t { state, idx, log, schedule } which = kind::state;
   shard_id shard{}; ///< Of `log` only: each shard has its own.
 };
 
 inline constexpr family state_family{family::kind::state, {}};
 inline constexpr family idx_family{family::kind::idx, {}};
+/// The events that wait for their time. It is RocksDB's default family, which
+/// the databases of all versions have.
+inline constexpr family schedule_family{family::kind::schedule, {}};
 constexpr family log_family(shard_id shard) {
   return {family::kind::log, shard};
 }
@@ -86,7 +89,8 @@ public:
 
 private:
   friend class database;
-  cursor(const database& owner, family where, bool background);
+  cursor(const database& owner, family where, bool background,
+         std::unique_ptr<rocksdb::Iterator> it);
   bool begins_again();
 
   const database& owner_;
@@ -147,6 +151,10 @@ public:
   /// `background` reads leave the block cache alone. In `state`, only they see
   /// one moment; others get each row as it is when they reach it.
   cursor walk(family where, bool background = false) const;
+
+  /// Walks `schedule_family` like `state`, up to the key before `end`.
+  /// @param state null, or a background walk of `state`, whose moment it sees
+  cursor walk_schedule(std::string end, const cursor* state = nullptr) const;
 
   /// Rewrites the keys of a range so that what `rules()` gives up leaves the
   /// disk. Takes long: for a thread of its own.

@@ -20,21 +20,26 @@ namespace eventd::storage {
 namespace {
 
 /// Passes by what was removed by range, by asking `Get` for each row. For the
-/// state, which is small.
+/// state and the events that wait, where nothing else says which rows there
+/// are.
 ///
 /// When a snapshot is released, RocksDB 7.8 rewrites the tables of all logs
 /// that it has not rewritten yet. So only a walk that needs one takes one.
 class standing_rows final : public rocksdb::Iterator {
 public:
   standing_rows(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* where,
-                rocksdb::ReadOptions options, bool needs_snapshot)
-    : db_(db), where_(where) {
+                rocksdb::ReadOptions options, bool needs_snapshot,
+                std::string end = {})
+    : db_(db), where_(where), end_(std::move(end)), get_options_(options) {
     if (needs_snapshot)
-      options.snapshot = moment_.emplace(db).snapshot();
+      get_options_.snapshot = options.snapshot = moment_.emplace(db).snapshot();
+    get_options_.ignore_range_deletions = false;
+    if (!end_.empty())
+      options.iterate_upper_bound = &end_slice_;
     all_.reset(db->NewIterator(options, where));
-    options.ignore_range_deletions = false;
-    get_options_ = options;
   }
+
+  const rocksdb::Snapshot* moment() const { return get_options_.snapshot; }
 
   bool Valid() const override { return all_->Valid() && found_.ok(); }
   rocksdb::Slice key() const override { return all_->key(); }
@@ -82,6 +87,8 @@ private:
 
   rocksdb::DB* db_;
   rocksdb::ColumnFamilyHandle* where_;
+  std::string end_;
+  rocksdb::Slice end_slice_{end_};
   std::optional<rocksdb::ManagedSnapshot> moment_;
   rocksdb::ReadOptions get_options_;
   std::unique_ptr<rocksdb::Iterator> all_;
@@ -92,7 +99,18 @@ private:
 } // namespace
 
 cursor database::walk(family where, bool background) const {
-  return {*this, where, background};
+  return {*this, where, background, iterate(where, background)};
+}
+
+cursor database::walk_schedule(std::string end, const cursor* state) const {
+  rocksdb::ReadOptions options;
+  options.ignore_range_deletions = true;
+  if (state != nullptr)
+    options.snapshot = dynamic_cast<standing_rows&>(*state->it_).moment();
+  return {*this, schedule_family, false,
+          std::make_unique<standing_rows>(impl_->db.get(),
+                                          impl_->handle_of(schedule_family),
+                                          options, false, std::move(end))};
 }
 
 std::unique_ptr<rocksdb::Iterator> database::iterate(family where,
@@ -109,9 +127,9 @@ std::unique_ptr<rocksdb::Iterator> database::iterate(family where,
   return std::unique_ptr<rocksdb::Iterator>{db->NewIterator(options, handle)};
 }
 
-cursor::cursor(const database& owner, family where, bool background)
-  : owner_(owner), where_(where), background_(background),
-    it_(owner.iterate(where, background)) {}
+cursor::cursor(const database& owner, family where, bool background,
+               std::unique_ptr<rocksdb::Iterator> it)
+  : owner_(owner), where_(where), background_(background), it_(std::move(it)) {}
 cursor::~cursor() = default;
 cursor::cursor(cursor&&) noexcept = default;
 

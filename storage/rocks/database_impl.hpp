@@ -66,6 +66,8 @@ struct database::impl {
 
   rocksdb::ColumnFamilyHandle* handle_of(family where) const {
     switch (where.which) {
+    case family::kind::schedule:
+      return handles[0];
     case family::kind::state:
       return handles[1];
     case family::kind::idx:

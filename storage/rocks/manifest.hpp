@@ -11,6 +11,7 @@
 namespace eventd::storage {
 
 /// RocksDB numbers the families in the order in which we create them.
+inline constexpr uint32_t schedule_family_id = 0;
 inline constexpr uint32_t state_family_id = 1;
 inline constexpr uint32_t idx_family_id = 2;
 inline constexpr uint32_t first_log_family_id = 3;

@@ -4,6 +4,7 @@
 #include "storage/rocks/options.hpp"
 
 #include <rocksdb/cache.h>
+#include <rocksdb/filter_policy.h>
 #include <rocksdb/table.h>
 
 #include "storage/rocks/log_contents.hpp"
@@ -67,6 +68,17 @@ rocksdb::ColumnFamilyOptions log_options(rocksdb::ColumnFamilyOptions x) {
   x.max_bytes_for_level_base = 8 * rewritten_bytes_max;
   x.max_compaction_bytes = 8 * rewritten_bytes_max;
   x.table_properties_collector_factories.push_back(log_contents_noted());
+  return x;
+}
+
+/// Each new event is looked up, and is seldom there: filters spare those reads.
+/// They are in the block cache, so that memory does not grow with what waits.
+rocksdb::ColumnFamilyOptions schedule_options(rocksdb::ColumnFamilyOptions x) {
+  constexpr double filter_bits_a_row = 10;
+  auto table = *x.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>();
+  table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(filter_bits_a_row));
+  table.cache_index_and_filter_blocks = true;
+  x.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return x;
 }
 

@@ -16,6 +16,9 @@ rocksdb::ColumnFamilyOptions family_options();
 /// compaction filter.
 rocksdb::ColumnFamilyOptions log_options(rocksdb::ColumnFamilyOptions x);
 
+/// Turns them into the options for the events that wait.
+rocksdb::ColumnFamilyOptions schedule_options(rocksdb::ColumnFamilyOptions x);
+
 /// Returns the options for the database as a whole.
 rocksdb::DBOptions database_options(uint32_t open_tables_max);
 

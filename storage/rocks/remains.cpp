@@ -83,8 +83,10 @@ public:
     // A row in a table may have lost its sequence number in a compaction. An
     // older version must not win over it, but may stand in if it is lost.
     auto first = known_.first_logs.find(family);
-    if (family != state_family_id || to_.is_state_damaged_
-        || first == known_.first_logs.end() || first->second <= log_)
+    auto is_whole = family == state_family_id      ? !to_.is_state_damaged_
+                    : family == schedule_family_id ? !to_.is_schedule_damaged_
+                                                   : false;
+    if (!is_whole || first == known_.first_logs.end() || first->second <= log_)
       to_.add_row(family, x);
     return {};
   }
@@ -113,7 +115,7 @@ result<remains> remains::open(std::string dir,
   remains x;
   x.dir_ = std::move(dir);
   x.interrupted_ = std::move(interrupted);
-  x.is_state_damaged_ = !known.is_sound;
+  x.is_state_damaged_ = x.is_schedule_damaged_ = !known.is_sound;
   auto tables = numbers_of_files(names, ".sst");
   for (const auto& listed : known.tables)
     tables.insert(listed.first);
@@ -156,6 +158,9 @@ remains::shard_log& remains::log_of(uint32_t family) {
 void remains::add_row(uint32_t family, const table_row& x) {
   if (family == state_family_id) {
     keep_newer(state_, x);
+  } else if (family == schedule_family_id) {
+    if (x.key.starts_with(static_cast<char>(state_row::by_time)))
+      keep_newer(schedule_, x);
   } else if (family == idx_family_id) {
     auto at = position_of_idx_key(x.key);
     if (auto row = decode_idx_row(x.value); at && row)
@@ -212,6 +217,7 @@ remains::read_table(table& x,
     findings_.insert(
       x.path + (bytes->empty() ? " is missing or empty" : " is damaged"));
   is_state_damaged_ |= !x.is_sound && x.about.family == state_family_id;
+  is_schedule_damaged_ |= !x.is_sound && x.about.family == schedule_family_id;
   return {};
 }
 

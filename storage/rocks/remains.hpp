@@ -46,6 +46,10 @@ public:
   /// Whether any of these rows may be outdated or missing.
   bool is_state_damaged() const { return is_state_damaged_; }
 
+  /// The same two for the events that wait.
+  const rows& schedule() const { return schedule_; }
+  bool is_schedule_damaged() const { return is_schedule_damaged_; }
+
   /// These rows show the effect of all entries up to here.
   raft_index settled(shard_id shard) const;
 
@@ -109,6 +113,8 @@ private:
   std::function<bool()> interrupted_;
   rows state_;
   bool is_state_damaged_ = false;
+  rows schedule_;
+  bool is_schedule_damaged_ = false;
   std::map<shard_id, raft_index> settled_;
   std::map<channel_id, log_offset> indexed_ends_;
   std::vector<shard_log> logs_;

@@ -3,8 +3,7 @@
 
 #include "storage/state/command.hpp"
 
-#include "storage/codec/entry.hpp"
-#include "storage/model/bytes.hpp"
+#include <algorithm>
 
 namespace eventd::storage {
 
@@ -66,7 +65,61 @@ struct encoder {
     put_string(out, x.key);
     return out;
   }
+
+  std::string operator()(const schedule_events& x) const {
+    auto out = head(payload_kind::schedule_events);
+    put_varint(out, x.id.value);
+    put_varint(out, x.version.value);
+    put_varint(out, x.events.size());
+    for (const auto& event : x.events) {
+      put_varint(out, static_cast<uint64_t>(event.key.due_ms));
+      out.append(event.hash.data(), event.hash.size());
+      put_string(out, event.record);
+    }
+    return out;
+  }
+
+  std::string operator()(const unschedule_events& x) const {
+    auto out = head(payload_kind::unschedule_events);
+    put_varint(out, x.id.value);
+    put_varint(out, x.version.value);
+    put_due_key(out, x.floor);
+    put_varint(out, x.events.size());
+    for (const auto& event : x.events) {
+      put_due_key(out, event.key);
+      out.append(event.hash.data(), event.hash.size());
+      put_varint(out, event.bytes);
+    }
+    return out;
+  }
 };
+
+schedule_events read_schedule_events(byte_reader& in) {
+  schedule_events x;
+  x.id = channel_id{in.varint()};
+  x.version = raft_index{in.varint()};
+  for (auto n = in.varint(); n > 0 && in.ok(); --n) {
+    auto& event = x.events.emplace_back();
+    event.key.due_ms = static_cast<int64_t>(in.varint());
+    std::ranges::copy(in.take(event.hash.size()), event.hash.begin());
+    event.record = in.string();
+  }
+  return x;
+}
+
+unschedule_events read_unschedule_events(byte_reader& in) {
+  unschedule_events x;
+  x.id = channel_id{in.varint()};
+  x.version = raft_index{in.varint()};
+  x.floor = take_due_key(in);
+  for (auto n = in.varint(); n > 0 && in.ok(); --n) {
+    auto& event = x.events.emplace_back();
+    event.key = take_due_key(in);
+    std::ranges::copy(in.take(event.hash.size()), event.hash.begin());
+    event.bytes = in.varint();
+  }
+  return x;
+}
 
 open_channel read_open_channel(byte_reader& in) {
   open_channel x;
@@ -140,12 +193,50 @@ result<command> decode_command(std::string_view payload) {
   case payload_kind::remove_resource:
     x = remove_resource{std::string{in.string()}};
     break;
+  case payload_kind::schedule_events:
+    x = read_schedule_events(in);
+    break;
+  case payload_kind::unschedule_events:
+    x = read_unschedule_events(in);
+    break;
   default:
     return failure{ec::corrupt_record, "command: unknown kind"};
   }
   if (!in.at_end())
     return failure{ec::corrupt_record, "command: bad length"};
   return x;
+}
+
+result<unschedule_events> command_in(std::string_view payload,
+                                     const events_header& header) {
+  auto x
+    = decode_command(payload.substr(events_header_bytes, header.command_bytes));
+  if (!x)
+    return x.error();
+  if (auto* found = std::get_if<unschedule_events>(&*x))
+    return std::move(*found);
+  return failure{ec::corrupt_record, "entry of events: bad command"};
+}
+
+std::optional<schedule_version> version_in(std::string_view bytes) {
+  byte_reader in{bytes};
+  auto kind = static_cast<payload_kind>(in.fixed<uint8_t>());
+  if (kind != payload_kind::schedule_events
+      && kind != payload_kind::unschedule_events)
+    return {};
+  in.fixed<uint8_t>();
+  return schedule_version{channel_id{in.varint()}, raft_index{in.varint()}};
+}
+
+void put_due_key(std::string& out, const due_key& x) {
+  put_varint(out, static_cast<uint64_t>(x.due_ms));
+  put_varint(out, x.index);
+  put_varint(out, x.item);
+}
+
+due_key take_due_key(byte_reader& in) {
+  return {static_cast<int64_t>(in.varint()), in.varint(),
+          static_cast<uint32_t>(in.varint())};
 }
 
 } // namespace eventd::storage

@@ -4,12 +4,16 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
 
+#include "storage/codec/entry.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/model/error.hpp"
+#include "storage/model/scheduled.hpp"
 #include "storage/model/units.hpp"
 
 /// Entries of a shard's log that are not events: what changes its state.
@@ -63,8 +67,30 @@ struct remove_resource {
   std::string key;
 };
 
+/// Events begin to wait for their time. Of their keys, only the time counts.
+struct schedule_events {
+  channel_id id;
+  raft_index version; ///< Of the `schedule_totals` that its proposer has seen.
+  std::vector<scheduled_event> events;
+};
+
+/// Events stop waiting. If they enter eventd's own log, this is part of their
+/// entry.
+struct unschedule_events {
+  struct item {
+    due_key key;
+    event_hash hash = {};
+    uint64_t bytes = 0; ///< As `scheduled_bytes` counts them.
+  };
+  channel_id id;
+  raft_index version; ///< As in `schedule_events`.
+  due_key floor;      ///< None of the other events has a lower key.
+  std::vector<item> events;
+};
+
 using command = std::variant<open_channel, close_channel, trim_channel,
-                             put_cursors, put_resource, remove_resource>;
+                             put_cursors, put_resource, remove_resource,
+                             schedule_events, unschedule_events>;
 
 /// A command as the payload of a log entry; its first byte tells it from a
 /// batch of events. Layout: docs/internals/storage-format.md.
@@ -72,5 +98,21 @@ std::string encode(const command& x);
 
 /// @errors `ec::corrupt_record`, `ec::format_too_new`
 result<command> decode_command(std::string_view payload);
+
+/// Returns the command in an entry of events that has one.
+/// @errors as `decode_command`
+result<unschedule_events> command_in(std::string_view payload,
+                                     const events_header& header);
+
+struct schedule_version {
+  channel_id id;
+  raft_index version;
+};
+
+/// Returns what an encoded command expects, if it changes the events that wait.
+std::optional<schedule_version> version_in(std::string_view bytes);
+
+void put_due_key(std::string& out, const due_key& x);
+due_key take_due_key(byte_reader& in);
 
 } // namespace eventd::storage

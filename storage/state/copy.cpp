@@ -11,6 +11,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/state/schedule_rows.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
@@ -20,12 +21,13 @@ namespace {
 /// What belongs to the applied state. The rows of Raft do not.
 constexpr auto state_rows = std::to_array<state_row>(
   {state_row::applied, state_row::id_counter, state_row::channel,
-   state_row::resource, state_row::cursor});
+   state_row::resource, state_row::cursor, state_row::schedule});
 
 /// Whether a row of a state may have this behind its kind and shard.
 bool may_follow(state_row kind, std::string_view rest) {
   switch (kind) {
   case state_row::channel:
+  case state_row::schedule:
     return rest.size() == channel_id_bytes;
   case state_row::resource:
   case state_row::cursor:
@@ -156,6 +158,38 @@ result<void> add_applied_rows(std::string_view key, std::string_view body,
   return {};
 }
 
+/// Appends the events that wait for a channel, whose totals `state` is at. The
+/// receiver makes their other rows.
+result<void> add_scheduled(const database& db, shard_id shard,
+                           const cursor& state, std::string& out) {
+  auto channel = channel_of_key(state.key());
+  auto walk = db.walk_schedule(
+    state_key(state_row::by_time, shard, channel + 1), &state);
+  for (walk.seek(state_key(state_row::by_time, shard, channel)); walk.valid();
+       walk.next()) {
+    if (auto body = open_row(walk.value()); !body)
+      return body.error();
+    put_string(out, walk.key());
+    put_string(out, walk.value());
+  }
+  return walk.status();
+}
+
+/// Returns the changes that remove all rows of a shard's applied state.
+std::vector<row_change> removal_of_state(shard_id shard) {
+  std::vector<row_change> rows;
+  auto remove = [&](family where, state_row kind) {
+    auto prefix = state_key(kind, shard);
+    rows.push_back(
+      {row_change::kind::remove_range, where, prefix, end_of(prefix)});
+  };
+  for (auto kind : state_rows)
+    remove(state_family, kind);
+  remove(schedule_family, state_row::by_hash);
+  remove(schedule_family, state_row::by_time);
+  return rows;
+}
+
 } // namespace
 
 result<copied_entries> read_for_copy(const database& from_db, shard_id shard,
@@ -240,11 +274,14 @@ result<copied_state> read_state(const database& from_db, shard_id shard) {
         put_fixed(applied_body, x.applied.value);
         continue;
       }
+      result<void> done;
       if (kind == state_row::channel)
-        if (auto done = add_channel_end(from_db, idx, shard, walk.value(),
-                                        x.applied, applied_body);
-            !done)
-          return done.error();
+        done = add_channel_end(from_db, idx, shard, walk.value(), x.applied,
+                               applied_body);
+      else if (kind == state_row::schedule)
+        done = add_scheduled(from_db, shard, walk, x.bytes);
+      if (!done)
+        return done.error();
       put_string(x.bytes, walk.key());
       put_string(x.bytes, walk.value());
     }
@@ -267,16 +304,18 @@ result<std::vector<row_change>> rows_of_state(shard_id shard,
   auto body = bytes.substr(0, bytes.size() - crc_bytes);
   if (byte_reader{bytes.substr(body.size())}.fixed<uint32_t>() != crc32c(body))
     return damaged_copy("bad CRC");
-  std::vector<row_change> rows;
-  for (auto kind : state_rows) {
-    auto prefix = state_key(kind, shard);
-    rows.push_back(
-      {row_change::kind::remove_range, state_family, prefix, end_of(prefix)});
-  }
+  auto rows = removal_of_state(shard);
   byte_reader in{body};
   while (in.ok() && !in.at_end()) {
     auto key = in.string();
     auto value = in.string();
+    if (key.starts_with(state_key(state_row::by_time, shard))) {
+      auto event = decode_scheduled(key, value);
+      if (!event)
+        return damaged_copy("a waiting event is damaged");
+      schedule_rows{shard, channel_of_key(key), rows}.put(*event);
+      continue;
+    }
     auto is_known
       = std::any_of(state_rows.begin(), state_rows.end(), [&](state_row kind) {
           auto prefix = state_key(kind, shard);

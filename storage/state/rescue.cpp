@@ -12,6 +12,7 @@
 #include "storage/model/bytes.hpp"
 #include "storage/model/words.hpp"
 #include "storage/raft/configuration.hpp"
+#include "storage/state/schedule_rows.hpp"
 #include "storage/state/source_rows.hpp"
 
 namespace eventd::storage {
@@ -28,6 +29,7 @@ public:
   result<rescued_shard> run(const rescued_shard* home) {
     for (const auto& [key, row] : from_.state())
       take_row(key, row.value);
+    take_scheduled();
     remains::walk log{from_, shard_};
     for (std::string record;;) {
       auto found = log.next(index_, record);
@@ -84,7 +86,43 @@ public:
       out_.resources.erase(x.key);
   }
 
+  void operator()(schedule_events& x) {
+    if (auto* to = apply_to_totals(x))
+      for (auto& event : x.events)
+        to->scheduled[event.key] = std::move(event);
+  }
+
+  void operator()(const unschedule_events& x) {
+    if (auto* to = apply_to_totals(x))
+      for (const auto& event : x.events)
+        to->scheduled.erase(event.key);
+  }
+
 private:
+  /// Returns the channel of the command, or null.
+  template <class Command>
+  rescued_channel* apply_to_totals(Command& x) {
+    auto found = out_.channels.find(x.id);
+    if (found == out_.channels.end())
+      return nullptr;
+    auto& totals = found->second.row.scheduled;
+    auto changed = totals;
+    apply_to(changed, x, index_);
+    if (index_ > std::max(totals.version, settled_))
+      totals = changed;
+    return &found->second;
+  }
+
+  void take_scheduled() {
+    for (const auto& [key, row] : from_.schedule()) {
+      auto found = out_.channels.find(channel_of_key(key));
+      if (found != out_.channels.end()
+          && key.starts_with(state_key(state_row::by_time, shard_)))
+        if (auto event = decode_scheduled(key, row.value))
+          found->second.scheduled[event->key] = std::move(*event);
+    }
+  }
+
   rescued_channel& channel(channel_id id, incarnation epoch) {
     auto& x = out_.channels[id];
     x.row.id = id;
@@ -107,6 +145,10 @@ private:
     if (kind == state_row::channel) {
       if (auto row = decode_channel(value))
         out_.channels[row->id].row = *row;
+    } else if (kind == state_row::schedule) {
+      if (auto x = out_.channels.find(channel_of_key(key));
+          x != out_.channels.end())
+        x->second.row.scheduled = decode_totals(in);
     } else if (kind == state_row::cursor) {
       out_.cursors[name]
         = {name, channel_id{in.varint()}, std::string{in.string()}};
@@ -143,7 +185,12 @@ private:
         take_events(*events);
       if (is_new)
         (*this)(positions_in(payload));
-    } else if (is_new && header->type == entry_type::command) {
+      if (events->command_bytes > 0 && (is_new || from_.is_schedule_damaged()))
+        if (auto entered = command_in(payload, *events))
+          (*this)(*entered);
+    } else if (header->type == entry_type::command
+               && (is_new
+                   || (from_.is_schedule_damaged() && version_in(payload)))) {
       if (auto x = decode_command(payload))
         std::visit(*this, *x);
     }

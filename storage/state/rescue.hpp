@@ -33,6 +33,8 @@ struct rescued_channel {
   /// Its `end` is as far as the channel is known to have come.
   channel_row row;
   std::vector<run> runs; ///< Ascending, and not below the channel's start.
+  /// The events that wait. `row.scheduled` says how many there should be.
+  std::map<due_key, scheduled_event> scheduled;
 
   /// Names the offsets in this range that cannot be read: "offset 7, offsets 9
   /// to 12". Empty if there are none.

@@ -10,6 +10,7 @@
 #include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/state/rescue.hpp"
+#include "storage/state/schedule_rows.hpp"
 #include "storage/state/source_rows.hpp"
 
 namespace eventd::storage {
@@ -71,6 +72,31 @@ result<void> write_rescued_events(remains& from, shard_id shard,
   }
 }
 
+/// If an event came back although it was published again, the later one counts.
+result<void> write_rescued_schedule(shard_id shard, const rescued_channel& x,
+                                    raft_index last, database& db) {
+  constexpr size_t batch_rows = 4'096;
+  std::map<event_hash, const scheduled_event*> newest;
+  for (const auto& [key, event] : x.scheduled)
+    if (auto& known = newest[event.hash];
+        !known || known->key.index < key.index)
+      known = &event;
+  if (newest.empty())
+    return {};
+  std::vector<row_change> rows;
+  schedule_rows out{shard, x.row.id, rows};
+  schedule_totals totals{last, newest.size(), 0, {}};
+  for (const auto& [hash, event] : newest) {
+    out.put(*event);
+    totals.bytes += scheduled_bytes(event->record.size());
+    if (rows.size() >= batch_rows)
+      if (auto done = write_changes(db, std::exchange(rows, {})); !done)
+        return done;
+  }
+  out.put(totals);
+  return write_changes(db, rows);
+}
+
 result<void> write_rescued_state(shard_id shard, const rescued_shard& x,
                                  database& db) {
   std::vector<row_change> rows{
@@ -99,6 +125,8 @@ result<void> write_rescued_state(shard_id shard, const rescued_shard& x,
     row.bytes_below = 0;
     rows.push_back(
       put_row(state_key(state_row::channel, shard, id), channel_body(row)));
+    if (auto done = write_rescued_schedule(shard, channel, x.last, db); !done)
+      return done;
   }
   return write_changes(db, rows);
 }

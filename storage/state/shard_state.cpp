@@ -9,6 +9,7 @@
 #include "storage/model/assert.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/state/failure_rows.hpp"
+#include "storage/state/schedule_rows.hpp"
 #include "storage/state/source_rows.hpp"
 
 namespace eventd::storage {
@@ -59,8 +60,13 @@ struct shard_state::command_applier {
   }
 
   void operator()(const close_channel& x) {
-    if (state.channels_.erase(x.id) == 0)
+    auto closed = state.channels_.extract(x.id);
+    if (!closed)
       return;
+    if (const auto& totals = closed.mapped().scheduled; totals.count > 0) {
+      state.scheduled_bytes_ -= totals.bytes;
+      schedule_rows{state.shard_, x.id, rows}.remove_all();
+    }
     rows.push_back(
       remove_row(state_key(state_row::channel, state.shard_, x.id)));
     rows.push_back({row_change::kind::remove_range, idx_family,
@@ -136,6 +142,28 @@ struct shard_state::command_applier {
     rows.push_back(
       remove_row(state_key(state_row::resource, state.shard_, x.key)));
   }
+
+  void operator()(schedule_events& x) {
+    change_schedule(x, [](auto& out, const auto& event) { out.put(event); });
+  }
+
+  void operator()(const unschedule_events& x) {
+    change_schedule(x, [](auto& out, const auto& event) { out.remove(event); });
+  }
+
+  void change_schedule(auto& x, auto change_rows) {
+    auto found = state.channels_.find(x.id);
+    if (found == state.channels_.end())
+      return;
+    auto& totals = found->second.scheduled;
+    state.scheduled_bytes_ -= totals.bytes;
+    apply_to(totals, x, index);
+    state.scheduled_bytes_ += totals.bytes;
+    schedule_rows out{state.shard_, x.id, rows};
+    for (const auto& event : x.events)
+      change_rows(out, event);
+    out.put(totals);
+  }
 };
 
 result<void> shard_state::apply(raft_index index, entry_type type,
@@ -174,6 +202,12 @@ result<void> shard_state::apply_events(raft_index index,
                    + std::to_string(header->first.value) + ", channel "
                    + row.namespace_name + "/" + row.name + " ends at "
                    + std::to_string(row.end.value));
+  if (header->command_bytes > 0) {
+    auto entered = command_in(payload, *header);
+    if (!entered)
+      return entered.error();
+    command_applier{*this, index, rows}(*entered);
+  }
   auto place = place_of_entry(shard_, index, payload, *header, row.bytes_end);
   rows.push_back({row_change::kind::put, idx_family,
                   idx_key(row.id, place.first), encode_idx_row(place.row)});

@@ -27,12 +27,13 @@ struct channel_row {
   std::string namespace_name;
   std::string name;
   bool in_memory = false;
-  log_offset start;         ///< First readable offset.
-  log_offset end;           ///< Offset the next event gets.
-  uint64_t bytes_below = 0; ///< Payload bytes below `start`.
-  uint64_t bytes_end = 0;   ///< Payload bytes ever stored.
-  log_time logged_at;       ///< Of the last entry.
-  log_time stored_at;       ///< Of the last entry.
+  log_offset start;               ///< First readable offset.
+  log_offset end;                 ///< Offset the next event gets.
+  uint64_t bytes_below = 0;       ///< Payload bytes below `start`.
+  uint64_t bytes_end = 0;         ///< Payload bytes ever stored.
+  log_time logged_at;             ///< Of the last entry.
+  log_time stored_at;             ///< Of the last entry.
+  schedule_totals scheduled = {}; ///< It has a row of its own.
 };
 
 /// Reads a channel's own row. That has no ends, so `end` and `bytes_end` stand
@@ -88,6 +89,8 @@ public:
 
   raft_index applied() const { return applied_; }
   uint64_t channel_ids_end() const { return channel_ids_end_; }
+  /// Of the events that wait, in all channels.
+  uint64_t scheduled_bytes() const { return scheduled_bytes_; }
 
   /// None: no such channel, or deleted.
   const channel_row* channel(channel_id id) const;
@@ -107,6 +110,7 @@ private:
   result<void> load_channels(const database& from,
                              std::vector<row_change>& mended);
   result<void> load_rows(const database& from);
+  result<void> load_totals(const database& from);
   static result<std::optional<idx_place>> idx_before(const database& from,
                                                      cursor& idx,
                                                      const channel_row& row,
@@ -119,6 +123,7 @@ private:
   shard_id shard_;
   raft_index applied_;
   uint64_t channel_ids_end_ = 1;
+  uint64_t scheduled_bytes_ = 0;
   std::unordered_map<channel_id, channel_row> channels_;
   std::unordered_map<std::string, put_cursors::row> cursors_;
   std::map<std::string, resource_row> resources_;

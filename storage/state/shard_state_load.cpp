@@ -8,6 +8,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/state/schedule_rows.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
@@ -47,6 +48,8 @@ result<shard_state> shard_state::load(const database& from, shard_id shard,
     return done.error();
   if (auto done = x.load_channels(from, rows); !done)
     return done.error();
+  if (auto done = x.load_totals(from); !done)
+    return done.error();
   if (mended != nullptr)
     *mended = std::move(rows);
   return x;
@@ -75,6 +78,18 @@ result<void> shard_state::load_rows(const database& from) {
   auto done = each_row(from, state_row::cursor, shard_, take_cursor);
   return done ? each_row(from, state_row::resource, shard_, take_resource)
               : done;
+}
+
+result<void> shard_state::load_totals(const database& from) {
+  auto take = [this](const std::string& rest, byte_reader in) {
+    auto found
+      = channels_.find(channel_id{byte_reader{rest}.big_endian<uint32_t>()});
+    if (found == channels_.end())
+      return;
+    found->second.scheduled = decode_totals(in);
+    scheduled_bytes_ += found->second.scheduled.bytes;
+  };
+  return each_row(from, state_row::schedule, shard_, take);
 }
 
 result<std::vector<channel_row>> shard_state::channel_rows(const database& from,

@@ -33,7 +33,8 @@ put_cursors positions_in(std::string_view entry) {
       || (static_cast<uint8_t>(entry[entry_flags_at]) & has_positions_flag)
            == 0)
     return made;
-  byte_reader in{entry.substr(events_header_bytes)};
+  auto header = decode_events_header(entry);
+  byte_reader in{header ? entry.substr(header->records_begin()) : ""};
   while (in.ok() && !in.at_end()) {
     auto event = event_view::parse(in.take(in.fixed<uint32_t>()));
     if (!event)

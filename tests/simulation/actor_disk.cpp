@@ -257,6 +257,7 @@ reader_actor::behavior_type run_disk_reader(reader_actor::pointer,
     [](atom::mend, const damaged_place&) -> caf::result<log_chunk> {
       return caf::make_error(ec::internal);
     },
+    [](atom::schedule, const schedule_query&) { return schedule_page{}; },
     [disk](atom::load,
            shard_id) -> caf::result<std::shared_ptr<storage::shard_state>> {
       auto state = build_state(disk->content());

@@ -347,6 +347,15 @@ void full_cluster::append(size_t i, const std::string& channel,
               unpacked(std::move(then)));
 }
 
+void full_cluster::schedule(size_t i, const std::string& channel,
+                            event_batch events, schedule_request what,
+                            then_with<schedule_answer> then) {
+  ask_channel(
+    i, channel,
+    caf::make_message(atom::schedule_v, std::move(events), std::move(what)),
+    unpacked(std::move(then)));
+}
+
 void full_cluster::read(size_t i, const std::string& channel, log_offset from,
                         then_with<read_result> then) {
   ask_channel(

@@ -95,6 +95,9 @@ public:
                then_with<actors::inquiry_answer> then);
   void append(size_t i, const std::string& channel, event_batch events,
               then_with<actors::append_result> then);
+  void schedule(size_t i, const std::string& channel, event_batch events,
+                actors::schedule_request what,
+                then_with<actors::schedule_answer> then);
   void read(size_t i, const std::string& channel, log_offset from,
             then_with<actors::read_result> then);
   void status(size_t i, const std::string& channel,

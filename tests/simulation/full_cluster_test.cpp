@@ -19,7 +19,8 @@ using workload_makers
 
 const workload_makers all_workloads{make_watch_workload,   make_filter_workload,
                                     make_source_workload,  make_group_workload,
-                                    make_backlog_workload, make_queue_workload};
+                                    make_backlog_workload, make_queue_workload,
+                                    make_later_workload};
 
 /// Injects faults for some seconds, and then waits until all work is done.
 class full_run {
@@ -155,6 +156,15 @@ TEST_CASE("each event is accounted for and no bad one stops a sound one, "
 TEST_CASE("a queue loses nothing and keeps the order, whatever happens",
           "[simulation][full]") {
   run_full_seeds({1, 12}, {make_queue_workload});
+}
+
+TEST_CASE("an event for later enters once and in time, whatever happens",
+          "[simulation][full]") {
+  run_full_seeds({1, 12}, {make_later_workload});
+}
+
+TEST_CASE("500 seeds of events for later end well", "[simulation][.soak]") {
+  run_full_seeds(fresh_seeds(500), {make_later_workload});
 }
 
 TEST_CASE("a good revision serves, whatever happens", "[simulation][full]") {

@@ -78,6 +78,10 @@ std::unique_ptr<workload> make_backlog_workload(full_cluster& cluster);
 /// removes only what was consumed.
 std::unique_ptr<workload> make_queue_workload(full_cluster& cluster);
 
+/// Publishes events for later without a dedup window, repeats some and cancels
+/// some. Each enters once and never early, unless a cancel has said otherwise.
+std::unique_ptr<workload> make_later_workload(full_cluster& cluster);
+
 /// A Service gets good, broken and unapproved templates, and its traffic moves.
 /// None without approval starts, none that dies at once gets an event, no event
 /// is lost, and in the end a good one serves.

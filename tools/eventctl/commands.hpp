@@ -53,6 +53,9 @@ void add_subscription(tools::command app, const globals& shared);
 /// Adds `failed list|retry|drop`.
 void add_failed(tools::command app, const globals& shared);
 
+/// Adds `scheduled list|cancel`.
+void add_scheduled(tools::command app, const globals& shared);
+
 /// Adds `trace`, which prints where one event went.
 void add_trace(tools::command app, const globals& shared);
 

@@ -8,12 +8,15 @@
 #include <memory>
 
 #include "runtime/cloudevents/media_type.hpp"
+#include "runtime/net/clock.hpp"
+#include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/address.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/batches.hpp"
 #include "tools/eventctl/data_flag.hpp"
+#include "tools/eventctl/shorthand.hpp"
 
 namespace eventd::eventctl {
 
@@ -27,15 +30,43 @@ struct publish_options {
   std::string data;
   std::string ndjson;
   bool structured = false;
+  std::string at;
+  std::string delay;
 };
 
-/// Prints the offset of each event that was stored now. A sink tells none.
+/// What --at or --delay asks for.
+struct time_wish {
+  tools::header_list headers;
+  bool is_later = false;
+};
+
+result<time_wish> time_wish_of(const publish_options& x) {
+  if (!x.delay.empty()) {
+    auto iso = iso_duration(x.delay);
+    if (!iso)
+      return failure{ec::invalid_config, "--delay: " + iso.error().detail};
+    return time_wish{{{"Eventd-Delay", *iso}},
+                     iso->find_first_of("123456789") != iso->npos};
+  }
+  if (x.at.empty())
+    return time_wish{};
+  auto ms = parse_time(x.at);
+  if (!ms)
+    return failure{ec::invalid_config, "--at: " + ms.error().detail};
+  return time_wish{{{"Eventd-Deliver-At", to_rfc3339(*ms)}},
+                   *ms > runtime::wall_ms()};
+}
+
+/// Prints the offset of each event that was stored now. A sink tells none, and
+/// an event that waits has none yet.
 void print_offsets(const tools::http_answer& answer) {
   auto first = parse_number(answer.header("Eventd-Offset"));
   auto count = parse_number(answer.header("Eventd-Count")).value_or(1);
   auto twice = parse_number(answer.header("Eventd-Duplicates")).value_or(0);
   if (twice > 0)
     std::cerr << twice << " stored before, and dropped as duplicates\n";
+  if (auto at = answer.header("Eventd-Deliver-At"); !first && !at.empty())
+    std::cerr << "scheduled for " << tools::printable(at) << '\n';
   if (!first)
     return;
   // The only event of a request was stored before: that copy's offset.
@@ -56,14 +87,26 @@ void print_offsets(const tools::http_answer& answer) {
 
 /// A channel drops an event that it has stored a moment ago. A sink does not.
 result<tools::http_answer> send_events(tools::http_client& server,
-                                       tools::http_request what) {
+                                       tools::http_request what,
+                                       const time_wish& when) {
   auto resource = what.target.substr(what.target.find('/', 1));
   what.is_repeatable = resource.find("sinks/") == std::string::npos;
+  what.headers.insert(what.headers.end(), when.headers.begin(),
+                      when.headers.end());
   return server.call(what);
 }
 
+/// An older eventd ignores the time.
+bool was_sent_early(const tools::http_answer& answer, const time_wish& when) {
+  if (!when.is_later || !answer.header("Eventd-Deliver-At").empty())
+    return false;
+  std::cerr << "error: the node is too old to keep events for later; it has "
+               "stored them, and delivers them now\n";
+  return true;
+}
+
 exit_code publish_one(tools::http_client& server, const std::string& path,
-                      const publish_options& x) {
+                      const publish_options& x, const time_wish& when) {
   auto event = x.event;
   auto data = data_of(x.data, event.content_type);
   if (!data)
@@ -78,15 +121,18 @@ exit_code publish_one(tools::http_client& server, const std::string& path,
         : tools::binary_request(path, text);
   if (!request)
     return tools::report(request.error());
-  auto answer = send_events(server, std::move(*request));
+  auto answer = send_events(server, std::move(*request), when);
   if (!answer)
     return tools::report(answer.error());
   print_offsets(*answer);
-  return exit_code::ok;
+  // Only with its id can the user cancel it.
+  if (!when.headers.empty() && answer->header("Eventd-Offset").empty())
+    std::cout << event.id << '\n';
+  return was_sent_early(*answer, when) ? exit_code::error : exit_code::ok;
 }
 
 exit_code publish_lines(tools::http_client& server, const std::string& path,
-                        const std::string& file) {
+                        const std::string& file, const time_wish& when) {
   auto name = tools::shown_path(file);
   auto text = tools::read_text(file);
   if (!text)
@@ -97,7 +143,8 @@ exit_code publish_lines(tools::http_client& server, const std::string& path,
       {groups.error().code, name + ": " + groups.error().detail});
   bool some = false;
   for (auto& group : *groups) {
-    auto answer = send_events(server, tools::batch_request(path, group.joined));
+    auto answer
+      = send_events(server, tools::batch_request(path, group.joined), when);
     if (!answer) {
       auto why = in_file(answer.error(), group);
       // An engine may have stored a part of the batch before it went away.
@@ -110,6 +157,8 @@ exit_code publish_lines(tools::http_client& server, const std::string& path,
     }
     some = true;
     print_offsets(*answer);
+    if (was_sent_early(*answer, when))
+      return exit_code::error;
   }
   return exit_code::ok;
 }
@@ -124,11 +173,14 @@ exit_code publish(const globals& shared, const publish_options& x) {
       {ec::invalid_config,
        "--data is the data of a new event, not a whole event: send a file of "
        "events with --ndjson FILE, - for stdin"});
+  auto when = time_wish_of(x);
+  if (!when)
+    return tools::report(when.error());
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
-  return x.ndjson.empty() ? publish_one(*server, *path, x)
-                          : publish_lines(*server, *path, x.ndjson);
+  return x.ndjson.empty() ? publish_one(*server, *path, x, *when)
+                          : publish_lines(*server, *path, x.ndjson, *when);
 }
 
 /// The events of a file bring all of this along.
@@ -153,6 +205,7 @@ void add_publish(tools::command app, const globals& shared) {
     "  eventctl publish default/orders --type order.placed --data '{\"n\":1}'\n"
     "  eventctl publish default/orders --data @photo.jpg "
     "--content-type image/jpeg\n"
+    "  eventctl publish default/orders --id remind-7 --delay 3d\n"
     "  eventctl publish default/orders --ndjson events.ndjson");
   command.add_option("CHANNEL", &x->channel, "NAMESPACE/NAME").required();
   command
@@ -175,6 +228,15 @@ void add_publish(tools::command app, const globals& shared) {
   command.add_option("--ndjson", &x->ndjson,
                      "Send the events in this file, which are JSON objects, "
                      "in batches; - for stdin");
+  command
+    .add_option("--at", &x->at,
+                "The events wait until this time, which needs a zone")
+    .not_empty("needs a value");
+  command
+    .add_option("--delay", &x->delay,
+                "The events wait so long, such as 90s, 10m or 3d")
+    .not_empty("needs a value")
+    .excludes("--at");
   command.runs([&shared, command, x] {
     if (!x->ndjson.empty())
       warn_of_unused(command);

@@ -97,14 +97,15 @@ branch event_branch(const json::value& node, const std::string& before,
   auto identity = identity_of(x);
   auto is_broker = text_at(x, {"resource"}) == "brokers";
   auto is_queue = text_at(x, {"resource"}) == "queues";
-  branch out{
-    (is_broker  ? "Broker "
-     : is_queue ? "Queue "
-                : "Channel ")
-      + phrase("", x, "namespace", "/") + phrase("", x, "channel")
-      + phrase(", partition ", x, "partition")
-      + phrase(", offset ", x, "offset"),
-    {identity == before ? "" : identity, phrase("stored at ", x, "storedAt")}};
+  branch out{(is_broker  ? "Broker "
+              : is_queue ? "Queue "
+                         : "Channel ")
+               + phrase("", x, "namespace", "/") + phrase("", x, "channel")
+               + phrase(", partition ", x, "partition")
+               + phrase(", offset ", x, "offset"),
+             {identity == before ? "" : identity,
+              phrase("stored at ", x, "storedAt"),
+              phrase("scheduled for ", x, "deliverAt")}};
   // In a step, the tree already shows the cause.
   if (auto cause = find_at(x, {"cause"}); cause && !find_at(node, {"via"}))
     out.notes.push_back(phrase("caused by offset ", *cause, "offset")

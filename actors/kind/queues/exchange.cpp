@@ -25,8 +25,10 @@ exchange_spec exchange_in(strict_reader& own, std::string_view object_name) {
     return text == "true";
   };
   exchange_spec made;
-  const auto* type = std::ranges::find(
-    exchange_types, own.string(exchange_key("type")).value_or(""));
+  made.is_delayed = own.string(exchange_key("type")) == delayed_exchange_type;
+  auto type_key = exchange_key(made.is_delayed ? "delayed-type" : "type");
+  const auto* type
+    = std::ranges::find(exchange_types, own.string(type_key).value_or(""));
   made.type = static_cast<exchange_type>(type - exchange_types.begin());
   made.name = read_short_string(own, exchange_key("name"))
                 .value_or(std::string{object_name});
@@ -51,8 +53,10 @@ exchange_spec exchange_in(strict_reader& own, std::string_view object_name) {
   own.done();
   // Last, so that a key with a typing error is named first.
   if (type == exchange_types.end())
-    own.refuse(exchange_key("type"),
-               "must be direct, fanout, topic or headers");
+    own.refuse(type_key, made.is_delayed
+                           ? "must be direct, fanout, topic or headers"
+                           : "must be direct, fanout, topic, headers or "
+                             "x-delayed-message");
   return made;
 }
 
@@ -99,7 +103,9 @@ json::object exchange_annotations(const exchange_spec* given) {
     if (given && is_needed)
       place = text;
   };
-  put("type", true, exchange_types.at(static_cast<size_t>(x.type)));
+  auto type = exchange_types.at(static_cast<size_t>(x.type));
+  put("type", true, x.is_delayed ? delayed_exchange_type : type);
+  put("delayed-type", x.is_delayed, type);
   put("name", object_name_for(x.name) != x.name, to_stored(x.name));
   put("durable", !x.is_durable, "false");
   put("auto-delete", x.auto_deletes, "true");

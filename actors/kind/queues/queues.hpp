@@ -108,8 +108,12 @@ enum class exchange_type : uint8_t { direct, fanout, topic, headers };
 inline constexpr auto exchange_types
   = std::to_array<std::string_view>({"direct", "fanout", "topic", "headers"});
 
+/// The type of RabbitMQ's plugin for delayed messages.
+inline constexpr std::string_view delayed_exchange_type = "x-delayed-message";
+
 struct exchange_spec : amqp_spec {
-  exchange_type type = exchange_type::direct;
+  exchange_type type = exchange_type::direct; ///< How it routes.
+  bool is_delayed = false; ///< It holds a message back for its x-delay.
   bool is_internal = false;
   bool owns_channel = false; ///< Deleting the exchange deletes the Channel.
   std::optional<std::string> alternate;

@@ -10,6 +10,7 @@ import { CreateLink, ItemList, columns, storedEvents } from './lists';
 import { historyOf, rateOf, world } from './live';
 import { type Item, keyOfItem } from './model';
 import type { View } from './object';
+import { Scheduled } from './scheduled';
 import { canCall, canOnKind, kindById } from './session';
 import type { Action } from './state';
 import { Table } from './table';
@@ -54,6 +55,7 @@ const Summary = ({ item }: { item: Item }) => (
     <Tile label="Events" value={count(storedEvents(item))} />
     <Tile label="Size" value={bytes(item.figures.bytes)} />
     <Tile label="Subscribers" value={count(world.isLoaded && seesReaders(item) ? readersOf(item).length : undefined)} />
+    {item.figures.scheduled && <Tile label="Scheduled" value={count(item.figures.scheduled)} />}
     {item.figures.partitions && <Tile label="Partitions" value={item.figures.partitions} />}
   </div>);
 
@@ -96,6 +98,7 @@ export const channelView: View = {
   Summary,
   tabs: [
     { id: 'events', label: 'Events', Body: Events },
+    { id: 'scheduled', label: 'Scheduled', Body: Scheduled },
     { id: 'trace', label: 'Trace', Body: Trace },
     { id: 'subscribers', label: 'Subscribers', Body: Readers },
     { id: 'log', label: 'Log', Body: Log },

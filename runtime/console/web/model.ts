@@ -33,9 +33,9 @@ type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'parti
   | 'deadLettered' | 'givenUp' | 'skipped' | 'failed' | 'failedLacking' | 'failuresInRow'
   | 'filterPassed' | 'filterRejected' | 'filterErrors' | 'events' | 'corruptOffset'
   | 'pending' | 'retrying' | 'refused' | 'messages' | 'unacknowledged' | 'consumers' | 'acknowledged'
-  | 'requeued' | 'dropped';
+  | 'requeued' | 'dropped' | 'scheduled';
 type Texts = 'engine' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
-  | 'delivery' | 'message';
+  | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue';
 
 /** `status.eventd` of any kind. */
 export interface Figures
@@ -160,6 +160,8 @@ function healthOf(kind: Kind, { status }: Manifest): Health {
   }
   if (figures.corruptOffset !== undefined)
     return { tone: 'bad', label: 'Damaged', detail: `The event at offset ${figures.corruptOffset} is damaged.` };
+  if (figures.overdue)
+    return { tone: 'bad', label: 'Overdue', detail: `An event is due since ${moment(figures.nextDeliverAt)}: ${figures.overdue}`, tab: 'scheduled' };
   return (kind.role === 'source' ? healthOfSource : kind.role === 'queue' ? healthOfQueue : healthOfDelivery)(figures)
     ?? healthOfQuota(status) ?? (ready ? { tone: 'ok', label: 'Ready' } : { tone: 'idle', label: 'Stored' });
 }

@@ -19,8 +19,8 @@ interface Delivery {
 
 interface Step {
   event?: {
-    namespace: string; resource: string; channel: string; offset: number; partition?: number;
-    storedAt?: string; id: string; source: string; type: string;
+    namespace: string; resource: string; channel: string; offset?: number; partition?: number;
+    storedAt?: string; deliverAt?: string; id: string; source: string; type: string;
     cause?: { namespace: string; subscription: string; offset: number };
   };
   subscriptions?: Delivery[];
@@ -32,6 +32,7 @@ interface Step {
 
 const tones: Record<string, Tone> = {
   'delivered': 'ok', 'done': 'ok', 'failed': 'bad', 'dead-lettered': 'warn', 'retrying': 'warn', 'waiting': 'info', 'unacknowledged': 'info',
+  'scheduled': 'info',
 };
 const ways: Record<string, string> = {
   'reply': 'The reply is', 'dead-letter': 'The dead letter is', 'transform': 'The transformed event is',
@@ -78,8 +79,10 @@ function Stored({ step: { event: x, subscriptions = [], hiddenQueues, via = '', 
         <div>
           <div class="row"><span class="tag">{x.type}</span><code>{x.id}</code><span class="muted">from</span><code>{x.source}</code></div>
           <p class="muted">
-            {ways[via] ?? 'It is'} stored in <a href={place}>{x.namespace}/{x.channel} at offset {x.offset}
-              {x.partition !== undefined && ` of partition ${x.partition}`}</a>{x.storedAt && `, since ${moment(x.storedAt)}`}.
+            {x.deliverAt ? `It is scheduled, and enters ${x.namespace}/${x.channel} at ${moment(x.deliverAt)}.` : <>
+              {ways[via] ?? 'It is'} stored in <a href={place}>{x.namespace}/{x.channel} at offset {x.offset}
+                {x.partition !== undefined && ` of partition ${x.partition}`}</a>{x.storedAt && `, since ${moment(x.storedAt)}`}.
+            </>}
             {!via && x.cause && ` It came from ${x.cause.namespace}/${x.cause.subscription}, for its offset ${x.cause.offset}.`}
             {hiddenQueues ? ` You may not read ${counted(hiddenQueues, 'queue')}.` : subscriptions.length === 0 && ' Nothing subscribes here.'}
           </p>
@@ -93,7 +96,7 @@ function Tree({ log }: { log: Item }) {
   const { id, source, offset, partition } = route().query;
   // Finding an id takes a search. After that, the offset is known.
   const trace = usePoll<Step>(JSON.stringify([id, source, offset, partition]), (last) => json(callPath(log, 'trace'), {
-    query: last?.event ? { offset: last.event.offset, partition: last.event.partition }
+    query: last?.event?.offset !== undefined ? { offset: last.event.offset, partition: last.event.partition }
       : id ? { id, source } : { offset, partition },
   }), 3000);
   return <Await of={trace}>{(x) => <Card><ul class="tree"><Stored step={x} /></ul></Card>}</Await>;

@@ -121,6 +121,7 @@ run_fake_shard(actors::shard_actor::pointer self,
         shard->release();
       return promise;
     },
+    [](atom::schedule, channel_id) { return channel_place{}; },
     [](atom::resource) { return uint64_t{1}; },
     [](atom::stop) { return caf::unit; },
     [](atom::mend, raft_index) { return uint64_t{0}; },

@@ -55,6 +55,8 @@ export const table = [
   [`DELETE ${v1}/subscriptions/jobs/failed`, 200, 'edit', 'create subscriptions/seek jobs'],
   [`POST ${v1}/subscriptions/jobs/failed/retry`, 202, 'edit', 'create subscriptions/seek jobs'],
   [`GET ${v1}/channels/c/trace?id=missing`, 404, 'view', 'get channels/events c'],
+  [`GET ${v1}/channels/c/scheduled`, 200, 'view', 'get channels/events c'],
+  [`DELETE ${v1}/channels/c/scheduled?id=missing&source=s`, 404, 'edit', 'delete channels/events c'],
   // They share their names with the channel and the subscription, but not their rights.
   ['POST /npm/brokers/c', 202, 'edit', 'create brokers/events c', event(1)],
   [`GET ${v1}/brokers/c/events`, 200, 'view', 'get brokers/events c'],
@@ -68,6 +70,8 @@ export const table = [
   [`GET ${v1}/triggers/jobs/failed`, 200, 'view', 'get brokers/events c'],
   [`POST ${v1}/triggers/jobs/failed/retry`, 202, 'edit', 'create triggers/seek jobs'],
   [`GET ${v1}/brokers/c/trace?id=missing`, 404, 'view', 'get brokers/events c'],
+  [`GET ${v1}/brokers/c/scheduled`, 200, 'view', 'get brokers/events c'],
+  [`DELETE ${v1}/brokers/c/scheduled?id=missing&source=s`, 404, 'edit', 'delete brokers/events c'],
   ['POST /npm/sequences/c', 202, 'edit', 'create channels/events c-kn-sequence-0', event(1)],
   ['OPTIONS /npm/sequences/c', 200, 'edit', 'create channels/events c-kn-sequence-0'],
   ['POST /npm/parallels/c', 202, 'edit', 'create channels/events c-kn-parallel', event(1)],

@@ -9,8 +9,9 @@ import test from 'node:test';
 import { Tab, listen, markup, startBrowser } from './tab.mjs';
 import { launch } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
+import { publishLater } from '../support/later.mjs';
 import { programs } from '../support/pod_programs.mjs';
-import { Scene, channelRef, events } from '../support/scene.mjs';
+import { Scene, channelRef, event, events } from '../support/scene.mjs';
 
 /** Creates the channel and the Subscription `s`. Its subscriber fails until `isRepaired`, and then notes the ids. */
 async function subscribe(scene, delivery) {
@@ -41,6 +42,19 @@ async function retried(browser, scene) {
   has(subscriber.ids, ['1']);
   await tab.click(/^Failed events/);
   await tab.column(2, ['0']);
+  await tab.close();
+}
+
+async function scheduled(browser, scene) {
+  await scene.createChannel();
+  has(await publishLater(scene, [event('first'), event(markup)], 'P3D'), { status: 202 });
+  const tab = await Tab.open(browser, scene.node.url, 'console#/later/channels/c?tab=scheduled');
+  await tab.shows('2 events for later', markup);
+  await tab.click('Cancel event');
+  await tab.page.getByRole('dialog').getByRole('button', { name: 'Cancel event' }).click();
+  await tab.column(2, [(x) => x !== 'first']);
+  await tab.page.locator('tbody').getByRole('link', { name: 'Trace' }).click();
+  await tab.shows('It is scheduled, and enters later/c at');
   await tab.close();
 }
 
@@ -203,6 +217,7 @@ test('in Chromium', { concurrency: 2 }, async (t) => {
     ['a stuck Subscription shows in a long list that is not read again', crowded, 'crowded'],
     ['an event that is being retried is tried now or given up, and no other', retried, 'retried'],
     ['failed events are sent again by selection and by time', chosen, 'chosen'],
+    ['an event for later is listed, cancelled and traced', scheduled, 'later'],
     ['only OK is healthy, and old trouble ends', everyState, 'states'],
     ['the flow and the trace show an EventTransform', transformed, 'shaped'],
     ['a dry run and a write show their warnings', warnings, 'warned'],

@@ -122,6 +122,14 @@ groups:
         unfinished events, the oldest for {{ humanizeDuration $value }}:
         {{- range query (printf "count by (reason) (eventd_subscription_waiting_reason%s)" $own) }}
         {{ .Labels.reason }}{{ end }}. Its status.eventd.oldestWaiting says more.
+  - alert: EventdEventsOverdue
+    expr: max by (job, channel) (eventd_channel_overdue_seconds) > 60
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        An event for later is due for {{ humanizeDuration $value }}, and has not
+        entered {{ $labels.channel }}. Its status.eventd.overdue says why.
   - alert: EventdMessagesWait
     expr: max by (job, queue) (eventd_queue_oldest_waiting_seconds) > 300
     for: 5m

@@ -187,6 +187,19 @@ tests:
           status.eventd.oldestWaiting says more.
 - interval: 1m
   input_series:
+  - {series: 'eventd_channel_overdue_seconds{job="eventd",instance="a",channel="shop/bad"}', values: 0+60x40}
+  - {series: 'eventd_channel_overdue_seconds{job="eventd",instance="a",channel="shop/good"}', values: 0x29 70 0x10}
+  alert_rule_test:
+  - alertname: EventdEventsOverdue
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, channel: shop/bad}
+      exp_annotations:
+        summary: >-
+          An event for later is due for 30m 0s, and has not entered shop/bad. Its
+          status.eventd.overdue says why.
+- interval: 1m
+  input_series:
   - {series: 'eventd_queue_oldest_waiting_seconds{job="eventd",instance="a",queue="shop/bad"}', values: 0+60x40}
   - {series: 'eventd_queue_waiting_reason{job="eventd",instance="a",queue="shop/bad",reason="NoConsumers"}', values: 1x40}
   - {series: 'eventd_queue_oldest_waiting_seconds{job="eventd",instance="a",queue="shop/good"}', values: 20x27 900 900 900 900 0x10}

@@ -1,0 +1,180 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/schedule/schedule_store.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <climits>
+#include <map>
+#include <utility>
+
+#include "storage/model/limits.hpp"
+#include "storage/state/schedule_rows.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+failure schedule_is_full(const std::string& which, uint64_t bytes_max) {
+  return {ec::no_space, "the events that wait " + which + " may take "
+                          + std::to_string(bytes_max >> 20U)
+                          + " MiB; cancel some, or wait until they are due"};
+}
+
+class shard_store final : public schedule_store {
+public:
+  shard_store(caf::event_based_actor& self, const schedule_wiring& wiring)
+    : self_(self), wiring_(wiring) {}
+
+  void sync(handler<channel_place> then) override {
+    auto note = [this, then](result<channel_place> x) {
+      if (x && !x->known)
+        return then(failure{ec::not_found, "the channel was deleted"});
+      if (x) {
+        term_ = x->term;
+        shard_bytes_ = x->shard_scheduled_bytes;
+      }
+      then(std::move(x));
+    };
+    ask_for<channel_place>(self_, note, wiring_.shard, atom::schedule_v,
+                           whole_id(wiring_.info.id));
+  }
+
+  void read(schedule_query what, handler<schedule_page> then) override {
+    what.shard = wiring_.info.shard;
+    what.channel = whole_id(wiring_.info.id);
+    ask_for<schedule_page>(self_, std::move(then), wiring_.reader,
+                           atom::schedule_v, std::move(what));
+  }
+
+  void change(storage::command x, handler<raft_index> then) override {
+    auto note = [then](const result<proposed>& done) {
+      then(done ? result<raft_index>{done->index} : done.error());
+    };
+    ask_for<proposed>(
+      self_, note, wiring_.shard, atom::propose_v,
+      shared_bytes{std::make_shared<const std::string>(storage::encode(x))});
+  }
+
+  void confirm(handler<raft_index> then) override {
+    const auto& map = wiring_.map;
+    auto shard = wiring_.info.shard;
+    auto now_us
+      = self_.clock().now().time_since_epoch() / std::chrono::microseconds{1};
+    if (!map || now_us < map->lease_end_us(shard, term_))
+      return then(raft_index{});
+    auto check = [this, shard, then](const result<raft_index>& x) {
+      if (x && wiring_.map->lead_term(shard) != term_)
+        return then(failure{ec::not_leader,
+                            "another node has led the shard in the meantime"});
+      then(x);
+    };
+    ask_for<raft_index>(self_, check, wiring_.shard, atom::confirm_v);
+  }
+
+  result<void> admit(uint64_t bytes) const override {
+    if (wiring_.reserve && wiring_.reserve->low())
+      return failure{ec::no_space, "the disk is nearly full"};
+    if (shard_bytes_ + bytes > limits::scheduled_bytes_max)
+      return schedule_is_full("in the channels of shard "
+                                + std::to_string(wiring_.info.shard.value),
+                              limits::scheduled_bytes_max);
+    return wiring_.stats->storage.admit(wiring_.info.namespace_name, 0);
+  }
+
+private:
+  caf::event_based_actor& self_;
+  const schedule_wiring& wiring_;
+  raft_term term_;
+  uint64_t shard_bytes_ = 0;
+};
+
+class memory_store final : public schedule_store {
+public:
+  void sync(handler<channel_place> then) override {
+    channel_place made;
+    made.scheduled = totals_;
+    then(made);
+  }
+
+  void read(schedule_query what, handler<schedule_page> then) override {
+    if (what.what == schedule_query::kind::page)
+      return then(page_of(what));
+    schedule_page page;
+    auto is_exact = what.what == schedule_query::kind::by_hash;
+    for (const auto& hash : what.hashes) {
+      auto found = keys_.find(hash);
+      if (found == keys_.end() && !is_exact)
+        found = find_relative(hash);
+      if (found != keys_.end())
+        page.events.push_back(is_exact ? scheduled_event{found->second, hash}
+                                       : events_.at(found->second));
+    }
+    then(std::move(page));
+  }
+
+  void change(storage::command x, handler<raft_index> then) override {
+    ++index_;
+    if (auto* added = std::get_if<storage::schedule_events>(&x)) {
+      storage::apply_to(totals_, *added, index_);
+      for (auto& event : added->events) {
+        auto key = keys_[event.hash] = event.key;
+        events_[key] = std::move(event);
+      }
+    } else if (const auto* gone = std::get_if<storage::unschedule_events>(&x)) {
+      storage::apply_to(totals_, *gone, index_);
+      for (const auto& event : gone->events) {
+        keys_.erase(event.hash);
+        events_.erase(event.key);
+      }
+    }
+    then(index_);
+  }
+
+  void confirm(handler<raft_index> then) override { then(index_); }
+
+  result<void> admit(uint64_t bytes) const override {
+    if (totals_.bytes + bytes > limits::memory_channel_bytes_default)
+      return schedule_is_full("for a channel in memory",
+                              limits::memory_channel_bytes_default);
+    return {};
+  }
+
+private:
+  using key_table = std::map<event_hash, due_key>;
+
+  key_table::iterator find_relative(event_hash hash) {
+    std::fill(hash.begin() + id_hash_bytes, hash.end(), CHAR_MIN);
+    auto found = keys_.lower_bound(hash);
+    return found != keys_.end()
+               && std::equal(hash.begin(), hash.begin() + id_hash_bytes,
+                             found->first.begin())
+             ? found
+             : keys_.end();
+  }
+
+  schedule_page page_of(const schedule_query& what) const {
+    schedule_page page;
+    for (auto i = events_.lower_bound(what.from);
+         i != events_.end() && !page.next; ++i)
+      page.take(what, i->second);
+    return page;
+  }
+
+  std::map<due_key, scheduled_event> events_;
+  key_table keys_;
+  schedule_totals totals_;
+  raft_index index_;
+};
+
+} // namespace
+
+std::unique_ptr<schedule_store> make_store(caf::event_based_actor& self,
+                                           const schedule_wiring& wiring) {
+  if (wiring.info.in_memory)
+    return std::make_unique<memory_store>();
+  return std::make_unique<shard_store>(self, wiring);
+}
+
+} // namespace eventd::actors

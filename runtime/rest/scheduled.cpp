@@ -1,0 +1,128 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Lists the events that wait for their time, and cancels them.
+
+#include <string>
+
+#include <boost/json/serialize.hpp>
+
+#include "runtime/bus/later.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/rest/routes.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+constexpr uint64_t scheduled_page_default = 1'000;
+constexpr uint64_t scheduled_page_max = 10'000;
+
+/// Each read takes up to 1 MiB of events, so a page of large ones ends early.
+constexpr size_t scheduled_page_reads_max = 32;
+
+struct scheduled_query {
+  std::string id;
+  std::string source;
+  due_key from;
+  uint64_t limit = scheduled_page_default;
+};
+
+std::string token_of(const due_key& x) {
+  return std::to_string(x.due_ms) + '-' + std::to_string(x.index) + '-'
+         + std::to_string(x.item);
+}
+
+std::optional<due_key> parse_token(std::string_view text) {
+  auto due_ms = parse_number(take_word(text, '-'));
+  auto index = parse_number(take_word(text, '-'));
+  auto item = parse_number(text);
+  if (!due_ms || !index || !item || *due_ms > INT64_MAX || *item > UINT32_MAX)
+    return {};
+  return due_key{static_cast<int64_t>(*due_ms), *index,
+                 static_cast<uint32_t>(*item)};
+}
+
+result<scheduled_query> parse_scheduled_query(std::string_view query,
+                                              bool cancels) {
+  auto parameters = split_query(query);
+  if (!parameters)
+    return parameters.error();
+  scheduled_query made;
+  for (const auto& x : *parameters) {
+    if (cancels && (x.name == "id" || x.name == "source")) {
+      (x.name == "id" ? made.id : made.source) = x.value;
+    } else if (!cancels && x.name == "from") {
+      auto key = parse_token(x.value);
+      if (!key)
+        return failure{ec::invalid_request,
+                       "parameter from must be the one in next of a page",
+                       x.name};
+      made.from = *key;
+    } else if (!cancels && x.name == "limit") {
+      made.limit = parse_number(x.value).value_or(0);
+      if (made.limit == 0 || made.limit > scheduled_page_max)
+        return failure{ec::invalid_request,
+                       "parameter limit must be a number from 1 to 10000",
+                       x.name};
+    } else {
+      return unknown_parameter(x);
+    }
+  }
+  if (cancels && (made.id.empty() || made.source.empty()))
+    return failure{ec::invalid_request,
+                   "name the event with the parameters id and source",
+                   made.id.empty() ? "id" : "source"};
+  return made;
+}
+
+task<result<boost::json::object>> scheduled_page(bus& on, std::string channel,
+                                                 scheduled_query what) {
+  boost::json::object made{{"items", boost::json::array{}}};
+  size_t reads = 0;
+  do {
+    auto part = co_await list_scheduled(on, channel, what.from, what.limit);
+    if (!part)
+      co_return part.error();
+    for (const auto& x : part->events)
+      add_scheduled(
+        made["items"].get_array().emplace_back(nullptr).emplace_object(), x);
+    made["total"] = part->total;
+    what.from = part->next;
+    what.limit -= std::min<uint64_t>(what.limit, part->events.size());
+  } while (what.from != due_key{} && what.limit > 0
+           && ++reads < scheduled_page_reads_max);
+  if (what.from != due_key{})
+    made["next"] = {{"from", token_of(what.from)}};
+  co_return made;
+}
+
+task<result<boost::json::object>> cancellation(bus& on, std::string channel,
+                                               scheduled_query what) {
+  auto event = co_await cancel_scheduled(on, channel, what.source, what.id);
+  if (!event)
+    co_return event.error();
+  boost::json::object made{{"cancelled", true}};
+  add_scheduled(made, *event);
+  co_return made;
+}
+
+} // namespace
+
+task<> handle_scheduled(http_session& session) {
+  auto cancels = session.method() == "DELETE";
+  auto query = parse_scheduled_query(session.request().query, cancels);
+  if (!query)
+    co_return co_await session.fail(query.error());
+  std::string key{session.request().key};
+  auto work = cancels ? cancellation(session.bus(), key, *query)
+                      : scheduled_page(session.bus(), key, *query);
+  auto made = co_await std::move(work);
+  if (!made)
+    co_return co_await session.fail(made.error());
+  co_await session.answer_uncached("application/json",
+                                   boost::json::serialize(*made));
+}
+
+} // namespace eventd::runtime

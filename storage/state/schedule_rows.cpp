@@ -1,0 +1,199 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "storage/state/schedule_rows.hpp"
+
+#include <algorithm>
+
+#include "storage/codec/key.hpp"
+#include "storage/log/records.hpp"
+
+namespace eventd::storage {
+
+namespace {
+
+std::string time_key(shard_id shard, channel_id channel, const due_key& x) {
+  auto key = state_key(state_row::by_time, shard, channel);
+  put_big_endian(key, static_cast<uint64_t>(x.due_ms));
+  put_big_endian(key, x.index);
+  put_big_endian(key, x.item);
+  return key;
+}
+
+std::string hash_key(shard_id shard, channel_id channel, const event_hash& x) {
+  return state_key(state_row::by_hash, shard, channel)
+    .append(x.data(), x.size());
+}
+
+result<schedule_page> read_by_time(const database& db,
+                                   const schedule_query& what) {
+  schedule_page page;
+  auto walk = db.walk_schedule(
+    state_key(state_row::by_time, what.shard, what.channel + 1));
+  for (walk.seek(time_key(what.shard, what.channel, what.from)); walk.valid();
+       walk.next()) {
+    auto x = decode_scheduled(walk.key(), walk.value());
+    if (!x)
+      return x.error();
+    page.take(what, std::move(*x));
+    // Many removed rows may follow the last event.
+    if (page.next || page.events.size() >= what.total)
+      return page;
+  }
+  if (auto ok = walk.status(); !ok)
+    return ok.error();
+  return page;
+}
+
+using maybe_scheduled = result<std::optional<scheduled_event>>;
+
+maybe_scheduled read_by_hash(const database& db, const schedule_query& what,
+                             const event_hash& hash) {
+  auto body = body_of_row(
+    db.get(schedule_family, hash_key(what.shard, what.channel, hash)));
+  if (!body)
+    return body.error();
+  if (!*body)
+    return std::nullopt;
+  byte_reader in{**body};
+  return scheduled_event{take_due_key(in), hash};
+}
+
+/// Finds an event that differs from a published one only in its lineage.
+maybe_scheduled read_relative(const database& db, const schedule_query& what,
+                              event_hash hash) {
+  auto first = hash_key(what.shard, what.channel, hash);
+  first.resize(first.size() - hash.size() + id_hash_bytes);
+  auto walk = db.walk_schedule(first + std::string(hash.size(), '\xff'));
+  walk.seek(first);
+  if (auto ok = walk.status(); !ok)
+    return ok.error();
+  if (!walk.valid() || walk.key().size() < hash.size())
+    return std::nullopt;
+  walk.key()
+    .substr(walk.key().size() - hash.size())
+    .copy(hash.data(), hash.size());
+  return read_by_hash(db, what, hash);
+}
+
+maybe_scheduled read_by_id(const database& db, const schedule_query& what,
+                           const event_hash& hash) {
+  auto found = read_by_hash(db, what, hash);
+  if (found && !*found)
+    found = read_relative(db, what, hash);
+  if (!found || !*found)
+    return found;
+  auto key = time_key(what.shard, what.channel, (*found)->key);
+  auto value = db.get(schedule_family, key);
+  if (!value)
+    return value.error();
+  auto event = decode_scheduled(key, value->value_or(""));
+  if (!event)
+    return event.error();
+  return std::move(*event);
+}
+
+} // namespace
+
+void apply_to(schedule_totals& totals, schedule_events& x, raft_index index) {
+  uint32_t item = 0;
+  for (auto& event : x.events) {
+    event.key = {event.key.due_ms, index.value, item++};
+    if (totals.count++ == 0 || event.key < totals.floor)
+      totals.floor = event.key;
+    totals.bytes += scheduled_bytes(event.record.size());
+    totals.version = index;
+  }
+}
+
+void apply_to(schedule_totals& totals, const unschedule_events& x,
+              raft_index index) {
+  for (const auto& event : x.events)
+    totals.bytes -= std::min(totals.bytes, event.bytes);
+  totals.count -= std::min<uint64_t>(totals.count, x.events.size());
+  totals.floor = x.floor;
+  totals.version = index;
+  if (totals.count == 0)
+    totals = {};
+}
+
+void schedule_rows::put(const scheduled_event& x) const {
+  std::string body{x.hash.data(), x.hash.size()};
+  rows.push_back({row_change::kind::put, schedule_family,
+                  time_key(shard, channel, x.key), seal_row(body += x.record)});
+  body.clear();
+  put_due_key(body, x.key);
+  rows.push_back({row_change::kind::put, schedule_family,
+                  hash_key(shard, channel, x.hash), seal_row(body)});
+}
+
+void schedule_rows::remove(const unschedule_events::item& x) const {
+  for (auto&& key :
+       {time_key(shard, channel, x.key), hash_key(shard, channel, x.hash)})
+    rows.push_back({row_change::kind::remove, schedule_family, key, {}});
+}
+
+void schedule_rows::put(const schedule_totals& x) const {
+  auto key = state_key(state_row::schedule, shard, channel);
+  if (x.count == 0)
+    return rows.push_back(remove_row(std::move(key)));
+  std::string body;
+  put_varint(body, x.version.value);
+  put_varint(body, x.count);
+  put_varint(body, x.bytes);
+  put_due_key(body, x.floor);
+  rows.push_back(put_row(std::move(key), body));
+}
+
+void schedule_rows::remove_all() const {
+  put(schedule_totals{});
+  for (auto kind : {state_row::by_hash, state_row::by_time})
+    rows.push_back({row_change::kind::remove_range, schedule_family,
+                    state_key(kind, shard, channel),
+                    state_key(kind, shard, channel + 1)});
+}
+
+schedule_totals decode_totals(byte_reader in) {
+  return {raft_index{in.varint()}, in.varint(), in.varint(), take_due_key(in)};
+}
+
+result<scheduled_event> decode_scheduled(std::string_view key,
+                                         std::string_view value) {
+  auto body = open_row(value);
+  if (!body)
+    return body.error();
+  byte_reader parts{key};
+  parts.take(state_key_prefix_bytes + channel_id_bytes);
+  scheduled_event x{{static_cast<int64_t>(parts.big_endian<uint64_t>()),
+                     parts.big_endian<uint64_t>(),
+                     parts.big_endian<uint32_t>()}};
+  if (!parts.at_end() || body->size() <= x.hash.size())
+    return failure{ec::corrupt_record, "row of a waiting event: bad length"};
+  x.record = body->substr(body->copy(x.hash.data(), x.hash.size()));
+  return x;
+}
+
+channel_id channel_of_key(std::string_view key) {
+  byte_reader in{key};
+  in.take(state_key_prefix_bytes);
+  return channel_id{in.big_endian<uint32_t>()};
+}
+
+result<schedule_page> read_schedule(const database& db,
+                                    const schedule_query& what) {
+  if (what.what == schedule_query::kind::page)
+    return read_by_time(db, what);
+  schedule_page page;
+  for (const auto& hash : what.hashes) {
+    auto found = what.what == schedule_query::kind::by_hash
+                   ? read_by_hash(db, what, hash)
+                   : read_by_id(db, what, hash);
+    if (!found)
+      return found.error();
+    if (*found)
+      page.events.push_back(std::move(**found));
+  }
+  return page;
+}
+
+} // namespace eventd::storage

@@ -1,0 +1,155 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/eventctl/commands.hpp"
+
+#include <iostream>
+#include <memory>
+
+#include "runtime/net/clock.hpp"
+#include "storage/model/calendar.hpp"
+#include "tools/client/problem.hpp"
+#include "tools/eventctl/fetch.hpp"
+#include "tools/eventctl/table.hpp"
+#include "tools/eventctl/yaml_text.hpp"
+
+namespace eventd::eventctl {
+
+namespace {
+
+namespace json = boost::json;
+using tools::exit_code;
+
+/// The most that the server puts on one page.
+constexpr int64_t scheduled_page_max = 10'000;
+
+struct scheduled_options {
+  std::string channel;
+  std::string id;
+  std::string source = "/eventctl";
+  std::optional<int64_t> limit;
+};
+
+result<json::value> fetch_scheduled(tools::http_client& server,
+                                    const std::string& path, int64_t limit) {
+  json::array items;
+  for (std::string from;;) {
+    auto left = limit - static_cast<int64_t>(items.size());
+    auto page = fetch(
+      server,
+      path
+        + tools::query_of(
+          {{"limit", std::to_string(std::min(left, scheduled_page_max))},
+           {"from", from}}));
+    if (!page)
+      return page;
+    if (!page->is_object())
+      return failure{ec::internal, "the server's answer is not an object"};
+    const auto& more = array_at(*page, {"items"});
+    items.insert(items.end(), more.begin(), more.end());
+    from = text_at(*page, {"next", "from"});
+    if (from.empty() || more.empty() || std::ssize(items) >= limit) {
+      page->get_object()["items"] = std::move(items);
+      return page;
+    }
+  }
+}
+
+void print_scheduled(const json::value& list, const std::string& channel) {
+  std::vector<table_row> rows{{"DELIVER AT", "DUE", "ID", "SOURCE", "TYPE"}};
+  for (const auto& x : array_at(list, {"items"})) {
+    auto at = text_at(x, {"deliverAt"});
+    auto left_ms = parse_rfc3339(at).value_or(0) - runtime::wall_ms();
+    rows.push_back(
+      {at,
+       left_ms >= 0 ? "in " + short_age(left_ms) : short_age(-left_ms) + " ago",
+       text_at(x, {"id"}), text_at(x, {"source"}), text_at(x, {"type"})});
+  }
+  if (rows.size() == 1)
+    std::cerr << "no events wait for " << channel << '\n';
+  else
+    std::cout << to_text(rows, false);
+  if (find_at(list, {"next"}) != nullptr)
+    std::cerr << text_at(list, {"total"}) << " events wait; raise --limit to "
+              << "see more\n";
+}
+
+result<json::value> cancel_one(tools::http_client& server,
+                               const std::string& path,
+                               const scheduled_options& x) {
+  // A second attempt would not find what the first has cancelled.
+  auto answer = server.call(
+    {.method = "DELETE",
+     .target = path + tools::query_of({{"id", x.id}, {"source", x.source}}),
+     .is_once = true});
+  return answer ? parse_answer(answer->body) : answer.error();
+}
+
+exit_code run_scheduled(const globals& shared, const scheduled_options& x,
+                        bool cancels) {
+  if (shared.output == "name")
+    return tools::report({ec::invalid_config, "-o name works only with get"});
+  auto channel = tools::parse_channel(x.channel);
+  if (!channel)
+    return tools::report(channel.error());
+  auto server = client_of(shared);
+  if (!server)
+    return tools::report(server.error());
+  auto path = channel->events_path();
+  path.replace(path.rfind('/'), path.npos, "/scheduled");
+  auto said = cancels ? cancel_one(*server, path, x)
+                      : fetch_scheduled(*server, path,
+                                        x.limit.value_or(scheduled_page_max));
+  if (!said)
+    return tools::report(said.error());
+  if (shared.output == "json")
+    std::cout << to_pretty_json(*said);
+  else if (shared.output == "yaml")
+    std::cout << to_yaml(*said);
+  else if (cancels)
+    std::cout << tools::printable("cancelled " + x.id + ", which was due at "
+                                  + text_at(*said, {"deliverAt"}))
+              << '\n';
+  else
+    print_scheduled(*said, channel->text());
+  return exit_code::ok;
+}
+
+tools::command add_scheduled_verb(tools::command parent, const globals& shared,
+                                  const std::shared_ptr<scheduled_options>& x,
+                                  const std::string& verb,
+                                  const std::string& about) {
+  auto command = parent.add_subcommand(verb, about);
+  command
+    .add_option("CHANNEL", &x->channel,
+                "NAMESPACE/NAME or NAMESPACE/brokers/NAME")
+    .required();
+  command.runs([&shared, x, cancels = verb == "cancel"] {
+    return run_scheduled(shared, *x, cancels);
+  });
+  return command;
+}
+
+} // namespace
+
+void add_scheduled(tools::command app, const globals& shared) {
+  auto parent = app.add_subcommand(
+    "scheduled", "List or cancel the events that wait for their time");
+  parent.require_subcommand();
+  parent.footer("Examples:\n  eventctl scheduled list shop/reminders\n"
+                "  eventctl scheduled cancel shop/reminders --id remind-7 "
+                "--source /shop\n\n"
+                "cancel ends with 4 if it is too late, and with 3 if there is "
+                "no such event.");
+  auto x = std::make_shared<scheduled_options>();
+  add_scheduled_verb(parent, shared, x, "list", "List them, the earliest first")
+    .add_option("--limit", &x->limit, "At most so many; default: 10000")
+    .between(1, INT64_MAX);
+  auto cancel = add_scheduled_verb(parent, shared, x, "cancel",
+                                   "Cancel one, so that it never enters");
+  cancel.add_option("--id", &x->id, "Id of the event").required();
+  cancel.add_option("--source", &x->source, "Source of the event")
+    .show_default();
+}
+
+} // namespace eventd::eventctl
