@@ -89,6 +89,14 @@ func TestBadInputIsRefused(t *testing.T) {
 	}
 }
 
+func TestATimeThatIsNotSetOrNegativeIsRefused(t *testing.T) {
+	c, _ := New(Config{URLs: []string{"127.0.0.1:1"}})
+	_, err := c.PublishAt(context.Background(), "n/c", time.Time{})
+	same(t, err, error(invalid("the time of PublishAt is not set")))
+	_, err = c.PublishAfter(context.Background(), "n/c", -time.Second)
+	same(t, err, error(invalid("the delay -1s is negative")))
+}
+
 func TestAnUnfinishedBlockIsDropped(t *testing.T) {
 	var ids []string
 	in := strings.NewReader("id: 1\ndata: a\n\n:\n\nid: 2\ndata: b\n")

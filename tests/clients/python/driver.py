@@ -10,26 +10,14 @@ import signal
 import sys
 import threading
 import traceback
-from dataclasses import dataclass
 
 import eventd
+from driving import Work, answer_of, call_of, client_of, ms, publish_of
 
-config = json.loads(sys.argv[1])
-client = eventd.Client(config["urls"], namespace=config["namespace"],
-                       token_file=config.get("tokenFile"),
-                       ca=config.get("caFile"))
+client = client_of(eventd.Client)
 output = threading.Lock()
 released = threading.Event()
 joined = queue.SimpleQueue()
-
-
-@dataclass
-class Work:
-    key: str
-    crash: bool = False
-    hold: bool = False
-    hang: bool = False
-    fail: bool = False
 
 
 def say(**fields):
@@ -70,15 +58,20 @@ def join(command):
 
 
 def publish(command):
-    client.publish(command["channel"], eventd.Event(
-        "work", command["data"], id=command["key"], source="/driver"))
+    return ms(publish_of(client, command).deliver_at)
+
+
+def scheduled(command):
+    return [[x.id, ms(x.deliver_at)]
+            for x in client.scheduled(command["channel"])]
+
+
+def cancel(command):
+    return client.cancel(command["channel"], command["key"], source="/driver")
 
 
 def call(command):
-    return {"data": client.call(
-        command["group"], command["method"], command.get("data"),
-        member=command.get("member"), holder=command.get("holder", False),
-        timeout=command["timeoutMs"] / 1000)}
+    return call_of(client, command)
 
 
 def release(command):
@@ -86,14 +79,10 @@ def release(command):
 
 
 def answer(command):
-    operation = {x.__name__: x for x in (join, publish, call, release)}
     try:
-        fields = operation[command["op"]](command) or {}
-    except eventd.HandlerError as error:
-        fields = dict(error=error.type, code=error.code, message=error.message)
+        say(id=command["id"], data=globals()[command["op"]](command))
     except eventd.Error as error:
-        fields = dict(error=error.type, message=error.detail)
-    say(id=command["id"], **fields)
+        say(id=command["id"], **answer_of(error))
 
 
 def end(code):

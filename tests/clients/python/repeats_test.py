@@ -3,6 +3,7 @@
 
 """What the Python client repeats. These servers fail in a chosen way."""
 
+import contextlib
 import json
 import logging
 import socket
@@ -48,6 +49,9 @@ class Scripted(BaseHTTPRequestHandler):
             self.send_header("Location", "/elsewhere")
             self.end_headers()
             self.wfile.write(body)
+        elif value:
+            with contextlib.suppress(ConnectionError):
+                self.wfile.write(value)
 
     def log_message(self, *_):
         pass
@@ -106,6 +110,24 @@ class Repeats(unittest.TestCase):
                               (True, eventd.OutcomeUnknown)]:
             with self.assertRaises(kind):
                 Client(self.port(listens)).publish("c", Event("a"), timeout=0.5)
+
+    def test_an_answer_is_read_however_it_is_framed(self):
+        head = b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n"
+        chunked = head + b"Transfer-Encoding: chunked\r\n\r\n"
+        for answer in [
+            head + b"\r\n123",
+            b"HTTP/1.1 100 Continue\r\n\r\n" + head + b"\r\n123",
+            chunked + b"1;a=b\r\n1\r\n2\r\n23\r\n0\r\nA: b\r\n\r\n",
+        ]:
+            self.assertEqual(self.serve((0, answer))[0].call("g", "m"), 123)
+        for answer in [
+            b"SSH-2.0\r\n\r\n", head + b"A: b\r\n" * 30_000,
+            head + b"Content-Length: 4\r\n\r\n123",
+            head + b"Content-Length: -1\r\n\r\n123",
+            chunked + b"3\r\n123\r\n", chunked + b"1\r\n123\r\n0\r\n\r\n",
+        ]:
+            with self.assertRaises(eventd.OutcomeUnknown):
+                self.serve((0, answer))[0].call("g", "m")
 
     def test_a_drain_that_fails_in_a_batch_is_repeated(self):
         acked = {"op": "acked"}

@@ -8,14 +8,17 @@ import json
 import tempfile
 import unittest
 from dataclasses import dataclass, field
-from datetime import datetime, timezone
+from datetime import date, datetime, time, timedelta, timezone
+from decimal import Decimal
 from pathlib import Path
-from typing import Literal
+from typing import Literal, NamedTuple, NotRequired, TypedDict
+from uuid import UUID
 
 import eventd
-from eventd import Client, Event
+from eventd import Client, Event, aio, testing
 
 NOON = datetime(2026, 3, 1, 12, tzinfo=timezone.utc)
+ID = UUID(int=7)
 
 
 class Colour(enum.Enum):
@@ -27,6 +30,16 @@ class Tree:
     size: int
     colour: Colour | None = None
     parts: list["Tree"] = field(default_factory=list)
+
+
+class Point(NamedTuple):
+    x: int
+    y: int = 0
+
+
+class Order(TypedDict):
+    id: UUID
+    note: "NotRequired[str]"
 
 
 class OldSdkEvent:
@@ -54,8 +67,26 @@ class Values(unittest.TestCase):
             ("AP8=", bytes, b"\0\xff"),
             (None, int | None, None),
             ("b", Literal["a", "b"], "b"),
+            (0.1, Decimal, Decimal("0.1")),
+            ([1], Point, Point(1, 0)),
+            ({"id": str(ID), "new": 2}, Order, {"id": ID}),
         ]:
             self.assertEqual(repr(Event("a", data).data_as(kind)), repr(wanted))
+
+    def test_a_value_is_the_same_after_it_was_json(self):
+        for value, kind, sent in [
+            (ID, UUID, str(ID)),
+            (Decimal("0.10"), Decimal, "0.10"),
+            (date(2026, 3, 1), date, "2026-03-01"),
+            (time(9, 30), time, "09:30:00"),
+            ((1, "a"), tuple[int, str], [1, "a"]),
+            ((ID,) * 2, tuple[UUID, ...], [str(ID)] * 2),
+            ({"id": ID, "note": "a"}, Order, {"id": str(ID), "note": "a"}),
+            ({ID: Point(1, 2)}, dict[UUID, Point], {str(ID): [1, 2]}),
+            ({3: NOON}, dict[int, datetime], {"3": NOON.isoformat()}),
+        ]:
+            self.assertEqual(testing.call(lambda x: x, value).data, sent)
+            self.assertEqual(repr(Event("a", sent).data_as(kind)), repr(value))
 
     def test_data_that_does_not_fit_is_refused_with_its_path(self):
         for data, kind, text in [
@@ -65,6 +96,13 @@ class Values(unittest.TestCase):
             ({"size": 1, "colour": "x"}, Tree, "colour: 'x' is not a valid"),
             (10 ** 400, float, "too large"),
             (True, Literal[1], "must be one of"),
+            ({}, Order, "data.id is missing"),
+            ({"id": "x"}, Order, "data.id: badly formed"),
+            ("NaN", Decimal, "'NaN' is not a decimal number"),
+            (True, Decimal, "must be str, not bool"),
+            ("2026-03-01T12:00:00Z", date, "Invalid isoformat"),
+            ([1, 2, 3], tuple[int, int], "must have 2 items, not 3"),
+            ({"x": 1}, dict[int, int], "the key 'x' of data"),
         ]:
             with self.assertRaisesRegex(eventd.Failure, text) as caught:
                 Event("a", data).data_as(kind)
@@ -72,12 +110,12 @@ class Values(unittest.TestCase):
 
     def test_an_event_goes_to_each_sdk_and_back(self):
         event = Event("a", b"\xff", time=NOON, extensions={"zone": "b"})
-        for kind, time in (OldSdkEvent, NOON.isoformat()), (NewSdkEvent, NOON):
+        for kind, when in (OldSdkEvent, NOON.isoformat()), (NewSdkEvent, NOON):
             made = event.to_sdk(kind)
             self.assertEqual(made.get_data(), b"\xff")
             self.assertEqual(made.get_attributes(), {
                 "specversion": "1.0", "type": "a", "source": event.source,
-                "id": event.id, "time": time, "zone": "b"})
+                "id": event.id, "time": when, "zone": "b"})
             self.assertEqual(Event.from_sdk(made), event)
 
     def test_a_leap_second_is_passed_on(self):
@@ -93,6 +131,12 @@ class Mistakes(unittest.TestCase):
         def later(event):
             yield
 
+        def takes_set(data: set):
+            pass
+
+        def publish(**when):
+            client.publish("c", Event("a"), **when)
+
         for text, mistake in {
             "not a URL": lambda: Client("ftp://localhost:8080"),
             "retry_after": lambda: eventd.Failure("a", "b", 429, float("inf")),
@@ -103,7 +147,17 @@ class Mistakes(unittest.TestCase):
             "NAMESPACE/NAME": lambda: client.members("a/b/c"),
             "not a name": lambda: client.members("a/.."),
             "eventd.Event": lambda: client.publish("c", {"type": "a"}),
-            "as JSON": lambda: client.publish("c", Event("a", {1})),
+            "data.tags: a set cannot be sent as JSON":
+                lambda: client.publish("c", Event("a", {"tags": {1}})),
+            "Decimal NaN": lambda: client.call("g", "m", Decimal("NaN")),
+            "has no zone": lambda: publish(at=datetime(2030, 1, 1)),
+            "must be a datetime": lambda: publish(at="tomorrow"),
+            "not -1 day": lambda: publish(delay=timedelta(-1)),
+            "not nan": lambda: publish(delay=float("nan")),
+            "`delay`, not both": lambda: publish(at=NOON, delay=1),
+            "cannot be read as": lambda: member.on_event(takes_set),
+            "async def": lambda: aio.Client("127.0.0.1:1").member("g").on_event(
+                lambda: 0),
             "no zone": lambda: client.follow("c", start=datetime(2026, 1, 1)),
             "position": lambda: client.follow("c", recover="1:2\r\n"),
             "timeout must": lambda: client.call("g", "m", timeout=5000),

@@ -18,6 +18,10 @@ import { newFolder } from '../support/secured.mjs';
 const folder = join(root, 'tests/clients');
 const python = join(root, 'tools/client-python');
 const js = [process.execPath, join(folder, 'js/driver.mjs')];
+const inPython = (file) => async () => ({
+  command: ['/usr/bin/python3', '-B', join(folder, 'python', file)],
+  env: { PYTHONPATH: python },
+});
 
 /** For each client, a function that gets an empty folder and returns how to start it. */
 const builders = {
@@ -26,10 +30,8 @@ const builders = {
     await go(join(folder, 'go'), ['build', '-o', program, '.']);
     return { command: [program] };
   },
-  'python': async () => ({
-    command: ['/usr/bin/python3', '-B', join(folder, 'python/driver.py')],
-    env: { PYTHONPATH: python },
-  }),
+  'python': inPython('driver.py'),
+  'python-aio': inPython('aio_driver.py'),
   'js': async () => ({ command: js, hasSession: true }),
   'js-poll': async () => ({ command: js, config: { poll: true } }),
   // It has no driver of its own: see `ShellWorker`.

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 
 import { CloudEvent, HTTP } from 'cloudevents';
 
-import { startClient } from '../support/client_tools.mjs';
+import { startClient, startProxy } from '../support/client_tools.mjs';
 import { has } from '../support/inbox.mjs';
 import { channelRef, events, onOneNode } from '../support/scene.mjs';
 
@@ -75,4 +75,27 @@ for (const [how, poll] of [['a WebSocket', false], ['HTTP', true]]) {
 it('a will can be an event of the SDK', async (at) => {
   const will = { channel: 'c', event: sdk({ data: Buffer.alloc(0) }) };
   await startClient(at.t, at.node.url).join(at.group, { will }).ready;
+});
+
+it('a time that is not clear is refused with its cause', async (at) => {
+  const client = startClient(at.t, at.node.url);
+  for (const [when, message] of [
+    [{ deliverAt: '2030-01-01T10:00:00' }, /with a zone/],
+    [{ deliverAt: 'day 1 10:00Z' }, /valid time/],
+    [{ deliverAt: new Date(NaN) }, /valid time/],
+    [{ delayMs: -1 }, /not negative/],
+    [{ delayMs: NaN }, /must be a number/],
+    [{ deliverAt: time, delayMs: 1 }, /not both/],
+  ])
+    await assert.rejects(client.publish(at.channel, { type: 't' }, when), { name: 'TypeError', message });
+});
+
+it('a cancel that gets no answer ends with its timeout, its signal or its client', async (at) => {
+  const proxy = await startProxy(at.t, at.node);
+  proxy.cut();
+  const client = startClient(at.t, proxy.url, { poll: true });
+  const cancel = (options) => client.cancel(at.channel, { id: 'a' }, options);
+  await assert.rejects(cancel({ timeoutMs: 100 }), { type: /^(outcome-unknown|unreachable)$/ });
+  await assert.rejects(cancel({ signal: AbortSignal.timeout(50) }), { name: 'TimeoutError' });
+  await Promise.all([assert.rejects(cancel(), { type: 'closed' }), client.close()]);
 });

@@ -37,7 +37,7 @@ async function drain(child) {
   has(await inTime(once(child, 'close'), 'the drain'), [0, null]);
 }
 
-for (const name of ['values', 'repeats', 'takes', 'node']) {
+for (const name of ['values', 'repeats', 'takes', 'node', 'aio', 'testing']) {
   it(`${name}_test.py passes`, async (t, node) => {
     const { stderr } = await finish(node.url,
       '-m', 'unittest', 'discover', '-s', 'tests/clients/python', '-p', `${name}_test.py`);
@@ -179,6 +179,28 @@ member.run()`);
   await drain(child);
 });
 
+it('in asyncio, a signal drains all members, and a second one leaves at once', async (t, node) => {
+  const at = new Scene(t, node, 'aio-signals');
+  const child = start(t, node.url, '-c', `import asyncio, eventd.aio, signal
+async def work():
+    print("began")
+    await asyncio.sleep(600)
+async def main():
+    before = signal.getsignal(signal.SIGINT)
+    members = [eventd.aio.Client().member("${at.group}", x) for x in "ab"]
+    members[0].method("")(work)
+    await asyncio.gather(*(x.run(signals=True) for x in members))
+    assert signal.getsignal(signal.SIGINT) == before
+asyncio.run(main())`);
+  await until(() => at.members(), { members: { length: 2 } });
+  const call = at.call('members/a/call');
+  await child.says('began');
+  child.kill('SIGINT');
+  await until(() => at.members(), { members: [{ id: 'a', draining: true }] });
+  await drain(child);
+  has(await call, { status: 502, body: { code: 'gone' } });
+});
+
 it('TLS needs the right authority and a token, also from a kubeconfig', async (t) => {
   const at = await startSecured(t, [], 'secure');
   await at.createChannel();
@@ -197,6 +219,13 @@ with client.follow("c") as events:
   const [ca, token] = [`ca="${file('ca.crt')}"`, `token_file="${file('admin.token')}"`];
   has(await use(`Client.from_kubeconfig("${config}")`), { stdout: 'it works\n' });
   has(await own(`${ca}, ${token}`), { stdout: 'it works\n' });
+  has(await finish(url, '-c', `import asyncio, eventd.aio
+async def main():
+    async with eventd.aio.Client.from_kubeconfig("${config}") as client:
+        events = await client.follow("c")
+        await client.publish("c", eventd.Event("a", "x" * 900_000))
+        print(len((await anext(events)).data))
+asyncio.run(main())`), { stdout: '900000\n', stderr: '' });
   await assert.rejects(own(token), { stderr: /Unreachable: .*CERTIFICATE_VERIFY_FAILED/ });
   await assert.rejects(own(`${ca}, token="wrong"`), { stderr: /\[unauthorized\]\n$/ });
 });

@@ -12,6 +12,7 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { buildDrivers } from './drivers.mjs';
+import { answersAreLost, eventsWait } from './later.mjs';
 import { Trial, leaseMs } from './trial.mjs';
 import { settled, startCluster } from '../support/cluster.mjs';
 import { freePort, launch, soakOnly } from '../support/fixture.mjs';
@@ -278,6 +279,8 @@ const scenarios = [
   ['a deadline passes', oneNode, deadlinePasses],
   ['a handler throws', oneNode, handlerThrows],
   ['a busy worker drains on SIGTERM', oneNode, workerDrains],
+  ['events for later wait, and are listed and cancelled', oneNode, eventsWait],
+  ['events for later meet a lost answer and an older node', oneNode, answersAreLost],
 ];
 
 /** `together(action)` runs the action once, when all clients that are still running have called it. */

@@ -47,8 +47,8 @@ export class Trial {
     this.joined = await this.join(this.worker = this.newDriver(), 'w1');
   }
 
-  newDriver(Kind = this.program.Worker ?? Driver) {
-    this.drivers.push(new Kind(this.at.t, this.program, this.#settings));
+  newDriver(Kind = this.program.Worker ?? Driver, settings = {}) {
+    this.drivers.push(new Kind(this.at.t, this.program, { ...this.#settings, ...settings }));
     return this.drivers.at(-1);
   }
 

@@ -27,7 +27,7 @@ export function whenOf({ deliverAt, delayMs } = {}) {
     return {};
   // Date would read a time without a zone as a local one.
   const ms = typeof deliverAt === 'string'
-    && !/:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/i.test(deliverAt)
+    && !/^[-\d]{10}[T ][\d:.]+(Z|[+-]\d\d:\d\d)$/i.test(deliverAt)
     ? NaN : new Date(deliverAt ?? NaN).getTime();
   if (Number.isNaN(ms))
     throw new TypeError('deliverAt must be a valid time with a zone');

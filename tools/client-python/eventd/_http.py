@@ -85,7 +85,9 @@ class Link:
     async def send(self, data: bytes) -> None:
         assert self._socket
         if self._tls:
-            self._tls.write(data)
+            rest = memoryview(data)
+            while rest:
+                rest = rest[self._tls.write(rest):]
             data = self._outgoing.read()
         await self._runtime.send(self._socket, data, self.timeout)
 

@@ -1,0 +1,99 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The scenarios about events for later. scenarios.test.mjs runs them.
+
+import { once } from 'node:events';
+import { buffer } from 'node:stream/consumers';
+
+import { Driver } from './drivers.mjs';
+import { patientServer } from '../support/fixture.mjs';
+import { has, pluck, range } from '../support/inbox.mjs';
+import { events } from '../support/scene.mjs';
+
+const dayMs = 86_400_000;
+const fine = { error: undefined };
+
+/** The commands of a driver, for the channel `c`. */
+const commandsOf = (driver) => ({
+  publish: (key, when) => driver.ask('publish', { channel: 'c', key, data: { key }, ...when }),
+  list: async () => has(await driver.ask('scheduled', { channel: 'c' }), fine).data,
+  cancel: (key, channel = 'c') => driver.ask('cancel', { channel, key }),
+});
+
+export async function eventsWait(trial, [node]) {
+  await trial.start({ urls: [node.url] });
+  const { at, worker } = trial;
+  const { publish, list, cancel } = commandsOf(trial.caller);
+  has(await list(), []);
+  const odd = 'a b+c&d=%/ü';
+  const tomorrow = Date.now() + dayMs;
+  const inBerlin = new Date(tomorrow + 3_600_000).toISOString().replace('Z', '+01:00');
+  has(await publish(odd, { deliverAt: inBerlin }), { data: tomorrow });
+  // The event waits already, so these store nothing.
+  has(await publish(odd, { delayMs: 1 }), { data: tomorrow });
+  has(await publish(odd), fine);
+
+  const began = Date.now();
+  const soon = has(await publish('soon', { delayMs: 250 }), { data: (x) => x >= began + 250 });
+  has(await publish('past', { deliverAt: '2020-01-01T00:00:00Z' }), fine);
+  await worker.next({ done: 'soon' });
+  has(Date.now(), (x) => x >= soon.data);
+  await worker.next({ done: 'past' });
+  has(await cancel('soon'), { data: false });
+
+  // One more than a page has.
+  has(await at.http('POST', `/${at.channel}`, events(1000),
+    { 'content-type': 'application/cloudevents-batch+json', 'eventd-delay': 'PT48H' }), { status: 202 });
+  has(await list(), [[odd, tomorrow], ...range(1000).map((n) => [`${n}`, (x) => x > tomorrow])]);
+  has(await cancel(odd), { data: true });
+  has(await cancel(odd), { data: false });
+  has(await cancel(odd, 'none'), { error: 'not_found' });
+  has(await publish('never', { delayMs: 11 * 366 * dayMs }), { error: 'invalid_request' });
+  has(pluck(await at.get('channels/c/events'), 'id').sort(), ['past', 'soon']);
+}
+
+/** It drops the headers for later, as an older node does, and the answer to each first cancel. */
+async function startFaultyProxy(t, node) {
+  const seen = new Set();
+  const server = patientServer(async (request, response) => {
+    const { method, url } = request;
+    try {
+      const answer = await fetch(node.url + url, {
+        method, headers: { 'content-type': request.headers['content-type'] ?? '' },
+        body: method === 'POST' ? await buffer(request) : undefined,
+      });
+      if (method === 'DELETE' && !seen.has(url) && seen.add(url))
+        throw new Error('the answer is lost');
+      response.writeHead(answer.status, Object.fromEntries(answer.headers)).end(await answer.text());
+    } catch {
+      response.destroy();
+    }
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => {
+    server.close();
+    server.closeAllConnections();
+  });
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+export async function answersAreLost(trial, [node]) {
+  await trial.start({ urls: [node.url] });
+  const direct = commandsOf(trial.caller);
+  const faulty = commandsOf(
+    trial.newDriver(Driver, { urls: [await startFaultyProxy(trial.at.t, node)] }));
+  has(await direct.publish('waits', { delayMs: dayMs }), fine);
+  has(await faulty.cancel('waits'), { data: true });
+  has(await direct.list(), []);
+  has(await faulty.cancel(await trial.publish()), { data: false });
+  // On a WebSocket, an older node refuses the fields.
+  if (trial.program.hasSession)
+    return;
+  has(await faulty.publish('past', { deliverAt: '2020-01-01T00:00:00Z' }), fine);
+  const deliverAt = new Date(Date.now() + dayMs).toISOString();
+  for (const [key, when] of [['delay', { delayMs: dayMs }], ['time', { deliverAt }]]) {
+    has(await faulty.publish(key, when), { error: 'not_scheduled', message: /delivered now.*too old/ });
+    await trial.worker.next({ done: key });
+  }
+}
