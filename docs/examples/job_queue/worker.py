@@ -16,8 +16,7 @@ worker = eventd.Client().member("demo/workers", parallel=4)
 
 
 @worker.on_event
-def work(event: eventd.Event) -> None:
-    job = event.data_as(Job)
+def work(job: Job) -> None:
     time.sleep(0.1)  # The work.
     print(f"{worker.id} has finished job {job.n}\n", end="", flush=True)
 

@@ -1,0 +1,38 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Runs the commands of two pages, and compares what they print with the page.
+// examples.test.mjs has the workers of the job queue.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+
+import { play, startShell } from '../../kubectl/session.mjs';
+import { stepsOfPage } from '../../kubectl/steps.mjs';
+import { eventctl, root } from '../support/client_tools.mjs';
+import { launch } from '../support/fixture.mjs';
+
+const read = (page) => readFileSync(join(root, 'docs', page), 'utf8');
+
+async function playPage(t, { url }, text, env) {
+  const shell = await startShell(t, { kubectl: 'current', url, env: {
+    EVENTD_TOKEN_FILE: '', EVENTD_CA: '', PYTHONDONTWRITEBYTECODE: '1', ...env } });
+  assert.equal(await shell.run(`cd '${root}'`), '');
+  const steps = stepsOfPage(text);
+  assert.ok(steps.length > 1);
+  await play(t, shell, steps);
+}
+
+test('the tutorial of the job queue ends with a job for tomorrow', async (t) => {
+  const node = await launch(t);
+  await eventctl(node, 'apply', '-f', 'docs/examples/job_queue/queue.yaml');
+  const [section] = read('tutorial/job-queue.md').match(/## Add a job for tomorrow.*?\n## /s);
+  await playPage(t, node, section.replace(/\d{4}-\d\d-\d\d [\d:.]+/, '...'));
+});
+
+test('a worker runs inside an asyncio program', async (t) => {
+  await playPage(t, await launch(t), read('how-to/asyncio.md').replace(/^400 .*/m, '...\n$&'),
+    { PYTHONPATH: join(root, 'tools/client-python') });
+});
