@@ -80,6 +80,11 @@ func segment(name string) (string, error) {
 	return url.PathEscape(name), nil
 }
 
+// encoded writes a space as %20, because eventd reads + as a plus sign.
+func encoded(query url.Values) string {
+	return strings.ReplaceAll(query.Encode(), "+", "%20")
+}
+
 // locate splits the name of a channel or group into the segments of its path.
 func (c *Client) locate(
 	name, kind string,

@@ -108,9 +108,7 @@ func (f *follower) place() (path, lastID string) {
 	if f.Partition != nil {
 		query.Set("partition", strconv.Itoa(*f.Partition))
 	}
-	// A space as %20, so that it cannot be taken for the + of a time zone.
-	text := strings.ReplaceAll(query.Encode(), "+", "%20")
-	return f.path + text, string(f.After)
+	return f.path + encoded(query), string(f.After)
 }
 
 func (f *follower) take(b block) error {

@@ -96,10 +96,10 @@ func (c *Client) Scheduled(
 		for name, value := range page.Next {
 			next.Set(name, value)
 		}
-		if query == "?"+next.Encode() {
+		if query == "?"+encoded(next) {
 			return badAnswer(errors.New("the next page is the same"))
 		}
-		query = "?" + next.Encode()
+		query = "?" + encoded(next)
 	}
 }
 
@@ -116,7 +116,7 @@ func (c *Client) Cancel(
 	setDefault(&source, sourceDefault)
 	query := url.Values{"id": {id}, "source": {source}}
 	a, err := c.do(ctx, time.Minute,
-		request{method: "DELETE", path: path + "/scheduled?" + query.Encode()})
+		request{method: "DELETE", path: path + "/scheduled?" + encoded(query)})
 	var problem struct{ Field string }
 	if status := statusOf(err); (status == 404 || status == 409) &&
 		a.decode(&problem) == nil && problem.Field == "id" {
