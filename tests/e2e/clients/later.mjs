@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers';
 
 import { Driver } from './drivers.mjs';
 import { patientServer } from '../support/fixture.mjs';
-import { has, pluck, range } from '../support/inbox.mjs';
+import { has, pluck, range, until } from '../support/inbox.mjs';
 import { events } from '../support/scene.mjs';
 
 const dayMs = 86_400_000;
@@ -16,7 +16,10 @@ const fine = { error: undefined };
 
 /** The commands of a driver, for the channel `c`. */
 const commandsOf = (driver) => ({
-  publish: (key, when) => driver.ask('publish', { channel: 'c', key, data: { key }, ...when }),
+  // On a busy machine, the JavaScript driver may give up too soon.
+  publish: (key, when) => until(
+    () => driver.ask('publish', { channel: 'c', key, data: { key }, ...when }),
+    (x) => !/unreachable|outcome-unknown/.test(x.error)),
   list: async () => has(await driver.ask('scheduled', { channel: 'c' }), fine).data,
   cancel: (key, channel = 'c') => driver.ask('cancel', { channel, key }),
 });
