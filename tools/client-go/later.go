@@ -15,8 +15,8 @@ import (
 const deliverAtHeader = "Eventd-Deliver-At"
 
 // PublishAt is Publish for events that wait, and enter the channel at this
-// time. A time in the past means now. It fails with ErrNotScheduled if the node
-// is too old to let them wait.
+// time. A time in the past means now. It fails with ErrNotScheduled if an older
+// node has ignored the time.
 func (c *Client) PublishAt(
 	ctx context.Context, channel string, at time.Time, events ...Event,
 ) (Receipt, error) {
