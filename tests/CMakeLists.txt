@@ -68,6 +68,7 @@ eventd_test(NAME test_simulation
     simulation/workload_backlog.cpp
     simulation/workload_filter.cpp
     simulation/workload_group.cpp
+    simulation/workload_later.cpp
     simulation/workload_queue.cpp
     simulation/workload_rollout.cpp
     simulation/workload_source.cpp
@@ -85,7 +86,7 @@ eventd_test(NAME test_actors
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
   JOIN "actors/(channel|cluster|directory|link|protocol)/"
     "actors/(controller|delivery|group|rollout|runner|source)/[^/]*$"
-    "actors/(log_writer|mender|reader|reclaimer|replica|scrubber|subscription|supervisor)/"
+    "actors/(log_writer|mender|reader|reclaimer|replica|schedule|scrubber|subscription|supervisor)/"
     "actors/(kind/queues|queue|registry)/")
 
 eventd_test(NAME test_runtime

@@ -319,6 +319,8 @@ void channel_state::refused(log_offset first, const caf::error& unsure) {
   fail(copies_);
   fail(queue_);
   queue_bytes_ = 0;
+  for (const auto& x : parked_)
+    queue_bytes_ += x.batch.records().size();
   queue_requests_ = 0;
   copy_requests_ = 0;
   for (const auto& x : copies_)

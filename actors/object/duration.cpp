@@ -111,7 +111,8 @@ result<int64_t> parse_iso(std::string_view text) {
   auto date = body.substr(0, t);
   auto time = t == body.npos ? std::string_view{} : body.substr(t + 1);
   if (date.find_first_of("YM") != date.npos)
-    return refused(text, "years and months have no fixed length; use days");
+    return refused(text, "years and months have no fixed length; use days, "
+                         "or for minutes a T as in PT10M");
   if (t != body.npos && time.empty())
     return refused(text, "the T must be followed by hours, minutes or seconds");
   if (date.find('W') != date.npos

@@ -79,6 +79,8 @@ struct schedule_answer {
   uint64_t total = 0; ///< How many events wait, or are about to.
   /// A cancel has not removed its event, which an engine may have already.
   bool is_too_late = false;
+  /// Another event waits with this source and id, as messages of AMQP may.
+  bool has_more = false;
   std::vector<bool> waits = {}; ///< For each event of a check. Never sent.
 };
 
@@ -123,6 +125,7 @@ void each_field(auto& f, schedule_answer& x) {
   f("next", x.next);
   f("total", x.total);
   f("late", x.is_too_late);
+  f("more", x.has_more);
 }
 
 void each_field(auto& f, schedule_report& x) {

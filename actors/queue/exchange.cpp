@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "actors/protocol/schedule.hpp"
+#include "actors/queue/field_table.hpp"
 #include "actors/queue/message.hpp"
 #include "actors/queue/target_actor.hpp"
 #include "storage/model/limits.hpp"
@@ -66,7 +67,8 @@ private:
         ++*open;
         ask<schedule_answer>(
           caf::actor_cast<schedule_actor>(log_), end_part, atom::schedule_v,
-          event, schedule_request{schedule_verb::publish, {delay_ms, true}});
+          mark_delayed(event[0], target_->uid),
+          schedule_request{schedule_verb::publish, {delay_ms, true}});
       }
       return delay_ms > 0;
     });
@@ -84,8 +86,7 @@ private:
     append(joined(x.events), x.has_dead_letters, stored);
   }
 
-  /// Returns for how long this exchange holds a message back. Such a message is
-  /// not routed until it has entered the log.
+  /// Returns for how long this exchange holds a message back.
   int64_t delay_in(const event_view& event) const {
     auto x = target_->exchange && target_->exchange->is_delayed
                ? envelope::of(event)
@@ -93,6 +94,11 @@ private:
     return x ? std::min(delay_of(x->parsed().get(property::headers)),
                         limits::delay_ms_max)
              : 0;
+  }
+
+  bool was_delayed(const event_view& event) const {
+    auto mark = event.find_header(delayed_header);
+    return mark && mark->value == target_->uid;
   }
 
   queue_report report() const {
@@ -142,8 +148,7 @@ private:
     auto store_ms = skip_store_ms;
     for (const auto& batch : read.batches)
       for (size_t i = 0; i < batch.size(); ++i)
-        if (auto event = batch[i];
-            !envelope::of(event) || delay_in(event) > 0) {
+        if (auto event = batch[i]; !envelope::of(event) || was_delayed(event)) {
           route(event, batch.first_offset + i, all);
           store_ms = limits::owner_retry_ms;
         }
@@ -159,12 +164,15 @@ private:
     std::string memory;
     auto x = envelope::of(event, memory);
     const auto& own = target_->spec().name;
-    if (delay_in(event) > 0)
+    auto headers = headers_to_match(event, x);
+    if (was_delayed(event)) {
       x.properties = memory = properties_after_delay(x);
-    else
+      headers = without_field(headers, "x-delay");
+    } else {
       x.exchange = own;
-    auto targets = hub().routes.route(target_->namespace_name, own, x.key,
-                                      headers_to_match(event, x));
+    }
+    auto targets
+      = hub().routes.route(target_->namespace_name, own, x.key, headers);
     std::erase_if(targets,
                   [&](const auto& y) { return y->uid == target_->uid; });
     if (targets.empty())

@@ -72,6 +72,18 @@ std::string deaths_after(std::string_view headers, std::string death) {
   return made + others;
 }
 
+event_batch with_headers(const event_view& event,
+                         const std::vector<attribute_view>& headers) {
+  auto all = event.attributes();
+  all.insert(all.end(), headers.begin(), headers.end());
+  std::string record;
+  event_writer out{record, event.version(), event.kind(), all.size()};
+  for (const auto& each : all)
+    out.attribute(each);
+  out.data(event.data());
+  return lone_event(std::move(record));
+}
+
 } // namespace
 
 std::optional<message_properties>
@@ -202,8 +214,8 @@ int64_t delay_of(std::string_view headers) {
   if (!field)
     return 0;
   auto x = field->to_json();
-  if (x.is_string())
-    if (auto parsed = parse_json(x.get_string()))
+  if (const auto* text = x.if_string())
+    if (auto parsed = parse_json(text->subview(text->starts_with('+') ? 1 : 0)))
       x = std::move(*parsed);
   constexpr auto too_long = static_cast<double>(limits::delay_ms_max + 1);
   auto ms = x.is_number() ? x.to_number<double>() : 0.0;
@@ -213,7 +225,7 @@ int64_t delay_of(std::string_view headers) {
 std::string properties_after_delay(const envelope& x) {
   auto properties = x.parsed();
   auto given = properties.get(property::headers);
-  auto headers = without_field(given, "x-delay");
+  auto headers = without_field(without_field(given, "x-delay"), "BCC");
   auto ms = -delay_of(given);
   // Some clients read it only as 32 bits, as the plugin writes it.
   std::string bytes;
@@ -242,14 +254,13 @@ event_batch with_envelope(const event_view& event, const envelope& x,
     headers.push_back({deaths_header, count, attribute_type::header, {}});
   std::string lineage_text;
   add_digest(token, headers, lineage_text);
-  auto all = event.attributes();
-  all.insert(all.end(), headers.begin(), headers.end());
-  std::string record;
-  event_writer out{record, event.version(), event.kind(), all.size()};
-  for (const auto& each : all)
-    out.attribute(each);
-  out.data(event.data());
-  return lone_event(std::move(record));
+  return with_headers(event, headers);
+}
+
+event_batch mark_delayed(const event_view& event, std::string_view uid) {
+  auto headers = event.headers();
+  headers.push_back({delayed_header, uid, attribute_type::header, {}});
+  return with_headers(event, headers);
 }
 
 std::string_view word_of(death_reason x) {

@@ -102,8 +102,14 @@ routing_key_list routing_keys(std::string_view key, std::string_view headers);
 /// above 0.
 int64_t delay_of(std::string_view headers);
 
+/// A message that an exchange has held back has the uid of that exchange here.
+/// It is routed when it has entered the log.
+inline constexpr std::string_view delayed_header = "eventd-amqp-delayed";
+
+event_batch mark_delayed(const event_view& event, std::string_view uid);
+
 /// Returns the properties with which a delayed message goes on. Its x-delay is
-/// negative, so no other exchange holds it back.
+/// negative, so no other exchange holds it back, and it has no BCC.
 std::string properties_after_delay(const envelope& x);
 
 /// Returns what a headers exchange sees. An event that has not come as a

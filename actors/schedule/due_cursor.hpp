@@ -41,6 +41,7 @@ public:
   void on_added(const due_key& lowest) {
     first_ = std::min(first_, lowest);
     next_ = std::min(next_, lowest);
+    added_ = std::min(added_, lowest);
   }
 
   void on_cancelled(const due_key& x) {
@@ -51,13 +52,15 @@ public:
   /// A read at `next` has returned this page.
   void on_read(const schedule_page& x) {
     move_to(x.events.empty() ? x.next.value_or(none) : x.events.front().key);
+    added_ = none;
     is_exact_ = true;
   }
 
   /// The events of a page are removed, or will be with the next change.
   void on_entered(const due_key& front, const due_key& back) {
-    if (next_ == front) // Or else an earlier event has come meanwhile.
-      move_to(back.after());
+    // If the clock went back meanwhile, a new event may lie among them.
+    if (next_ == front)
+      move_to(std::min(back.after(), added_));
   }
 
   void on_refused(const due_key& x) {
@@ -82,6 +85,7 @@ private:
 
   due_key first_;
   due_key next_;
+  due_key added_ = none;  ///< The lowest that has come since the last read.
   bool is_exact_ = false; ///< Otherwise the event at `next_` may be gone.
 };
 

@@ -156,10 +156,10 @@ void schedule_impl::answer_round() {
   auto is_publish = [](const queued& x) {
     return x.job.request.verb == schedule_verb::publish;
   };
-  auto has_more = jobs_.front().request.verb == schedule_verb::check
-                  && std::ranges::any_of(queue_, is_publish);
+  auto will_have = jobs_.front().request.verb == schedule_verb::check
+                   && std::ranges::any_of(queue_, is_publish);
   for (size_t i = 0; i < jobs_.size(); ++i) {
-    jobs_[i].answer.total = totals_.count + (has_more ? 1 : 0);
+    jobs_[i].answer.total = totals_.count + (will_have ? 1 : 0);
     promises_[i].deliver(std::move(jobs_[i].answer));
   }
   jobs_.clear();

@@ -101,15 +101,17 @@ bool mark_waiting(std::span<schedule_job> jobs, const schedule_page& waiting) {
 
 std::optional<scheduled_event> take_found(schedule_job& job,
                                           schedule_page& found) {
-  const auto& hash = job.hashes.front();
-  auto x = std::ranges::find_if(found.events, [&hash](const auto& y) {
-    return std::equal(hash.begin(), hash.begin() + id_hash_bytes,
-                      y.hash.begin());
-  });
+  auto is_meant = [&job](const scheduled_event& y) {
+    return has_same_id(y.hash, job.hashes.front());
+  };
+  auto x = std::ranges::find_if(found.events, is_meant);
   if (x == found.events.end())
     return {};
   auto event = *x;
   job.answer.events = {listed(event)};
+  job.answer.has_more = std::ranges::any_of(found.events, [&](const auto& y) {
+    return is_meant(y) && y.key != event.key;
+  });
   // Only one cancel can succeed.
   if (job.request.verb == schedule_verb::cancel)
     std::erase_if(found.events,

@@ -102,14 +102,11 @@ public:
     if (what.what == schedule_query::kind::page)
       return then(page_of(what));
     schedule_page page;
-    auto is_exact = what.what == schedule_query::kind::by_hash;
     for (const auto& hash : what.hashes) {
-      auto found = keys_.find(hash);
-      if (found == keys_.end() && !is_exact)
-        found = find_relative(hash);
-      if (found != keys_.end())
-        page.events.push_back(is_exact ? scheduled_event{found->second, hash}
-                                       : events_.at(found->second));
+      if (what.what == schedule_query::kind::by_id)
+        read_by_id(hash, page);
+      else if (auto found = keys_.find(hash); found != keys_.end())
+        page.events.push_back({found->second, hash});
     }
     then(std::move(page));
   }
@@ -142,16 +139,13 @@ public:
   }
 
 private:
-  using key_table = std::map<event_hash, due_key>;
-
-  key_table::iterator find_relative(event_hash hash) {
+  void read_by_id(event_hash hash, schedule_page& out) const {
     std::fill(hash.begin() + id_hash_bytes, hash.end(), CHAR_MIN);
     auto found = keys_.lower_bound(hash);
-    return found != keys_.end()
-               && std::equal(hash.begin(), hash.begin() + id_hash_bytes,
-                             found->first.begin())
-             ? found
-             : keys_.end();
+    for (auto left = 2;
+         left > 0 && found != keys_.end() && has_same_id(found->first, hash);
+         --left, ++found)
+      out.events.push_back(events_.at(found->second));
   }
 
   schedule_page page_of(const schedule_query& what) const {
@@ -163,7 +157,7 @@ private:
   }
 
   std::map<due_key, scheduled_event> events_;
-  key_table keys_;
+  std::map<event_hash, due_key> keys_;
   schedule_totals totals_;
   raft_index index_;
 };

@@ -29,6 +29,36 @@ refusal lack_of_memory() {
           "the node holds too many unfinished messages"};
 }
 
+/// Returns for how long one of these exchanges holds the message back.
+int64_t delay_on_the_way(const std::vector<actors::target_ptr>& targets,
+                         std::string_view headers) {
+  auto delays
+    = [](const auto& x) { return x->exchange && x->exchange->is_delayed; };
+  return std::ranges::any_of(targets, delays) ? actors::delay_of(headers) : 0;
+}
+
+/// No consumer sees the header BCC. But an exchange that routes the message
+/// later needs it, and must not take the message for a repeat.
+message_events events_to_send(const actors::envelope& message,
+                              std::string_view body, std::string_view id,
+                              std::string_view source, bool is_delayed) {
+  auto shown = message;
+  std::string changed;
+  auto properties = message.parsed();
+  if (auto all = properties.get(property::headers);
+      actors::find_field(all, "BCC")) {
+    auto rest = actors::without_field(all, "BCC");
+    properties[property::headers] = rest;
+    shown.properties = changed = properties.encode();
+  }
+  auto made = events_of(shown, body, id, source);
+  if (is_delayed)
+    made.for_exchange = changed.empty()
+                          ? made.for_queue
+                          : events_of(message, body, id, source).for_queue;
+  return made;
+}
+
 } // namespace
 
 publisher::publisher(session& client, outlets& out, uint16_t channel)
@@ -168,10 +198,7 @@ outcome<> publisher::finish(std::string_view body,
     {}};
   std::erase_if(made.targets,
                 [this](const auto& x) { return client_.hub().has_ended(*x); });
-  auto delays
-    = [](const auto& x) { return x->exchange && x->exchange->is_delayed; };
-  auto delay_ms
-    = std::ranges::any_of(made.targets, delays) ? actors::delay_of(headers) : 0;
+  auto delay_ms = delay_on_the_way(made.targets, headers);
   if (delay_ms > limits::delay_ms_max)
     return precondition("invalid x-delay: it is more than ten years");
   // Where a delayed message goes is not known yet.
@@ -183,19 +210,13 @@ outcome<> publisher::finish(std::string_view body,
     properties[property::reply_to] = replies->spec().name;
     message.properties = changed = properties.encode();
   }
-  if (actors::find_field(headers, "BCC")) {
-    auto shown = actors::without_field(headers, "BCC");
-    properties[property::headers] = shown;
-    message.properties = changed = properties.encode();
-  }
   const auto& origin
     = exchange_ || made.targets.empty() ? exchange_ : made.targets[0];
   source_ = '/';
   if (origin)
     source_ += origin->log_key;
-  made.events = events_of(message, body, client_.new_id(), source_);
-  if (delay_ms > 0) // The queues would lose what a Channel takes for a repeat.
-    made.events.for_exchange = made.events.for_queue;
+  made.events
+    = events_to_send(message, body, client_.new_id(), source_, delay_ms > 0);
   client_.caller()->count_more(body.size());
   if (mode() != ledger::mode::transactions) {
     pass_on(made);

@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/kind/kind.hpp"
 #include "actors/object/duration.hpp"
+#include "actors/registry/registry.hpp"
 #include "runtime/bus/event_search.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
@@ -20,6 +22,9 @@ namespace {
 
 /// How long a cancel that finds no waiting event searches the channel for it.
 constexpr int64_t cancel_search_ms = 1'000;
+
+/// One request cancels so many messages of AMQP that have the same id.
+constexpr int cancel_copies_max = 1'000;
 
 task<result<schedule_answer>> ask_schedule_once(bus& on, std::string channel,
                                                 schedule_request what,
@@ -62,10 +67,19 @@ task<failure> explain_absence(bus& on, std::string channel,
   auto at_ms = found ? static_cast<int64_t>(found->event.stored_at.value) : 0;
   if (found && at_ms >= since_ms)
     co_return too_late_to_cancel(
-      "the event has entered the channel at " + to_rfc3339(at_ms)
-      + ", with the offset " + std::to_string(found->event.first_offset.value));
+      "none waits, and one with this id has entered the channel at "
+      + to_rfc3339(at_ms) + ", with the offset "
+      + std::to_string(found->event.first_offset.value));
   auto text = "no event with the id \"" + what.id + "\" from \"" + what.source
               + "\" waits for " + channel;
+  // Clients have different defaults for the source. One page of the list tells
+  // of most such mistakes.
+  auto other
+    = co_await find_scheduled(on, channel, "", what.id, [] { return true; });
+  if (other && *other)
+    co_return failure{ec::not_found,
+                      text + ", but one from \"" + (*other)->source + "\" does",
+                      "id"};
   if (found || found.error() == ec::not_found)
     co_return failure{ec::not_found, text + ", and none is in it", "id"};
   co_return failure{ec::not_found,
@@ -166,10 +180,16 @@ task<result<listed_event>> cancel_scheduled(bus& on, std::string channel,
     co_return co_await explain_absence(on, channel, what, 0);
   what.verb = schedule_verb::cancel;
   auto attempts = 0;
-  auto x = co_await find_owner<schedule_answer>([&] {
-    ++attempts;
-    return ask_schedule_once(on, channel, what);
-  });
+  result<schedule_answer> x;
+  do
+    x = co_await find_owner<schedule_answer>([&] {
+      ++attempts;
+      return ask_schedule_once(on, channel, what);
+    });
+  while (x && x->has_more && !x->is_too_late && attempts < cancel_copies_max);
+  if (x && x->has_more && !x->is_too_late)
+    co_return failure{ec::timeout, "more events wait with this source and id; "
+                                   "repeat the request"};
   if (!x)
     co_return x.error();
   if (x->is_too_late)
@@ -193,6 +213,28 @@ void add_scheduled(boost::json::object& out, const listed_event& x) {
   out["source"] = x.source;
   out["type"] = x.type;
   out["deliverAt"] = to_rfc3339(x.key.due_ms);
+}
+
+boost::json::object scheduled_trace(const std::string& channel,
+                                    const listed_event& x) {
+  auto log = actors::named_by(actors::kind_role::log, channel);
+  boost::json::object event{{"namespace", log.namespace_name},
+                            {"resource", log.kind->plural},
+                            {"channel", log.name},
+                            {"state", "scheduled"}};
+  add_scheduled(event, x);
+  return {{"event", std::move(event)}, {"subscriptions", boost::json::array{}}};
+}
+
+void add_scheduled_fate(boost::json::object& trace,
+                        const actors::stored_object& follower,
+                        const listed_event& x) {
+  trace["subscriptions"].get_array().push_back(
+    {{"name", follower.name()},
+     {"kind", follower.kind->name},
+     {"state", "scheduled"},
+     {"detail", "it enters the channel at " + to_rfc3339(x.key.due_ms)
+                  + ", and any filter sees it then"}});
 }
 
 } // namespace eventd::runtime

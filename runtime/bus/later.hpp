@@ -50,4 +50,13 @@ task<result<actors::listed_event>> cancel_scheduled(bus& on,
 /// Adds `id`, `source`, `type` and `deliverAt`.
 void add_scheduled(boost::json::object& out, const actors::listed_event& x);
 
+/// Returns the trace of an event that waits for this channel.
+boost::json::object scheduled_trace(const std::string& channel,
+                                    const actors::listed_event& x);
+
+/// Adds a Subscription or Trigger to such a trace.
+void add_scheduled_fate(boost::json::object& trace,
+                        const actors::stored_object& follower,
+                        const actors::listed_event& x);
+
 } // namespace eventd::runtime

@@ -73,26 +73,6 @@ struct traced_follower {
     = failure{ec::timeout, "the trace has taken too long"};
 };
 
-/// Returns the trace of an event that waits for its time.
-boost::json::object scheduled_trace(const std::string& key,
-                                    const actors::listed_event& x,
-                                    const std::vector<traced_follower>& all) {
-  auto log = actors::named_by(actors::kind_role::log, key);
-  boost::json::object event{{"namespace", log.namespace_name},
-                            {"resource", log.kind->plural},
-                            {"channel", log.name},
-                            {"state", "scheduled"}};
-  add_scheduled(event, x);
-  boost::json::array fates;
-  for (const auto& y : all)
-    fates.push_back(
-      {{"name", y.object->name()},
-       {"kind", y.object->kind->name},
-       {"state", "scheduled"},
-       {"detail", "it enters the channel at " + to_rfc3339(x.key.due_ms)}});
-  return {{"event", std::move(event)}, {"subscriptions", std::move(fates)}};
-}
-
 /// One trace. It goes through the tree depth first.
 class tracer {
 public:
@@ -175,7 +155,10 @@ private:
     auto followers = co_await followers_of(key);
     if (!followers)
       co_return followers.error();
-    co_return scheduled_trace(key, x, *followers);
+    auto made = scheduled_trace(key, x);
+    for (const auto& y : *followers)
+      add_scheduled_fate(made, *y.object, x);
+    co_return made;
   }
 
   task<result<boost::json::object>> node_of(const found_event& x,

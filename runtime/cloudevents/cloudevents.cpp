@@ -42,8 +42,11 @@ result<void> note_header(const field& x, origin from, envelope& out) {
     // These two are about the publish, and no part of its events.
     if (is_server && from == origin::publisher && !is("eventd-delay")
         && !is("eventd-deliver-at"))
-      return header_failure(ec::invalid_event, x.name,
-                            "begins with 'eventd': only the server sets it");
+      return header_failure(
+        ec::invalid_event, x.name,
+        starts_with_lowered(x.name, "eventd-del")
+          ? "is neither Eventd-Deliver-At nor Eventd-Delay"
+          : "begins with 'eventd': only the server sets it");
   }
   if (first != 'c')
     return {};

@@ -101,8 +101,13 @@ task<result<boost::json::object>> scheduled_page(bus& on, std::string channel,
 task<result<boost::json::object>> cancellation(bus& on, std::string channel,
                                                scheduled_query what) {
   auto event = co_await cancel_scheduled(on, channel, what.source, what.id);
-  if (!event)
-    co_return event.error();
+  if (!event) {
+    auto why = event.error();
+    if (why == ec::not_found && why.field == "id"
+        && (what.id + what.source).find('+') != std::string::npos)
+      why.detail += "; a + in the query is a plus, so write a space as %20";
+    co_return why;
+  }
   boost::json::object made{{"cancelled", true}};
   add_scheduled(made, *event);
   co_return made;

@@ -257,7 +257,8 @@ result<int64_t> parse_seconds(std::string_view text) {
       seconds && *seconds <= seconds_max)
     return static_cast<int64_t>(*seconds) * 1'000;
   return refuse(
-    text, "is not a time: the @ must be followed by whole seconds since 1970");
+    text, "is not a time: the @ must be followed by whole seconds since 1970, "
+          "not by milliseconds");
 }
 
 } // namespace

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <compare>
 #include <cstdint>
@@ -46,6 +47,10 @@ struct due_key {
 using event_hash = std::array<char, 16>;
 inline constexpr size_t id_hash_bytes = 12;
 
+inline bool has_same_id(const event_hash& x, const event_hash& y) {
+  return std::equal(x.begin(), x.begin() + id_hash_bytes, y.begin());
+}
+
 struct scheduled_event {
   due_key key;
   event_hash hash = {};
@@ -72,7 +77,7 @@ struct schedule_query {
   enum class kind : uint8_t {
     page,    ///< Those from `from` on that are due by `until_ms`, in order.
     by_hash, ///< Those with one of the `hashes`, without their records.
-    by_id,   ///< For each of the `hashes`, one with this source and id.
+    by_id,   ///< For each of the `hashes`, up to two with its source and id.
   };
 
   kind what = kind::page;

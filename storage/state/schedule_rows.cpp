@@ -45,52 +45,40 @@ result<schedule_page> read_by_time(const database& db,
   return page;
 }
 
-using maybe_scheduled = result<std::optional<scheduled_event>>;
-
-maybe_scheduled read_by_hash(const database& db, const schedule_query& what,
-                             const event_hash& hash) {
+result<void> read_by_hash(const database& db, const schedule_query& what,
+                          const event_hash& hash, schedule_page& out) {
   auto body = body_of_row(
     db.get(schedule_family, hash_key(what.shard, what.channel, hash)));
   if (!body)
     return body.error();
-  if (!*body)
-    return std::nullopt;
-  byte_reader in{**body};
-  return scheduled_event{take_due_key(in), hash};
+  if (*body) {
+    byte_reader in{**body};
+    out.events.push_back({take_due_key(in), hash});
+  }
+  return {};
 }
 
-/// Finds an event that differs from a published one only in its lineage.
-maybe_scheduled read_relative(const database& db, const schedule_query& what,
-                              event_hash hash) {
-  auto first = hash_key(what.shard, what.channel, hash);
-  first.resize(first.size() - hash.size() + id_hash_bytes);
+result<void> read_by_id(const database& db, const schedule_query& what,
+                        const event_hash& hash, schedule_page& out) {
+  auto first = state_key(state_row::by_hash, what.shard, what.channel)
+                 .append(hash.data(), id_hash_bytes);
   auto walk = db.walk_schedule(first + std::string(hash.size(), '\xff'));
   walk.seek(first);
-  if (auto ok = walk.status(); !ok)
-    return ok.error();
-  if (!walk.valid() || walk.key().size() < hash.size())
-    return std::nullopt;
-  walk.key()
-    .substr(walk.key().size() - hash.size())
-    .copy(hash.data(), hash.size());
-  return read_by_hash(db, what, hash);
-}
-
-maybe_scheduled read_by_id(const database& db, const schedule_query& what,
-                           const event_hash& hash) {
-  auto found = read_by_hash(db, what, hash);
-  if (found && !*found)
-    found = read_relative(db, what, hash);
-  if (!found || !*found)
-    return found;
-  auto key = time_key(what.shard, what.channel, (*found)->key);
-  auto value = db.get(schedule_family, key);
-  if (!value)
-    return value.error();
-  auto event = decode_scheduled(key, value->value_or(""));
-  if (!event)
-    return event.error();
-  return std::move(*event);
+  for (auto left = 2; left > 0 && walk.valid(); --left, walk.next()) {
+    auto body = open_row(walk.value());
+    if (!body)
+      return body.error();
+    byte_reader in{*body};
+    auto key = time_key(what.shard, what.channel, take_due_key(in));
+    auto value = db.get(schedule_family, key);
+    if (!value)
+      return value.error();
+    auto event = decode_scheduled(key, value->value_or(""));
+    if (!event)
+      return event.error();
+    out.events.push_back(std::move(*event));
+  }
+  return walk.status();
 }
 
 } // namespace
@@ -184,15 +172,11 @@ result<schedule_page> read_schedule(const database& db,
   if (what.what == schedule_query::kind::page)
     return read_by_time(db, what);
   schedule_page page;
-  for (const auto& hash : what.hashes) {
-    auto found = what.what == schedule_query::kind::by_hash
-                   ? read_by_hash(db, what, hash)
-                   : read_by_id(db, what, hash);
-    if (!found)
-      return found.error();
-    if (*found)
-      page.events.push_back(std::move(**found));
-  }
+  auto* read
+    = what.what == schedule_query::kind::by_hash ? read_by_hash : read_by_id;
+  for (const auto& hash : what.hashes)
+    if (auto done = read(db, what, hash, page); !done)
+      return done.error();
   return page;
 }
 

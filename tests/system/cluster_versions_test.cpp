@@ -19,11 +19,19 @@ namespace {
 using namespace std::chrono_literals;
 
 /// As hello.cpp has them.
-constexpr uint32_t today = 5;
+constexpr uint32_t today = 6;
 constexpr uint32_t next = 6;
 
 std::string connected_by(uint32_t version) {
   return "is connected, with protocol version " + std::to_string(version);
+}
+
+/// Returns the status and the body with which node 2 answers.
+std::string publish_later(cluster& nodes) {
+  auto what = binary_event("test/known", "1");
+  what.headers.emplace_back("Eventd-Delay", "PT1H");
+  auto given = tools::http_client{*tools::parse_url(nodes.url(2))}.send(what);
+  return given ? std::to_string(given->status) + given->body : "";
 }
 
 /// Restarts each node as this program, one after the other, under load.
@@ -142,6 +150,7 @@ TEST_CASE("an object of a new kind is refused while a member does not know the "
   // The old node leads shard 0, and is asked in the way that it knows.
   REQUIRE(eventually([&] { return nodes.leader_of(0) == 1; }));
   CHECK(create(channels, "known", "{}").status == 201);
+  CHECK(publish_later(nodes).find("for later") != std::string::npos);
   // It may come back as it was.
   CHECK(nodes.stop(1) == 0);
   check_refused();
@@ -155,6 +164,7 @@ TEST_CASE("an object of a new kind is refused while a member does not know the "
   // A node learns the new version when it is connected.
   REQUIRE(eventually([&] { return nodes.sees(2, 1) && nodes.sees(3, 1); }));
   CHECK(create_new().status == 201);
+  CHECK(eventually([&] { return publish_later(nodes) == "202"; }));
 }
 
 TEST_CASE("a node that has no version in common is refused, and both sides say "
@@ -165,9 +175,9 @@ TEST_CASE("a node that has no version in common is refused, and both sides say "
   auto n = nodes.add_place();
   nodes.how(n).program = "eventd_next_only";
   nodes.start(n);
-  const std::string why = "node 4 speaks protocol versions 6 to 6 and node ";
+  const std::string why = "node 4 speaks protocol versions 7 to 7 and node ";
   for (size_t other = 1; other < n; ++other) {
-    auto text = why + std::to_string(other) + " speaks 1 to 5";
+    auto text = why + std::to_string(other) + " speaks 1 to 6";
     INFO(text << "\n" << nodes.last_words());
     CHECK(
       eventually([&] { return lines_with(nodes.log_of(other), {text}) == 1; }));

@@ -136,6 +136,28 @@ TEST_CASE_METHOD(
   CHECK(publish("salvaged/channel-1", "n") == 10);
 }
 
+TEST_CASE_METHOD(salvaged_node, "a salvage keeps the events that wait",
+                 "[system][salvage]") {
+  auto delay = [&](const std::string& id, const std::string& time) {
+    auto what = binary_event("test/log", id);
+    what.headers.emplace_back("Eventd-Delay", time);
+    return send(what).header("Eventd-Count");
+  };
+  const std::string path = "/v1/namespaces/test/channels/log/scheduled";
+  start();
+  for (const auto* id : {"a", "b"})
+    REQUIRE(delay(id, "P1D") == "1");
+  REQUIRE(delay("c", "PT0.01S") == "1");
+  REQUIRE(eventually([&] { return ids().ends_with('c'); }));
+  REQUIRE(stop() == 0);
+  remove_tables(GENERATE("state", "default"));
+  start();
+  CHECK(has_logged("salvage: done"));
+  CHECK(text_at(send({"GET", path}).body, "/total") == "2");
+  CHECK(delay("a", "PT1S") == "0");
+  CHECK(ids() == "0123456789c");
+}
+
 TEST_CASE_METHOD(salvaged_node,
                  "a salvage that was killed is finished by the next one",
                  "[system][salvage]") {

@@ -66,7 +66,9 @@ void print_offsets(const tools::http_answer& answer) {
   if (twice > 0)
     std::cerr << twice << " stored before, and dropped as duplicates\n";
   if (auto at = answer.header("Eventd-Deliver-At"); !first && !at.empty())
-    std::cerr << "scheduled for " << tools::printable(at) << '\n';
+    std::cerr << (count == 0 ? "already " : "") << "scheduled for "
+              << tools::printable(at)
+              << (count == 0 ? "; to move an event, cancel it first\n" : "\n");
   if (!first)
     return;
   // The only event of a request was stored before: that copy's offset.

@@ -44,6 +44,7 @@ void check_payload(std::string_view record, size_t begin) {
     std::string bytes;
     put_events_header(bytes, *header);
     require(bytes.size() == events_header_bytes);
+    bytes.resize(header->records_begin());
     auto again = decode_events_header(bytes);
     require(again && again->first == header->first
             && again->count == header->count);

@@ -79,7 +79,41 @@ struct refusing_world : actor_fixture {
   channel_actor channel_handle;
 };
 
+/// Stands for a SCHEDULE that has no events.
+caf::behavior run_empty_schedule(caf::event_based_actor* self,
+                                 const caf::actor& log) {
+  self->link_to(log);
+  return {[](atom::schedule, const event_batch&, const schedule_request&) {
+            return schedule_answer{};
+          },
+          [](atom::configure, const channel_settings&) {}};
+}
+
 } // namespace
+
+TEST_CASE_METHOD(refusing_world,
+                 "a publish that waits for the SCHEDULE while an entry is "
+                 "refused leaves the channel's queue empty",
+                 "[actors][channel]") {
+  wiring.spawn_schedule
+    = [](const caf::actor& log, const channel_info&, const channel_wiring&) {
+        return caf::actor_cast<schedule_actor>(
+          log->home_system().spawn(run_empty_schedule, log));
+      };
+  spawn();
+  shard->refusal = failure{ec::no_space, "the disk is full"};
+  auto refused = inquire<append_result>(system, channel_handle, atom::append_v,
+                                        node_fixture::events({"refused"}));
+  inquire<schedule_answer>(system, channel_handle, atom::schedule_v,
+                           event_batch{}, schedule_request{});
+  auto parked = inquire<append_result>(
+    system, channel_handle, atom::append_v,
+    node_fixture::events({"parked"}, std::string(1'000, 'x')));
+  run();
+  CHECK(refused.code() == ec::no_space);
+  CHECK(parked.code() == ec::none);
+  CHECK(append("small").code() == ec::none);
+}
 
 TEST_CASE_METHOD(refusing_world,
                  "a refused entry refuses all behind it and nothing before it, "

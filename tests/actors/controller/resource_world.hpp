@@ -102,6 +102,8 @@ struct world_applier {
                             + "'");
   }
   void operator()(const storage::trim_channel&) {}
+  void operator()(const storage::schedule_events&) {}
+  void operator()(const storage::unschedule_events&) {}
 };
 
 inline std::optional<failure> take(std::deque<failure>& refusals) {

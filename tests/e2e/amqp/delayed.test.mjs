@@ -6,9 +6,9 @@
 import test from 'node:test';
 
 import { has, until } from '../support/inbox.mjs';
-import { scheduled } from '../support/later.mjs';
+import { cancel, scheduled } from '../support/later.mjs';
 
-import { AmqpScene, launchAmqp, numbered, stop, texts, withAmqp } from './amqp_scene.mjs';
+import { AmqpScene, asExchange, launchAmqp, numbered, stop, texts, withAmqp } from './amqp_scene.mjs';
 
 const it = withAmqp('delayed messages');
 
@@ -28,10 +28,17 @@ it('a message is routed when it is due, by the bindings of that moment', async (
   has([await ch.empty('q'), await ch.empty('other'), ch.news.all()], [[], [], []]);
 });
 
+it('a delayed message reaches the queues in BCC, and none sees that header', async (at, ch) => {
+  await declare(ch);
+  await ch.bound('q', 'x', 'hidden');
+  await ch.post('x', 'other', 'text', { ...after(20), BCC: ['hidden'] });
+  has(await ch.one('q'), { routingKey: 'other', headers: { 'x-delay': -20, 'BCC': undefined } });
+});
+
 it('any number above 0 is a delay, also as a text, and nothing else is', async (at, ch) => {
   await declare(ch, 'fanout');
   await ch.bound('q', 'x');
-  const [now, later] = [[undefined, 0, -5, 'soon', true], [60_000, 60_000.5, '60000', 2 ** 33]];
+  const [now, later] = [[undefined, 0, -5, 'soon', true], [60_000, 60_000.5, '60000', '+60000', 2 ** 33]];
   for (const ms of [...now, ...later])
     has(await ch.post('x', '', String(ms), after(ms)), true);
   has(texts(await ch.empty('q')), now.map(String));
@@ -49,6 +56,17 @@ it('the same CloudEvent may wait twice, and come back at once for another round'
   await send('c');
   await ch.counts('q', 3);
   has(texts(await ch.empty('q')), ['a', 'b', 'c']);
+});
+
+it('a cancel takes all messages with its id, and a new type keeps the others', async (at, ch) => {
+  await declare(ch, 'fanout');
+  await ch.bound('q', 'x');
+  for (const id of ['1', '1', '1', '2'])
+    await ch.post('x', '', id, after(id === '1' ? 600_000 : 2000, { 'ce-specversion': '1.0', 'ce-id': id, 'ce-source': '/test', 'ce-type': 't' }));
+  has(await at.patch('Channel', 'x', asExchange('fanout', { 'delayed-type': null })), { status: 200 });
+  has(await cancel(at, '1', 'channels/x'), { status: 200 });
+  has(await ch.one('q'), { text: '2' });
+  await until(() => scheduled(at, 'channels/x'), { total: 0 });
 });
 
 it('it delays what another exchange or a queue passes on, and an ordinary exchange delays nothing', async (at, ch) => {

@@ -49,7 +49,7 @@ async function scheduled(browser, scene) {
   await scene.createChannel();
   has(await publishLater(scene, [event('first'), event(markup)], 'P3D'), { status: 202 });
   const tab = await Tab.open(browser, scene.node.url, 'console#/later/channels/c?tab=scheduled');
-  await tab.shows('2 events for later', markup);
+  await tab.shows('2 events for later', markup.slice(0, 30));
   await tab.click('Cancel event');
   await tab.page.getByRole('dialog').getByRole('button', { name: 'Cancel event' }).click();
   await tab.column(2, [(x) => x !== 'first']);

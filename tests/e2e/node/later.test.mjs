@@ -26,12 +26,14 @@ it('a time is read as people type it, or refused with the cause', async (at) => 
     has(await publishLater(at, [event(i)], text), { status: 202, headers: { 'eventd-deliver-at': due } });
   for (const [when, detail] of [
     [`${year}-03-01T09:00:00`, /zone/], ['tomorrow', /tomorrow/], ['', /Eventd-Deliver-At/],
-    [`${year + 20}-03-01T09:00:00Z`, /ten years/], ['P4000D', /ten years/], ['P1M', /months/], ['-PT1S', /negative/],
+    [`${year + 20}-03-01T09:00:00Z`, /ten years/], ['P4000D', /ten years/], ['P10M', /PT10M/], ['-PT1S', /negative/],
   ])
     has(await publishLater(at, [event('bad')], when), { status: 400, body: { detail } });
   has(await at.http('POST', `/${at.channel}`, event('bad'),
     { 'content-type': 'application/cloudevents+json', 'eventd-delay': 'PT1S', 'eventd-deliver-at': due }),
   { status: 400, body: { detail: /not several/ } });
+  has(await at.http('POST', `/${at.channel}`, event('bad'), { 'content-type': 'application/cloudevents+json', 'eventd-deliverat': due }),
+    { status: 400, body: { detail: /Eventd-Deliver-At/ } });
   has(await scheduled(at), { total: 3 });
   await at.holds('c', []);
 });
@@ -71,6 +73,8 @@ it('eventctl publishes for later, lists, traces and cancels', async (at) => {
   has(await ctl('publish', at.channel, '--id', 'a', '--delay', '3d'), { stdout: 'a\n', stderr: /scheduled for 20/ });
   has(await ctl('publish', at.channel, '--at', '2030-01-01'), { code: 2, stderr: /--at: .*zone/ });
   has(await ctl('scheduled', 'list', at.channel), { stdout: /in \S+ +a +\/eventctl +dev.eventd.message/ });
+  has(await ctl('publish', at.channel, '--id', 'a', '--delay', '1h'), { stderr: /cancel it first/ });
+  has(await ctl('scheduled', 'cancel', at.channel, '--id', 'a', '--source', '/typo'), { code: 3, stderr: /one from "\/eventctl" does/ });
   has(await ctl('trace', at.channel, '--id', 'a'), { stdout: /scheduled for 20/ });
   has(await ctl('scheduled', 'cancel', at.channel, '--id', 'a'), { stdout: /^cancelled a/ });
   has(await ctl('scheduled', 'cancel', at.channel, '--id', 'a'), { code: 3 });
@@ -115,7 +119,7 @@ test('events enter once through kills and a restore, without a dedup window', as
 });
 
 test('a node that has caught up by a snapshot takes over what waits', soakOnly, async (t) => {
-  const { nodes } = await startCluster(t, ['--shards', '1', '--raft-log-entries', '64']);
+  const { nodes } = await startCluster(t, ['--shards', '1', '--raft-log-entries', '100']);
   const [first, second, third] = nodes.map((x) => new Scene(t, x));
   await second.createChannel('c', noWindow);
   has(await publishLater(second, events(2, 1000), 'P1D'), waits(2));
@@ -128,7 +132,7 @@ test('a node that has caught up by a snapshot takes over what waits', soakOnly, 
   await until(() => first.get('/v1/cluster'), { shards: [{ replicas: (all) => all.every((x) => x.lag === 0) }] });
   has(third.node.log, /takes the snapshot/);
   for (const id of [1, 2])
-    await eventctl(third.node, 'cluster', 'remove', String(id));
+    await eventctl(third.node, 'cluster', 'remove', String(id), '--yes');
   has(await scheduled(third), { total: 600, items: withIds(600) });
   has(await publishLater(third, events(1), 'PT0.001S'), waits(0, 1));
   has(pluck(await third.get('channels/c/events'), 'id'), []);

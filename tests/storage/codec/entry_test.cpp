@@ -190,8 +190,10 @@ TEST_CASE(
 TEST_CASE("an unknown codec of events is refused as newer",
           "[storage][entry]") {
   auto payload = small_payload();
-  payload[1] = 1;
+  payload[1] = 2;
   CHECK(decode_events_header(payload).error() == ec::format_too_new);
+  payload[1] = 1; // It has no command.
+  CHECK(decode_events_header(payload).error() == ec::corrupt_record);
   payload[0] = 2;
   CHECK(decode_events_header(payload).error() == ec::corrupt_record);
 }

@@ -28,6 +28,13 @@ std::map<std::string, command> examples() {
                                  {"uid-2", channel_id{1}, ""}}}},
     {"put_resource", put_resource{"channels/ns/orders", "{\"a\":1}", 301}},
     {"remove_resource", remove_resource{"channels/ns/orders"}},
+    {"schedule_events", schedule_events{channel_id{300},
+                                        raft_index{7},
+                                        {{{1'000}, {'a'}, "abc"}}}},
+    {"unschedule_events", unschedule_events{channel_id{300},
+                                            raft_index{7},
+                                            {1'000, 7, 1},
+                                            {{{1'000, 7, 0}, {'a'}, 103}}}},
   };
 }
 

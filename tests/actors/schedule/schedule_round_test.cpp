@@ -1,0 +1,57 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/schedule/schedule_round.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/queue/message.hpp"
+#include "storage/model/ascii.hpp"
+#include "tests/fixtures/test_events.hpp"
+
+using namespace eventd;
+using namespace eventd::actors;
+
+TEST_CASE("the stored hash of a waiting event never changes", "[schedule]") {
+  auto event = tests::one_event("1");
+  auto hash = hash_of(event[0]);
+  CHECK(ascii::hex(hash) == "43dfede05970de06b1c5364600000000");
+  CHECK(hash == hash_of("/tests", "1"));
+  CHECK(hash != hash_of("/tests1", ""));
+  // A message of AMQP is no duplicate of it, but a cancel by id finds both.
+  auto other = hash_of(with_envelope(event[0], {}, "", 7)[0]);
+  CHECK(other != hash);
+  CHECK(std::equal(hash.begin(), hash.begin() + id_hash_bytes, other.begin()));
+}
+
+TEST_CASE("a time is now at the earliest, and ten years ahead at the latest",
+          "[schedule]") {
+  constexpr auto most = limits::delay_ms_max;
+  CHECK(due_time({5}, 100).value() == 100);
+  CHECK(due_time({5, true}, 100).value() == 105);
+  CHECK(due_time({most + 100}, 100).value() == most + 100);
+  CHECK_FALSE(due_time({most + 101}, 100));
+  CHECK_FALSE(due_time({INT64_MAX, true}, 100));
+}
+
+TEST_CASE("publishes of one round are duplicates of each other, too",
+          "[schedule]") {
+  std::vector<schedule_job> jobs;
+  for (const auto* id : {"waits", "entered", "new", "new"}) {
+    auto event = tests::one_event(id);
+    jobs.push_back({event, {}, {hash_of(event[0])}});
+    jobs.back().answer.due_ms = 100 + std::ssize(jobs);
+  }
+  std::vector<append_result> in_window(4);
+  in_window[1] = {log_offset{7}, 0, 1};
+  auto added = sort_out(jobs, {{{{50}, jobs[0].hashes[0]}}, {}}, in_window, 10);
+  REQUIRE(added.size() == 1);
+  CHECK(listed(added[0]).id == "new");
+  std::vector<int64_t> times;
+  times.reserve(jobs.size());
+  for (const auto& x : jobs)
+    times.push_back(x.answer.due_ms);
+  CHECK(times == std::vector<int64_t>{50, 10, 103, 103});
+  CHECK(jobs[1].answer.offset == 7);
+  CHECK(jobs[3].answer.duplicates == 1);
+}

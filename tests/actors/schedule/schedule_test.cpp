@@ -1,0 +1,189 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/schedule/schedule.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
+
+#include "storage/model/limits.hpp"
+#include "tests/fixtures/node_fixture.hpp"
+#include "tests/fixtures/print.hpp"
+
+using namespace eventd;
+using namespace eventd::actors;
+
+namespace {
+
+using id_list = std::vector<std::string>;
+
+constexpr int64_t later_day_ms = 86'400'000;
+
+struct schedule_fixture : tests::node_fixture {
+  /// The channel has no dedup window, so nothing hides a repeat.
+  void begin(bool in_memory = false) {
+    start();
+    channel_settings settings;
+    settings.dedup_window_ms = 0;
+    info = open("later", settings, in_memory);
+  }
+
+  tests::inquiry<schedule_answer> send(schedule_request what,
+                                       const id_list& all = {}) {
+    return ask<schedule_answer>(
+      caf::actor_cast<schedule_actor>(owner(info)), atom::schedule_v,
+      all.empty() ? event_batch{} : events(all), std::move(what));
+  }
+
+  tests::inquiry<schedule_answer> delay(const id_list& all, int64_t ms) {
+    return send({schedule_verb::publish, {ms, true}}, all);
+  }
+
+  tests::inquiry<schedule_answer> cancel(const std::string& id) {
+    return send({schedule_verb::cancel, {}, {}, 0, "/tests", id});
+  }
+
+  id_list waiting() {
+    id_list made;
+    auto page = send({schedule_verb::list, {}, {}, 100});
+    for (const auto& x : page.value().events)
+      made.push_back(x.id);
+    return made;
+  }
+
+  channel_info info;
+};
+
+} // namespace
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "an event for later enters at its time, and no earlier",
+                 "[schedule]") {
+  begin(GENERATE(false, true));
+  CHECK(delay({"c"}, 5'001).value().due_ms == wall_ms() + 5'001);
+  CHECK(delay({"b", "a"}, 5'000).value().stored == 2);
+  CHECK(waiting() == id_list{"b", "a", "c"});
+  advance(4'999);
+  CHECK(ids(info).empty());
+  advance(1);
+  CHECK(ids(info) == id_list{"b", "a"});
+  advance(1);
+  CHECK(ids(info) == id_list{"b", "a", "c"});
+  CHECK(waiting().empty());
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "an event is a duplicate while it waits, and not afterwards",
+                 "[schedule]") {
+  begin(GENERATE(false, true));
+  delay({"a"}, 1'000);
+  CHECK(delay({"a"}, 5).value().duplicates == 1);
+  auto plain = publish(info, {"a", "b"});
+  CHECK((plain.stored == 1 && plain.duplicates == 1));
+  CHECK_FALSE(publish(info, {"a"}).has_offset);
+  advance(1'000);
+  CHECK(publish(info, {"a"}).stored == 1);
+  CHECK(ids(info) == id_list{"b", "a", "a"});
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "a wall clock that jumps neither loses nor doubles an event",
+                 "[schedule]") {
+  begin();
+  delay({"soon"}, 10'000);
+  delay({"tomorrow"}, later_day_ms);
+  wall_ahead_ms = -later_day_ms;
+  advance(20'000);
+  CHECK(ids(info).empty());
+  wall_ahead_ms = later_day_ms;
+  advance(2'000);
+  CHECK(ids(info) == id_list{"soon", "tomorrow"});
+  // Its time is before that of the rows that were removed.
+  delay({"far"}, later_day_ms);
+  wall_ahead_ms = 0;
+  delay({"back"}, 1'000);
+  restart();
+  advance(1'000);
+  CHECK(ids(info) == id_list{"soon", "tomorrow", "back"});
+  CHECK(waiting() == id_list{"far"});
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "a crash before or after the entry lets an event enter once",
+                 "[schedule]") {
+  begin();
+  delay({"a", "b"}, 100);
+  if (GENERATE(false, true))
+    hold_writes();
+  advance(100);
+  restart();
+  advance(1'000);
+  CHECK(ids(info) == id_list{"a", "b"});
+  CHECK(waiting().empty());
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "a cancel behind the entry is late, and a time that has "
+                 "passed stays behind it",
+                 "[schedule]") {
+  begin();
+  auto due_ms = delay({"a", "b"}, 100).value().due_ms;
+  auto in_time = cancel("b");
+  auto twice = cancel("b");
+  CHECK(in_time.value().events.size() == 1);
+  CHECK(twice.value().events.empty());
+  hold_writes();
+  advance(100);
+  auto late = cancel("a");
+  auto same_time = send({schedule_verb::publish, {due_ms}}, {"c"});
+  CHECK_FALSE(late.answered());
+  CHECK_FALSE(same_time.answered());
+  release_writes();
+  CHECK(late.value().events.empty());
+  CHECK(ids(info).front() == "a");
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "what waits counts as stored, until its channel is closed",
+                 "[schedule]") {
+  begin();
+  delay({"a"}, later_day_ms);
+  auto used = stats->storage.used(info.namespace_name);
+  CHECK(used == scheduled_bytes(events({"a"}).records().size()));
+  restart();
+  CHECK(stats->storage.used(info.namespace_name) == used);
+  propose(info.shard, storage::close_channel{info.id});
+  advance(rows_written_ms);
+  CHECK(stats->storage.used(info.namespace_name) == 0);
+  auto walk = database->walk_schedule("\xff");
+  walk.seek("");
+  CHECK_FALSE(walk.valid());
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "the shard refuses a change that has not seen the last one",
+                 "[schedule]") {
+  begin();
+  delay({"a"}, later_day_ms);
+  auto stale
+    = propose(info.shard, storage::unschedule_events{info.id, {}, {}, {{}}});
+  CHECK(stale.code() == ec::not_leader);
+  CHECK(waiting() == id_list{"a"});
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "a channel in memory bounds what waits, and forgets it",
+                 "[schedule]") {
+  begin(true);
+  auto large = [&](const std::string& id) {
+    return ask<schedule_answer>(
+      caf::actor_cast<schedule_actor>(owner(info)), atom::schedule_v,
+      events({id}, std::string(limits::memory_channel_bytes_default / 3, 'x')),
+      schedule_request{schedule_verb::publish, {1'000, true}});
+  };
+  CHECK(large("a").value().stored == 1);
+  CHECK(large("b").value().stored == 1);
+  CHECK(large("c").code() == ec::no_space);
+  restart();
+  CHECK(waiting().empty());
+}
