@@ -23,6 +23,8 @@ func (c *Client) PublishAt(
 	if at.IsZero() {
 		return Receipt{}, invalid("the time of PublishAt is not set")
 	}
+	// eventd drops what is below a millisecond, which would make the event early.
+	at = at.Add(time.Millisecond - 1).Truncate(time.Millisecond)
 	when := http.Header{deliverAtHeader: {at.UTC().Format(time.RFC3339Nano)}}
 	return c.publishLater(ctx, channel, when, time.Until(at) > 0, events)
 }
@@ -105,7 +107,8 @@ func (c *Client) Scheduled(
 
 // Cancel removes an event that waits, and reports whether that was in time. It
 // returns false if the event has entered the channel, or if there is none. An
-// empty source means "/eventd-go".
+// empty source means "/eventd-go". If an answer was lost and no such event
+// waits afterwards, it fails with ErrOutcomeUnknown.
 func (c *Client) Cancel(
 	ctx context.Context, channel, id, source string,
 ) (bool, error) {
@@ -120,8 +123,12 @@ func (c *Client) Cancel(
 	var problem struct{ Field string }
 	if status := statusOf(err); (status == 404 || status == 409) &&
 		a.decode(&problem) == nil && problem.Field == "id" {
-		// If the event is nowhere, an attempt without an answer removed it.
-		return status == 404 && errors.Is(err, ErrOutcomeUnknown), nil
+		if status == 404 && errors.Is(err, ErrOutcomeUnknown) {
+			return false, &Error{Name: ErrOutcomeUnknown.Name, Status: status,
+				Detail: "no such event waits now, but an attempt without an " +
+					"answer may have removed it"}
+		}
+		return false, nil
 	}
 	return err == nil, err
 }

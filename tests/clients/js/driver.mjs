@@ -12,6 +12,7 @@ import { createInterface } from 'node:readline';
 import { connect } from '../../../tools/client-js/src/client.js';
 
 const { urls, namespace, tokenFile, poll } = JSON.parse(process.argv[2]);
+const fullName = (channel) => channel.includes('/') ? channel : `${namespace}/${channel}`;
 const require = createRequire(new URL('../../e2e/', import.meta.url));
 const client = connect(urls, {
   ...poll ? { poll } : { WebSocket: require('ws') },
@@ -61,18 +62,18 @@ const commands = {
     await member.ready;
   },
   async publish({ channel, key, data, deliverAt, delayMs }) {
-    return (await client.publish(`${namespace}/${channel}`,
+    return (await client.publish(fullName(channel),
       { id: key, source: '/driver', type: 'work', data },
       { timeoutMs: 3000, deliverAt, delayMs })).deliverAt;
   },
   async scheduled({ channel }) {
     const all = [];
-    for await (const x of client.scheduled(`${namespace}/${channel}`))
+    for await (const x of client.scheduled(fullName(channel)))
       all.push([x.id, x.deliverAt]);
     return all;
   },
   cancel: ({ channel, key }) =>
-    client.cancel(`${namespace}/${channel}`, { id: key, source: '/driver' }),
+    client.cancel(fullName(channel), { id: key, source: '/driver' }),
   call: async ({ group, data, ...options }) =>
     (await client.call(`${namespace}/${group}`, data, options)).data,
   release: async () => release(),

@@ -5,8 +5,10 @@
 
 import asyncio
 import contextlib
+import multiprocessing
 import os
 import signal
+import socket
 import threading
 import unittest
 from collections.abc import AsyncIterator, Awaitable
@@ -198,3 +200,35 @@ class Asyncio(node_test.Scene, unittest.IsolatedAsyncioTestCase):
                 await self.expect(True)
                 await cancel(task)
                 await self.expect("closed")
+
+    async def test_a_cancelled_task_still_passes_a_silent_node(self) -> None:
+        async def clean_up(client: aio.Client) -> eventd.Published:
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.sleep(600)
+            return await client.publish("c", Event("a"), timeout=PATIENCE)
+
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            urls = [f"127.0.0.1:{silent.getsockname()[1]}",
+                    os.environ["EVENTD_SERVER"]]
+            async with aio.Client(urls, namespace=self.namespace) as client:
+                task = asyncio.create_task(clean_up(client))
+                await asyncio.sleep(0)
+                task.cancel()
+                self.assertEqual((await soon(task)).count, 1)
+
+
+class Forks(node_test.Scene):
+    def test_a_child_can_use_a_client_that_has_had_threads(self) -> None:
+        url = os.environ["EVENTD_SERVER"].replace("127.0.0.1", "localhost")
+        client = aio.Client(url, namespace=self.namespace)
+
+        async def publish() -> None:
+            async with client:
+                await soon(client.publish("c", Event("a")))
+
+        asyncio.run(publish())
+        child = multiprocessing.get_context("fork").Process(
+            target=lambda: asyncio.run(publish()))
+        child.start()
+        child.join()
+        self.assertEqual(child.exitcode, 0)

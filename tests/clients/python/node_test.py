@@ -100,6 +100,13 @@ class Channels(Scene):
             self.assertEqual(self.client.publish(channel, event),
                              eventd.Published(*second))
 
+    def test_bytes_that_come_back_as_text_are_not_read_as_base64(self):
+        self.client.publish(
+            "c", Event("a", b"test", datacontenttype="text/plain"))
+        event = next(self.client.follow("c", start="earliest"))
+        self.assertEqual([event.data_as(x) for x in (bytes, bytes | str)],
+                         [b"test", "test"])
+
     def test_an_address_needs_no_scheme(self):
         address = os.environ["EVENTD_SERVER"].removeprefix("http://")
         with eventd.Client(address, namespace=self.namespace) as client:

@@ -8,6 +8,7 @@ import logging
 import unittest
 from dataclasses import dataclass
 from decimal import Decimal
+from typing import Any, Optional, Protocol, TypeVar
 
 import eventd
 from eventd import Event, aio, testing
@@ -18,6 +19,10 @@ logging.disable(logging.ERROR)
 @dataclass
 class Job:
     price: Decimal
+
+
+class HasId(Protocol):
+    id: str
 
 
 def work(job: Job, context: eventd.Context) -> Event:
@@ -56,10 +61,15 @@ class Outcomes(unittest.TestCase):
             self.assertEqual((got.ok, got.code), (False, code))
 
     def test_the_annotation_says_what_a_handler_of_events_gets(self) -> None:
+        unknown = "only_for_type_checkers.Event"
         for kind, data, wanted in [
             (Event, 1, Event), ("eventd.Event", 1, Event), (object, 1, Event),
             (Event | None, 1, Event), (float, 1, float), (dict, {}, dict),
             (bytes, b"\xff", bytes), (Job | None, None, type(None)),
+            (Optional["Event"], 1, Event), (Optional[unknown], 1, Event),
+            (HasId, 1, Event), (TypeVar("E", bound=Event), 1, Event),
+            (Any | None, 1, Event), (Optional["Job"], {"price": 1}, Job),
+            (list["Job"], [{"price": 1}], list),
         ]:
             def handler(x: kind) -> Event:
                 return Event(type(x).__name__)

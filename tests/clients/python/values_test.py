@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from pathlib import Path
-from typing import Literal, NamedTuple, NotRequired, TypedDict
+from typing import Literal, NamedTuple, NewType, NotRequired, TypedDict
 from uuid import UUID
 
 import eventd
@@ -23,6 +23,10 @@ ID = UUID(int=7)
 
 class Colour(enum.Enum):
     RED = "red"
+
+
+class Size(enum.Enum):
+    BIG = 2
 
 
 @dataclass
@@ -84,6 +88,9 @@ class Values(unittest.TestCase):
             ({"id": ID, "note": "a"}, Order, {"id": str(ID), "note": "a"}),
             ({ID: Point(1, 2)}, dict[UUID, Point], {str(ID): [1, 2]}),
             ({3: NOON}, dict[int, datetime], {"3": NOON.isoformat()}),
+            ({3: 1}, dict[NewType("Id", int), int], {"3": 1}),
+            ({Size.BIG: 1}, dict[Size, int], {"2": 1}),
+            ({0.5: 1}, dict[float, int], {"0.5": 1}),
         ]:
             self.assertEqual(testing.call(lambda x: x, value).data, sent)
             self.assertEqual(repr(Event("a", sent).data_as(kind)), repr(value))

@@ -14,14 +14,14 @@ import { events } from '../support/scene.mjs';
 const dayMs = 86_400_000;
 const fine = { error: undefined };
 
-/** The commands of a driver, for the channel `c`. */
-const commandsOf = (driver) => ({
+/** The commands of a driver, for one channel. */
+const commandsOf = (driver, channel = 'c') => ({
   // On a busy machine, the JavaScript driver may give up too soon.
   publish: (key, when) => until(
-    () => driver.ask('publish', { channel: 'c', key, data: { key }, ...when }),
+    () => driver.ask('publish', { channel, key, data: { key }, ...when }),
     (x) => !/unreachable|outcome-unknown/.test(x.error)),
-  list: async () => has(await driver.ask('scheduled', { channel: 'c' }), fine).data,
-  cancel: (key, channel = 'c') => driver.ask('cancel', { channel, key }),
+  list: async () => has(await driver.ask('scheduled', { channel }), fine).data,
+  cancel: (key, other = channel) => driver.ask('cancel', { channel: other, key }),
 });
 
 export async function eventsWait(trial, [node]) {
@@ -54,6 +54,16 @@ export async function eventsWait(trial, [node]) {
   has(await cancel(odd, 'none'), { error: 'not_found' });
   has(await publish('never', { delayMs: 11 * 366 * dayMs }), { error: 'invalid_request' });
   has(pluck(await at.get('channels/c/events'), 'id').sort(), ['past', 'soon']);
+
+  await at.create('Broker', 'b', {});
+  await until(() => at.http('GET', 'brokers/b/events'), { status: 200 });
+  const broker = commandsOf(trial.caller, `${at.namespace}/brokers/b`);
+  // eventd counts in milliseconds. The client rounds up, so that the event is not early.
+  const deliverAt = new Date(tomorrow).toISOString().replace('Z', '500Z');
+  has(await broker.publish(odd, { deliverAt }), { data: tomorrow + 1 });
+  has(await broker.list(), [[odd, tomorrow + 1]]);
+  has(await broker.cancel(odd), { data: true });
+  has(await broker.list(), []);
 }
 
 /** It drops the headers for later, as an older node does, and the answer to each first cancel. */
@@ -87,7 +97,9 @@ export async function answersAreLost(trial, [node]) {
   const faulty = commandsOf(
     trial.newDriver(Driver, { urls: [await startFaultyProxy(trial.at.t, node)] }));
   has(await direct.publish('waits', { delayMs: dayMs }), fine);
-  has(await faulty.cancel('waits'), { data: true });
+  // The second attempt gets the same answer for both, so neither may count as cancelled.
+  for (const key of ['never waited', 'waits'])
+    has(await faulty.cancel(key), { error: 'outcome-unknown', message: /no such event waits now/ });
   has(await direct.list(), []);
   has(await faulty.cancel(await trial.publish()), { data: false });
   // On a WebSocket, an older node refuses the fields.

@@ -31,7 +31,10 @@ export function whenOf({ deliverAt, delayMs } = {}) {
     ? NaN : new Date(deliverAt ?? NaN).getTime();
   if (Number.isNaN(ms))
     throw new TypeError('deliverAt must be a valid time with a zone');
-  return { deliverAt: Math.max(ms, 0) };
+  // Date drops what is below a millisecond, which would make the event early.
+  const isCut = typeof deliverAt === 'number' ? deliverAt > ms
+    : /\.\d{3}0*[1-9]/.test(`${deliverAt}`);
+  return { deliverAt: Math.max(ms + Number(isCut), 0) };
 }
 
 /** Takes the answer for events that should wait. @param {any} published */
@@ -129,6 +132,9 @@ export async function cancel(session, channel, event, options) {
     = await ask(session, 'DELETE', channel, { id, source }, options);
   if (error && !(error.field === 'id' && [404, 409].includes(error.status)))
     throw new EventdError(error);
-  // If the event is nowhere, the attempt without an answer has removed it.
-  return !error || error.status === 404 && isRepeat;
+  if (error?.status === 404 && isRepeat) {
+    throw problem(504, 'outcome-unknown', 'no such event waits now, but an '
+      + 'attempt without an answer may have removed it');
+  }
+  return !error;
 }

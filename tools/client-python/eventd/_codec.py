@@ -179,9 +179,14 @@ def _decode_union(value: Any, kinds: tuple[Any, ...], path: str) -> Any:
 
 def _decode_key(key: str, kind: Any, path: str) -> Any:
     path = f"the key {key[:80]!r} of {path}"
-    if kind is int or isinstance(kind, type) and issubclass(kind, enum.IntEnum):
-        return decode(_convert(int, key, path), kind, path)
-    return decode(key, kind, path)
+    try:
+        return decode(key, kind, path)
+    except ValueError:
+        # In JSON, a key that was a number has become a text.
+        for number in int, float:
+            with contextlib.suppress(ValueError):
+                return decode(number(key), kind, path)
+        raise
 
 
 @functools.lru_cache(maxsize=256)

@@ -9,9 +9,9 @@ import uuid
 from collections.abc import Callable, Mapping
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
-from ._codec import decode, format_time
+from ._codec import alternatives, decode, format_time
 from ._errors import Failure
 
 T = TypeVar("T")
@@ -44,6 +44,11 @@ class Event:
 
         Raises a `Failure` with the status 400 if it does not fit.
         """
+        # eventd hands out text/plain and the like as text, and not in base64.
+        if (isinstance(self.data, str) and bytes in alternatives(kind)
+                and "json" not in (self.datacontenttype or "json").lower()):
+            is_text = str in alternatives(kind)
+            return cast(T, self.data if is_text else self.data.encode())
         try:
             data: T = decode(self.data, kind)
         except ValueError as error:

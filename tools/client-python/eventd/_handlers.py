@@ -3,12 +3,14 @@
 
 """Calls the handlers of a member, and makes messages of their results."""
 
+import contextlib
 import inspect
 import threading
 import time
 from collections.abc import Callable
 from math import inf
-from typing import Any
+from types import SimpleNamespace
+from typing import Any, ForwardRef, TypeVar, get_type_hints
 
 from ._calls import body_in
 from ._codec import alternatives, check_kind, decode, encode
@@ -159,7 +161,7 @@ class Handler:
         self._function = function
         self._takes_context = len(kinds) == 2 or kinds == [Context]
         self._takes_data = len(kinds) > self._takes_context
-        self.kind = kinds[0] if self._takes_data else Any
+        self.kind = _resolved(kinds[0], function) if self._takes_data else Any
         if for_events and _wants_event(self.kind):
             self.kind = Event
         elif for_events:
@@ -179,9 +181,20 @@ class Handler:
         return self._function(*arguments)
 
 
+def _resolved(kind: Any, function: Callable[..., Any]) -> Any:
+    """Looks up names inside an annotation, as in `list["Job"]`, if it can."""
+    names = getattr(inspect.unwrap(function), "__globals__", {})
+    holder = SimpleNamespace(__annotations__={"data": kind})
+    with contextlib.suppress(NameError, AttributeError):
+        return get_type_hints(holder, names, {})["data"]
+    return kind
+
+
 def _wants_event(kind: Any) -> bool:
-    return (kind is Any or kind is object
-            or any(_is(x, Event) for x in alternatives(kind)))
+    """A handler gets the event, unless its annotation names a type of data."""
+    return any(x is Any or x is object or _is(x, Event)
+               or isinstance(x, (ForwardRef, TypeVar))
+               or getattr(x, "_is_protocol", False) for x in alternatives(kind))
 
 
 def handle_event(handler: Handler, context: BaseContext) -> object:

@@ -5,6 +5,7 @@
 
 import asyncio
 import contextlib
+import os
 import socket
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable
@@ -66,6 +67,9 @@ class _TaskGroup:
 
 
 async def _within(timeout: float, work: Awaitable[T]) -> T:
+    task = asyncio.current_task()
+    assert task
+    cancels = task.cancelling()
     # If the loop was kept busy beyond the timeout, the answer may be there. So
     # the limit ends one round of the loop later, after the sockets are read.
     try:
@@ -77,7 +81,13 @@ async def _within(timeout: float, work: Awaitable[T]) -> T:
             finally:
                 timer.cancel()
     except TimeoutError:
-        raise TimeoutError("timed out") from None
+        pass
+    except asyncio.CancelledError:
+        # Up to Python 3.11.2, a timeout looks like this in a task that was
+        # cancelled before, and now cleans up.
+        if not limit.expired() or task.cancelling() > cancels:
+            raise
+    raise TimeoutError("timed out")
 
 
 class Loop(Runtime):
@@ -87,8 +97,8 @@ class Loop(Runtime):
 
     def __init__(self) -> None:
         # Handlers can fill the loop's own executor, which would cost the lease.
-        # This one has no threads until it is used.
-        self._threads = ThreadPoolExecutor(4, "eventd")
+        # A forked child needs its own, because it has lost the threads.
+        self._threads: tuple[int, ThreadPoolExecutor] | None = None
         self._turns: tuple[object, asyncio.Semaphore] | None = None
 
     def tasks(self) -> Tasks:
@@ -128,7 +138,9 @@ class Loop(Runtime):
             watcher.cancel()
 
     async def offload(self, function: Callable[[], T]) -> T:
-        return await self.result_of(self._threads.submit(function))
+        if not self._threads or self._threads[0] != os.getpid():
+            self._threads = os.getpid(), ThreadPoolExecutor(4, "eventd")
+        return await self.result_of(self._threads[1].submit(function))
 
     async def result_of(self, work: Awaitable[T] | Future[T]) -> T:
         if isinstance(work, Future):

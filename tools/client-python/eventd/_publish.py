@@ -10,7 +10,7 @@ from datetime import datetime, timedelta, timezone
 
 from ._cluster import Cluster
 from ._codec import encode, format_time
-from ._errors import Error, error_of
+from ._errors import Error, OutcomeUnknown, error_of
 from ._event import Event
 from ._node import Answer, Request
 
@@ -45,6 +45,8 @@ def _when(at: datetime | None,
         # The offsets of some zones have seconds, which RFC 3339 has not.
         with contextlib.suppress(OverflowError):
             at = at.astimezone(timezone.utc)
+            # eventd drops microseconds, which would make the event early.
+            at += timedelta(microseconds=-at.microsecond % 1000)
         return ({"Eventd-Deliver-At": format_time(at)},
                 at > datetime.now(timezone.utc))
     if delay is None:
@@ -113,5 +115,8 @@ async def cancel(cluster: Cluster, path: str, id: str, source: str) -> bool:
         raise TypeError("cancel takes the id and the source of an event")
     answer = await cluster.ask(Request(
         "DELETE", path, {"id": id, "source": source}, accepts=_is_about_event))
-    # If the event is nowhere, the attempt without an answer has removed it.
-    return answer.status < 300 or answer.status == 404 and answer.is_repeat
+    if answer.status == 404 and answer.is_repeat:
+        raise OutcomeUnknown(
+            "outcome-unknown", 504, "no such event waits now, but an attempt "
+            "without an answer may have removed it")
+    return answer.status < 300
