@@ -49,7 +49,10 @@ result<int64_t> due_time(const delivery_time& when, int64_t now_ms) {
                       : to_rfc3339(when.ms) + " is more than ten years ahead")
                      + "; an event may wait until "
                      + format_time(now_ms + limits::delay_ms_max) + " at most"};
-  return now_ms + std::max<int64_t>(ahead_ms, 0);
+  if (ahead_ms <= 0)
+    return now_ms;
+  // A part of this millisecond is over already, and no event may be early.
+  return now_ms + ahead_ms + (when.is_delay ? 1 : 0);
 }
 
 std::vector<scheduled_event> sort_out(std::span<schedule_job> jobs,

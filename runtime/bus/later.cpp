@@ -23,6 +23,9 @@ namespace {
 /// How long a cancel that finds no waiting event searches the channel for it.
 constexpr int64_t cancel_search_ms = 1'000;
 
+/// The id and source must fit into the URL of a cancel, even if all is escaped.
+constexpr size_t scheduled_name_bytes_max = 2'048;
+
 /// One request cancels so many messages of AMQP that have the same id.
 constexpr int cancel_copies_max = 1'000;
 
@@ -50,6 +53,13 @@ task<result<schedule_answer>> ask_schedule(bus& on, std::string channel,
                                            event_batch events = {}) {
   co_return co_await find_owner<schedule_answer>(
     [&] { return ask_schedule_once(on, channel, what, events); });
+}
+
+result<actors::delivery_time> parse_delay(std::string_view text) {
+  auto ms = actors::parse_duration(text);
+  if (!ms)
+    return ms.error();
+  return actors::delivery_time{*ms, true};
 }
 
 failure too_late_to_cancel(std::string why) {
@@ -93,7 +103,11 @@ result<actors::delivery_time> parse_deliver_at(std::string_view text) {
   auto ms = parse_time(text);
   if (!ms)
     return ms.error();
-  return actors::delivery_time{std::max<int64_t>(*ms, 0)};
+  // An event is never early, so what `parse_time` has cut off rounds up.
+  auto fraction = text.substr(std::min(text.find('.'), text.size()));
+  auto digits = fraction.substr(0, fraction.find_first_not_of("0123456789", 1));
+  auto is_cut = digits.find_first_not_of('0', sizeof "123") != digits.npos;
+  return actors::delivery_time{std::max<int64_t>(*ms + (is_cut ? 1 : 0), 0)};
 }
 
 result<std::optional<actors::delivery_time>>
@@ -109,11 +123,11 @@ delivery_time_of(std::span<const cloudevents::field> fields) {
                      "give one header Eventd-Deliver-At or Eventd-Delay, but "
                      "not several",
                      shown};
-    auto ms = is_delay ? actors::parse_duration(value) : parse_time(value);
-    if (!ms)
+    auto when = is_delay ? parse_delay(value) : parse_deliver_at(value);
+    if (!when)
       return failure{ec::invalid_request,
-                     "header " + shown + ": " + ms.error().detail, shown};
-    made = {std::max<int64_t>(*ms, 0), is_delay};
+                     "header " + shown + ": " + when.error().detail, shown};
+    made = *when;
   }
   return made;
 }
@@ -121,6 +135,14 @@ delivery_time_of(std::span<const cloudevents::field> fields) {
 task<result<actors::append_result>> publish_later(bus& on, std::string channel,
                                                   event_batch events,
                                                   actors::delivery_time when) {
+  for (size_t i = 0; i < events.size(); ++i)
+    if (auto x = events[i];
+        x.id().size() + x.source().size() > scheduled_name_bytes_max)
+      co_return failure{ec::invalid_event,
+                        "the id and source of an event for later may have "
+                          + std::to_string(scheduled_name_bytes_max)
+                          + " bytes together",
+                        "id"};
   auto x = co_await ask_schedule(on, channel, {schedule_verb::publish, when},
                                  events);
   if (!x)

@@ -53,7 +53,7 @@ result<time_wish> time_wish_of(const publish_options& x) {
   auto ms = parse_time(x.at);
   if (!ms)
     return failure{ec::invalid_config, "--at: " + ms.error().detail};
-  return time_wish{{{"Eventd-Deliver-At", to_rfc3339(*ms)}},
+  return time_wish{{{"Eventd-Deliver-At", tools::printable(x.at)}},
                    *ms > runtime::wall_ms()};
 }
 

@@ -28,7 +28,7 @@ TEST_CASE("a time is now at the earliest, and ten years ahead at the latest",
           "[schedule]") {
   constexpr auto most = limits::delay_ms_max;
   CHECK(due_time({5}, 100).value() == 100);
-  CHECK(due_time({5, true}, 100).value() == 105);
+  CHECK(due_time({5, true}, 100).value() == 106);
   CHECK(due_time({most + 100}, 100).value() == most + 100);
   CHECK_FALSE(due_time({most + 101}, 100));
   CHECK_FALSE(due_time({INT64_MAX, true}, 100));

@@ -36,7 +36,7 @@ struct schedule_fixture : tests::node_fixture {
   }
 
   tests::inquiry<schedule_answer> delay(const id_list& all, int64_t ms) {
-    return send({schedule_verb::publish, {ms, true}}, all);
+    return send({schedule_verb::publish, {wall_ms() + ms}}, all);
   }
 
   tests::inquiry<schedule_answer> cancel(const std::string& id) {

@@ -4,6 +4,7 @@
 """eventd.testing, and through it what handlers get and return."""
 
 import asyncio
+import functools
 import logging
 import unittest
 from dataclasses import dataclass
@@ -49,6 +50,26 @@ class Outcomes(unittest.TestCase):
         ]:
             got = testing.deliver(work, data)
             self.assertEqual((got.status, got.message, got.retry_after), wanted)
+
+    def test_a_decorator_that_names_its_argument_gets_the_event(self) -> None:
+        def price(job: Job) -> Event:
+            return Event("priced", job.price)
+
+        for wrapper in (lambda event: price(event.data_as(Job)),
+                        lambda *arguments: price(*arguments)):
+            got = testing.deliver(functools.wraps(price)(wrapper), {"price": 1})
+            self.assertEqual(got.status, 200)
+
+    def test_a_part_that_json_cannot_be_is_refused_at_once(self) -> None:
+        @dataclass
+        class Tagged:
+            tags: list[set[str]] | None = None
+
+        def handle(job: Tagged) -> None:
+            pass
+
+        with self.assertRaisesRegex(TypeError, r"data\.tags"):
+            testing.deliver(handle, {})
 
     def test_a_call_has_an_answer_or_a_code(self) -> None:
         self.assertEqual(testing.call(double, {"price": 1}, returns=Job).data,

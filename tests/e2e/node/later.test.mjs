@@ -22,7 +22,7 @@ it('a time is read as people type it, or refused with the cause', async (at) => 
   await at.createChannel();
   const year = new Date().getUTCFullYear() + 2;
   const due = `${year}-03-01T08:00:00.000Z`;
-  for (const [i, text] of [`${year}-03-01 09:00+0100`, new Date(due).toUTCString(), `@${Date.parse(due) / 1000}`].entries())
+  for (const [i, text] of [`${year}-03-01 09:00+0100`, new Date(due).toUTCString(), `${year}-03-01T07:59:59.9991Z`, `@${Date.parse(due) / 1000}`].entries())
     has(await publishLater(at, [event(i)], text), { status: 202, headers: { 'eventd-deliver-at': due } });
   for (const [when, detail] of [
     [`${year}-03-01T09:00:00`, /zone/], ['tomorrow', /tomorrow/], ['', /Eventd-Deliver-At/],
@@ -34,7 +34,11 @@ it('a time is read as people type it, or refused with the cause', async (at) => 
   { status: 400, body: { detail: /not several/ } });
   has(await at.http('POST', `/${at.channel}`, event('bad'), { 'content-type': 'application/cloudevents+json', 'eventd-deliverat': due }),
     { status: 400, body: { detail: /Eventd-Deliver-At/ } });
-  has(await scheduled(at), { total: 3 });
+  const long = 'é'.repeat(1021);
+  has(await publishLater(at, [event(`${long}xx`)], due), { status: 400, body: { field: 'id' } });
+  has(await publishLater(at, [event(long)], due), waits(1));
+  has(await cancel(at, long), { status: 200 });
+  has(await scheduled(at), { total: 4 });
   await at.holds('c', []);
 });
 

@@ -106,10 +106,29 @@ def alternatives(kind: Any) -> tuple[Any, ...]:
     return (_NULL if kind is None else kind,)
 
 
-def check_kind(kind: Any) -> None:
-    """Raises TypeError if no JSON could be read as `kind`, on its top level."""
-    with contextlib.suppress(ValueError):
-        decode(object(), kind)
+def check_kind(kind: Any, path: str = "data",
+               above: tuple[Any, ...] = ()) -> None:
+    """Raises TypeError if no JSON could be read as `kind`, or a part of it."""
+    for one in alternatives(kind):
+        if one in above or one is ...:
+            continue
+        with contextlib.suppress(ValueError):
+            decode(object(), one, path)
+        for name, part in _parts_of(one):
+            check_kind(part, path + name, (*above, one))
+
+
+def _parts_of(kind: Any) -> list[tuple[str, Any]]:
+    if typing.get_origin(kind) in (list, dict, tuple):
+        return [("[]", x) for x in typing.get_args(kind)]
+    names = getattr(kind, "_fields", ())
+    if dataclasses.is_dataclass(kind):
+        names = [x.name for x in dataclasses.fields(kind) if x.init]
+    elif hasattr(kind, "__required_keys__"):
+        names = kind.__annotations__
+    with contextlib.suppress(NameError):  # It may be defined further down.
+        return [(f".{x}", _hints_of(kind).get(x, Any)) for x in names]
+    return []
 
 
 def decode(value: Any, kind: Any, path: str = "data") -> Any:

@@ -162,7 +162,7 @@ class Handler:
         self._takes_context = len(kinds) == 2 or kinds == [Context]
         self._takes_data = len(kinds) > self._takes_context
         self.kind = _resolved(kinds[0], function) if self._takes_data else Any
-        if for_events and _wants_event(self.kind):
+        if for_events and (_wants_event(self.kind) or _hides_kind(function)):
             self.kind = Event
         elif for_events:
             check_kind(self.kind)
@@ -195,6 +195,19 @@ def _wants_event(kind: Any) -> bool:
     return any(x is Any or x is object or _is(x, Event)
                or isinstance(x, (ForwardRef, TypeVar))
                or getattr(x, "_is_protocol", False) for x in alternatives(kind))
+
+
+def _hides_kind(function: Callable[..., Any]) -> bool:
+    """A decorator that names its argument may convert the event itself, yet
+    `functools.wraps` shows the annotation of the function below it."""
+    if not hasattr(function, "__wrapped__"):
+        return False
+    try:
+        own = inspect.signature(function, follow_wrapped=False)
+    except ValueError:  # It is written in C, as `functools.cache` is.
+        return False
+    return any(x.kind != x.VAR_POSITIONAL
+               for x in list(own.parameters.values())[:1])
 
 
 def handle_event(handler: Handler, context: BaseContext) -> object:

@@ -112,7 +112,8 @@ def _is_about_event(answer: Answer) -> bool:
 
 async def cancel(cluster: Cluster, path: str, id: str, source: str) -> bool:
     if not (isinstance(id, str) and isinstance(source, str)):
-        raise TypeError("cancel takes the id and the source of an event")
+        raise TypeError("cancel takes the id and the source of an event, "
+                        "each as a str")
     answer = await cluster.ask(Request(
         "DELETE", path, {"id": id, "source": source}, accepts=_is_about_event))
     if answer.status == 404 and answer.is_repeat:
