@@ -96,12 +96,13 @@ EVENTD_FIELDS_IN_ORDER(channel_settings) {
 }
 
 EVENTD_FIELDS_IN_ORDER(append_result) {
-  // The duplicate of an event that waits has no offset.
-  constexpr log_offset none{UINT64_MAX};
-  auto first = x.has_offset ? x.first : none;
+  // The duplicate of an event that waits has no offset. The highest bit tells
+  // that, because most messages would pay for a tail.
+  constexpr auto lacks = uint64_t{1} << 63U;
+  log_offset first{x.first.value | (x.has_offset ? 0 : lacks)};
   auto load = [&]() -> caf::error {
-    x.has_offset = first != none;
-    x.first = x.has_offset ? first : log_offset{};
+    x.has_offset = (first.value & lacks) == 0;
+    x.first = log_offset{first.value & ~lacks};
     return caf::none;
   };
   return f(first, x.stored, x.duplicates, caf::meta::load_callback(load));

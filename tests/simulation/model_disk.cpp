@@ -49,6 +49,11 @@ void model_disk::change(const row_change& row) {
     return change_row(state_, row);
   if (row.where.which == storage::family::kind::idx)
     return change_row(idx_, row);
+  // A copy clears these rows. Only whole nodes have any.
+  if (row.where.which == storage::family::kind::schedule) {
+    EVENTD_ASSERT(row.what == row_change::kind::remove_range);
+    return;
+  }
   auto index = storage::index_of_log_key(row.key).value;
   if (row.what == row_change::kind::remove) {
     log_.erase(index);

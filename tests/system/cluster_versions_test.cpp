@@ -20,7 +20,7 @@ using namespace std::chrono_literals;
 
 /// As hello.cpp has them.
 constexpr uint32_t today = 6;
-constexpr uint32_t next = 6;
+constexpr uint32_t next = 7;
 
 std::string connected_by(uint32_t version) {
   return "is connected, with protocol version " + std::to_string(version);

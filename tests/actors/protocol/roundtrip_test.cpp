@@ -76,8 +76,10 @@ T with_local_fields(T x) {
     x.start_group = "group";
   if constexpr (std::is_same_v<T, append_result>) {
     x.partition = 1;
-    x.has_offset = false;
+    x.due_ms = 1;
   }
+  if constexpr (std::is_same_v<T, channel_status>)
+    x.scheduled = filled<schedule_report>(); // It goes in the tail.
   if constexpr (std::is_same_v<T, subscription_status>) {
     // These go in the tail: see translation_test.cpp.
     x.filter_errors = x.filter_passed = x.filter_rejected = 1;
@@ -212,9 +214,9 @@ TEST_CASE_METHOD(roundtrip_world,
   check(std::vector<event_batch>{some_events(), some_events()});
   check(some_info());
   check(channel_settings{-1, 2, 3, 4});
-  check(append_result{log_offset{1}, 2, 3});
-  check(
-    std::vector<append_result>{{log_offset{1}, 2, 3}, {log_offset{4}, 5, 6}});
+  const append_result appended{log_offset{1}, 2, 3, {}, false};
+  check(appended);
+  check(std::vector<append_result>{appended, appended});
   check(joined_append{some_events(), {1, 2}});
   check(read_request{log_offset{1}, 2, 3});
   check(read_result{{some_events()},

@@ -7,6 +7,7 @@
 
 #include "actors/queue/message.hpp"
 #include "storage/model/ascii.hpp"
+#include "tests/fixtures/print.hpp"
 #include "tests/fixtures/test_events.hpp"
 
 using namespace eventd;

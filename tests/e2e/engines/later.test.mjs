@@ -3,7 +3,11 @@
 
 // What every channel promises about events for later, and what happens while an engine is away.
 
-import { ids, idsOf, withEngine } from '../support/engine_scene.mjs';
+import test from 'node:test';
+
+import { startCluster } from '../support/cluster.mjs';
+import { EngineScene, ids, idsOf, ownPrefix, withEngine } from '../support/engine_scene.mjs';
+import { soakOnly } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { startKafka } from '../support/kafka_server.mjs';
 import { cancel, inMs, publishLater, scheduled, waits } from '../support/later.mjs';
@@ -126,4 +130,20 @@ suites.jetstream('an event that the engine refuses holds up no other, and can be
   await at.reaches('Channel', 'c', { eventd: { scheduled: 1, overdue: /refuses the event with the id huge/ } });
   has(await cancel(at, 'huge'), { status: 200 });
   await at.reaches('Channel', 'c', { eventd: { scheduled: undefined, overdue: undefined } });
+});
+
+test('each node reaches the events that wait for an engine, and they outlive their leader', soakOnly, async (t) => {
+  const engine = await startNats(t);
+  const cluster = await startCluster(t, [...engine.flags, '--shards', '1']);
+  const all = cluster.nodes.map((node) => new EngineScene(t, Object.assign(node, { engine }), ownPrefix));
+  await all[0].channelIn();
+  has(await publishLater(all[1], events(3, 100), 'P1D'), waits(3));
+  for (const [i, at] of all.entries()) {
+    await at.reaches('Channel', 'c', { eventd: { scheduled: 3 - i } });
+    has(await cancel(at, 100 + i), { status: 200 });
+  }
+  has(await publishLater(all[2], events(100), 'PT1S'), waits(100));
+  await cluster.killLeader();
+  await all[1].lists(range(100));
+  await until(() => scheduled(all[2]), { total: 0 });
 });

@@ -9,6 +9,7 @@ import test from 'node:test';
 import { EngineScene, ids, idsOf } from '../support/engine_scene.mjs';
 import { launch } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
+import { publishLater, waits } from '../support/later.mjs';
 import { needsEmulator, startEmulator, startProxy } from '../support/pubsub_server.mjs';
 import { event, events } from '../support/scene.mjs';
 
@@ -42,9 +43,10 @@ test('eventd and other clients share the topic, until the channel is deleted', n
   await Promise.all([sink.next(event(1)), sink.next({ type: 'google.pubsub.topic.publish' })]);
 
   // Pub/Sub keeps no order. The repeated event is dropped when it comes back.
+  has(await publishLater(at, [event(4)], 'PT0.5S'), waits(1));
   await at.restart('SIGTERM');
   await at.insist(events(3, 1));
-  await until(async () => idsOf((await at.read({ filter: "type = 'a'" })).body).sort(), ids(4));
+  await until(async () => idsOf((await at.read({ filter: "type = 'a'" })).body).sort(), ids(5));
 
   await at.remove('Channel', 'c');
   await until(() => call('GET', 'topics'), { body: { topics: [{ name: /\/orders$/ }] } });

@@ -14,6 +14,7 @@ import { fileURLToPath } from 'node:url';
 import { startServer } from '../../../tools/bench/launcher.mjs';
 import { freePort, inFolder, launch, startSink } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
+import { publishLater } from '../support/later.mjs';
 import { Scene, channelRef, event } from '../support/scene.mjs';
 import { User, startSecuredCluster, textOf } from '../support/secured.mjs';
 
@@ -74,6 +75,7 @@ test('every alert fires when it should, and only then', needsPrometheus, () => {
 async function createTrouble(admin) {
   await admin.createChannel();
   await admin.createChannel('copy');
+  await publishLater(admin, [event('later')], 'P1D');
   await admin.create('KafkaChannel', 'waits');
   await subscribe(admin, 'copies', admin.url('/npm/copy'));
   await subscribe(admin, 'fails', admin.url('/npm/missing'));

@@ -66,7 +66,9 @@ TEST_CASE("a bad or unsupported argument of a queue is named",
 }
 
 TEST_CASE("these annotations make a Channel an exchange", "[kind][queue]") {
-  auto good = tests::channel("{}", R"({"amqp.eventd.dev/type": "topic",
+  auto good = tests::channel("{}", R"({
+    "amqp.eventd.dev/type": "x-delayed-message",
+    "amqp.eventd.dev/delayed-type": "topic",
     "amqp.eventd.dev/name": "Jobs", "amqp.eventd.dev/durable": "false",
     "amqp.eventd.dev/auto-delete": "true", "amqp.eventd.dev/internal": "true",
     "amqp.eventd.dev/owns-channel": "true",
