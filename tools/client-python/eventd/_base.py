@@ -18,10 +18,9 @@ from ._cluster import Cluster
 from ._codec import encode, format_time
 from ._errors import Gap, NoResponders
 from ._event import Event
-from ._follow import Events
 from ._node import Request, segment
 from ._publish import Pages, Published, cancel, publish
-from ._roster import Changes, Roster, roster_of
+from ._roster import Roster, roster_of
 from ._runtime import Runtime
 from ._stream import SILENCE_SECONDS
 
@@ -37,7 +36,7 @@ def _check(name: str, value: float, low: float, high: float) -> None:
         raise ValueError(f"{name} must be {low} to {high}, not {value}")
 
 
-class BaseClient(Generic[F, M, W]):
+class Client(Generic[F, M, W]):
     """A subclass names its runtime, follower, member and watcher."""
 
     _new_runtime: Callable[..., Runtime]
@@ -94,8 +93,8 @@ class BaseClient(Generic[F, M, W]):
             "GET", f"{self._channel(channel)}/events",
             {"from": None if recover else start, "filter": filter,
              "partition": partition})
-        return self._own(self._new_follower(
-            Events(self._cluster, request, silence, recover, on_gap)))
+        return self._own(self._new_follower(self._cluster, request, silence,
+                                            recover, on_gap))
 
     def member(self, group: str, id: str | None = None, *, parallel: int = 1,
                credit: int | None = None, calls: int = 8, lease: float = 6,
@@ -127,8 +126,7 @@ class BaseClient(Generic[F, M, W]):
     def watch(self, group: str, *, silence: float = SILENCE_SECONDS) -> W:
         """Returns an iterator over a snapshot, and then each change."""
         request = Request("GET", f"{self._group(group)}/members", {"watch": 1})
-        return self._own(
-            self._new_watcher(Changes(self._cluster, request, silence)))
+        return self._own(self._new_watcher(self._cluster, request, silence))
 
     async def _publish(self, channel: str, events: Event | Iterable[Event],
                        at: datetime | None, delay: float | timedelta | None,

@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 from typing import Any, Self, TypeVar, overload
 
-from ._base import BaseClient, Require
+from . import _base
+from ._base import Require
 from ._calls import Results
 from ._event import SOURCE, Event
 from ._follow import Follower
@@ -19,7 +20,7 @@ from ._runtime import Threads, finish
 T = TypeVar("T")
 
 
-class Client(BaseClient[Follower, Member, Watcher]):
+class Client(_base.Client[Follower, Member, Watcher]):
     """Talks to one node or cluster. Any thread may use it.
 
     Channels and groups are named "namespace/name", or "name" in `namespace`.

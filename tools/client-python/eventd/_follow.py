@@ -77,6 +77,11 @@ class Events(Stream[Event]):
 class Follower(Reader[Event]):
     """The events of a channel. `Client.follow` makes it."""
 
+    def __init__(self, cluster: Cluster, request: Request, silence: float,
+                 position: str | None,
+                 on_gap: Callable[[Gap], object] | None) -> None:
+        super().__init__(Events(cluster, request, silence, position, on_gap))
+
     @property
     def position(self) -> str:
         """Where the last event was. Pass it as `recover` to go on after it."""

@@ -5,123 +5,20 @@
 
 import contextlib
 import inspect
-import threading
-import time
 from collections.abc import Callable
-from math import inf
 from types import SimpleNamespace
 from typing import Any, ForwardRef, TypeVar, get_type_hints
 
+from . import _context
 from ._calls import body_in
 from ._codec import alternatives, check_kind, decode, encode
 from ._errors import Failure, HandlerError, log
 from ._event import Event
-from ._outbox import Message, Outbox, failure_for
-from ._runtime import THREADS, Runtime, finish
-
-# After a progress report, the caller waits at most so long again.
-_CALL_SECONDS_MAX = 300
-# Progress reports give an event at most so many timeouts in all.
-_EVENT_TIMEOUTS_MAX = 10
+from ._outbox import Message, failure_for
+from ._runtime import finish
 
 
-class BaseContext:
-    """What the `Context` of each client has."""
-
-    # eventd cancels a call at its deadline, but not if the group has moved to
-    # another node meanwhile. So the member does it itself, this much later.
-    _late_seconds = 2
-
-    def __init__(self, item: Message, outbox: Outbox,
-                 changed: threading.Condition,
-                 runtime: Runtime = THREADS) -> None:
-        self._changed, self._runtime = changed, runtime
-        self._was_told = False  # The handler has seen that it is cancelled.
-        self._has_result = False
-        self._assign(item, outbox)
-
-    def _assign(self, item: Message, outbox: Outbox) -> None:
-        """Takes the job, or takes it again with a new delivery."""
-        self._item = item
-        self._id: str = item.get("delivery") or item["call"]
-        self._outbox = outbox
-        self._is_cancelled = False
-        self._timeout: float = item.get("timeoutMs", inf) / 1000
-        self._given_at = time.monotonic()
-        self._deadline = self._given_at + self._timeout
-        self._lease_end = inf
-
-    @property
-    def event(self) -> Event:
-        """The whole event, for a handler that takes only its data."""
-        if "event" not in self._item:
-            raise AttributeError("a call has no event")
-        return Event.from_dict(self._item["event"])
-
-    @property
-    def attempt(self) -> int:
-        """Counts the attempts to deliver an event, from 1."""
-        return int(self._item.get("attempt", 1))
-
-    @property
-    def fence(self) -> int:
-        """The holder's fence if this was meant for the holder, or else 0."""
-        return int(self._item.get("fence", 0))
-
-    @property
-    def kept_number(self) -> int:
-        """The number of a kept call, or else 0."""
-        return int(self._item.get("keptNumber", 0))
-
-    @property
-    def cancelled(self) -> bool:
-        """Whether the time is over, or the member is gone or cut off."""
-        with self._changed:
-            self._was_told |= self._has_ended()
-            return self._was_told
-
-    async def _wait_cancelled(self, timeout: float | None = None) -> bool:
-        end = inf if timeout is None else time.monotonic() + timeout
-        with self._changed:
-            while not self.cancelled and (now := time.monotonic()) < end:
-                await self._runtime.wait(self._changed,
-                                         min(end, self._end()) - now)
-            return self.cancelled
-
-    def _extend(self, data: object = None) -> None:
-        if not self._has_ended():
-            now = time.monotonic()
-            self._deadline = (
-                max(self._deadline, now + _CALL_SECONDS_MAX)
-                if "call" in self._item else
-                min(now + self._timeout,
-                    self._given_at + _EVENT_TIMEOUTS_MAX * self._timeout))
-        message: Message = {"op": "progress", "call": self._id}
-        self._outbox.put(message if data is None else message | {"data": data})
-
-    def _has_ended(self) -> bool:
-        return self._is_cancelled or time.monotonic() >= self._end()
-
-    def _counts(self) -> bool:
-        """Returns whether eventd may still want the result.
-
-        A handler that was told to stop may leave its work half done. One that
-        has never asked does all of it, even while its member is cut off.
-        """
-        if "call" in self._item:
-            return not self._has_ended()
-        return not self._was_told and time.monotonic() < self._deadline
-
-    def _name(self) -> str:
-        return (f"event {self._item['event']['id']!r}" if "event" in self._item
-                else f"method {self._item.get('method', '')!r}")
-
-    def _end(self) -> float:
-        late = self._late_seconds if "call" in self._item else 0
-        return min(self._deadline + late, self._lease_end)
-
-
-class Context(BaseContext):
+class Context(_context.Context):
     """Tells a handler about its event or call."""
 
     def wait_cancelled(self, timeout: float | None = None) -> bool:
@@ -154,7 +51,7 @@ class Handler:
         kinds = [Any if x.annotation is x.empty else x.annotation
                  for x in signature.parameters.values()
                  if x.kind != x.KEYWORD_ONLY or x.default is x.empty]
-        kinds = [Context if _is(x, BaseContext) else x for x in kinds]
+        kinds = [Context if _is(x, _context.Context) else x for x in kinds]
         if kinds[1:] not in ([], [Any], [Context]):
             raise TypeError("a handler takes one argument, and perhaps a "
                             f"Context, not {signature}; use a dataclass")
@@ -174,7 +71,7 @@ class Handler:
                             "can run code that blocks with asyncio.to_thread")
         return self
 
-    def __call__(self, data: object, context: BaseContext) -> object:
+    def __call__(self, data: object, context: _context.Context) -> object:
         arguments = [data] if self._takes_data else []
         if self._takes_context:
             arguments.append(context)
@@ -210,14 +107,15 @@ def _hides_kind(function: Callable[..., Any]) -> bool:
                for x in list(own.parameters.values())[:1])
 
 
-def handle_event(handler: Handler, context: BaseContext) -> object:
+def handle_event(handler: Handler, context: _context.Context) -> object:
     event = context.event
     return handler(
         event if handler.kind is Event else event.data_as(handler.kind),
         context)
 
 
-def handle_call(methods: dict[str, Handler], context: BaseContext) -> object:
+def handle_call(methods: dict[str, Handler],
+                context: _context.Context) -> object:
     name = context._item.get("method", "")
     if name not in methods:
         raise Failure("unknown_method", f"there is no method {name!r}", 404)
@@ -230,7 +128,7 @@ def handle_call(methods: dict[str, Handler], context: BaseContext) -> object:
     return handler(data, context)
 
 
-def succeeded(context: BaseContext, result: object) -> Message:
+def succeeded(context: _context.Context, result: object) -> Message:
     if "call" in context._item:
         message: Message = {"op": "answer", "call": context._id}
         return message if result is None else message | {"data": result}
@@ -241,7 +139,7 @@ def succeeded(context: BaseContext, result: object) -> Message:
     return message
 
 
-def failed(context: BaseContext, error: BaseException) -> Message:
+def failed(context: _context.Context, error: BaseException) -> Message:
     item, what = context._item, context._name()
     if context._was_told and not isinstance(error, Exception):
         # This is the CancelledError that the client has caused.

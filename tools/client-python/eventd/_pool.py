@@ -11,8 +11,9 @@ from collections.abc import Callable
 from functools import partial
 from math import exp
 
+from ._context import Context
 from ._errors import log
-from ._handlers import BaseContext, failed, succeeded
+from ._handlers import failed, succeeded
 from ._outbox import Message, Outbox
 from ._runtime import Runtime
 
@@ -31,16 +32,16 @@ _RESULT_SECONDS = 60
 class Pool:
     """The events or the calls of a member, from the take to the result."""
 
-    def __init__(self, runtime: Runtime, kind: type[BaseContext],
-                 handle: Callable[[BaseContext], object], handlers: int,
+    def __init__(self, runtime: Runtime, kind: type[Context],
+                 handle: Callable[[Context], object], handlers: int,
                  credit: int) -> None:
         self.handlers = handlers
         self._runtime, self._kind = runtime, kind
         self._handle = handle
         self._credit = credit
         self._process = os.getpid()
-        self._waiting: deque[BaseContext] = deque()
-        self._running: set[BaseContext] = set()
+        self._waiting: deque[Context] = deque()
+        self._running: set[Context] = set()
         # By delivery, and oldest first: the job, its result, and its end.
         self._results: dict[str, tuple[str, Message, float]] = {}
         self._lock = threading.RLock()
@@ -139,7 +140,7 @@ class Pool:
         age = time.monotonic() - self._finished_at
         return self._finished * exp(-age / _AHEAD_SECONDS)
 
-    def _open(self) -> dict[str, BaseContext]:
+    def _open(self) -> dict[str, Context]:
         return {x._item["job"]: x for x in (*self._running, *self._waiting)
                 if "job" in x._item and x._counts() and not x._has_result}
 
@@ -169,7 +170,7 @@ class Pool:
                 del self._results[next(iter(self._results))]
         return result
 
-    async def _next(self) -> BaseContext | None:
+    async def _next(self) -> Context | None:
         with self._lock:
             await self._runtime.until(
                 self._has_work, lambda: self._waiting or self._is_closed)
@@ -179,7 +180,7 @@ class Pool:
             self._running.add(context)
             return context
 
-    async def _run(self, context: BaseContext) -> None:
+    async def _run(self, context: Context) -> None:
         now = time.monotonic()
         if context.cancelled or now > context._deadline:
             return _log_unstarted(context)
@@ -196,7 +197,7 @@ class Pool:
                 raise
             self._report(context, failed(context, error))
 
-    def _report(self, context: BaseContext, result: Message) -> None:
+    def _report(self, context: Context, result: Message) -> None:
         if os.getpid() != self._process:
             return
         with self._lock:
@@ -208,7 +209,7 @@ class Pool:
             log.warning("the handler of %s has ended too late, after its "
                         "timeout or a cancellation", context._name())
 
-    def _release(self, context: BaseContext) -> None:
+    def _release(self, context: Context) -> None:
         with self._lock:
             self._running.remove(context)
             self._finished = self._finished_lately() + 1
@@ -220,6 +221,6 @@ class Pool:
                 self._on_room = None
 
 
-def _log_unstarted(context: BaseContext) -> None:
+def _log_unstarted(context: Context) -> None:
     log.warning("dropping %s, which has waited too long for a handler",
                 context._name())

@@ -60,6 +60,10 @@ def roster_of(fields: Any,
 class Watcher(Reader[Change]):
     """The changes of a group. `Client.watch` makes it."""
 
+    def __init__(self, cluster: Cluster, request: Request,
+                 silence: float) -> None:
+        super().__init__(Changes(cluster, request, silence))
+
 
 class Changes(Stream[Change]):
     def __init__(self, cluster: Cluster, request: Request,

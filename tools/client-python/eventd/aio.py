@@ -11,15 +11,18 @@ from collections.abc import (AsyncIterator, Callable, Generator, Iterable,
 from datetime import datetime, timedelta
 from typing import Any, Generic, Self, TypeVar, overload
 
-from ._base import BaseClient, Require
+from . import _base, _context, _membership
+from ._base import Require
 from ._calls import Results
-from ._errors import log
+from ._cluster import Cluster
+from ._errors import Gap, log
 from ._event import SOURCE, Event
-from ._handlers import BaseContext, Handler
+from ._follow import Events
+from ._handlers import Handler
 from ._loop import Loop
-from ._member import BaseMember
+from ._node import Request
 from ._publish import Published, Scheduled
-from ._roster import Change, Roster
+from ._roster import Change, Changes, Roster
 from ._signals import catching
 from ._stream import Stream
 
@@ -31,7 +34,7 @@ T = TypeVar("T")
 _CLEANUP_SECONDS = 1
 
 
-class Context(BaseContext):
+class Context(_context.Context):
     """Tells a handler about its event or call. Any thread may use it."""
 
     async def wait_cancelled(self, timeout: float | None = None) -> bool:
@@ -95,6 +98,11 @@ class Follower(_Reader[Event]):
     It connects in `async with`, in `await`, or else when it is first read.
     """
 
+    def __init__(self, cluster: Cluster, request: Request, silence: float,
+                 position: str | None,
+                 on_gap: Callable[[Gap], object] | None) -> None:
+        super().__init__(Events(cluster, request, silence, position, on_gap))
+
     @property
     def position(self) -> str:
         """Where the last event was. Pass it as `recover` to go on after it."""
@@ -104,8 +112,12 @@ class Follower(_Reader[Event]):
 class Watcher(_Reader[Change]):
     """The changes of a group. `Client.watch` makes it."""
 
+    def __init__(self, cluster: Cluster, request: Request,
+                 silence: float) -> None:
+        super().__init__(Changes(cluster, request, silence))
 
-class Member(BaseMember):
+
+class Member(_membership.Member):
     """`Client.member` makes it. Give it `async` handlers, and then `run` it.
 
     As a context manager, it works in the background and drains at the end. If
@@ -181,7 +193,7 @@ class Member(BaseMember):
         self._was_signalled = True
 
 
-class Client(BaseClient[Follower, Member, Watcher]):
+class Client(_base.Client[Follower, Member, Watcher]):
     """Is like `eventd.Client`, for the tasks of one event loop at a time.
 
     You can make it before the loop runs.
