@@ -6,10 +6,9 @@
 #include <string>
 #include <utility>
 
-#include <caf/delegated.hpp>
-#include <caf/message_view.hpp>
-#include <caf/response_promise.hpp>
-#include <caf/result.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/monitorable_actor.hpp>
 
 #include "actors/protocol/atoms.hpp"
 #include "actors/protocol/error.hpp"
@@ -18,60 +17,97 @@ namespace eventd::actors {
 
 namespace {
 
-/// Whether asking twice does no harm, whatever the asker thinks of the first.
-bool only_asks(const caf::message& x) {
-  if (x.empty() || !x.match_element<caf::atom_value>(0))
-    return false;
-  auto what = x.get_as<caf::atom_value>(0);
-  return what == atom::read::value || what == atom::locate::value
-         || what == atom::await::value || what == atom::status::value;
+class forwarder final : public caf::monitorable_actor {
+public:
+  forwarder(caf::actor_config& config, forwarder_wiring wiring,
+            std::function<void(envelope&)> address)
+    : caf::monitorable_actor(config), wiring_(std::move(wiring)),
+      address_(std::move(address)) {}
+
+  const char* name() const override { return "eventd.forwarder"; }
+
+  using caf::abstract_actor::enqueue;
+
+  void enqueue(caf::mailbox_element_ptr mail,
+               caf::execution_unit* thread) override {
+    // CAF's own messages have no verb. An exit must not reach the actor.
+    const auto& content = mail->content();
+    if (content.empty() || !content.match_element<caf::atom_value>(0))
+      return;
+    envelope message{wiring_, *this, std::move(mail), thread};
+    address_(message);
+  }
+
+private:
+  const forwarder_wiring wiring_;
+  const std::function<void(envelope&)> address_;
+};
+
+bool only_reads(caf::atom_value verb) {
+  return verb == atom::read::value || verb == atom::locate::value
+         || verb == atom::await::value || verb == atom::status::value;
 }
 
-/// Who asked for no answer gets none: an error would end it.
-void refuse(caf::response_promise& promise, std::string why) {
-  if (!promise.async())
-    promise.deliver(to_caf(failure{ec::not_leader, std::move(why)}));
+/// Returns 0 if no node can take the message now.
+uint64_t node_for(const call_address& to, const shard_map& map) {
+  if (map.is_behind())
+    return 0;
+  return to.node != 0 ? to.node : map.owner(to.shard);
 }
 
-void hand_on(forwarder_state& state, caf::response_promise promise,
-             caf::message what) {
-  auto to = state.to;
-  to.node = state.wiring.map->owner(to.shard);
-  if (to.node == 0 || state.wiring.map->is_behind()) {
-    auto outside = state.wiring.map->why_unavailable();
-    refuse(promise, outside.empty()
-                      ? "no node leads shard " + std::to_string(to.shard.value)
-                          + " at the moment"
-                      : std::string{outside});
-    return;
-  }
-  if (to.node != state.wiring.map->self()) {
-    to.repeatable = to.repeatable || only_asks(what);
-    promise.delegate(state.wiring.link, atom::call_v, std::move(to),
-                     std::move(what));
-    return;
-  }
-  if (auto local = state.wiring.locals->find(to))
-    promise.delegate(local, std::move(what));
-  else
-    refuse(promise, "this node is just becoming the leader of the shard");
+failure why_not_forwarded(const call_address& to, const shard_map& map) {
+  if (to.node != 0)
+    return not_running(to);
+  if (auto why = map.why_unavailable(); !why.empty())
+    return {ec::not_leader, std::string{why}};
+  return {ec::not_leader, "no node leads shard "
+                            + std::to_string(to.shard.value)
+                            + " at the moment"};
 }
 
 } // namespace
 
-caf::behavior forwarder(caf::stateful_actor<forwarder_state>* self,
-                        forwarder_wiring wiring, call_address to) {
-  self->state.wiring = std::move(wiring);
-  self->state.to = std::move(to);
-  self->set_default_handler(
-    [self](caf::scheduled_actor*,
-           caf::message_view& x) -> caf::result<caf::message> {
-      hand_on(self->state, self->make_response_promise(),
-              x.move_content_to_message());
-      return caf::delegated<caf::message>{};
-    });
-  // It takes everything by its default handler, and this by no means.
-  return {[](atom::reload) {}};
+void envelope::forward(call_address to) {
+  to.node = node_for(to, *wiring.map);
+  if (forward_here(to))
+    return;
+  if (to.node == 0 || to.node == wiring.map->self() || !wiring.link)
+    return answer(
+      caf::make_message(to_caf(why_not_forwarded(to, *wiring.map))));
+  to.repeatable
+    = to.repeatable || only_reads(mail->content().get_as<caf::atom_value>(0));
+  auto call = caf::make_message(atom::call_v, std::move(to),
+                                mail->move_content_to_message());
+  wiring.link->enqueue(mail->sender, mail->mid, std::move(call), thread);
+}
+
+bool envelope::forward_here(const call_address& to) {
+  if (node_for(to, *wiring.map) != wiring.map->self())
+    return false;
+  auto actor = wiring.locals->find(to);
+  if (actor)
+    actor->enqueue(std::move(mail), thread);
+  return actor != nullptr;
+}
+
+void envelope::answer(caf::message what) const {
+  if (mail->sender && mail->mid.is_request())
+    mail->sender->enqueue(forwarder.ctrl(), mail->mid.response_id(),
+                          std::move(what), thread);
+}
+
+caf::actor make_forwarder(caf::actor_system& system, forwarder_wiring wiring,
+                          call_address to) {
+  return make_forwarder(system, std::move(wiring),
+                        [to = std::move(to)](envelope& x) { x.forward(to); });
+}
+
+caf::actor make_forwarder(caf::actor_system& system, forwarder_wiring wiring,
+                          std::function<void(envelope&)> address) {
+  caf::actor_config config;
+  return caf::make_actor<forwarder, caf::actor>(
+    system.next_actor_id(), system.node(), &system, config, std::move(wiring),
+    std::move(address));
 }
 
 } // namespace eventd::actors

@@ -68,4 +68,13 @@ caf::actor local_actors::find(const call_address& x) const {
   }
 }
 
+failure not_running(const call_address& to) {
+  std::string why = "it is starting";
+  if (to.kind == call_target::group)
+    why = "the group " + to.name + " has had no member yet";
+  else if (to.kind == call_target::workload)
+    why = to.name.substr(to.name.find('/') + 1) + " does not run";
+  return {ec::not_leader, why + ", or is moving to another node"};
+}
+
 } // namespace eventd::actors

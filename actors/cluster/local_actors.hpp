@@ -22,7 +22,7 @@ class local_actors {
 public:
   void set_channel(channel_id id, caf::actor x);
   void erase_channel(channel_id id);
-  /// For subscriptions, groups and workloads.
+  /// For subscriptions, groups, queues and workloads.
   void set(call_target kind, const std::string& name, caf::actor x);
   /// Does nothing if `only` is given, and a newer actor has taken its place.
   void erase(call_target kind, const std::string& name,
@@ -51,5 +51,8 @@ private:
   std::unordered_map<call_target, caf::actor> singles_;
   std::vector<caf::actor> replicas_;
 };
+
+/// Returns the error for a call to an actor that `find` has not found.
+failure not_running(const call_address& to);
 
 } // namespace eventd::actors

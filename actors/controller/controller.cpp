@@ -30,11 +30,11 @@ void controller_state::init(controller_self self, controller_wiring wiring) {
     // Opening or following twice has the same effect as doing it once.
     to.repeatable = true;
     core.supervisors.push_back(caf::actor_cast<supervisor_actor>(
-      self->spawn(forwarder, w.forwarding, to)));
+      make_forwarder(self->system(), w.forwarding, to)));
     to.kind = call_target::replica;
     to.repeatable = false;
-    core.replicas.push_back(
-      caf::actor_cast<replica_actor>(self->spawn(forwarder, w.forwarding, to)));
+    core.replicas.push_back(caf::actor_cast<replica_actor>(
+      make_forwarder(self->system(), w.forwarding, to)));
   }
   core.source_reports.start_at(core.now());
   if (w.forwarding.locals)

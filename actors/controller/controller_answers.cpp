@@ -98,8 +98,8 @@ caf::result<object_response> controller_state::change(object_request request) {
   const auto& w = core.wiring;
   auto leader = w.map->owner(shard_id{0});
   auto at_leader = [&](call_target whom) {
-    return core.self->spawn(forwarder, w.forwarding,
-                            call_address{.kind = whom, .shard = shard_id{0}});
+    return make_forwarder(core.self->system(), w.forwarding,
+                          call_address{.kind = whom, .shard = shard_id{0}});
   };
   auto fail
     = [promise](const caf::error& why) mutable { promise.deliver(why); };

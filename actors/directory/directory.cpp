@@ -37,7 +37,7 @@ channel_actor directory_state::find(const std::string& name) {
     to.key = x.info.id.value;
     to.repeatable = x.repeatable;
     x.forwarder = caf::actor_cast<channel_actor>(
-      self_->spawn(forwarder, wiring_.forwarding, std::move(to)));
+      make_forwarder(self_->system(), wiring_.forwarding, std::move(to)));
     for (const auto& watcher : wiring_.watchers)
       self_->send(watcher, atom::route_v, name, x.forwarder);
   }

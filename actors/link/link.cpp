@@ -287,12 +287,7 @@ result<void> link_actor::serve(uint64_t node, std::string_view bytes) {
   }
   auto whom = wiring_.locals->find(to);
   if (!whom) {
-    refuse(
-      node, call,
-      {ec::not_leader, to.kind == call_target::workload
-                         ? to.name.substr(to.name.find('/') + 1)
-                             + " does not run, or is moving to another node"
-                         : "its actor does not run on this node"});
+    refuse(node, call, not_running(to));
     return {};
   }
   uint64_t id = 0;

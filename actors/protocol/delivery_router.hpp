@@ -19,7 +19,7 @@ class served_hosts;
 struct delivery_router {
   dispatcher_actor http = {};     ///< The gateway.
   dispatcher_actor channels = {}; ///< The CHANNEL SENDER.
-  dispatcher_actor proxy = {}; ///< The GROUP PROXY, for groups and workloads.
+  dispatcher_actor proxy = {};    ///< The FORWARDER for groups and workloads.
   std::shared_ptr<const served_hosts> hosts = {}; ///< May be null.
   /// Returns false only for a URL that leads to no channel. Empty: none does.
   std::function<bool(std::string_view)> may_be_channel = {};

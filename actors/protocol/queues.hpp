@@ -183,7 +183,7 @@ void each_field(auto& f, queue_answer& x) {
   f("memory", x.lacks_memory);
 }
 
-/// QUEUE, EXCHANGE, and the QUEUE PROXY, which leads to all of them.
+/// QUEUE, EXCHANGE, and the FORWARDER that leads to all of them.
 using queue_actor = caf::typed_actor<
   // Fails: conflict (a condition does not hold), forbidden (an exclusive
   // consumer), payload_too_large (a limit). After an error that is retryable,

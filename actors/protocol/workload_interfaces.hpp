@@ -28,7 +28,7 @@ using workload_calls = caf::typed_actor<
   // Answers once its instances have ended.
   caf::replies_to<atom::stop, std::string, end_request>::with<end_answer>>;
 
-/// GROUP PROXY: represents all GROUPs and WORKLOADs, on whichever node.
-using group_proxy_actor = group_actor::extend_with<workload_calls>;
+/// The FORWARDER for all GROUPs and WORKLOADs.
+using group_forwarder_actor = group_actor::extend_with<workload_calls>;
 
 } // namespace eventd::actors

@@ -39,9 +39,8 @@ struct queue_hub {
   const member_versions members;
   const std::function<int64_t()> wall_ms;
   const std::string run; ///< Differs each time that the node starts.
-  /// QUEUE PROXY: passes a request to the actor of its target, on any node. It
-  /// keeps the order of one sender's requests.
-  const queue_actor proxy;
+  /// The FORWARDER for all QUEUEs and EXCHANGEs.
+  const queue_actor forwarder;
   topology routes;
   std::atomic<uint64_t> memory{0}; ///< Bytes in the queues without a log.
 

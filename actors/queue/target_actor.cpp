@@ -249,7 +249,8 @@ void target_actor::send_parcel(queue_request x, uint64_t tries) {
     forward_problem_.clear();
     std::exchange(after_parcels_, nullptr)(std::exchange(refused_copies_, 0));
   };
-  ask<queue_answer>(hub().proxy, std::move(go_on), atom::call_v, std::move(x));
+  ask<queue_answer>(hub().forwarder, std::move(go_on), atom::call_v,
+                    std::move(x));
 }
 
 } // namespace eventd::actors

@@ -69,7 +69,7 @@ struct controller_wiring {
   std::vector<shard_actor> shards; ///< The replicas of this node, by number.
   supervisor_self_actor supervisor;
   directory_actor directory;
-  group_proxy_actor groups;
+  group_forwarder_actor groups;
   std::shared_ptr<queue_hub> queues; ///< If null, CONTROLLER makes one.
   std::shared_ptr<shard_map> map;
   std::shared_ptr<node_stats> stats = std::make_shared<node_stats>();

@@ -182,27 +182,27 @@ channel_actor log_runner::make_partitioner(const log_part* log,
     call_address to{0,          call_target::channel,
                     info.shard, info.id.value,
                     {},         log && log->settings.dedup_window_ms > 0};
-    made.partitions.push_back(
-      core.self->spawn(forwarder, core.wiring.forwarding, std::move(to)));
+    made.partitions.push_back(make_forwarder(
+      core.self->system(), core.wiring.forwarding, std::move(to)));
     core.self->send(core.wiring.directory, atom::place_v, route_name(info),
                     caf::actor_cast<channel_actor>(made.partitions.back()));
     if (made.topic)
-      made.bridge = core.self->spawn(forwarder, core.wiring.forwarding,
-                                     call_address{0,
-                                                  call_target::channel,
-                                                  info.shard,
-                                                  bridge_id(info.id).value,
-                                                  {},
-                                                  false});
+      made.bridge = make_forwarder(core.self->system(), core.wiring.forwarding,
+                                   call_address{0,
+                                                call_target::channel,
+                                                info.shard,
+                                                bridge_id(info.id).value,
+                                                {},
+                                                false});
   }
   if (!x.partitions.empty())
-    made.schedule = core.self->spawn(forwarder, core.wiring.forwarding,
-                                     call_address{0,
-                                                  call_target::channel,
-                                                  x.partitions.front().shard,
-                                                  schedule_id(x.id).value,
-                                                  {},
-                                                  true});
+    made.schedule = make_forwarder(core.self->system(), core.wiring.forwarding,
+                                   call_address{0,
+                                                call_target::channel,
+                                                x.partitions.front().shard,
+                                                schedule_id(x.id).value,
+                                                {},
+                                                true});
   return spawn_partitioner(core.self->system(), std::move(made));
 }
 

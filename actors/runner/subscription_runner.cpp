@@ -303,8 +303,8 @@ void subscription_runner::find_actor(const stored_object& x,
                   .shard = all[i.value_or(0)].shard,
                   .name = log->engine && !i ? partition_name(name, 0) : name};
   if (stage_of(to.shard) < lead_stage::behind) {
-    promise.deliver(caf::actor_cast<subscription_actor>(
-      core.self->spawn(forwarder, core.wiring.forwarding, std::move(to))));
+    promise.deliver(caf::actor_cast<subscription_actor>(make_forwarder(
+      core.self->system(), core.wiring.forwarding, std::move(to))));
     return;
   }
   start_if_due(x.key);

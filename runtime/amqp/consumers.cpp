@@ -130,7 +130,7 @@ task<outcome<>> consumers::consume_replies(const method& x) {
     client_.space, std::string{actors::reply_queue} + '.'
                      + std::to_string(hub.node()) + '.' + actors::new_token());
   replies_actor_ = actors::spawn_queue(
-    hub.proxy.home_system(), {client_.shared().wiring.queues}, replies_);
+    hub.forwarder.home_system(), {client_.shared().wiring.queues}, replies_);
   hub.wiring.locals->set(actors::call_target::queue, replies_->uid,
                          replies_actor_);
   co_return co_await consume(x, replies_);

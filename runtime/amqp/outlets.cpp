@@ -64,7 +64,7 @@ task<> outlets::run(outlet& x) {
          count < x.items.size() && bytes < limits::queue_batch_bytes; ++count)
       bytes += bytes_of_item(batch.events.emplace_back(x.items[count].event));
     auto done = co_await client_.bus().asks().ask(
-      client_.hub().proxy, actors::atom::call_v, std::move(batch));
+      client_.hub().forwarder, actors::atom::call_v, std::move(batch));
     // A queue that is deleted takes its messages along.
     if (!done && !client_.hub().routes.newest(*x.target))
       done = actors::queue_answer{};

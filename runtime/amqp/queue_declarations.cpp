@@ -74,7 +74,7 @@ outcome<target_ptr> declarations::find_queue(std::string_view name,
 task<outcome<queue_answer>> declarations::ask(actors::queue_request what) {
   auto end_ms = client_.bus().now_ms() + limits::amqp_patience_ms;
   for (uint64_t tries = 0;; ++tries) {
-    auto answer = co_await client_.bus().asks().ask(client_.hub().proxy,
+    auto answer = co_await client_.bus().asks().ask(client_.hub().forwarder,
                                                     actors::atom::call_v, what);
     if (answer)
       co_return std::move(*answer);
@@ -159,8 +159,8 @@ task<outcome<>> declarations::remove_if_lost(target_ptr queue) {
   for (uint64_t i = 0; i < lost_node_pauses && routes().newest(*queue); ++i) {
     auto is_there
       = queue->node() == hub.node()
-        || co_await client_.bus().asks().ask(hub.proxy, actors::atom::call_v,
-                                             actors::queue_request{queue});
+        || co_await client_.bus().asks().ask(
+          hub.forwarder, actors::atom::call_v, actors::queue_request{queue});
     auto is_locked
       = !queue->queue.value().connection.empty() && !client_.owns(*queue);
     if (is_there && (!is_locked || i >= lost_owner_pauses))

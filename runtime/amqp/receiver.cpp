@@ -102,7 +102,7 @@ void receiver::flush() {
     [self = shared_from_this(), number = requests_](const auto& answer) {
       self->take(number, answer);
     },
-    client_->hub().proxy, actors::atom::call_v,
+    client_->hub().forwarder, actors::atom::call_v,
     actors::queue_request{
       target, actors::queue_verb::sync, {}, std::exchange(next_, {})});
 }

@@ -57,7 +57,7 @@ struct bus_wiring {
   actors::directory_actor directory;
   actors::store_actor store; ///< All objects.
   sources_actor sources;
-  actors::group_proxy_actor groups;
+  actors::group_forwarder_actor groups;
   std::shared_ptr<actors::queue_hub> queues; ///< Null in some tests.
   actors::delivery_router router;
   actors::resources_actor resources;   ///< Pauses and resumes subscriptions.

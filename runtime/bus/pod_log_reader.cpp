@@ -117,7 +117,7 @@ result<log_query> parse_log_query(std::string_view query, int64_t now_ms) {
 
 task<result<std::string>> pod_log_reader::begin(std::string namespace_name,
                                                 std::string name) {
-  // Followers wait at the GROUP PROXY, as members of groups do.
+  // Followers wait at the FORWARDER, as members of groups do.
   if (query_.follows && bus_.shared().group_asks >= limits::group_asks_max)
     co_return failure{ec::overloaded,
                       "too many requests wait for groups and logs"};

@@ -181,7 +181,7 @@ fate_in_queue(const event_search& search, const traced_queue& queue,
   actors::queue_request what{queue.target, actors::queue_verb::trace};
   what.offset = copy.event.first_offset.value;
   auto answer = co_await search.on.asks().ask_within(
-    queue_trace_patience_s, hub.proxy, actors::atom::call_v, what);
+    queue_trace_patience_s, hub.forwarder, actors::atom::call_v, what);
   auto made = fate_of_copy(answer, what.offset);
   made.offset = what.offset;
   auto next = dead_letter_target(hub.routes, own, copy.event[0]);

@@ -319,7 +319,7 @@ void node::serve() {
   wiring.directory = directory_;
   wiring.store = caf::actor_cast<actors::store_actor>(controller_);
   wiring.sources = caf::actor_cast<sources_actor>(controller_);
-  wiring.groups = group_proxy_;
+  wiring.groups = group_forwarder_;
   wiring.queues = queues_;
   wiring.router = router_;
   wiring.resources = resources_;

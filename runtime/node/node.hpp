@@ -137,7 +137,7 @@ private:
   actors::directory_actor directory_;
   actors::supervisor_self_actor supervisor_;
   actors::channel_sender_actor channel_sender_;
-  actors::group_proxy_actor group_proxy_;
+  actors::group_forwarder_actor group_forwarder_;
   std::shared_ptr<actors::queue_hub> queues_;
   actors::delivery_router router_;
   actors::controller_actor controller_;

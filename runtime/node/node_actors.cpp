@@ -17,7 +17,7 @@
 #include "actors/controller/controller.hpp"
 #include "actors/delivery/channel_target.hpp"
 #include "actors/directory/directory.hpp"
-#include "actors/group/group_proxy.hpp"
+#include "actors/group/group_forwarder.hpp"
 #include "actors/log_writer/log_writer.hpp"
 #include "actors/mender/mender.hpp"
 #include "actors/reader/reader.hpp"
@@ -188,12 +188,12 @@ void node::spawn_services() {
   directory_ = system_->spawn(actors::directory, directory);
   auto sending = gateway_->sender_wiring(directory_);
   channel_sender_ = actors::spawn_channel_sender(*system_, sending);
-  group_proxy_
-    = actors::make_group_proxy(*system_, directory.forwarding, sending.check,
-                               {hosts_, gateway_->service_check()});
+  group_forwarder_ = actors::make_group_forwarder(
+    *system_, directory.forwarding, sending.check,
+    {hosts_, gateway_->service_check()});
   // Each source and subscription has a copy of the router.
   auto own = std::make_shared<const std::vector<std::string>>(sending.own_urls);
-  router_ = {sending.http, channel_sender_, group_proxy_, hosts_,
+  router_ = {sending.http, channel_sender_, group_forwarder_, hosts_,
              [own](auto url) { return actors::may_be_channel(url, *own); }};
   make_engines();
   actors::supervisor_wiring wiring;
@@ -202,7 +202,7 @@ void node::spawn_services() {
   wiring.readers = readers_;
   wiring.directory = directory_;
   wiring.router = router_;
-  wiring.groups = group_proxy_;
+  wiring.groups = group_forwarder_;
   wiring.compute = std::bind_front(&compute_pool::add, gateway_->pool());
   wiring.tail = tail_;
   wiring.stats = stats_;
@@ -243,7 +243,7 @@ void node::spawn_controller() {
   actors::call_address to;
   to.kind = actors::call_target::resources;
   resources_ = caf::actor_cast<actors::resources_actor>(
-    system_->spawn(actors::forwarder, forwarding, to));
+    actors::make_forwarder(*system_, forwarding, to));
   actors::controller_wiring wiring;
   wiring.shards = shards_;
   wiring.supervisor = supervisor_;
@@ -266,7 +266,7 @@ void node::spawn_controller() {
   host_ = host_thread::start(*system_, std::move(options));
   wiring.outlets.host = host_->handle();
   wiring.outlets.router = router_;
-  wiring.groups = group_proxy_;
+  wiring.groups = group_forwarder_;
   wiring.outlets.own_url = local_url();
   wiring.outlets.tokens = gateway_->tokens();
   wiring.outlets.sink_url = gateway_->sink_urls(local_url());
@@ -344,12 +344,12 @@ void node::end_actors() {
   if (link_)
     link_->close();
   link_ = {};
-  group_proxy_ = nullptr;
+  group_forwarder_ = nullptr;
+  resources_ = nullptr;
   queues_ = nullptr;
   router_ = {};
   end(membership_);
   end(controller_);
-  end(resources_);
   end(supervisor_);
   end(channel_sender_);
   end(directory_);

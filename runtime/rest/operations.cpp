@@ -38,7 +38,7 @@ task<bool> ask_queues(bus& on, metrics_input& out) {
     if (hub->node_of(*x) != hub->node())
       continue;
     actors::queue_request what{x};
-    auto answer = co_await on.asks().wait_for(scrape_patience_s, hub->proxy,
+    auto answer = co_await on.asks().wait_for(scrape_patience_s, hub->forwarder,
                                               actors::atom::call_v, what);
     if (answer)
       out.queues.push_back(

@@ -15,7 +15,7 @@
 #include "actors/controller/controller.hpp"
 #include "actors/delivery/channel_target.hpp"
 #include "actors/directory/directory.hpp"
-#include "actors/group/group_proxy.hpp"
+#include "actors/group/group_forwarder.hpp"
 #include "actors/log_writer/log_writer.hpp"
 #include "actors/reader/reader.hpp"
 #include "actors/reclaimer/reclaimer.hpp"
@@ -224,16 +224,16 @@ void full_node::spawn_services() {
   directory_ = system.spawn(actors::directory, std::move(names));
   channel_sender_ = spawn_channel_sender(
     system, {directory_, caf::actor_cast<dispatcher_actor>(port_)});
-  group_proxy_ = make_group_proxy(system, forwarding_);
-  router_
-    = {caf::actor_cast<dispatcher_actor>(port_), channel_sender_, group_proxy_,
-       hosts_, [](std::string_view url) { return may_be_channel(url, {}); }};
+  group_forwarder_ = make_group_forwarder(system, forwarding_);
+  router_ = {caf::actor_cast<dispatcher_actor>(port_), channel_sender_,
+             group_forwarder_, hosts_,
+             [](std::string_view url) { return may_be_channel(url, {}); }};
   supervisor_wiring wiring;
   wiring.shards = shards_;
   wiring.readers = {reader_};
   wiring.directory = directory_;
   wiring.router = router_;
-  wiring.groups = group_proxy_;
+  wiring.groups = group_forwarder_;
   wiring.tail = tail_;
   wiring.stats = stats_;
   wiring.wall_ms = [this] { return wall_ms(); };
@@ -261,7 +261,7 @@ void full_node::spawn_controller() {
   wiring.forwarding = forwarding_;
   wiring.outlets.host = caf::actor_cast<host_actor>(port_);
   wiring.outlets.router = router_;
-  wiring.groups = group_proxy_;
+  wiring.groups = group_forwarder_;
   wiring.hosts = hosts_;
   wiring.allowed.program_dirs = {"/opt"};
   wiring.outlets.own_url = "http://eventd.invalid";

@@ -82,8 +82,8 @@ public:
 
   caf::actor controller() const { return untyped(controller_); }
   caf::actor directory() const { return untyped(directory_); }
-  caf::actor groups() const { return untyped(group_proxy_); }
-  caf::actor queues() const { return untyped(hub_->proxy); }
+  caf::actor groups() const { return untyped(group_forwarder_); }
+  caf::actor queues() const { return untyped(hub_->forwarder); }
   actors::queue_hub& hub() const { return *hub_; }
 
 private:
@@ -126,7 +126,7 @@ private:
   actors::reader_actor reader_;
   std::vector<actors::shard_actor> shards_;
   actors::channel_sender_actor channel_sender_;
-  actors::group_proxy_actor group_proxy_;
+  actors::group_forwarder_actor group_forwarder_;
   std::shared_ptr<actors::queue_hub> hub_;
   std::shared_ptr<actors::served_hosts> hosts_
     = std::make_shared<actors::served_hosts>();

@@ -57,7 +57,7 @@ struct forwarder_world : actor_fixture {
 
   ~forwarder_world() {
     locals->clear();
-    for (const auto& x : {link, hand, caf::actor_cast<caf::actor>(local)})
+    for (const auto& x : {link, caf::actor_cast<caf::actor>(local)})
       if (x)
         caf::anon_send_exit(x, caf::exit_reason::kill);
     run();
@@ -65,15 +65,13 @@ struct forwarder_world : actor_fixture {
 
   /// The FORWARDER anew; `repeatable`: a publish may be sent again.
   void spawn(bool repeatable) {
-    if (hand)
-      caf::anon_send_exit(hand, caf::exit_reason::kill);
     call_address to;
     to.kind = call_target::channel;
     to.shard = shard;
     to.key = channel.value;
     to.name = "ns/orders";
     to.repeatable = repeatable;
-    hand = system.spawn(forwarder, forwarder_wiring{map, locals, link}, to);
+    hand = make_forwarder(system, forwarder_wiring{map, locals, link}, to);
     proxy = caf::actor_cast<channel_actor>(hand);
   }
 
@@ -265,4 +263,25 @@ TEST_CASE_METHOD(forwarder_world, "a forwarder hands on what wants no answer",
   CHECK(configured.size() == 1);
   REQUIRE(calls.size() == 1);
   CHECK(calls[0].what.match_elements<caf::atom_value, channel_settings>());
+}
+
+TEST_CASE_METHOD(forwarder_world, "a forwarder does not pass an exit on",
+                 "[actors][forwarder]") {
+  spawn_local();
+  map->set(shard, self_node);
+  caf::anon_send_exit(hand, caf::exit_reason::kill);
+  CHECK(append().code() == ec::none);
+}
+
+TEST_CASE_METHOD(forwarder_world,
+                 "a node that has missed changes of objects forwards nothing",
+                 "[actors][forwarder]") {
+  spawn_local();
+  map->fall_behind(raft_index{5});
+  for (auto leader : {self_node, other_node}) {
+    map->set(shard, leader);
+    CHECK(append().answer().error().detail == map->why_unavailable());
+  }
+  map->note_objects(raft_index{5}, false);
+  CHECK(append().code() == ec::none);
 }

@@ -59,9 +59,8 @@ TEST_CASE_METHOD(link_world,
   spawn_channel();
   auto map = std::make_shared<shard_map>(1, 1);
   map->set(shard_id{0}, 2);
-  auto hand = system.spawn(forwarder,
-                           forwarder_wiring{map, one.locals, one.link.handle()},
-                           to_channel());
+  auto hand = make_forwarder(
+    system, forwarder_wiring{map, one.locals, one.link.handle()}, to_channel());
   made.push_back(hand);
   auto proxy = caf::actor_cast<channel_actor>(hand);
   auto where = inquire<log_offset>(system, proxy, atom::locate_v, log_time{41});
@@ -75,8 +74,7 @@ TEST_CASE_METHOD(link_world,
                  "[actors][link]") {
   spawn_channel();
   joined_append what{node_fixture::events({"a", "b", "c"}), {2, 1}};
-  auto x
-    = call<std::vector<append_result>>(to_channel(), atom::append_v, what);
+  auto x = call<std::vector<append_result>>(to_channel(), atom::append_v, what);
   pump();
   REQUIRE(x.code() == ec::none);
   REQUIRE(x.value().size() == 2);

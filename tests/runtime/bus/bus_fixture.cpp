@@ -52,7 +52,7 @@ runtime::task<> fake_downstream::wait_for_room() {
 bus_fixture::bus_fixture() {
   shared.wiring.directory = spawn_directory(system, channel);
   shared.wiring.store = spawn_store(system, objects);
-  shared.wiring.groups = caf::actor_cast<actors::group_proxy_actor>(
+  shared.wiring.groups = caf::actor_cast<actors::group_forwarder_actor>(
     system.spawn(scripted_group, group));
   bus.start();
   run_until([this] { return bus.known("prod/orders") != nullptr; });

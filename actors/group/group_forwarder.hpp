@@ -21,14 +21,10 @@ struct workload_access {
   std::function<result<void>(std::string_view, const served_host&)> check;
 };
 
-/// Makes the GROUP PROXY of a node, which represents all groups and workloads.
-/// It passes each message to the GROUP or WORKLOAD that it names, here or on
-/// another node. The answer goes straight to the asker.
-///
-/// It has no mailbox, and works on the thread of the sender. Threads: any.
-group_proxy_actor make_group_proxy(caf::actor_system& system,
-                                   forwarder_wiring wiring,
-                                   group_check check = {},
-                                   workload_access workloads = {});
+/// Makes the FORWARDER for all GROUPs and WORKLOADs.
+group_forwarder_actor make_group_forwarder(caf::actor_system& system,
+                                           forwarder_wiring wiring,
+                                           group_check check = {},
+                                           workload_access workloads = {});
 
 } // namespace eventd::actors

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/group/group_proxy.hpp"
+#include "actors/group/group_forwarder.hpp"
 
 #include <caf/event_based_actor.hpp>
 #include <catch2/catch_test_macros.hpp>
@@ -40,8 +40,8 @@ TEST_CASE_METHOD(tests::actor_fixture,
   delivery_router router{
     caf::actor_cast<dispatcher_actor>(named("gateway")),
     caf::actor_cast<dispatcher_actor>(named("channels")),
-    make_group_proxy(system, {map, locals, named("link")}, only_friends,
-                     {hosts, only_friends}),
+    make_group_forwarder(system, {map, locals, named("link")}, only_friends,
+                         {hosts, only_friends}),
     hosts, [](std::string_view url) { return url == "http://channel/"; }};
   auto receiver
     = [&](uint64_t leader, const char* target, const char* from = "shop") {
@@ -87,7 +87,7 @@ TEST_CASE_METHOD(tests::actor_fixture, "a batch never leaves its node",
   auto map = std::make_shared<shard_map>(1, 1);
   auto locals = std::make_shared<local_actors>();
   locals->set(call_target::group, "shop/g", recorder);
-  auto proxy = make_group_proxy(system, {map, locals, recorder});
+  auto proxy = make_group_forwarder(system, {map, locals, recorder});
   auto request = std::make_shared<group_request>(group_request{"shop/g"});
   group_batch batch{{{1, request}, {2, request}}};
   for (uint64_t leader : {1, 2}) {
