@@ -20,6 +20,9 @@ void controller_state::init(controller_self self, controller_wiring wiring) {
   core.self = self;
   core.wiring = std::move(wiring);
   const auto& w = core.wiring;
+  core.supervising
+    = {self, w.stats, w.forwarding.locals,
+       [this](const std::string& line) { core.note(line, true); }};
   if (!w.queues)
     core.wiring.queues = std::make_shared<queue_hub>(
       self->system(), w.forwarding, w.members, w.wall_ms);
@@ -183,16 +186,20 @@ void controller_state::apply(const table_row& before, const stored_object& x) {
 
 // -- sources and workloads ----------------------------------------------------
 
-caf::result<bool> controller_state::stop(const std::string& uid) {
+caf::result<bool> controller_state::retire(const std::string& uid) {
+  auto promise = core.self->make_response_promise<bool>();
+  sources.retire(uid, [promise]() mutable { promise.deliver(true); });
+  return promise;
+}
+
+caf::result<bool> controller_state::stop() {
   auto promise = core.self->make_response_promise<bool>();
   answer_counter pending{
     [promise](const result<void>&) mutable { promise.deliver(true); }};
-  if (uid.empty()) {
-    workloads.stop(pending);
-    for (const auto& [shard, x] : led_)
-      queues.rest(shard, pending);
-  }
-  sources.stop(uid, pending);
+  workloads.stop(pending);
+  for (const auto& [shard, x] : led_)
+    queues.rest(shard, pending);
+  sources.stop(pending);
   pending.close();
   return promise;
 }
@@ -213,9 +220,7 @@ controller_node_actor::behavior_type controller(controller_self self,
     [x](atom::changed, const std::string& key, const shared_bytes& document,
         raft_index index) { x->changed(key, document, index); },
     [x](atom::reload) { x->reload(); },
-    [x](atom::rest, shard_id shard) -> caf::result<caf::unit_t> {
-      return x->rest(shard);
-    },
+    [x](atom::rest, shard_id shard) { return x->rest(shard); },
     [x](atom::resource, const resource_request& request) {
       return x->old_call(request);
     },
@@ -235,7 +240,8 @@ controller_node_actor::behavior_type controller(controller_self self,
     [x](atom::hook, const std::string& key, hook_request& request) {
       return x->sources.hook(key, std::move(request));
     },
-    [x](atom::stop, const std::string& uid) { return x->stop(uid); },
+    [x](atom::stop, const std::string& uid) { return x->retire(uid); },
+    [x](atom::stop) { return x->stop(); },
     [x](atom::subs) { return x->subscriptions.reader.answer_all(); },
     [x](atom::chans) { return x->logs.reader.answer_all(); },
     [x](atom::confirm) { return x->confirm(); },

@@ -69,8 +69,8 @@ public:
   caf::result<raft_index> await_rights(raft_index version);
 
   // -- for sources and workloads
-  /// With an empty uid, it stops all of them because the node stops.
-  caf::result<bool> stop(const std::string& uid);
+  caf::result<bool> retire(const std::string& uid);
+  caf::result<bool> stop();
 
   // -- for the whole cluster
   caf::result<subscription_actor> lookup(const std::string& name);

@@ -37,7 +37,8 @@ public:
   const char* name() const override { return "eventd.group"; }
 
   caf::behavior make_behavior() override {
-    set_exit_handler([this](caf::exit_msg&) { turn([this] { end(); }); });
+    set_exit_handler(
+      [this](caf::exit_msg& x) { turn([&] { end(x.reason); }); });
     load();
     return {
       [this](atom::call, const group_batch& x) { turn([&] { ask_all(x); }); },
@@ -95,23 +96,27 @@ private:
           if (--unloaded_ == 0)
             turn([&] { begin(*rows); });
         },
-        [this](const caf::error&) { turn([this] { end(); }); });
+        [this](const caf::error& why) { turn([&] { end(why); }); });
   }
 
   void begin(const group_rows& rows) {
-    if (!core_.load(rows)) {
-      warn("its stored members cannot be read");
-      end();
-    } else if (!unsure_.empty()) {
+    if (!core_.load(rows))
+      end(to_caf(
+        failure{ec::corrupt_record, "its stored members cannot be read"}));
+    else if (!unsure_.empty())
       confirm();
-    }
   }
 
-  void end() {
+  static caf::error lead_is_lost() {
+    return to_caf(
+      failure{ec::not_leader, "this node has lost the lead of its shard"});
+  }
+
+  void end(const caf::error& why) {
     core_.close();
     for (const auto& x : std::exchange(unsure_, {}))
       x(false);
-    quit(caf::exit_reason::user_shutdown);
+    quit(why);
   }
 
   template <class T>
@@ -204,7 +209,7 @@ private:
   void confirm() {
     auto then = [this, count = unsure_.size()](result<raft_index> sure) {
       if (!is_of_this_term())
-        return end();
+        return end(lead_is_lost());
       for (size_t i = 0; i < count; ++i, unsure_.pop_front())
         unsure_.front()(sure.has_value());
       if (!unsure_.empty())
@@ -239,7 +244,7 @@ private:
   void store(group_rows changes, answer_to_group<void> then) override {
     // Another leader may have stored newer members in between.
     if (!is_of_this_term())
-      return send_exit(this, caf::exit_reason::user_shutdown);
+      return send_exit(this, lead_is_lost());
     storage::put_cursors rows;
     for (auto& [name, text] : changes)
       rows.rows.push_back({key() + name, storage::no_channel, std::move(text)});

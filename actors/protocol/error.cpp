@@ -25,6 +25,8 @@ caf::error to_caf(const failure& x) {
 }
 
 failure from_caf(const caf::error& x) {
+  if (!x) // The reason of an actor that has called `quit()`.
+    return {ec::actor_died, "it ended without giving a reason"};
   if (x.category() == category) {
     failure y{static_cast<ec>(x.code())};
     const auto& context = x.context();

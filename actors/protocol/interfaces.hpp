@@ -308,9 +308,7 @@ using supervisor_self_actor = supervisor_actor::extend<
   caf::replies_to<atom::stop>::with<caf::unit_t>,
   // A subscription waits for what it refers to: it makes no attempts, and keeps
   // its place. uid.
-  caf::reacts_to<atom::pause, std::string>,
-  // To itself: a restart may be due.
-  caf::reacts_to<atom::tick>>;
+  caf::reacts_to<atom::pause, std::string>>;
 
 /// Takes the reports of SOURCEs. CONTROLLER and tests implement it.
 using source_watcher_actor = caf::typed_actor<
@@ -345,6 +343,8 @@ using controller_actor = store_actor::extend_with<shard_watcher_actor>::
                       hook_request>::with<hook_response>,
       // Ends the SOURCE with this uid for good, if it runs here.
       caf::replies_to<atom::stop, std::string>::with<bool>,
+      // Stops all sources and workloads, because the node stops.
+      caf::replies_to<atom::stop>::with<bool>,
       // Answers once this node knows all objects that were stored before it was
       // asked. Fails: not_leader, unreachable.
       caf::replies_to<atom::confirm>::with<raft_index>,

@@ -105,7 +105,7 @@ struct node_stats {
   counter entries_committed{0}; ///< Raft entries applied.
   counter events_committed{0};  ///< Events applied.
   histogram commit_duration;    ///< Proposal to applied, in the REPLICA.
-  counter actor_restarts{0};    ///< By the SUPERVISOR.
+  counter actor_restarts{0};    ///< After a crash.
   counter corrupt_records{0};   ///< Records that failed their check.
   counter mended_records{0};    ///< Damaged ones written anew from a peer.
   counter scrubbed_bytes{0};    ///< Looked at by the SCRUBBER.

@@ -28,6 +28,8 @@ failure target_is_moving() {
 } // namespace
 
 caf::behavior target_actor::make_behavior() {
+  // A CHANNEL that crashes answers no open request.
+  set_down_handler([this](caf::down_msg& log) { quit(log.reason); });
   has_begun_ = !has_log();
   if (has_log())
     open_log();
@@ -63,6 +65,8 @@ void target_actor::on_exit() {
   timers_.clear();
   after_parcels_ = nullptr;
   wiring_ = {};
+  if (log_)
+    demonitor(log_.address());
   log_ = nullptr;
 }
 
@@ -144,12 +148,13 @@ void target_actor::read_cursor(const channel_status& log) {
     begin(log, std::move(stored));
     follow();
   };
+  monitor(log_);
   ask<std::string>(wiring_.replica, go_on, atom::cursor_v, target_->uid);
 }
 
 void target_actor::follow() {
   auto go_on = [this](const result<log_offset>& end) {
-    if (!end && end.error() != ec::overloaded)
+    if (!end && !is_retryable(end.error()))
       return quit(to_caf(end.error()));
     if (!end || end->value <= known_end())
       return after(follow_pause_ms, [this] { follow(); });

@@ -35,6 +35,7 @@
 #include "actors/source/plan.hpp"
 #include "actors/store/object_table.hpp"
 #include "actors/supervisor/report_table.hpp"
+#include "actors/supervisor/supervision.hpp"
 #include "storage/state/command.hpp"
 
 /// What the parts of CONTROLLER share.
@@ -132,6 +133,7 @@ class runner;
 struct controller_core {
   controller_node_actor::pointer self = nullptr;
   controller_wiring wiring;
+  supervision_wiring supervising;
   object_table table;
   /// The newest report of each source that runs here.
   report_table<source_report> source_reports;

@@ -11,8 +11,6 @@ namespace eventd::actors {
 
 namespace {
 
-constexpr int64_t group_restart_ms = 800;
-
 /// Returns "namespace/name".
 std::string group_named_by(const std::string& key) {
   return key.substr(key.find('/') + 1);
@@ -34,6 +32,13 @@ void group_runner::refresh(const std::string& key) {
   if (auto x = groups_.find(key); x != groups_.end() && x->second.uid == uid)
     return;
   stop(key);
+  groups_[key] = {uid, core.home_of(*row->object)};
+  children.start(key);
+}
+
+spawned_child group_runner::spawn(const std::string& key) {
+  const auto* row = core.table.find(key);
+  EVENTD_ASSERT(row != nullptr);
   const auto& w = core.wiring;
   group_wiring made;
   made.namespace_name = row->object->namespace_name();
@@ -48,19 +53,13 @@ void group_runner::refresh(const std::string& key) {
   made.members = w.members;
   auto actor
     = caf::actor_cast<caf::actor>(spawn_group(core.self->system(), made));
-  watch(actor, key);
-  groups_[key] = {uid, actor, made.home};
-  w.forwarding.locals->set(call_target::group, group_named_by(key), actor);
+  auto name = group_named_by(key);
+  return {actor, "group " + name, call_target::group, name};
 }
 
 void group_runner::stop(const std::string& key) {
-  auto x = groups_.extract(key);
-  if (!x)
-    return;
-  core.wiring.forwarding.locals->erase(call_target::group,
-                                       group_named_by(x.key()));
-  unwatch(x.mapped().actor);
-  core.self->send_exit(x.mapped().actor, caf::exit_reason::user_shutdown);
+  if (auto group = groups_.extract(key))
+    children.stop(group.key());
 }
 
 void group_runner::let_go(shard_id shard) {
@@ -69,29 +68,20 @@ void group_runner::let_go(shard_id shard) {
       stop(x.first);
 }
 
-void group_runner::ended(const std::string& key, const caf::error&) {
-  stop(key);
-  restart_at(steady_ms() + group_restart_ms, key);
-}
-
 void group_runner::rest(shard_id shard, answer_counter& pending) {
   // An actor that ends while it rests never answers.
   constexpr std::chrono::milliseconds patience{call_rest_ms_max + 250};
   for (const auto& [key, x] : groups_) {
-    if (x.home != shard)
+    auto actor = children.find(key);
+    if (x.home != shard || !actor)
       continue;
     auto done = pending.expect();
     core.self
-      ->request(x.actor, patience, atom::call_v,
+      ->request(actor, patience, atom::call_v,
                 group_request{{}, group_verb::rest{}})
       .then([done](const group_answer&) { done({}); },
             [done](const caf::error&) { done({}); });
   }
-}
-
-void group_runner::end() {
-  while (!groups_.empty())
-    stop(groups_.begin()->first);
 }
 
 /// The GROUP removes its members itself, so that it stores none afterwards.

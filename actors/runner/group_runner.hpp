@@ -10,7 +10,7 @@
 
 namespace eventd::actors {
 
-/// Runs the GROUPs whose shard this node leads, and restarts those that end.
+/// Runs the GROUPs whose shard this node leads.
 class group_runner : public runner {
 public:
   explicit group_runner(controller_core& shared)
@@ -18,19 +18,17 @@ public:
 
   void changed(const stored_object& x, const table_row& before) override;
   void rest(shard_id shard, answer_counter& pending) override;
-  void end() override;
   void tear_down(const table_row& row, const done_handler& then) override;
 
 private:
   struct child {
     std::string uid;
-    caf::actor actor;
     shard_id home;
   };
 
   void refresh(const std::string& key) override;
   void let_go(shard_id shard) override;
-  void ended(const std::string& key, const caf::error& why) override;
+  spawned_child spawn(const std::string& key) override;
   void stop(const std::string& key);
 
   std::map<std::string, child> groups_; ///< By key.

@@ -14,7 +14,6 @@ namespace eventd::actors {
 
 namespace {
 
-constexpr int64_t queue_restart_ms = 200;
 constexpr std::chrono::milliseconds queue_patience{1'000};
 
 /// The queues in the memory of a node are deleted when it is away this long.
@@ -98,6 +97,8 @@ void queue_runner::changed(const stored_object& x, const table_row&) {
     targets_[x.key] = after;
   else
     targets_.erase(x.key);
+  if (before && after && before->uid != after->uid)
+    children.stop(x.key);
   refresh(x.key);
   // If the Channel becomes an exchange again, it must not begin there.
   if (row && !after && before->exchange && leads(before->shard))
@@ -118,72 +119,50 @@ bool queue_runner::should_run(const route_target& x) const {
 void queue_runner::refresh(const std::string& key) {
   auto x = target_at(key);
   if (!x || !should_run(*x))
-    return stop(key);
-  if (auto old = children_.find(key);
-      old != children_.end() && old->second.target->uid == x->uid) {
-    old->second.target = x;
-    return core.self->anon_send(old->second.actor, atom::configure_v, x);
-  }
-  stop(key);
+    return children.stop(key);
+  if (auto actor = children.find(key))
+    return core.self->anon_send(actor, atom::configure_v, x);
   if (x->node() != 0)
-    return start(key);
+    return children.start(key);
   // By then, its CHANNEL runs.
-  core.after_supervisor([this, key] { start(key); });
+  core.after_supervisor([this, key] {
+    if (auto target = target_at(key); target && should_run(*target))
+      children.start(key);
+  });
 }
 
-void queue_runner::start(const std::string& key) {
-  auto x = target_at(key);
-  if (!x || !should_run(*x) || children_.contains(key))
-    return;
+spawned_child queue_runner::spawn(const std::string& key) {
+  const auto& x = targets_.at(key);
   queue_wiring made{core.wiring.queues, {}, controller_actor{core.self}};
   if (x->node() == 0)
     made.replica = core.wiring.shards.at(x->shard.value);
   auto actor
     = (x->queue ? spawn_queue : spawn_exchange)(core.self->system(), made, x);
-  watch(actor, key);
-  children_[key] = {x, actor};
-  hub().wiring.locals->set(call_target::queue, x->uid, actor);
-}
-
-void queue_runner::stop(const std::string& key) {
-  auto x = children_.extract(key);
-  if (!x)
-    return;
-  hub().wiring.locals->erase(call_target::queue, x.mapped().target->uid);
-  unwatch(x.mapped().actor);
-  core.self->send_exit(x.mapped().actor, caf::exit_reason::user_shutdown);
+  auto name = key.substr(key.find('/') + 1);
+  return {actor, (x->queue ? "queue " : "exchange ") + name, call_target::queue,
+          x->uid};
 }
 
 void queue_runner::let_go(shard_id shard) {
   for (const auto& key : core.keys_by_shard[shard])
-    stop(key);
-}
-
-void queue_runner::ended(const std::string& key, const caf::error&) {
-  stop(key);
-  restart_at(steady_ms() + queue_restart_ms, key);
+    children.stop(key);
 }
 
 void queue_runner::rest(shard_id shard, answer_counter& pending) {
-  for (const auto& [key, x] : children_) {
-    if (x.target->node() != 0 || x.target->shard != shard)
+  for (const auto& key : core.keys_by_shard[shard]) {
+    auto actor = children.find(key);
+    if (!actor)
       continue;
     auto done = pending.expect();
-    core.self->request(x.actor, queue_patience, atom::rest_v)
+    core.self->request(actor, queue_patience, atom::rest_v)
       .then([done](const queue_answer&) { done({}); },
             [done](const caf::error&) { done({}); });
   }
 }
 
-void queue_runner::end() {
-  while (!children_.empty())
-    stop(children_.begin()->first);
-}
-
 // -- objects that nobody else deletes -----------------------------------------
 
 void queue_runner::tick() {
-  runner::tick();
   if (core.table.is_reloading())
     return;
   remove_orphans();

@@ -28,7 +28,6 @@ public:
   void tick() override;
   void rest(shard_id shard, answer_counter& pending) override;
   void reports(const object_query& what, const figures_handler& then) override;
-  void end() override;
 
   result<void> prepare(const resource_kind& kind,
                        json::object& document) override;
@@ -51,26 +50,18 @@ public:
   }
 
 private:
-  struct child {
-    target_ptr target;
-    caf::actor actor;
-  };
-
   queue_hub& hub() const { return *core.wiring.queues; }
   target_ptr target_at(const std::string& key) const;
   bool should_run(const route_target& x) const;
   void refresh(const std::string& key) override;
-  void start(const std::string& key);
-  void stop(const std::string& key);
+  spawned_child spawn(const std::string& key) override;
   void take_over(const table_row& row) override { refresh(row.object->key); }
   void let_go(shard_id shard) override;
-  void ended(const std::string& key, const caf::error& why) override;
   void remove_orphans();
   void remove(const route_target& x);
 
   runner& logs_;
   std::map<std::string, target_ptr> targets_; ///< By key.
-  std::map<std::string, child> children_;     ///< By key.
   /// The keys of the queues in memory, by their node and its run.
   std::map<std::pair<uint64_t, std::string>, std::set<std::string>> in_memory_;
   std::map<uint64_t, uint64_t> away_ticks_; ///< By node.

@@ -8,7 +8,10 @@
 namespace eventd::actors {
 
 runner::runner(controller_core& shared, kind_role role, lead_stage needs)
-  : core(shared), role_(role), needs_(needs) {
+  : core(shared),
+    children(shared.supervising, std::bind_front(&runner::spawn, this),
+             std::bind_front(&runner::ended, this)),
+    role_(role), needs_(needs) {
   core.runners.push_back(this);
 }
 
@@ -48,26 +51,6 @@ placement runner::where(const stored_object& x) const {
 
 void runner::reports(const object_query&, const figures_handler& then) {
   then(std::make_shared<object_figures>());
-}
-
-void runner::watch(const caf::actor& child, std::string id) {
-  core.self->monitor(child);
-  children_[child.address()] = std::move(id);
-}
-
-void runner::down(const caf::down_msg& x) {
-  if (auto child = children_.extract(x.source))
-    ended(child.mapped(), x.reason);
-}
-
-void runner::restart_at(int64_t due_ms, std::string id) {
-  restarts_.emplace(due_ms, std::move(id));
-}
-
-void runner::tick() {
-  auto now = steady_ms();
-  while (!restarts_.empty() && restarts_.begin()->first <= now)
-    restart(restarts_.extract(restarts_.begin()).value().second);
 }
 
 } // namespace eventd::actors

@@ -39,13 +39,13 @@ using figures_handler
   = std::function<void(std::shared_ptr<const object_figures>)>;
 
 /// Runs the objects of one role, as a part of CONTROLLER. This base tracks the
-/// shards that this node leads, the child actors, and their restarts.
+/// shards that this node leads, and supervises the actors that a runner starts.
 class runner {
 public:
   /// Adds itself to `core.runners`.
   /// @param needs the stage from which it runs the objects of a shard
   runner(controller_core& shared, kind_role role, lead_stage needs);
-  virtual ~runner() = default;
+  virtual ~runner() { children.stop_all(); }
 
   runner(const runner&) = delete;
   runner& operator=(const runner&) = delete;
@@ -63,10 +63,10 @@ public:
   virtual void changed(const stored_object& x, const table_row& before) = 0;
 
   /// An actor has ended. It may be the child of another runner.
-  void down(const caf::down_msg& x);
+  void down(const caf::down_msg& x) { children.down(x); }
 
-  /// Restarts the children that are due. Called every `controller_tick_ms`.
-  virtual void tick();
+  /// Called every `controller_tick_ms`.
+  virtual void tick() {}
 
   /// Another node is about to lead the shard. The runner lets its work there
   /// finish, and adds what it waits for to `pending`.
@@ -76,7 +76,7 @@ public:
   virtual void reports(const object_query& what, const figures_handler& then);
 
   /// Ends all children at once, because CONTROLLER ends.
-  virtual void end() {}
+  virtual void end() { children.stop_all(); }
 
   // -- on the leader of shard 0, for the reconciler ---------------------------
 
@@ -146,24 +146,20 @@ protected:
   /// Stops what runs only because this node led the shard.
   virtual void let_go(shard_id shard) = 0;
 
-  /// Calls `ended` with `id` when the actor ends, unless `unwatch` came first.
-  void watch(const caf::actor& child, std::string id);
-  void unwatch(const caf::actor& child) { children_.erase(child.address()); }
-  virtual void ended(const std::string& /*id*/, const caf::error& /*why*/) {}
+  /// The two handlers of `children`.
+  virtual spawned_child spawn(const std::string& /*id*/) { return {}; }
+  virtual void ended(const std::string& /*id*/,
+                     const std::optional<caf::error>& /*why*/) {}
 
-  /// Calls `restart` with `id` once `steady_ms` has reached `due_ms`.
-  void restart_at(int64_t due_ms, std::string id);
-  virtual void restart(const std::string& id) { refresh(id); }
   int64_t steady_ms() const { return clock_ms(core.self); }
 
   controller_core& core;
+  supervision<std::string> children;
 
 private:
   kind_role role_;
   lead_stage needs_;
   std::map<shard_id, lead_stage> stages_;
-  std::map<caf::actor_addr, std::string> children_;
-  std::set<std::pair<int64_t, std::string>> restarts_;
 };
 
 } // namespace eventd::actors

@@ -258,7 +258,6 @@ void source_runner::order(child& x, const resource_kind& kind,
     return;
   x.mark = mark;
   x.order.reset();
-  x.name = report.kind + ' ' + report.name;
   set_report(x, readable(report));
   if (report.standing != source_standing::broken) {
     made.sink_uri = sink.uri;
@@ -270,14 +269,13 @@ void source_runner::order(child& x, const resource_kind& kind,
   if (x.actor)
     halt(x); // It starts again when it is down.
   else
-    start(x);
+    children.start(x.uid);
 }
 
-void source_runner::start(child& x) {
-  if (!x.order || x.actor || is_stopped_)
-    return;
-  if (x.due_ms > steady_ms())
-    return restart_at(x.due_ms, x.uid);
+spawned_child source_runner::spawn(const std::string& uid) {
+  auto& x = sources_.at(uid);
+  if (!x.order)
+    return {};
   source_wiring wiring;
   wiring.directory = core.wiring.directory;
   // With the replica of this node, a deposed leader cannot write a position.
@@ -293,9 +291,8 @@ void source_runner::start(child& x) {
   wiring.wall_ms = core.wiring.wall_ms;
   wiring.warn = core.wiring.warn;
   x.actor = core.self->spawn(source, std::move(wiring), *x.order);
-  watch(caf::actor_cast<caf::actor>(x.actor), x.uid);
-  x.ending = false;
-  x.policy.started(steady_ms());
+  return {caf::actor_cast<caf::actor>(x.actor),
+          x.order->kind + ' ' + x.order->namespace_name + '/' + x.order->name};
 }
 
 void source_runner::remove(const std::string& uid) {
@@ -315,6 +312,7 @@ void source_runner::remove(const std::string& uid) {
     halt(x);
     return;
   }
+  children.stop(uid);
   forget_asked(x);
   sources_.erase(found);
 }
@@ -324,44 +322,28 @@ void source_runner::forget_asked(const child& x) {
     users_.erase({key, x.uid});
 }
 
-void source_runner::ended(const std::string& uid, const caf::error& why) {
-  auto found = sources_.find(uid);
-  if (found == sources_.end())
-    return;
-  auto& x = found->second;
+void source_runner::ended(const std::string& uid,
+                          const std::optional<caf::error>& why) {
+  auto& x = sources_.at(uid);
   x.actor = nullptr;
   for (const auto& then : std::exchange(x.when_down, {}))
     then({});
   if (x.gone) {
+    children.stop(uid);
     forget_asked(x);
-    auto last = std::move(x);
-    sources_.erase(found);
+    auto last = std::move(sources_.extract(uid).mapped());
     if (auto then = std::exchange(last.when_ended, {}))
       clean_up(std::move(last), std::move(then));
-    return;
-  }
-  if (!x.ending && x.order) {
-    auto delay = x.policy.died(steady_ms());
-    x.due_ms = steady_ms() + delay;
+  } else if (why && x.order) {
     auto report = first_report(*x.order);
     report.standing = source_standing::failing;
     report.reason = "Died";
-    report.message = from_caf(why).detail;
+    report.message = from_caf(*why).detail;
     set_report(x, readable(report));
-    core.note(x.name + " died (" + report.message + "), starts again in "
-              + std::to_string(delay) + " ms");
   }
-  start(x);
-}
-
-void source_runner::restart(const std::string& uid) {
-  auto found = sources_.find(uid);
-  if (found != sources_.end() && !found->second.gone)
-    start(found->second);
 }
 
 void source_runner::tick() {
-  runner::tick();
   // The runner watches the wall clock, so that sleeping sources need not.
   auto offset = core.now() - steady_ms();
   if (std::abs(offset - clock_offset_ms_) <= clock_jump_ms)
@@ -375,7 +357,7 @@ void source_runner::tick() {
 void source_runner::take(source_report report) {
   auto found = sources_.find(report.uid);
   // An actor that is ending may still report on its previous order.
-  if (found != sources_.end() && !found->second.ending)
+  if (found != sources_.end() && !children.is_ending(report.uid))
     set_report(found->second, std::move(report));
 }
 

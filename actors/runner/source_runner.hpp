@@ -16,23 +16,20 @@
 #include "actors/runner/report_reader.hpp"
 #include "actors/runner/runner.hpp"
 #include "actors/source/source.hpp"
-#include "actors/supervisor/restart_policy.hpp"
 
 namespace eventd::actors {
 
 /// Runs the SOURCEs whose home shard this node leads, and those that are bound
-/// to this node. It restarts them when they die.
+/// to this node.
 class source_runner : public runner {
 public:
   explicit source_runner(controller_core& shared)
     : runner(shared, kind_role::source, lead_stage::current), reader(shared) {}
-  ~source_runner() override { source_runner::end(); }
 
   void changed(const stored_object& x, const table_row& before) override;
   void tick() override;
   void rest(shard_id shard, answer_counter& pending) override;
   void reports(const object_query& what, const figures_handler& then) override;
-  void end() override;
   placement where(const stored_object& x) const override;
   bool can_bind() const override { return true; }
   std::optional<json::object> status(const status_frame& in,
@@ -46,8 +43,10 @@ public:
   void take(source_report report);
   caf::result<std::vector<source_report>> all_reports(bool of_all_nodes);
   caf::result<hook_response> hook(const std::string& key, hook_request request);
-  /// With an empty uid, it stops all sources because the node stops.
-  void stop(const std::string& uid, answer_counter& pending);
+  /// Ends a source for good, and cleans up after it.
+  void retire(const std::string& uid, std::function<void()> then);
+  /// Stops all sources, because the node stops.
+  void stop(answer_counter& pending);
 
   report_reader<source_report, atom::sources> reader;
 
@@ -64,13 +63,9 @@ private:
     /// The last plan that could be read. It is kept while there is no sink.
     std::shared_ptr<const source_plan> plan;
     source_actor actor;
-    bool ending = false;              ///< The actor was told to end.
     bool gone = false;                ///< It must not start again.
     std::function<void()> when_ended; ///< Set if it ends for good.
     std::vector<done_handler> when_down;
-    restart_policy policy;
-    int64_t due_ms = 0; ///< Its earliest start, by the steady clock.
-    std::string name;   ///< "PingSource default/tick", for the log.
     source_report report;
   };
 
@@ -83,8 +78,9 @@ private:
 
   void refresh(const std::string& key) override;
   void let_go(shard_id shard) override;
-  void ended(const std::string& uid, const caf::error& why) override;
-  void restart(const std::string& uid) override;
+  spawned_child spawn(const std::string& uid) override;
+  void ended(const std::string& uid,
+             const std::optional<caf::error>& why) override;
   void refresh_bindings(const stored_object& x, const table_row& before);
   bool runs_subject(const json::object& binding) const;
   void order(child& x, const resource_kind& kind, const json::object& document);
@@ -96,14 +92,12 @@ private:
   resolution find_dead_letter_sink(child& x, const json::object& source,
                                    const destination& to, uint64_t& mark);
   void forget_asked(const child& x);
-  void start(child& x);
   void remove(const std::string& uid);
   void set_report(child& x, source_report report);
 
   // source_runner_stop.cpp
   void halt(child& x);
   void halt_for_now(child& x, answer_counter& pending);
-  void retire(const std::string& uid, std::function<void()> then);
   void clean_up(child x, std::function<void()> then);
   void remove_position(const std::string& uid, shard_id home,
                        const done_handler& then);
@@ -121,7 +115,6 @@ private:
   std::set<std::pair<std::string, std::string>> users_;
   std::map<std::string, heard_report, std::less<>> heard_; ///< By uid.
   int64_t clock_offset_ms_ = 0; ///< The wall clock minus the steady one.
-  bool is_stopped_ = false;
 };
 
 } // namespace eventd::actors

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include <caf/actor_cast.hpp>
-#include <caf/exit_reason.hpp>
 #include <caf/send.hpp>
 
 #include "actors/runner/source_runner.hpp"
@@ -29,7 +28,7 @@ constexpr std::chrono::seconds retire_patience{15};
 } // namespace
 
 void source_runner::halt(child& x) {
-  if (!std::exchange(x.ending, true))
+  if (children.expect_end(x.uid))
     caf::anon_send(x.actor, atom::stop_v);
 }
 
@@ -38,7 +37,7 @@ void source_runner::halt_for_now(child& x, answer_counter& pending) {
   if (!x.actor)
     return;
   x.when_down.push_back(pending.expect());
-  x.due_ms = steady_ms() + source_rest_ms;
+  children.delay(x.uid, source_rest_ms);
   halt(x);
 }
 
@@ -48,15 +47,12 @@ void source_runner::rest(shard_id shard, answer_counter& pending) {
       halt_for_now(x, pending);
 }
 
-void source_runner::stop(const std::string& uid, answer_counter& pending) {
-  if (!uid.empty())
-    return retire(uid, [done = pending.expect()] { done({}); });
-  is_stopped_ = true;
+void source_runner::stop(answer_counter& pending) {
+  children.close();
   for (auto& entry : sources_)
     halt_for_now(entry.second, pending);
 }
 
-/// Ends a source for good, and cleans up after it.
 void source_runner::retire(const std::string& uid, std::function<void()> then) {
   auto found = sources_.find(uid);
   if (found == sources_.end()) {
@@ -98,14 +94,6 @@ void source_runner::clean_up(child x, std::function<void()> then) {
           .then([then](const host_answer&) { then(); }, skip);
       },
       skip);
-}
-
-void source_runner::end() {
-  for (auto& [uid, x] : sources_) {
-    x.gone = true;
-    if (x.actor)
-      caf::anon_send_exit(x.actor, caf::exit_reason::user_shutdown);
-  }
 }
 
 // -- on the leader of shard 0 -------------------------------------------------

@@ -29,7 +29,7 @@ constexpr uint64_t gone_drain_ms = 1'000;
 /// The same when the node stops, which gives CONTROLLER three seconds.
 constexpr std::chrono::milliseconds stop_drain{2'500};
 
-/// The pause after a WORKLOAD has died, or a Pod could not be written.
+/// The pause after a Pod could not be written.
 constexpr int64_t workload_retry_ms = 1'000;
 
 /// Longer than a planned change of leader takes.
@@ -58,7 +58,6 @@ void workload_runner::changed(const stored_object& x, const table_row& before) {
 }
 
 void workload_runner::tick() {
-  runner::tick();
   core.wiring.hosts->sweep(steady_ms());
 }
 
@@ -122,9 +121,9 @@ void workload_runner::follow(child& x, const json::object& document) {
   }
   if (!x.order)
     halt(x, moved_drain_ms);
-  else if (x.actor && !x.is_ending)
+  else if (x.actor && !children.is_ending(x.uid))
     caf::anon_send(x.actor, atom::configure_v, *x.order);
-  start(x);
+  children.start(x.uid);
   write_pods(x);
 }
 
@@ -145,11 +144,10 @@ void workload_runner::report_source(const child& x, source_report made) {
   core.source_reports.put(x.key + ' ', readable(std::move(made)));
 }
 
-void workload_runner::start(child& x) {
-  if (!x.order || x.actor || is_stopped_)
-    return;
-  if (x.due_ms > steady_ms())
-    return restart_at(x.due_ms, x.uid);
+spawned_child workload_runner::spawn(const std::string& uid) {
+  auto& x = workloads_.at(uid);
+  if (!x.order)
+    return {};
   const auto& w = core.wiring;
   workload_wiring made;
   made.uid = x.uid;
@@ -164,14 +162,13 @@ void workload_runner::start(child& x) {
   made.event_json = w.outlets.event_json;
   made.note = w.note;
   x.actor = spawn_workload(core.self->system(), std::move(made), *x.order);
-  x.is_ending = false;
-  auto untyped = caf::actor_cast<caf::actor>(x.actor);
-  watch(untyped, x.uid);
-  w.forwarding.locals->set(call_target::workload, x.key, untyped);
+  return {caf::actor_cast<caf::actor>(x.actor),
+          std::string{x.kind->name} + ' ' + x.namespace_name + '/' + x.name,
+          call_target::workload, x.key};
 }
 
 void workload_runner::halt(child& x, uint64_t drain_ms) {
-  if (x.actor && !std::exchange(x.is_ending, true))
+  if (children.expect_end(x.uid))
     caf::anon_send(x.actor, atom::stop_v, drain_ms);
 }
 
@@ -186,31 +183,23 @@ void workload_runner::remove(const std::string& uid, uint64_t drain_ms) {
   x.order.reset();
   halt(x, drain_ms);
   if (!x.actor)
-    workloads_.erase(found);
+    ended(uid, {});
 }
 
-void workload_runner::ended(const std::string& uid, const caf::error& why) {
+void workload_runner::ended(const std::string& uid,
+                            const std::optional<caf::error>& why) {
   auto& x = workloads_.at(uid);
-  core.wiring.forwarding.locals->erase(call_target::workload, x.key,
-                                       caf::actor_cast<caf::actor>(x.actor));
   x.actor = nullptr;
   if (x.is_gone) {
+    children.stop(uid);
     workloads_.erase(uid);
     return;
   }
-  if (!x.is_ending && why != caf::exit_reason::user_shutdown)
-    core.note("the WORKLOAD of " + x.key + " died: " + from_caf(why).detail);
-  if (!x.is_ending)
-    x.due_ms = steady_ms() + workload_retry_ms;
+  // `tear_down` has ended it, and this node is about to hear of the deletion.
+  if (why && !is_crash(*why))
+    children.delay(uid, workload_rest_ms);
   x.pods.want({});
-  restart(uid);
-}
-
-void workload_runner::restart(const std::string& uid) {
-  if (auto found = workloads_.find(uid); found != workloads_.end()) {
-    start(found->second);
-    write_pods(found->second);
-  }
+  write_pods(x);
 }
 
 /// The program of a ContainerSource should not run on two nodes at a time.
@@ -220,14 +209,14 @@ void workload_runner::rest(shard_id shard, answer_counter&) {
     if (!x.actor || x.kind->role != kind_role::source || !x.node.empty()
         || x.home != shard)
       continue;
-    x.due_ms = steady_ms() + workload_rest_ms;
+    children.delay(uid, workload_rest_ms);
     halt(x, 0);
   }
 }
 
 /// The gateway has waited only for its own clients, not those of other nodes.
 void workload_runner::stop(answer_counter& pending) {
-  is_stopped_ = true;
+  children.close();
   for (auto& [uid, x] : workloads_) {
     if (!x.actor)
       continue;
@@ -239,13 +228,6 @@ void workload_runner::stop(answer_counter& pending) {
   }
 }
 
-void workload_runner::end() {
-  is_stopped_ = true;
-  for (auto& [uid, x] : workloads_)
-    if (x.actor)
-      caf::anon_send_exit(x.actor, caf::exit_reason::user_shutdown);
-}
-
 // -- Pods ---------------------------------------------------------------------
 
 void workload_runner::take(workload_report report) {
@@ -253,7 +235,7 @@ void workload_runner::take(workload_report report) {
   if (found == workloads_.end() || found->second.is_gone)
     return;
   auto& x = found->second;
-  if (report.source && !x.is_ending)
+  if (report.source && !children.is_ending(x.uid))
     report_source(x, std::move(*report.source));
   if (report.source && x.order && report.started == x.order->generation)
     if (auto document = document_in(core.table.find_live(x.key)))
@@ -281,12 +263,10 @@ void workload_runner::pod_changed(const stored_object& pod) {
 
 /// A node writes Pods like any client, through the leader of shard 0.
 void workload_runner::write_pods(child& x) {
-  if (x.is_gone || is_stopped_ || x.write_due_ms > steady_ms())
+  if (x.is_gone || children.is_closed() || x.is_write_delayed)
     return;
-  if (!core.wiring.members.all_speak(workloads_protocol)) {
-    x.write_due_ms = steady_ms() + workload_retry_ms;
-    return restart_at(x.write_due_ms, x.uid);
-  }
+  if (!core.wiring.members.all_speak(workloads_protocol))
+    return write_pods_later(x);
   auto change = x.pods.next();
   if (!change)
     return;
@@ -327,8 +307,17 @@ void workload_runner::finish_write(const std::string& uid,
     core.note("the Pod " + x.namespace_name + '/' + what.name
               + " cannot be stored, so the status of its "
               + std::string{x.kind->name} + " is out of date: " + why.detail);
-  x.write_due_ms = steady_ms() + workload_retry_ms;
-  restart_at(x.write_due_ms, uid);
+  write_pods_later(x);
+}
+
+void workload_runner::write_pods_later(child& x) {
+  x.is_write_delayed = true;
+  run_after(core.self, workload_retry_ms, [this, uid = x.uid] {
+    if (auto found = workloads_.find(uid); found != workloads_.end()) {
+      found->second.is_write_delayed = false;
+      write_pods(found->second);
+    }
+  });
 }
 
 // -- on the leader of shard 0 -------------------------------------------------

@@ -25,12 +25,10 @@ class workload_runner : public runner {
 public:
   explicit workload_runner(controller_core& shared)
     : runner(shared, kind_role::workload, lead_stage::current) {}
-  ~workload_runner() override { workload_runner::end(); }
 
   void changed(const stored_object& x, const table_row& before) override;
   void tick() override;
   void rest(shard_id shard, answer_counter& pending) override;
-  void end() override;
   placement where(const stored_object& x) const override;
   void tear_down(const table_row& row, const done_handler& then) override;
 
@@ -54,25 +52,24 @@ private:
     json::object started; ///< The ContainerSource whose program has run last.
     std::optional<failure> refusal; ///< Why its newest template is not started.
     workload_actor actor;
-    bool is_ending = false; ///< The actor was told to end.
-    bool is_gone = false;   ///< It no longer runs on this node.
-    int64_t due_ms = 0;     ///< Its earliest start, by the steady clock.
+    bool is_gone = false; ///< It no longer runs on this node.
     pod_writer pods;
-    int64_t write_due_ms = 0;  ///< After a failure to write a Pod.
-    std::string write_problem; ///< The last one in the node's log.
+    bool is_write_delayed = false; ///< After a failure to write a Pod.
+    std::string write_problem;     ///< The last one in the node's log.
   };
 
   void refresh(const std::string& key) override;
   void take_over(const table_row& row) override;
   void let_go(shard_id shard) override;
-  void ended(const std::string& uid, const caf::error& why) override;
-  void restart(const std::string& uid) override;
+  spawned_child spawn(const std::string& uid) override;
+  void ended(const std::string& uid,
+             const std::optional<caf::error>& why) override;
   void follow(child& x, const json::object& document);
-  void start(child& x);
   void halt(child& x, uint64_t drain_ms);
   void remove(const std::string& uid, uint64_t drain_ms);
   void pod_changed(const stored_object& x);
   void write_pods(child& x);
+  void write_pods_later(child& x);
   void finish_write(const std::string& uid, const pod_writer::change& what,
                     const result<void>& done);
   source_report first_report(const child& x) const;
@@ -115,7 +112,6 @@ private:
   std::set<std::pair<std::string, std::string>> services_;
   std::shared_ptr<std::atomic<size_t>> processes_
     = std::make_shared<std::atomic<size_t>>(0);
-  bool is_stopped_ = false;
 };
 
 } // namespace eventd::actors

@@ -19,8 +19,6 @@ namespace eventd::actors {
 
 namespace {
 
-using std::chrono::milliseconds;
-
 std::string label_of(const channel_info& x) {
   return x.namespace_name + "/" + x.name;
 }
@@ -38,26 +36,26 @@ failure not_here(const std::string& channel) {
 void supervisor_state::init(pointer self, supervisor_wiring wiring) {
   self_ = self;
   wiring_ = std::move(wiring);
+  supervising_ = {self_, wiring_.stats, wiring_.locals, wiring_.warn};
   subscription_reports_.start_at(wiring_.wall_ms());
-  self_->set_down_handler(
-    [this](caf::down_msg& x) { end(x.source, x.reason); });
+  self_->set_down_handler([this](caf::down_msg& x) { down(x); });
   for (const auto& x : wiring_.vital)
     self_->monitor(x.address);
 }
 
 // -- starting -----------------------------------------------------------------
 
-void supervisor_state::start(channel_child& x) {
+spawned_child supervisor_state::spawn(channel_child& x) {
   auto actor = spawn_log(x);
-  self_->monitor(actor);
   x.actor = caf::actor_cast<channel_actor>(actor);
   start_bridge(x);
   start_schedule(x);
-  channel_ids_[actor.address()] = x.info.id;
-  x.policy.started(clock_ms(self_));
   if (wiring_.locals)
     wiring_.locals->set_channel(x.info.id, actor);
   self_->send(wiring_.directory, atom::route_v, label_of(x.info), x.actor);
+  for (const auto& uid : x.subscriptions)
+    subscription_actors_.start(uid);
+  return {actor, "channel " + label_of(x.info)};
 }
 
 /// No other node may call it any more.
@@ -69,31 +67,19 @@ void supervisor_state::leave(const channel_child& x) {
   if (wiring_.locals && partition_in(x.info.name) == 0)
     wiring_.locals->erase_channel(schedule_id(whole_id(x.info.id)));
   channel_reports_.erase(report_key(x.info));
-  if (x.actor)
-    channel_ids_.erase(x.actor.address());
 }
 
 void supervisor_state::leave(subscription_child& x) {
-  if (wiring_.locals)
-    wiring_.locals->erase(call_target::subscription, label_of(x.spec));
   subscription_reports_.erase(report_key(x.spec));
   if (x.awaited.pending())
     x.awaited.deliver(false);
-  if (!x.actor)
-    return;
-  uids_.erase(x.actor.address());
-  self_->send_exit(x.actor, caf::exit_reason::user_shutdown);
+  subscription_actors_.stop(x.spec.uid);
 }
 
-void supervisor_state::start(subscription_child& x) {
-  auto* owner = channel_named(x.spec.namespace_name + "/" + x.spec.channel);
-  if (owner == nullptr || !owner->actor) {
-    // Its channel is about to be started again, or is gone.
-    due_subscriptions_.emplace(clock_ms(self_) + restart_policy::first_ms,
-                               x.spec.uid);
-    arm(restart_policy::first_ms);
-    return;
-  }
+spawned_child supervisor_state::spawn(subscription_child& x) {
+  const auto* owner = &channels_.at(x.channel);
+  if (!owner->actor)
+    return {}; // It starts with its channel.
   subscription_wiring wiring;
   wiring.channel = owner->actor;
   wiring.info = owner->info;
@@ -108,85 +94,46 @@ void supervisor_state::start(subscription_child& x) {
   wiring.wall_ms = wiring_.wall_ms;
   wiring.compute = wiring_.compute;
   x.actor = self_->spawn(subscription, std::move(wiring), x.spec);
-  self_->monitor(x.actor);
-  uids_[x.actor.address()] = x.spec.uid;
-  if (wiring_.locals)
-    wiring_.locals->set(call_target::subscription, label_of(x.spec),
-                        caf::actor_cast<caf::actor>(x.actor));
-  x.policy.started(clock_ms(self_));
-}
-
-void supervisor_state::arm(int64_t delay_ms) {
-  self_->delayed_send(self_, milliseconds(delay_ms), atom::tick_v);
-}
-
-void supervisor_state::tick() {
-  if (stopping_)
-    return;
-  auto start_due = [this, now = clock_ms(self_)](auto& due, auto& children) {
-    while (!due.empty() && due.begin()->first <= now)
-      if (auto x = children.find(due.extract(due.begin()).mapped());
-          x != children.end() && !x->second.actor)
-        this->start(x->second);
-  };
-  start_due(due_channels_, channels_);
-  start_due(due_subscriptions_, subscriptions_);
+  return {caf::actor_cast<caf::actor>(x.actor),
+          "subscription " + label_of(x.spec), call_target::subscription,
+          label_of(x.spec)};
 }
 
 // -- ending -------------------------------------------------------------------
 
-void supervisor_state::end(const caf::actor_addr& address,
-                           const caf::error& why) {
+void supervisor_state::down(const caf::down_msg& message) {
+  const auto& [address, why] = message;
   for (const auto& x : wiring_.vital)
     if (x.address == address && why != caf::exit_reason::user_shutdown)
       wiring_.fatal(x.name, from_caf(why));
   if (auto left = leaving_.extract(address))
     forget_cursor(std::move(left.mapped()));
-  if (ending_.erase(address) > 0) {
-    if (ending_.empty())
-      stopped_.deliver(caf::unit);
-  } else if (auto uid = uids_.extract(address)) {
-    restart(subscriptions_.at(uid.mapped()), why);
-  } else if (auto id = channel_ids_.extract(address)) {
-    restart(channels_.at(id.mapped()), why);
-  }
+  if (ending_.erase(address) > 0 && ending_.empty())
+    stopped_.deliver(caf::unit);
+  channel_actors_.down(message);
+  subscription_actors_.down(message);
 }
 
-void supervisor_state::restart(channel_child& x, const caf::error& why) {
+void supervisor_state::ended(channel_child& x,
+                             const std::optional<caf::error>& why) {
   x.actor = nullptr;
   if (x.info.in_memory)
     report(x.info.id, {});
-  auto delay = x.policy.died(clock_ms(self_));
-  due_channels_.emplace(clock_ms(self_) + delay, x.info.id);
-  tell_restart("channel " + label_of(x.info), why, delay);
-  arm(delay);
-  // They do not monitor it themselves, because CAF keeps the monitor of an
-  // actor that has ended.
+  // Subscriptions do not monitor their channel, because CAF keeps the monitor
+  // of an actor that has ended.
   auto reason
-    = to_caf(failure{ec::actor_died, "its channel " + x.info.name + " ended"});
+    = to_caf(failure{why && is_crash(*why) ? ec::actor_died : ec::not_leader,
+                     "its channel " + x.info.name + " ended"});
   for (const auto& uid : x.subscriptions)
     if (const auto& actor = subscriptions_.at(uid).actor)
       self_->send_exit(actor, reason);
 }
 
-void supervisor_state::restart(subscription_child& x, const caf::error& why) {
+void supervisor_state::ended(subscription_child& x) {
   x.actor = nullptr;
   auto status = subscription_reports_.at(report_key(x.spec));
   status.ready = false;
   subscription_reports_.put(report_key(x.spec), std::move(status));
-  auto delay = x.policy.died(clock_ms(self_));
-  due_subscriptions_.emplace(clock_ms(self_) + delay, x.spec.uid);
-  tell_restart("subscription " + label_of(x.spec), why, delay);
-  arm(delay);
-}
-
-void supervisor_state::tell_restart(const std::string& what,
-                                    const caf::error& why, int64_t delay_ms) {
-  if (stopping_) // It does not start again.
-    return;
-  wiring_.stats->actor_restarts.fetch_add(1, std::memory_order_relaxed);
-  wiring_.warn(what + " died (" + from_caf(why).detail + "), starts again in "
-               + std::to_string(delay_ms) + " ms");
 }
 
 // -- requests -----------------------------------------------------------------
@@ -206,7 +153,7 @@ supervisor_state::open(const channel_info& info,
     channel_status status;
     status.info = info;
     channel_reports_.put(report_key(info), std::move(status));
-    start(x);
+    channel_actors_.start(info.id);
   } else if (x.actor) {
     self_->send(x.actor, atom::configure_v, settings);
     if (has_new_topic)
@@ -219,15 +166,13 @@ void supervisor_state::shut(channel_id id) {
   auto found = channels_.find(id);
   if (found == channels_.end())
     return;
-  auto actor = found->second.actor;
   self_->send(wiring_.directory, atom::unroute_v, label_of(found->second.info));
   by_name_.erase(label_of(found->second.info));
   leave(found->second);
   for (const auto& uid : found->second.subscriptions)
     leave(subscriptions_.extract(uid).mapped());
   channels_.erase(found);
-  if (actor)
-    self_->send_exit(actor, caf::exit_reason::user_shutdown);
+  channel_actors_.stop(id);
 }
 
 void supervisor_state::release(shard_id shard) {
@@ -276,7 +221,7 @@ supervisor_state::follow(const subscription_spec& spec) {
   status.name = spec.name;
   status.channel = spec.channel;
   subscription_reports_.put(report_key(spec), std::move(status));
-  start(x);
+  subscription_actors_.start(spec.uid);
   return x.actor;
 }
 
@@ -376,7 +321,6 @@ supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
       return self->state.await(uid);
     },
     [self](atom::stop) { return self->state.stop(); },
-    [self](atom::tick) { self->state.tick(); },
   };
 }
 

@@ -26,7 +26,7 @@
 #include "actors/protocol/node_interfaces.hpp"
 #include "actors/protocol/stats.hpp"
 #include "actors/supervisor/report_table.hpp"
-#include "actors/supervisor/restart_policy.hpp"
+#include "actors/supervisor/supervision.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 
@@ -60,7 +60,7 @@ struct supervisor_wiring {
   std::function<bool(size_t, size_t, std::function<void()>)> compute;
 };
 
-/// Starts channels and subscriptions and starts them again when they die.
+/// The parent of all CHANNELs and SUBSCRIPTIONs, which keeps their reports.
 class supervisor_state {
 public:
   static constexpr const char* name = "eventd.supervisor";
@@ -91,15 +91,11 @@ public:
   }
   caf::result<caf::unit_t> stop();
 
-  /// Starts what is due.
-  void tick();
-
 private:
   struct channel_child {
     channel_info info;
     channel_settings settings;
     channel_actor actor;
-    restart_policy policy;
     std::set<std::string> subscriptions; ///< Their uids.
     caf::actor
       bridge; ///< Fills it from a topic without offsets, if it has one.
@@ -108,7 +104,6 @@ private:
     subscription_spec spec;
     channel_id channel;
     subscription_actor actor;
-    restart_policy policy;
     caf::typed_response_promise<bool> awaited; ///< Until it is ready.
   };
 
@@ -132,18 +127,15 @@ private:
   void end_children();
   void leave(const channel_child& x);
   void leave(subscription_child& x);
-  void start(channel_child& x);
+  spawned_child spawn(channel_child& x);
   caf::actor spawn_log(const channel_child& x);
   void start_bridge(channel_child& x);
   void start_schedule(const channel_child& x);
-  void start(subscription_child& x);
-  void end(const caf::actor_addr& address, const caf::error& why);
-  void restart(channel_child& x, const caf::error& why);
-  void restart(subscription_child& x, const caf::error& why);
+  spawned_child spawn(subscription_child& x);
+  void down(const caf::down_msg& message);
+  void ended(channel_child& x, const std::optional<caf::error>& why);
+  void ended(subscription_child& x);
   void forget_cursor(leaving_child x);
-  void arm(int64_t delay_ms);
-  void tell_restart(const std::string& what, const caf::error& why,
-                    int64_t delay_ms);
   channel_child* channel_named(const std::string& name);
 
   pointer self_ = nullptr;
@@ -151,11 +143,14 @@ private:
   std::map<channel_id, channel_child> channels_;
   std::unordered_map<std::string, channel_id> by_name_;     ///< "ns/name".
   std::map<std::string, subscription_child> subscriptions_; ///< By uid.
-  std::map<caf::actor_addr, std::string> uids_;       ///< Of those that run.
-  std::map<caf::actor_addr, channel_id> channel_ids_; ///< The same.
-  /// The children to start again, by when they are due.
-  std::multimap<int64_t, channel_id> due_channels_;
-  std::multimap<int64_t, std::string> due_subscriptions_;
+  supervision_wiring supervising_;
+  supervision<channel_id> channel_actors_{
+    supervising_, [this](channel_id id) { return spawn(channels_.at(id)); },
+    [this](channel_id id, const auto& why) { ended(channels_.at(id), why); }};
+  supervision<std::string> subscription_actors_{
+    supervising_,
+    [this](const auto& uid) { return spawn(subscriptions_.at(uid)); },
+    [this](const auto& uid, const auto&) { ended(subscriptions_.at(uid)); }};
   report_table<channel_status> channel_reports_;
   report_table<subscription_status> subscription_reports_;
   /// Not down yet. At most as many as there were subscriptions.

@@ -27,11 +27,27 @@ auto flaw_reporter(const supervisor_wiring& wiring, const channel_settings& x) {
   };
 }
 
+/// If a SCHEDULE or BRIDGE crashes, its log ends too, and both start again.
+template <class Helper, class Log>
+void tie_to_log(const Helper& helper, const char* role, const Log& log) {
+  caf::actor_cast<caf::abstract_actor*>(helper)->attach_functor(
+    [role, address = log.address()](const caf::error& why) {
+      if (auto actor = caf::actor_cast<caf::actor>(address);
+          actor && is_crash(why))
+        caf::anon_send(
+          actor,
+          caf::exit_msg{{},
+                        to_caf(failure{ec::actor_died,
+                                       std::string{"its "} + role
+                                         + " died: " + from_caf(why).detail})});
+    });
+}
+
 schedule_actor spawn_schedule_beside(const caf::actor& log,
                                      const channel_info& info,
                                      const channel_wiring& x) {
-  return spawn_schedule(log->home_system(),
-                        {info,
+  auto schedule = spawn_schedule(
+    log->home_system(), {info,
                          log,
                          x.shard,
                          x.reader,
@@ -41,6 +57,8 @@ schedule_actor spawn_schedule_beside(const caf::actor& log,
                          x.wall_ms,
                          x.reserve,
                          x.map});
+  tie_to_log(schedule, "schedule", log);
+  return schedule;
 }
 
 } // namespace
@@ -79,6 +97,7 @@ void supervisor_state::start_schedule(const channel_child& x) {
      wiring_.readers.at(next_reader_++ % wiring_.readers.size()),
      wiring_.directory, supervisor_node_actor{self_}, wiring_.stats,
      wiring_.wall_ms, wiring_.reserve, wiring_.map});
+  tie_to_log(made, "schedule", x.actor);
   wiring_.locals->set_channel(schedule_id(whole_id(x.info.id)),
                               caf::actor_cast<caf::actor>(made));
 }
@@ -91,6 +110,8 @@ void supervisor_state::start_bridge(channel_child& x) {
     x.bridge = spawn_bridge(self_->system(),
                             {wiring_.engines, x.settings.topic, x.actor,
                              wiring_.warn, flaw_reporter(wiring_, x.settings)});
+  if (x.bridge)
+    tie_to_log(x.bridge, "bridge", x.actor);
   if (x.bridge && wiring_.locals)
     wiring_.locals->set_channel(bridge_id(x.info.id), x.bridge);
 }

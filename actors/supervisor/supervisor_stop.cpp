@@ -57,6 +57,8 @@ void supervisor_state::let_rest(
 
 caf::result<caf::unit_t> supervisor_state::stop() {
   stopping_ = true;
+  channel_actors_.close();
+  subscription_actors_.close();
   stopped_ = self_->make_response_promise<caf::unit_t>();
   auto promise = stopped_;
   let_rest([](const subscription_child&) { return true; },

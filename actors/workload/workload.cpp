@@ -113,23 +113,12 @@ void workload_impl::pump() {
     end_now();
 }
 
-/// The timer is the timeout of a request that is never sent. A delayed message
-/// would keep an actor that has ended in memory, for a job as long as a week.
-void workload_impl::after(int64_t ms, std::function<void()> then) {
-  auto timer = new_request_id(caf::message_priority::normal);
-  add_multiplexed_response_handler(
-    timer.response_id(),
-    caf::behavior{[then = std::move(then)](caf::error&) { then(); }});
-  std::chrono::milliseconds wait{std::max<int64_t>(ms, 0)};
-  request_response_timeout(caf::duration{wait}, timer);
-}
-
 /// An earlier timer is enough, because each `pump` asks for the next one.
 void workload_impl::wake_at(int64_t ms) {
   if (!timers_.empty() && *timers_.begin() <= ms)
     return;
   timers_.insert(ms);
-  after(ms - now().ms, [this, ms] {
+  run_after(this, ms - now().ms, [this, ms] {
     timers_.erase(ms);
     pump();
   });

@@ -12,6 +12,7 @@
 
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/protocol/actor_time.hpp"
 #include "actors/workload/pod_log.hpp"
 #include "actors/workload/source_view.hpp"
 #include "actors/workload/workload.hpp"
@@ -61,7 +62,6 @@ private:
 
   moment now() const;
   void pump();
-  void after(int64_t ms, std::function<void()> then);
   void wake_at(int64_t ms);
   void end_now();
 

@@ -152,8 +152,8 @@ void workload_impl::send_event(const workload_steps::send& to,
       [this, id](delivery_outcome& outcome) {
         if (outcome.status != 0)
           return finish_event(id, std::move(outcome));
-        after(unanswered_hold_ms,
-              [this, id, outcome] { finish_event(id, outcome); });
+        run_after(this, unanswered_hold_ms,
+                  [this, id, outcome] { finish_event(id, outcome); });
       },
       [this, id](const caf::error& why) { fail_request(id, from_caf(why)); });
 }

@@ -106,9 +106,7 @@ void node::stop() {
     caf::scoped_actor self{*system_};
     // Sources need their sinks and the shards to store their positions.
     if (controller_)
-      self
-        ->request(controller_, stop_patience, actors::atom::stop_v,
-                  std::string{})
+      self->request(controller_, stop_patience, actors::atom::stop_v)
         .receive([](bool) {},
                  [](const caf::error& why) {
                    spdlog::warn("the sources did not stop in time: {}",

@@ -246,9 +246,16 @@ void full_node::spawn_services() {
     if (!is_dead_)
       around_.fatal(who + " failed: " + why.detail);
   };
-  wiring.warn = around_.note;
+  wiring.warn = std::bind_front(&full_node::warn, this);
   supervisor_ = system.spawn(supervisor, std::move(wiring));
   forwarding_.locals->set_supervisor(untyped(supervisor_));
+}
+
+/// No fault of the network, of a disk or of another node may crash an actor.
+void full_node::warn(const std::string& line) {
+  around_.note(line);
+  if (!is_dead_ && stats_->actor_restarts > 0)
+    around_.fatal(line);
 }
 
 void full_node::spawn_controller() {
@@ -270,6 +277,7 @@ void full_node::spawn_controller() {
   wiring.new_uid
     = [this] { return std::to_string(seed_) + '-' + std::to_string(++uids_); };
   wiring.note = around_.note;
+  wiring.warn = std::bind_front(&full_node::warn, this);
   wiring.every_second = [this] { link_->sweep(); };
   wiring.members = member_versions{[this] {
     std::vector<node_view> all;

@@ -97,6 +97,7 @@ private:
   void spawn_shards();
   void spawn_services();
   void spawn_controller();
+  void warn(const std::string& line);
   int64_t steady_us();
   int64_t wall_ms();
 

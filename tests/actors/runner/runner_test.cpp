@@ -8,9 +8,11 @@
 #include <vector>
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "actors/group/group_kind.hpp"
 #include "actors/kind/core/core.hpp"
+#include "tests/actors/runner/runner_world.hpp"
 
 namespace eventd::actors {
 
@@ -76,6 +78,45 @@ TEST_CASE("a counter waits for all answers, and passes a failure on",
   CHECK(outcomes.empty());
   last({});
   CHECK(outcomes == std::vector<bool>{false});
+}
+
+TEST_CASE_METHOD(tests::runner_world,
+                 "a group, queue or exchange that dies is logged and counted",
+                 "[actors][controller][runner]") {
+  struct row {
+    std::string key;
+    std::string annotations;
+    call_address address;
+    std::string title;
+  };
+  const call_address by_uid{.kind = call_target::queue, .name = "u"};
+  auto x = GENERATE_COPY(values<row>({
+    {group_kind.key("prod", "a"),
+     "{}",
+     {.kind = call_target::group, .name = "prod/a"},
+     "group"},
+    {queue_kind.key("prod", "a"), "{}", by_uid, "queue"},
+    {channel_key("a"), R"({")" + exchange_key("type") + R"(": "fanout"})",
+     by_uid, "exchange"},
+  }));
+  CAPTURE(x.title);
+  auto document = *parse_document(stored("a", 1, 1, true, x.annotations));
+  document["metadata"].get_object()["uid"] = "u";
+  auto home = x.title == "group" ? stable_hash("prod/a") % 2 : 1;
+  log->has_applied = true;
+  lead(home, 1);
+  change(x.key, json::serialize(document));
+  auto first = locals->find(x.address);
+  REQUIRE(first != nullptr);
+  caf::anon_send_exit(first, caf::exit_reason::kill);
+  run();
+  CHECK(locals->find(x.address) != nullptr);
+  CHECK(locals->find(x.address) != first);
+  lead(home, 2);
+  CHECK(locals->find(x.address) == nullptr);
+  CHECK(stats->actor_restarts.load() == 1);
+  REQUIRE(log->warnings.size() == 1);
+  CHECK(log->warnings[0].starts_with(x.title + " prod/a died ("));
 }
 
 } // namespace eventd::actors

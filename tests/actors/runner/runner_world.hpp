@@ -37,6 +37,7 @@ struct runner_log {
   actors::channel_settings settings;       ///< Of the last channel opened.
   std::vector<caf::typed_response_promise<raft_index>> waiting;
   std::vector<std::string> prefixes; ///< Chosen by the last query.
+  std::vector<std::string> warnings;
   bool link_answers = true;
   std::string fence;        ///< What shard 1 keeps as `objects_cursor`.
   bool has_applied = false; ///< False: `await` waits for `flush`.
@@ -198,6 +199,8 @@ public:
     wiring.wall_ms = [this] { return now_ms(); };
     wiring.new_uid = [] { return std::string{"uid"}; };
     wiring.note = [](const std::string&) {};
+    wiring.warn = [x = log](const auto& line) { x->warnings.push_back(line); };
+    wiring.stats = stats;
     locals->set_supervisor(supervisor);
     locals->set_replicas(std::move(replicas));
     controller = system.spawn(actors::controller, std::move(wiring));
@@ -278,6 +281,8 @@ public:
     = std::make_shared<actors::shard_map>(1, 2);
   std::shared_ptr<actors::local_actors> locals
     = std::make_shared<actors::local_actors>();
+  std::shared_ptr<actors::node_stats> stats
+    = std::make_shared<actors::node_stats>();
   actors::controller_actor controller;
 
 private:

@@ -57,6 +57,21 @@ struct schedule_fixture : tests::node_fixture {
 } // namespace
 
 TEST_CASE_METHOD(schedule_fixture,
+                 "a schedule that crashes starts again with its channel",
+                 "[actors][schedule]") {
+  begin();
+  REQUIRE(delay({"a"}, 1'000).code() == ec::none);
+  schedule_request other{schedule_verb::publish, {wall_ms() + later_day_ms}};
+  clock_throws = true;
+  send(other, {"b"});
+  REQUIRE(warnings.size() == 1);
+  CHECK(warnings[0].find("its schedule died") != std::string::npos);
+  CHECK(stats->actor_restarts.load() == 1);
+  advance(2'000);
+  CHECK(ids(info) == id_list{"a"});
+}
+
+TEST_CASE_METHOD(schedule_fixture,
                  "an event for later enters at its time, and no earlier",
                  "[schedule]") {
   begin(GENERATE(false, true));
