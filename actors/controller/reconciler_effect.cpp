@@ -21,7 +21,8 @@ constexpr std::chrono::milliseconds effect_patience{3'000};
 /// Whether the same step may succeed later. The status shows other problems.
 bool is_temporary(const failure& x) {
   return x == ec::not_leader || x == ec::timeout || x == ec::unreachable
-         || x == ec::actor_died || x == ec::shutting_down || x == ec::no_space;
+         || x == ec::actor_died || x == ec::shutting_down || x == ec::no_space
+         || x == ec::peer_too_old;
 }
 
 failure unconfirmed_by(uint64_t node, const std::string& why) {

@@ -56,7 +56,7 @@ call_address read_address(byte_reader& in) {
 }
 
 void put_failure(std::string& out, const failure& x) {
-  put_varint(out, static_cast<uint64_t>(x.code));
+  put_varint(out, static_cast<uint64_t>(public_code(x.code)));
   put_string(out, x.detail);
   put_string(out, x.reason_or_field());
   // One number stands for both, and the field tells which it is.
@@ -151,15 +151,16 @@ void link_actor::call(caf::mailbox_element& what) {
 
 result<void> link_actor::send_call(uint64_t id, const call_address& to,
                                    caf::message what) {
-  auto not_sent = [&to](const char* why) {
-    return failure{ec::not_leader, "node " + std::to_string(to.node) + why};
+  auto not_sent = [&to](ec code, const char* why) {
+    return failure{code, "node " + std::to_string(to.node) + why};
   };
   const auto* is_away = " cannot be reached at the moment";
   auto name = name_call(to.kind, what);
   auto version = wiring_.outlet->version(to.node);
   if (auto needed = version_for(name); needed > 1 && version < needed)
-    return not_sent(version == 0 ? is_away
-                                 : " runs an older eventd, which does not know "
+    return version == 0 ? not_sent(ec::not_leader, is_away)
+                        : not_sent(ec::peer_too_old,
+                                   " runs an older eventd, which does not know "
                                    "this request; upgrade it first");
   auto out = begin(peer_message::call, id);
   put_address(out, to);
@@ -168,7 +169,7 @@ result<void> link_actor::send_call(uint64_t id, const call_address& to,
     return failure{ec::internal, "a request cannot be sent to another node"};
   if (!wiring_.outlet->send(
         to.node, std::make_shared<const std::string>(std::move(out))))
-    return not_sent(is_away);
+    return not_sent(ec::not_leader, is_away);
   return {};
 }
 

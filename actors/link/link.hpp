@@ -86,7 +86,7 @@ private:
   };
 
   void call(caf::mailbox_element& what);
-  /// @errors `ec::not_leader`, `ec::internal`
+  /// @errors `ec::not_leader`, `ec::peer_too_old`, `ec::internal`
   result<void> send_call(uint64_t id, const call_address& to,
                          caf::message what);
   failure refusal();

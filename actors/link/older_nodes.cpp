@@ -158,7 +158,7 @@ std::string payload_text(const append_report& x) {
   std::string out;
   storage::put_string(out, x.problem);
   for (const auto& event : x.events) {
-    storage::put_fixed(out, static_cast<uint8_t>(event.code));
+    storage::put_fixed(out, static_cast<uint8_t>(public_code(event.code)));
     storage::put_varint(out,
                         event.offset.value * 2 + (event.is_duplicate ? 1 : 0));
   }

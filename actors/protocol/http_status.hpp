@@ -34,6 +34,7 @@ constexpr unsigned http_status(ec code) {
   case ec::epoch_mismatch:
     return 410;
   case ec::payload_too_large:
+  case ec::too_many:
     return 413;
   case ec::unsupported_media:
     return 415;
@@ -45,6 +46,9 @@ constexpr unsigned http_status(ec code) {
   case ec::overloaded:
     return 429;
   case ec::not_leader:
+  case ec::not_ready:
+  case ec::not_attached:
+  case ec::peer_too_old:
   case ec::timeout:
   case ec::shutting_down:
   case ec::unreachable:

@@ -200,7 +200,8 @@ private:
     std::erase_if(leases_, [&](const auto& x) {
       if (!which(x.second))
         return false;
-      answer(x.second.waiting, failure{ec::not_leader, "the lease has ended"});
+      answer(x.second.waiting,
+             failure{ec::not_attached, "the lease has ended"});
       core_.drop(x.first);
       return true;
     });

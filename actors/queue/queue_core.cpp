@@ -98,10 +98,10 @@ void queue_core::finish(uint64_t offset) {
 
 result<void> queue_core::check(const receiver_sync& x) const {
   if (!receivers_.contains(x.id) && !x.attaches)
-    return failure{ec::not_leader, "the queue has started again"};
+    return failure{ec::not_attached, "the queue has started again"};
   if (!receivers_.contains(x.id)
       && receivers_.size() >= limits::queue_receivers_max)
-    return failure{ec::payload_too_large, "has too many consumers"};
+    return failure{ec::too_many, "has too many consumers"};
   if (x.is_consumer && !consumers_.contains(x.id)
       && (exclusive_ != 0
           || (x.is_exclusive

@@ -81,8 +81,8 @@ public:
 
   // -- receivers --------------------------------------------------------------
 
-  /// @errors `ec::not_leader` if the receiver has to attach; `ec::forbidden`
-  ///   because of an exclusive consumer; `ec::payload_too_large`
+  /// @errors `ec::not_attached` if the receiver has to attach; `ec::forbidden`
+  ///   because of an exclusive consumer; `ec::too_many`
   result<void> sync(const receiver_sync& x);
 
   /// All that the receiver has goes back to the queue.

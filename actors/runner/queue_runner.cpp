@@ -202,9 +202,8 @@ void queue_runner::remove(const route_target& x) {
 result<void> queue_runner::prepare(const resource_kind& kind,
                                    json::object& document) {
   if (core.table.rows(kind.key_prefix()).size() >= queues_max)
-    return failure{ec::payload_too_large,
-                   "there are " + std::to_string(queues_max)
-                     + " queues already; remove some first"};
+    return failure{ec::too_many, "there are " + std::to_string(queues_max)
+                                   + " queues already; remove some first"};
   return logs_.prepare(kind, document);
 }
 

@@ -72,7 +72,7 @@ result<token_key> authority::signing_key() const {
   if (known->own_key
       && known->node_keys.contains(published_name(*known->own_key)))
     return *known->own_key;
-  return failure{ec::not_leader, "this node's key is not stored yet"};
+  return failure{ec::not_ready, "this node's key is not stored yet"};
 }
 
 std::string authority::refused(const audit_entry& x) {

@@ -47,7 +47,7 @@ public:
   result<identity_ptr> identify(const trust& by, std::string_view token);
 
   /// Returns this node's key, once the other nodes can know it.
-  /// @errors `ec::not_leader`: it is not stored yet
+  /// @errors `ec::not_ready`: it is not stored yet
   result<token_key> signing_key() const;
 
   /// Writes the refusal to the audit log.

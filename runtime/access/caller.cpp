@@ -90,7 +90,7 @@ result<void> caller::confirm() {
   }
   // The administrator is needed most when the cluster has no leader.
   if (!known_.rights && !(found && self_->is_master()))
-    return failure{ec::not_leader, "the node does not know the roles yet"};
+    return failure{ec::not_ready, "the node does not know the roles yet"};
   if (!found)
     return found.error();
   if (self_->expires_ms <= node_.options.wall_ms())
@@ -190,7 +190,7 @@ audit_entry caller::entry_for(const action& what) const {
 }
 
 failure caller::refuse(const action& what, failure why) {
-  if (why == ec::not_leader)
+  if (why == ec::not_ready)
     return why;
   auto entry = entry_for(what);
   entry.reason = why.detail;

@@ -31,7 +31,7 @@ public:
 
   /// Begins a request. If the token is the same as before, this costs only a
   /// comparison.
-  /// @errors `ec::unauthorized`, `ec::forbidden`, `ec::not_leader`. They
+  /// @errors `ec::unauthorized`, `ec::forbidden`, `ec::not_ready`. They
   ///   contain the reason, so pass them through `refuse` before a client sees
   ///   them
   result<void> identify(const result<credentials>& shown);

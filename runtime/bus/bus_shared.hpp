@@ -52,6 +52,10 @@ using sources_actor = caf::typed_actor<
   caf::replies_to<actors::atom::sources,
                   bool>::with<std::vector<actors::source_report>>>;
 
+/// The message of the CONTROLLER that finds a SUBSCRIPTION on any node.
+using catalog_actor = caf::typed_actor<caf::replies_to<
+  actors::atom::lookup, std::string>::with<actors::subscription_actor>>;
+
 /// The parts of the node that protocols may ask.
 struct bus_wiring {
   actors::directory_actor directory;
@@ -62,8 +66,8 @@ struct bus_wiring {
   actors::delivery_router router;
   actors::resources_actor resources;   ///< Pauses and resumes subscriptions.
   actors::supervisor_actor supervisor; ///< Of this node.
-  actors::supervisor_actor catalog;    ///< Of the whole cluster.
-  actors::cluster_actor cluster;       ///< Null on a single node.
+  catalog_actor catalog;
+  actors::cluster_actor cluster; ///< Null on a single node.
   actors::member_versions members;
   std::shared_ptr<backup_maker> backups;
   std::vector<actors::shard_actor> replicas; ///< Of this node, by shard.

@@ -90,7 +90,7 @@ result<void> group_client::check_versions(std::string_view novelty) {
     versions_valid_s_ = bus_.now_s() + 1;
   // A caller would take `ec::unreachable` for an unknown outcome.
   if (!ok && ok.error() == ec::unreachable)
-    return failure{ec::not_leader, ok.error().detail};
+    return failure{ec::peer_too_old, ok.error().detail};
   return ok;
 }
 

@@ -100,8 +100,7 @@ task<bool> http_session::admit_page() {
 task<> http_session::handle_unidentified(failure why) {
   // Without a leader a node cannot learn the roles, and Prometheus must see
   // that.
-  if (why == ec::not_leader && request().path == "/metrics"
-      && !is_for_service())
+  if (why == ec::not_ready && request().path == "/metrics" && !is_for_service())
     co_return co_await answer_uncached(metrics_media_type, render_not_ready());
   auto* updater = shared().updater;
   if (why.reason == access::unknown_key) {

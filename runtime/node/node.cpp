@@ -287,7 +287,7 @@ result<void> node::is_ready() const {
   auto ok = has_its_shards();
   if (ok && settings_.access.checks_callers
       && !gateway_->authority().now().rights)
-    return failure{ec::not_leader, "the node does not know the roles yet"};
+    return failure{ec::not_ready, "the node does not know the roles yet"};
   return ok;
 }
 
@@ -298,18 +298,18 @@ result<void> node::has_its_shards() const {
                      + std::to_string(stats_->disk.delay_ms(now_ms) / 1'000)
                      + " s"};
   if (auto why = map_->why_unavailable(); !why.empty())
-    return failure{ec::not_leader, std::string{why}};
+    return failure{ec::not_ready, std::string{why}};
   if (cluster_ && actors::needs_stalled_disk(cluster_->nodes()))
     return failure{ec::io_error, "too many other nodes are away or have a "
                                  "stalled disk; eventctl cluster names them"};
   if (reserve_->low())
     return failure{ec::no_space, reserve_->describe()};
   if (auto shard = map_->unserved())
-    return failure{ec::not_leader, "shard " + std::to_string(shard->value)
-                                     + " has no leader that serves"};
+    return failure{ec::not_ready, "shard " + std::to_string(shard->value)
+                                    + " has no leader that serves"};
   if (map_->is_catching_up())
     return failure{
-      ec::not_leader,
+      ec::not_ready,
       "this node is catching up with shard 0, which has the objects"};
   return {};
 }
@@ -317,14 +317,14 @@ result<void> node::has_its_shards() const {
 void node::serve() {
   bus_wiring wiring;
   wiring.directory = directory_;
-  wiring.store = caf::actor_cast<actors::store_actor>(controller_);
-  wiring.sources = caf::actor_cast<sources_actor>(controller_);
+  wiring.store = controller_;
+  wiring.sources = controller_;
   wiring.groups = group_forwarder_;
   wiring.queues = queues_;
   wiring.router = router_;
   wiring.resources = resources_;
   wiring.supervisor = supervisor_;
-  wiring.catalog = caf::actor_cast<actors::supervisor_actor>(controller_);
+  wiring.catalog = controller_;
   wiring.cluster = membership_;
   if (cluster_)
     wiring.members

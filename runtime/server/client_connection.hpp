@@ -41,7 +41,7 @@ public:
   /// Identifies the caller by a token, or if that is empty by its certificate.
   /// It is for protocols whose clients log in once. A refusal goes to the audit
   /// log as one of `what`.
-  /// @errors `ec::unauthorized`; `ec::not_leader`: the node cannot serve now
+  /// @errors `ec::unauthorized`; `ec::not_ready`: the node cannot serve now
   task<result<void>> log_in(std::string token, access::action what);
 
 protected:

@@ -79,7 +79,7 @@ struct server_shared : bus_shared {
   /// While the node does not serve yet.
   failure not_yet() {
     std::lock_guard guard{mutex};
-    return {ec::not_leader, waits_for};
+    return {ec::not_ready, waits_for};
   }
 
   /// Whether it must refuse this caller with `stale_roles`.
@@ -88,8 +88,8 @@ struct server_shared : bus_shared {
   }
 
   static failure stale_roles() {
-    return {ec::not_leader, "a stalled disk has kept this node from learning "
-                            "the current roles; use another node"};
+    return {ec::not_ready, "a stalled disk has kept this node from learning "
+                           "the current roles; use another node"};
   }
 
   bool is_quiet() const { return connections == 0 && deliveries.attempts == 0; }

@@ -58,7 +58,27 @@ enum class ec : uint8_t {
   fenced,          ///< The delivery or call is not this member's any more.
   unauthorized,    ///< The caller has no valid token or certificate.
   forbidden,       ///< No role allows it, or the target is not allowed.
+  // These never leave the node: see `public_code`.
+  not_ready = 128, ///< This node lacks the roles, keys or shards to serve.
+  not_attached,    ///< The queue does not know the receiver. Attach again.
+  peer_too_old,    ///< Another node may not know this request.
+  too_many,        ///< There may be no more queues or consumers.
 };
+
+/// Returns the code that clients and other nodes see, which is one of the table
+/// below. Released programs know only those.
+constexpr ec public_code(ec code) {
+  switch (code) {
+  case ec::not_ready:
+  case ec::not_attached:
+  case ec::peer_too_old:
+    return ec::not_leader;
+  case ec::too_many:
+    return ec::payload_too_large;
+  default:
+    return code;
+  }
+}
 
 struct error_row {
   ec code;
@@ -118,7 +138,7 @@ static_assert(table_is_in_enum_order());
 
 /// The stable name of `code`, as users see it.
 constexpr std::string_view name_of(ec code) {
-  return error_table[static_cast<size_t>(code)].name;
+  return error_table[static_cast<size_t>(public_code(code))].name;
 }
 
 /// What is damaged on the disk, in words that another node understands.
@@ -171,7 +191,7 @@ struct failure {
 
 /// Whether the same call may succeed later.
 inline bool is_retryable(const failure& x) {
-  return error_table[static_cast<size_t>(x.code)].retryable;
+  return error_table[static_cast<size_t>(public_code(x.code))].retryable;
 }
 
 /// What a function that can fail answers: a `T`, or a `failure`.

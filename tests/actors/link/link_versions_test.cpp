@@ -58,7 +58,7 @@ TEST_CASE_METHOD(store_world,
   one.outlet.agreed = 1;
   auto refused = change("colours");
   CHECK(one.outlet.sent.empty());
-  REQUIRE(refused.code() == ec::not_leader);
+  REQUIRE(refused.code() == ec::peer_too_old);
   CHECK(refused.answer().error().detail
         == "node 2 runs an older eventd, which does not know this request; "
            "upgrade it first");

@@ -155,7 +155,7 @@ TEST_CASE_METHOD(queue_world,
   take(1);
   consume(1, 5, {.acked = {1}});
   fail_over();
-  CHECK(core.sync({.id = 1}).error() == ec::not_leader);
+  CHECK(core.sync({.id = 1}).error() == ec::not_attached);
   consume(1, 2, {.held = {3, 0, 1, 2}, .acked = {1, 2}});
   consume(2, 9, {.held = {3}});
   publish(1);

@@ -322,7 +322,7 @@ void gateway_fixture::start(runtime::server_options options, bool in_cluster) {
   wiring.resources = system.spawn(fake_resources, objects);
   wiring.sources = system.spawn(fake_sources, hooks);
   wiring.store = object_store = spawn_store(system, objects);
-  wiring.supervisor = wiring.catalog = system.spawn(
+  wiring.catalog = wiring.supervisor = system.spawn(
     fake_supervisor, system.spawn(fake_subscription, no_arguments{}));
   if (in_cluster)
     wiring.cluster = system.spawn(fake_cluster, no_arguments{});

@@ -30,3 +30,13 @@ TEST_CASE("the value of a failure is refused with its detail",
     CHECK(std::string{x.what()}.starts_with("no_space: the disk is full"));
   }
 }
+
+TEST_CASE("an error of the node's own shows under a released name",
+          "[storage][error]") {
+  for (auto code : {ec::not_ready, ec::not_attached, ec::peer_too_old}) {
+    CHECK(name_of(code) == "not_leader");
+    CHECK(is_retryable(code));
+  }
+  CHECK(name_of(ec::too_many) == "payload_too_large");
+  CHECK_FALSE(is_retryable(ec::too_many));
+}
