@@ -1,0 +1,197 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// A cluster of the last release is upgraded node by node, under traffic.
+//
+// tools/build-release-from-git builds that release. TEST_RELEASE_BIN_DIR names a folder with
+// another eventd to begin with.
+
+import { spawnSync } from 'node:child_process';
+import { rmSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+
+import { nodeIds, startEventd } from '../../../tools/bench/launcher.mjs';
+
+import { launchAmqp, stop } from '../amqp/amqp_scene.mjs';
+import { Poller } from '../groups/member_kinds.mjs';
+import { settled, startCluster } from '../support/cluster.mjs';
+import { binDir, soakOnly } from '../support/fixture.mjs';
+import { has, pluck, sorted, until } from '../support/inbox.mjs';
+import { cancel, publishLater, scheduled } from '../support/later.mjs';
+import { event } from '../support/scene.mjs';
+import { newFolder } from '../support/secured.mjs';
+
+import { Traffic } from './traffic.mjs';
+
+// With these names, each shard has a busy channel, events for later, a queue and a group.
+const namespaces = ['red', 'teal', 'navy'];
+// Node 1 leads shard 0, which keeps the objects: it is old in the first mixed state, and new in
+// the second. Node 2 restarts twice, so that a new node also hands its leads to old ones.
+const upgradeOrder = [2, 2, 1, 3];
+
+/** Returns the `folder` with the eventd of the last release, or `whyNot`. */
+function lastRelease() {
+  if (process.env.TEST_RELEASE_BIN_DIR)
+    return { folder: process.env.TEST_RELEASE_BIN_DIR };
+  const script = fileURLToPath(new URL('../../../tools/build-release-from-git', import.meta.url));
+  const { status, stdout, stderr } = spawnSync(script, { encoding: 'utf8' });
+  if (status === 77)
+    return { whyNot: stderr.match(/NOT RUN: .*/)[0] };
+  if (status !== 0)
+    throw new Error(`cannot build the last release:\n${stderr}`);
+  return { folder: stdout.trim() };
+}
+
+/** Starts a node through a link. `install(folder)` chooses the program of its next start. */
+async function launchLinked(t, flags, programs) {
+  const link = join(newFolder(t), 'bin');
+  const install = (folder) => {
+    rmSync(link, { force: true });
+    symlinkSync(resolve(folder), link);
+  };
+  install(programs);
+  const id = Number(flags[flags.indexOf('--node-id') + 1]);
+  const onLog = (text) => text.split('\n').filter((line) => line && !/\/refused: /.test(line))
+    .forEach((line) => console.error(`node ${id}: ${line}`));
+  const node = await launchAmqp(t, flags, (_, all) => startEventd(t, link, all, { onLog }));
+  return Object.assign(node, { id, install });
+}
+
+/** Sends through each of `nodes` in turn while `act` runs, and once more after it. */
+async function underTraffic(traffic, nodes, act) {
+  let isOver = false;
+  const sendRound = async (own) => {
+    for (const node of nodes)
+      await own.send(node);
+  };
+  const acting = act().finally(() => isOver = true);
+  const senders = traffic.map(async (own) => {
+    for (; !isOver; await sleep(100))
+      await sendRound(own);
+    await sendRound(own);
+  });
+  // `act` must not start a node after the test has failed and cleaned up.
+  await Promise.all([acting, ...senders]).finally(() => acting.catch(() => {}));
+}
+
+const atLeast = (least) => (x) => x >= least;
+
+/** Each is about an actor that may run on another node. `count` events have arrived. */
+const requests = {
+  async statuses(at, count) {
+    const shows = (kind, name, eventd) => until(() => at.get(at.pathOf(kind, name)), {
+      status: { eventd, conditions: (all) => all?.some((x) => x.type === 'Ready' && x.status === 'True') },
+    });
+    await shows('Channel', 'c', { endOffset: atLeast(count) });
+    await shows('Subscription', 'web', { offset: atLeast(count) });
+    await shows('FileSource', 's', { events: atLeast(1) });
+    await shows('Queue', 'q', { consumers: nodeIds.length });
+  },
+  async objects(at) {
+    await at.createChannel('brief');
+    has(await at.patch('Channel', 'brief', { metadata: { labels: { a: 'b' } } }), { status: 200 });
+    await at.remove('Channel', 'brief');
+  },
+  async subscriptions(at, count) {
+    for (const action of ['pause', `seek?to=${count - 1}`, 'resume'])
+      has(await at.http('POST', `subscriptions/copy/${action}`), { status: 200 });
+    await until(() => at.get('subscriptions/refused/failed?limit=1'),
+      { total: atLeast(count), items: [{ id: '0', outcome: 'dead-lettered' }] });
+    await until(async () => pluck((await at.get('channels/c/trace?id=0')).subscriptions, 'state').sort(),
+      ['delivered', 'delivered', 'delivered', 'failed']);
+    has(await (await at.subscribe({ from: 'earliest' })).next('event'), { event: { id: '0' } });
+  },
+  async groups(at) {
+    for (const id of nodeIds)
+      await until(() => at.call(`members/on${id}/call`, { id }), { status: 200, body: { id } });
+    const poller = await Poller.join(at, 'poller', { credit: 0 });
+    has((await at.members()).members.length, nodeIds.length + 1);
+    const operation = await at.operate('members/poller/call', 'respond-async, wait=60');
+    has(await poller.answer((await poller.collect(1))[0], 'done'), { status: 200 });
+    await until(() => at.get(operation), { state: 'succeeded' });
+    await poller.leave();
+  },
+  async queues(at) {
+    const client = await at.client();
+    await client.assertQueue('own');
+    await client.fill('own', ['first', 'second']);
+    has(await client.one('own', { noAck: true }), { text: 'first' });
+    has(await client.purgeQueue('own'), { messageCount: 1 });
+    await client.deleteQueue('own');
+    await client.link.close();
+  },
+  async later(at) {
+    has(await publishLater(at, [event('never')], 'P1D'), { status: 202 });
+    has(await scheduled(at), { items: [{ id: 'never' }, { id: 'distant' }] });
+    has(await cancel(at, 'never'), { status: 200 });
+  },
+};
+
+async function checkThroughEachNode(traffic, nodes) {
+  await underTraffic(traffic, nodes, () => Promise.all(nodes.map(settled)));
+  await underTraffic(traffic, nodes, () => Promise.all(traffic.map(async (own) => {
+    const { count } = own;
+    for (const node of nodes) {
+      await own.checkArrivals(node);
+      for (const request of Object.values(requests))
+        await request(own.through(node), count);
+    }
+  })));
+  for (const node of nodes)
+    has(await traffic[0].through(node).get('/metrics'), /^eventd_actor_restarts_total 0$/m);
+}
+
+/** The node hands its leads over when it stops, and the others hand them back. */
+async function upgrade(traffic, nodes, node) {
+  const others = nodes.filter((x) => x !== node);
+  await underTraffic(traffic, others, async () => {
+    has(await stop(node, 'SIGTERM'), [0, null]);
+    // An election would come only after its timeout.
+    has(await traffic[0].through(others[0]).get('/v1/cluster'),
+      { shards: (all) => all.every((x) => x.leader !== node.id) });
+  });
+  await underTraffic(traffic, others, async () => {
+    node.install(binDir);
+    await node.start();
+    await Promise.all(nodes.map(settled));
+    await Promise.all(traffic.map((own) => own.connect(node)));
+  });
+}
+
+async function startTraffic(t, nodes, directory) {
+  const traffic = namespaces.map((name, i) => new Traffic(t, name, directory, nodeIds[i]));
+  const scenes = traffic.map((own) => own.through(nodes[0]));
+  await Promise.all(traffic.map(async (own, i) => {
+    await own.createObjects(nodes[0]);
+    await scenes[i].createChannel('g'); // It shows the shard of the group with this name.
+    has(await publishLater(scenes[i], [event('distant')], 'P2D'), { status: 202 });
+    await Promise.all(nodes.map((node) => own.connect(node)));
+  }));
+  for (const object of [['Channel', 'c'], ['Channel', 'later'], ['Channel', 'g'], ['Queue', 'q']]) {
+    const all = await Promise.all(scenes.map((at) => at.get(at.pathOf(...object))));
+    has({ object, shards: sorted(all.map((x) => x.status.eventd.shard)) }, { shards: [0, 1, 2] });
+  }
+  return traffic;
+}
+
+test('a cluster of the last release is upgraded node by node, and loses nothing', soakOnly, async (t) => {
+  const { folder, whyNot } = lastRelease();
+  if (whyNot)
+    return t.skip(whyNot);
+  const directory = newFolder(t);
+  const { nodes } = await startCluster(t,
+    ['--file-dir', directory, '--log-level', 'warn', '--election-timeout-ms', '3000'],
+    (_, flags) => launchLinked(t, flags, folder));
+  const traffic = await startTraffic(t, nodes, directory);
+  await checkThroughEachNode(traffic, nodes);
+  for (const id of upgradeOrder) {
+    t.diagnostic(`upgrading node ${id}, after ${pluck(traffic, 'count').join(' + ')} events`);
+    await upgrade(traffic, nodes, nodes[nodeIds.indexOf(id)]);
+    await checkThroughEachNode(traffic, nodes);
+  }
+  await Promise.all(traffic.map((own) => own.checkArrivals(nodes[0])));
+  has(nodes.flatMap((node) => node.log.match(/level=error.*/g) ?? []), []);
+});
