@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <sstream>
 
 #include "tools/tidy/rules.hpp"
 
@@ -18,8 +19,16 @@ struct exception_row {
   bool used = false;
 };
 
-std::vector<exception_row> parse_exceptions(std::string_view text,
-                                            findings& found) {
+bool are_tests(const tree& files, std::string_view paths) {
+  std::istringstream words{std::string{paths}};
+  for (std::string path; words >> path;)
+    if (!path.starts_with("tests/") || !has_path(files, path))
+      return false;
+  return true;
+}
+
+std::vector<exception_row>
+parse_exceptions(const tree& files, std::string_view text, findings& found) {
   std::vector<exception_row> rows;
   size_t line_number = 0;
   for (auto line : lines_of(text)) {
@@ -34,6 +43,9 @@ std::vector<exception_row> parse_exceptions(std::string_view text,
                        "not of the form \"rule path: reason\""});
       continue;
     }
+    if (line.starts_with("test ") && !are_tests(files, line.substr(colon + 2)))
+      found.push_back({"exception", "tools/tidy/exceptions.txt", line_number,
+                       "the reason must be the paths of tests that exist"});
     rows.push_back({std::string{line.substr(0, space)},
                     std::string{line.substr(space + 1, colon - space - 1)},
                     line_number});
@@ -46,11 +58,13 @@ std::vector<exception_row> parse_exceptions(std::string_view text,
 findings check_all(const tree& files, std::string_view layers,
                    std::string_view exceptions) {
   findings kept;
-  auto rows = parse_exceptions(exceptions, kept);
+  auto rows = parse_exceptions(files, exceptions, kept);
   auto take = [&](findings found) {
     for (auto& x : found) {
       auto row = std::find_if(rows.begin(), rows.end(), [&](const auto& y) {
-        return y.rule == x.rule && y.path == x.path;
+        return y.rule == x.rule
+               && (y.path == x.path
+                   || y.path == std::string{folder_of(x.path)} + '/');
       });
       if (row == rows.end())
         kept.push_back(std::move(x));

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <sstream>
 
 #include "tools/tidy/rules.hpp"
@@ -168,6 +169,44 @@ std::string offence(const tree& files, const layer_map& layers,
   return std::string{folder} + " may not include " + name + " (layers.txt)";
 }
 
+bool is_product_header(std::string_view path) {
+  return path.ends_with(".hpp")
+         && (path.starts_with("storage/") || path.starts_with("actors/")
+             || path.starts_with("runtime/"));
+}
+
+std::string without_ending(std::string_view path) {
+  return std::string{path.substr(0, path.rfind('.'))};
+}
+
+std::vector<std::string_view> product_headers_in(std::string_view text) {
+  std::vector<std::string_view> headers;
+  for (auto line : lines_of(text))
+    if (auto x = parse_include(line); x && is_product_header(x->path))
+      headers.push_back(x->path);
+  return headers;
+}
+
+/// Adds a header to `reached`, with the parts that its tests also run. The
+/// sources of `x.hpp` are `x.cpp`, and each `x_y.cpp` that has no header.
+void reach(const tree& files, std::string_view header,
+           std::set<std::string_view>& reached) {
+  if (!reached.insert(header).second)
+    return;
+  auto name = without_ending(header);
+  for (auto i = files.lower_bound(name);
+       i != files.end() && i->first.starts_with(name); ++i) {
+    if (auto own = without_ending(i->first);
+        own != name
+        && (!own.starts_with(name + '_') || files.contains(own + ".hpp")))
+      continue;
+    for (auto part : product_headers_in(i->second))
+      if (folder_of(part) == folder_of(header)
+          || !files.contains(without_ending(part) + ".cpp"))
+        reach(files, part, reached);
+  }
+}
+
 } // namespace
 
 findings check_layers(const tree& files, std::string_view layers) {
@@ -188,6 +227,23 @@ findings check_layers(const tree& files, std::string_view layers) {
         found.push_back({"layer", path, line_number, what});
     }
   }
+  return found;
+}
+
+findings check_tests(const tree& files) {
+  std::set<std::string_view> reached;
+  for (const auto& [path, text] : files) {
+    if (path.starts_with("tests/") && is_source(path))
+      for (auto header : product_headers_in(text))
+        reach(files, header, reached);
+    if (is_product_header(path)
+        && files.contains("tests/" + without_ending(path) + "_test.cpp"))
+      reach(files, path, reached);
+  }
+  findings found;
+  for (const auto& [path, text] : files)
+    if (is_product_header(path) && !reached.contains(path))
+      found.push_back({"test", path, 0, "no C++ test reaches it"});
   return found;
 }
 

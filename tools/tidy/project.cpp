@@ -194,22 +194,6 @@ findings check_listed(const tree& files) {
   return found;
 }
 
-findings check_tests(const tree& files) {
-  findings found;
-  for (const auto& [path, text] : files) {
-    auto is_product = path.starts_with("storage/")
-                      || path.starts_with("actors/")
-                      || path.starts_with("runtime/");
-    if (!is_product || !path.ends_with(".hpp"))
-      continue;
-    auto noun = path.substr(0, path.size() - std::string_view{".hpp"}.size());
-    auto test = "tests/" + noun + "_test.cpp";
-    if (files.contains(noun + ".cpp") && !files.contains(test))
-      found.push_back({"test", path, 0, "no " + test});
-  }
-  return found;
-}
-
 findings check_links(const tree& files) {
   findings found;
   for (const auto& [path, text] : files)

@@ -24,6 +24,9 @@ using findings = std::vector<finding>;
 
 /// The caps. A person can hold this much at a time.
 inline constexpr size_t file_lines_max = 400;
+/// A class is harder to read in pieces, so its file may be longer, and so may
+/// its test.
+inline constexpr size_t class_file_lines_max = 1500;
 inline constexpr size_t function_lines_max = 60;
 inline constexpr size_t line_columns_max = 80;
 
@@ -37,7 +40,8 @@ inline constexpr size_t line_columns_max = 80;
 findings check_layers(const tree& files, std::string_view layers);
 
 /// Rules "length" (lines of a file), "function" (lines of a function, from its
-/// name to its brace) and "width" (columns of a line, in code points).
+/// name to its brace) and "width" (columns of a line, in code points). A file
+/// is that of a class if at least half of its code belongs to that class.
 findings check_shape(const tree& files);
 
 /// Rule "licence": two lines on top of each source say whose it is.
@@ -46,8 +50,10 @@ findings check_licence(const tree& files);
 /// Rule "listed": the nearest CMakeLists.txt names each source, or its folder.
 findings check_listed(const tree& files);
 
-/// Rule "test": each noun (a header with a source) of storage, actors and
-/// runtime has its test at the same path.
+/// Rule "test": a C++ test reaches each header of storage, actors and runtime.
+/// It has the header's path, or includes the header, or reaches a neighbour in
+/// the same folder that uses it. A header without a source may be used from any
+/// folder. The rule does not measure how much of the code runs.
 findings check_tests(const tree& files);
 
 /// Rule "link": relative links of Markdown files lead to a file or folder.
@@ -62,7 +68,9 @@ findings check_examples(const tree& files);
 findings check_words(const tree& files);
 
 /// All of the above, less what `exceptions` names ("rule path: reason" a line).
-/// An exception that is not needed, or has no reason, is a finding as well.
+/// A path that ends with '/' means the files of that folder. An exception is a
+/// finding itself if it is not needed, or has no reason. The reason for the
+/// rule "test" is a list of other tests, which must exist.
 findings check_all(const tree& files, std::string_view layers,
                    std::string_view exceptions);
 

@@ -153,13 +153,54 @@ TEST_CASE("each source stands in the nearest CMakeLists.txt", "[tools][tidy]") {
         == "listed actors/y.cpp:0\nlisted storage/x.cpp:0\n");
 }
 
-TEST_CASE("each noun has its test, a header alone needs none",
+TEST_CASE("only the file of one class, or a test, may be long",
           "[tools][tidy]") {
-  tree files{{"storage/a.hpp", ""}, {"storage/a.cpp", ""},
-             {"storage/b.hpp", ""}, {"storage/b.cpp", ""},
-             {"storage/c.hpp", ""}, {"tests/storage/a_test.cpp", ""},
-             {"tools/d/e.hpp", ""}, {"tools/d/e.cpp", ""}};
-  CHECK(places(check_tests(files)) == "test storage/b.hpp:0\n");
+  auto members = [](const std::string& type, size_t n) {
+    return repeat("std::string " + type + "::f() {\n}\n", n);
+  };
+  tree files{
+    {"actors/one.cpp", members("a", 700) + members("helper", 50)},
+    {"actors/one.hpp", "class a : b {\n" + repeat("int x;\n", 500) + "};\n"},
+    {"tests/one_test.cpp", repeat(";\n", 1500)},
+    {"actors/free.cpp", repeat("std::string f() {\n}\n", 201)},
+    {"actors/huge.cpp", members("a", 751)},
+    {"actors/three.cpp",
+     members("a", 70) + members("b", 70) + members("c", 70)}};
+  CHECK(places(check_shape(files))
+        == "length actors/free.cpp:0\n"
+           "length actors/huge.cpp:0\n"
+           "length actors/three.cpp:0\n");
+}
+
+TEST_CASE(
+  "a test reaches a header and its parts, but no other folder's sources",
+  "[tools][tidy]") {
+  tree files{
+    {"tests/actors/a/named_test.cpp", "#include \"actors/a/whole.hpp\"\n"},
+    {"actors/a/named.hpp", ""},
+    {"actors/a/whole.hpp", "#include \"actors/b/plain.hpp\"\n"},
+    {"actors/a/whole.cpp", "#include \"actors/a/part.hpp\"\n"
+                           "#include \"actors/b/far.hpp\"\n"},
+    {"actors/a/part.hpp", ""},
+    {"actors/a/part.cpp", ""},
+    {"actors/a/unused.hpp", ""},
+    {"actors/b/plain.hpp", ""},
+    {"actors/b/far.hpp", ""},
+    {"actors/b/far.cpp", ""},
+    {"tools/d/e.hpp", ""}};
+  CHECK(places(check_tests(files))
+        == "test actors/a/unused.hpp:0\ntest actors/b/far.hpp:0\n");
+}
+
+TEST_CASE("a folder without C++ tests names other tests, which must exist",
+          "[tools][tidy]") {
+  tree files{{"storage/a.hpp", "// Copyright 2026 The eventd authors.\n"
+                               "// SPDX-License-Identifier: Apache-2.0\n"},
+             {"storage/CMakeLists.txt", "a.hpp"},
+             {"tests/a.mjs", ""}};
+  CHECK(places(check_all(files, layers, "test storage/: tests/a.mjs")) == "");
+  CHECK(places(check_all(files, layers, "test storage/: tests/gone.mjs"))
+        == "exception tools/tidy/exceptions.txt:1\n");
 }
 
 TEST_CASE("relative links lead to files and folders that are there",
