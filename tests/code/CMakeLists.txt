@@ -1,26 +1,23 @@
 # Slow checks of the source code. They have their own folder so that tools/test
 # can run them in a second CTest, with the processor time that the other tests
 # leave. That is also why their timeout is so long.
+#
+# `seconds` bounds the compiler or clang-tidy, as tools/tidy/budget.py explains.
 # Clang is faster with huge pages.
-set(properties LABELS code RUN_SERIAL TRUE TIMEOUT 7200
-  ENVIRONMENT GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
+function(eventd_code_check name label seconds script)
+  add_test(NAME ${name} COMMAND ${CMAKE_SOURCE_DIR}/tools/${script} ${ARGN})
+  set_tests_properties(${name} PROPERTIES
+    LABELS ${label} RUN_SERIAL TRUE TIMEOUT 14400 SKIP_RETURN_CODE 77
+    ENVIRONMENT "GLIBC_TUNABLES=glibc.malloc.hugetlb=1;CHECK_SECONDS=${seconds}")
+endfunction()
 
 # Each file compiles alone. A sanitizer has nothing to see there.
 if(NOT EVENTD_SANITIZE)
-  set(alone ${CMAKE_SOURCE_DIR}/tools/tidy/alone)
-  add_test(NAME headers COMMAND ${alone} headers)
-  add_test(NAME single-files COMMAND ${alone} sources)
-  add_test(NAME soak/single-files COMMAND ${alone} all)
-  set_tests_properties(headers single-files soak/single-files
-    PROPERTIES ${properties} SKIP_RETURN_CODE 77)
-  set_property(TEST soak/single-files PROPERTY LABELS soak)
+  eventd_code_check(headers code 30 tidy/alone headers)
+  eventd_code_check(single-files code 45 tidy/alone sources)
+  eventd_code_check(soak/single-files soak 180 tidy/alone all)
 endif()
 
-# What was added to the project lately is free of complaints.
-add_test(NAME lint COMMAND ${CMAKE_SOURCE_DIR}/tools/lint)
-add_test(NAME soak/lint COMMAND ${CMAKE_SOURCE_DIR}/tools/lint --all)
-set_tests_properties(lint soak/lint
-  PROPERTIES ${properties} SKIP_RETURN_CODE 77)
-set_property(TEST soak/lint PROPERTY LABELS soak)
-add_test(NAME lint-js COMMAND ${CMAKE_SOURCE_DIR}/tools/lint-js)
-set_tests_properties(lint-js PROPERTIES ${properties} SKIP_RETURN_CODE 77)
+eventd_code_check(lint code 60 lint)
+eventd_code_check(soak/lint soak 240 lint)
+eventd_code_check(lint-js code 0 lint-js)

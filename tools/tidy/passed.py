@@ -63,8 +63,13 @@ class Passed:
         return self.rules_digest + digest_of([name, *all_includes_of(name)])
 
 
+@cache
+def hash_of(name: str) -> bytes:
+    return hashlib.sha256(content_of(name)).digest()
+
+
 def digest_of(names: Iterable[str]) -> str:
     digest = hashlib.sha256()
     for name in sorted(names):
-        digest.update(hashlib.sha256(content_of(name)).digest())
+        digest.update(hash_of(name))
     return digest.hexdigest()
