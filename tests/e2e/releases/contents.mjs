@@ -158,10 +158,10 @@ parts.queues = {
   async fill(at) {
     const client = await at.client();
     await client.assertExchange('shop', 'topic');
-    await client.bound('work', 'shop', 'order.*');
+    await client.bound('tasks', 'shop', 'order.*');
     for (const text of numbered(4))
       has(await client.post('shop', 'order.paid', text, { headers: { tries: 2 } }), true);
-    const taken = [await client.one('work'), await client.one('work'), await client.one('work')];
+    const taken = [await client.one('tasks'), await client.one('tasks'), await client.one('tasks')];
     client.ack(taken[0]);
     client.ack(taken[2]);
     await client.close();
@@ -169,7 +169,7 @@ parts.queues = {
   async check(at) {
     const client = await at.client();
     has(await client.post('shop', 'order.new', 'new'), true);
-    const messages = await (await client.inbox('work')).take(3);
+    const messages = await (await client.inbox('tasks')).take(3);
     has(texts(messages), ['1', '3', 'new']);
     has(messages[0], { routingKey: 'order.paid', headers: { tries: 2 }, redelivered: true });
   },
