@@ -3,377 +3,486 @@
 
 #include "actors/channel/channel.hpp"
 
-#include <algorithm>
-#include <chrono>
-#include <utility>
-
-#include <caf/send.hpp>
 #include <caf/system_messages.hpp>
 
-#include "storage/model/assert.hpp"
-#include "storage/model/limits.hpp"
-#include "storage/state/command.hpp"
+#include "actors/channel/append_pipeline.hpp"
+#include "actors/channel/later_gate.hpp"
+#include "actors/channel/log_trimmer.hpp"
+#include "actors/channel/read_gate.hpp"
 
 namespace eventd::actors {
 
-namespace {
+/// Takes events to the shard, which makes them durable. An append goes through
+/// `accept`, `place`, `propose` and `committed`. The data belongs to the parts,
+/// which are listed at the end of the class.
+class channel_state {
+public:
+  channel_state(channel_whole_actor::pointer self, channel_info info,
+                channel_settings settings, channel_wiring wiring)
+    : host_(self, std::move(info), std::move(settings), std::move(wiring),
+            [this](const caf::error& why) { stop(why); }) {
+    self->set_exit_handler([this](caf::exit_msg& x) {
+      quit(x.reason, {ec::shutting_down, "the channel is closed"});
+    });
+    host_.tick_in();
+    if (log_.in_memory())
+      continue_at(new_place_in_memory());
+    else
+      find_place();
+  }
 
-using std::chrono::milliseconds;
+  channel_whole_actor::behavior_type make_behavior() {
+    return {
+      // CAF tries the handlers in order, and most messages are of this kind.
+      [this](atom::append, joined_append& what) { return append_joined(what); },
+      [this](atom::append, event_batch& batch) {
+        return append(batch, quota::strict);
+      },
+      [this](atom::read, const read_request& x) {
+        return reads_.when_leading<read_result>(
+          [this, x](auto& promise) { followers_.read(x, promise); });
+      },
+      [this](atom::locate, log_time when) {
+        return reads_.when_leading<log_offset>(
+          [this, when](auto& promise) { log_.locate(when, promise); });
+      },
+      [this](atom::await, const await_request& x) {
+        return reads_.when_open<log_offset>(
+          [this, x](auto& promise) { followers_.await(x, promise); });
+      },
+      [this](atom::status) {
+        return reads_.when_leading<channel_status>(
+          [this](auto& promise) { promise.deliver(log_.status()); });
+      },
+      [this](atom::configure, const channel_settings& x) { configure(x); },
+      [this](atom::tick) { tick(); },
+      [this](atom::open, const std::string& uid, uint64_t generation) {
+        return claim(uid, generation);
+      },
+      [this](atom::append, const std::string& uid, uint64_t token,
+             event_batch& batch) { return append_claimed(uid, token, batch); },
+      [this](atom::release, const std::string& uid, uint64_t token) {
+        claims_.release(uid, token);
+      },
+      [this](atom::retain, log_offset end) { trimmer_.note_consumed(end); },
+      [this](atom::transfer, event_batch& batch) {
+        return append(batch, quota::may_overdraw);
+      },
+      [this](atom::schedule, event_batch& events, schedule_request& what) {
+        return later_.pass_on(std::move(events), std::move(what));
+      },
+      [this](atom::find, event_batch& events) { return find_copies(events); },
+      [this](atom::release, event_batch& events, shared_bytes& command) {
+        return append_due(events, command);
+      },
+    };
+  }
 
-/// Between two looks at what goes by time, while there is something, and while
-/// there is nothing: a node may have ten thousand channels that are idle. Ticks
-/// come at whole grains, so that few are on their way whatever is asked for.
-constexpr int64_t tick_ms = 1'000;
-constexpr int64_t idle_tick_ms = 30'000;
-constexpr int64_t tick_grain_ms = 100;
+private:
+  using append_results = std::vector<append_result>;
+  enum class quota { strict, may_overdraw };
 
-/// Retention by age is looked at this often at most and at least. Unit: ms.
-constexpr int64_t retention_check_ms_min = 1'000;
-constexpr int64_t retention_check_ms_max = 60'000;
+  // -- the way of an event ----------------------------------------------------
 
-} // namespace
+  caf::result<append_result> append(event_batch& batch, quota rule) {
+    if (batch.empty())
+      return append_result{appends_.next_offset(), 0, 0};
+    return accept<append_result>(pending_append{std::move(batch)}, rule);
+  }
 
-void channel_state::init(pointer self, channel_info info,
-                         channel_settings settings, channel_wiring wiring) {
-  self_ = self;
-  info_ = std::move(info);
-  settings_ = settings;
-  wiring_ = std::move(wiring);
-  tick_in(tick_ms);
-  self_->set_exit_handler([this](caf::exit_msg& x) {
-    fail_all(unless_repeatable(
-      to_caf(failure{ec::shutting_down, "the channel is closed"})));
-    self_->quit(std::move(x.reason));
-  });
-  if (info_.in_memory) {
-    // Each activation is a new life: cursors of an older one never match.
-    memory_.emplace();
-    info_.epoch = incarnation{std::max<uint64_t>(
-      info_.epoch.value + 1, static_cast<uint64_t>(wiring_.wall_ms()))};
+  caf::result<append_results> append_joined(joined_append& what) {
+    uint64_t events = 0;
+    for (auto size : what.sizes)
+      events += size > 0 ? size : ~uint32_t{0};
+    if (what.sizes.empty() || events != what.events.size())
+      return to_caf(failure{
+        ec::invalid_request,
+        "the sizes of the requests do not add up to the number of events"});
+    pending_append x{std::move(what.events)};
+    x.sizes = std::move(what.sizes);
+    return accept<append_results>(std::move(x));
+  }
+
+  template <class Answer>
+  caf::result<Answer> accept(pending_append&& x, quota rule = quota::strict) {
+    if (auto ok = admit(x, rule); !ok)
+      return to_caf(ok.error());
+    x.reply.bind<Answer>(host_.self());
+    if (parked_.empty() && can_place(x)) {
+      place(x);
+    } else {
+      parked_.push_back(std::move(x));
+      place_parked();
+    }
+    return caf::delegated<Answer>{};
+  }
+
+  result<void> admit(const pending_append& x, quota rule) {
+    const auto& info = host_.info();
+    auto name = [&] { return info.namespace_name + "/" + info.name; };
+    if (log_.in_memory()) {
+      const auto& settings = host_.settings();
+      auto most
+        = settings.retention_bytes + limits::memory_channel_bytes_default;
+      if (settings.keep_from && log_.bytes() > most)
+        return failure{ec::overloaded,
+                       "the exchange " + name()
+                         + " is full of events that are not routed"};
+    } else if (host_.is_disk_full()) {
+      return failure{ec::no_space, "the disk is nearly full"};
+    } else if (!x.batch.empty()) {
+      auto ok = host_.stats().storage.admit(info.namespace_name,
+                                            appends_.waiting_bytes());
+      if (!ok
+          && (rule == quota::strict
+              || overdraft_bytes_ >= limits::overdraft_bytes_max))
+        return ok;
+      overdraft_bytes_ = ok ? 0 : overdraft_bytes_ + x.bytes();
+    }
+    if (!appends_.has_room_for(x))
+      return failure{ec::overloaded,
+                     "channel " + name() + " has too many requests waiting"};
+    return {};
+  }
+
+  /// The claim of a source has no events, and so needs no dedup window.
+  bool can_place(const pending_append& x) const {
+    return is_ready_ && (dedup_.is_loaded() || x.batch.empty())
+           && !later_.needs_check(x);
+  }
+
+  void place_parked() {
+    while (is_ready_ && !parked_.empty()) {
+      if (!can_place(parked_.front()))
+        return dedup_.is_loaded() ? later_.check_parked() : dedup_.load();
+      parked_.pop_front([this](pending_append& x) { place(x); });
+    }
+  }
+
+  /// Gives the new events their offsets, and moves the append on.
+  void place(pending_append& x) {
+    dedup_.place(x, appends_.next_offset());
+    log_.count_duplicates(x.only_finds ? 0 : x.duplicates());
+    if (log_.in_memory())
+      return store_in_memory(x);
+    auto has_new_events = x.stored() > 0;
+    appends_.push(std::move(x));
+    if (has_new_events)
+      return propose();
+    log_.report_soon();
+    answer_durable();
+  }
+
+  void propose() {
+    while (is_ready_ && appends_.should_propose()) {
+      auto first = appends_.proposed_end();
+      auto now_ms = host_.now_ms();
+      storage::events_header header;
+      header.channel = host_.info().id;
+      header.epoch = host_.info().epoch;
+      header.logged_at = host_.log_time_at(now_ms);
+      header.stored_at = log_.stamp(first, now_ms);
+      shared_bytes entry{
+        std::make_shared<const std::string>(appends_.next_entry(header))};
+      auto end = appends_.proposed_end();
+      log_.count_bytes(entry.data->size());
+      host_.ask(host_.shard(), atom::propose_v, std::move(entry))
+        .then([this, end](const proposed&) { committed(end); },
+              [this, first](const caf::error& why) { refused(first, why); });
+    }
+  }
+
+  void committed(log_offset end) {
+    appends_.settle_entry();
+    log_.commit(end);
+    answer_durable();
+    followers_.wake_for_events();
+    propose();
+  }
+
+  void answer_durable() {
+    appends_.answer_below(log_.end());
+    if (parked_.empty() && is_settled())
+      dedup_.unload_if_due(0);
+  }
+
+  /// Takes back all offsets from `first` on, and asks the shard where to
+  /// continue. Earlier entries may still be committed.
+  void refused(log_offset first, const caf::error& why) {
+    appends_.settle_entry();
+    if (!is_ready_)
+      return; // Its appends were refused with an earlier entry.
+    appends_.refuse_from(first, retryable_if_safe(why));
+    dedup_.forget_from(first);
+    find_place();
+  }
+
+  /// With a dedup window, a publisher may repeat an append whose outcome is
+  /// unknown. Without one, only the publisher can decide that.
+  caf::error retryable_if_safe(const caf::error& why) const {
+    auto x = from_caf(why);
+    if (!dedup_.enabled() || (x != ec::timeout && x != ec::shutting_down))
+      return why;
+    return to_caf(
+      failure{ec::not_leader, "the channel is moving to another node"});
+  }
+
+  void store_in_memory(pending_append& x) {
+    if (x.stored() > 0) {
+      log_.append_in_memory(x.records(), x.stored());
+      appends_.continue_at(log_.end());
+      trimmer_.trim_memory();
+    }
+    x.reply.send();
+    followers_.wake_for_events();
+    log_.report_soon();
+  }
+
+  // -- requests of the SCHEDULE -----------------------------------------------
+
+  caf::result<append_results> find_copies(event_batch& events) {
+    if (!dedup_.enabled() && reads_.is_open())
+      return append_results{};
+    pending_append x{std::move(events)};
+    x.sizes.assign(x.batch.size(), 1);
+    x.only_finds = true;
+    return accept_first<append_results>(std::move(x));
+  }
+
+  caf::result<append_result> append_due(event_batch& events,
+                                        shared_bytes& command) {
+    // The shard would refuse the entry, and all entries behind it.
+    if (!log_.in_memory() && host_.is_disk_full())
+      return to_caf(failure{ec::no_space, "the disk is nearly full"});
+    pending_append x{std::move(events)};
+    x.command = std::move(command.data);
+    return accept_first<append_result>(std::move(x));
+  }
+
+  /// The SCHEDULE sends one request at a time, which must overtake the appends
+  /// that wait for the SCHEDULE.
+  template <class Answer>
+  caf::result<Answer> accept_first(pending_append&& x) {
+    x.is_checked = true;
+    x.reply.bind<Answer>(host_.self());
+    parked_.push_front(std::move(x));
+    place_parked();
+    return caf::delegated<Answer>{};
+  }
+
+  // -- requests of a SOURCE: see `source_sink_actor` --------------------------
+
+  caf::result<uint64_t, std::string> claim(const std::string& uid,
+                                           uint64_t generation) {
+    auto token = claims_.grant(uid, generation, host_.wiring().wall_ms());
+    if (token == 0)
+      return to_caf(
+        failure{ec::fenced, "a newer version of the source is running"});
+    auto promise = host_.self()->make_response_promise<uint64_t, std::string>();
+    // An empty append is answered only after all earlier appends.
+    host_
+      .ask(source_sink_actor{host_.self()}, atom::append_v, uid, token,
+           event_batch{})
+      .then([this, uid, token, promise](
+              const append_result&) { answer_claim(uid, token, promise); },
+            [promise](const caf::error& why) mutable { promise.deliver(why); });
+    return promise;
+  }
+
+  void answer_claim(const std::string& uid, uint64_t token,
+                    promise_of<uint64_t, std::string> promise) {
+    if (log_.in_memory()) {
+      if (const auto* x = claims_.find(uid, token))
+        promise.deliver(token, x->position);
+      else
+        promise.deliver(lost_claim());
+      return;
+    }
+    auto fail
+      = [promise](const caf::error& why) mutable { promise.deliver(why); };
+    auto answer = [token, promise](const std::string& position) mutable {
+      promise.deliver(token, position);
+    };
+    // Confirm the leadership first: a deposed leader may have an old position.
+    host_.ask(host_.shard(), atom::confirm_v)
+      .then(
+        [this, uid, answer, fail](raft_index) {
+          host_.ask(host_.shard(), atom::cursor_v, storage::position_row(uid))
+            .then(answer, fail);
+        },
+        fail);
+  }
+
+  caf::result<append_result>
+  append_claimed(const std::string& uid, uint64_t token, event_batch& batch) {
+    auto* claim = claims_.find(uid, token);
+    if (!claim)
+      return lost_claim();
+    pending_append x{std::move(batch)};
+    x.has_position = true;
+    if (auto ok = admit(x, quota::strict); !ok)
+      return to_caf(ok.error());
+    if (log_.in_memory() && !x.batch.empty()) {
+      auto field
+        = x.batch[x.batch.size() - 1].find_header(storage::position_header);
+      if (field && field->value.size() > uid.size())
+        claim->position = field->value.substr(uid.size() + 1);
+    }
+    return accept<append_result>(std::move(x));
+  }
+
+  static caf::error lost_claim() {
+    return to_caf(failure{
+      ec::fenced,
+      "the channel has restarted, or the source also runs somewhere else"});
+  }
+
+  // -- start and stop ---------------------------------------------------------
+
+  /// The shard answers in order, so it settles all proposed entries first.
+  void find_place() {
+    is_ready_ = false;
+    host_.ask(host_.shard(), atom::place_v, host_.info().id)
+      .then([this](const channel_place& place) { continue_at(place); },
+            [this](const caf::error& why) { stop(why); });
+  }
+
+  /// Each start is a new incarnation, so that older cursors never match.
+  channel_place new_place_in_memory() const {
     channel_place place;
     place.known = true;
-    place.epoch = info_.epoch;
-    if (wiring_.map)
-      place.term = wiring_.map->lead_term(info_.shard);
-    begin_at(place);
-    return;
+    place.epoch = incarnation{std::max<uint64_t>(host_.info().epoch.value + 1,
+                                                 host_.wiring().wall_ms())};
+    if (const auto& map = host_.wiring().map)
+      place.term = map->lead_term(host_.info().shard);
+    return place;
   }
-  find_place();
-}
 
-// -- coming to be ready -------------------------------------------------------
-
-/// Nothing that waits stays without an answer. What is not proposed was not
-/// carried out for sure.
-void channel_state::end(const caf::error& why) {
-  auto refused
-    = to_caf(failure{ec::not_leader, "the channel has stopped on this node: "
-                                       + from_caf(why).detail});
-  for (auto& x : std::exchange(parked_, {}))
-    x.refuse(refused);
-  for (auto& x : std::exchange(queue_, {}))
-    x.refuse(refused);
-  for (auto& x : std::exchange(early_, {}))
-    x.refuse(refused);
-  // Answers that are still on their way find it closed.
-  ready_ = false;
-  auto unsure = unless_repeatable(
-    to_caf(failure{ec::timeout, "the channel moved; the outcome is unknown"}));
-  fail_all(unsure);
-  self_->quit(why);
-}
-
-void channel_state::find_place() {
-  ready_ = false;
-  self_->request(wiring_.shard, caf::infinite, atom::place_v, info_.id)
-    .then([this](const channel_place& place) { begin_at(place); },
-          [this](const caf::error& why) { end(why); });
-}
-
-void channel_state::begin_at(const channel_place& place) {
-  if (!place.known)
-    return end(to_caf(failure{ec::not_found, "the channel was deleted"}));
-  // What another leader stored in between, the window would not know.
-  if (begun_ && place.term != term_)
-    return end(to_caf(failure{
-      ec::not_leader, "another node has led the shard in the meantime"}));
-  term_ = place.term;
-  // The shard answers in order: all that was proposed before is settled.
-  EVENTD_ASSERT(in_flight_.empty() && copies_.empty());
-  EVENTD_ASSERT(entries_in_flight_ == 0);
-  info_.epoch = place.epoch;
-  start_ = place.start;
-  end_ = next_ = place.end;
-  index_new_events();
-  bytes_below_ = place.bytes_below;
-  bytes_end_ = place.bytes_end;
-  // After a refusal the clock runs on, and what the window holds is right.
-  if (std::exchange(begun_, true))
-    return become_ready();
-  begin_clocks(place);
-  if (place.scheduled.count > 0 && wiring_.spawn_schedule) {
-    may_have_waiting_ = true;
-    schedule();
+  /// Runs at the start, and after the shard has refused an entry.
+  void continue_at(const channel_place& place) {
+    if (!place.known)
+      return stop(to_caf(failure{ec::not_found, "the channel was deleted"}));
+    // The dedup window would lack the events that another leader has stored.
+    if (reads_.is_open() && place.term != reads_.term())
+      return stop(read_gate::lost_term());
+    host_.set_epoch(place.epoch);
+    appends_.continue_at(place.end);
+    log_.continue_at(place);
+    followers_.wake_for_events();
+    if (!reads_.is_open()) {
+      host_.start_clock(place.logged_at);
+      log_.start_stamps(place);
+      later_.start(place);
+      dedup_.reset(place.start);
+      reads_.open(place.term);
+    }
+    is_ready_ = true;
+    log_.report();
+    host_.tick_in();
+    place_parked();
   }
-  reset_window(start_);
-  for (auto& x : std::exchange(early_, {}))
-    x.answer();
-  become_ready();
-}
 
-void channel_state::become_ready() {
-  ready_ = true;
-  report(true);
-  tick_in(tick_ms);
-  wake_waiters();
-  take_parked();
-}
-
-void channel_state::take_parked() {
-  while (ready_ && !parked_.empty()) {
-    if (!can_take(parked_.front()))
-      return unloaded_ ? load_window() : check_parked();
-    auto x = std::move(parked_.front());
-    parked_.pop_front();
-    queue_bytes_ -= x.batch.records().size();
-    parked_requests_ -= x.count();
-    take(std::move(x));
+  void stop(const caf::error& why) {
+    auto detail
+      = "the channel has stopped on this node: " + from_caf(why).detail;
+    auto not_done = to_caf(failure{ec::not_leader, detail});
+    appends_.refuse_unproposed(not_done);
+    reads_.refuse_all(not_done);
+    quit(why, {ec::timeout, "the channel moved; the outcome is unknown"});
   }
-}
 
-// -- keeping house ------------------------------------------------------------
-
-void channel_state::free_idle_memory() {
-  auto free = [](auto& xs) {
-    if (xs.empty())
-      xs.shrink_to_fit();
-  };
-  free(parked_);
-  free(queue_);
-  free(in_flight_);
-  free(copies_);
-  free(waiters_);
-}
-
-/// A tick comes when this time is over, a grain later at most, or before.
-void channel_state::tick_in(int64_t wait_ms) {
-  auto now = clock_ms(self_);
-  auto at = (now + wait_ms + tick_grain_ms - 1) / tick_grain_ms * tick_grain_ms;
-  if (!ticks_.empty() && ticks_.back() <= at)
-    return;
-  ticks_.push_back(at);
-  self_->delayed_send(self_, milliseconds(at - now), atom::tick_v);
-}
-
-/// What can wait for a second.
-void channel_state::do_chores(int64_t now_ms) {
-  chores_due_ms_ = now_ms + tick_ms;
-  window_.expire(log_now());
-  count_window();
-  limit_window(now_ms - published_ms_);
-  wake_late_sleepers(now_ms);
-  free_idle_memory();
-  if (memory_) {
-    trim_memory();
-    wake_for_retention();
-  } else if (ready_ && !trimming_ && now_ms >= retention_due_ms_) {
-    check_retention();
+  /// Ends the actor. All requests that still wait get `answer`.
+  void quit(const caf::error& reason, const failure& answer) {
+    is_ready_ = false;
+    auto why = retryable_if_safe(to_caf(answer));
+    appends_.refuse_all(why);
+    followers_.refuse_all(why);
+    reads_.refuse_all(why);
+    host_.self()->quit(reason);
   }
-  if (!reported_)
-    report(true);
-}
 
-/// When something is to be done that no message asks for. Later than `now_ms`,
-/// if all is done that was due.
-int64_t channel_state::next_tick_ms(int64_t now_ms) const {
-  auto next = now_ms + idle_tick_ms;
-  bool keeps = start_ != end_;
-  if (!reported_ || !ready_ || trimming_ || (memory_ && keeps)
-      || has_large_window())
-    next = chores_due_ms_;
-  else if (keeps)
-    next = std::max(chores_due_ms_, std::min(next, retention_due_ms_));
-  for (const auto& x : waiters_)
-    next = std::min(next, x.deadline_ms);
-  return next;
-}
+  // -- settings and chores ----------------------------------------------------
 
-void channel_state::tick() {
-  auto now = clock_ms(self_);
-  bool due = false;
-  for (; !ticks_.empty() && ticks_.back() <= now; due = true)
-    ticks_.pop_back();
-  if (!due)
-    return; // Two came at one time.
-  remove_where(waiters_, [&](waiter& x) {
-    if (x.deadline_ms > now)
-      return false;
-    x.promise.deliver(end_);
-    return true;
-  });
-  if (now >= chores_due_ms_)
-    do_chores(now);
-  tick_in(next_tick_ms(now) - now);
-}
+  void configure(const channel_settings& settings) {
+    host_.configure(settings);
+    dedup_.configure();
+    trimmer_.configure();
+    later_.configure();
+    host_.tick_in();
+  }
 
-void channel_state::trim_memory() {
-  auto bytes = settings_.retention_bytes != 0
-                 ? settings_.retention_bytes
-                 : limits::memory_channel_bytes_default;
-  memory_->trim({bytes, settings_.retention_events,
-                 static_cast<uint64_t>(settings_.retention_age_ms),
-                 settings_.keep_from ? consumed_ : end_},
-                log_now());
-  if (memory_->start() == start_)
-    return;
-  wiring_.stats->events_trimmed.fetch_add(memory_->start() - start_,
-                                          std::memory_order_relaxed);
-  start_ = memory_->start();
-  reported_ = false;
-}
-
-void channel_state::check_retention() {
-  auto every = settings_.retention_bytes != 0 || settings_.retention_events != 0
-                 ? retention_check_ms_min
-                 : settings_.retention_age_ms / 10;
-  // Without any limit there is nothing to look for.
-  bool limited = every != 0 || settings_.retention_age_ms != 0;
-  retention_due_ms_
-    = clock_ms(self_)
-      + std::clamp(limited ? every : retention_check_ms_max,
-                   retention_check_ms_min, retention_check_ms_max);
-  if (start_ == end_ || !limited)
-    return;
-  auto rules = settings_;
-  if (rules.keep_from) {
-    if (consumed_ <= start_)
+  void tick() {
+    auto now_ms = host_.now_ms();
+    if (!host_.take_due_ticks(now_ms))
       return;
-    rules.keep_from = consumed_;
-    // Consumed messages must not keep new ones out. But the Subscriptions of an
-    // exchange may still need its events.
-    if (info_.name.starts_with("queues/")
-        && ((wiring_.reserve && wiring_.reserve->low())
-            || !wiring_.stats->storage.admit(info_.namespace_name, 0)))
-      rules.retention_age_ms = 1;
+    followers_.wake_for_deadline(now_ms);
+    if (now_ms >= chores_due_ms_)
+      do_chores(now_ms);
+    host_.tick_in(followers_.next_deadline_ms(next_chores_ms(now_ms)) - now_ms);
   }
-  trimming_ = true;
-  self_
-    ->request(wiring_.reader, caf::infinite, atom::retain_v, info_, rules,
-              log_now())
-    .then([this](const trim_plan& plan) { trim(plan); },
-          [this](const caf::error&) { trimming_ = false; });
-}
 
-void channel_state::trim(const trim_plan& plan) {
-  if (plan.start <= start_) {
-    trimming_ = false;
-    return;
+  void do_chores(int64_t now_ms) {
+    chores_due_ms_ = now_ms + channel_host::tick_ms;
+    dedup_.expire();
+    if (is_settled())
+      dedup_.unload_if_due(now_ms - dedup_.used_ms());
+    followers_.do_chores(now_ms);
+    appends_.free_idle_memory();
+    if (log_.in_memory()) {
+      trimmer_.trim_memory();
+      followers_.wake_for_retention();
+    } else if (is_ready_) {
+      trimmer_.trim_disk_if_due(now_ms);
+    }
+    if (!log_.is_reported())
+      log_.report();
   }
-  // The window can be longer than the retention.
-  if (unloaded_ && *unloaded_ < std::min(plan.start, end_)) {
-    held_trim_ = plan;
-    return load_window(plan.start);
+
+  int64_t next_chores_ms(int64_t now_ms) const {
+    // A node may have ten thousand idle channels.
+    constexpr int64_t idle_tick_ms = 30'000;
+    if (!is_ready_ || !log_.is_reported() || trimmer_.is_busy()
+        || dedup_.is_large() || (log_.in_memory() && !log_.empty()))
+      return chores_due_ms_;
+    auto latest_ms = now_ms + idle_tick_ms;
+    if (log_.empty())
+      return latest_ms;
+    return std::max(chores_due_ms_, std::min(latest_ms, trimmer_.due_ms()));
   }
-  auto command = std::make_shared<const std::string>(storage::encode(
-    storage::trim_channel{info_.id, plan.start, plan.bytes_below}));
-  self_
-    ->request(wiring_.shard, caf::infinite, atom::propose_v,
-              shared_bytes{std::move(command)})
-    .then(
-      [this, plan](const proposed&) {
-        trimming_ = false;
-        wiring_.stats->events_trimmed.fetch_add(plan.start - start_,
-                                                std::memory_order_relaxed);
-        start_ = plan.start;
-        bytes_below_ = plan.bytes_below;
-        wake_for_retention();
-        report(true);
-      },
-      [this](const caf::error&) { trimming_ = false; });
-}
 
-channel_status channel_state::standing() const {
-  channel_status x;
-  x.info = info_;
-  x.earliest = start_;
-  x.end = end_;
-  x.bytes = memory_ ? memory_->bytes() : bytes_end_ - bytes_below_;
-  x.published = published_;
-  x.duplicates = duplicates_;
-  x.corrupt_offset = corrupt_offset_;
-  return x;
-}
+  /// Whether neither end of the log is about to move.
+  bool is_settled() const {
+    return is_ready_ && !trimmer_.is_busy()
+           && appends_.next_offset() == log_.end();
+  }
 
-void channel_state::configure(const channel_settings& settings) {
-  settings_ = settings;
-  if (window_.enabled() != (settings.dedup_window_ms > 0))
-    reset_window({});
-  else
-    window_.set_window(settings.dedup_window_ms);
-  retention_due_ms_ = 0;
-  if (schedule_)
-    caf::anon_send(caf::actor_cast<caf::actor>(schedule_), atom::configure_v,
-                   settings);
-  tick_in(tick_ms);
-}
+  void after_load() {
+    trimmer_.resume();
+    place_parked();
+  }
 
-void channel_state::report(bool at_once) {
-  reported_ = at_once;
-  if (!at_once)
-    tick_in(tick_ms);
-  else if (wiring_.supervisor)
-    self_->send(wiring_.supervisor, atom::report_v, standing());
-}
+  channel_host host_;
+  committed_log log_{host_};
+  append_pipeline appends_;
+  counted_queue<pending_append>& parked_ = appends_.parked();
+  dedup_cache dedup_{host_, log_, parked_, [this] { after_load(); }};
+  later_gate later_{host_, parked_, [this] { place_parked(); }};
+  source_claims claims_;
+  read_gate reads_{host_};
+  log_followers followers_{host_, log_};
+  log_trimmer trimmer_{host_, log_, dedup_, followers_};
 
-// -- the actor ----------------------------------------------------------------
+  bool is_ready_ = false;        ///< The next offset is known.
+  uint64_t overdraft_bytes_ = 0; ///< Dead letters since the quota became full.
+  int64_t chores_due_ms_ = 0;
+};
 
-channel_whole_actor::behavior_type channel(channel_state::pointer self,
-                                           channel_info info,
-                                           channel_settings settings,
-                                           channel_wiring wiring) {
-  self->state.init(self, std::move(info), settings, std::move(wiring));
-  return {
-    // CAF tries the handlers in order, and most messages are of this kind.
-    [self](atom::append, joined_append& what) {
-      return self->state.append(std::move(what));
-    },
-    [self](atom::append, event_batch& batch) {
-      return self->state.append(std::move(batch));
-    },
-    [self](atom::read, const read_request& x) { return self->state.read(x); },
-    [self](atom::locate, log_time when) { return self->state.locate(when); },
-    [self](atom::await, const await_request& x) {
-      return self->state.await(x);
-    },
-    [self](atom::status) { return self->state.status(); },
-    [self](atom::configure, const channel_settings& settings) {
-      self->state.configure(settings);
-    },
-    [self](atom::tick) { self->state.tick(); },
-    [self](atom::open, const std::string& uid, uint64_t generation) {
-      return self->state.claim(uid, generation);
-    },
-    [self](atom::append, const std::string& uid, uint64_t token,
-           event_batch& batch) {
-      return self->state.append(uid, token, std::move(batch));
-    },
-    [self](atom::release, const std::string& uid, uint64_t token) {
-      self->state.release(uid, token);
-    },
-    [self](atom::retain, log_offset end) { self->state.note_consumed(end); },
-    [self](atom::transfer, event_batch& batch) {
-      return self->state.append(std::move(batch), true);
-    },
-    [self](atom::schedule, event_batch& events, schedule_request& what) {
-      return self->state.pass_on(std::move(events), std::move(what));
-    },
-    [self](atom::find, event_batch& events) {
-      return self->state.find(std::move(events));
-    },
-    [self](atom::release, event_batch& events, shared_bytes& command) {
-      return self->state.release(std::move(events), std::move(command));
-    },
-  };
+channel_whole_actor::behavior_type
+channel(channel_whole_actor::stateful_pointer<channel_holder> self,
+        channel_info info, channel_settings settings, channel_wiring wiring) {
+  self->state.held = std::make_shared<channel_state>(
+    self, std::move(info), std::move(settings), std::move(wiring));
+  return self->state.held->make_behavior();
 }
 
 } // namespace eventd::actors

@@ -1,0 +1,156 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/channel/counted_queue.hpp"
+#include "actors/channel/pending_append.hpp"
+#include "storage/codec/entry.hpp"
+#include "storage/model/limits.hpp"
+#include "storage/state/source_rows.hpp"
+
+namespace eventd::actors {
+
+/// Holds each append until it is answered, and joins appends into log entries.
+///
+///     (parked) -> placed -> proposed -> answered
+///             `-> copies ------------'
+///
+/// An append is parked while it cannot get offsets. A copy has no new events,
+/// and only waits until its originals are durable.
+class append_pipeline {
+public:
+  counted_queue<pending_append>& parked() { return parked_; }
+  log_offset next_offset() const { return next_; }
+  log_offset proposed_end() const { return proposed_end_; }
+  size_t waiting_bytes() const { return parked_.bytes() + placed_.bytes(); }
+
+  bool has_room_for(const pending_append& x) const {
+    auto waiting = parked_.requests() + placed_.requests() + copies_.requests();
+    return waiting + x.requests() <= limits::channel_queue_requests_max
+           && waiting_bytes() + x.bytes() <= limits::channel_queue_bytes_max;
+  }
+
+  /// @pre every append that had offsets is answered
+  void continue_at(log_offset end) {
+    EVENTD_ASSERT(placed_.empty() && proposed_.empty() && copies_.empty());
+    EVENTD_ASSERT(entries_in_flight_ == 0);
+    next_ = proposed_end_ = end;
+  }
+
+  /// Takes an append that was placed at `next_offset()`.
+  void push(pending_append&& x) {
+    if (x.stored() == 0)
+      return copies_.push_back(std::move(x.reply));
+    next_ = next_ + x.stored();
+    EVENTD_ASSERT(x.reply.durable_at == next_);
+    placed_.push_back(std::move(x));
+  }
+
+  /// Each entry costs a sync, so a small entry behind a large one would only
+  /// delay the next. It needs as many requests as the last one, or many bytes.
+  bool should_propose() const {
+    if (placed_.empty())
+      return false;
+    return entries_in_flight_ == 0
+           || (entries_in_flight_ < limits::channel_inflight_entries_max
+               && (placed_.requests() >= last_entry_requests_
+                   || waiting_bytes() >= limits::entry_bytes_max / 4));
+  }
+
+  /// Returns the entry that begins at `proposed_end()`, with as many appends as
+  /// fit. A command ends it. `header` brings the channel and the times.
+  std::string next_entry(storage::events_header header) {
+    size_t bytes = storage::events_header_bytes;
+    std::string_view command;
+    for (const auto& x : placed_) {
+      auto with_it = bytes + x.bytes();
+      if (header.count > 0 && with_it > limits::entry_bytes_max)
+        break;
+      bytes = with_it;
+      header.count += x.stored();
+      if (x.command) {
+        command = *x.command;
+        break;
+      }
+    }
+    header.first = proposed_end_;
+    header.command_bytes = static_cast<uint32_t>(command.size());
+    std::string entry;
+    entry.reserve(bytes + command.size());
+    storage::put_events_header(entry, header);
+    if (!command.empty())
+      entry.append(command);
+    last_entry_requests_ = 0;
+    while (proposed_end_ < header.first + header.count)
+      placed_.pop_front([&](pending_append& x) {
+        entry.append(x.records());
+        if (x.has_position)
+          storage::flag_positions(entry);
+        last_entry_requests_ += x.requests();
+        proposed_end_ = x.reply.durable_at;
+        proposed_.push_back(std::move(x.reply));
+      });
+    ++entries_in_flight_;
+    return entry;
+  }
+
+  /// Notes that the shard has committed or refused an entry.
+  void settle_entry() {
+    EVENTD_ASSERT(entries_in_flight_ > 0);
+    --entries_in_flight_;
+  }
+
+  /// Answers the appends whose events are all below `end`.
+  void answer_below(log_offset end) {
+    EVENTD_ASSERT(end <= proposed_end_);
+    auto is_durable = [end](const auto& x) { return x.durable_at <= end; };
+    auto send = [](append_reply& x) { x.send(); };
+    while (!proposed_.empty() && is_durable(proposed_.front()))
+      proposed_.pop_front(send);
+    copies_.remove_if(is_durable, send);
+  }
+
+  /// Refuses the appends that need the entry at `first`, or a later one.
+  void refuse_from(log_offset first, const caf::error& why) {
+    EVENTD_ASSERT(first < proposed_end_);
+    for (auto* replies : {&proposed_, &copies_})
+      replies->remove_if([&](const auto& x) { return x.durable_at > first; },
+                         [&](auto& x) { x.refuse(why); });
+    placed_.refuse_all(why);
+  }
+
+  /// Refuses the appends that are certainly not stored.
+  void refuse_unproposed(const caf::error& why) {
+    parked_.refuse_all(why);
+    placed_.refuse_all(why);
+  }
+
+  void refuse_all(const caf::error& why) {
+    each_queue([&](auto& queue) { queue.refuse_all(why); });
+  }
+
+  void free_idle_memory() {
+    each_queue([](auto& queue) { queue.free_if_empty(); });
+  }
+
+private:
+  template <class F>
+  void each_queue(F visit) {
+    visit(proposed_);
+    visit(copies_);
+    visit(placed_);
+    visit(parked_);
+  }
+
+  counted_queue<pending_append> parked_;
+  counted_queue<pending_append> placed_; ///< From `proposed_end_` to `next_`.
+  counted_queue<append_reply> proposed_; ///< In the order of their offsets.
+  counted_queue<append_reply> copies_;
+  log_offset proposed_end_;
+  log_offset next_;
+  size_t entries_in_flight_ = 0;
+  size_t last_entry_requests_ = 0;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,88 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <caf/typed_response_promise.hpp>
+
+#include "actors/channel/channel.hpp"
+#include "actors/protocol/actor_time.hpp"
+#include "storage/log/log_clock.hpp"
+#include "storage/model/assert.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+template <class... Ts>
+using promise_of = caf::typed_response_promise<Ts...>;
+
+/// The actor as the parts of a channel see it: its settings, its neighbours,
+/// its clocks and its end.
+class channel_host {
+public:
+  /// The time between two rounds of chores, while there are any.
+  static constexpr int64_t tick_ms = 1'000;
+
+  channel_host(channel_whole_actor::pointer self, channel_info info,
+               channel_settings settings, channel_wiring wiring,
+               std::function<void(const caf::error&)> stop)
+    : self_(self), info_(std::move(info)), settings_(std::move(settings)),
+      wiring_(std::move(wiring)), stop_(std::move(stop)) {}
+
+  channel_whole_actor::pointer self() const { return self_; }
+  const channel_info& info() const { return info_; }
+  const channel_settings& settings() const { return settings_; }
+  const channel_wiring& wiring() const { return wiring_; }
+  const shard_actor& shard() const { return wiring_.shard; }
+  const reader_actor& reader() const { return wiring_.reader; }
+  node_stats& stats() const { return *wiring_.stats; }
+  bool is_disk_full() const {
+    return wiring_.reserve && wiring_.reserve->low();
+  }
+
+  void configure(const channel_settings& settings) { settings_ = settings; }
+  void set_epoch(incarnation epoch) { info_.epoch = epoch; }
+  /// Refuses all open requests, and ends the actor.
+  void stop(const caf::error& why) const { stop_(why); }
+
+  template <class... Ts>
+  auto ask(const auto& whom, Ts&&... message) const {
+    return self_->request(whom, caf::infinite, std::forward<Ts>(message)...);
+  }
+
+  int64_t now_ms() const { return clock_ms(self_); }
+  log_time log_time_at(int64_t ms) const { return clock_.now(ms); }
+  log_time log_now() const { return clock_.now(now_ms()); }
+  void start_clock(log_time last) {
+    clock_ = storage::log_clock{last, wiring_.wall_ms(), now_ms()};
+  }
+
+  /// Makes sure that a tick comes within this time. Rounds it up, so that few
+  /// ticks are on their way however many are asked for.
+  void tick_in(int64_t wait_ms = tick_ms) {
+    constexpr int64_t grain_ms = 100;
+    auto now = now_ms();
+    auto at = (now + wait_ms + grain_ms - 1) / grain_ms * grain_ms;
+    if (!ticks_.empty() && ticks_.back() <= at)
+      return;
+    ticks_.push_back(at);
+    self_->delayed_send(self_, std::chrono::milliseconds{at - now},
+                        atom::tick_v);
+  }
+
+  /// Returns false for the second of two ticks that came at the same time.
+  bool take_due_ticks(int64_t now) {
+    return std::erase_if(ticks_, [now](int64_t at) { return at <= now; }) > 0;
+  }
+
+private:
+  channel_whole_actor::pointer self_;
+  channel_info info_;
+  channel_settings settings_;
+  channel_wiring wiring_;
+  std::function<void(const caf::error&)> stop_;
+  storage::log_clock clock_;
+  std::vector<int64_t> ticks_; ///< When they will come, the next one last.
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,231 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/channel/channel_host.hpp"
+#include "actors/channel/memory_log.hpp"
+#include "actors/channel/wall_stamps.hpp"
+
+namespace eventd::actors {
+
+/// The events that readers may see. It knows their offsets and times, finds
+/// them in memory or through a READER, and reports to the SUPERVISOR.
+class committed_log {
+public:
+  explicit committed_log(channel_host& host) : host_(host) {
+    if (host.info().in_memory)
+      memory_.emplace();
+  }
+
+  log_offset start() const { return start_; }
+  log_offset end() const { return end_; }
+  bool empty() const { return start_ == end_; }
+  bool in_memory() const { return memory_.has_value(); }
+  uint64_t bytes() const {
+    return memory_ ? memory_->bytes() : bytes_end_ - bytes_below_;
+  }
+
+  // -- changes ----------------------------------------------------------------
+
+  void continue_at(const channel_place& place) {
+    start_ = place.start;
+    end_ = place.end;
+    bytes_below_ = place.bytes_below;
+    bytes_end_ = place.bytes_end;
+  }
+
+  void start_stamps(const channel_place& place) {
+    stamps_ = {place.stored_at, place.clock_steps, host_.now_ms()};
+  }
+
+  /// Returns the wall time for the next entry, which begins at `first`.
+  log_time stamp(log_offset first, int64_t now_ms) {
+    if (stamps_.advance(first, host_.wiring().wall_ms(), now_ms) && !memory_)
+      store_clock_steps();
+    return stamps_.last();
+  }
+
+  void commit(log_offset end) {
+    EVENTD_ASSERT(end > end_);
+    published_ += end - end_;
+    end_ = end;
+    report_soon();
+  }
+
+  void append_in_memory(std::string_view records, uint32_t count) {
+    auto batch = event_batch::open(std::make_shared<const std::string>(records),
+                                   0, count);
+    EVENTD_ASSERT(memory_ && batch.has_value());
+    auto now_ms = host_.now_ms();
+    batch->stored_at = stamp(end_, now_ms);
+    memory_->append(std::move(*batch), host_.log_time_at(now_ms));
+    commit(memory_->end());
+  }
+
+  /// The caller sees to it that a report follows.
+  void trim(log_offset start, uint64_t bytes_below) {
+    host_.stats().events_trimmed += start - start_;
+    start_ = start;
+    bytes_below_ = bytes_below;
+    is_reported_ = false;
+  }
+
+  void trim_memory(const memory_log::limits& keep) {
+    memory_->trim(keep, host_.log_now());
+    if (memory_->start() != start_)
+      trim(memory_->start(), 0);
+  }
+
+  // -- status -----------------------------------------------------------------
+
+  bool is_reported() const { return is_reported_; }
+  void count_bytes(uint64_t proposed) { bytes_end_ += proposed; }
+  void count_duplicates(uint32_t events) { duplicates_ += events; }
+  void note_damage(uint64_t offset) {
+    corrupt_offset_ = corrupt_offset_.value_or(offset);
+    report_soon();
+  }
+
+  channel_status status() const {
+    return {host_.info(), start_,      end_,           bytes(),
+            published_,   duplicates_, corrupt_offset_};
+  }
+
+  void report() {
+    is_reported_ = true;
+    if (const auto& supervisor = host_.wiring().supervisor)
+      host_.self()->send(supervisor, atom::report_v, status());
+  }
+
+  void report_soon() {
+    if (std::exchange(is_reported_, false))
+      host_.tick_in();
+  }
+
+  // -- reads ------------------------------------------------------------------
+
+  /// After a read from memory, `skip(offset)` says where the reader continues.
+  void read(read_request what, promise_of<read_result>& promise, auto skip) {
+    if (what.from < start_ || what.from > end_) {
+      promise.deliver(to_caf(out_of_range(what.from)));
+      return;
+    }
+    read_result found{{}, what.from, start_, end_, host_.info().epoch};
+    if (what.from < end_) {
+      // The tail cache may be ahead of `end_`.
+      what.events_max = static_cast<uint32_t>(std::min<uint64_t>(
+        std::clamp<uint32_t>(what.events_max, 1, limits::read_events_max),
+        end_ - what.from));
+      what.bytes_max
+        = std::clamp<uint64_t>(what.bytes_max, 1, limits::read_bytes_max);
+      found.batches = read_memory(what);
+      if (found.batches.empty())
+        return read_disk(what, promise);
+      found.next = skip(found.batches.back().end_offset());
+    }
+    promise.deliver(std::move(found));
+  }
+
+  /// Returns nothing if the first event is not in memory.
+  std::vector<event_batch> read_memory(const read_request& what) const {
+    std::vector<event_batch> found;
+    if (memory_)
+      memory_->read(what.from, what.events_max, what.bytes_max, found);
+    else
+      host_.wiring().tail->read(host_.info().id, what.from, what.events_max,
+                                what.bytes_max, found);
+    return found;
+  }
+
+  /// The newest events may not have their rows on the disk yet. So this
+  /// searches the tail cache first, and asks the disk only about older events.
+  void locate(log_time when, promise_of<log_offset>& promise) {
+    auto among = stamps_.steps().around(when);
+    auto first = std::clamp(among.first, start_, end_);
+    auto high = std::clamp(among.end, start_, end_);
+    if (memory_) {
+      promise.deliver(memory_->locate(when, first, high));
+      return;
+    }
+    auto low = first;
+    auto older_is_in_tail = false;
+    while (low < high) {
+      auto middle = low + (high - low) / 2;
+      auto found = read_memory({middle, 1, 1});
+      if (!found.empty() && found.front().stored_at >= when) {
+        high = middle;
+      } else {
+        older_is_in_tail = !found.empty();
+        low = middle + 1;
+      }
+    }
+    if (older_is_in_tail || low == first) {
+      promise.deliver(low);
+      return;
+    }
+    host_.ask(host_.reader(), atom::locate_v, host_.info(), when, first, low)
+      .then([this, promise](
+              log_offset at) mutable { promise.deliver(std::max(at, start_)); },
+            [promise](const caf::error& why) mutable { promise.deliver(why); });
+  }
+
+private:
+  failure out_of_range(log_offset from) const {
+    if (from < start_)
+      return {ec::offset_trimmed, "retention has removed this offset",
+              start_.value};
+    return {ec::offset_out_of_range,
+            "the offset is beyond the end of the channel", end_.value};
+  }
+
+  void read_disk(const read_request& what, promise_of<read_result>& promise) {
+    host_
+      .ask(host_.reader(), atom::read_v,
+           stored_read_request{host_.info(), what, end_})
+      .then(
+        [this, promise](read_result& found) mutable {
+          found.earliest = start_;
+          found.end = end_;
+          if (corrupt_offset_ && !found.batches.empty()
+              && *corrupt_offset_ >= found.batches.front().first_offset.value
+              && *corrupt_offset_ < found.next.value) {
+            // The event was repaired from another node.
+            corrupt_offset_.reset();
+            report();
+          }
+          promise.deliver(std::move(found));
+        },
+        [this, promise](const caf::error& why) mutable {
+          if (auto x = from_caf(why); x == ec::corrupt_record) {
+            corrupt_offset_ = x.offset;
+            report();
+          }
+          promise.deliver(why);
+        });
+  }
+
+  /// Fails only if another node leads, or this one stops. The next CHANNEL
+  /// copes with missing steps.
+  void store_clock_steps() {
+    auto id = host_.info().id;
+    cursor_commit row{storage::clock_steps::row_of(id), id,
+                      stamps_.steps().encode(), true};
+    host_.ask(host_.shard(), atom::commit_v, std::move(row))
+      .then([](caf::unit_t) {}, [](const caf::error&) {});
+  }
+
+  channel_host& host_;
+  std::optional<memory_log> memory_;
+  wall_stamps stamps_;
+  log_offset start_;
+  log_offset end_;
+  uint64_t bytes_below_ = 0;
+  uint64_t bytes_end_ = 0; ///< Includes the entries in flight.
+  uint64_t published_ = 0;
+  uint64_t duplicates_ = 0;
+  std::optional<uint64_t> corrupt_offset_;
+  bool is_reported_ = false; ///< While it is false, a tick is on its way.
+};
+
+} // namespace eventd::actors
