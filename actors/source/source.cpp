@@ -5,15 +5,28 @@
 
 #include <algorithm>
 #include <chrono>
+#include <numeric>
 #include <type_traits>
+#include <utility>
 
+#include <caf/actor_cast.hpp>
 #include <caf/behavior.hpp>
 #include <caf/duration.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/channel/source_claims.hpp"
+#include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
+#include "actors/protocol/group_target.hpp"
+#include "actors/protocol/http_status.hpp"
+#include "actors/source/event_text.hpp"
+#include "actors/subscription/dead_letter.hpp"
+#include "actors/subscription/retry_policy.hpp"
+#include "storage/model/assert.hpp"
 #include "storage/model/backoff.hpp"
+#include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/state/source_rows.hpp"
 
 namespace eventd::actors {
 
@@ -36,6 +49,56 @@ give_up as_problem(const failure& why) {
           why.detail.empty() ? std::string{name_of(why.code)} : why.detail,
           false};
 }
+
+constexpr uint32_t place_events_max = 1'000;
+constexpr uint64_t place_bytes_max = uint64_t{1} << 20;
+
+constexpr int64_t keep_pause_ms = 1'000; ///< After a failure.
+
+/// During an upgrade, a large position can only be written whole.
+constexpr int64_t large_keep_pause_ms = 5'000;
+
+/// If other messages come for so long, another consumer has got the repeat.
+constexpr int64_t repeat_wait_ms = 5 * 60'000LL;
+
+uint64_t hash_of_id(const source_event& x) {
+  return stable_hash(x.source + '\0' + x.id);
+}
+
+uint64_t hash_of_event(const source_event& x) {
+  return x.digest != 0 ? x.digest : hash_of_id(x);
+}
+
+/// Returns what the position remembers of an event with a ticket.
+uint64_t hash_of_receipt(uint64_t event, bool has_arrived) {
+  return has_arrived ? event : ~event;
+}
+
+delivery_outcome outcome_of_append(const result<append_result>& x) {
+  delivery_outcome made;
+  made.status = x ? 202
+                : is_refusal(x.error().code)
+                  ? static_cast<int32_t>(http_status(x.error().code))
+                  : 503;
+  if (!x)
+    made.error = made.body = x.error().detail;
+  return made;
+}
+
+/// After this many failures in a row, the sink or the shard counts as failed.
+constexpr uint32_t sink_failures_max = 3;
+
+/// The least time between two reports. It is shorter at the start, because
+/// somebody may be waiting for the source to get ready.
+constexpr int64_t report_pause_ms = 1'000;
+constexpr int64_t starting_report_pause_ms = 50;
+
+/// How many marks `status.eventd.position` shows, and how much of each.
+constexpr size_t shown_marks_max = 20;
+constexpr size_t shown_mark_bytes_max = 512;
+
+/// Anybody can cause a warning with a bad request, so few of them are logged.
+constexpr int64_t warning_log_pause_ms = 60'000;
 
 } // namespace
 
@@ -372,6 +435,901 @@ void source_state::tick() {
     also(report_due_ms_);
   if (next)
     wake_at(*next);
+}
+
+// -- finding the position -----------------------------------------------------
+
+/// Reads the position from the home shard. Then it asks the channel that the
+/// position names, and the current sink, for changes that were stored with
+/// events since then.
+void source_state::find_position() {
+  is_claiming_ = wiring_.members.all_speak(claims_protocol).has_value();
+  read_row(wiring_.home, order_.uid, [this](const std::string& whole) {
+    found_ = source_position{whole};
+    if (found_.generation() > order_.generation)
+      return search_failed(
+        "the source was changed, and this node does not have the change yet");
+    read_row(wiring_.home, changes_row(order_.uid),
+             [this](const std::string& changes) {
+               found_.catch_up(changes);
+               const auto& old = found_.sink().channel;
+               if (old.empty())
+                 open_sink(order_.channel);
+               else if (is_claiming_)
+                 open_sink(old);
+               else
+                 read_sink_row(old);
+             });
+  });
+}
+
+/// Any replica would answer, but only the leader is sure to have the newest
+/// row.
+void source_state::read_row(const replica_actor& shard, const std::string& row,
+                            std::function<void(const std::string&)> then) {
+  auto fail
+    = [this](const caf::error& x) { search_failed(from_caf(x).detail); };
+  self_->request(shard, caf::infinite, atom::confirm_v)
+    .then(
+      [this, shard, row, then, fail](raft_index) {
+        self_->request(shard, caf::infinite, atom::cursor_v, row)
+          .then([then](const std::string& text) { then(text); }, fail);
+      },
+      fail);
+}
+
+/// Claims the channel, and gets the changes of the position that it holds.
+void source_state::open_sink(const std::string& name) {
+  if (name.empty())
+    return use_position({});
+  auto fail = [this, name](const caf::error& x) { cannot_open_sink(name, x); };
+  auto look = [this, name, fail] {
+    self_->request(channel_, caf::infinite, atom::status_v)
+      .then([this, name](const channel_status& x) { inspect_sink(name, x); },
+            fail);
+  };
+  self_
+    ->request(wiring_.directory, caf::infinite, atom::lookup_v,
+              order_.namespace_name + "/" + name)
+    .then(
+      [this, look, fail](const channel_actor& found) {
+        channel_ = found;
+        token_ = 0;
+        if (!is_claiming_)
+          return look();
+        self_
+          ->request(caf::actor_cast<source_sink_actor>(channel_), caf::infinite,
+                    atom::open_v, order_.uid, order_.generation)
+          .then(
+            [this, look](uint64_t token, const std::string& changes) {
+              token_ = token;
+              found_.catch_up(changes);
+              look();
+            },
+            fail);
+      },
+      fail);
+}
+
+void source_state::cannot_open_sink(const std::string& name,
+                                    const caf::error& error) {
+  auto why = from_caf(error);
+  if (why != ec::not_found)
+    return search_failed(why.detail);
+  if (name == order_.channel)
+    return search_failed("the Channel '" + name + "' does not run");
+  // The former sink is deleted, or does not run yet.
+  read_sink_row(order_.channel);
+}
+
+/// Reads the changes from the shard of the former sink, without a claim.
+void source_state::read_sink_row(const std::string& next_sink) {
+  const auto& old = found_.sink();
+  if (!old.is_claimed || old.shard.value >= wiring_.shards.size())
+    return open_sink(next_sink);
+  read_row(wiring_.shards[old.shard.value], storage::position_row(order_.uid),
+           [this, next_sink](const std::string& changes) {
+             found_.catch_up(changes);
+             open_sink(next_sink);
+           });
+}
+
+void source_state::inspect_sink(const std::string& name,
+                                const channel_status& x) {
+  sink_place here{name, x.info.epoch, x.info.shard, x.end, is_claiming_};
+  const auto& old = found_.sink();
+  auto is_in_events = old.channel == name && old.epoch == here.epoch
+                      && !(old.is_claimed && is_claiming_);
+  read_old_events(is_in_events ? std::max(old.at, x.earliest) : x.end, here);
+}
+
+/// Without a claim, the newest changes are only in the events.
+void source_state::read_old_events(log_offset from, const sink_place& here) {
+  if (from >= here.at) {
+    if (here.channel == order_.channel)
+      return use_position(here);
+    former_claim_ = {channel_, std::exchange(token_, 0)};
+    return open_sink(order_.channel);
+  }
+  self_
+    ->request(channel_, caf::infinite, atom::read_v,
+              read_request{from, place_events_max, place_bytes_max})
+    .then(
+      [this, here](const read_result& x) {
+        for (const auto& batch : x.batches)
+          for (size_t i = 0; i < batch.size(); ++i)
+            if (auto changes = position_in(batch[i], order_.uid))
+              found_.catch_up(*changes);
+        read_old_events(x.batches.empty() ? here.at : x.next, here);
+      },
+      [this, here](const caf::error& error) {
+        auto why = from_caf(error);
+        if (why != ec::corrupt_record && why != ec::offset_out_of_range)
+          return search_failed(why.detail);
+        warn({1, "a part of the position cannot be read, so events may be "
+                 "sent again: "
+                   + why.detail});
+        read_old_events(here.at, here);
+      });
+}
+
+void source_state::release_claims() {
+  for (const auto& x : {former_claim_, std::pair{channel_, token_}})
+    if (x.second != 0)
+      self_
+        ->request(caf::actor_cast<caf::actor>(x.first), caf::infinite,
+                  atom::release_v, order_.uid, x.second)
+        .then([] {}, [](const caf::error&) {});
+}
+
+void source_state::search_failed(const std::string& why) {
+  found_ = source_position{};
+  missing_sink_ = why;
+  retry(why, 0);
+}
+
+/// Continues from the position that was found. Lanes and webhooks do not notice
+/// the search, unless another SOURCE has come further in the meantime.
+void source_state::use_position(const sink_place& sink) {
+  // An earlier SOURCE was still at work while its rows were read.
+  if (found_.has_gap() && !std::exchange(has_read_twice_, true))
+    return find_position();
+  auto found = std::exchange(found_, source_position{});
+  auto is_further = found.step() > position_.step();
+  auto was_stored = is_further && ends_first_payload(found);
+  auto begins = !has_position_ || (is_further && !was_stored);
+  if (!has_position_ || is_further)
+    position_ = std::move(found);
+  position_.move_to(sink, order_.generation);
+  // The changes in the batch refer to the old position, so pack it again.
+  if (!payloads_.empty() && !order_.channel.empty())
+    payloads_.front().batch = {};
+  if (was_stored) {
+    stored(0);
+    close_payload();
+  } else if (begins) {
+    end_lanes();
+    drop_lane_payloads();
+  }
+  auto go_on_sending = [this, begins] {
+    if (!std::exchange(missing_sink_, {}).empty() || begins) {
+      send_failures_ = 0;
+      report_soon();
+    }
+    must_find_ = has_read_twice_ = false;
+    has_position_ = true;
+    if (begins && !stop_due_ms_)
+      begin_lanes();
+    take_turn();
+  };
+  // The changes that go with the next events refer to this position.
+  if (has_position_ || position_.needs_whole())
+    keep_then(go_on_sending);
+  else
+    go_on_sending();
+}
+
+/// Whether this position shows that the unanswered batch was stored.
+bool source_state::ends_first_payload(const source_position& found) const {
+  if (payloads_.empty() || payloads_.front().batch.empty()
+      || found.step() != position_.step() + 1
+      || found.last_batch() != payloads_.front().hash)
+    return false;
+  auto expected = position_.marks();
+  update(expected, payloads_.front().marks);
+  return expected == found.marks();
+}
+
+// -- storing the position in the home shard -----------------------------------
+
+void source_state::keep_soon() {
+  if (keeping_ || keep_due_ms_) {
+    keep_again_ = true;
+  } else if (!is_claiming_ && position_.is_large()) {
+    keep_due_ms_ = now() + large_keep_pause_ms;
+    wake_at(*keep_due_ms_);
+  } else {
+    keep_position();
+  }
+}
+
+/// Calls `then` once the position is durable, however many tries that takes.
+void source_state::keep_then(std::function<void()> then) {
+  when_kept_ = std::move(then);
+  keep_position();
+}
+
+void source_state::keep_position() {
+  keeping_ = true;
+  keep_again_ = false;
+  keep_due_ms_.reset();
+  auto serial = ++keep_serial_;
+  auto write = position_.next_write(is_claiming_);
+  if (write.text.size() > limits::position_bytes_max)
+    return not_kept("it has more than "
+                    + std::to_string(limits::position_bytes_max >> 20)
+                    + " MiB");
+  cursor_commit row{write.is_whole ? order_.uid : changes_row(order_.uid),
+                    storage::no_channel, std::move(write.text),
+                    static_cast<bool>(when_kept_)};
+  // An answer of `unit_t` is an empty message, which a typed request's
+  // continuation refuses in CAF 0.17; the untyped one takes it.
+  self_
+    ->request(caf::actor_cast<caf::actor>(wiring_.home), caf::infinite,
+              atom::commit_v, std::move(row))
+    .then(
+      [this, serial, is_whole = write.is_whole, step = write.step] {
+        if (serial != keep_serial_)
+          return;
+        if (is_whole)
+          position_.stored(step);
+        kept();
+      },
+      [this, serial](const caf::error& why) {
+        if (serial == keep_serial_)
+          not_kept(from_caf(why).detail);
+      });
+}
+
+void source_state::kept() {
+  keeping_ = false;
+  if (std::exchange(keep_failures_, 0) > 0)
+    report_soon();
+  if (auto then = std::exchange(when_kept_, {}))
+    then();
+  else if (keep_again_)
+    keep_soon();
+}
+
+void source_state::not_kept(const std::string& why) {
+  keeping_ = false;
+  ++keep_failures_;
+  if (stop_due_ms_)
+    return quit();
+  keep_problem_ = "the position cannot be stored: " + why;
+  note_failure(keep_problem_);
+  keep_due_ms_ = now() + keep_pause_ms;
+  wake_at(*keep_due_ms_);
+}
+
+// -- sending ------------------------------------------------------------------
+
+void source_state::emit(size_t i, emit_events step) {
+  payload made;
+  made.lane = i;
+  made.events = std::move(step.events);
+  made.marks = std::move(step.marks);
+  if (!made.events.empty() && made.events.front().ticket) {
+    made.settler = lanes_[i].lane;
+    drop_repeats(made);
+  }
+  if (step.parallelism == 0)
+    return send(std::move(made));
+  lanes_[i].parallelism = step.parallelism;
+  deliver_independently(std::move(made));
+  resume(lanes_[i]);
+}
+
+void source_state::send(payload x) {
+  EVENTD_ASSERT(x.events.size() <= emitted_events_max);
+  payloads_.push_back(std::move(x));
+  if (!is_busy_)
+    take_turn();
+}
+
+/// Begins the next piece of work. Each one ends with `take_turn` or `retry`, so
+/// no two ever overlap.
+void source_state::take_turn() {
+  is_busy_ = true;
+  if (stop_due_ms_) {
+    // Only webhooks are finished. A lane will emit its events again.
+    drop_lane_payloads();
+    if (payloads_.empty() || must_find_ || send_failures_ > 0)
+      return finish();
+  }
+  if (payloads_.empty() && !must_find_) {
+    is_busy_ = false;
+    return;
+  }
+  // The last node of the cluster may have been upgraded since the start.
+  if (!is_claiming_ && wiring_.members.all_speak(claims_protocol))
+    must_find_ = true;
+  if (must_find_)
+    return find_position();
+  auto& x = payloads_.front();
+  if (x.batch.empty())
+    pack(x);
+  if (x.events.empty())
+    sent(!x.marks.empty());
+  else if (!order_.engine_log.empty() && !x.is_too_large)
+    append_whole();
+  else if (order_.channel.empty())
+    deliver(x);
+  else
+    append();
+}
+
+void source_state::pack(payload& x) {
+  if (x.lane && !x.settler)
+    std::erase_if(x.events, [&](const source_event& event) {
+      auto hash = hash_of_event(event);
+      auto is_done = position_.remembers(hash);
+      if (is_done)
+        x.done.push_back(hash);
+      return is_done;
+    });
+  if (x.events.empty())
+    return;
+  x.hash = hash_of_event(x.events.back());
+  auto position
+    = order_.channel.empty()
+        ? std::string{}
+        : order_.uid + " " + position_.changes_with(x.marks, x.hash);
+  x.batch = to_batch(x.events, order_.overrides, position);
+  x.open.resize(x.events.size());
+  std::iota(x.open.begin(), x.open.end(), size_t{0});
+}
+
+// -- to a channel -------------------------------------------------------------
+
+void source_state::append() {
+  auto appended = [this](const append_result& x) {
+    if (x.stored > 0)
+      position_.reach(x.first + x.stored);
+    stored(x.duplicates);
+    // The channel may have dropped the event that has the position.
+    sent(x.duplicates > 0);
+  };
+  auto failed = [this](const caf::error& error) {
+    auto why = from_caf(error);
+    // After any other error, only the channel knows whether it has the events.
+    must_find_ = why != ec::overloaded && why != ec::no_space;
+    if (!must_find_ || send_failures_ > 0)
+      return retry(why.detail, 0);
+    // Most likely the channel has moved, so retry at once without an error.
+    ++send_failures_;
+    take_turn();
+  };
+  const auto& batch = payloads_.front().batch;
+  if (is_claiming_)
+    self_
+      ->request(caf::actor_cast<source_sink_actor>(channel_), caf::infinite,
+                atom::append_v, order_.uid, token_, batch)
+      .then(appended, failed);
+  else
+    self_->request(channel_, caf::infinite, atom::append_v, batch)
+      .then(appended, failed);
+}
+
+// -- to a log in an engine ----------------------------------------------------
+
+/// Looks the log up each time, because it may have been replaced.
+void source_state::append_to_engine(
+  const event_batch& events,
+  const std::function<void(const result<append_result>&)>& then) {
+  auto failed = [then](const caf::error& why) { then(from_caf(why)); };
+  self_
+    ->request(wiring_.directory, caf::infinite, atom::lookup_v,
+              order_.namespace_name + "/" + order_.engine_log)
+    .then(
+      [this, events, then, failed](const channel_actor& found) {
+        self_->request(found, caf::infinite, atom::append_v, events)
+          .then([then](const append_result& x) { then(x); }, failed);
+      },
+      failed);
+}
+
+void source_state::append_whole() {
+  append_to_engine(payloads_.front().batch, [this](const auto& answer) {
+    auto& x = payloads_.front();
+    if (answer) {
+      stored(answer->duplicates);
+      refusals_ = 0;
+      sent(false);
+    } else if (is_refusal(answer.error().code)) {
+      x.is_too_large = true;
+      take_turn();
+    } else {
+      retry(answer.error().detail, 0);
+    }
+  });
+}
+
+// -- what the origin is told --------------------------------------------------
+
+/// Called when a log has taken the first payload.
+void source_state::stored(uint32_t duplicates) {
+  auto& x = payloads_.front();
+  events_ += x.events.size();
+  duplicates_ += duplicates;
+  if (!x.settler)
+    return;
+  for (const auto& event : x.events)
+    settle(x, event, true);
+  // The origin now removes them, and only their producer knows if that is
+  // right.
+  warn({duplicates, "the sink has dropped a message as a duplicate of an "
+                    "earlier one with the same id"});
+}
+
+void source_state::settle(payload& x, const source_event& event,
+                          bool has_arrived) {
+  if (!event.ticket)
+    x.done.push_back(hash_of_event(event));
+  else if (x.settler->settle(*event.ticket, has_arrived))
+    x.done.push_back(hash_of_receipt(hash_of_event(event), has_arrived));
+}
+
+void source_state::remember_unconfirmed(source_lane& lane, bool is_ending) {
+  std::vector<uint64_t> hashes;
+  for (const auto& x : lane.take_unconfirmed(is_ending))
+    hashes.push_back(hash_of_receipt(x.message.digest, x.has_arrived));
+  if (hashes.empty())
+    return;
+  position_.remember(hashes);
+  forget_due_ms_.reset();
+}
+
+/// Settles the events that come again although the source was done with them.
+/// Different messages can be alike in everything, so each hash counts once.
+void source_state::drop_repeats(payload& x) {
+  remember_unconfirmed(*x.settler, false);
+  if (!position_.remembers_any())
+    return;
+  forget_due_ms_ = forget_due_ms_.value_or(now() + repeat_wait_ms);
+  if (forget_due_ms_ < now())
+    position_.forget_all();
+  duplicates_ += std::erase_if(x.events, [&](const source_event& event) {
+    if (event.is_new)
+      return false;
+    auto hash = hash_of_event(event);
+    // Versions up to 0.3.0 remembered only ids.
+    auto has_arrived
+      = position_.forget_one(hash) || position_.forget_one(hash_of_id(event));
+    if (!has_arrived && !position_.forget_one(hash_of_receipt(hash, false)))
+      return false;
+    settle(x, event, has_arrived);
+    return true;
+  });
+  if (position_.needs_whole() && !must_find_)
+    keep_soon();
+  report_soon();
+}
+
+// -- all sinks ----------------------------------------------------------------
+
+/// Called when the sink has the events of the first payload. If nothing else
+/// has stored its marks, `must_keep` makes the source wait until they are
+/// durable.
+void source_state::sent(bool must_keep) {
+  const auto& x = payloads_.front();
+  auto is_step
+    = !x.marks.empty() || (!x.events.empty() && !order_.channel.empty());
+  if (is_step)
+    position_.advance(x.marks);
+  auto go_on_sending = [this] {
+    close_payload();
+    take_turn();
+  };
+  // A source whose position cannot be stored does not run ahead of it.
+  if (is_step && x.lane && (must_keep || keep_failures_ > 0))
+    return keep_then(go_on_sending);
+  if (is_step)
+    keep_soon();
+  go_on_sending();
+}
+
+/// Removes the first payload, and answers its webhook or resumes its lane.
+void source_state::close_payload() {
+  auto x = std::move(payloads_.front());
+  payloads_.pop_front();
+  position_.forget(x.done);
+  if (!x.events.empty()) {
+    send_failures_ = 0;
+    last_event_ms_ = wall_ms();
+  }
+  if (!x.lane) {
+    x.promise.deliver(std::move(x.answer));
+  } else if (auto& run = lanes_[*x.lane]; run.lane) {
+    resume(run);
+  }
+  report_soon();
+}
+
+void source_state::drop_lane_payloads() {
+  for (const auto& x : payloads_)
+    if (x.lane)
+      position_.remember(x.done);
+  std::erase_if(payloads_, [](const payload& x) { return x.lane.has_value(); });
+}
+
+/// Repeats the current work after a pause, because the sink is down or full.
+void source_state::retry(const std::string& why, int64_t least_ms) {
+  ++send_failures_;
+  if (stop_due_ms_)
+    return finish();
+  sink_problem_ = "the sink does not accept events: " + why;
+  // At a start, the channel often needs a moment longer than the source.
+  if (has_position_)
+    note_failure(sink_problem_);
+  else
+    report_soon();
+  auto own_ms
+    = follows_policy() && !must_find_ ? 0 : default_delay_ms(send_failures_);
+  send_due_ms_ = now() + std::max(own_ms, least_ms);
+  wake_at(*send_due_ms_);
+}
+
+// -- one event at a time ------------------------------------------------------
+
+void source_state::deliver(payload& x) {
+  auto most = x.is_too_large ? size_t{1} : limits::source_deliveries_max;
+  for (auto next = x.open.begin();
+       next != x.open.end() && x.in_flight < most;) {
+    auto i = *next;
+    // A failed event stays, or its retries would begin again each time.
+    if (const auto& ticket = x.events[i].ticket;
+        ticket && !x.failed.contains(i) && x.settler->is_taken_back(*ticket)) {
+      next = x.open.erase(next);
+      continue;
+    }
+    if (const auto& stream = x.events[i].stream) {
+      if (std::ranges::find(x.busy, *stream) != x.busy.end()) {
+        ++next;
+        continue;
+      }
+      x.busy.push_back(*stream);
+    }
+    next = x.open.erase(next);
+    ++x.in_flight;
+    attempt(x, i);
+  }
+  if (x.in_flight == 0)
+    end_delivery(x);
+}
+
+void source_state::attempt(payload& x, size_t i) {
+  delivery_request request;
+  request.event = x.batch.slice(i, i + 1);
+  if (auto found = x.failed.find(i); found != x.failed.end())
+    request.error = found->second.error;
+  if (x.is_too_large && !request.error)
+    return append_to_engine(request.event, [this, &x, i](const auto& y) {
+      delivered(x, i, outcome_of_append(y));
+    });
+  request.namespace_name = order_.namespace_name;
+  request.format = order_.delivery.policy.format;
+  if (const auto& to = order_.delivery.dead_letter; to && request.error) {
+    request.target = order_.dead_letter_uri;
+    request.ca = std::make_shared<const std::string>(to->ca_certs);
+    request.leg = delivery_leg::dead_letter;
+  } else {
+    request.target = order_.sink_uri;
+    request.ca = order_.ca;
+    // The source ignores the body of the answer.
+    request.leg = delivery_leg::reply;
+    for (const auto& header : request.event[0].headers())
+      request.headers.emplace_back(header.name, header.value);
+  }
+  const auto& receiver = wiring_.router.route(request);
+  request.timeout_ms
+    = wiring_.router.timeout_ms_for(order_.delivery.policy, request.to);
+  self_->request(receiver, caf::infinite, atom::deliver_v, request)
+    .then([this, &x, i](const delivery_outcome& y) { delivered(x, i, y); },
+          [this, &x, i](const caf::error& why) {
+            // A member that joins should not wait for a backoff, and a Service
+            // that is starting or busy has not failed.
+            if (group_target_of(order_.sink_uri) || why == ec::no_responders)
+              failures_of(x) = 0;
+            delivery_outcome none;
+            none.error = from_caf(why).detail;
+            delivered(x, i, none, false);
+          });
+}
+
+void source_state::delivered(payload& x, size_t i,
+                             const delivery_outcome& outcome, bool was_sent) {
+  --x.in_flight;
+  const auto& stream = x.events[i].stream;
+  if (stream)
+    std::erase(x.busy, *stream);
+  if (classify(outcome.status) == verdict::delivered) {
+    auto failed = x.failed.find(i);
+    ++(failed != x.failed.end() && failed->second.error ? dead_letters_
+                                                        : events_);
+    refusals_ = 0;
+    settle(x, x.events[i], true);
+    // Such a payload takes long, so its failures must not add up.
+    if (stream || x.settler || follows_policy()) {
+      send_failures_ = 0;
+      report_soon();
+    }
+  } else {
+    not_delivered(x, i, outcome, was_sent);
+  }
+  // After a failure the others would most likely fail, too.
+  if (!x.again.empty() || (stop_due_ms_ && x.lane)) {
+    x.again.insert(x.again.end(), x.open.begin(), x.open.end());
+    x.open.clear();
+  }
+  deliver(x);
+}
+
+/// Whether `spec.delivery` decides about retries. A log is retried forever.
+bool source_state::follows_policy() const {
+  return order_.delivery.any && order_.channel.empty()
+         && order_.engine_log.empty();
+}
+
+void source_state::not_delivered(payload& x, size_t i,
+                                 const delivery_outcome& outcome,
+                                 bool was_sent) {
+  auto& event = x.failed[i];
+  auto has_sink = !order_.dead_letter_uri.empty();
+  auto move = last_resort(has_sink);
+  if (!was_sent) // This node is busy, which must not use up the retries.
+    move = {next_move::kind::retry, default_delay_ms(failures_of(x) + 1)};
+  else if (event.error || follows_policy())
+    move = after_failure(
+      order_.delivery.policy, has_sink,
+      {event.error ? delivery_leg::dead_letter : delivery_leg::subscriber,
+       ++event.attempts, outcome.status, outcome.retry_after_ms});
+  else if (classify(outcome.status) == verdict::retriable)
+    move = {next_move::kind::retry,
+            asked_pause_ms({}, outcome.status, outcome.retry_after_ms)};
+  switch (move.what) {
+  case next_move::kind::retry:
+    x.again.push_back(i);
+    x.why = event.error ? "its dead letter sink fails, too: " + outcome.error
+                        : outcome.error;
+    x.pause_ms = std::max(x.pause_ms, move.delay_ms);
+    break;
+  case next_move::kind::dead_letter:
+    event = {0, make_error_extensions(order_.sink_uri, outcome)};
+    x.open.push_front(i);
+    note_failure("an event goes to the dead letter sink: " + outcome.error);
+    break;
+  case next_move::kind::give_up:
+    // Otherwise it would block all later events.
+    ++refused_;
+    ++refusals_;
+    settle(x, x.events[i], false);
+    sink_problem_ = "the sink refused an event: " + outcome.error;
+    note_failure(sink_problem_);
+    if (x.is_too_large) // A webhook must not hear that it is stored.
+      x.answer = {outcome.status, sink_problem_, {}};
+  }
+}
+
+void source_state::end_delivery(payload& x) {
+  std::ranges::sort(x.again);
+  x.open.assign(x.again.begin(), x.again.end());
+  x.again.clear();
+  if (x.is_independent)
+    end_independent(x);
+  else if (x.open.empty())
+    sent(false);
+  else
+    retry(x.why, std::exchange(x.pause_ms, 0));
+}
+
+uint32_t& source_state::failures_of(payload& x) {
+  return x.is_independent ? x.failures : send_failures_;
+}
+
+// -- independent events -------------------------------------------------------
+
+void source_state::deliver_independently(payload all) {
+  for (auto& event : all.events) {
+    // The source may still be working on it for a lane that has failed.
+    auto begun = std::ranges::find_if(independent_, [&](const payload& x) {
+      return !event.is_new && x.settler != all.settler
+             && x.events[0].digest == event.digest;
+    });
+    if (begun != independent_.end()) {
+      begun->settler = all.settler;
+      begun->events[0].ticket = event.ticket;
+      continue;
+    }
+    auto& x = independent_.emplace_back();
+    x.is_independent = true;
+    x.lane = all.lane;
+    x.settler = all.settler;
+    x.events.push_back(std::move(event));
+    pack(x);
+    deliver(x);
+  }
+}
+
+void source_state::retry_independent() {
+  for (auto& x : independent_) {
+    if (x.due_ms && *x.due_ms > now())
+      wake_at(*x.due_ms);
+    else if (std::exchange(x.due_ms, {}))
+      deliver(x);
+  }
+}
+
+void source_state::end_independent(payload& x) {
+  if (x.open.empty()) {
+    remember_unconfirmed(*x.settler, false);
+    independent_.remove_if([&x](const payload& y) { return &x == &y; });
+    send_failures_ = 0;
+    last_event_ms_ = wall_ms();
+    report_soon();
+  } else {
+    send_failures_ = std::max(send_failures_, ++x.failures);
+    sink_problem_ = "the sink does not accept events: " + x.why;
+    note_failure(sink_problem_);
+    auto own_ms = follows_policy() ? 0 : default_delay_ms(x.failures);
+    x.due_ms = now() + std::max(own_ms, std::exchange(x.pause_ms, 0));
+    wake_at(*x.due_ms);
+  }
+  if (is_finishing_)
+    finish();
+}
+
+// -- the status and the log ---------------------------------------------------
+
+void source_state::log(const std::string& sentence) const {
+  if (wiring_.warn)
+    wiring_.warn(order_.kind + " " + order_.namespace_name + "/" + order_.name
+                 + ": " + sentence);
+}
+
+void source_state::log_rarely(const std::string& sentence) {
+  if (now() >= log_due_ms_) {
+    log_due_ms_ = now() + warning_log_pause_ms;
+    log(sentence);
+  }
+}
+
+void source_state::warn(lane_warnings what) {
+  if (what.count == 0)
+    return;
+  warnings_ += what.count;
+  failures_ += what.count;
+  log_rarely(what.newest);
+  last_error_ = std::move(what.newest);
+  last_error_ms_ = wall_ms();
+  report_soon();
+}
+
+void source_state::note_failure(std::string sentence) {
+  ++failures_;
+  if (send_failures_ >= sink_failures_max || refusals_ > 0)
+    log_rarely(sink_problem_);
+  last_error_ = std::move(sentence);
+  last_error_ms_ = wall_ms();
+  report_soon();
+}
+
+void source_state::report_soon() {
+  if (!wiring_.watcher || stop_due_ms_)
+    return;
+  has_news_ = true;
+  if (now() < report_due_ms_) {
+    wake_at(report_due_ms_);
+    return;
+  }
+  has_news_ = false;
+  auto report = standing();
+  report_due_ms_
+    = now()
+      + (report.standing == source_standing::starting ? starting_report_pause_ms
+                                                      : report_pause_ms);
+  self_->send(wiring_.watcher, atom::report_v, readable(std::move(report)));
+}
+
+source_report source_state::standing() const {
+  source_report made;
+  made.uid = order_.uid;
+  made.name = order_.namespace_name + "/" + order_.name;
+  made.kind = order_.kind;
+  made.events = events_;
+  made.failures = failures_;
+  if (has_position_)
+    made.standing = source_standing::running;
+  for (const auto& x : lanes_) {
+    if (!x.works && x.problem.message.empty() && has_position_)
+      made.standing = source_standing::starting;
+    if (x.problem.message.empty())
+      continue;
+    made.standing
+      = x.problem.is_final ? source_standing::broken : source_standing::failing;
+    made.reason = x.problem.reason;
+    made.message = x.problem.message;
+    break;
+  }
+  for (const auto& x : lanes_) {
+    auto why = x.lane ? x.lane->obstacle() : std::string{};
+    if (why.empty() || !made.message.empty())
+      continue;
+    made.standing = source_standing::failing;
+    made.reason = "Unreadable";
+    made.message = std::move(why);
+  }
+  auto fails = [&made](const char* reason, const std::string& message) {
+    made.standing = source_standing::failing;
+    made.reason = reason;
+    made.message = message;
+  };
+  if (!missing_sink_.empty())
+    fails("SinkNotReady", missing_sink_);
+  else if (send_failures_ >= sink_failures_max)
+    fails("SinkFailed", sink_problem_);
+  else if (keep_failures_ >= sink_failures_max)
+    fails("PositionNotStored", keep_problem_);
+  else if (refusals_ >= sink_failures_max)
+    fails("SinkRefuses", sink_problem_);
+  made.status = order_.plan->status;
+  made.status["observedGeneration"] = order_.generation;
+  if (!order_.dead_letter_uri.empty())
+    made.status["deadLetterSinkUri"] = order_.dead_letter_uri;
+  json::array attributes;
+  for (const auto& [type, source] : order_.plan->attributes)
+    attributes.push_back(json::object{{"type", type}, {"source", source}});
+  if (!attributes.empty())
+    made.status["ceAttributes"] = std::move(attributes);
+  made.figures = figures();
+  return made;
+}
+
+json::object source_state::figures() const {
+  json::object made;
+  made["events"] = events_;
+  if (refused_ > 0)
+    made["refused"] = refused_;
+  if (dead_letters_ > 0)
+    made["deadLettered"] = dead_letters_;
+  if (duplicates_ > 0)
+    made["duplicates"] = duplicates_;
+  if (warnings_ > 0)
+    made["warnings"] = warnings_;
+  if (last_event_ms_ > 0)
+    made["lastEvent"] = format_time(last_event_ms_);
+  if (!last_error_.empty()) {
+    made["lastError"] = last_error_;
+    made["lastErrorTime"] = format_time(last_error_ms_);
+  }
+  json::object position;
+  for (const auto& [key, value] : position_.marks()) {
+    if (position.size() == shown_marks_max)
+      break;
+    position[key.empty() ? "reached" : key]
+      = value.size() <= shown_mark_bytes_max
+          ? value
+          : value.substr(0, shown_mark_bytes_max) + "...";
+  }
+  if (!position.empty())
+    made["position"] = std::move(position);
+  std::string output;
+  for (const auto& x : lanes_)
+    if (x.lane)
+      output += x.lane->note();
+  if (!output.empty())
+    made["output"] = output;
+  return made;
 }
 
 source_actor::behavior_type source(source_state::pointer self,

@@ -161,7 +161,7 @@ private:
     std::optional<int64_t> due_ms; ///< When it is retried.
   };
 
-  // -- its position: source_place.cpp
+  // -- its position
   void find_position();
   void read_row(const replica_actor& shard, const std::string& row,
                 std::function<void(const std::string&)> then);
@@ -194,7 +194,7 @@ private:
   void fail(size_t i, give_up why);
   void begin_again(size_t i);
 
-  // -- sending: source_send.cpp
+  // -- sending
   void send(payload x);
   void take_turn();
   void pack(payload& x);
@@ -213,7 +213,7 @@ private:
   bool follows_policy() const;
   void retry(const std::string& why, int64_t least_ms);
 
-  // -- sending one by one: source_deliver.cpp
+  // -- sending one by one
   void deliver(payload& x);
   void deliver_independently(payload all);
   void retry_independent();
@@ -226,7 +226,7 @@ private:
   void end_independent(payload& x);
   uint32_t& failures_of(payload& x);
 
-  // -- its status: source_reports.cpp
+  // -- its status
   void log(const std::string& sentence) const;
   void warn(lane_warnings what);
   void log_rarely(const std::string& sentence);
