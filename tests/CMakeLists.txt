@@ -119,7 +119,7 @@ function(eventd_of_version name ahead dropped)
     EVENTD_PROTOCOL_VERSIONS_AHEAD=${ahead}
     EVENTD_PROTOCOL_VERSIONS_DROPPED=${dropped})
 endfunction()
-eventd_of_version(eventd_before -4 0)
+eventd_of_version(eventd_before -5 0)
 eventd_of_version(eventd_next 1 0)
 eventd_of_version(eventd_next_only 1 5)
 

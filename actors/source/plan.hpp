@@ -53,6 +53,7 @@ struct source_event {
 
 /// The position of a source, as a few short named values that the source
 /// chooses. SOURCE stores them together with the events that they describe.
+/// No name may begin with a zero byte.
 using source_marks = std::map<std::string, std::string, std::less<>>;
 
 /// Returns the value of a mark, or an empty text if there is no such mark.
@@ -69,7 +70,8 @@ struct sleep_until {
   int64_t at_ms = 0;
 };
 
-/// Sends events to the sink. SOURCE calls `next` again when the sink has all.
+/// Sends events to the sink. SOURCE calls `next` again when the sink has all,
+/// or when it has set the others aside.
 struct emit_events {
   std::vector<source_event> events; ///< At most `emitted_events_max`.
   /// The marks that change with these events. An empty value removes a mark.
@@ -124,9 +126,9 @@ public:
   virtual bool recover(const failure&, int64_t /*now_ms*/) { return false; }
 
   /// Called as soon as the sink or its dead letter sink has an event with this
-  /// ticket, or SOURCE has given it up. Returns true if the lane tells its
-  /// origin only after the whole step. A source that stops before that then
-  /// recognises the event when it comes again.
+  /// ticket, or SOURCE has stored it or given it up. Returns true if the lane
+  /// tells its origin only after the whole step. A source that stops before
+  /// that then recognises the event when it comes again.
   virtual bool settle(uint64_t /*ticket*/, bool /*has_arrived*/) {
     return true;
   }
@@ -134,6 +136,14 @@ public:
   /// Whether the origin no longer waits for this event, and will send it again.
   /// SOURCE then drops it unsettled, unless it has begun to deliver it.
   virtual bool is_taken_back(uint64_t /*ticket*/) const { return false; }
+
+  /// Whether the lane can go on without settling an event, because its origin
+  /// then sends that one again. Otherwise SOURCE stores an event that is stuck.
+  virtual bool can_leave() const { return false; }
+
+  /// Called instead of `settle`, if `can_leave`. The lane must take the event
+  /// out of the marks that it has emitted with it.
+  virtual void leave(uint64_t /*ticket*/, source_marks& /*emitted*/) {}
 
   /// Returns the settled events of which the lane has failed to tell its
   /// origin. When they come again, SOURCE settles them without a delivery.

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <numeric>
 #include <type_traits>
 #include <utility>
 
@@ -15,12 +14,12 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/channel/source_claims.hpp"
+#include "actors/kind/status.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
-#include "actors/protocol/group_target.hpp"
 #include "actors/protocol/http_status.hpp"
 #include "actors/source/event_text.hpp"
-#include "actors/subscription/dead_letter.hpp"
+#include "actors/source/source_outbox.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/backoff.hpp"
@@ -100,6 +99,19 @@ constexpr size_t shown_mark_bytes_max = 512;
 /// Anybody can cause a warning with a bad request, so few of them are logged.
 constexpr int64_t warning_log_pause_ms = 60'000;
 
+/// Returns those figures of a subscription that a source has, too.
+json::object backlog_figures(const subscription_status& status) {
+  json::object all;
+  add_figures(all, status);
+  json::object figures;
+  for (const auto* name : {"delivery", "pending", "retrying", "oldestWaiting"})
+    if (const auto* value = object_at(all, "eventd").if_contains(name))
+      figures[name] = *value;
+  if (auto* oldest = figures.if_contains("oldestWaiting"))
+    oldest->get_object().erase("offset");
+  return figures;
+}
+
 } // namespace
 
 void source_state::init(pointer self, source_wiring wiring,
@@ -129,22 +141,23 @@ void source_state::stop() {
   if (!is_busy_ || send_due_ms_ || (keep_due_ms_ && when_kept_))
     return finish();
   // A change of leader may not wait for a slow sink, so store the progress now.
-  if (!payloads_.empty() && payloads_.front().lane
-      && payloads_.front().in_flight > 0) {
+  if (is_delivering_ && payloads_.front().lane
+      && outbox_->window().in_flight() > 0) {
     position_.remember(payloads_.front().done);
     if (const auto& lane = payloads_.front().settler)
       remember_unconfirmed(*lane, true);
     keep_then([] {});
   }
+  pump();
 }
 
-/// Stores the position and quits. Only independent events may be on their way.
+/// Waits for the open attempts, stores the position, and quits.
 void source_state::finish() {
   is_busy_ = is_finishing_ = true;
-  std::erase_if(independent_,
-                [](const payload& x) { return x.in_flight == 0; });
-  if (!independent_.empty())
+  if (outbox_ && outbox_->window().in_flight() > 0)
     return;
+  outbox_.reset();
+  is_delivering_ = false;
   end_lanes();
   drop_lane_payloads();
   if (has_unkept_position())
@@ -185,6 +198,7 @@ void source_state::quit() {
 
 void source_state::begin_lanes() {
   auto fresh = order_.plan->begin(position_.marks(), wall_ms());
+  resume_stored_events(fresh);
   lanes_.clear();
   for (size_t i = 0; i < fresh.size(); ++i) {
     auto& x = lanes_.emplace_back();
@@ -196,6 +210,22 @@ void source_state::begin_lanes() {
   for (size_t i = 0; i < lanes_.size(); ++i)
     go_on(i);
   report_soon();
+}
+
+/// Goes on with the events that an earlier SOURCE has set aside.
+void source_state::resume_stored_events(source_lanes& lanes) {
+  outbox_.reset();
+  auto events = stored_events(position_.aside());
+  warn({position_.aside().size() - events.size(),
+        "an event in the position cannot be read"});
+  if (events.empty())
+    return;
+  if (!log_name().empty())
+    return lanes.push_back(lane_of(std::move(events)));
+  for (auto& event : events)
+    outbox().add(std::move(event), now());
+  watch_backlog();
+  pump();
 }
 
 void source_state::end_lanes() {
@@ -324,7 +354,7 @@ void source_state::fail(size_t i, give_up why) {
 void source_state::begin_again(size_t i) {
   auto& x = lanes_[i];
   // A lane without room would only use up the attempts that its origin allows.
-  if (x.parallelism > 0 && independent_.size() >= x.parallelism) {
+  if (x.parallelism > 0 && outbox_ && outbox_->size() >= x.parallelism) {
     x.due_ms = now() + first_pause_ms;
     return;
   }
@@ -361,6 +391,7 @@ caf::result<hook_answer> source_state::hook(const hook_request& request) {
     return to_caf(failure{ec::overloaded, why});
   }
   payload made;
+  made.since_ms = wall_ms();
   made.promise = self_->make_response_promise<hook_answer>();
   made.events = std::exchange(answer.events, {});
   made.marks = std::exchange(answer.marks, {});
@@ -408,7 +439,9 @@ void source_state::tick() {
   }
   if (keep_due_ms_ && *keep_due_ms_ <= time)
     keep_position();
-  retry_independent();
+  pump();
+  if (backlog_due_ms_ && *backlog_due_ms_ <= time)
+    check_backlog();
   for (size_t i = 0; i < lanes_.size(); ++i)
     if (lanes_[i].due_ms && *lanes_[i].due_ms <= time) {
       if (lanes_[i].sleeps_until_ms > wall_ms())
@@ -427,6 +460,7 @@ void source_state::tick() {
   };
   also(keep_due_ms_);
   also(send_due_ms_);
+  also(backlog_due_ms_);
   for (auto& x : lanes_) {
     clear_problem(x);
     also(x.due_ms);
@@ -585,7 +619,7 @@ void source_state::release_claims() {
 void source_state::search_failed(const std::string& why) {
   found_ = source_position{};
   missing_sink_ = why;
-  retry(why, 0);
+  retry(why);
 }
 
 /// Continues from the position that was found. Lanes and webhooks do not notice
@@ -695,10 +729,11 @@ void source_state::kept() {
   keeping_ = false;
   if (std::exchange(keep_failures_, 0) > 0)
     report_soon();
-  if (auto then = std::exchange(when_kept_, {}))
-    then();
-  else if (keep_again_)
+  auto then = std::exchange(when_kept_, {});
+  if (keep_again_)
     keep_soon();
+  if (then)
+    then();
 }
 
 void source_state::not_kept(const std::string& why) {
@@ -717,21 +752,28 @@ void source_state::not_kept(const std::string& why) {
 void source_state::emit(size_t i, emit_events step) {
   payload made;
   made.lane = i;
+  made.since_ms = wall_ms();
   made.events = std::move(step.events);
   made.marks = std::move(step.marks);
   if (!made.events.empty() && made.events.front().ticket) {
     made.settler = lanes_[i].lane;
     drop_repeats(made);
+    if (step.parallelism > 0 || made.settler->can_leave())
+      drop_begun(made);
   }
   if (step.parallelism == 0)
     return send(std::move(made));
   lanes_[i].parallelism = step.parallelism;
-  deliver_independently(std::move(made));
+  pack(made);
+  watch_backlog();
+  deliver(made, false);
   resume(lanes_[i]);
 }
 
 void source_state::send(payload x) {
   EVENTD_ASSERT(x.events.size() <= emitted_events_max);
+  if (!x.events.empty())
+    watch_backlog();
   payloads_.push_back(std::move(x));
   if (!is_busy_)
     take_turn();
@@ -764,7 +806,7 @@ void source_state::take_turn() {
   else if (!order_.engine_log.empty() && !x.is_too_large)
     append_whole();
   else if (order_.channel.empty())
-    deliver(x);
+    deliver(x, true);
   else
     append();
 }
@@ -786,8 +828,6 @@ void source_state::pack(payload& x) {
         ? std::string{}
         : order_.uid + " " + position_.changes_with(x.marks, x.hash);
   x.batch = to_batch(x.events, order_.overrides, position);
-  x.open.resize(x.events.size());
-  std::iota(x.open.begin(), x.open.end(), size_t{0});
 }
 
 // -- to a channel -------------------------------------------------------------
@@ -805,7 +845,7 @@ void source_state::append() {
     // After any other error, only the channel knows whether it has the events.
     must_find_ = why != ec::overloaded && why != ec::no_space;
     if (!must_find_ || send_failures_ > 0)
-      return retry(why.detail, 0);
+      return retry(why.detail);
     // Most likely the channel has moved, so retry at once without an error.
     ++send_failures_;
     take_turn();
@@ -848,9 +888,10 @@ void source_state::append_whole() {
       sent(false);
     } else if (is_refusal(answer.error().code)) {
       x.is_too_large = true;
+      send_failures_ = 0;
       take_turn();
     } else {
-      retry(answer.error().detail, 0);
+      retry(answer.error().detail);
     }
   });
 }
@@ -865,19 +906,19 @@ void source_state::stored(uint32_t duplicates) {
   if (!x.settler)
     return;
   for (const auto& event : x.events)
-    settle(x, event, true);
+    settle(x, hash_of_event(event), event.ticket, true);
   // The origin now removes them, and only their producer knows if that is
   // right.
   warn({duplicates, "the sink has dropped a message as a duplicate of an "
                     "earlier one with the same id"});
 }
 
-void source_state::settle(payload& x, const source_event& event,
-                          bool has_arrived) {
-  if (!event.ticket)
-    x.done.push_back(hash_of_event(event));
-  else if (x.settler->settle(*event.ticket, has_arrived))
-    x.done.push_back(hash_of_receipt(hash_of_event(event), has_arrived));
+void source_state::settle(payload& x, uint64_t hash,
+                          std::optional<uint64_t> ticket, bool has_arrived) {
+  if (!ticket)
+    x.done.push_back(hash);
+  else if (x.settler->settle(*ticket, has_arrived))
+    x.done.push_back(hash_of_receipt(hash, has_arrived));
 }
 
 void source_state::remember_unconfirmed(source_lane& lane, bool is_ending) {
@@ -908,7 +949,7 @@ void source_state::drop_repeats(payload& x) {
       = position_.forget_one(hash) || position_.forget_one(hash_of_id(event));
     if (!has_arrived && !position_.forget_one(hash_of_receipt(hash, false)))
       return false;
-    settle(x, event, has_arrived);
+    settle(x, hash, event.ticket, has_arrived);
     return true;
   });
   if (position_.needs_whole() && !must_find_)
@@ -963,8 +1004,8 @@ void source_state::drop_lane_payloads() {
   std::erase_if(payloads_, [](const payload& x) { return x.lane.has_value(); });
 }
 
-/// Repeats the current work after a pause, because the sink is down or full.
-void source_state::retry(const std::string& why, int64_t least_ms) {
+/// Repeats an append, or the search for the position, after a pause.
+void source_state::retry(const std::string& why) {
   ++send_failures_;
   if (stop_due_ms_)
     return finish();
@@ -974,55 +1015,107 @@ void source_state::retry(const std::string& why, int64_t least_ms) {
     note_failure(sink_problem_);
   else
     report_soon();
-  auto own_ms
-    = follows_policy() && !must_find_ ? 0 : default_delay_ms(send_failures_);
-  send_due_ms_ = now() + std::max(own_ms, least_ms);
+  send_due_ms_ = now() + default_delay_ms(send_failures_);
   wake_at(*send_due_ms_);
 }
 
 // -- one event at a time ------------------------------------------------------
 
-void source_state::deliver(payload& x) {
-  auto most = x.is_too_large ? size_t{1} : limits::source_deliveries_max;
-  for (auto next = x.open.begin();
-       next != x.open.end() && x.in_flight < most;) {
-    auto i = *next;
-    // A failed event stays, or its retries would begin again each time.
-    if (const auto& ticket = x.events[i].ticket;
-        ticket && !x.failed.contains(i) && x.settler->is_taken_back(*ticket)) {
-      next = x.open.erase(next);
-      continue;
-    }
-    if (const auto& stream = x.events[i].stream) {
-      if (std::ranges::find(x.busy, *stream) != x.busy.end()) {
-        ++next;
-        continue;
-      }
-      x.busy.push_back(*stream);
-    }
-    next = x.open.erase(next);
-    ++x.in_flight;
-    attempt(x, i);
-  }
-  if (x.in_flight == 0)
-    end_delivery(x);
+/// Returns an empty text unless the sink is a log.
+const std::string& source_state::log_name() const {
+  return order_.channel.empty() ? order_.engine_log : order_.channel;
 }
 
-void source_state::attempt(payload& x, size_t i) {
+source_outbox& source_state::outbox() {
+  if (!outbox_) {
+    delivery_policy forever;
+    forever.retry = UINT32_MAX;
+    outbox_ = std::make_shared<source_outbox>(
+      order_.sink_uri, order_.dead_letter_uri,
+      log_name().empty() ? order_.delivery.policy : forever);
+  }
+  return *outbox_;
+}
+
+/// Drops the events that come again while the source still works on them.
+void source_state::drop_begun(payload& x) {
+  if (!outbox_)
+    return;
+  std::erase_if(x.events, [&](const source_event& event) {
+    auto* begun = event.is_new ? nullptr
+                               : outbox_->find_begun(hash_of_event(event),
+                                                     x.settler.get());
+    if (!begun)
+      return false;
+    if (begun->held_by == outgoing_event::holder::origin) {
+      x.settler->leave(*event.ticket, x.marks);
+    } else {
+      begun->settler = x.settler;
+      begun->ticket = event.ticket;
+    }
+    return true;
+  });
+}
+
+/// Moves the events to the outbox.
+/// @param is_batch `x` is the first payload, and the others wait for it
+void source_state::deliver(payload& x, bool is_batch) {
+  using holder = outgoing_event::holder;
+  for (size_t i = 0; i < x.events.size(); ++i) {
+    const auto& event = x.events[i];
+    auto stream = is_batch ? event.stream : std::nullopt;
+    if (x.is_too_large) // A log gets all events in their order.
+      stream = 0;
+    outbox().add({x.batch.slice(i, i + 1), x.since_ms,
+                  is_batch ? holder::batch : holder::lane, hash_of_event(event),
+                  stream, event.ticket, x.settler},
+                 now());
+  }
+  x.events.clear();
+  is_delivering_ = is_delivering_ || is_batch;
+  pump();
+}
+
+/// Makes the attempts that are due, and ends the batch if it can.
+void source_state::pump() {
+  if (!outbox_)
+    return;
+  if (is_finishing_)
+    return finish();
+  // A source that stops works only for webhooks.
+  if (!stop_due_ms_ || (is_delivering_ && !payloads_.front().lane)) {
+    auto step = outbox_->next(now());
+    for (; step.what == delivery_step::kind::send; step = outbox_->next(now()))
+      attempt(step);
+    if (step.what == delivery_step::kind::wait)
+      wake_at(step.until_ms);
+  }
+  if (!is_delivering_)
+    return;
+  if (!outbox_->has_batch()) {
+    is_delivering_ = false;
+    sent(false);
+  } else if (stop_due_ms_) {
+    if (outbox_->window().in_flight() == 0)
+      finish();
+  } else if (outbox_->is_stuck(now()) && may_set_aside()) {
+    set_aside();
+  } else if (now() < outbox_->grace_end_ms()) {
+    wake_at(outbox_->grace_end_ms());
+  }
+}
+
+delivery_request source_state::request_for(const delivery_step& step) const {
   delivery_request request;
-  request.event = x.batch.slice(i, i + 1);
-  if (auto found = x.failed.find(i); found != x.failed.end())
-    request.error = found->second.error;
-  if (x.is_too_large && !request.error)
-    return append_to_engine(request.event, [this, &x, i](const auto& y) {
-      delivered(x, i, outcome_of_append(y));
-    });
+  request.event = outbox_->record_of(step);
   request.namespace_name = order_.namespace_name;
   request.format = order_.delivery.policy.format;
-  if (const auto& to = order_.delivery.dead_letter; to && request.error) {
+  if (step.leg == delivery_leg::dead_letter) {
     request.target = order_.dead_letter_uri;
-    request.ca = std::make_shared<const std::string>(to->ca_certs);
-    request.leg = delivery_leg::dead_letter;
+    if (const auto& to = order_.delivery.dead_letter)
+      request.ca = std::make_shared<const std::string>(to->ca_certs);
+    request.leg = step.leg;
+    request.error = outbox_->window().at(step).error;
   } else {
     request.target = order_.sink_uri;
     request.ca = order_.ca;
@@ -1031,162 +1124,113 @@ void source_state::attempt(payload& x, size_t i) {
     for (const auto& header : request.event[0].headers())
       request.headers.emplace_back(header.name, header.value);
   }
+  return request;
+}
+
+void source_state::attempt(const delivery_step& step) {
+  // A source that finds a newer position begins again with another outbox.
+  std::weak_ptr<source_outbox> own = outbox_;
+  auto answered = [this, own, step](const delivery_outcome& outcome) {
+    if (own.expired())
+      return;
+    on_outcome(step, outcome);
+    pump();
+  };
+  if (!order_.engine_log.empty() && step.leg != delivery_leg::dead_letter)
+    return append_to_engine(
+      outbox_->record_of(step),
+      [answered](const auto& x) { answered(outcome_of_append(x)); });
+  auto request = request_for(step);
   const auto& receiver = wiring_.router.route(request);
   request.timeout_ms
     = wiring_.router.timeout_ms_for(order_.delivery.policy, request.to);
-  self_->request(receiver, caf::infinite, atom::deliver_v, request)
-    .then([this, &x, i](const delivery_outcome& y) { delivered(x, i, y); },
-          [this, &x, i](const caf::error& why) {
-            // A member that joins should not wait for a backoff, and a Service
-            // that is starting or busy has not failed.
-            if (group_target_of(order_.sink_uri) || why == ec::no_responders)
-              failures_of(x) = 0;
-            delivery_outcome none;
-            none.error = from_caf(why).detail;
-            delivered(x, i, none, false);
-          });
+  self_->request(receiver, caf::infinite, atom::deliver_v, std::move(request))
+    .then(answered, [this, own, step](const caf::error& error) {
+      if (own.expired())
+        return;
+      auto why = from_caf(error);
+      outbox_->on_obstacle(step, why, now());
+      note_failed_attempt(step, why.detail);
+      pump();
+    });
 }
 
-void source_state::delivered(payload& x, size_t i,
-                             const delivery_outcome& outcome, bool was_sent) {
-  --x.in_flight;
-  const auto& stream = x.events[i].stream;
-  if (stream)
-    std::erase(x.busy, *stream);
-  if (classify(outcome.status) == verdict::delivered) {
-    auto failed = x.failed.find(i);
-    ++(failed != x.failed.end() && failed->second.error ? dead_letters_
-                                                        : events_);
-    refusals_ = 0;
-    settle(x, x.events[i], true);
-    // Such a payload takes long, so its failures must not add up.
-    if (stream || x.settler || follows_policy()) {
-      send_failures_ = 0;
-      report_soon();
-    }
-  } else {
-    not_delivered(x, i, outcome, was_sent);
+void source_state::on_outcome(const delivery_step& step,
+                              const delivery_outcome& outcome) {
+  auto [fate, event] = outbox_->on_outcome(step, outcome, now());
+  if (fate == event_fate::goes_on) {
+    if (outbox_->window().at(step).leg == step.leg)
+      return note_failed_attempt(step, outcome.error);
+    return note_failure("an event goes to the dead letter sink: "
+                        + outcome.error);
   }
-  // After a failure the others would most likely fail, too.
-  if (!x.again.empty() || (stop_due_ms_ && x.lane)) {
-    x.again.insert(x.again.end(), x.open.begin(), x.open.end());
-    x.open.clear();
-  }
-  deliver(x);
-}
-
-/// Whether `spec.delivery` decides about retries. A log is retried forever.
-bool source_state::follows_policy() const {
-  return order_.delivery.any && order_.channel.empty()
-         && order_.engine_log.empty();
-}
-
-void source_state::not_delivered(payload& x, size_t i,
-                                 const delivery_outcome& outcome,
-                                 bool was_sent) {
-  auto& event = x.failed[i];
-  auto has_sink = !order_.dead_letter_uri.empty();
-  auto move = last_resort(has_sink);
-  if (!was_sent) // This node is busy, which must not use up the retries.
-    move = {next_move::kind::retry, default_delay_ms(failures_of(x) + 1)};
-  else if (event.error || follows_policy())
-    move = after_failure(
-      order_.delivery.policy, has_sink,
-      {event.error ? delivery_leg::dead_letter : delivery_leg::subscriber,
-       ++event.attempts, outcome.status, outcome.retry_after_ms});
-  else if (classify(outcome.status) == verdict::retriable)
-    move = {next_move::kind::retry,
-            asked_pause_ms({}, outcome.status, outcome.retry_after_ms)};
-  switch (move.what) {
-  case next_move::kind::retry:
-    x.again.push_back(i);
-    x.why = event.error ? "its dead letter sink fails, too: " + outcome.error
-                        : outcome.error;
-    x.pause_ms = std::max(x.pause_ms, move.delay_ms);
-    break;
-  case next_move::kind::dead_letter:
-    event = {0, make_error_extensions(order_.sink_uri, outcome)};
-    x.open.push_front(i);
-    note_failure("an event goes to the dead letter sink: " + outcome.error);
-    break;
-  case next_move::kind::give_up:
-    // Otherwise it would block all later events.
+  last_event_ms_ = wall_ms();
+  if (fate == event_fate::given_up) {
     ++refused_;
     ++refusals_;
-    settle(x, x.events[i], false);
     sink_problem_ = "the sink refused an event: " + outcome.error;
     note_failure(sink_problem_);
-    if (x.is_too_large) // A webhook must not hear that it is stored.
-      x.answer = {outcome.status, sink_problem_, {}};
-  }
-}
-
-void source_state::end_delivery(payload& x) {
-  std::ranges::sort(x.again);
-  x.open.assign(x.again.begin(), x.again.end());
-  x.again.clear();
-  if (x.is_independent)
-    end_independent(x);
-  else if (x.open.empty())
-    sent(false);
-  else
-    retry(x.why, std::exchange(x.pause_ms, 0));
-}
-
-uint32_t& source_state::failures_of(payload& x) {
-  return x.is_independent ? x.failures : send_failures_;
-}
-
-// -- independent events -------------------------------------------------------
-
-void source_state::deliver_independently(payload all) {
-  for (auto& event : all.events) {
-    // The source may still be working on it for a lane that has failed.
-    auto begun = std::ranges::find_if(independent_, [&](const payload& x) {
-      return !event.is_new && x.settler != all.settler
-             && x.events[0].digest == event.digest;
-    });
-    if (begun != independent_.end()) {
-      begun->settler = all.settler;
-      begun->events[0].ticket = event.ticket;
-      continue;
-    }
-    auto& x = independent_.emplace_back();
-    x.is_independent = true;
-    x.lane = all.lane;
-    x.settler = all.settler;
-    x.events.push_back(std::move(event));
-    pack(x);
-    deliver(x);
-  }
-}
-
-void source_state::retry_independent() {
-  for (auto& x : independent_) {
-    if (x.due_ms && *x.due_ms > now())
-      wake_at(*x.due_ms);
-    else if (std::exchange(x.due_ms, {}))
-      deliver(x);
-  }
-}
-
-void source_state::end_independent(payload& x) {
-  if (x.open.empty()) {
-    remember_unconfirmed(*x.settler, false);
-    independent_.remove_if([&x](const payload& y) { return &x == &y; });
-    send_failures_ = 0;
-    last_event_ms_ = wall_ms();
-    report_soon();
+    // A webhook must not hear that it is stored.
+    if (is_delivering_ && payloads_.front().is_too_large)
+      payloads_.front().answer = {outcome.status, sink_problem_, {}};
   } else {
-    send_failures_ = std::max(send_failures_, ++x.failures);
-    sink_problem_ = "the sink does not accept events: " + x.why;
-    note_failure(sink_problem_);
-    auto own_ms = follows_policy() ? 0 : default_delay_ms(x.failures);
-    x.due_ms = now() + std::max(own_ms, std::exchange(x.pause_ms, 0));
-    wake_at(*x.due_ms);
+    ++(fate == event_fate::dead_lettered ? dead_letters_ : events_);
+    refusals_ = 0;
   }
-  if (is_finishing_)
-    finish();
+  end_event(event, fate != event_fate::given_up);
+  report_soon();
+}
+
+void source_state::note_failed_attempt(const delivery_step& step,
+                                       const std::string& why) {
+  sink_problem_ = "the sink does not accept events: ";
+  if (step.leg == delivery_leg::dead_letter)
+    sink_problem_ += "its dead letter sink fails, too: ";
+  sink_problem_ += why;
+  if (step.attempt >= sink_failures_max)
+    log_rarely(sink_problem_);
+  note_failure(sink_problem_);
+}
+
+/// Tells the holder of an event that it is finished.
+void source_state::end_event(const outgoing_event& event, bool has_arrived) {
+  switch (event.held_by) {
+  case outgoing_event::holder::batch:
+    EVENTD_ASSERT(is_delivering_);
+    return settle(payloads_.front(), event.hash, event.ticket, has_arrived);
+  case outgoing_event::holder::lane:
+    event.settler->settle(*event.ticket, has_arrived);
+    return remember_unconfirmed(*event.settler, false);
+  case outgoing_event::holder::position:
+    position_.advance({{event.mark, ""}});
+    return keep_soon();
+  case outgoing_event::holder::origin:
+    position_.remember({hash_of_receipt(event.hash, has_arrived)});
+    forget_due_ms_.reset();
+    return keep_soon();
+  }
+}
+
+result<void> source_state::may_set_aside() const {
+  if (!outbox_->has_room())
+    return failure{ec::overloaded, "too many events wait for another attempt"};
+  // An older node that took the source over would lose the events.
+  return wiring_.members.all_speak(aside_protocol, "how to set events aside");
+}
+
+/// Ends the first payload, although the sink lacks some of its events. One
+/// write stores them together with the marks that pass them.
+void source_state::set_aside() {
+  is_delivering_ = false;
+  auto& marks = payloads_.front().marks;
+  auto tickets = outbox_->set_aside(marks, position_.step() + 1);
+  position_.advance(marks);
+  keep_then([this, tickets] {
+    for (auto ticket : tickets)
+      payloads_.front().settler->settle(ticket, true);
+    close_payload();
+    take_turn();
+  });
 }
 
 // -- the status and the log ---------------------------------------------------
@@ -1217,7 +1261,7 @@ void source_state::warn(lane_warnings what) {
 
 void source_state::note_failure(std::string sentence) {
   ++failures_;
-  if (send_failures_ >= sink_failures_max || refusals_ > 0)
+  if (sink_has_failed() || refusals_ > 0)
     log_rarely(sink_problem_);
   last_error_ = std::move(sentence);
   last_error_ms_ = wall_ms();
@@ -1239,6 +1283,56 @@ void source_state::report_soon() {
       + (report.standing == source_standing::starting ? starting_report_pause_ms
                                                       : report_pause_ms);
   self_->send(wiring_.watcher, atom::report_v, readable(std::move(report)));
+}
+
+bool source_state::sink_has_failed() const {
+  return send_failures_ >= sink_failures_max
+         || (outbox_ && outbox_->sink_failures() >= sink_failures_max);
+}
+
+void source_state::watch_backlog() {
+  if (backlog_due_ms_)
+    return;
+  backlog_due_ms_ = now() + report_pause_ms;
+  wake_at(*backlog_due_ms_);
+}
+
+/// Reports while events wait, because a sink that hangs causes no other report.
+void source_state::check_backlog() {
+  backlog_due_ms_.reset();
+  auto is_idle = payloads_.empty() && (!outbox_ || outbox_->size() == 0);
+  if (!is_idle || outbox_)
+    report_soon();
+  if (is_idle)
+    outbox_.reset();
+  else
+    watch_backlog();
+}
+
+/// Describes the unfinished events as a subscription would.
+subscription_status source_state::backlog_status() const {
+  subscription_status status;
+  auto& oldest = status.oldest;
+  if (outbox_ && outbox_->size() > 0) {
+    status = outbox_->status(now(), wall_ms());
+    if (oldest.block == wait_block::none && outbox_->is_stuck(now()))
+      if (auto allowed = may_set_aside(); !allowed) {
+        oldest.block = wait_block::limit;
+        oldest.message
+          += "; the source reads no further, because " + allowed.error().detail;
+      }
+  }
+  for (const auto& x : payloads_) {
+    if (oldest.pending == 0 && !x.events.empty()) {
+      auto fails = send_failures_ > 0 && !sink_problem_.empty();
+      oldest.reason = fails ? wait_reason::unavailable : wait_reason::in_line;
+      oldest.message = fails ? sink_problem_ : "the sink has not answered yet";
+      oldest.since_ms = x.since_ms;
+      oldest.is_late = wall_ms() >= x.since_ms + late_event_ms;
+    }
+    oldest.pending += x.events.size();
+  }
+  return status;
 }
 
 source_report source_state::standing() const {
@@ -1276,7 +1370,7 @@ source_report source_state::standing() const {
   };
   if (!missing_sink_.empty())
     fails("SinkNotReady", missing_sink_);
-  else if (send_failures_ >= sink_failures_max)
+  else if (sink_has_failed())
     fails("SinkFailed", sink_problem_);
   else if (keep_failures_ >= sink_failures_max)
     fails("PositionNotStored", keep_problem_);
@@ -1296,7 +1390,7 @@ source_report source_state::standing() const {
 }
 
 json::object source_state::figures() const {
-  json::object made;
+  auto made = backlog_figures(backlog_status());
   made["events"] = events_;
   if (refused_ > 0)
     made["refused"] = refused_;

@@ -4,10 +4,8 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <list>
-#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -27,6 +25,7 @@
 #include "actors/protocol/sources.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/source/source_position.hpp"
+#include "actors/subscription/delivery_step.hpp"
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::hook_answer)
 
@@ -35,9 +34,6 @@ namespace eventd::limits {
 /// The most webhooks that wait for the sink of a source. Further ones fail with
 /// `ec::overloaded`.
 inline constexpr size_t hooks_waiting_max = 64;
-
-/// The most events that one source delivers to a URL at the same time.
-inline constexpr size_t source_deliveries_max = 16;
 
 /// The largest position of a source. It must fit into one message between
 /// nodes. Beyond it, the source waits, and says why in its status.
@@ -49,6 +45,9 @@ inline constexpr int64_t source_stop_ms = 2'000;
 } // namespace eventd::limits
 
 namespace eventd::actors {
+
+class source_outbox;
+struct outgoing_event;
 
 /// SOURCE runs the lanes of a plan, and sends their events to its sink.
 using source_actor = caf::typed_actor<
@@ -96,8 +95,10 @@ struct source_wiring {
   member_versions members = {};
 };
 
-/// Runs the lanes of a plan, and keeps their position. See
-/// docs/explanation/architecture.md.
+/// Runs the lanes of a plan, and keeps their position. It sends one payload at
+/// a time, and asks a lane for more only after that. So a slow sink slows its
+/// source down, and memory stays bounded. A log gets a payload in one append,
+/// and any other sink gets it through the `source_outbox`.
 class source_state {
 public:
   static constexpr const char* name = "eventd.source";
@@ -129,12 +130,6 @@ private:
     std::string note;       ///< Its note and its obstacle, as last reported.
   };
 
-  /// An event whose delivery has failed.
-  struct failed_event {
-    uint32_t attempts = 0;                 ///< On its current leg.
-    std::optional<error_extensions> error; ///< Set if it is a dead letter.
-  };
-
   /// Events on their way to the sink.
   struct payload {
     std::optional<size_t> lane;           ///< None for a webhook.
@@ -143,22 +138,11 @@ private:
     source_marks marks;
     caf::typed_response_promise<hook_answer> promise;
     hook_answer answer;
-    event_batch batch;         ///< The events as records.
-    uint64_t hash = 0;         ///< The last event's hash. Set with `batch`.
-    bool is_too_large = false; ///< An engine has refused it as one batch.
-    // Only events that are sent one by one need the members below.
-    std::deque<size_t> open;   ///< Events that are not sent yet.
-    std::vector<size_t> again; ///< Events to retry later.
-    size_t in_flight = 0;
-    std::vector<uint64_t> busy; ///< The streams that have an event in flight.
-    std::map<size_t, failed_event> failed;
+    event_batch batch;          ///< The events as records.
+    uint64_t hash = 0;          ///< The last event's hash. Set with `batch`.
+    bool is_too_large = false;  ///< An engine has refused it as one batch.
+    int64_t since_ms = 0;       ///< By the wall clock.
     std::vector<uint64_t> done; ///< Hashes of the events that have arrived.
-    std::string why;            ///< Why the last delivery has failed.
-    int64_t pause_ms = 0;       ///< The pause that the sink has asked for.
-    // These are for a member of `independent_`.
-    bool is_independent = false;
-    uint32_t failures = 0;
-    std::optional<int64_t> due_ms; ///< When it is retried.
   };
 
   // -- its position
@@ -182,6 +166,7 @@ private:
 
   // -- the lanes
   void begin_lanes();
+  void resume_stored_events(source_lanes& lanes);
   void end_lanes();
   void end_lane(lane_run& x);
   void go_on(size_t i);
@@ -204,27 +189,28 @@ private:
     const std::function<void(const result<append_result>&)>& then);
   void append_whole();
   void stored(uint32_t duplicates);
-  static void settle(payload& x, const source_event& event, bool has_arrived);
+  static void settle(payload& x, uint64_t hash, std::optional<uint64_t> ticket,
+                     bool has_arrived);
   void remember_unconfirmed(source_lane& lane, bool is_ending);
   void drop_repeats(payload& x);
   void sent(bool must_keep);
   void close_payload();
   void drop_lane_payloads();
-  bool follows_policy() const;
-  void retry(const std::string& why, int64_t least_ms);
+  void retry(const std::string& why);
 
   // -- sending one by one
-  void deliver(payload& x);
-  void deliver_independently(payload all);
-  void retry_independent();
-  void attempt(payload& x, size_t i);
-  void delivered(payload& x, size_t i, const delivery_outcome& outcome,
-                 bool was_sent = true);
-  void not_delivered(payload& x, size_t i, const delivery_outcome& outcome,
-                     bool was_sent);
-  void end_delivery(payload& x);
-  void end_independent(payload& x);
-  uint32_t& failures_of(payload& x);
+  const std::string& log_name() const;
+  source_outbox& outbox();
+  void drop_begun(payload& x);
+  void deliver(payload& x, bool is_batch);
+  void pump();
+  void attempt(const delivery_step& step);
+  delivery_request request_for(const delivery_step& step) const;
+  void on_outcome(const delivery_step& step, const delivery_outcome& outcome);
+  void note_failed_attempt(const delivery_step& step, const std::string& why);
+  void end_event(const outgoing_event& event, bool has_arrived);
+  result<void> may_set_aside() const;
+  void set_aside();
 
   // -- its status
   void log(const std::string& sentence) const;
@@ -234,6 +220,10 @@ private:
   void report_soon();
   source_report standing() const;
   json::object figures() const;
+  void watch_backlog();
+  void check_backlog();
+  subscription_status backlog_status() const;
+  bool sink_has_failed() const;
 
   // -- the rest
   void finish();
@@ -272,9 +262,11 @@ private:
   uint64_t last_serial_ = 0;
   /// The first is being sent. Each lane adds at most one, and webhooks are
   /// limited by `limits::hooks_waiting_max`.
-  std::deque<payload> payloads_;
-  /// Single events that do not wait for each other. See `emit_events`.
-  std::list<payload> independent_;
+  std::list<payload> payloads_;
+  /// Null while the source is idle, to save memory.
+  std::shared_ptr<source_outbox> outbox_;
+  bool is_delivering_ = false; ///< The first payload is the outbox's batch.
+  std::optional<int64_t> backlog_due_ms_; ///< See `check_backlog`.
   /// When the source stops waiting for the repeats that it remembers.
   std::optional<int64_t> forget_due_ms_;
   bool is_busy_ = false;       ///< See `take_turn`.
@@ -282,7 +274,7 @@ private:
   uint64_t refusals_ = 0;      ///< Events in a row that the sink has refused.
   std::optional<int64_t> send_due_ms_;
   std::optional<int64_t> stop_due_ms_; ///< Set once the source is stopping.
-  bool is_finishing_ = false;          ///< `finish` waits for `independent_`.
+  bool is_finishing_ = false;          ///< `finish` waits for open attempts.
 
   std::set<int64_t> ticks_; ///< When timers fire.
   uint64_t events_ = 0;

@@ -29,6 +29,14 @@ std::optional<std::string_view> trailer_of(std::string_view marks) {
 
 } // namespace
 
+std::string aside_mark(uint64_t step, uint16_t index) {
+  auto number = step << 16U | index;
+  std::string name(1, '\0');
+  for (auto shift = 56; shift >= 0; shift -= 8)
+    name += static_cast<char>(number >> shift);
+  return name;
+}
+
 std::string changes_row(std::string_view uid) {
   return "changes/" + std::string{uid};
 }
@@ -39,7 +47,7 @@ source_position::source_position(std::string_view whole)
   sink_.channel = in.string();
   sink_.epoch = incarnation{in.varint()};
   sink_.at = log_offset{in.varint()};
-  marks_ = marks_of(in.rest());
+  apply(marks_of(in.rest()));
   auto trailer = trailer_of(in.rest());
   needs_whole_ = !trailer;
   has_old_form_ = !trailer && !whole.empty();
@@ -51,6 +59,19 @@ source_position::source_position(std::string_view whole)
   storage::byte_reader events{more.string()};
   while (events.ok() && !events.at_end())
     delivered_.push_back(events.fixed<uint64_t>());
+}
+
+source_marks& source_position::marks_with(std::string_view name) {
+  return name.starts_with('\0') ? aside_ : marks_;
+}
+
+void source_position::apply(const source_marks& news) {
+  for (const auto& [name, value] : news) {
+    if (value.empty())
+      marks_with(name).erase(name);
+    else
+      marks_with(name).insert_or_assign(name, value);
+  }
 }
 
 std::string source_position::whole() const {
@@ -68,6 +89,7 @@ std::string source_position::whole() const {
   storage::put_varint(out, sink_.epoch.value);
   storage::put_varint(out, sink_.at.value);
   out += to_text(marks_);
+  out += to_text(aside_);
   storage::put_string(out, trailer);
   return out;
 }
@@ -87,7 +109,7 @@ void source_position::catch_up(std::string_view changes) {
     last_batch_ = in.varint();
     has_gap_ = has_gap_ || since > known;
   }
-  update(marks_, marks_of(changes));
+  apply(marks_of(changes));
   needs_whole_ = true;
 }
 
@@ -108,8 +130,9 @@ std::string source_position::changes_with(const source_marks& news,
 std::string source_position::changes(source_marks all, uint64_t step,
                                      uint64_t batch) {
   for (const auto& entry : changed_) {
-    auto now = marks_.find(entry.first);
-    all.try_emplace(entry.first, now == marks_.end() ? "" : now->second);
+    const auto& marks = marks_with(entry.first);
+    auto now = marks.find(entry.first);
+    all.try_emplace(entry.first, now == marks.end() ? "" : now->second);
   }
   std::string trailer;
   storage::put_varint(trailer, step);
@@ -123,7 +146,7 @@ std::string source_position::changes(source_marks all, uint64_t step,
 
 void source_position::advance(const source_marks& news) {
   ++step_;
-  update(marks_, news);
+  apply(news);
   for (const auto& entry : news)
     changed_.insert_or_assign(entry.first, step_);
 }

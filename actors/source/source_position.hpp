@@ -16,6 +16,9 @@
 
 namespace eventd::actors {
 
+/// From this version of the protocol on, a position can hold events.
+inline constexpr uint32_t aside_protocol = 7;
+
 /// The channel that has the newest events of a source.
 struct sink_place {
   std::string channel; ///< Empty if the sink is not a channel.
@@ -45,6 +48,8 @@ public:
   explicit source_position(std::string_view whole = {});
 
   const source_marks& marks() const { return marks_; }
+  /// Returns the marks that hold events: see `aside_mark`. No lane sees them.
+  const source_marks& aside() const { return aside_; }
   const sink_place& sink() const { return sink_; }
   uint64_t step() const { return step_; }
   /// Returns the `metadata.generation` of the source that has written it.
@@ -93,10 +98,13 @@ public:
   bool needs_whole() const { return needs_whole_; }
 
 private:
+  source_marks& marks_with(std::string_view name);
+  void apply(const source_marks& news);
   std::string whole() const;
   std::string changes(source_marks all, uint64_t step, uint64_t batch);
 
   source_marks marks_;
+  source_marks aside_;
   sink_place sink_;
   uint64_t generation_ = 0;
   uint64_t step_ = 0;
@@ -113,6 +121,10 @@ private:
   /// The marks that have changed since then, each with its last step.
   std::map<std::string, uint64_t, std::less<>> changed_;
 };
+
+/// Returns the name of the mark for an event that this step sets aside. Such
+/// names sort by age.
+std::string aside_mark(uint64_t step, uint16_t index);
 
 /// Returns the name of the cursor row for the changes of this source. The row
 /// for the whole position is named by the uid alone.

@@ -36,8 +36,13 @@ std::string with_detail(std::string text, std::string_view detail) {
   return detail.empty() ? text : text.append(": ").append(detail);
 }
 
-std::string words_for(wait_block x, log_offset oldest) {
-  auto event = "the event at offset " + std::to_string(oldest.value);
+std::string name_of_oldest(const backlog_watch::facts& x) {
+  return x.event_id.empty()
+           ? "the event at offset " + std::to_string(x.window.low().value)
+           : "the event '" + std::string{x.event_id} + "'";
+}
+
+std::string words_for(wait_block x, const std::string& event) {
   if (x == wait_block::order)
     return "; to keep their order, newer events wait for " + event;
   if (x == wait_block::limit)
@@ -54,11 +59,12 @@ std::string error_of(const tracked_event* event, std::string_view known) {
            : std::string{known};
 }
 
-const char* words_for_line(delivery_leg leg, bool is_held) {
+std::string words_for_line(delivery_leg leg, bool is_held,
+                           const std::string& who) {
   if (leg == delivery_leg::dead_letter)
     return "the dead letter sink has not answered yet";
   return is_held ? "the events wait for their turn"
-                 : "the subscriber has not answered yet";
+                 : who + " has not answered yet";
 }
 
 } // namespace
@@ -107,7 +113,8 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
                    x.spec.paused ? "delivery is paused"
                                  : "the subscriber has answered 410 Gone, so "
                                    "delivery is paused");
-  auto name = "the event at offset " + std::to_string(window.low().value);
+  auto name = name_of_oldest(x);
+  std::string who = x.target;
   if (x.is_damaged)
     return because(wait_reason::damaged, name + " is damaged");
   const auto* event = window.find(window.low());
@@ -131,10 +138,10 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
   // After an obstacle, a group gets a short pause of the same kind.
   if (window.rest_until_ms(leg) > x.now_ms && !met)
     return because(wait_reason::retry_after,
-                   with_detail("the subscriber has asked for a pause", detail));
+                   with_detail(who + " has asked for a pause", detail));
   if (fails && target.is_unreachable())
     return because(wait_reason::subscriber_down,
-                   with_detail("the subscriber cannot be reached", detail));
+                   with_detail(who + " cannot be reached", detail));
   if (attempts > 0)
     return because(wait_reason::retrying,
                    with_detail(name + " has failed " + std::to_string(attempts)
@@ -151,7 +158,7 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
                                               + std::to_string(x.spec.rate)
                                               + " requests a second");
   because(wait_reason::in_line,
-          words_for_line(leg, made.pending > window.in_flight()));
+          words_for_line(leg, made.pending > window.in_flight(), who));
 }
 
 backlog backlog_watch::describe(const facts& x) const {
@@ -172,7 +179,7 @@ backlog backlog_watch::describe(const facts& x) const {
     made.retry_status = x.window.tracked().at(*retrying.begin()).last_status;
   find_reason(x, made);
   made.block = x.window.block(x.end);
-  made.message += words_for(made.block, x.window.low());
+  made.message += words_for(made.block, name_of_oldest(x));
   made.since_ms = oldest ? oldest->stored_ms : 0;
   // A job may take long without anybody waiting.
   auto is_at_work = made.reason == wait_reason::in_line && made.retrying == 0

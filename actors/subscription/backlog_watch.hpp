@@ -24,8 +24,8 @@ inline constexpr std::string_view loss_by_retention = "retention has removed";
 inline constexpr std::string_view loss_by_new_start
   = "the channel has begun anew, and has lost";
 
-/// Finds out why the oldest event of a subscription waits. It keeps what the
-/// window does not know. Pure. Threads: one.
+/// Finds out why the oldest event of a subscription or source waits. It keeps
+/// what the window does not know. Pure. Threads: one.
 class backlog_watch {
 public:
   /// What the subscription knows at one moment.
@@ -38,6 +38,9 @@ public:
     int64_t lost_ms = 0;         ///< Wall time.
     bool is_damaged = false;     ///< The oldest event cannot be read.
     std::string_view last_error; ///< Of the oldest event, if it has one.
+    /// Names the oldest event, if its offset would mean nothing to a user.
+    std::string_view event_id = {};
+    const char* target = "the subscriber";
   };
 
   /// An attempt could not be made, so that it does not count.

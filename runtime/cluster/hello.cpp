@@ -21,7 +21,7 @@
 namespace eventd::runtime {
 
 const uint32_t protocol_version_min = 1 + EVENTD_PROTOCOL_VERSIONS_DROPPED;
-const uint32_t protocol_version_max = 6 + EVENTD_PROTOCOL_VERSIONS_AHEAD;
+const uint32_t protocol_version_max = 7 + EVENTD_PROTOCOL_VERSIONS_AHEAD;
 
 namespace {
 

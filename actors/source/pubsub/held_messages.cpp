@@ -68,6 +68,14 @@ bool held_messages::settle(uint64_t ticket, bool has_arrived) {
   return false;
 }
 
+source_marks held_messages::leave(uint64_t ticket) {
+  auto& message = emitted_.at(ticket);
+  message.ack_id.clear();
+  ++given_back_;
+  sent_.remove(message.event.id);
+  return sent_.marks();
+}
+
 std::optional<pull_receipt> held_messages::receipt(int64_t now_ms) {
   if (!pulled_ms_)
     pulled_ms_ = extended_ms_ = now_ms;

@@ -53,6 +53,8 @@ public:
 
   /// As `source_lane::settle`.
   bool settle(uint64_t ticket, bool has_arrived);
+  /// Lets the deadline of a message run out. Returns the marks without it.
+  source_marks leave(uint64_t ticket);
   /// Returns the messages that have arrived, but are not in the marks yet.
   const std::vector<inbox_receipt>& unmarked() const { return unmarked_; }
 

@@ -44,6 +44,10 @@ public:
   void take(host_answer answer) override;
   bool recover(const failure& why, int64_t now_ms) override;
   bool settle(uint64_t ticket, bool has_arrived) override;
+  bool can_leave() const override { return true; }
+  void leave(uint64_t ticket, source_marks& emitted) override {
+    emitted = held_.leave(ticket);
+  }
   std::vector<inbox_receipt> take_unconfirmed(bool is_ending) override;
   bool is_at_work() const override;
   std::string obstacle() const override;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -34,6 +35,9 @@ struct source_world {
   std::vector<delivery_request> sent; ///< The deliveries to a URL.
   std::vector<int32_t> statuses;      ///< For the next deliveries, then 202.
   std::deque<inbox_page> pages;       ///< For the next pulls, then a failure.
+  /// If set, it returns the status for an id instead of 202, or 0 to hang.
+  std::function<int32_t(std::string_view)> status_of;
+  std::vector<caf::typed_response_promise<delivery_outcome>> hanging;
   size_t pulls = 0;
   source_report report;
   int64_t now_ms = 1'000'000;
@@ -113,19 +117,24 @@ inline replica_actor::behavior_type fake_home(replica_actor::pointer,
   };
 }
 
-inline dispatcher_actor::behavior_type fake_sink(dispatcher_actor::pointer,
+inline dispatcher_actor::behavior_type fake_sink(dispatcher_actor::pointer self,
                                                  world_ptr w) {
-  return {[w](atom::deliver, const delivery_request& x) {
-    w->sent.push_back(x);
-    delivery_outcome made;
-    made.status = 202;
-    if (!w->statuses.empty()) {
-      made.status = w->statuses.front();
-      w->statuses.erase(w->statuses.begin());
-      made.error = "HTTP status " + std::to_string(made.status);
-    }
-    return made;
-  }};
+  return {
+    [self, w](atom::deliver,
+              const delivery_request& x) -> caf::result<delivery_outcome> {
+      w->sent.push_back(x);
+      delivery_outcome made;
+      made.status = w->status_of ? w->status_of(x.event[0].id()) : 202;
+      if (made.status == 0)
+        return w->hanging.emplace_back(
+          self->make_response_promise<delivery_outcome>());
+      if (!w->statuses.empty()) {
+        made.status = w->statuses.front();
+        w->statuses.erase(w->statuses.begin());
+        made.error = "HTTP status " + std::to_string(made.status);
+      }
+      return made;
+    }};
 }
 
 /// Answers with the number that follows the last one of the URL, or not at all.
@@ -226,6 +235,7 @@ public:
     order.kind = "TestSource";
     order.channel = "orders";
   }
+  ~source_fixture() { world->hanging.clear(); }
 
   source_actor start(std::shared_ptr<const source_plan> plan) {
     order.plan = std::move(plan);

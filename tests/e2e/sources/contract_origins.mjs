@@ -10,6 +10,7 @@
 //   confirmed()             how many messages the server will not send again
 //   deadLetters()           the texts that the server has given up so far
 //   expire()                makes what a stopped node has held come again now
+//   redeliver()             the same for a node that runs
 //   replace(texts, wait)    deletes it, waits, and makes it again with these messages
 
 import amqp from 'amqplib';
@@ -151,6 +152,9 @@ const pubsub = {
       },
       async expire() {
         await until(() => proxy.open, 0);
+        await this.redeliver();
+      },
+      async redeliver() {
         if (proxy.held.size > 0)
           await call('POST', `${subscription}:modifyAckDeadline`, { ackIds: [...proxy.held.keys()], ackDeadlineSeconds: 0 });
       },

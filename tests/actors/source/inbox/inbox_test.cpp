@@ -299,6 +299,27 @@ TEST_CASE_METHOD(
   end(x);
 }
 
+TEST_CASE_METHOD(inbox_fixture,
+                 "a bad record is committed only when the position has it",
+                 "[source][inbox]") {
+  use_url();
+  wiring.members = {};
+  inbox_order unordered;
+  unordered.is_ordered = false;
+  receipts = std::make_shared<inbox_receipts>(true);
+  world->pages = {page_of({"a1", "a2"}), page_of({"a3"})};
+  world->status_of = [](std::string_view id) { return id == "a1" ? 500 : 202; };
+  auto x = start(plan_inbox(unordered));
+  world->refuses_cursors = true;
+  pass_seconds(5);
+  CHECK(due().empty());
+  world->refuses_cursors = false;
+  pass_seconds(2);
+  CHECK(due() == strings{"a1", "a2", "a3"});
+  CHECK(source_position{world->cursors[order.uid]}.aside().size() == 1);
+  end(x);
+}
+
 TEST_CASE("what an inbox has seen reaches the next one on the same servers",
           "[source][inbox]") {
   inbox_order order;

@@ -1,0 +1,289 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/source_outbox.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/protocol/group_target.hpp"
+#include "actors/source/source_position.hpp"
+#include "actors/subscription/schedules.hpp"
+#include "storage/model/assert.hpp"
+#include "storage/model/bytes.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// How much of an event's id the status shows.
+constexpr size_t shown_id_bytes_max = 200;
+
+size_t bytes_aside(const outgoing_event& event) {
+  auto is_aside = event.held_by == outgoing_event::holder::position
+                  || event.held_by == outgoing_event::holder::origin;
+  return is_aside ? event.record.records().size() : 0;
+}
+
+bool is_sent_again(const outgoing_event& event) {
+  return event.settler && event.settler->can_leave();
+}
+
+class stored_events_lane final : public source_lane {
+public:
+  explicit stored_events_lane(std::vector<outgoing_event> events)
+    : events_(std::move(events)) {
+    std::ranges::reverse(events_);
+  }
+
+  source_step next(int64_t) override {
+    if (events_.empty())
+      return sleep_until{INT64_MAX};
+    emit_events step;
+    size_t bytes = 0;
+    while (!events_.empty() && step.events.size() < emitted_events_max) {
+      const auto& oldest = events_.back();
+      bytes += oldest.record.records().size();
+      if (bytes > emitted_bytes_max && !step.events.empty())
+        break;
+      auto& event = step.events.emplace_back();
+      event.id = oldest.record[0].id();
+      event.source = oldest.record[0].source();
+      event.original = oldest.record;
+      step.marks[oldest.mark] = "";
+      events_.pop_back();
+    }
+    return step;
+  }
+
+  void take(host_answer) override {}
+
+private:
+  std::vector<outgoing_event> events_; ///< The oldest is the last.
+};
+
+} // namespace
+
+source_outbox::source_outbox(std::string sink_uri, std::string dead_letter_uri,
+                             const delivery_policy& policy) {
+  spec_.subscriber_uri = std::move(sink_uri);
+  spec_.dead_letter_uri = std::move(dead_letter_uri);
+  spec_.delivery = policy;
+  spec_.ordering = delivery_ordering::by_key;
+  spec_.max_in_flight = limits::source_deliveries_max;
+  window_ = delivery_window{spec_, cursor{}, 0};
+}
+
+void source_outbox::add(outgoing_event event, int64_t now_ms) {
+  if (event.held_by == outgoing_event::holder::batch) {
+    batch_.insert(batch_.end(), end_);
+    grace_end_ms_ = now_ms + grace_ms;
+  }
+  aside_bytes_ += bytes_aside(event);
+  events_.emplace_hint(events_.end(), end_,
+                       entry{std::move(event), window_.totals().delivered});
+  ++end_;
+}
+
+outgoing_event source_outbox::remove(log_offset offset) {
+  EVENTD_ASSERT(window_.is_done(offset));
+  if (offset == events_.begin()->first)
+    oldest_error_.clear();
+  auto event = std::move(events_.at(offset).event);
+  events_.erase(offset);
+  batch_.erase(offset);
+  aside_bytes_ -= bytes_aside(event);
+  if (events_.empty()) {
+    EVENTD_ASSERT(aside_bytes_ == 0);
+    sink_failures_ = 0;
+  }
+  return event;
+}
+
+outgoing_event* source_outbox::find_begun(uint64_t hash,
+                                          const source_lane* lane) {
+  for (auto& each : events_)
+    if (auto& event = each.second.event;
+        event.hash == hash && event.mark.empty() && event.settler.get() != lane)
+      return &event;
+  return nullptr;
+}
+
+// -- attempts -----------------------------------------------------------------
+
+/// An event without a stream gets a key of its own, so it waits for no other.
+void source_outbox::feed_window() {
+  for (auto plan = window_.wants_more(); plan && plan->from < end_;
+       plan = window_.wants_more()) {
+    auto key = events_.at(plan->from).event.stream.value_or(~plan->from.value);
+    window_.offer(plan->from, {&key, 1});
+  }
+}
+
+delivery_step source_outbox::next(int64_t now_ms) {
+  for (;;) {
+    feed_window();
+    auto step = window_.next(now_ms);
+    if (step.what != delivery_step::kind::send) {
+      // All that it has got may wait behind other events of their streams.
+      if (auto plan = window_.wants_more(); plan && plan->from < end_)
+        continue;
+      return step;
+    }
+    // A failed event stays, or its retries would begin again each time.
+    const auto& event = events_.at(step.offset).event;
+    if (!event.ticket || window_.at(step).has_failed()
+        || !event.settler->is_taken_back(*event.ticket))
+      return step;
+    window_.skip(step);
+    remove(step.offset);
+  }
+}
+
+source_outbox::attempt_result
+source_outbox::on_outcome(const delivery_step& step,
+                          const delivery_outcome& outcome, int64_t now_ms) {
+  if (window_.is_failure(step.leg, outcome)) {
+    ++failures_in_row_;
+    last_status_ = outcome.status;
+    if (step.offset == events_.begin()->first)
+      oldest_error_ = outcome.error;
+    auto was_passed = step.attempt > 1 && !batch_.contains(step.offset)
+                      && window_.totals().delivered
+                           > events_.at(step.offset).delivered_before;
+    if (!was_passed || outcome.hints.is_unreachable)
+      count_sink_failure(now_ms);
+  } else {
+    failures_in_row_ = sink_failures_ = 0;
+  }
+  watch_.on_outcome(step.leg);
+  constexpr uint32_t no_jitter = 500;
+  auto fate = window_.on_outcome(step, outcome, now_ms, no_jitter);
+  // Nobody could resume a source, so 410 refuses only this event.
+  if (window_.gone())
+    window_.configure(spec_, now_ms);
+  // A source does not store its counts of attempts.
+  window_.on_committed(window_.version());
+  if (fate == event_fate::goes_on)
+    return {};
+  return {fate, remove(step.offset)};
+}
+
+void source_outbox::on_obstacle(const delivery_step& step, const failure& why,
+                                int64_t now_ms) {
+  const auto& uri = step.leg == delivery_leg::dead_letter
+                      ? spec_.dead_letter_uri
+                      : spec_.subscriber_uri;
+  auto is_to_group = group_target_of(uri).has_value();
+  // A group without members, or a Service that is starting, has not failed.
+  if (!is_to_group && why != ec::no_responders)
+    count_sink_failure(now_ms);
+  watch_.on_obstacle(step.leg, why, is_to_group, now_ms);
+  window_.hold(step, now_ms + put_back_ms);
+}
+
+void source_outbox::count_sink_failure(int64_t now_ms) {
+  if (sink_failures_ > 0 && now_ms < sink_failed_ms_ + leg_health::pause_ms)
+    return;
+  ++sink_failures_;
+  sink_failed_ms_ = now_ms;
+}
+
+// -- setting events aside -----------------------------------------------------
+
+bool source_outbox::is_stuck(int64_t now_ms) const {
+  const auto& sink = window_.health(delivery_leg::subscriber);
+  auto is_late = now_ms >= grace_end_ms_;
+  // Only the first bad event gets the grace, or each would slow the source.
+  if (batch_.empty() || sink.is_unreachable()
+      || (!is_late && aside_bytes_ == 0))
+    return false;
+  return std::all_of(batch_.rbegin(), batch_.rend(), [&](log_offset offset) {
+    const auto& event = events_.at(offset).event;
+    const auto* tried = window_.find(offset);
+    // An origin that waits for a receipt should get it from a slow sink, too.
+    auto hangs = tried && tried->in_flight && is_late && !event.ticket;
+    // After a long run of bad events, the window needs newer ones as probes.
+    return !event.stream
+           && (hangs || (tried && tried->has_failed()) || sink.seems_down());
+  });
+}
+
+bool source_outbox::has_room() const {
+  auto most = is_sent_again(events_.at(*batch_.begin()).event)
+                ? limits::unstored_aside_events_max
+                : limits::waiting_events_max;
+  return events_.size() <= most && aside_bytes_ < limits::aside_bytes_max;
+}
+
+std::vector<uint64_t> source_outbox::set_aside(source_marks& marks,
+                                               uint64_t step) {
+  std::vector<uint64_t> tickets;
+  uint16_t index = 0;
+  for (auto offset : std::exchange(batch_, {})) {
+    auto& event = events_.at(offset).event;
+    // A slice would keep its whole batch in memory.
+    auto bytes = std::make_shared<const std::string>(event.record.records());
+    event.record = event_batch::reopen(bytes, 0, 1).value();
+    if (is_sent_again(event)) {
+      event.held_by = outgoing_event::holder::origin;
+      event.settler->leave(*event.ticket, marks);
+    } else {
+      event.held_by = outgoing_event::holder::position;
+      event.mark = aside_mark(step, index++);
+      auto& value = marks[event.mark];
+      storage::put_varint(value, static_cast<uint64_t>(event.since_ms));
+      value += *bytes;
+      if (event.ticket)
+        tickets.push_back(*event.ticket);
+    }
+    event.ticket.reset();
+    event.settler.reset();
+    aside_bytes_ += bytes_aside(event);
+  }
+  return tickets;
+}
+
+std::vector<outgoing_event> stored_events(const source_marks& aside) {
+  std::vector<outgoing_event> events;
+  for (const auto& [mark, value] : aside) {
+    storage::byte_reader in{value};
+    auto since_ms = static_cast<int64_t>(in.varint());
+    auto bytes = std::make_shared<const std::string>(in.rest());
+    if (auto record = event_batch::open(bytes, 0, 1))
+      events.push_back({.record = std::move(*record),
+                        .since_ms = since_ms,
+                        .held_by = outgoing_event::holder::position,
+                        .mark = mark});
+  }
+  return events;
+}
+
+std::unique_ptr<source_lane> lane_of(std::vector<outgoing_event> stored) {
+  return std::make_unique<stored_events_lane>(std::move(stored));
+}
+
+// -- the status ---------------------------------------------------------------
+
+subscription_status source_outbox::status(int64_t now_ms,
+                                          int64_t wall_ms) const {
+  const auto& oldest = events_.begin()->second.event;
+  auto id = oldest.record[0].id().substr(0, shown_id_bytes_max);
+  auto watch = watch_;
+  watch.oldest = {window_.low(), oldest.since_ms};
+  subscription_status status;
+  status.failures_in_row = failures_in_row_;
+  status.last_status = last_status_;
+  status.oldest = watch.describe({.window = window_,
+                                  .spec = spec_,
+                                  .end = end_,
+                                  .now_ms = now_ms,
+                                  .wall_ms = wall_ms,
+                                  .last_error = oldest_error_,
+                                  .event_id = id,
+                                  .target = "the sink"});
+  return status;
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,147 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/source/plan.hpp"
+#include "actors/subscription/backlog_watch.hpp"
+#include "actors/subscription/delivery_window.hpp"
+
+namespace eventd::limits {
+
+/// The most events that one source delivers to a URL at the same time.
+inline constexpr uint32_t source_deliveries_max = 16;
+
+/// Once a source has set this much aside, it waits for each batch. The last
+/// batch may exceed the limit, and the position must still have room for it.
+inline constexpr size_t aside_bytes_max = size_t{8} << 20;
+
+/// The most events that a source sets aside without storing them. Its position
+/// must be able to remember them all until their origin sends them again.
+inline constexpr size_t unstored_aside_events_max = 1'000;
+
+} // namespace eventd::limits
+
+namespace eventd::actors {
+
+/// An event of a source, from its first attempt to its last.
+struct outgoing_event {
+  enum class holder : uint8_t {
+    batch,    ///< Its lane or webhook waits for it.
+    lane,     ///< Its lane goes on, and settles it later.
+    position, ///< It is set aside, and stored as `mark`.
+    origin,   ///< It is set aside, and its origin will send it again.
+  };
+
+  event_batch record;
+  int64_t since_ms = 0; ///< When the source got it, by the wall clock.
+  holder held_by = holder::batch;
+  uint64_t hash = 0;
+  std::optional<uint64_t> stream = {}; ///< As in `source_event`.
+  std::optional<uint64_t> ticket = {};
+  std::shared_ptr<source_lane> settler = {}; ///< Set if there is a ticket.
+  std::string mark = {};
+};
+
+/// Holds the events that a source sends one by one, and feeds them to a
+/// `delivery_window`, as a log does for a subscription. If some events of a
+/// batch are stuck, the source sets them aside and reads on.
+/// Pure. Threads: one. Times: any steady clock, in ms.
+class source_outbox {
+public:
+  /// A short failure should cost no write, so a batch gets this much time.
+  static constexpr int64_t grace_ms = 1'000;
+
+  source_outbox(std::string sink_uri, std::string dead_letter_uri,
+                const delivery_policy& policy);
+
+  void add(outgoing_event event, int64_t now_ms);
+
+  /// Returns an event with this hash that `lane` has no ticket for, or null.
+  outgoing_event* find_begun(uint64_t hash, const source_lane* lane);
+
+  // -- attempts
+
+  /// Drops the untried events that their origin has taken back.
+  delivery_step next(int64_t now_ms);
+  const event_batch& record_of(const delivery_step& step) const {
+    return events_.at(step.offset).event.record;
+  }
+
+  struct attempt_result {
+    event_fate fate = event_fate::goes_on;
+    outgoing_event event = {}; ///< Set unless it goes on.
+  };
+  attempt_result on_outcome(const delivery_step& step,
+                            const delivery_outcome& outcome, int64_t now_ms);
+  /// The attempt could not be made, so it does not count.
+  void on_obstacle(const delivery_step& step, const failure& why,
+                   int64_t now_ms);
+
+  // -- setting events aside
+
+  bool has_batch() const { return !batch_.empty(); }
+  int64_t grace_end_ms() const { return grace_end_ms_; }
+  /// Whether newer events should pass the rest of the batch.
+  bool is_stuck(int64_t now_ms) const;
+  /// Whether the limits allow `set_aside`. @pre `has_batch()`
+  bool has_room() const;
+  /// Ends the batch. The attempts of its events go on.
+  /// @param marks those of the batch; it adds the events that must be stored
+  /// @param step the step of the position that will have these marks
+  /// @returns the tickets to settle when the marks are durable
+  std::vector<uint64_t> set_aside(source_marks& marks, uint64_t step);
+
+  // -- the status
+
+  const delivery_window& window() const { return window_; }
+  size_t size() const { return events_.size(); }
+  /// Returns how often in a row the sink has failed. Failures at the same time
+  /// count once, and those of an event that others have passed do not count.
+  uint32_t sink_failures() const { return sink_failures_; }
+  /// Returns the backlog and the failures. @pre `size() > 0`
+  subscription_status status(int64_t now_ms, int64_t wall_ms) const;
+
+private:
+  struct entry {
+    outgoing_event event;
+    uint64_t delivered_before = 0; ///< The window's count when it was added.
+  };
+
+  void feed_window();
+  outgoing_event remove(log_offset offset);
+  void count_sink_failure(int64_t now_ms);
+
+  subscription_spec spec_;
+  delivery_window window_;
+  backlog_watch watch_;
+  std::map<log_offset, entry> events_; ///< Numbered as they were added.
+  log_offset end_;
+  std::set<log_offset> batch_;
+  int64_t grace_end_ms_ = 0;
+  size_t aside_bytes_ = 0;
+
+  uint32_t failures_in_row_ = 0;
+  int32_t last_status_ = 0;
+  std::string oldest_error_; ///< The last error of the oldest event.
+  uint32_t sink_failures_ = 0;
+  int64_t sink_failed_ms_ = 0;
+};
+
+/// Returns the events that `set_aside` has stored, the oldest first. It leaves
+/// out what it cannot read.
+std::vector<outgoing_event> stored_events(const source_marks& aside);
+
+/// Returns a lane that emits stored events, and removes them from the position.
+/// A source needs it if its sink has become a log.
+std::unique_ptr<source_lane> lane_of(std::vector<outgoing_event> stored);
+
+} // namespace eventd::actors
