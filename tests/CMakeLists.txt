@@ -48,12 +48,12 @@ eventd_precompiled(plain eventd_simulation)
 eventd_hot_first(eventd_simulation storage)
 eventd_unity(eventd_simulation)
 
-eventd_test(NAME test_storage
+eventd_test(NAME test_storage QUICK SOAK
   FOLDERS storage
   SOURCES faulty/wal_kinds.cpp faulty/wal_kinds.hpp faulty/wal_kinds_test.cpp
   LINK eventd_fixtures eventd_simulation eventd::storage eventd::rocksdb)
 
-eventd_test(NAME test_simulation
+eventd_test(NAME test_simulation QUICK SOAK
   SOURCES
     simulation/actor_cluster_test.cpp
     simulation/full_cluster.cpp
@@ -75,13 +75,13 @@ eventd_test(NAME test_simulation
     simulation/workload_watch.cpp
   LINK eventd_simulation Boost::json)
 
-eventd_test(NAME test_scenario
+eventd_test(NAME test_scenario QUICK
   FOLDERS scenario
   LINK eventd_simulation)
 target_compile_definitions(test_scenario PRIVATE
   EVENTD_SCENARIO_DIR="${CMAKE_CURRENT_SOURCE_DIR}/scenario")
 
-eventd_test(NAME test_actors
+eventd_test(NAME test_actors QUICK
   FOLDERS actors
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
   JOIN "actors/(channel|cluster|directory|link|protocol)/"
@@ -110,18 +110,17 @@ add_executable(raw_rocksdb tools/raw_rocksdb.cpp)
 target_link_libraries(raw_rocksdb PRIVATE eventd_rules eventd::bench_tool
   eventd::rocksdb)
 
-# Nodes of other versions of the protocol between nodes: `ahead` of today's
-# newest, and without the oldest ones that are `dropped`.
-function(eventd_of_version name ahead dropped)
+# Nodes that speak other versions of the protocol between nodes. `min` and `max`
+# are expressions in hello.cpp.
+function(eventd_of_version name min max)
   add_executable(${name} ${CMAKE_SOURCE_DIR}/runtime/cluster/hello.cpp)
   target_link_libraries(${name} PRIVATE eventd_main)
   target_compile_definitions(${name} PRIVATE
-    EVENTD_PROTOCOL_VERSIONS_AHEAD=${ahead}
-    EVENTD_PROTOCOL_VERSIONS_DROPPED=${dropped})
+    EVENTD_PROTOCOL_MIN=${min} EVENTD_PROTOCOL_MAX=${max})
 endfunction()
-eventd_of_version(eventd_before -4 0)
-eventd_of_version(eventd_next 1 0)
-eventd_of_version(eventd_next_only 1 5)
+eventd_of_version(eventd_before 1 2)
+eventd_of_version(eventd_next 1 current_protocol+1)
+eventd_of_version(eventd_next_only protocol_version_max current_protocol+1)
 
 # eventd with a disk that fails as it is told.
 add_executable(eventd_faulty
@@ -156,11 +155,13 @@ if(EVENTD_SANITIZE)
   set(acknowledged_min 0)
   target_compile_definitions(test_system PRIVATE EVENTD_SANITIZED)
 endif()
-# A cluster under load keeps two cores busy, so it runs alone. One node mostly
-# waits, and other tests can run beside it.
+# A cluster under load keeps two cores busy, so it has the tag [alone]. So has a
+# test that measures time. The others mostly wait, and run side by side.
 set(environment FIXTURES_REQUIRED trials ENVIRONMENT EVENTD_TRIALS_FILE=${trials})
-eventd_discover(test_system 240 "[cluster]" RUN_SERIAL TRUE ${environment})
-eventd_discover(test_system 240 "~[cluster]" ${environment})
+eventd_discover(test_system 240 "[alone]~[soak]" RUN_SERIAL TRUE ${environment})
+eventd_discover(test_system 240 "~[alone]~[soak]" ${environment})
+eventd_discover_soak(test_system "[alone]" RUN_SERIAL TRUE ${environment})
+eventd_discover_soak(test_system "~[alone]" ${environment})
 add_test(NAME trials_begin COMMAND ${CMAKE_COMMAND} -E rm -f ${trials})
 set_tests_properties(trials_begin PROPERTIES FIXTURES_SETUP trials)
 add_test(NAME trials_sum COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/system/sum_trials
@@ -184,6 +185,7 @@ eventd_precompiled(plain print_ticks raw_rocksdb eventd_faulty)
 # A mock cluster of Kafka, and the administration of a real one, for tests/e2e.
 add_executable(kafka_tool e2e/support/kafka_tool.cpp)
 target_link_libraries(kafka_tool PRIVATE eventd_rules PkgConfig::rdkafka)
+add_dependencies(soak_tests kafka_tool print_ticks)
 
 if(EVENTD_SANITIZE STREQUAL "thread")
   target_sources(eventd PRIVATE tsan/c11_threads.c)
@@ -192,15 +194,18 @@ endif()
 
 # Real clients. Without a network they cannot be installed, and are skipped.
 # COST starts these long tests first, so that they do not run alone at the end.
-# Each also has a twin for tools/soak, which adds the cases that are `soakOnly`.
+# Each also has a twin for tools/soak, which runs the cases that are `soakOnly`.
+# With --long it runs all cases, also of files that have none for the soak.
 function(eventd_client_test name)
   add_test(NAME ${name} COMMAND ${ARGN})
   add_test(NAME soak/${name} COMMAND ${ARGN})
   set(programs EVENTD_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   set_tests_properties(${name} soak/${name} PROPERTIES
-    TIMEOUT 900 SKIP_RETURN_CODE 77 COST 100 ENVIRONMENT ${programs})
+    SKIP_RETURN_CODE 77 COST 100 ENVIRONMENT ${programs})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 900)
   set_tests_properties(soak/${name} PROPERTIES
-    LABELS soak ENVIRONMENT "${programs};TEST_SOAK=1")
+    LABELS soak ENVIRONMENT "${programs};TEST_SOAK=1"
+    SKIP_REGULAR_EXPRESSION " pass 0[^a-z]+fail 0[^a-z]+cancelled 0")
 endfunction()
 eventd_client_test(kubectl ${CMAKE_CURRENT_SOURCE_DIR}/kubectl/run)
 set_tests_properties(kubectl PROPERTIES COST 200)
@@ -210,7 +215,20 @@ foreach(file IN LISTS e2e_tests)
   string(REPLACE .test.mjs "" name ${file})
   eventd_client_test(${name} ${CMAKE_CURRENT_SOURCE_DIR}/e2e/run
     ${CMAKE_CURRENT_SOURCE_DIR}/${file})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+  file(STRINGS ${file} soak_cases REGEX "soakOnly|alsoInSoak")
+  if(NOT soak_cases)
+    set_tests_properties(soak/${name} PROPERTIES LABELS soak-long)
+  endif()
 endforeach()
+# These measure time, or run several clusters at once.
+set_tests_properties(soak/e2e/sources/position soak/e2e/groups/failover
+  PROPERTIES RUN_SERIAL TRUE)
+
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  add_test(NAME soak/package COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/system/package)
+  set_tests_properties(soak/package PROPERTIES LABELS soak SKIP_RETURN_CODE 77)
+endif()
 
 # The programs run from where they are installed.
 set(prefix ${CMAKE_BINARY_DIR}/installed)

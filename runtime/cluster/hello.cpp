@@ -10,18 +10,17 @@
 #include "storage/model/bytes.hpp"
 #include "storage/state/identity.hpp"
 
-// A test builds this source once more, for nodes of the next version.
-#ifndef EVENTD_PROTOCOL_VERSIONS_AHEAD
-#define EVENTD_PROTOCOL_VERSIONS_AHEAD 0
-#endif
-#ifndef EVENTD_PROTOCOL_VERSIONS_DROPPED
-#define EVENTD_PROTOCOL_VERSIONS_DROPPED 0
+// Tests build this source again, for nodes of other versions.
+#ifndef EVENTD_PROTOCOL_MAX
+#define EVENTD_PROTOCOL_MIN 1
+#define EVENTD_PROTOCOL_MAX current_protocol
 #endif
 
 namespace eventd::runtime {
 
-const uint32_t protocol_version_min = 1 + EVENTD_PROTOCOL_VERSIONS_DROPPED;
-const uint32_t protocol_version_max = 6 + EVENTD_PROTOCOL_VERSIONS_AHEAD;
+[[maybe_unused]] constexpr uint32_t current_protocol = 6;
+const uint32_t protocol_version_max = EVENTD_PROTOCOL_MAX;
+const uint32_t protocol_version_min = EVENTD_PROTOCOL_MIN;
 
 namespace {
 

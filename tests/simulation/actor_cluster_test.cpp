@@ -10,6 +10,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/simulation/seeds.hpp"
 
 using namespace eventd;
@@ -112,9 +113,9 @@ TEST_CASE("replicas whose disks lie lose what they acknowledged, and it shows",
   CHECK(seen >= 3);
 }
 
-TEST_CASE("10 000 seeds of replicas keep what they acknowledged",
+TEST_CASE("fresh seeds of replicas keep what they acknowledged",
           "[simulation][replica][.soak]") {
-  auto which = fresh_seeds(10'000);
+  auto which = fresh_seeds(usual_or_long(1'000, 10'000));
   std::cout << "seeds " << which.first << " and on" << std::endl;
   check_that_much_happened(run_seeds(which), which.n);
 }

@@ -6,6 +6,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/simulation/seeds.hpp"
 #include "tests/simulation/workload.hpp"
 
@@ -163,16 +164,16 @@ TEST_CASE("an event for later enters once and in time, whatever happens",
   run_full_seeds({1, 12}, {make_later_workload});
 }
 
-TEST_CASE("500 seeds of events for later end well", "[simulation][.soak]") {
-  run_full_seeds(fresh_seeds(500), {make_later_workload});
+TEST_CASE("fresh seeds of events for later end well", "[simulation][.soak]") {
+  run_full_seeds(fresh_seeds(usual_or_long(50, 500)), {make_later_workload});
 }
 
 TEST_CASE("a good revision serves, whatever happens", "[simulation][full]") {
   run_full_seeds({1, 6}, {make_rollout_workload});
 }
 
-TEST_CASE("300 seeds of rollouts end well", "[simulation][.soak]") {
-  run_full_seeds(fresh_seeds(300), {make_rollout_workload});
+TEST_CASE("fresh seeds of rollouts end well", "[simulation][.soak]") {
+  run_full_seeds(fresh_seeds(usual_or_long(30, 300)), {make_rollout_workload});
 }
 
 TEST_CASE("a seed of whole nodes does the same again", "[simulation][full]") {
@@ -180,9 +181,9 @@ TEST_CASE("a seed of whole nodes does the same again", "[simulation][full]") {
         == full_run{1, all_workloads}.cluster.digest());
 }
 
-TEST_CASE("2 000 seeds of whole nodes keep all promises",
+TEST_CASE("fresh seeds of whole nodes keep all promises",
           "[simulation][.soak]") {
-  auto which = fresh_seeds(2'000);
+  auto which = fresh_seeds(usual_or_long(80, 2'000));
   std::cout << "seeds " << which.first << " and on" << std::endl;
   run_full_seeds(which, all_workloads);
 }

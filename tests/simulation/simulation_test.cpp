@@ -5,6 +5,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/simulation/seeds.hpp"
 
 using namespace eventd;
@@ -83,7 +84,7 @@ TEST_CASE("without sync the simulation sees loss", "[simulation]") {
   CHECK(seen >= 8);
 }
 
-TEST_CASE("10 000 seeds agree", "[simulation][.soak]") {
-  auto which = fresh_seeds(10'000);
+TEST_CASE("servers agree with fresh seeds", "[simulation][.soak]") {
+  auto which = fresh_seeds(usual_or_long(2'000, 10'000));
   run_seeds(which.first, which.n);
 }

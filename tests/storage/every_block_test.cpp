@@ -14,6 +14,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/read/channel_reader.hpp"
 #include "tests/fixtures/print.hpp"
+#include "tests/fixtures/soak.hpp"
 #include "tests/fixtures/storage_node.hpp"
 #include "tests/fixtures/table_blocks.hpp"
 #include "tests/fixtures/temp_dir.hpp"
@@ -256,5 +257,5 @@ TEST_CASE_METHOD(small_store,
 
 TEST_CASE_METHOD(small_store, "the same at many places of each block",
                  "[storage][every_block][.soak]") {
-  flip_each(*this, 64, 1);
+  flip_each(*this, tests::usual_or_long(4, 64), 1);
 }

@@ -11,6 +11,7 @@
 #include "storage/read/channel_reader.hpp"
 #include "tests/fixtures/crash_file_system.hpp"
 #include "tests/fixtures/print.hpp"
+#include "tests/fixtures/soak.hpp"
 #include "tests/fixtures/storage_node.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
@@ -323,9 +324,9 @@ TEST_CASE(
   cut_before_each(1);
 }
 
-TEST_CASE("power cuts of 300 seeds lose nothing", "[storage][.soak]") {
+TEST_CASE("power cuts of fresh seeds lose nothing", "[storage][.soak]") {
   auto first = uint64_t{std::random_device{}()};
-  for (auto seed = first; seed < first + 300; ++seed)
+  for (auto seed = first; seed < first + tests::usual_or_long(10, 300); ++seed)
     cut_before_each(seed);
 }
 

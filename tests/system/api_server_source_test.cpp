@@ -197,7 +197,7 @@ TEST_CASE("an ApiServerSource tells each change once while its node dies",
 }
 
 TEST_CASE("an ApiServerSource tells each change once when the leader dies",
-          "[system][cluster][source][apiserver]") {
+          "[system][cluster][source][apiserver][alone]") {
   cluster nodes;
   check_all_told(nodes, [&] {
     auto leader = nodes.leader_of_channel(changes_channel);

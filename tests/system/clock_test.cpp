@@ -10,12 +10,13 @@
 
 #include "runtime/net/clock.hpp"
 #include "storage/model/calendar.hpp"
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/fake_clock.hpp"
 #include "tests/system/leader_watch.hpp"
 #include "tests/system/sink.hpp"
 #include "tests/system/trial.hpp"
 
-/// wall clocks that jump. Windows, retention and retries go by clocks
+/// Wall clocks that jump. Windows, retention and retries go by clocks
 /// that do not.
 namespace eventd::tests {
 
@@ -139,9 +140,9 @@ TEST_CASE("after the machine's clock was set right, events have the right time "
   check();
 }
 
-TEST_CASE("R-13: an hour's jump of the wall clock expires no event and no "
-          "dedup window",
-          "[system][clock][.soak]") {
+TEST_CASE(
+  "an hour's jump of the wall clock expires no event and no dedup window",
+  "[system][clock][.soak]") {
   skip_where_sanitized();
   clock_world world;
   world.publish("0");
@@ -164,9 +165,8 @@ TEST_CASE("R-13: an hour's jump of the wall clock expires no event and no "
   world.check_kept(5);
 }
 
-TEST_CASE("R-13: retries keep their schedule while the wall clock jumps to and "
-          "fro",
-          "[system][clock][.soak]") {
+TEST_CASE("retries keep their schedule while the wall clock jumps to and fro",
+          "[system][clock][alone][.soak]") {
   skip_where_sanitized();
   http_sink sink{[](const delivery&, size_t) { return answer(503); }};
   clock_world world;
@@ -187,7 +187,7 @@ TEST_CASE("R-13: retries keep their schedule while the wall clock jumps to and "
     auto waited = seen[i].at - seen[i - 1].at;
     auto wanted = std::chrono::seconds{i};
     std::cout
-      << "R-13: attempt " << i + 1 << " after "
+      << "attempt " << i + 1 << " after "
       << std::chrono::duration_cast<std::chrono::milliseconds>(waited).count()
       << " ms\n";
     // A fifth of jitter, and a busy machine.
@@ -196,12 +196,12 @@ TEST_CASE("R-13: retries keep their schedule while the wall clock jumps to and "
   }
 }
 
-TEST_CASE("R-13: a cluster whose clocks differ by hours and jump elects nobody "
-          "and loses nothing",
-          "[system][clock][cluster][.soak]") {
+TEST_CASE("a cluster whose clocks differ by hours and jump elects nobody and "
+          "loses nothing",
+          "[system][clock][cluster][alone][.soak]") {
   skip_where_sanitized();
   fake_clock times[3];
-  trial world{"R-13 clocks of three nodes", {.prepare = [&](cluster& nodes) {
+  trial world{"clocks of three nodes", {.prepare = [&](cluster& nodes) {
                 for (size_t n = 1; n <= nodes.size(); ++n)
                   nodes.how(n).environment = times[n - 1].environment();
               }}};
@@ -213,7 +213,7 @@ TEST_CASE("R-13: a cluster whose clocks differ by hours and jump elects nobody "
   times[1].set(-1h);
   {
     strobe jumps{times[2]};
-    watch.look_until(clock::now() + 30s);
+    watch.look_until(clock::now() + usual_or_long(10s, 30s));
   }
   INFO(watch.text());
   CHECK(watch.changes() == 0);

@@ -32,6 +32,12 @@ struct launch {
   bool alone = false;     ///< Of no cluster.
 };
 
+/// For a cluster that runs beside other tests: few shards settle soon, and a
+/// short stall starts no election.
+inline std::vector<std::string> busy_machine_flags() {
+  return {"--shards", "2", "--election-timeout-ms", "1000"};
+}
+
 /// Nodes of one cluster: node n is on 127.0.0.n. Data directories, ports and
 /// logs outlive a node's death. Threads: the test's own, because a node dies
 /// with the thread that started it. Numbers of nodes begin with 1.

@@ -1,8 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Damage to the files of a cluster's nodes, while clients go on:
-//
+// Damage to the files of a cluster's nodes, while clients go on.
 
 #include <algorithm>
 #include <cstdlib>
@@ -15,6 +14,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "tests/fixtures/damage.hpp"
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/stopped_node.hpp"
 #include "tests/system/trial.hpp"
 #include "tools/client/address.hpp"
@@ -169,7 +169,7 @@ void live_files(size_t rounds, std::chrono::seconds length) {
   auto seed = new_seed();
   INFO("EVENTD_SEED=" << seed);
   dice chance{seed};
-  trial world{"R-22 bits flipped under a running node"};
+  trial world{"bits flipped under a running node"};
   auto& nodes = world.nodes();
   for (size_t i = 0; i < rounds; ++i) {
     auto n = i % 2 == 0 ? world.leader() : world.follower();
@@ -196,7 +196,7 @@ void old_chunks(size_t rounds) {
   auto seed = new_seed();
   INFO("EVENTD_SEED=" << seed);
   dice chance{seed};
-  trial world{"R-24 old pages come back"};
+  trial world{"old pages come back"};
   auto& nodes = world.nodes();
   for (size_t i = 0; i < rounds; ++i) {
     auto n = world.follower();
@@ -237,38 +237,45 @@ void flip_event(const fs::path& dir, const std::string& id) {
   REQUIRE(found > 0);
 }
 
+void bring_all(cluster& nodes) {
+  for (size_t n = 1; n <= nodes.size(); ++n)
+    nodes.start(n);
+  for (size_t n = 1; n <= nodes.size(); ++n)
+    nodes.wait_ready(n, heal_max);
+  nodes.wait_healthy(heal_max);
+}
+
+/// Kills all nodes, once each has applied so many events and has them in
+/// tables. Only applied entries are repaired, and a follower may be behind.
+void kill_with_tables(cluster& nodes, const std::string& channel,
+                      size_t events) {
+  auto kill_all = [&] {
+    for (size_t n = 1; n <= nodes.size(); ++n)
+      nodes.kill(n);
+  };
+  kill_all();
+  for (size_t tries = 0, applied = 0; applied < events; ++tries) {
+    REQUIRE(tries < 10);
+    applied = applied_by_all(nodes, channel);
+    bring_all(nodes); // Moves them into tables.
+    kill_all();
+  }
+}
+
 /// Each node has lost other records, and each record is whole on two.
 void damage_everywhere(size_t rounds) {
-  trial world{"R-27 other records damaged on each node"};
+  trial world{"other records damaged on each node"};
   auto& nodes = world.nodes();
   for (size_t round = 0; round < rounds; ++round) {
     REQUIRE(world.progresses(1'000, 20s));
     auto all = nodes.read_all(world.channel());
-    auto bring_all = [&] {
-      for (size_t n = 1; n <= nodes.size(); ++n)
-        nodes.start(n);
-      for (size_t n = 1; n <= nodes.size(); ++n)
-        nodes.wait_ready(n, heal_max);
-      nodes.wait_healthy(heal_max);
-    };
-    auto kill_all = [&] {
-      for (size_t n = 1; n <= nodes.size(); ++n)
-        nodes.kill(n);
-    };
-    kill_all();
-    // Only applied entries are mended, and a follower may have been behind.
-    for (size_t tries = 0, applied = 0; applied < all.size(); ++tries) {
-      REQUIRE(tries < 10);
-      applied = applied_by_all(nodes, world.channel());
-      bring_all(); // Moves them into tables.
-      kill_all();
-    }
+    kill_with_tables(nodes, world.channel(), all.size());
     // Each node in a third of its own: no block is damaged on two of them.
     for (size_t n = 1; n <= nodes.size(); ++n)
       for (size_t i = 0; i < 3; ++i)
         flip_event(nodes.data_dir(n),
                    all[all.size() * (10 * n - 6 + i) / 30].id);
-    bring_all();
+    bring_all(nodes);
     for (size_t n = 1; n <= nodes.size(); ++n)
       check_mended(nodes, n);
   }
@@ -277,7 +284,7 @@ void damage_everywhere(size_t rounds) {
 
 /// One bit in each block of the index and of the logs, behind a trim.
 void flip_each_block() {
-  trial world{"R-28 a bit flipped in each block of a node"};
+  trial world{"a bit flipped in each block of a node"};
   auto& nodes = world.nodes();
   const std::string trimmed = "test/short";
   nodes.create_channel(trimmed, {{"retention-events", "100"}});
@@ -347,54 +354,92 @@ TEST_CASE("nodes that are all damaged found no new cluster, and say who is",
   }
 }
 
-TEST_CASE("R-21: a node whose closed files have flipped bits is whole again "
-          "within a minute",
-          "[system][cluster][damage][.soak]") {
-  closed_files("R-21 flipped bits in all closed files", 1, flip_closed);
+TEST_CASE(
+  "a node whose closed files have flipped bits is whole again within a minute",
+  "[system][cluster][damage][alone][.soak]") {
+  closed_files("flipped bits in all closed files", usual_or_long(2, 10),
+               flip_closed);
+  closed_files("flipped bits in tables", usual_or_long(2, 10), flip_tables);
 }
 
-TEST_CASE("R-27: records damaged on each node are mended from the others",
-          "[system][cluster][damage][.soak]") {
+TEST_CASE("records damaged on each node are mended from the others",
+          "[system][cluster][damage][alone]") {
   damage_everywhere(1);
 }
 
-TEST_CASE("R-28: a node with a flipped bit in each block is mended",
-          "[system][cluster][damage][.soak]") {
+TEST_CASE("an event that is damaged on every node is reported, and a "
+          "subscription stops there",
+          "[system][cluster][damage]") {
+  const std::string channel = "test/lost";
+  http_sink sink;
+  cluster nodes{3, busy_machine_flags()};
+  nodes.create_channel(channel);
+  for (const auto* id : {"before", "damaged", "after", "last"})
+    REQUIRE(nodes.send(binary_event(channel, id)).status == 202);
+  kill_with_tables(nodes, channel, 4);
+  for (size_t n = 1; n <= nodes.size(); ++n)
+    flip_event(nodes.data_dir(n), "damaged");
+  bring_all(nodes);
+  auto from = tools::parse_channel(channel)->events_path() + "?from=";
+  tools::http_client client{*tools::parse_url(nodes.url(1)),
+                            {patience, patience, nullptr}};
+  tools::http_answer read;
+  REQUIRE(eventually([&] {
+    auto given = client.send({"GET", from + "1", {}, {}});
+    REQUIRE(given.has_value());
+    read = *given;
+    return read.status != 503; // The lead may still move.
+  }));
+  INFO(read.body << nodes.last_words());
+  CHECK(read.status == 500);
+  CHECK(read.body.find("corrupt_record") != std::string::npos);
+  CHECK(text_at(nodes.send({"GET", from + "2", {}, {}}).body, "/0/id")
+        == "after");
+  nodes.create_subscription(
+    {"s", channel, sink.url(), {}, {{"start", "earliest"}}});
+  CHECK(eventually([&] {
+    auto shown
+      = nodes.send({"GET", resource_path("subscriptions", "test/s"), {}, {}});
+    return sink.has("before")
+           && text_at(shown.body, "/status/eventd/lastError").find("offset 1")
+                != std::string::npos;
+  }));
+  CHECK(sink.distinct() == 1);
+}
+
+TEST_CASE("a node with a flipped bit in each block is mended",
+          "[system][cluster][damage][alone]") {
   flip_each_block();
 }
 
-TEST_CASE("R-25: a damaged state deletes no channel on any node",
-          "[system][cluster][damage][.soak]") {
-  closed_files("R-25 a damaged state", 1, spoil_state);
+TEST_CASE("a damaged state deletes no channel on any node",
+          "[system][cluster][damage][alone]") {
+  closed_files("a damaged state", 1, spoil_state);
 }
 
-TEST_CASE("R-21, ten times, all files and tables only",
-          "[system][cluster][damage][.soak]") {
-  closed_files("R-21 flipped bits in all closed files", 10, flip_closed);
-  closed_files("R-21 flipped bits in tables", 10, flip_tables);
+TEST_CASE("bits flipped under a running node are never served",
+          "[system][cluster][damage][alone][.soak]") {
+  live_files(usual_or_long(2, 4), usual_or_long(5s, 10s));
 }
 
-TEST_CASE("R-22: bits flipped under a running node are never served",
-          "[system][cluster][damage][.soak]") {
-  live_files(4, 10s);
+TEST_CASE("truncated files are found, and mended or rebuilt",
+          "[system][cluster][damage][alone][.soak]") {
+  closed_files("truncated files", usual_or_long(2, 6), truncate_all);
 }
 
-TEST_CASE("R-23: truncated files are found, and mended or rebuilt",
-          "[system][cluster][damage][.soak]") {
-  closed_files("R-23 truncated files", 6, truncate_all);
+TEST_CASE("old pages are found, and mended or rebuilt",
+          "[system][cluster][damage][alone][.soak]") {
+  old_chunks(usual_or_long(2, 4));
 }
 
-TEST_CASE("R-24: old pages are found, and mended or rebuilt",
-          "[system][cluster][damage][.soak]") {
-  old_chunks(4);
+TEST_CASE("followers and leaders recover from a damaged state in turn",
+          "[system][cluster][damage][alone][.soak]") {
+  closed_files("damaged states", usual_or_long(2, 6), spoil_state);
 }
 
-TEST_CASE("R-25, six times", "[system][cluster][damage][.soak]") {
-  closed_files("R-25 a damaged state", 6, spoil_state);
-}
-
-TEST_CASE("R-27, four times", "[system][cluster][damage][.soak]") {
-  damage_everywhere(4);
+TEST_CASE("nodes that were repaired can be repaired again",
+          "[system][cluster][damage][alone][.soak]") {
+  damage_everywhere(usual_or_long(2, 4));
 }
 
 } // namespace eventd::tests

@@ -38,13 +38,13 @@ void publish(const cluster& nodes, const std::string& id) {
 
 } // namespace
 
-TEST_CASE("attempts and the decision for a dead letter survive the death of "
-          "the leader",
-          "[system][cluster][delivery][.soak]") {
+TEST_CASE(
+  "attempts and the decision for a dead letter survive the death of the leader",
+  "[system][cluster][delivery]") {
   http_sink dead;
   http_sink sink{
     [](auto& x, size_t) { return answer(x.id == "poison" ? 500 : 202); }};
-  cluster nodes;
+  cluster nodes{3, busy_machine_flags()};
   nodes.create_channel(moving_channel);
   wait_settled(nodes, nodes.shard_of(moving_channel));
   nodes.create_subscription(
@@ -82,9 +82,9 @@ TEST_CASE("attempts and the decision for a dead letter survive the death of "
 
 TEST_CASE("a memory channel begins a new life at another leader, and its "
           "subscription follows it",
-          "[system][cluster][delivery][.soak]") {
+          "[system][cluster][delivery]") {
   http_sink sink;
-  cluster nodes;
+  cluster nodes{3, busy_machine_flags()};
   nodes.create_channel(moving_channel, {{"durability", "memory"}});
   wait_settled(nodes, nodes.shard_of(moving_channel));
   nodes.create_subscription(
@@ -103,7 +103,7 @@ TEST_CASE("a memory channel begins a new life at another leader, and its "
 }
 
 TEST_CASE("a planned change of leader delivers nothing again",
-          "[system][cluster][delivery][.soak]") {
+          "[system][cluster][delivery][alone][.soak]") {
   http_sink sink{{}, false};
   cluster nodes;
   nodes.create_channel(moving_channel);

@@ -11,6 +11,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "storage/model/limits.hpp"
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/small_disk.hpp"
 #include "tests/system/trial.hpp"
 
@@ -50,9 +51,6 @@ void cut_power(cluster& nodes, size_t n, uint64_t torn = 0) {
   CHECK(nodes.wait_end(n, back_max) == exit_killed);
 }
 
-// --
-// ----------------------------------------------------------------
-
 /// Each time some more bytes of what was not synced survive.
 void cut_all(size_t rounds, milliseconds limit) {
   trial world{"all nodes lose their power", faulty};
@@ -74,7 +72,7 @@ void cut_all(size_t rounds, milliseconds limit) {
 }
 
 void pause_kill(milliseconds length, size_t rounds) {
-  trial world{"R-15 pauses and a loss of power", faulty};
+  trial world{"pauses and a loss of power", faulty};
   auto& nodes = world.nodes();
   for (size_t i = 0; i < rounds; ++i) {
     nodes.pause(1);
@@ -94,7 +92,7 @@ void pause_kill(milliseconds length, size_t rounds) {
 }
 
 void part_kill(milliseconds length, size_t rounds) {
-  trial world{"R-16 partitions and a loss of power",
+  trial world{"partitions and a loss of power",
               {.own_net = true, .program = "eventd_faulty"}};
   auto& nodes = world.nodes();
   for (size_t i = 0; i < rounds; ++i) {
@@ -114,11 +112,8 @@ void part_kill(milliseconds length, size_t rounds) {
   world.settle();
 }
 
-// --
-// ------------------------------------------------------------------------
-
 void slow_disk(milliseconds length) {
-  trial world{"R-12 a disk that syncs in 200 ms", faulty};
+  trial world{"a disk that syncs in 200 ms", faulty};
   auto& nodes = world.nodes();
   auto slow = [&](size_t n) {
     nodes.fault(n, "delay-syncs 200");
@@ -138,7 +133,7 @@ void slow_disk(milliseconds length) {
   auto of_leader = slow(world.leader());
   world.settle();
   auto p99 = [&](auto& span) { return world.p99(span.first, span.second); };
-  std::cout << "R-12: p99 undisturbed " << p99(undisturbed).count()
+  std::cout << "p99 undisturbed " << p99(undisturbed).count()
             << " ms, with a slow follower " << p99(of_follower).count()
             << " ms, with a slow leader " << p99(of_leader).count() << " ms\n";
   // The contract's bounds, with room for a machine that does something else.
@@ -146,9 +141,6 @@ void slow_disk(milliseconds length) {
          || p99(of_follower) <= std::max(150ms, 2 * p99(undisturbed))));
   CHECK((is_sanitized || p99(of_leader) <= 1'000ms));
 }
-
-// --
-// ------------------------------------------------------------------------
 
 /// The node must be gone before it could answer anyone.
 void fail_stops(trial& world, size_t n, const std::string& fault) {
@@ -165,7 +157,7 @@ void fail_stops(trial& world, size_t n, const std::string& fault) {
 }
 
 void fail_syncs(size_t rounds) {
-  trial world{"R-19 fdatasync fails with EIO", faulty};
+  trial world{"fdatasync fails with EIO", faulty};
   for (size_t i = 0; i < rounds; ++i)
     for (std::string fault :
          {"fail-syncs 1", "fail-syncs always", "lose-sync"}) {
@@ -226,9 +218,6 @@ void fail_syncs_alone() {
   }
 }
 
-// --
-// ------------------------------------------------------------------
-
 bool reads(const cluster& nodes, size_t n, const std::string& channel) {
   auto path = tools::parse_channel(channel)->events_path() + "?limit=1";
   tools::http_client client{*tools::parse_url(nodes.url(n)), {1s, 5s, nullptr}};
@@ -242,7 +231,7 @@ void fill_disks(bool all, size_t rounds, milliseconds length) {
   for (size_t n = 1; n <= (all ? 3 : 1); ++n)
     disks.push_back(std::make_unique<small_disk>(
       root / ("data" + std::to_string(n)), node_disk_bytes));
-  trial world{all ? "R-28 all disks are full" : "R-28 one disk is full",
+  trial world{all ? "all disks are full" : "one disk is full",
               {.data_root = root.path(), .fills_disks = true}};
   auto& nodes = world.nodes();
   for (size_t i = 0; i < rounds; ++i) {
@@ -278,7 +267,7 @@ void fill_disks(bool all, size_t rounds, milliseconds length) {
 void break_disk(size_t rounds) {
   temp_dir root;
   small_disk disk{root / "data1", node_disk_bytes, small_disk::kind::image};
-  trial world{"R-29 a disk becomes read-only", {.data_root = root.path()}};
+  trial world{"a disk becomes read-only", {.data_root = root.path()}};
   auto& nodes = world.nodes();
   for (size_t i = 0; i < rounds; ++i) {
     auto before = nodes.log_of(1).size();
@@ -299,14 +288,14 @@ void break_disk(size_t rounds) {
 
 } // namespace
 
-TEST_CASE("R-14: what was acknowledged survives the power of all nodes",
-          "[system][cluster][disk]") {
+TEST_CASE("what was acknowledged survives the power of all nodes",
+          "[system][cluster][disk][alone]") {
   cut_all(2, patience);
 }
 
-TEST_CASE("R-19: a node whose disk does not sync stops, and comes back",
-          "[system][cluster][disk][.soak]") {
-  fail_syncs(1);
+TEST_CASE("a node whose disk does not sync stops, and comes back",
+          "[system][cluster][disk][alone][.soak]") {
+  fail_syncs(usual_or_long(2, 10));
 }
 
 TEST_CASE("an fsync error stops a node that is alone, and loses nothing that "
@@ -315,43 +304,46 @@ TEST_CASE("an fsync error stops a node that is alone, and loses nothing that "
   fail_syncs_alone();
 }
 
-TEST_CASE("R-28: full disks stop publishing and nothing else",
-          "[system][cluster][disk][.soak]") {
-  fill_disks(true, 1, 2s);
+TEST_CASE("full disks stop publishing and nothing else",
+          "[system][cluster][disk][alone][.soak]") {
+  fill_disks(true, usual_or_long(1, 3), usual_or_long(2s, 20s));
 }
 
-TEST_CASE("R-12, a minute each", "[system][cluster][.soak]") {
-  slow_disk(60s);
+TEST_CASE("a slow disk is not felt on a follower, and costs a second at most "
+          "on the leader",
+          "[system][cluster][alone][.soak]") {
+  slow_disk(usual_or_long(8s, 60s));
 }
 
-TEST_CASE("R-14, twenty times", "[system][cluster][.soak]") {
-  cut_all(20, back_max);
+TEST_CASE("a cluster takes events within 10 s of each power failure",
+          "[system][cluster][alone][.soak]") {
+  cut_all(usual_or_long(4, 20), back_max);
 }
 
-TEST_CASE("R-15, pauses of 5 s and 30 s", "[system][cluster][.soak]") {
-  pause_kill(5s, 3);
-  pause_kill(30s, 2);
+TEST_CASE(
+  "a node that lost its power and one that stood still lose nothing together",
+  "[system][cluster][alone][.soak]") {
+  pause_kill(5s, usual_or_long(1, 3));
+  if (is_long_soak())
+    pause_kill(30s, 2);
 }
 
-TEST_CASE("R-16, cuts of 5 s and 30 s", "[system][cluster][.soak]") {
-  part_kill(5s, 3);
-  part_kill(30s, 2);
+TEST_CASE(
+  "a node that lost its power and one that was cut off lose nothing together",
+  "[system][cluster][alone][.soak]") {
+  part_kill(5s, usual_or_long(1, 3));
+  if (is_long_soak())
+    part_kill(30s, 2);
 }
 
-TEST_CASE("R-19, ten times", "[system][cluster][.soak]") {
-  fail_syncs(10);
+TEST_CASE("a node whose disk is full stays, and catches up when it has room",
+          "[system][cluster][alone][.soak]") {
+  fill_disks(false, usual_or_long(1, 3), usual_or_long(5s, 20s));
 }
 
-TEST_CASE("R-28 of one disk, three times", "[system][cluster][.soak]") {
-  fill_disks(false, 3, 20s);
-}
-
-TEST_CASE("R-28 of all disks, three times", "[system][cluster][.soak]") {
-  fill_disks(true, 3, 20s);
-}
-
-TEST_CASE("R-29, three times", "[system][cluster][.soak]") {
-  break_disk(3);
+TEST_CASE("a node whose disk becomes read-only stops, and joins with a new one",
+          "[system][cluster][alone][.soak]") {
+  break_disk(usual_or_long(1, 3));
 }
 
 } // namespace eventd::tests

@@ -7,6 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/leader_watch.hpp"
 #include "tests/system/trial.hpp"
 
@@ -17,8 +18,9 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-constexpr std::chrono::seconds short_run{10};
-constexpr std::chrono::seconds long_run{180};
+std::chrono::seconds run_length() {
+  return usual_or_long(10s, 180s);
+}
 
 /// Time between a fault's end and the next one.
 constexpr std::chrono::seconds calm{2};
@@ -35,7 +37,7 @@ void repeat(std::chrono::seconds length, const std::function<void()>& round) {
 }
 
 void no_fault(std::chrono::seconds length) {
-  trial world{"R-00 none"};
+  trial world{"no fault"};
   std::this_thread::sleep_for(length);
   auto found = world.settle();
   CHECK(found.unknown == 0);
@@ -45,8 +47,7 @@ void no_fault(std::chrono::seconds length) {
 }
 
 void kill_one(std::chrono::seconds length, bool leader) {
-  trial world{leader ? "R-01 SIGKILL of the leader"
-                     : "R-01 SIGKILL of a follower"};
+  trial world{leader ? "SIGKILL of the leader" : "SIGKILL of a follower"};
   repeat(length, [&] {
     // Otherwise the follower may be just about to take the lead.
     if (!leader)
@@ -61,7 +62,7 @@ void kill_one(std::chrono::seconds length, bool leader) {
 }
 
 void kill_many(std::chrono::seconds length) {
-  trial world{"R-02 SIGKILL of a majority and of all"};
+  trial world{"SIGKILL of a majority and of all"};
   size_t round = 0;
   repeat(length, [&] {
     auto& nodes = world.nodes();
@@ -89,7 +90,7 @@ void kill_many(std::chrono::seconds length) {
 constexpr std::chrono::milliseconds client_pause_max{1'000};
 
 void restart_in_turn(size_t rounds) {
-  trial world{"R-03 rolling restart", {.again = retries::all}};
+  trial world{"rolling restart", {.again = retries::all}};
   for (size_t i = 0; i < rounds; ++i)
     for (size_t n = 1; n <= world.nodes().size(); ++n) {
       INFO("node " << n << "\n" << world.nodes().last_words());
@@ -102,9 +103,10 @@ void restart_in_turn(size_t rounds) {
   CHECK((is_sanitized || world.client_gap() <= client_pause_max));
 }
 
-void pause_one(std::vector<std::chrono::seconds> pauses, bool leader) {
-  trial world{leader ? "R-04 SIGSTOP of the leader"
-                     : "R-04 SIGSTOP of a follower"};
+void pause_one(bool leader) {
+  auto pauses = usual_or_long<std::vector<std::chrono::seconds>>(
+    {1s, 5s}, {1s, 5s, 30s, 1s, 5s, 30s, 5s, 30s});
+  trial world{leader ? "SIGSTOP of the leader" : "SIGSTOP of a follower"};
   for (auto length : pauses) {
     auto n = leader ? world.leader() : world.follower();
     world.nodes().pause(n);
@@ -172,7 +174,7 @@ void split_off(trial& world, size_t n, std::chrono::seconds length,
 }
 
 void partition(std::vector<std::chrono::seconds> cuts, size_t rounds) {
-  trial world{"R-05, R-07 partition and its minority", {.own_net = true}};
+  trial world{"partition and its minority", {.own_net = true}};
   world.nodes().create_channel(asked_channel);
   size_t first_process = 100;
   for (size_t i = 0; i < rounds; ++i)
@@ -180,8 +182,7 @@ void partition(std::vector<std::chrono::seconds> cuts, size_t rounds) {
       split_off(world, world.leader(), length, first_process);
       std::this_thread::sleep_for(calm);
       first_process += 10;
-      if (rounds > 1)
-        split_off(world, world.follower(), length, first_process);
+      split_off(world, world.follower(), length, first_process);
       first_process += 10;
     }
   world.settle();
@@ -190,7 +191,7 @@ void partition(std::vector<std::chrono::seconds> cuts, size_t rounds) {
 
 /// One link is cut: each node still speaks with a majority.
 void cut_link(std::chrono::seconds length) {
-  trial world{"R-05 one link cut", {.own_net = true}};
+  trial world{"one link cut", {.own_net = true}};
   repeat(length, [&] {
     auto& nodes = world.nodes();
     auto before = world.work().acknowledged();
@@ -207,7 +208,7 @@ void cut_link(std::chrono::seconds length) {
 
 /// The node comes back with an empty disk, and counts again.
 void wipe_one(std::chrono::seconds length) {
-  trial world{"R-26 a node with a wiped disk"};
+  trial world{"a node with a wiped disk"};
   repeat(length, [&] {
     auto& nodes = world.nodes();
     auto n = world.follower();
@@ -228,7 +229,7 @@ void wipe_one(std::chrono::seconds length) {
 }
 
 void change_members() {
-  trial world{"R-30 add, remove, replace"};
+  trial world{"add, remove, replace"};
   auto& nodes = world.nodes();
   auto command = [&](size_t n, std::vector<std::string> args) {
     args.insert(args.begin(), "cluster");
@@ -264,110 +265,72 @@ void change_members() {
 
 } // namespace
 
-TEST_CASE("R-00: a cluster without a fault loses and repeats nothing",
-          "[system][cluster][.soak]") {
-  no_fault(short_run);
+TEST_CASE("a cluster without a fault loses and repeats nothing",
+          "[system][cluster][alone][.soak]") {
+  no_fault(run_length());
 }
 
-TEST_CASE("R-01: the leader's death loses nothing and costs 3 s",
-          "[system][cluster][.soak]") {
-  kill_one(short_run, true);
+TEST_CASE("the leader's death loses nothing and costs 3 s",
+          "[system][cluster][alone][.soak]") {
+  kill_one(run_length(), true);
 }
 
-TEST_CASE("R-01: a follower's death loses nothing and is hardly felt",
-          "[system][cluster][.soak]") {
-  kill_one(short_run, false);
+TEST_CASE("a follower's death loses nothing and is hardly felt",
+          "[system][cluster][alone][.soak]") {
+  kill_one(run_length(), false);
 }
 
-TEST_CASE("R-02: the death of a majority, and of all, loses nothing",
-          "[system][cluster][.soak]") {
-  kill_many(short_run);
+TEST_CASE("the death of a majority, and of all, loses nothing",
+          "[system][cluster][alone][.soak]") {
+  kill_many(run_length());
 }
 
-TEST_CASE("R-03: a rolling restart fails no publish that is sent again",
-          "[system][cluster][.soak]") {
-  restart_in_turn(1);
+TEST_CASE("a rolling restart fails no publish that is sent again",
+          "[system][cluster][alone][.soak]") {
+  restart_in_turn(usual_or_long(1, 5));
 }
 
-TEST_CASE("R-04: a leader that stands still is replaced, and acknowledges "
-          "nothing wrong when it goes on",
-          "[system][cluster][.soak]") {
-  pause_one({1s, 5s}, true);
+TEST_CASE("a leader that stands still is replaced, and acknowledges nothing "
+          "wrong when it goes on",
+          "[system][cluster][alone][.soak]") {
+  pause_one(true);
 }
 
-TEST_CASE("R-04: a follower that stands still is not missed",
-          "[system][cluster][.soak]") {
-  pause_one({1s, 5s}, false);
+TEST_CASE("a follower that stands still is not missed",
+          "[system][cluster][alone][.soak]") {
+  pause_one(false);
 }
 
-TEST_CASE("in a partition the majority goes on, and the minority acknowledges "
-          "nothing",
-          "[system][cluster][partition]") {
+TEST_CASE(
+  "in a partition the majority goes on, and the minority acknowledges nothing",
+  "[system][cluster][partition][alone]") {
   trial world{"partition", {.own_net = true}};
   world.nodes().create_channel(asked_channel);
   split_off(world, world.leader(), 0s, 100, patience);
   world.settle(short_trial_events);
 }
 
-TEST_CASE("R-05, R-07: the majority goes on and the minority acknowledges "
-          "nothing",
-          "[system][cluster][partition][.soak]") {
-  partition({8s}, 1);
+TEST_CASE("a partition is noticed in 3 s, and costs the majority no more",
+          "[system][cluster][partition][alone][.soak]") {
+  if (is_long_soak())
+    partition({10s, 30s}, 3);
+  else
+    partition({8s}, 1);
 }
 
-TEST_CASE("R-05: a link that is cut between two of three stops nothing",
-          "[system][cluster][partition][.soak]") {
-  cut_link(8s);
+TEST_CASE("a link that is cut between two of three stops nothing",
+          "[system][cluster][partition][alone][.soak]") {
+  cut_link(usual_or_long(8s, 180s));
 }
 
-TEST_CASE("R-26: a node whose disk was wiped comes back and counts again",
-          "[system][cluster][.soak]") {
-  wipe_one(5s);
+TEST_CASE("a node whose disk was wiped comes back and counts again",
+          "[system][cluster][alone][.soak]") {
+  wipe_one(usual_or_long(5s, 180s));
 }
 
-TEST_CASE("R-30: nodes are added, removed and replaced under load",
-          "[system][cluster][.soak]") {
+TEST_CASE("nodes are added, removed and replaced under load",
+          "[system][cluster][alone][.soak]") {
   change_members();
-}
-
-TEST_CASE("R-00, 3 minutes", "[system][cluster][.soak]") {
-  no_fault(long_run);
-}
-
-TEST_CASE("R-01 of the leader, 3 minutes", "[system][cluster][.soak]") {
-  kill_one(long_run, true);
-}
-
-TEST_CASE("R-01 of a follower, 3 minutes", "[system][cluster][.soak]") {
-  kill_one(long_run, false);
-}
-
-TEST_CASE("R-02, 3 minutes", "[system][cluster][.soak]") {
-  kill_many(long_run);
-}
-
-TEST_CASE("R-03, five times around", "[system][cluster][.soak]") {
-  restart_in_turn(5);
-}
-
-TEST_CASE("R-04 of the leader, up to 30 s", "[system][cluster][.soak]") {
-  pause_one({1s, 5s, 30s, 1s, 5s, 30s, 5s, 30s}, true);
-}
-
-TEST_CASE("R-04 of a follower, up to 30 s", "[system][cluster][.soak]") {
-  pause_one({1s, 5s, 30s, 1s, 5s, 30s, 5s, 30s}, false);
-}
-
-TEST_CASE("R-05, R-07, cuts of 10 s and 30 s", "[system][cluster][.soak]") {
-  partition({10s, 30s}, 3);
-}
-
-TEST_CASE("R-05 of one link, 3 minutes", "[system][cluster][.soak]") {
-  cut_link(long_run);
-}
-
-TEST_CASE("R-26, 3 minutes", "[system][cluster][.soak]") {
-  wipe_one(long_run);
 }
 
 } // namespace eventd::tests

@@ -3,6 +3,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/trial.hpp"
 
 /// Clusters that become larger, and directories that come back from the past.
@@ -64,7 +65,7 @@ void check_counts(trial& world, size_t n) {
 } // namespace
 
 TEST_CASE("one node becomes three and keeps its channels",
-          "[system][cluster][growth]") {
+          "[system][cluster][growth][alone]") {
   trial world{"one node becomes three",
               {.again = retries::all,
                .nodes = 1,
@@ -104,10 +105,11 @@ TEST_CASE("one node becomes three and keeps its channels",
   world.settle(short_trial_events);
 }
 
-TEST_CASE("five nodes bear the death of two", "[system][cluster][.soak]") {
+TEST_CASE("five nodes bear the death of two",
+          "[system][cluster][alone][.soak]") {
   trial world{"five nodes, two killed", {.nodes = 5}};
   auto& nodes = world.nodes();
-  for (int i = 0; i < 5; ++i) {
+  for (int i = 0; i < usual_or_long(2, 5); ++i) {
     auto leader = world.leader();
     auto other = nodes.other_than({leader});
     nodes.kill(leader);
@@ -123,7 +125,7 @@ TEST_CASE("five nodes bear the death of two", "[system][cluster][.soak]") {
 }
 
 TEST_CASE("a restored backup of a node is refused, and joins anew",
-          "[system][cluster][growth][.soak]") {
+          "[system][cluster][growth][alone][.soak]") {
   trial world{"a restored backup"};
   auto& nodes = world.nodes();
   auto n = world.follower();
@@ -142,7 +144,7 @@ TEST_CASE("a restored backup of a node is refused, and joins anew",
 
 TEST_CASE("a restored backup that was started more often than the original, "
           "out of the others' sight, is refused too",
-          "[system][cluster][growth][.soak]") {
+          "[system][cluster][growth][alone][.soak]") {
   trial world{"a restored backup, started alone", {.own_net = true}};
   auto& nodes = world.nodes();
   auto n = world.follower();

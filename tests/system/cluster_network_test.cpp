@@ -9,6 +9,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/delay_proxy.hpp"
 #include "tests/system/leader_watch.hpp"
 #include "tests/system/trial.hpp"
@@ -43,8 +44,6 @@ std::vector<link_end> links(const cluster& nodes) {
   return out;
 }
 
-// -- R-06 ---------------------------------------------------------------------
-
 /// What a node can still do.
 enum class one_way { hears, speaks };
 
@@ -68,7 +67,7 @@ void half_cut(trial& world, bool leader, one_way left,
   cut_half(world, n, left);
   watch.look_until(clock::now() + length);
   auto gained = world.work().acknowledged() - before;
-  std::cout << "R-06 " << (leader ? "leader" : "follower") << " that only "
+  std::cout << (leader ? "leader" : "follower") << " that only "
             << (left == one_way::hears ? "hears: " : "speaks: ") << watch.text()
             << ", acknowledged " << gained << "\n";
   INFO(watch.text() << "\n" << nodes.last_words());
@@ -82,18 +81,16 @@ void half_cut(trial& world, bool leader, one_way left,
   CHECK(watch.changes() <= (leader ? 2u : 0u));
 }
 
-void half_cuts(std::vector<bool> leaders, std::chrono::seconds length) {
-  trial world{"R-06 one-way partition", {.own_net = true}};
-  for (auto leader : leaders)
+void half_cuts(std::chrono::seconds length) {
+  trial world{"one-way partition", {.own_net = true}};
+  for (auto leader : {true, false})
     for (auto left : {one_way::hears, one_way::speaks})
       half_cut(world, leader, left, length);
   world.settle();
 }
 
-// -- R-11 ---------------------------------------------------------
-
 void flap(std::chrono::seconds length) {
-  trial world{"R-09 flapping link", {.own_net = true}};
+  trial world{"flapping link", {.own_net = true}};
   auto& nodes = world.nodes();
   wait_settled(nodes, shard(world));
   auto leader = world.leader();
@@ -109,7 +106,7 @@ void flap(std::chrono::seconds length) {
     }
     CHECK(world.work().acknowledged() >= before + progress_min);
   }
-  std::cout << "R-09: " << watch.text() << "\n";
+  std::cout << watch.text() << "\n";
   auto allowed = static_cast<size_t>(length.count() / 10);
   CHECK(watch.changes() <= std::max<size_t>(allowed, 1));
   world.settle();
@@ -124,8 +121,8 @@ size_t gain(trial& world, std::chrono::seconds length) {
 /// @param maltreat what is done to the links
 /// @param share of the events without that are wanted with it. Unit: percent.
 void disturb(const std::string& name, size_t share,
-             const std::function<void(trial&)>& maltreat,
-             std::chrono::seconds length) {
+             const std::function<void(trial&)>& maltreat) {
+  auto length = usual_or_long(10s, 30s);
   trial world{name, {.own_net = true}};
   auto& nodes = world.nodes();
   wait_settled(nodes, shard(world));
@@ -192,7 +189,7 @@ std::vector<std::chrono::milliseconds> ack_times(const cluster& nodes,
 
 void delay(std::chrono::seconds length) {
   delayed_links links;
-  trial world{"R-11 delay of 100 ms, give or take 50",
+  trial world{"delay of 100 ms, give or take 50",
               {.prepare = [&](cluster& nodes) { links.put_between(nodes); }}};
   auto& nodes = world.nodes();
   wait_settled(nodes, shard(world));
@@ -204,7 +201,7 @@ void delay(std::chrono::seconds length) {
   REQUIRE(!times.empty());
   std::sort(times.begin(), times.end());
   auto p99 = times[times.size() * 99 / 100];
-  std::cout << "R-11: " << times.size() << " single events, p50 "
+  std::cout << times.size() << " single events, p50 "
             << times[times.size() / 2].count() << " ms, p99 " << p99.count()
             << " ms, worst " << times.back().count() << " ms; " << watch.text()
             << "\n";
@@ -212,8 +209,6 @@ void delay(std::chrono::seconds length) {
   CHECK(watch.changes() == 0);
   world.settle();
 }
-
-// -- R-30 ---------------------------------------------------------------------
 
 /// Whether node `n` says that `other` has a copy of any shard. Its `--peers`
 /// name it still. A node that does not answer says nothing against it.
@@ -230,7 +225,7 @@ bool is_member(const cluster& nodes, size_t n, size_t other) {
 
 /// Members change while a follower is cut off and a leader dies.
 void change_members_in_trouble() {
-  trial world{"R-30 add and remove, with a cut and a kill", {.own_net = true}};
+  trial world{"add and remove, with a cut and a kill", {.own_net = true}};
   auto& nodes = world.nodes();
   auto command = [&](size_t n, std::vector<std::string> args) {
     args.insert(args.begin(), "cluster");
@@ -283,56 +278,47 @@ void change_members_in_trouble() {
 
 } // namespace
 
-TEST_CASE("R-06: a leader that only hears or only speaks is replaced once",
-          "[system][cluster][partition][.soak]") {
-  half_cuts({true}, 4s);
+TEST_CASE("a leader that only hears or only speaks is replaced once, and such "
+          "a follower causes no election",
+          "[system][cluster][partition][alone][.soak]") {
+  half_cuts(usual_or_long(4s, 30s));
 }
 
-TEST_CASE("R-06, leaders and followers, 30 s each",
-          "[system][cluster][.soak]") {
-  half_cuts({true, false}, 30s);
+TEST_CASE("a link that comes and goes hardly moves the leader",
+          "[system][cluster][alone][.soak]") {
+  flap(usual_or_long(20s, 60s));
 }
 
-TEST_CASE("R-09: a link that comes and goes hardly moves the leader",
-          "[system][cluster][.soak]") {
-  flap(60s);
+TEST_CASE("with a tenth of all packets lost a fifth of the events get through",
+          "[system][cluster][alone][.soak]") {
+  disturb("10 % loss", 20, [](trial& world) {
+    world.network().lose(links(world.nodes()), 0.10);
+  });
 }
 
-TEST_CASE("R-10: with a tenth of all packets lost a fifth of the events get "
-          "through",
-          "[system][cluster][.soak]") {
-  disturb(
-    "R-10 10 % loss", 20,
-    [](trial& world) { world.network().lose(links(world.nodes()), 0.10); },
-    30s);
+TEST_CASE("with connections that are reset after some 200 packets a fifth of "
+          "the events get through",
+          "[system][cluster][alone][.soak]") {
+  disturb("0.5 % reset", 20, [](trial& world) {
+    world.network().reset(links(world.nodes()), 0.005);
+  });
 }
 
-TEST_CASE("R-10: with connections that are reset after some 200 packets a "
-          "fifth of the events get through",
-          "[system][cluster][.soak]") {
-  disturb(
-    "R-10 0.5 % reset", 20,
-    [](trial& world) { world.network().reset(links(world.nodes()), 0.005); },
-    30s);
+TEST_CASE("with connections that are reset after some 20 packets a fifth of "
+          "the events get through",
+          "[system][cluster][alone][.soak]") {
+  disturb("5 % reset", 20, [](trial& world) {
+    world.network().reset(links(world.nodes()), 0.05);
+  });
 }
 
-TEST_CASE("R-10: with connections that are reset after some 20 packets a "
-          "fifth of the events get through",
-          "[system][cluster][.soak]") {
-  disturb(
-    "R-10 5 % reset", 20,
-    [](trial& world) { world.network().reset(links(world.nodes()), 0.05); },
-    30s);
+TEST_CASE("nodes far from each other answer within a second and elect nobody",
+          "[system][cluster][alone][.soak]") {
+  delay(usual_or_long(15s, 60s));
 }
 
-TEST_CASE("R-11: nodes far from each other answer within a second and elect "
-          "nobody",
-          "[system][cluster][.soak]") {
-  delay(60s);
-}
-
-TEST_CASE("R-30: members change while a node is cut off and a leader dies",
-          "[system][cluster][.soak]") {
+TEST_CASE("members change while a node is cut off and a leader dies",
+          "[system][cluster][alone][.soak]") {
   change_members_in_trouble();
 }
 

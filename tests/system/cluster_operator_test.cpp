@@ -45,7 +45,7 @@ std::string line_of(const cluster& nodes, size_t asked, size_t n) {
 } // namespace
 
 TEST_CASE("three nodes that are stopped at once hand nothing to each other",
-          "[system][cluster][operator][.soak]") {
+          "[system][cluster][operator][alone][.soak]") {
   cluster nodes;
   auto before = elections(nodes);
   for (size_t n = 1; n <= nodes.size(); ++n)

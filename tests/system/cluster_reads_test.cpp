@@ -9,6 +9,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/trial.hpp"
 #include "tools/client/address.hpp"
 
@@ -183,7 +184,7 @@ void replace_leader(trial& world, fault what, std::chrono::seconds length,
   }
   nodes.wait_healthy();
   auto stale = steady.stale() + late.stale();
-  std::cout << "R-08 leader " << (what == fault::cut ? "cut off: " : "paused: ")
+  std::cout << "leader " << (what == fault::cut ? "cut off: " : "paused: ")
             << steady.answered() + late.answered() << " answers, "
             << steady.refused() + late.refused() << " refusals, " << stale
             << " stale\n";
@@ -192,7 +193,7 @@ void replace_leader(trial& world, fault what, std::chrono::seconds length,
 }
 
 void replace_leaders(fault what, size_t rounds, std::chrono::seconds length) {
-  trial world{"R-08 reads at a leader that was replaced", {.own_net = true}};
+  trial world{"reads at a leader that was replaced", {.own_net = true}};
   for (size_t i = 0; i < rounds; ++i)
     replace_leader(world, what, length, 200 + i);
   world.settle();
@@ -200,22 +201,21 @@ void replace_leaders(fault what, size_t rounds, std::chrono::seconds length) {
 
 } // namespace
 
-TEST_CASE("R-08: a leader that is cut off answers no read that lacks what was "
+TEST_CASE("a leader that is cut off answers no read that lacks what was "
           "acknowledged before",
-          "[system][cluster][partition][lease][.soak]") {
+          "[system][cluster][partition][lease][alone]") {
   replace_leaders(fault::cut, 1, 4s);
 }
 
-TEST_CASE("R-08: a leader that stood still answers no read that lacks what was "
+TEST_CASE("a leader that stood still answers no read that lacks what was "
           "acknowledged before",
-          "[system][cluster][partition][lease][.soak]") {
-  replace_leaders(fault::pause, 2, 2s);
+          "[system][cluster][partition][lease][alone][.soak]") {
+  replace_leaders(fault::pause, usual_or_long(2, 10), usual_or_long(2s, 5s));
 }
 
-TEST_CASE("R-08, cut off for 30 s and standing still for 5 s, many times",
-          "[system][cluster][.soak][lease]") {
-  replace_leaders(fault::cut, 3, 30s);
-  replace_leaders(fault::pause, 10, 5s);
+TEST_CASE("reads stay current if a cut outlasts the wait of a request",
+          "[system][cluster][lease][alone][.soak]") {
+  replace_leaders(fault::cut, usual_or_long(1, 3), usual_or_long(8s, 30s));
 }
 
 } // namespace eventd::tests

@@ -8,6 +8,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/trial.hpp"
 #include "tools/client/event_text.hpp"
 
@@ -32,7 +33,7 @@ tools::http_answer insist(const cluster& nodes,
 
 /// The same keys before and after the leader's death are stored once.
 void resend(size_t rounds, size_t events) {
-  cluster nodes;
+  cluster nodes{3, busy_machine_flags()};
   const std::string channel = "test/resend";
   nodes.create_channel(channel);
   std::map<std::string, std::string> offsets;
@@ -105,7 +106,7 @@ void replay_once(trial& world) {
 }
 
 void replay_under_faults(size_t rounds) {
-  trial world{"R-40 replay while nodes die"};
+  trial world{"replay while nodes die"};
   for (size_t i = 0; i < rounds; ++i) {
     REQUIRE(world.progresses(1'000, patience));
     replay_once(world);
@@ -115,23 +116,19 @@ void replay_under_faults(size_t rounds) {
 
 } // namespace
 
-TEST_CASE("R-39: the same key sent again after a change of leader is stored "
-          "once",
+TEST_CASE("the same key sent again after a change of leader is stored once",
+          "[system][cluster]") {
+  resend(1, 100);
+}
+
+TEST_CASE("a replay is exact and goes on from its token while nodes die",
+          "[system][cluster][alone][.soak]") {
+  replay_under_faults(usual_or_long(1, 20));
+}
+
+TEST_CASE("keys are stored once through many changes of leader",
           "[system][cluster][.soak]") {
-  resend(3, 100);
-}
-
-TEST_CASE("R-40: a replay is exact and goes on from its token while nodes die",
-          "[system][cluster][.soak]") {
-  replay_under_faults(1);
-}
-
-TEST_CASE("R-39, 10 000 keys", "[system][cluster][.soak]") {
-  resend(50, 200);
-}
-
-TEST_CASE("R-40, 20 replays", "[system][cluster][.soak]") {
-  replay_under_faults(20);
+  resend(usual_or_long(5, 50), 200);
 }
 
 } // namespace eventd::tests

@@ -241,7 +241,7 @@ void check_other_cluster(trial& world, const std::vector<std::string>& flags) {
 
 TEST_CASE("a cluster with TLS takes events, and no node of another CA or "
           "another cluster",
-          "[system][cluster][tls]") {
+          "[system][cluster][tls][alone]") {
   certificates files;
   auto own = files.of_node(9);
   trial world{"TLS and strangers", with_tls(files, true)};
@@ -252,7 +252,7 @@ TEST_CASE("a cluster with TLS takes events, and no node of another CA or "
 }
 
 TEST_CASE("garbage and silence on the port between nodes harm nothing",
-          "[system][cluster][.soak]") {
+          "[system][cluster][alone][.soak]") {
   certificates files;
   trial world{"garbage on the port between nodes", with_tls(files, false)};
   check_garbage(world, world.leader());

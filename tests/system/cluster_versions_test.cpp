@@ -3,9 +3,11 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "runtime/cluster/hello.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/rocks/database.hpp"
 #include "tests/fixtures/print.hpp"
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/trial.hpp"
 
 /// Nodes of two versions in one cluster, and data of a version to come. The
@@ -18,9 +20,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// As hello.cpp has them.
-constexpr uint32_t today = 6;
-constexpr uint32_t next = 7;
+const uint32_t today = runtime::protocol_version_max;
+const uint32_t next = today + 1;
 
 std::string connected_by(uint32_t version) {
   return "is connected, with protocol version " + std::to_string(version);
@@ -79,7 +80,7 @@ void check_too_new(const finished& x) {
 
 TEST_CASE("nodes of two protocol versions are one cluster, and an upgrade of "
           "all, one by one, loses nothing",
-          "[system][cluster][versions]") {
+          "[system][cluster][versions][alone]") {
   trial world{"mixed versions and a rolling upgrade",
               {.again = retries::all, .prepare = [](cluster& nodes) {
                  nodes.how(3).program = "eventd_next";
@@ -95,10 +96,10 @@ TEST_CASE("nodes of two protocol versions are one cluster, and an upgrade of "
   CHECK(found.unknown == 0);
 }
 
-TEST_CASE("a cluster is upgraded and taken back again, three times",
-          "[system][cluster][.soak][versions]") {
+TEST_CASE("a cluster is upgraded and taken back again",
+          "[system][cluster][versions][alone][.soak]") {
   trial world{"upgrades and downgrades", {.again = retries::all}};
-  for (int i = 0; i < 3; ++i) {
+  for (int i = 0; i < usual_or_long(1, 3); ++i) {
     roll(world, "eventd_next");
     roll(world, "eventd");
   }
@@ -167,17 +168,19 @@ TEST_CASE("an object of a new kind is refused while a member does not know the "
   CHECK(eventually([&] { return publish_later(nodes) == "202"; }));
 }
 
-TEST_CASE("a node that has no version in common is refused, and both sides say "
-          "so",
-          "[system][cluster][versions][.soak]") {
+TEST_CASE(
+  "a node that has no version in common is refused, and both sides say so",
+  "[system][cluster][versions][alone][.soak]") {
   trial world{"no version in common"};
   auto& nodes = world.nodes();
   auto n = nodes.add_place();
   nodes.how(n).program = "eventd_next_only";
   nodes.start(n);
-  const std::string why = "node 4 speaks protocol versions 7 to 7 and node ";
+  auto why = "node 4 speaks protocol versions " + std::to_string(next) + " to "
+             + std::to_string(next) + " and node ";
   for (size_t other = 1; other < n; ++other) {
-    auto text = why + std::to_string(other) + " speaks 1 to 6";
+    auto text
+      = why + std::to_string(other) + " speaks 1 to " + std::to_string(today);
     INFO(text << "\n" << nodes.last_words());
     CHECK(
       eventually([&] { return lines_with(nodes.log_of(other), {text}) == 1; }));

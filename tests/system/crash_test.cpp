@@ -12,6 +12,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/node.hpp"
 #include "tests/system/sink.hpp"
 
@@ -225,10 +226,10 @@ TEST_CASE("events acknowledged while eventd is killed 20 times are all there, "
   survive_kills(20, 20'250'101);
 }
 
-TEST_CASE("500 kills lose nothing", "[system][.soak]") {
+TEST_CASE("kills at random moments lose nothing", "[system][.soak]") {
   auto seed = std::random_device{}();
   INFO("seed " << seed);
-  survive_kills(500, seed);
+  survive_kills(usual_or_long(60, 500), seed);
 }
 
 TEST_CASE("SIGTERM under load ends with 0 within 10 s and loses nothing "

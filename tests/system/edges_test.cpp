@@ -8,6 +8,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/node.hpp"
 #include "tools/client/address.hpp"
 
@@ -90,8 +91,6 @@ std::vector<stored_event> events_of(std::string_view rest) {
   return out;
 }
 
-// -- R-37 ---------------------------------------------------------------------
-
 struct edge_counts {
   size_t answered = 0;
   size_t trimmed = 0;
@@ -152,13 +151,10 @@ void read_at_edges(size_t positions) {
            && earliest > 2'000;
   }));
   work.stop();
-  std::cout << "R-37: " << counts.answered << " reads answered, "
-            << counts.trimmed << " beyond the edge, which moved to " << earliest
-            << "\n";
+  std::cout << counts.answered << " reads answered, " << counts.trimmed
+            << " beyond the edge, which moved to " << earliest << "\n";
   CHECK(work.failures() == 0);
 }
-
-// -- R-36 ---------------------------------------------------------------------
 
 /// More memory than this is not the price of one slow reader.
 constexpr uint64_t slow_reader_bytes_max = uint64_t{64} << 20;
@@ -222,7 +218,7 @@ void slow_reader(std::chrono::seconds length) {
   work.stop();
   CHECK(work.failures() == 0);
   auto written = work.end() - begin;
-  std::cout << "R-36: the reader took " << slow.next << " events in " << streams
+  std::cout << "the reader took " << slow.next << " events in " << streams
             << " streams while " << written << " were stored; " << (grown >> 10)
             << " KiB more memory\n";
   CHECK((is_sanitized || grown <= static_cast<int64_t>(slow_reader_bytes_max)));
@@ -249,8 +245,8 @@ void slow_reader(std::chrono::seconds length) {
 
 } // namespace
 
-TEST_CASE("R-37: a read at the edge of retention gives all from there on or "
-          "says that it is gone",
+TEST_CASE("a read at the edge of retention gives all from there on or says "
+          "that it is gone",
           "[system][edges]") {
   read_at_edges(1'000);
 }
@@ -259,8 +255,7 @@ TEST_CASE("10 000 reads at the edge of retention", "[system][edges][.soak]") {
   read_at_edges(10'000);
 }
 
-TEST_CASE("R-38: a read at an offset to come gives no event",
-          "[system][edges]") {
+TEST_CASE("a read at an offset to come gives no event", "[system][edges]") {
   eventd_node node;
   node.create_channel(edges_channel);
   for (int i = 0; i < 10; ++i)
@@ -305,10 +300,9 @@ TEST_CASE("R-38: a read at an offset to come gives no event",
   CHECK(events[0].id == "10");
 }
 
-TEST_CASE("R-36: a reader that hardly reads costs little memory and loses "
-          "nothing",
-          "[system][edges][.soak]") {
-  slow_reader(60s);
+TEST_CASE("a reader that hardly reads costs little memory and loses nothing",
+          "[system][edges][alone][.soak]") {
+  slow_reader(usual_or_long(15s, 60s));
 }
 
 } // namespace eventd::tests

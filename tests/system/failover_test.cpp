@@ -7,6 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/trial.hpp"
 
 namespace eventd::tests {
@@ -54,7 +55,7 @@ void fail_over(size_t kills) {
 } // namespace
 
 TEST_CASE("no acknowledged event is lost when the leader is killed",
-          "[system][cluster][failover]") {
+          "[system][cluster][failover][alone]") {
   trial world{"failover"};
   for (int i = 0; i < 2; ++i) {
     auto leader = world.leader();
@@ -67,13 +68,8 @@ TEST_CASE("no acknowledged event is lost when the leader is killed",
 }
 
 TEST_CASE("when the leader is killed, clients wait 3 s at most",
-          "[system][cluster][failover][.soak]") {
-  fail_over(5);
-}
-
-TEST_CASE("when the leader is killed 20 times, clients wait 3 s at most",
-          "[system][cluster][.soak]") {
-  fail_over(20);
+          "[system][cluster][failover][alone][.soak]") {
+  fail_over(usual_or_long(5, 20));
 }
 
 } // namespace eventd::tests

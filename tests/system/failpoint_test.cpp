@@ -12,9 +12,10 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "storage/model/limits.hpp"
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/trial.hpp"
 
-/// a node dies, or loses its power, at each step of what it writes
+/// A node dies, or loses its power, at each step of what it writes
 /// (tests/faulty/fault_file_system.hpp has the names), while it works.
 
 namespace eventd::tests {
@@ -107,8 +108,7 @@ public:
     trial_.before_stop(
       [this](const std::set<std::string>& ids) { check_dead(ids); });
     trial_.settle();
-    std::cout << "R-18: died at a failpoint " << hits_ << " times\n"
-              << std::flush;
+    std::cout << "died at a failpoint " << hits_ << " times\n" << std::flush;
   }
 
 private:
@@ -209,8 +209,7 @@ private:
     size_t lost = 0;
     eventually([&] { return (lost = missing()) == 0; }, 60s);
     CHECK(lost == 0);
-    std::cout << "R-18: " << wanted.size() << " dead letters, lost " << lost
-              << '\n';
+    std::cout << wanted.size() << " dead letters, lost " << lost << '\n';
   }
 
   http_sink sink_{
@@ -272,7 +271,7 @@ void die_at_some(failpoint_world& world, const std::vector<failpoint>& points,
 
 void die_everywhere(const std::vector<failpoint>& points, bool cut) {
   const std::string name
-    = cut ? "R-18 loss of power at failpoints" : "R-18 SIGKILL at failpoints";
+    = cut ? "loss of power at failpoints" : "SIGKILL at failpoints";
   {
     failpoint_world world{name};
     die_at_some(world, points, cut, false);
@@ -287,34 +286,24 @@ void die_everywhere(const std::vector<failpoint>& points, bool cut) {
 
 } // namespace
 
-TEST_CASE("R-18: a node that loses its power at a failpoint loses nothing",
-          "[system][cluster][disk][.soak]") {
-  failpoint_world world{"R-18 death at some failpoints"};
-  world.die_at({"events/sync", way::load}, true);
-  world.die_at({"cursor/synced", way::load}, false);
-  world.die_at({"vote/synced", way::election}, true);
-  world.die_at({"start/sync", way::load}, true);
-  world.die_at({"install/synced", way::wiped}, false);
-  world.settle();
+TEST_CASE("a node that loses its power at any failpoint loses nothing",
+          "[system][cluster][alone][.soak]") {
+  for (int i = 0; i < usual_or_long(1, 2); ++i)
+    die_everywhere(all_points, true);
 }
 
-TEST_CASE("R-18, loss of power at each failpoint", "[system][cluster][.soak]") {
-  die_everywhere(all_points, true);
+TEST_CASE("a node that is killed at a failpoint loses nothing",
+          "[system][cluster][alone][.soak]") {
+  std::vector<failpoint> points;
+  for (size_t i = 0; i < all_points.size(); i += usual_or_long(7, 1))
+    points.push_back(all_points[i]);
+  die_everywhere(points, false);
 }
 
-TEST_CASE("R-18, SIGKILL at each failpoint", "[system][cluster][.soak]") {
-  die_everywhere(all_points, false);
-}
-
-TEST_CASE("R-18, loss of power at each failpoint, once more",
-          "[system][cluster][.soak]") {
-  die_everywhere(all_points, true);
-}
-
-TEST_CASE("R-18, three times at each failpoint of a reclaim",
-          "[system][cluster][.soak]") {
-  for (auto cut : {true, false, true})
-    die_everywhere(reclaim_points, cut);
+TEST_CASE("a node that dies at any failpoint of a reclaim loses nothing",
+          "[system][cluster][alone][.soak]") {
+  for (int i = 0; i < usual_or_long(1, 3); ++i)
+    die_everywhere(reclaim_points, i % 2 == 0);
 }
 
 } // namespace eventd::tests

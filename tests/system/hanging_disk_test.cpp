@@ -14,7 +14,7 @@ namespace eventd::tests {
 
 // An idle I/O thread syncs by itself, so the write that hangs is its own.
 TEST_CASE("disks that hang stop neither /livez nor heartbeats",
-          "[system][cluster][disk]") {
+          "[system][cluster][disk][alone]") {
   using namespace std::chrono_literals;
   const std::string channel = "test/a";
   auto size = GENERATE(size_t{1}, size_t{3});
@@ -68,7 +68,7 @@ TEST_CASE("disks that hang stop neither /livez nor heartbeats",
 }
 
 TEST_CASE("a node whose disk hangs says so, and the others take its events",
-          "[system][cluster][disk]") {
+          "[system][cluster][disk][alone]") {
   using namespace std::chrono_literals;
   const std::string channel = "test/a";
   cluster nodes{3, {"--shards", "2"}, {}, "eventd_faulty"};

@@ -28,7 +28,7 @@
 #include "tests/system/file_limit.hpp"
 #include "tests/system/node.hpp"
 
-/// S-11: clients that mean no good against one real node.
+/// Clients that mean no good against one real node.
 namespace eventd::tests {
 
 namespace {
@@ -186,8 +186,8 @@ std::chrono::milliseconds go_on(std::vector<slow_client>& clients,
 
 } // namespace
 
-TEST_CASE("S-11: slow headers and bodies are cut in ten seconds, and those who "
-          "keep their pace are served",
+TEST_CASE("slow headers and bodies are cut in ten seconds, and those who keep "
+          "their pace are served",
           "[system][limits]") {
   eventd_node node;
   node.create_channel(limits_channel);
@@ -197,7 +197,7 @@ TEST_CASE("S-11: slow headers and bodies are cut in ten seconds, and those who "
   clients.pop_back();
   CHECK_FALSE(quick.cut_after);
   CHECK(quick.connection.read_status() == "202 Accepted");
-  std::cout << "S-11: cut were";
+  std::cout << "cut were";
   for (auto& x : clients) {
     INFO(x.what);
     REQUIRE(x.cut_after);
@@ -214,8 +214,8 @@ TEST_CASE("S-11: slow headers and bodies are cut in ten seconds, and those who "
 
 // -- many connections ---------------------------------------------------------
 
-TEST_CASE("S-11: ten thousand half-open connections take 64 MiB at most, and "
-          "others are served",
+TEST_CASE("ten thousand half-open connections take 64 MiB at most, and others "
+          "are served",
           "[system][limits]") {
   const size_t n = is_sanitized ? 1'000 : 10'000;
   need_files(n + 500);
@@ -234,8 +234,7 @@ TEST_CASE("S-11: ten thousand half-open connections take 64 MiB at most, and "
   node.publish(limits_channel, "last"); // All that came before it is accepted.
   CHECK(node.running().files_open() >= n);
   auto grown = grown_since(before, node);
-  std::cout << "S-11: " << n << " half-open connections took " << (grown >> 10)
-            << " KiB\n";
+  std::cout << n << " half-open connections took " << (grown >> 10) << " KiB\n";
   CHECK((is_sanitized || grown <= int64_t{64} << 20));
   CHECK(std::none_of(held.begin(), held.end(),
                      [](const wire& x) { return x.is_cut(); }));
@@ -243,8 +242,8 @@ TEST_CASE("S-11: ten thousand half-open connections take 64 MiB at most, and "
   CHECK(eventually([&] { return node.running().files_open() < 200; }));
 }
 
-TEST_CASE("S-11: a connection takes 32 KiB at most before its header is "
-          "complete, also behind a request",
+TEST_CASE("a connection takes 32 KiB at most before its header is complete, "
+          "also behind a request",
           "[system][limits]") {
   constexpr size_t n = 1'000;
   need_files(n + 500);
@@ -274,7 +273,7 @@ TEST_CASE("S-11: a connection takes 32 KiB at most before its header is "
     x.send(second);
   node.publish(limits_channel, "last");
   auto grown = grown_since(before, node);
-  std::cout << "S-11: " << n << " connections before their header's end took "
+  std::cout << n << " connections before their header's end took "
             << grown / static_cast<int64_t>(n) << " bytes each\n";
   // For each: the header (16 KiB, and one step of 4 KiB), copies of its parts
   // (8 KiB), and the session with its coroutines (3 KiB).
@@ -306,8 +305,8 @@ TEST_CASE("an idle node returns the memory of a burst to the system",
   }));
 }
 
-TEST_CASE("S-11: an address beyond loopback has as many connections as it may "
-          "and not one more",
+TEST_CASE("an address beyond loopback has as many connections as it may and "
+          "not one more",
           "[system][limits]") {
   auto outer = outer_address();
   if (!outer)

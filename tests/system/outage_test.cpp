@@ -5,6 +5,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/soak.hpp"
 #include "tests/system/node.hpp"
 #include "tests/system/sink.hpp"
 
@@ -89,16 +90,10 @@ TEST_CASE("a subscriber that is down while 160 MB arrive loses nothing and "
   survive_outage(6s);
 }
 
-TEST_CASE("a subscriber that is down for a minute loses nothing and costs no "
-          "memory",
-          "[system][outage][.soak]") {
-  survive_outage(60s);
-}
-
-TEST_CASE("a subscriber that is down for an hour loses nothing and costs no "
-          "memory",
-          "[system][.soak]") {
-  survive_outage(1h);
+TEST_CASE(
+  "a subscriber that is down for long loses nothing and costs no memory",
+  "[system][outage][.soak]") {
+  survive_outage(usual_or_long(60s, 3'600s));
 }
 
 } // namespace eventd::tests

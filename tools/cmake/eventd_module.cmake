@@ -113,31 +113,50 @@ function(eventd_module)
   endif()
 endfunction()
 
-# eventd_test(NAME x FOLDERS … SOURCES … LINK … JOIN …): one test binary.
+# What `tools/test --quick`, `tools/test --unit` and `tools/soak` build.
+add_custom_target(quick_tests)
+add_custom_target(unit_tests)
+add_custom_target(soak_tests)
+
+# eventd_test(NAME x FOLDERS … SOURCES … LINK … JOIN … [QUICK] [SOAK]): one
+# program of unit tests or simulations.
+# QUICK: `tools/test --quick` runs its tests, except those tagged [slow].
+# SOAK: it has tests tagged [.soak]. Without SOAK, tools/test runs those too.
 function(eventd_test)
-  cmake_parse_arguments(T "" "NAME;TIMEOUT" "FOLDERS;SOURCES;LINK;JOIN" ${ARGN})
+  cmake_parse_arguments(T "QUICK;SOAK" NAME "FOLDERS;SOURCES;LINK;JOIN" ${ARGN})
   eventd_files(files ${T_FOLDERS})
   add_executable(${T_NAME} ${files} ${T_SOURCES})
   target_link_libraries(${T_NAME} PRIVATE
     eventd_rules ${T_LINK} Catch2::Catch2WithMain)
   eventd_precompiled(test ${T_NAME})
   eventd_unity(${T_NAME} JOIN ${T_JOIN})
-  if(NOT T_TIMEOUT)
-    set(T_TIMEOUT 120)
+  add_dependencies(unit_tests ${T_NAME})
+  set(usual "*")
+  if(T_SOAK)
+    set(usual "~[soak]")
+    eventd_discover_soak(${T_NAME} "")
   endif()
-  eventd_discover(${T_NAME} ${T_TIMEOUT} "")
+  if(T_QUICK)
+    add_dependencies(quick_tests ${T_NAME})
+    eventd_discover(${T_NAME} 120 "~[slow]${usual}" LABELS unit-quick)
+    string(PREPEND usual "[slow]")
+  endif()
+  eventd_discover(${T_NAME} 120 "${usual}" LABELS unit)
 endfunction()
 
-# Tells CTest each test of a binary that has the tags `tags`, or all; those tagged
-# [.soak] get the label `soak`, which tools/test leaves out and tools/soak runs.
-# `timeout` is in seconds; a sanitizer gets five times as many. What follows are
-# properties of the tests.
-function(eventd_discover name timeout tags)
+# Tells CTest the tests of a program that match `spec`. `timeout` is in seconds;
+# a sanitizer gets five times as many. What follows are properties of the tests.
+function(eventd_discover name timeout spec)
   if(EVENTD_SANITIZE)
     math(EXPR timeout "${timeout} * 5")
   endif()
   catch_discover_tests(${name} DISCOVERY_MODE PRE_TEST
-    TEST_SPEC "${tags}~[soak]" PROPERTIES ${ARGN} TIMEOUT ${timeout})
+    TEST_SPEC "${spec}" PROPERTIES ${ARGN} TIMEOUT ${timeout})
+endfunction()
+
+# The same for tests tagged [.soak]. tools/soak sets their timeout.
+function(eventd_discover_soak name spec)
+  add_dependencies(soak_tests ${name})
   catch_discover_tests(${name} DISCOVERY_MODE PRE_TEST
-    TEST_SPEC "${tags}[soak]" PROPERTIES ${ARGN} TIMEOUT 14400 LABELS soak)
+    TEST_SPEC "${spec}[soak]" PROPERTIES ${ARGN} LABELS soak)
 endfunction()

@@ -3,11 +3,12 @@
 
 // Three nodes, which are killed and paused.
 
+import { randomBytes } from 'node:crypto';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { ledWithout, settled, startCluster } from '../support/cluster.mjs';
-import { soakOnly } from '../support/fixture.mjs';
+import { soakOnly, usualOrLong } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 
 import { AmqpScene, launchAmqp, numbered, stop, texts } from './amqp_scene.mjs';
@@ -119,7 +120,8 @@ async function survive(t, scenes, fault, victim) {
 
 for (const [title, options, rounds] of [
   ['a kill and a pause', {}, [['kill', 0], ['pause', 1]]],
-  ['each fault of each node', soakOnly, Object.keys(faults).flatMap((x) => range(3).map((i) => [x, i]))],
+  ['each fault', soakOnly,
+    Object.keys(faults).flatMap((x, n) => range(usualOrLong(1, 3), n + 2).map((i) => [x, i % 3]))],
 ]) {
   test(`${title}: other clients stay connected, and get all that was confirmed, in order`, options, async (t) => {
     const scenes = await startScenes(t);
@@ -173,4 +175,21 @@ test('queues in memory serve all nodes, and end with their own', async (t) => {
       has(await third.one(queue), { text: 'held', redelivered: true });
     has(await third.post('amq.fanout', 'more'), true);
   });
+});
+
+test('a full quota blocks the publishers of all nodes, until there is room', async (t) => {
+  const scenes = await startScenes(t);
+  const clients = await Promise.all(scenes.map((at) => at.client()));
+  const quota = (size) => ({ spec: { hard: { 'requests.storage': size } } });
+  await clients[0].assertQueue('q');
+  await scenes[0].create('ResourceQuota', 'r', quota('30k'));
+  const confirms = [];
+  await Promise.all(clients.map((ch) => until(() => {
+    confirms.push(ch.post('', 'q', randomBytes(10_000)));
+    return ch.news.all();
+  }, [{ op: 'blocked', reason: /quota/ }])));
+  has(await scenes[0].patch('ResourceQuota', 'r', quota('1G')), { status: 200 });
+  await Promise.all(clients.map((ch) => ch.news.next('unblocked')));
+  has(await Promise.all(confirms), confirms.map(() => true));
+  await clients[0].counts('q', confirms.length);
 });

@@ -15,13 +15,13 @@ import test from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 
 import { needsRabbit, startRabbit } from '../sources/rabbitmq_server.mjs';
-import { soakOnly } from '../support/fixture.mjs';
+import { alsoInSoak, soakOnly, usualOrLong } from '../support/fixture.mjs';
 import { pluck, range, until } from '../support/inbox.mjs';
 
 import { launchAmqp } from './amqp_scene.mjs';
 import { Wire, message, method, propertiesOf } from './wire.mjs';
 
-const seeds = process.env.TEST_SEEDS?.split(',') ?? range(soakOnly.skip ? 3 : 20, 1);
+const seeds = process.env.TEST_SEEDS?.split(',') ?? (soakOnly.skip ? range(3, 1) : range(usualOrLong(5, 20), 4));
 const [observer, admin, confirming, transacting] = [1, 2, 3, 4];
 const channels = range(7, admin);
 const modes = { [confirming]: 'ConfirmSelect', [transacting]: 'TxSelect' };
@@ -248,7 +248,7 @@ async function compare(t, seed, { port, user, password }, node) {
   }
 }
 
-test('eventd answers as RabbitMQ does', needsRabbit, async (t) => {
+test('eventd answers as RabbitMQ does', { ...needsRabbit, ...alsoInSoak }, async (t) => {
   const servers = await Promise.all([startRabbit(t), launchAmqp(t)]);
   for (const seed of seeds)
     await t.test(`seed ${seed}`, (own) => compare(own, seed, ...servers));

@@ -104,7 +104,7 @@ it('a loop through a dead letter sink ends', async (at) => {
   await at.stores({ length: 256 });
 });
 
-test('a new filter holds on all nodes once its change is answered', soakOnly, async (t) => {
+test('a new filter holds on all nodes once its change is answered', async (t) => {
   const { nodes } = await startCluster(t,
     ['--log-level', 'error', '--election-timeout-ms', '2000']);
   nodes[0].mayElect = false; // A healthy cluster answers no request with 503.

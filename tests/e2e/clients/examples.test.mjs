@@ -12,7 +12,7 @@ import { chromium } from 'playwright-core';
 import {
   becomes, eventctl, modules, startClient, startProgram, startProxy,
 } from '../support/client_tools.mjs';
-import { freePort, soakOnly, startNode } from '../support/fixture.mjs';
+import { alsoInSoak, freePort, notInSoak, soakOnly, startNode } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { event } from '../support/scene.mjs';
 import {
@@ -240,7 +240,7 @@ async function securedPages(t, open, start) {
   await Promise.all([live.close(), ada.close()]);
 }
 
-test('in Chromium, pages resume and chat, also with tokens', async (t) => {
+test('in Chromium, pages resume and chat, also with tokens', alsoInSoak, async (t) => {
   const files = startProgram(t, 'python3',
     ['-u', '-m', 'http.server', '--bind', '127.0.0.1', '0']);
   const browser = await chromium.launch(
@@ -263,7 +263,7 @@ test('in Chromium, pages resume and chat, also with tokens', async (t) => {
   await livePage(t, { node, origin, open });
   await foreignPage({ node, origin, open });
   await chat({ node, origin, open });
-  await t.test('through a restart', (own) => securedPages(own, open, onOnlyNode));
+  await t.test('through a restart', notInSoak, (own) => securedPages(own, open, onOnlyNode));
   await t.test('through a failover', soakOnly, (own) => securedPages(own, open, onThreeNodes));
   assert.deepEqual(errors, []);
 });

@@ -15,7 +15,7 @@ import { buildDrivers } from './drivers.mjs';
 import { answersAreLost, eventsWait } from './later.mjs';
 import { Trial, leaseMs } from './trial.mjs';
 import { settled, startCluster } from '../support/cluster.mjs';
-import { freePort, launch, soakOnly } from '../support/fixture.mjs';
+import { alsoInSoak, freePort, launch, notInSoak, soakOnly } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 import { channelRef } from '../support/scene.mjs';
 import { User, launchSecured, newFolder, replaceFile } from '../support/secured.mjs';
@@ -314,13 +314,13 @@ async function runScenario(t, clients, start, script) {
   }).finally(leave)));
 }
 
-test('all clients', async (t) => {
+test('all clients', alsoInSoak, async (t) => {
   const clients = buildDrivers(newFolder(t));
   await Promise.allSettled(clients.map(([, program]) => program));
   const libraries = clients.filter(([name]) => name !== 'eventctl');
   const only = new RegExp(process.env.TEST_SCENARIOS ?? '');
   for (const [table, some] of [[scenarios, libraries], [jobScenarios, clients]]) {
-    for (const [claim, start, script, options] of table.filter(([x]) => only.test(x))) {
+    for (const [claim, start, script, options = notInSoak] of table.filter(([x]) => only.test(x))) {
       await t.test(claim, { concurrency: true, ...options },
         (own) => runScenario(own, some, start, script));
     }

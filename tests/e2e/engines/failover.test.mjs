@@ -17,14 +17,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { settled, startCluster } from '../support/cluster.mjs';
 import { EngineScene, byKey, ownPrefix } from '../support/engine_scene.mjs';
-import { inTime, patienceMs, soakOnly } from '../support/fixture.mjs';
+import { inTime, patienceMs, soakOnly, usualOrLong } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { startKafka } from '../support/kafka_server.mjs';
 import { startNats } from './nats_server.mjs';
 import { event } from '../support/scene.mjs';
 
 const runner = process.env.TEST_KAFKA_RUNNER;
-const [loadMs, faultMs, keys] = [60_000, 3_000, 8];
+const [loadMs, faultMs, keys] = [usualOrLong(20_000, 60_000), 3_000, 8];
 
 /** Returns the processes that `startServer` has started, as victims of faults. */
 const victimsOf = (servers) => servers.map((x) => ({
@@ -144,7 +144,7 @@ test('on three NATS servers, nothing is lost and each key keeps its order', soak
 });
 
 test('on three Kafka brokers, nothing is lost and each key keeps its order',
-  { skip: soakOnly.skip || (!runner && 'NOT RUN: set TEST_KAFKA_RUNNER') }, async (t) => {
+  { ...soakOnly, skip: soakOnly.skip || (!runner && 'NOT RUN: set TEST_KAFKA_RUNNER') }, async (t) => {
     const [kafka, brokers] = await startBrokers(t);
     await kafka.create(kafka.topicOf(ownPrefix, 'c'), 6, 3, { 'min.insync.replicas': 2 });
     await survive(t, kafka, brokers, { numPartitions: 6, replicationFactor: 3 });

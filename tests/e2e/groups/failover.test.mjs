@@ -9,7 +9,7 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { ledWithout, settled, startCluster } from '../support/cluster.mjs';
-import { soakOnly } from '../support/fixture.mjs';
+import { alsoInSoak, notInSoak, soakOnly } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 import { Scene, event, events } from '../support/scene.mjs';
 
@@ -214,13 +214,13 @@ async function wakeWithBacklog(t) {
   has(again, []);
 }
 
-test('failover', { concurrency: 4 }, (t) => Promise.all([
+test('failover', { concurrency: 4, ...alsoInSoak }, (t) => Promise.all([
   ...[
     ['the group stands still', 'SIGSTOP', ['g']],
     ['the channel stands still', 'SIGSTOP', ['c']],
     ['the group is killed', 'SIGKILL', ['g']],
     ['the channel is killed', 'SIGKILL', ['c']],
-    ['both is killed', 'SIGKILL', ['c', 'g'], {}],
+    ['both is killed', 'SIGKILL', ['c', 'g'], notInSoak],
     ['both stops', 'SIGTERM', ['c', 'g']],
   ].map(([what, signal, names, options = soakOnly]) => t.test(
     `nothing is lost and nobody leaves if the leader of ${what}`, options,

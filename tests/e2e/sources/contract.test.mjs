@@ -195,19 +195,20 @@ const claims = [
   }],
 ];
 
-for (const [name, { kind, skip, start, lacks, open }] of Object.entries(origins)) {
+for (const [name, { kind, skip, start, lacks, slow, open }] of Object.entries(origins)) {
   const title = `the contract of a source: ${name}`;
   if (skip) {
     test(title, { skip });
     continue;
   }
   const it = withEngine(title, async (t) => ({ flags: [], server: await start(t) }));
-  for (const [claim, { needs = [], alone, ...options }, body] of claims) {
+  for (const [claim, { needs = [], alone, ...own }, body] of claims) {
+    const options = [needs].flat().includes(slow) ? soakOnly : own;
     it(claim, async (shared, { server }) => {
       const at = alone ? await shared.alone([]) : shared;
       const shows = (eventd) => at.reaches(kind, 's', { Ready: true, eventd });
       const fails = () => at.reaches(kind, 's', { Ready: (x) => x !== true });
       await body(at, { ...await open(at, server), shows, fails });
-    }, { skip: options.skip || [needs].flat().map((x) => lacks[x]).find(Boolean) });
+    }, { ...options, skip: options.skip || [needs].flat().map((x) => lacks[x]).find(Boolean) });
   }
 }

@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The servers of contract.test.mjs. Each has `start(t)`, the reasons why it
-// `lacks` something, and `open(at, server)`, which returns an origin for one test:
+// `lacks` something, what is so `slow` that only tools/soak tests it, and
+// `open(at, server)`, which returns an origin for one test:
 //
 //   create({ attempts })    makes it; with `attempts`, it has dead letters after so many
 //   attach(spec, options)   makes the source `s`, and waits until that is ready
@@ -14,7 +15,6 @@
 
 import amqp from 'amqplib';
 
-import { soakOnly } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { realKafkaOnly, startKafka } from '../support/kafka_server.mjs';
 import { needsEmulator, startEmulator, startProxy } from '../support/pubsub_server.mjs';
@@ -27,9 +27,9 @@ const kafka = {
     deadLetters: 'Kafka has no dead letters',
     messageIds: 'the id of a record is its offset',
     deletion: realKafkaOnly.skip,
-    quickTakeover: soakOnly.skip, // The group waits for its old member.
     space: realKafkaOnly.skip, // The mock keeps only 5 MiB.
   },
+  slow: 'quickTakeover', // The group waits for its old member.
   open: (at, server, name = at.namespace) => ({
     create: () => server.create(name),
     attach: (spec, { initialOffset } = {}) => at.make(kafka.kind, 's',
@@ -109,10 +109,10 @@ const pubsub = {
   lacks: {
     offsets: 'Pub/Sub has no offsets',
     backlog: 'a topic keeps nothing for a later subscription',
-    deletion: soakOnly.skip, // The source looks only every few seconds.
     delivery: 'the kind has no spec.delivery',
     cloudEvents: 'the kind wraps each message',
   },
+  slow: 'deletion', // The source looks only every few seconds.
   async open(at, server, name = at.namespace) {
     const call = async (...words) => has(await server.call(...words), { status: 200 }).body;
     const proxy = await startProxy(at.t, server);

@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import test from 'node:test';
 
-import { inFolder, inTime, launch } from '../support/fixture.mjs';
+import { alsoInSoak, inFolder, inTime, launch } from '../support/fixture.mjs';
 import { has, range, sorted, until } from '../support/inbox.mjs';
 import { Scene, channelRef } from '../support/scene.mjs';
 import { startApi } from '../support/source_tools.mjs';
@@ -59,7 +59,7 @@ async function sendsOnce(t, interrupt, attempts = process.env.TEST_SOAK ? 1 : 3)
   has(all, range(lines));
 }
 
-test('each line is sent once', { concurrency: 4 }, (t) => Promise.all([
+test('each line is sent once', { concurrency: 4, ...alsoInSoak }, (t) => Promise.all([
   ...Object.entries(interruptions).map(
     ([name, interrupt]) => t.test(name, (own) => sendsOnce(own, interrupt))),
   t.test('a new label or annotation does not even restart the source', async (own) => {

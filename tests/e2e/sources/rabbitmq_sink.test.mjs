@@ -14,7 +14,7 @@ import { controlRabbit, needsRabbit, startRabbit } from './rabbitmq_server.mjs';
 import { events } from '../support/scene.mjs';
 
 test('a RabbitmqSink names why it is not ready, and recovers without events',
-  { skip: needsRabbit.skip || soakOnly.skip }, async (t) => {
+  { ...soakOnly, skip: needsRabbit.skip || soakOnly.skip }, async (t) => {
     const server = await startRabbit(t);
     const { port, user: username, password } = server;
     const control = (...words) => controlRabbit(server, words);

@@ -20,8 +20,23 @@ import {
 
 export { freePort, inTime, patienceMs };
 
+const isSoak = process.env.TEST_SOAK === '1';
+const isLong = process.env.TEST_LONG === '1';
+
+/** Chooses a number of rounds: the second one is for `tools/soak --long`. */
+export const usualOrLong = (usual, long) => isLong ? long : usual;
+
+/**
+ * The options of a test that tools/soak runs again: it does more there, or has a
+ * subtest that is `soakOnly`. Without --long, the soak skips unmarked tests.
+ */
+export const alsoInSoak = isSoak && !isLong ? { only: true } : {};
+
 /** The options of a test that runs only with TEST_SOAK=1, as in tools/soak. */
-export const soakOnly = { skip: process.env.TEST_SOAK !== '1' && 'tools/soak runs it' };
+export const soakOnly = { ...alsoInSoak, skip: !isSoak && 'tools/soak runs it' };
+
+/** The options of a subtest that tools/soak need not repeat with its parent. */
+export const notInSoak = { skip: Boolean(alsoInSoak.only) && 'tools/test runs it' };
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 export const binDir

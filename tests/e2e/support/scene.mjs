@@ -12,7 +12,7 @@ import test from 'node:test';
 import { EventSource } from 'eventsource';
 import WebSocket from 'ws';
 
-import { bearer, inTime, launch, patientServer } from './fixture.mjs';
+import { alsoInSoak, bearer, inTime, launch, notInSoak, patientServer } from './fixture.mjs';
 import { Inbox, has, range, until } from './inbox.mjs';
 
 export const event = (id, more) => (
@@ -48,7 +48,9 @@ export const manifest = (kind, name, fields, settings = {}) => ({
 /** Returns `it(claim, body, options)`. The bodies run side by side on one node. */
 export function onOneNode(title, flags, start = launch, Kind = Scene) {
   const cases = [];
-  test(title, { concurrency: 24 }, async (t) => {
+  test(title, { concurrency: 24, ...alsoInSoak }, async (t) => {
+    if (notInSoak.skip && cases.length === 0)
+      return t.skip(notInSoak.skip);
     setMaxListeners(0, t.signal);
     const node = await start(t, flags);
     await Promise.all(cases.map(([claim, body, options], i) => t.test(claim, options,
@@ -56,7 +58,10 @@ export function onOneNode(title, flags, start = launch, Kind = Scene) {
     node.child.kill('SIGTERM');
     has(await inTime(node.ended, 'the stop'), [0, null]);
   });
-  return (claim, body, options = {}) => cases.push([claim, body, options]);
+  return (claim, body, options = {}) => {
+    if (options.only || !notInSoak.skip)
+      cases.push([claim, body, options]);
+  };
 }
 
 /** A WebSocket of `ws`. Its end is the message `{ op: 'closed', code, reason }`. */

@@ -3,12 +3,10 @@
 
 #include "runtime/access/policy.hpp"
 
-#include <catch2/benchmark/catch_benchmark.hpp>
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/kind/rbac/rbac.hpp"
 #include "runtime/access/caller.hpp"
-#include "runtime/net/clock.hpp"
 
 using namespace eventd;
 using namespace eventd::runtime::access;
@@ -82,33 +80,4 @@ TEST_CASE("a RoleBinding holds only in its namespace", "[access]") {
     who, {.verb = "get", .namespace_name = "shop", .path = "/metrics"}));
   CHECK(!x.allows(identity_of(account_user("bank", "a")),
                   on_events("create", "shop/orders")));
-}
-
-TEST_CASE("what rights add to a publish, among 10 000 bindings",
-          "[.soak][rights-cost]") {
-  for (bool checks : {false, true}) {
-    authority_options options{{}, 0, 0, runtime::wall_ms, runtime::steady_us};
-    options.config.checks_callers = checks;
-    authority node{options};
-    policy_parts parts;
-    for (int i = 0; i < 10'000; ++i)
-      bind_account(parts, "shop", std::to_string(i), "edit");
-    node.set_policy(parts);
-    auto key = token_key::read(token_key::generate()).value();
-    node.change_trust([&](trust& x) { x.own_key = key; });
-    identity who{account_user("shop", "7"), {}, runtime::wall_ms() + 3'600'000};
-    auto header = "Bearer " + key.sign(claims_of(who));
-    std::vector<runtime::cloudevents::field> fields(8, {"ce-type", "a"});
-    fields.push_back({"Authorization", header});
-    caller client{node, "", "", nullptr};
-    auto admits = [&] {
-      auto what = on_events("create", "shop/orders");
-      return (!checks || client.identify(read_credentials(fields, "")))
-             && client.count(what, 0) && client.check(what);
-    };
-    REQUIRE(admits());
-    BENCHMARK(checks ? "with a token and a role" : "without checks") {
-      return admits();
-    };
-  }
 }
