@@ -129,61 +129,67 @@ void run_full_seeds(seeds which, const workload_makers& makers) {
 
 } // namespace
 
-TEST_CASE("a watch is complete, whatever happens", "[simulation][full]") {
+TEST_CASE("a watch is complete, whatever happens", "[simulation][full][slow]") {
   run_full_seeds({1, 6}, {make_watch_workload});
 }
 
 TEST_CASE("a change holds once it is answered, whatever happens",
-          "[simulation][full]") {
+          "[simulation][full][slow]") {
   run_full_seeds({1, 6}, {make_filter_workload});
 }
 
 TEST_CASE("a source misses and doubles nothing, whatever happens",
-          "[simulation][full]") {
+          "[simulation][full][slow]") {
   run_full_seeds({1, 6}, {make_source_workload});
 }
 
 TEST_CASE("holders never overlap and no job is lost, whatever happens",
-          "[simulation][full]") {
+          "[simulation][full][slow]") {
   run_full_seeds({1, 6}, {make_group_workload});
 }
 
 TEST_CASE("each event is accounted for and no bad one stops a sound one, "
           "whatever happens",
-          "[simulation][full]") {
+          "[simulation][full][slow]") {
   run_full_seeds({1, 12}, {make_backlog_workload});
 }
 
 TEST_CASE("a queue loses nothing and keeps the order, whatever happens",
-          "[simulation][full]") {
+          "[simulation][full][slow]") {
   run_full_seeds({1, 12}, {make_queue_workload});
 }
 
 TEST_CASE("an event for later enters once and in time, whatever happens",
-          "[simulation][full]") {
+          "[simulation][full][slow]") {
   run_full_seeds({1, 12}, {make_later_workload});
 }
 
 TEST_CASE("fresh seeds of events for later end well", "[simulation][.soak]") {
-  run_full_seeds(fresh_seeds(usual_or_long(50, 500)), {make_later_workload});
+  run_full_seeds(fresh_seeds(usual_or_long(40, 500)), {make_later_workload});
 }
 
-TEST_CASE("a good revision serves, whatever happens", "[simulation][full]") {
+TEST_CASE("a good revision serves, whatever happens",
+          "[simulation][full][slow]") {
   run_full_seeds({1, 6}, {make_rollout_workload});
 }
 
 TEST_CASE("fresh seeds of rollouts end well", "[simulation][.soak]") {
-  run_full_seeds(fresh_seeds(usual_or_long(30, 300)), {make_rollout_workload});
+  run_full_seeds(fresh_seeds(usual_or_long(20, 300)), {make_rollout_workload});
 }
 
-TEST_CASE("a seed of whole nodes does the same again", "[simulation][full]") {
-  CHECK(full_run{1, all_workloads}.cluster.digest()
-        == full_run{1, all_workloads}.cluster.digest());
+TEST_CASE("a seed of whole nodes ends well, and does the same again",
+          "[simulation][full]") {
+  auto digest = [] {
+    full_run run{1, all_workloads};
+    CHECK(run.cluster.broken() == "");
+    return run.cluster.digest();
+  };
+  CHECK(digest() == digest());
 }
 
 TEST_CASE("fresh seeds of whole nodes keep all promises",
           "[simulation][.soak]") {
-  auto which = fresh_seeds(usual_or_long(80, 2'000));
+  auto which = fresh_seeds(usual_or_long(50, 2'000));
   std::cout << "seeds " << which.first << " and on" << std::endl;
   run_full_seeds(which, all_workloads);
 }

@@ -172,7 +172,7 @@ TEST_CASE("a leader leaves a disk that stays far slower than the others",
 }
 
 TEST_CASE("leaders stay where they are if all disks are slow",
-          "[simulation][full]") {
+          "[simulation][full][slow]") {
   disk_scene x{1};
   x.cluster.tells_of_disks = GENERATE(true, false);
   auto before = x.leads();

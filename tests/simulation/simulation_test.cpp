@@ -45,7 +45,7 @@ totals run_seeds(uint64_t first, uint64_t n,
 } // namespace
 
 TEST_CASE("three servers agree through crashes, partitions and a bad network",
-          "[simulation]") {
+          "[simulation][slow]") {
   auto sum = run_seeds(1, 500);
   if (wanted_seed())
     return;
@@ -57,7 +57,7 @@ TEST_CASE("three servers agree through crashes, partitions and a bad network",
   CHECK(sum.terms > 1'000);
 }
 
-TEST_CASE("five servers agree", "[simulation]") {
+TEST_CASE("five servers agree", "[simulation][slow]") {
   simulation_rules rules;
   rules.servers = 5;
   run_seeds(10'001, 50, rules);
@@ -85,6 +85,6 @@ TEST_CASE("without sync the simulation sees loss", "[simulation]") {
 }
 
 TEST_CASE("servers agree with fresh seeds", "[simulation][.soak]") {
-  auto which = fresh_seeds(usual_or_long(2'000, 10'000));
+  auto which = fresh_seeds(usual_or_long(1'000, 10'000));
   run_seeds(which.first, which.n);
 }

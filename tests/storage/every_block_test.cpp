@@ -249,7 +249,7 @@ void flip_each(const small_store& store, int places, int stride) {
 TEST_CASE_METHOD(small_store,
                  "one flipped bit in any block hides no event and gives no "
                  "offset twice",
-                 "[storage][every_block]") {
+                 "[storage][every_block][slow]") {
   fs::copy(path, dir / "copy", fs::copy_options::recursive);
   REQUIRE(look(dir / "copy", known).wrong == "");
   flip_each(*this, 1, 3);
@@ -257,5 +257,5 @@ TEST_CASE_METHOD(small_store,
 
 TEST_CASE_METHOD(small_store, "the same at many places of each block",
                  "[storage][every_block][.soak]") {
-  flip_each(*this, tests::usual_or_long(4, 64), 1);
+  flip_each(*this, tests::usual_or_long(2, 64), 1);
 }

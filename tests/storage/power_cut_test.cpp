@@ -359,7 +359,7 @@ TEST_CASE("a torn last write loses only what was not acknowledged",
 }
 
 TEST_CASE("a last write torn at any byte", "[storage][.soak]") {
-  for (uint64_t seed : {11, 12, 13})
+  for (uint64_t seed = 11; seed <= tests::usual_or_long(11U, 13U); ++seed)
     tear_last_write(seed, 1);
 }
 

@@ -102,7 +102,7 @@ struct big_image_fixture : image_fixture {
 
 TEST_CASE_METHOD(image_fixture,
                  "flipped bits of the write-ahead log are refused by name",
-                 "[storage][frame_check]") {
+                 "[storage][frame_check][slow]") {
   refuse_flips(file(".log"), 5);
 }
 

@@ -115,7 +115,7 @@ TEST_CASE("a log that is cut at any sector has the writes before it",
 }
 
 TEST_CASE("whichever sectors of the last writes survive, all synced ones do",
-          "[storage][wal_file_system]") {
+          "[storage][wal_file_system][slow]") {
   written_log log{GENERATE(log_kind::prepared, log_kind::reused)};
   auto before = log.head();
   auto synced = log.text;
@@ -237,7 +237,7 @@ TEST_CASE("a closed log that has lost its last frame is refused",
 }
 
 TEST_CASE("a damaged frame after the end of a log is no reason to refuse it",
-          "[storage][wal_file_system]") {
+          "[storage][wal_file_system][slow]") {
   written_log log{GENERATE(log_kind::prepared, log_kind::reused)};
   // With the block full, the next frame is as the spare had it.
   while (log.stored() % 4'096 != 0)

@@ -109,7 +109,7 @@ struct command_dice {
 } // namespace
 
 TEST_CASE("what is loaded equals what was applied, for 40 000 random commands",
-          "[storage][shard_state]") {
+          "[storage][shard_state][slow]") {
   tests::temp_dir dir;
   auto db = std::move(database::open({dir / "data", 2, false, {}}).value());
   for (uint64_t seed = 1; seed <= 20; ++seed) {
