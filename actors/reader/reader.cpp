@@ -24,6 +24,14 @@ std::string channel_label(const channel_info& x) {
   return x.namespace_name + "/" + x.name;
 }
 
+/// Counts damage in rows that cannot be repaired, and passes the result on.
+template <class T>
+result<T> count_damage(node_stats& stats, result<T> x) {
+  if (!x && (x.error() == ec::corrupt_record || x.error() == ec::corrupt_store))
+    stats.corrupt_records.fetch_add(1, std::memory_order_relaxed);
+  return x;
+}
+
 } // namespace
 
 result<read_result> reader_state::read(const stored_read_request& x) const {
@@ -150,7 +158,7 @@ result<state_chunk> reader_state::fetch_state(shard_id shard, uint64_t token,
   if (token == 0) {
     if (auto done = make_room(); !done)
       return done.error();
-    auto made = storage::read_state(*database, shard);
+    auto made = count_damage(*stats, storage::read_state(*database, shard));
     if (!made)
       return made.error();
     copies.push_back({next_token++, shard, std::move(*made), {}});
@@ -215,7 +223,8 @@ reader(reader_actor::stateful_pointer<reader_state> self,
       return to_caf(self->state.give(place));
     },
     [self](atom::schedule, const schedule_query& what) {
-      return to_caf(storage::read_schedule(*self->state.database, what));
+      auto page = storage::read_schedule(*self->state.database, what);
+      return to_caf(count_damage(*self->state.stats, std::move(page)));
     },
     [self](atom::load, shard_id shard)
       -> caf::result<std::shared_ptr<storage::shard_state>> {

@@ -12,6 +12,7 @@
 #include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/rocks/reclaim.hpp"
+#include "storage/rocks/row_kinds.hpp"
 #include "storage/state/schedule_rows.hpp"
 
 namespace eventd::actors {
@@ -204,7 +205,8 @@ void reclaimer_state::shrink_index() {
       || index_overdue_ < std::max(index_bytes_min, logs / index_divisor))
     return;
   // If it fails, the rows take their space until the next time.
-  (void)database.compact(storage::idx_family, "", std::string(13, '\xff'));
+  (void)database.compact(family_of(storage::row_owner::channel), "",
+                         std::string(13, '\xff'));
   index_overdue_ = 0;
 }
 
@@ -213,7 +215,8 @@ void reclaimer_state::shrink_index() {
 void reclaimer_state::shrink_schedule() {
   auto& database = *wiring_.database;
   next_schedule_ms_ = clock_ms(self_) + schedule_look_ms;
-  auto stored = database.disk_bytes(storage::schedule_family);
+  auto where = family_of(storage::row_owner::schedule);
+  auto stored = database.disk_bytes(where);
   if (stored < schedule_slack_bytes)
     return;
   uint64_t live = 0;
@@ -226,7 +229,7 @@ void reclaimer_state::shrink_schedule() {
   if (stored < 2 * live + schedule_slack_bytes
       || (is_full() && wiring_.reserve->free_now() < live + left_free_bytes))
     return;
-  auto done = database.compact(storage::schedule_family, "", "\xff");
+  auto done = database.compact(where, "", "\xff");
   if (!done && done.error() != ec::shutting_down)
     report("giving space back failed: " + done.error().detail);
 }

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "storage/log/records.hpp"
+#include "storage/rocks/on_disk.hpp"
+#include "storage/rocks/row_kinds.hpp"
 #include "storage/state/scrub.hpp"
 #include "storage/state/shard_state.hpp"
 
@@ -33,6 +35,8 @@ void scrubber_state::go_on(int64_t after_ms) {
 }
 
 void scrubber_state::look() {
+  if (kind_ < storage::row_kinds.size())
+    return look_at_kind(piece_bytes);
   if (!begun_)
     begin_shard();
   if (next_ <= applied_)
@@ -42,12 +46,48 @@ void scrubber_state::look() {
   next_shard();
 }
 
+/// Stops at a kind's first damage, because more of it needs the same remedy.
+void scrubber_state::look_at_kind(uint64_t bytes_max) {
+  const auto& kind = storage::row_kinds[kind_];
+  if (kind.is_repairable())
+    return next_kind();
+  auto piece
+    = storage::scrub_kind(*wiring_.database, kind, next_key_, bytes_max);
+  if (!piece) {
+    report(kind.name, piece.error());
+    return next_kind();
+  }
+  wiring_.stats->scrubbed_bytes.fetch_add(piece->bytes,
+                                          std::memory_order_relaxed);
+  if (piece->next.empty())
+    return next_kind();
+  next_key_ = std::move(piece->next);
+  go_on(piece_ms);
+}
+
+void scrubber_state::report(const std::string& kind, const failure& why) {
+  auto line = "the rows of " + kind + " cannot be read: " + why.detail;
+  // A lack of file descriptors, for example, is no reason to give up the data.
+  if (!storage::tells_of_damage(why))
+    return wiring_.note(line);
+  wiring_.stats->corrupt_records.fetch_add(1, std::memory_order_relaxed);
+  wiring_.note("damage: " + line
+               + "; eventd cannot repair them. If the other nodes are healthy, "
+                 "start this one with an empty data directory");
+}
+
+void scrubber_state::next_kind() {
+  ++kind_;
+  next_key_.clear();
+  go_on(1);
+}
+
 void scrubber_state::begin_shard() {
   begun_ = true;
   next_ = raft_index{1};
   applied_ = {};
   channels_.clear();
-  // Damaged rows of the state are found, and refused, by the next start.
+  // `look_at_kind` reports damage in these rows.
   if (auto applied = storage::load_index(*wiring_.database,
                                          storage::state_row::applied, shard_))
     applied_ = *applied;
@@ -72,6 +112,7 @@ void scrubber_state::end_pass() {
     wiring_.note("damage: " + std::to_string(damages_)
                  + " damaged places were found in one pass through all logs");
   damages_ = 0;
+  kind_ = 0;
   shard_ = {};
   tried_.reset();
   wiring_.stats->scrub_passes.fetch_add(1, std::memory_order_relaxed);

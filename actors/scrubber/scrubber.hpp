@@ -27,9 +27,10 @@ struct scrubber_wiring {
   std::function<void(const std::string&)> note; ///< A line for the log.
 };
 
-/// Walks the logs of all shards, as far as they are applied, and the rows of
-/// all channels, slowly; has mended what is damaged; rests; begins again. A
-/// follower is read by nobody, and would lead with its damage one day.
+/// Slowly reads all `storage::row_kinds`, pauses, and begins again. Nobody else
+/// reads a follower, which would lead with its damage one day. A pass begins
+/// with the kinds that cannot be repaired, and reports their damage. Then it
+/// reads each shard's applied log and index, which the MENDER can repair.
 class scrubber_state {
 public:
   static constexpr const char* name = "eventd.scrubber";
@@ -47,6 +48,9 @@ private:
     log_offset next;
   };
 
+  void look_at_kind(uint64_t bytes_max);
+  void report(const std::string& kind, const failure& why);
+  void next_kind();
   void look_at_records(uint64_t bytes_max);
   void look_at_rows(uint64_t bytes_max);
   void begin_shard();
@@ -58,6 +62,8 @@ private:
 
   pointer self_ = nullptr;
   scrubber_wiring wiring_;
+  size_t kind_ = 0; ///< In `storage::row_kinds`. At its end, the shards follow.
+  std::string next_key_; ///< Of that kind. Empty before its first row.
   shard_id shard_;
   bool begun_ = false; ///< `shard_` is.
   raft_index next_;

@@ -121,7 +121,7 @@ result<void> build_salvaged(const std::string& dir, const fs::path& draft,
   }
   for (const auto& x : files->findings())
     spdlog::warn("salvage: {}", x);
-  reconcile_rescued(shards, files->is_state_damaged());
+  reconcile_rescued(shards, files->is_damaged(storage::row_owner::shard));
   if (auto why = make_directories(draft / salvage_old))
     return file_error(draft, why);
   auto db = storage::write_rescued(*files, shards, draft.string());

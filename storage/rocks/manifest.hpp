@@ -8,6 +8,8 @@
 #include <set>
 #include <string>
 
+#include "storage/rocks/database.hpp"
+
 namespace eventd::storage {
 
 /// RocksDB numbers the families in the order in which we create them.
@@ -15,6 +17,20 @@ inline constexpr uint32_t schedule_family_id = 0;
 inline constexpr uint32_t state_family_id = 1;
 inline constexpr uint32_t idx_family_id = 2;
 inline constexpr uint32_t first_log_family_id = 3;
+
+constexpr uint32_t family_id(family where) {
+  switch (where.which) {
+  case family::kind::schedule:
+    return schedule_family_id;
+  case family::kind::state:
+    return state_family_id;
+  case family::kind::idx:
+    return idx_family_id;
+  case family::kind::log:
+    break;
+  }
+  return first_log_family_id + static_cast<uint32_t>(where.shard.value);
+}
 
 /// What RocksDB's MANIFEST says. RocksDB itself tells this only of a database
 /// that it can open.

@@ -83,9 +83,7 @@ public:
     // A row in a table may have lost its sequence number in a compaction. An
     // older version must not win over it, but may stand in if it is lost.
     auto first = known_.first_logs.find(family);
-    auto is_whole = family == state_family_id      ? !to_.is_state_damaged_
-                    : family == schedule_family_id ? !to_.is_schedule_damaged_
-                                                   : false;
+    auto is_whole = to_.sound_families_.contains(family);
     if (!is_whole || first == known_.first_logs.end() || first->second <= log_)
       to_.add_row(family, x);
     return {};
@@ -115,7 +113,9 @@ result<remains> remains::open(std::string dir,
   remains x;
   x.dir_ = std::move(dir);
   x.interrupted_ = std::move(interrupted);
-  x.is_state_damaged_ = x.is_schedule_damaged_ = !known.is_sound;
+  for (const auto& kind : row_kinds)
+    if (known.is_sound && kind.letter != no_letter)
+      x.sound_families_.insert(family_id(family_of(kind.owner)));
   auto tables = numbers_of_files(names, ".sst");
   for (const auto& listed : known.tables)
     tables.insert(listed.first);
@@ -140,8 +140,12 @@ result<remains> remains::open(std::string dir,
   return x;
 }
 
+bool remains::is_damaged(row_owner owner) const {
+  return !sound_families_.contains(family_id(family_of(owner)));
+}
+
 raft_index remains::settled(shard_id shard) const {
-  return is_state_damaged_ ? raft_index{} : settled_.at(shard);
+  return is_damaged(row_owner::shard) ? raft_index{} : settled_.at(shard);
 }
 
 log_offset remains::indexed_end(channel_id channel) const {
@@ -156,11 +160,10 @@ remains::shard_log& remains::log_of(uint32_t family) {
 }
 
 void remains::add_row(uint32_t family, const table_row& x) {
-  if (family == state_family_id) {
-    keep_newer(state_, x);
-  } else if (family == schedule_family_id) {
-    if (x.key.starts_with(static_cast<char>(state_row::by_time)))
-      keep_newer(schedule_, x);
+  const auto* kind = find_row_kind(x.key);
+  if (kind != nullptr && family == family_id(family_of(kind->owner))) {
+    if (kind->rebuild != row_rebuild::from_rows)
+      keep_newer(state_, x);
   } else if (family == idx_family_id) {
     auto at = position_of_idx_key(x.key);
     if (auto row = decode_idx_row(x.value); at && row)
@@ -213,11 +216,11 @@ remains::read_table(table& x,
     take(row);
   });
   x.is_sound = x.data_bytes == sound_bytes;
-  if (!x.is_sound)
+  if (!x.is_sound) {
     findings_.insert(
       x.path + (bytes->empty() ? " is missing or empty" : " is damaged"));
-  is_state_damaged_ |= !x.is_sound && x.about.family == state_family_id;
-  is_schedule_damaged_ |= !x.is_sound && x.about.family == schedule_family_id;
+    sound_families_.erase(x.about.family);
+  }
   return {};
 }
 

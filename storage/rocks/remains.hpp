@@ -15,6 +15,7 @@
 #include "storage/model/error.hpp"
 #include "storage/model/units.hpp"
 #include "storage/rocks/manifest.hpp"
+#include "storage/rocks/row_kinds.hpp"
 #include "storage/rocks/table_rows.hpp"
 
 namespace eventd::storage {
@@ -40,15 +41,12 @@ public:
 
   uint32_t shards() const { return static_cast<uint32_t>(logs_.size()); }
 
-  /// The newest readable version of each row of the family `state`.
+  /// The newest readable version of each row whose kind has a letter, except
+  /// for those that follow from other rows.
   const rows& state() const { return state_; }
 
-  /// Whether any of these rows may be outdated or missing.
-  bool is_state_damaged() const { return is_state_damaged_; }
-
-  /// The same two for the events that wait.
-  const rows& schedule() const { return schedule_; }
-  bool is_schedule_damaged() const { return is_schedule_damaged_; }
+  /// Whether any of these rows of an owner may be outdated or missing.
+  bool is_damaged(row_owner owner) const;
 
   /// These rows show the effect of all entries up to here.
   raft_index settled(shard_id shard) const;
@@ -112,9 +110,8 @@ private:
   std::string dir_;
   std::function<bool()> interrupted_;
   rows state_;
-  bool is_state_damaged_ = false;
-  rows schedule_;
-  bool is_schedule_damaged_ = false;
+  /// The ids of the families in `state_` whose table files are all sound.
+  std::set<uint32_t> sound_families_;
   std::map<shard_id, raft_index> settled_;
   std::map<channel_id, log_offset> indexed_ends_;
   std::vector<shard_log> logs_;

@@ -9,6 +9,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/rocks/row_kinds.hpp"
 
 namespace eventd::storage {
 
@@ -39,17 +40,17 @@ bool may_follow(const block_row& before, const block_row& x) {
   return follows == (a->channel == b->channel);
 }
 
+row_form form_of(const row_kind& kind, decltype(row_form::may_follow) order) {
+  return {kind.rest_bytes,
+          [&kind](std::string_view x) { return kind.checksum(x).has_value(); },
+          std::move(order)};
+}
+
 } // namespace
 
 const row_form* resealed_rows(const std::string& family) {
-  static const row_form idx{
-    idx_key_bytes,
-    [](std::string_view value) { return decode_idx_row(value).has_value(); },
-    may_follow};
-  static const row_form log{
-    log_key_bytes,
-    [](std::string_view value) { return decode_record(value).has_value(); },
-    {}};
+  static const auto idx = form_of(index_kind, may_follow);
+  static const auto log = form_of(entry_kind, {});
   if (family == "idx")
     return &idx;
   return family.starts_with("log-") ? &log : nullptr;

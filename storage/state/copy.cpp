@@ -4,38 +4,19 @@
 #include "storage/state/copy.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "storage/codec/crc32c.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/rocks/row_kinds.hpp"
 #include "storage/state/schedule_rows.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
 
 namespace {
-
-/// What belongs to the applied state. The rows of Raft do not.
-constexpr auto state_rows = std::to_array<state_row>(
-  {state_row::applied, state_row::id_counter, state_row::channel,
-   state_row::resource, state_row::cursor, state_row::schedule});
-
-/// Whether a row of a state may have this behind its kind and shard.
-bool may_follow(state_row kind, std::string_view rest) {
-  switch (kind) {
-  case state_row::channel:
-  case state_row::schedule:
-    return rest.size() == channel_id_bytes;
-  case state_row::resource:
-  case state_row::cursor:
-    return !rest.empty();
-  default:
-    return rest.empty();
-  }
-}
 
 /// The next key after all that begin with `prefix`.
 std::string end_of(std::string prefix) {
@@ -158,36 +139,58 @@ result<void> add_applied_rows(std::string_view key, std::string_view body,
   return {};
 }
 
-/// Appends the events that wait for a channel, whose totals `state` is at. The
-/// receiver makes their other rows.
+/// Appends the rows of the schedule whose totals `state` is at.
 result<void> add_scheduled(const database& db, shard_id shard,
                            const cursor& state, std::string& out) {
-  auto channel = channel_of_key(state.key());
-  auto walk = db.walk_schedule(
-    state_key(state_row::by_time, shard, channel + 1), &state);
-  for (walk.seek(state_key(state_row::by_time, shard, channel)); walk.valid();
-       walk.next()) {
-    if (auto body = open_row(walk.value()); !body)
-      return body.error();
-    put_string(out, walk.key());
-    put_string(out, walk.value());
+  for (const auto& kind : row_kinds) {
+    if (kind.owner != row_owner::schedule || !kind.is_in_snapshot())
+      continue;
+    auto prefix = state_key(kind.letter, shard, channel_of_key(state.key()));
+    auto walk = db.walk_schedule(end_of(prefix), &state);
+    for (walk.seek(prefix); walk.valid(); walk.next()) {
+      if (auto ok = kind.checksum(walk.value()); !ok)
+        return ok;
+      put_string(out, walk.key());
+      put_string(out, walk.value());
+    }
+    if (auto ok = walk.status(); !ok)
+      return ok;
   }
-  return walk.status();
+  return {};
 }
 
 /// Returns the changes that remove all rows of a shard's applied state.
 std::vector<row_change> removal_of_state(shard_id shard) {
   std::vector<row_change> rows;
-  auto remove = [&](family where, state_row kind) {
-    auto prefix = state_key(kind, shard);
-    rows.push_back(
-      {row_change::kind::remove_range, where, prefix, end_of(prefix)});
-  };
-  for (auto kind : state_rows)
-    remove(state_family, kind);
-  remove(schedule_family, state_row::by_hash);
-  remove(schedule_family, state_row::by_time);
+  for (const auto& kind : row_kinds)
+    if (kind.is_applied_state()) {
+      auto prefix = state_key(kind.letter, shard);
+      rows.push_back({row_change::kind::remove_range, family_of(kind.owner),
+                      prefix, end_of(prefix)});
+    }
   return rows;
+}
+
+/// Adds one row of a copied state, and the rows that follow from it.
+result<void> add_copied_row(shard_id shard, std::string_view key,
+                            std::string_view value,
+                            std::vector<row_change>& rows) {
+  const auto* kind = find_row_kind(key);
+  if (kind == nullptr || !kind->is_in_snapshot() || !kind->check(key, value)
+      || !key.starts_with(state_key(kind->letter, shard)))
+    return damaged_copy("a row is damaged");
+  if (kind->letter == state_row::applied)
+    return add_applied_rows(key, *open_row(value), rows);
+  if (kind->letter == state_row::by_time) {
+    auto event = decode_scheduled(key, value);
+    if (!event)
+      return damaged_copy("a waiting event is damaged");
+    schedule_rows{shard, channel_of_key(key), rows}.put(*event);
+    return {};
+  }
+  rows.push_back({row_change::kind::put, family_of(kind->owner),
+                  std::string{key}, std::string{value}});
+  return {};
 }
 
 } // namespace
@@ -262,23 +265,25 @@ result<copied_state> read_state(const database& from_db, shard_id shard) {
   // The ends of the channels follow the index in the applied row, where a node
   // that does not know them ignores them.
   std::string applied_body;
-  for (auto kind : state_rows) {
-    auto prefix = state_key(kind, shard);
+  for (const auto& kind : row_kinds) {
+    if (kind.owner != row_owner::shard || !kind.is_in_snapshot())
+      continue;
+    auto prefix = state_key(kind.letter, shard);
     for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
          walk.next()) {
       auto body = open_row(walk.value());
       if (!body)
         return body.error();
-      if (kind == state_row::applied) {
+      if (kind.letter == state_row::applied) {
         x.applied = raft_index{byte_reader{*body}.fixed<uint64_t>()};
         put_fixed(applied_body, x.applied.value);
         continue;
       }
       result<void> done;
-      if (kind == state_row::channel)
+      if (kind.letter == state_row::channel)
         done = add_channel_end(from_db, idx, shard, walk.value(), x.applied,
                                applied_body);
-      else if (kind == state_row::schedule)
+      else if (kind.letter == state_row::schedule)
         done = add_scheduled(from_db, shard, walk, x.bytes);
       if (!done)
         return done.error();
@@ -309,26 +314,7 @@ result<std::vector<row_change>> rows_of_state(shard_id shard,
   while (in.ok() && !in.at_end()) {
     auto key = in.string();
     auto value = in.string();
-    if (key.starts_with(state_key(state_row::by_time, shard))) {
-      auto event = decode_scheduled(key, value);
-      if (!event)
-        return damaged_copy("a waiting event is damaged");
-      schedule_rows{shard, channel_of_key(key), rows}.put(*event);
-      continue;
-    }
-    auto is_known
-      = std::any_of(state_rows.begin(), state_rows.end(), [&](state_row kind) {
-          auto prefix = state_key(kind, shard);
-          return key.starts_with(prefix)
-                 && may_follow(kind, key.substr(prefix.size()));
-        });
-    auto opened = open_row(value);
-    if (!in.ok() || !is_known || !opened)
-      return damaged_copy("a row is damaged");
-    if (key != state_key(state_row::applied, shard))
-      rows.push_back({row_change::kind::put, state_family, std::string{key},
-                      std::string{value}});
-    else if (auto done = add_applied_rows(key, *opened, rows); !done)
+    if (auto done = add_copied_row(shard, key, value, rows); !done)
       return done.error();
   }
   return rows;

@@ -10,6 +10,7 @@
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
+#include "storage/rocks/row_kinds.hpp"
 
 namespace eventd::storage {
 
@@ -192,10 +193,9 @@ result<identity> begin_anew(database& db, uint64_t server) {
   // Greater than all keys.
   const std::string end(32, '\xff');
   write_batch batch{db};
-  batch.remove_range(state_family, {}, end);
-  batch.remove_range(idx_family, {}, end);
-  for (uint32_t i = 0; i < db.shards(); ++i)
-    batch.remove_range(log_family(shard_id{i}), {}, end);
+  auto families = row_families(db.shards());
+  for (auto where : families)
+    batch.remove_range(where, {}, end);
   identity x;
   x.server = server;
   // The others have what it had: it never founds a cluster without them.
@@ -204,9 +204,9 @@ result<identity> begin_anew(database& db, uint64_t server) {
   if (auto done = db.write(batch, true); !done)
     return done.error();
   // The rest goes with compactions. Walks would see it until then.
-  (void)db.drop_files(idx_family, {}, end);
-  for (uint32_t i = 0; i < db.shards(); ++i)
-    (void)db.drop_files(log_family(shard_id{i}), {}, end);
+  for (auto where : families)
+    if (where.which != family::kind::state) // It has the new identity.
+      (void)db.drop_files(where, {}, end);
   return x;
 }
 

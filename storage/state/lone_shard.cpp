@@ -10,6 +10,7 @@
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
+#include "storage/rocks/row_kinds.hpp"
 #include "storage/state/copy.hpp"
 #include "storage/state/identity.hpp"
 
@@ -150,8 +151,10 @@ result<void> lone_shard::write_rows() {
 
 result<void> forget_cluster(database& db) {
   std::vector<row_change> rows;
-  for (auto kind : {state_row::peer_boot, state_row::peer_version}) {
-    auto prefix = state_key(kind, shard_id{0});
+  for (const auto& kind : row_kinds) {
+    if (kind.owner != row_owner::peer)
+      continue;
+    auto prefix = state_key(kind.letter, shard_id{0});
     if (auto done = remove_keys(db, state_family, prefix, prefix, rows); !done)
       return done;
   }

@@ -3,16 +3,25 @@
 
 #include "storage/state/mend.hpp"
 
+#include <algorithm>
+
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/rocks/row_kinds.hpp"
 #include "storage/state/follow.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
 
 namespace {
+
+static_assert(entry_kind.is_repairable() && index_kind.is_repairable()
+                && std::ranges::count_if(row_kinds, &row_kind::is_repairable)
+                     == 2,
+              "a new repairable kind needs a damaged_place, a repair in this "
+              "file, and a walk in the SCRUBBER");
 
 failure unfit(const char* what) {
   return {ec::corrupt_record,
@@ -125,7 +134,7 @@ result<std::vector<row_change>> mended_rows(const damaged_place& place,
 
 result<copied_entries> read_for_mending(const database& from,
                                         const damaged_place& place) {
-  if (place.index.value == 0)
+  if (row_kind_of(place).owner == row_owner::channel)
     return read_rows(from, place);
   if (place.shard.value >= from.shards())
     return failure{ec::invalid_request, "there is no such shard"};
@@ -149,7 +158,7 @@ result<copied_entries> read_for_mending(const database& from,
 result<std::vector<row_change>> rows_of_mended(const damaged_place& place,
                                                raft_term term,
                                                const copied_entries& from) {
-  if (place.index.value == 0)
+  if (row_kind_of(place).owner == row_owner::channel)
     return mended_rows(place, from);
   if (from.records.size() != 1 || from.indexes.size() != 1
       || from.indexes[0] != place.index)
@@ -162,7 +171,7 @@ result<std::vector<row_change>> rows_of_mended(const damaged_place& place,
 
 result<std::vector<row_change>> rows_from_own_log(const database& db,
                                                   const damaged_place& place) {
-  if (place.index.value != 0)
+  if (row_kind_of(place).rebuild != row_rebuild::from_log)
     return failure{ec::corrupt_record,
                    "this node has the only copy of the record"};
   for (uint32_t i = 0; i < db.shards(); ++i) {

@@ -27,9 +27,9 @@ public:
     : from_(from), shard_(shard), settled_(from.settled(shard)) {}
 
   result<rescued_shard> run(const rescued_shard* home) {
-    for (const auto& [key, row] : from_.state())
-      take_row(key, row.value);
-    take_scheduled();
+    for (const auto& kind : row_kinds)
+      if (kind.letter != no_letter)
+        take_rows(kind.letter);
     remains::walk log{from_, shard_};
     for (std::string record;;) {
       auto found = log.next(index_, record);
@@ -113,16 +113,6 @@ private:
     return &found->second;
   }
 
-  void take_scheduled() {
-    for (const auto& [key, row] : from_.schedule()) {
-      auto found = out_.channels.find(channel_of_key(key));
-      if (found != out_.channels.end()
-          && key.starts_with(state_key(state_row::by_time, shard_)))
-        if (auto event = decode_scheduled(key, row.value))
-          found->second.scheduled[event->key] = std::move(*event);
-    }
-  }
-
   rescued_channel& channel(channel_id id, incarnation epoch) {
     auto& x = out_.channels[id];
     x.row.id = id;
@@ -130,11 +120,15 @@ private:
     return x;
   }
 
-  void take_row(std::string_view key, std::string_view value) {
-    byte_reader parts{key};
-    auto kind = static_cast<state_row>(parts.fixed<uint8_t>());
-    if (parts.big_endian<uint16_t>() != shard_.value)
-      return;
+  void take_rows(state_row kind) {
+    auto prefix = state_key(kind, shard_);
+    for (auto x = from_.state().lower_bound(prefix);
+         x != from_.state().end() && x->first.starts_with(prefix); ++x)
+      take_row(kind, x->first, x->second.value);
+  }
+
+  void take_row(state_row kind, std::string_view key, std::string_view value) {
+    byte_reader parts{key.substr(state_key_prefix_bytes)};
     std::string name{parts.rest()};
     if (kind == state_row::channel && value.empty())
       closed_.emplace(parts.big_endian<uint32_t>());
@@ -149,6 +143,11 @@ private:
       if (auto x = out_.channels.find(channel_of_key(key));
           x != out_.channels.end())
         x->second.row.scheduled = decode_totals(in);
+    } else if (kind == state_row::by_time) {
+      auto x = out_.channels.find(channel_of_key(key));
+      if (auto event = decode_scheduled(key, value);
+          event && x != out_.channels.end())
+        x->second.scheduled[event->key] = std::move(*event);
     } else if (kind == state_row::cursor) {
       out_.cursors[name]
         = {name, channel_id{in.varint()}, std::string{in.string()}};
@@ -180,17 +179,17 @@ private:
       if (auto servers = decode_configuration(payload))
         out_.has_other_servers = servers->size() > 1;
     auto is_new = index_ > settled_;
+    auto is_schedule_damaged = from_.is_damaged(row_owner::schedule);
     if (auto events = events_header_of(record)) {
       if (is_new || out_.channels.contains(events->channel))
         take_events(*events);
       if (is_new)
         (*this)(positions_in(payload));
-      if (events->command_bytes > 0 && (is_new || from_.is_schedule_damaged()))
+      if (events->command_bytes > 0 && (is_new || is_schedule_damaged))
         if (auto entered = command_in(payload, *events))
           (*this)(*entered);
     } else if (header->type == entry_type::command
-               && (is_new
-                   || (from_.is_schedule_damaged() && version_in(payload)))) {
+               && (is_new || (is_schedule_damaged && version_in(payload)))) {
       if (auto x = decode_command(payload))
         std::visit(*this, *x);
     }

@@ -7,6 +7,7 @@
 
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
+#include "storage/rocks/row_kinds.hpp"
 
 namespace eventd::storage {
 
@@ -135,10 +136,11 @@ void schedule_rows::put(const schedule_totals& x) const {
 
 void schedule_rows::remove_all() const {
   put(schedule_totals{});
-  for (auto kind : {state_row::by_hash, state_row::by_time})
-    rows.push_back({row_change::kind::remove_range, schedule_family,
-                    state_key(kind, shard, channel),
-                    state_key(kind, shard, channel + 1)});
+  for (const auto& kind : row_kinds)
+    if (kind.owner == row_owner::schedule)
+      rows.push_back({row_change::kind::remove_range, family_of(kind.owner),
+                      state_key(kind.letter, shard, channel),
+                      state_key(kind.letter, shard, channel + 1)});
 }
 
 schedule_totals decode_totals(byte_reader in) {

@@ -8,6 +8,7 @@
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
+#include "storage/model/assert.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
@@ -17,6 +18,10 @@ namespace {
 /// Keys of a damaged block that are looked at one by one before the walk is
 /// tried again: about a block's.
 constexpr uint64_t single_reads = 256;
+
+/// The most rows in one call of `scrub_kind`. Each costs a lookup, however
+/// small it is.
+constexpr uint64_t scrubbed_rows_max = 4'096;
 
 /// Looks at one row by its key; moves on behind it where it is whole.
 /// @returns false: there is none that is applied
@@ -53,7 +58,7 @@ result<scrubbed_records> scrub_records(const database& db, shard_id shard,
       break;
     if (x.bytes >= bytes_max)
       return x;
-    if (!decode_record(walk.value()))
+    if (!entry_kind.checksum(walk.value()))
       break;
     x.bytes += walk.value().size();
     x.next = index + 1;
@@ -130,6 +135,28 @@ result<scrubbed_rows> scrub_rows(const database& db, shard_id shard,
     x.complete = !*there;
   }
   return x;
+}
+
+result<scrubbed_kind> scrub_kind(const database& db, const row_kind& kind,
+                                 const std::string& from, uint64_t bytes_max) {
+  EVENTD_ASSERT(kind.letter != no_letter);
+  auto end = state_key(kind.letter, shard_id{db.shards()});
+  // A background walk would take a snapshot, and make RocksDB rewrite the logs.
+  auto walk = kind.owner == row_owner::schedule
+                ? db.walk_schedule(end)
+                : db.walk(family_of(kind.owner));
+  walk.seek(from.empty() ? state_key(kind.letter, shard_id{0}) : from);
+  uint64_t bytes = 0;
+  for (uint64_t n = 0; walk.valid() && walk.key() < end; walk.next(), ++n) {
+    if (bytes >= bytes_max || n == scrubbed_rows_max)
+      return scrubbed_kind{std::string{walk.key()}, bytes};
+    if (auto ok = kind.check(walk.key(), walk.value()); !ok)
+      return ok.error();
+    bytes += walk.key().size() + walk.value().size();
+  }
+  if (auto ok = walk.status(); !ok)
+    return ok.error();
+  return scrubbed_kind{{}, bytes};
 }
 
 } // namespace eventd::storage

@@ -5,13 +5,15 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "storage/model/error.hpp"
 #include "storage/model/units.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/row_kinds.hpp"
 
-/// Looks at every record and row, for damage that nobody has met yet. Leaves
-/// the block cache alone. Threads: any. Blocking: all calls.
+/// Looks at every record and row, for damage that nobody has met yet. Only
+/// `scrub_kind` uses the block cache. Threads: any. Blocking: all calls.
 namespace eventd::storage {
 
 struct scrubbed_records {
@@ -44,5 +46,17 @@ struct scrubbed_rows {
 result<scrubbed_rows> scrub_rows(const database& db, shard_id shard,
                                  channel_id channel, log_offset from,
                                  uint64_t bytes_max);
+
+struct scrubbed_kind {
+  std::string next; ///< The key to go on with. Empty at the end.
+  uint64_t bytes = 0;
+};
+
+/// Checks about `bytes_max` of a kind's rows in all shards. It begins at the
+/// key `from`, or at the first row if that is empty.
+/// @pre the kind has a letter
+/// @errors those of `row_kind::check` and `cursor::status`, at the first damage
+result<scrubbed_kind> scrub_kind(const database& db, const row_kind& kind,
+                                 const std::string& from, uint64_t bytes_max);
 
 } // namespace eventd::storage

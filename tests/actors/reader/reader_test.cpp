@@ -10,6 +10,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/state/schedule_rows.hpp"
 #include "tests/fixtures/node_fixture.hpp"
 #include "tests/fixtures/print.hpp"
 
@@ -124,4 +125,22 @@ TEST_CASE_METHOD(reader_world,
   REQUIRE(x.code() == ec::corrupt_record);
   CHECK(x.answer().error().offset == 4);
   CHECK(read_disk(6, 1).code() == ec::none);
+}
+
+TEST_CASE_METHOD(node_fixture, "a reader counts a damaged waiting event",
+                 "[actors][reader]") {
+  start();
+  schedule_query what{.events_max = 1, .bytes_max = 100, .total = 1};
+  std::vector<storage::row_change> rows;
+  storage::schedule_rows{what.shard, what.channel, rows}.put(
+    scheduled_event{{1}, {}, "event"});
+  auto write_and_read = [&] {
+    REQUIRE(write_changes(*database, rows));
+    return ask<schedule_page>(reader, atom::schedule_v, what).code();
+  };
+  CHECK(write_and_read() == ec::none);
+  CHECK(stats->corrupt_records == 0);
+  rows.front().value.back() = '?';
+  CHECK(write_and_read() == ec::corrupt_record);
+  CHECK(stats->corrupt_records == 1);
 }

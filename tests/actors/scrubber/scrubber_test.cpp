@@ -3,6 +3,8 @@
 
 #include "actors/scrubber/scrubber.hpp"
 
+#include "storage/rocks/row_kinds.hpp"
+#include "storage/state/schedule_rows.hpp"
 #include "tests/actors/mender/mender_world.hpp"
 
 using namespace eventd;
@@ -90,4 +92,45 @@ TEST_CASE_METHOD(scrubber_world,
   CHECK(stats->scrub_passes == 2);
   CHECK(is_whole(first));
   CHECK(record_at(4).count == 2);
+}
+
+TEST_CASE_METHOD(scrubber_world,
+                 "damage that cannot be repaired is reported once for each "
+                 "kind in each pass",
+                 "[actors][scrubber]") {
+  std::vector<std::string> expected;
+  for (const auto& kind : storage::row_kinds) {
+    if (kind.is_repairable())
+      continue;
+    for (const auto* rest : {"x", "y"})
+      overwrite(family_of(kind.owner),
+                state_key(kind.letter, orders.shard, rest), "damaged");
+    expected.push_back(std::string{"damage: the rows of "} + kind.name);
+  }
+  begin();
+  advance(limits::scrub_first_ms + 5'000);
+  REQUIRE(lines.size() == expected.size());
+  for (size_t i = 0; i < lines.size(); ++i)
+    CHECK(lines[i].starts_with(expected[i]));
+  CHECK(peers->calls.empty());
+  advance(limits::scrub_pause_ms + 10'000);
+  CHECK(stats->corrupt_records == 2 * expected.size());
+}
+
+TEST_CASE_METHOD(scrubber_world,
+                 "a damaged waiting event is found behind many sound ones, and "
+                 "the log is still repaired",
+                 "[actors][scrubber]") {
+  std::vector<storage::row_change> rows;
+  storage::schedule_rows waiting{orders.shard, orders.id, rows};
+  for (int64_t due_ms = 10'000; due_ms > 0; --due_ms)
+    waiting.put(scheduled_event{{due_ms}, {}, "event"});
+  rows.front().value.back() = '?';
+  REQUIRE(write_changes(*database, rows));
+  auto record = damage_record(2);
+  begin();
+  advance(limits::scrub_first_ms + 5'000);
+  CHECK(lines.at(0).starts_with("damage: the rows of waiting events cannot"));
+  CHECK(stats->corrupt_records == 2);
+  CHECK(is_whole(record));
 }
