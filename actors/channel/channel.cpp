@@ -56,7 +56,7 @@ public:
       },
       [this](atom::configure, const channel_settings& x) { configure(x); },
       [this](atom::tick) { tick(); },
-      [this](atom::open, const std::string& uid, uint64_t generation) {
+      [this](atom::claim, const std::string& uid, uint64_t generation) {
         return claim(uid, generation);
       },
       [this](atom::append, const std::string& uid, uint64_t token,
@@ -65,14 +65,14 @@ public:
         claims_.release(uid, token);
       },
       [this](atom::retain, log_offset end) { trimmer_.note_consumed(end); },
-      [this](atom::transfer, event_batch& batch) {
+      [this](atom::dead_letter, event_batch& batch) {
         return append(batch, quota::may_overdraw);
       },
       [this](atom::schedule, event_batch& events, schedule_request& what) {
         return later_.pass_on(std::move(events), std::move(what));
       },
-      [this](atom::find, event_batch& events) { return find_copies(events); },
-      [this](atom::release, event_batch& events, shared_bytes& command) {
+      [this](atom::dedup, event_batch& events) { return find_copies(events); },
+      [this](atom::append_due, event_batch& events, shared_bytes& command) {
         return append_due(events, command);
       },
     };

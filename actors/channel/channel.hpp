@@ -38,12 +38,12 @@ using channel_whole_actor
     caf::reacts_to<atom::retain, log_offset>,
     // An append of dead letters. They free room elsewhere once they are stored,
     // so they may exceed a quota by `limits::overdraft_bytes_max`.
-    caf::replies_to<atom::transfer, event_batch>::with<append_result>,
+    caf::replies_to<atom::dead_letter, event_batch>::with<append_result>,
     // From its SCHEDULE: for each event, whether the dedup window has it.
-    caf::replies_to<atom::find, event_batch>::with<std::vector<append_result>>,
+    caf::replies_to<atom::dedup, event_batch>::with<std::vector<append_result>>,
     // From its SCHEDULE: an append of events that were counted when they began
     // to wait. The entry also gets the command.
-    caf::replies_to<atom::release, event_batch,
+    caf::replies_to<atom::append_due, event_batch,
                     shared_bytes>::with<append_result>>;
 
 struct channel_wiring {

@@ -81,7 +81,7 @@ public:
     channel_settings window;
     window.retention_age_ms = host_.settings().dedup_window_ms;
     host_
-      .ask(host_.reader(), atom::retain_v, host_.info(), window,
+      .ask(host_.reader(), atom::plan_trim_v, host_.info(), window,
            host_.log_now())
       .then([begin](const trim_plan& plan) { begin(plan.start); },
             [begin](const caf::error&) { begin({}); });

@@ -52,7 +52,8 @@ public:
     }
     is_busy_ = true;
     host_
-      .ask(host_.reader(), atom::retain_v, host_.info(), rules, host_.log_now())
+      .ask(host_.reader(), atom::plan_trim_v, host_.info(), rules,
+           host_.log_now())
       .then([this](const trim_plan& plan) { propose(plan); },
             [this](const caf::error&) { is_busy_ = false; });
   }

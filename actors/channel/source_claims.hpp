@@ -24,8 +24,8 @@ using source_sink_actor = caf::typed_actor<
   // Answers once their appends are stored or refused. The answer is a token,
   // and the last stored position or an empty text. Fails: fenced (a later
   // generation of the source has a claim), and as `append` does.
-  caf::replies_to<atom::open, std::string, uint64_t>::with<uint64_t,
-                                                           std::string>,
+  caf::replies_to<atom::claim, std::string, uint64_t>::with<uint64_t,
+                                                            std::string>,
   // Appends events, the last of which carries a position. Fails: fenced
   // (nothing is stored; claim again), and as `append` does.
   caf::replies_to<atom::append, std::string, uint64_t,

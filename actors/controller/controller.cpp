@@ -124,7 +124,7 @@ void controller_state::settle(shard_id shard, uint64_t node) {
 }
 
 void controller_state::begin_reconciling() {
-  core.self->request(core.wiring.shards[0], caf::infinite, atom::resource_v)
+  core.self->request(core.wiring.shards[0], caf::infinite, atom::next_id_v)
     .then(
       [this](uint64_t channel_ids_end) {
         if (!led_.contains(shard_id{0}) || reconciler_)

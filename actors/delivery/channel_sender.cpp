@@ -77,7 +77,7 @@ public:
         routes_[key] = x;
       },
       [this](atom::unroute, const std::string& key) { routes_.erase(key); },
-      [this](atom::flush) {
+      [this](atom::retry) {
         for (auto id : std::exchange(waiting_, {}))
           if (auto x = open_.find(id); x != open_.end())
             try_channel(x);
@@ -281,7 +281,7 @@ private:
       return finish(x, refused_by_channel(why));
     if (waiting_.empty())
       delayed_send(this, std::chrono::milliseconds(limits::owner_retry_ms),
-                   atom::flush_v);
+                   atom::retry_v);
     waiting_.push_back(x->first);
   }
 

@@ -130,14 +130,13 @@ directory_actor::behavior_type directory(directory_state::pointer self,
     [self](atom::watch, const route_watcher_actor& watcher) {
       self->state.watch(watcher);
     },
-    [self](atom::place, const channel_info& info, bool repeatable) {
+    [self](atom::announce, const channel_info& info, bool repeatable) {
       self->state.place(info, repeatable);
     },
-    [self](atom::place, const std::string& name, const channel_actor& proxy) {
-      self->state.place(name, proxy);
-    },
-    [self](atom::shut, const std::string& name) { self->state.shut(name); },
-    [self](atom::confirm, const caf::actor& catalog) {
+    [self](atom::announce, const std::string& name,
+           const channel_actor& proxy) { self->state.place(name, proxy); },
+    [self](atom::withdraw, const std::string& name) { self->state.shut(name); },
+    [self](atom::consult, const caf::actor& catalog) {
       self->state.ask_when_unknown(catalog);
     },
     [self](atom::route, const std::string& name, const channel_actor& channel) {

@@ -57,7 +57,7 @@ caf::behavior partition_log::make_behavior() {
     });
   };
   return {
-    [this](atom::write, event_batch& events) {
+    [this](atom::produce, event_batch& events) {
       take({make_response_promise(), std::move(events)});
     },
     [this](atom::read, const read_request& x) {

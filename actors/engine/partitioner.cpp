@@ -49,14 +49,14 @@ public:
       [this](atom::await, const await_request& x) { pass(atom::await_v, x); },
       [this](atom::locate, log_time x) { pass(atom::locate_v, x); },
       [this](atom::status) { pass(atom::status_v); },
-      [this](atom::probe) { probe(); },
+      [this](atom::check) { probe(); },
       [this](atom::schedule, event_batch& events, schedule_request& x) {
         pass_to_schedule(std::move(events), std::move(x));
       },
-      [](atom::open, const std::string&, uint64_t) {
+      [](atom::claim, const std::string&, uint64_t) {
         return to_caf(failure{ec::not_found, "the channel is in an engine"});
       },
-      [this](atom::flush) {
+      [this](atom::retry) {
         for (auto& x : std::exchange(waiting_, {}))
           send_part(std::move(x));
       },
@@ -131,7 +131,7 @@ private:
       auto try_write = [this, x, done, fail](const channel_status&) {
         if (wiring_.topic) // A bridge writes past its log.
           return done();
-        request(x, caf::infinite, atom::write_v, event_batch{})
+        request(x, caf::infinite, atom::produce_v, event_batch{})
           .then([done](const append_report&) { done(); }, fail);
       };
       request(x, caf::infinite, atom::status_v).then(try_write, fail);
@@ -174,7 +174,7 @@ private:
 
   void send_part(part what) {
     auto x = std::make_shared<part>(std::move(what));
-    request(wiring_.partitions[x->partition], caf::infinite, atom::write_v,
+    request(wiring_.partitions[x->partition], caf::infinite, atom::produce_v,
             events_at(x->whole->events, x->indexes))
       .then(
         [this, x](append_report& report) {
@@ -205,7 +205,7 @@ private:
     }
     if (waiting_.empty())
       delayed_send(this, std::chrono::milliseconds(limits::owner_retry_ms),
-                   atom::flush_v);
+                   atom::retry_v);
     waiting_.push_back({x.whole, x.partition, std::move(again)});
   }
 

@@ -92,7 +92,7 @@ int64_t patience_of(call_name call, const caf::message& what) {
     return what.get_as<delivery_request>(1).timeout_ms * job_extensions_max
            + 10 * second;
   // A request to a Service has the Service's own timeout.
-  if (call.target == call_target::workload && kind == atom::hook::value)
+  if (call.target == call_target::workload && kind == atom::proxy::value)
     return proxied_ms_max + 10 * second;
   // A change of the servers copies a shard; one of an object is a moment.
   if (kind == atom::promote::value

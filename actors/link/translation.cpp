@@ -197,6 +197,21 @@ constexpr text_codec as_member_words{
     return {};
   }};
 
+/// A `state_request` is sent as its three fields.
+constexpr text_codec as_state_fields{
+  [](caf::message& x) {
+    if (const auto* y = payload_if<state_request>(x))
+      x = caf::make_message(atom::fetch_v, y->shard, y->token, y->offset);
+  },
+  [](caf::message& x) -> result<void> {
+    if (x.match_elements<atom::fetch, shard_id, uint64_t, uint64_t>())
+      x = caf::make_message(atom::fetch_v,
+                            state_request{x.get_as<shard_id>(1),
+                                          x.get_as<uint64_t>(2),
+                                          x.get_as<uint64_t>(3)});
+    return {};
+  }};
+
 struct call_form {
   call_name name;
   uint32_t since = 1; ///< The protocol version that has brought it.
@@ -210,7 +225,7 @@ constexpr auto call_forms = std::to_array<call_form>({
    2,
    as_text<forwarded_change>,
    as_text<object_response>},
-  {{call_target::subscription, atom::find::value},
+  {{call_target::subscription, atom::inquire::value},
    inquiries_protocol,
    as_text<inquiry_request>,
    as_text<inquiry_answer>},
@@ -222,18 +237,19 @@ constexpr auto call_forms = std::to_array<call_form>({
    3,
    as_prefix,
    as_text<std::vector<source_report>>},
+  {{call_target::reader, atom::fetch::value}, 1, as_state_fields},
   {{call_target::supervisor, atom::subs::value}, 1, as_prefix},
   {{call_target::supervisor, atom::chans::value}, 1, as_prefix},
   {{call_target::membership, atom::change::value},
    1,
    as_member_words,
    as_text<cluster_view>},
-  {{call_target::channel, atom::write::value}, 4, {}, as_text<append_report>},
+  {{call_target::channel, atom::produce::value}, 4, {}, as_text<append_report>},
   {{call_target::channel, atom::schedule::value},
    schedule_protocol,
    as_text<schedule_request>,
    as_text<schedule_answer>},
-  {{call_target::workload, atom::hook::value},
+  {{call_target::workload, atom::proxy::value},
    4,
    as_text<proxied_request>,
    as_text<proxied_answer>},
@@ -265,6 +281,35 @@ text_codec codec_of(call_name call, call_part part) {
   return part == call_part::request ? form->request : form->answer;
 }
 
+// -- verbs that have another name between nodes -------------------------------
+
+struct wire_verb {
+  call_target target;
+  caf::atom_value own;
+  caf::atom_value sent; ///< As released nodes know it.
+};
+
+constexpr auto wire_verbs = std::to_array<wire_verb>({
+  {call_target::channel, atom::claim::value, caf::atom("open")},
+  {call_target::channel, atom::produce::value, caf::atom("write")},
+  {call_target::reader, atom::fetch_row::value, caf::atom("mend")},
+  {call_target::subscription, atom::inquire::value, caf::atom("find")},
+  {call_target::workload, atom::proxy::value, caf::atom("hook")},
+});
+
+/// Finds a verb by either of its names.
+const wire_verb* wire_verb_of(call_name call) {
+  const auto* found = std::ranges::find_if(wire_verbs, [call](const auto& x) {
+    return x.target == call.target
+           && (x.own == call.verb || x.sent == call.verb);
+  });
+  return found == wire_verbs.end() ? nullptr : found;
+}
+
+void replace_verb(caf::message& x, caf::atom_value verb) {
+  x.get_mutable_as<caf::atom_value>(0) = verb;
+}
+
 // -- payloads that have a tail ------------------------------------------------
 
 /// Calls `f` with the payload if it is a `T`, or with each `T` in its list.
@@ -291,6 +336,8 @@ call_name name_call(call_target target, const caf::message& request) {
   if (request.empty() || !request.match_element<caf::atom_value>(0))
     return {target};
   auto verb = request.get_as<caf::atom_value>(0);
+  if (const auto* renamed = wire_verb_of({target, verb}))
+    verb = renamed->own;
   return {target, verb,
           (verb == atom::subs::value || verb == atom::sources::value)
             && payload_if<uint64_t>(request) != nullptr};
@@ -319,6 +366,8 @@ std::string to_wire(call_name call, call_part part, caf::message& x,
       && (call.wants_news || payload_if<report_query>(x)))
     x = call.verb == atom::sources::value ? caf::make_message(call.verb, false)
                                           : caf::make_message(call.verb);
+  if (const auto* verb = wire_verb_of(call); verb && part == call_part::request)
+    replace_verb(x, verb->sent);
   std::string tail;
   each_with_tail(x, [&](auto& payload) {
     if (version >= tails_protocol)
@@ -333,6 +382,8 @@ std::string to_wire(call_name call, call_part part, caf::message& x,
 
 result<void> from_wire(call_name call, call_part part, caf::message& x,
                        std::string_view tail) {
+  if (const auto* verb = wire_verb_of(call); verb && part == call_part::request)
+    replace_verb(x, verb->own);
   if (auto codec = codec_of(call, part); codec.read != nullptr)
     if (auto done = codec.read(x); !done)
       return done;

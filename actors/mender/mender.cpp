@@ -116,7 +116,7 @@ void mender_state::ask_term(const key& k) {
     return;
   }
   self_
-    ->request(replica, milliseconds(limits::mend_answer_ms), atom::mend_v,
+    ->request(replica, milliseconds(limits::mend_answer_ms), atom::term_v,
               works_.at(k).place.index)
     .then(
       [this, k](uint64_t term) {
@@ -160,7 +160,7 @@ void mender_state::ask_next(const key& k) {
   x.nodes.pop_back();
   self_
     ->request(wiring_.link, milliseconds(limits::mend_answer_ms), atom::call_v,
-              to, caf::make_message(atom::mend_v, x.place))
+              to, caf::make_message(atom::fetch_row_v, x.place))
     .then([this, k, node = to.node](log_chunk& part) { take(k, node, part); },
           [this, k, node = to.node](const caf::error& why) {
             refused(k, node, from_caf(why));

@@ -38,6 +38,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::inquiry_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::inquiry_answer)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::member_change)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::report_query)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::state_request)
 
 /// All actors of eventd, by the messages they take. Every request can also
 /// fail with `ec::shutting_down` and `ec::actor_died`.
@@ -87,7 +88,7 @@ using reader_actor = caf::typed_actor<
   caf::replies_to<atom::locate, channel_info, log_time, log_offset,
                   log_offset>::with<log_offset>,
   // Where the settings put the channel's start, seen from a log time.
-  caf::replies_to<atom::retain, channel_info, channel_settings,
+  caf::replies_to<atom::plan_trim, channel_info, channel_settings,
                   log_time>::with<trim_plan>,
   // Entries of a shard's log, both ends included, all stored.
   // Fails: corrupt_record, corrupt_store, io_error.
@@ -97,15 +98,15 @@ using reader_actor = caf::typed_actor<
   // here; at most so many bytes, but for one that is larger.
   caf::replies_to<atom::fetch, shard_id, raft_index, raft_index,
                   uint64_t>::with<log_chunk>,
-  // For another node: a piece of the shard's applied state, from an offset on;
-  // token 0 begins a new one. Fails: not_found (the token is too old).
-  caf::replies_to<atom::fetch, shard_id, uint64_t, uint64_t>::with<state_chunk>,
+  // For another node: a piece of the shard's applied state.
+  // Fails: not_found (the token is too old).
+  caf::replies_to<atom::fetch, state_request>::with<state_chunk>,
   // For another node that mends it: the record, or rows of `idx` from the one
   // on that holds the offset, as they are here and only if applied here.
   // Fails: corrupt_record (damaged here, too), not_found, conflict.
-  caf::replies_to<atom::mend, damaged_place>::with<log_chunk>,
+  caf::replies_to<atom::fetch_row, damaged_place>::with<log_chunk>,
   // Fails: corrupt_record, corrupt_store, io_error.
-  caf::replies_to<atom::schedule, schedule_query>::with<schedule_page>,
+  caf::replies_to<atom::read, schedule_query>::with<schedule_page>,
   // Reads the shard's applied state anew.
   caf::replies_to<atom::load,
                   shard_id>::with<std::shared_ptr<storage::shard_state>>>;
@@ -156,9 +157,9 @@ using shard_actor = replica_actor::extend<
   caf::replies_to<atom::place, channel_id>::with<channel_place>,
   // The same for its SCHEDULE, whose rows are then written, too. Admits one
   // change of them.
-  caf::replies_to<atom::schedule, channel_id>::with<channel_place>,
+  caf::replies_to<atom::admit, channel_id>::with<channel_place>,
   // All channel ids below it are used up, as applied now. Shard 0 only.
-  caf::replies_to<atom::resource>::with<uint64_t>,
+  caf::replies_to<atom::next_id>::with<uint64_t>,
   // Writes what waits (cursors) and proposes nothing more.
   caf::replies_to<atom::stop>::with<caf::unit_t>,
   // Where the replica stands. Never fails.
@@ -173,23 +174,23 @@ using shard_actor = replica_actor::extend<
   caf::replies_to<atom::transfer, uint64_t>::with<raft_index>,
   // The term of an entry that is applied here; 0: below the log's start, where
   // it is not known any more. Fails: conflict (not applied).
-  caf::replies_to<atom::mend, raft_index>::with<uint64_t>,
+  caf::replies_to<atom::term, raft_index>::with<uint64_t>,
   // Answers once this replica has applied the entry. Bounded by its askers.
   caf::replies_to<atom::await, raft_index>::with<raft_index>,
   // A message of another server's replica.
   caf::reacts_to<atom::raft, storage::raft_packet>,
   // A connection to or from another node is new: what went over the one before
   // may be lost.
-  caf::reacts_to<atom::probe>,
+  caf::reacts_to<atom::connected>,
   // To itself: the probe that waited.
-  caf::reacts_to<atom::probe, atom::tick>,
+  caf::reacts_to<atom::connected, atom::tick>,
   // Tells the watcher what it may know now, and every change later.
   caf::reacts_to<atom::watch, shard_watcher_actor>,
   // To itself: goes on copying what lies below a snapshot.
   caf::reacts_to<atom::copy>,
   // To itself: Raft's timer, the cursors' interval, and rows that wait.
   caf::reacts_to<atom::tick>, caf::reacts_to<atom::flush>,
-  caf::reacts_to<atom::write>>;
+  caf::reacts_to<atom::write_rows>>;
 
 /// LOG WRITER: the only one that writes and syncs RocksDB.
 using log_writer_actor = caf::typed_actor<
@@ -222,7 +223,7 @@ using subscription_actor = caf::typed_actor<
   // About its failed events, or the fate of one event. A change is durable
   // when it is answered.
   // Fails: not_leader (it is starting), corrupt_record, overloaded.
-  caf::replies_to<atom::find, inquiry_request>::with<inquiry_answer>,
+  caf::replies_to<atom::inquire, inquiry_request>::with<inquiry_answer>,
   // Where the subscription stands. Never fails.
   caf::replies_to<atom::status>::with<subscription_status>>;
 
@@ -241,13 +242,13 @@ using directory_actor = caf::typed_actor<
   caf::reacts_to<atom::watch, route_watcher_actor>,
   // The channel exists, here or on another node; `bool`: a publish whose
   // outcome is unknown may be repeated.
-  caf::reacts_to<atom::place, channel_info, bool>,
+  caf::reacts_to<atom::announce, channel_info, bool>,
   // This actor stands for "namespace/name" unless a CHANNEL of this node does.
-  caf::reacts_to<atom::place, std::string, channel_actor>,
+  caf::reacts_to<atom::announce, std::string, channel_actor>,
   // The channel "namespace/name" exists no more.
-  caf::reacts_to<atom::shut, std::string>,
+  caf::reacts_to<atom::withdraw, std::string>,
   // CONTROLLER, which knows whether a channel exists that is not known here.
-  caf::reacts_to<atom::confirm, caf::actor>>
+  caf::reacts_to<atom::consult, caf::actor>>
   // SUPERVISOR tells it about routes.
   ::extend_with<route_watcher_actor>;
 
@@ -300,7 +301,7 @@ using supervisor_actor = caf::typed_actor<
 using supervisor_self_actor = supervisor_actor::extend<
   // Another node leads the shard now: ends its channels and subscriptions
   // here, and forgets nothing on the disk. No answer.
-  caf::reacts_to<atom::release, shard_id>,
+  caf::reacts_to<atom::vacate, shard_id>,
   // Lets the subscriptions of the shard rest; answers when all do.
   caf::replies_to<atom::rest, shard_id>::with<caf::unit_t>,
   // Lets all subscriptions rest, then ends them and all channels; starts

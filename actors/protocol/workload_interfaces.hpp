@@ -21,7 +21,7 @@ namespace eventd::actors {
 using workload_calls = caf::typed_actor<
   // Fails: no_responders (no instance has had room for some seconds, so none
   // has seen the request), unreachable, timeout, overloaded.
-  caf::replies_to<atom::hook, std::string,
+  caf::replies_to<atom::proxy, std::string,
                   proxied_request>::with<proxied_answer>,
   // Fails: not_found, invalid_request, overloaded.
   caf::replies_to<atom::read, std::string, log_request>::with<log_answer>,

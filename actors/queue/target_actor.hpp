@@ -87,7 +87,7 @@ protected:
       f(x);
     };
     ask<append_result>(caf::actor_cast<caf::actor>(log_), std::move(note),
-                       has_dead_letters ? atom::transfer::value
+                       has_dead_letters ? atom::dead_letter::value
                                         : atom::append::value,
                        std::move(events));
   }

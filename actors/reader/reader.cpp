@@ -203,7 +203,7 @@ reader(reader_actor::stateful_pointer<reader_state> self,
         return from.locate(when, first, end);
       });
     },
-    [self](atom::retain, const channel_info& channel,
+    [self](atom::plan_trim, const channel_info& channel,
            const channel_settings& settings, log_time now) {
       return self->state.answer<trim_plan>([self, channel, settings, now] {
         return self->state.retain(channel, settings, now);
@@ -216,13 +216,13 @@ reader(reader_actor::stateful_pointer<reader_state> self,
           return self->state.fetch(shard, from, upto, bytes_max);
         });
     },
-    [self](atom::fetch, shard_id shard, uint64_t token, uint64_t offset) {
-      return to_caf(self->state.fetch_state(shard, token, offset));
+    [self](atom::fetch, const state_request& x) {
+      return to_caf(self->state.fetch_state(x.shard, x.token, x.offset));
     },
-    [self](atom::mend, const damaged_place& place) {
+    [self](atom::fetch_row, const damaged_place& place) {
       return to_caf(self->state.give(place));
     },
-    [self](atom::schedule, const schedule_query& what) {
+    [self](atom::read, const schedule_query& what) {
       auto page = storage::read_schedule(*self->state.database, what);
       return to_caf(count_damage(*self->state.stats, std::move(page)));
     },

@@ -67,12 +67,14 @@ public:
         note_copy("waits for free disk space before it copies more");
       x.is_held_up = is_full;
       return is_full ? retry_copy()
-                     : ask_source(&copy_fetcher::take_entries, x.next(),
-                                  x.end(), uint64_t{limits::copy_chunk_bytes});
+                     : ask_source(&copy_fetcher::take_entries, wiring_.shard,
+                                  x.next(), x.end(),
+                                  uint64_t{limits::copy_chunk_bytes});
     }
     if (!x.has_state())
-      return ask_source(&copy_fetcher::take_state, x.token(),
-                        uint64_t{x.state().size()});
+      return ask_source(
+        &copy_fetcher::take_state,
+        state_request{wiring_.shard, x.token(), x.state().size()});
     install();
   }
 
@@ -110,7 +112,7 @@ private:
     x.asking = true;
     self_
       ->request(wiring_.link, caf::infinite, atom::call_v, to,
-                caf::make_message(atom::fetch_v, wiring_.shard, xs...))
+                caf::make_message(atom::fetch_v, xs...))
       .then(
         [this, take, generation = x.offer().peer](T& answer) {
           if (!copy_ || host_.has_failed() || generation != copy_->offer().peer)

@@ -245,7 +245,7 @@ private:
     else if (!std::exchange(has_timer_, true))
       host_.self()->delayed_send(host_.self(),
                                  std::chrono::milliseconds(held_rows::wait_ms),
-                                 atom::write_v);
+                                 atom::write_rows_v);
   }
 
   /// Where the old state has more than the new one: the entries' places go.

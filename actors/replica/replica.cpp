@@ -322,11 +322,11 @@ shard_actor::behavior_type replica_state::make_behavior() {
       return cursors_.find(uid, state_);
     },
     [this](atom::place, channel_id channel) { return place(channel, false); },
-    [this](atom::resource) { return state_.channel_ids_end(); },
+    [this](atom::next_id) { return state_.channel_ids_end(); },
     [this](atom::stop) { return stop(); },
     [this](atom::await, raft_index index) { return await(index); },
     [this](atom::confirm) { return confirm(); },
-    [this](atom::mend, raft_index index) { return to_caf(term_of(index)); },
+    [this](atom::term, raft_index index) { return to_caf(term_of(index)); },
     [this](atom::status) { return status(); },
     [this](atom::change, const std::string& configuration) {
       return change(configuration);
@@ -336,8 +336,8 @@ shard_actor::behavior_type replica_state::make_behavior() {
     [this](atom::raft, storage::raft_packet& packet) {
       receive(std::move(packet));
     },
-    [this](atom::probe) { probe(); },
-    [this](atom::probe, atom::tick) {
+    [this](atom::connected) { probe(); },
+    [this](atom::connected, atom::tick) {
       probe_waits_ = false;
       probe();
     },
@@ -347,8 +347,8 @@ shard_actor::behavior_type replica_state::make_behavior() {
     [this](atom::copy) { fetcher_.continue_copy(); },
     [this](atom::tick) { tick(); },
     [this](atom::flush) { cursors_.end_interval(ready_); },
-    [this](atom::write) { applier_.on_timer(); },
-    [this](atom::schedule, channel_id channel) { return place(channel, true); },
+    [this](atom::write_rows) { applier_.on_timer(); },
+    [this](atom::admit, channel_id channel) { return place(channel, true); },
   };
 }
 

@@ -200,7 +200,7 @@ void replica_state::probe() {
   if (auto wait_ms = probe_again_ms_ - host_.now_ms(); wait_ms > 0) {
     probe_waits_ = true;
     self_->delayed_send(self_, std::chrono::milliseconds(wait_ms),
-                        atom::probe_v, atom::tick_v);
+                        atom::connected_v, atom::tick_v);
     return;
   }
   probe_again_ms_ = host_.now_ms() + probe_interval_ms;

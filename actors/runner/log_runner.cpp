@@ -54,7 +54,7 @@ void log_runner::refresh(const std::string& key) {
 
 /// SUPERVISOR ends the subscriptions of the shard, too.
 void log_runner::let_go(shard_id shard) {
-  core.self->send(core.wiring.supervisor, atom::release_v, shard);
+  core.self->send(core.wiring.supervisor, atom::vacate_v, shard);
   std::erase_if(open_, [&](const auto& x) { return x.second.first == shard; });
 }
 
@@ -72,7 +72,7 @@ void log_runner::changed(const stored_object& x, const table_row& before) {
   route(x.namespace_name(), name);
   // Also before it is open, so that its clients wait, and get no 404.
   if (log && !log->engine)
-    core.self->send(core.wiring.directory, atom::place_v, log->info,
+    core.self->send(core.wiring.directory, atom::announce_v, log->info,
                     log->settings.dedup_window_ms > 0);
   if (log)
     open(*log);
@@ -119,7 +119,7 @@ void log_runner::open(const log_part& log) {
 }
 
 void log_runner::shut(const channel_info& x) {
-  core.self->send(core.wiring.directory, atom::shut_v, route_name(x));
+  core.self->send(core.wiring.directory, atom::withdraw_v, route_name(x));
   open_.erase(x.id);
   if (leads(x.shard))
     core.command(core.wiring.supervisor, caf::infinite, {}, atom::shut_v, x.id);
@@ -157,12 +157,13 @@ void log_runner::route(std::string_view namespace_name,
         shut(old.partitions[i]);
     routes_.erase(found);
     if (!has_route)
-      core.self->send(core.wiring.directory, atom::shut_v, whole);
+      core.self->send(core.wiring.directory, atom::withdraw_v, whole);
   }
   if (!has_route)
     return;
   now.partitioner = make_partitioner(log, now);
-  core.self->send(core.wiring.directory, atom::place_v, whole, now.partitioner);
+  core.self->send(core.wiring.directory, atom::announce_v, whole,
+                  now.partitioner);
   routes_[whole] = std::move(now);
 }
 
@@ -184,7 +185,7 @@ channel_actor log_runner::make_partitioner(const log_part* log,
                     {},         log && log->settings.dedup_window_ms > 0};
     made.partitions.push_back(make_forwarder(
       core.self->system(), core.wiring.forwarding, std::move(to)));
-    core.self->send(core.wiring.directory, atom::place_v, route_name(info),
+    core.self->send(core.wiring.directory, atom::announce_v, route_name(info),
                     caf::actor_cast<channel_actor>(made.partitions.back()));
     if (made.topic)
       made.bridge = make_forwarder(core.self->system(), core.wiring.forwarding,

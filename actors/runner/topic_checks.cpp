@@ -207,7 +207,7 @@ void topic_table::probe(const std::string& key, const done_handler& then) {
   if (!route || (state && state->partitions != row->log->engine->partitions))
     return then({});
   core_.self
-    ->request(caf::actor_cast<caf::actor>(route), caf::infinite, atom::probe_v)
+    ->request(caf::actor_cast<caf::actor>(route), caf::infinite, atom::check_v)
     .then(core_.in_term<bool>([then](bool) { then({}); }),
           core_.in_term<const caf::error&>(
             [then](const caf::error& why) { then(from_caf(why)); }));

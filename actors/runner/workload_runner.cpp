@@ -256,7 +256,7 @@ void workload_runner::pod_changed(const stored_object& pod) {
   } else {
     x.pods.saw_deletion(name);
     if (x.actor)
-      caf::anon_send(x.actor, atom::release_v, name);
+      caf::anon_send(x.actor, atom::evict_v, name);
   }
   write_pods(x);
 }

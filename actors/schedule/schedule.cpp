@@ -254,7 +254,7 @@ void schedule_impl::publish(const schedule_page& waiting) {
   // The windows of an engine's partitions see the events when they enter.
   if (has_engine_)
     return go_on(std::vector<append_result>{});
-  ask_for<std::vector<append_result>>(*this, go_on, wiring_.log, atom::find_v,
+  ask_for<std::vector<append_result>>(*this, go_on, wiring_.log, atom::dedup_v,
                                       batch_of(jobs_));
 }
 

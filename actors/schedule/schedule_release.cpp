@@ -94,8 +94,9 @@ void schedule_impl::append_to_log(const schedule_page& page,
       entered_ = gone;
     end_round();
   };
-  ask_for<append_result>(*this, std::move(go_on), wiring_.log, atom::release_v,
-                         std::move(events), std::move(command));
+  ask_for<append_result>(*this, std::move(go_on), wiring_.log,
+                         atom::append_due_v, std::move(events),
+                         std::move(command));
 }
 
 /// An engine may take long to answer, so the round does not wait for it.

@@ -37,15 +37,15 @@ public:
       }
       then(std::move(x));
     };
-    ask_for<channel_place>(self_, note, wiring_.shard, atom::schedule_v,
+    ask_for<channel_place>(self_, note, wiring_.shard, atom::admit_v,
                            whole_id(wiring_.info.id));
   }
 
   void read(schedule_query what, handler<schedule_page> then) override {
     what.shard = wiring_.info.shard;
     what.channel = whole_id(wiring_.info.id);
-    ask_for<schedule_page>(self_, std::move(then), wiring_.reader,
-                           atom::schedule_v, std::move(what));
+    ask_for<schedule_page>(self_, std::move(then), wiring_.reader, atom::read_v,
+                           std::move(what));
   }
 
   void change(storage::command x, handler<raft_index> then) override {

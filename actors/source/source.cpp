@@ -533,7 +533,7 @@ void source_state::open_sink(const std::string& name) {
           return look();
         self_
           ->request(caf::actor_cast<source_sink_actor>(channel_), caf::infinite,
-                    atom::open_v, order_.uid, order_.generation)
+                    atom::claim_v, order_.uid, order_.generation)
           .then(
             [this, look](uint64_t token, const std::string& changes) {
               token_ = token;

@@ -262,7 +262,7 @@ subscription_self_actor::behavior_type subscription_state::make_behavior() {
       configure(std::move(changed));
     },
     [this](atom::seek, log_offset offset) { return seek(offset); },
-    [this](atom::find, const inquiry_request& x) { return inquire(x); },
+    [this](atom::inquire, const inquiry_request& x) { return inquire(x); },
     [this](atom::status) { return status(); },
     [this](atom::rest) { return keeper_.rest(); },
     [this](atom::tick) { host_.on_tick(); },

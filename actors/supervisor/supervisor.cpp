@@ -279,7 +279,7 @@ supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
            const channel_settings& settings) {
       return self->state.open(info, settings);
     },
-    [self](atom::release, shard_id shard) { self->state.release(shard); },
+    [self](atom::vacate, shard_id shard) { self->state.release(shard); },
     [self](atom::rest, shard_id shard) { return self->state.rest(shard); },
     [self](atom::pause, const std::string& uid) { self->state.pause(uid); },
     [self](atom::shut, channel_id id) {

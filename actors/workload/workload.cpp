@@ -48,7 +48,7 @@ workload_actor::behavior_type workload_impl::make_behavior() {
   pump();
   return {
     [this](atom::deliver, delivery_request& x) { return deliver(x); },
-    [this](atom::hook, const std::string&, proxied_request& x) {
+    [this](atom::proxy, const std::string&, proxied_request& x) {
       return proxy(x);
     },
     [this](atom::read, const std::string&, log_request& x) { return read(x); },
@@ -71,7 +71,7 @@ workload_actor::behavior_type workload_impl::make_behavior() {
       has_news_ = true;
       pump();
     },
-    [this](atom::release, const std::string& pod) {
+    [this](atom::evict, const std::string& pod) {
       core_.remove(pod, now());
       has_news_ = true;
       pump();

@@ -47,7 +47,7 @@ using workload_actor = dispatcher_actor::extend_with<workload_calls>::extend<
   // The rest comes from its runner.
   caf::reacts_to<atom::configure, workload_order>,
   // A user has deleted the Pod of this name.
-  caf::reacts_to<atom::release, std::string>,
+  caf::reacts_to<atom::evict, std::string>,
   // Ends its instances, and then itself. They get so many ms to finish.
   caf::reacts_to<atom::stop, uint64_t>,
   // Answers once it has answered all requests.

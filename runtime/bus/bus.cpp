@@ -274,7 +274,7 @@ bus::ask_service(std::string key, actors::proxied_request request,
                  std::function<bool()> has_left) {
   auto attempt = [&] {
     return bridge_.ask_within(service_answer_timeout_s, shared_.wiring.groups,
-                              actors::atom::hook_v, key, request);
+                              actors::atom::proxy_v, key, request);
   };
   co_return co_await until_taken<actors::proxied_answer>(
     *this, key, request.bytes(), limits::cold_start_ms_max, has_left, attempt);

@@ -40,7 +40,7 @@ task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
                                       actors::atom::lookup_v, key);
   if (!actor)
     co_return actor.error();
-  co_return co_await on.asks().ask(*actor, actors::atom::find_v, what);
+  co_return co_await on.asks().ask(*actor, actors::atom::inquire_v, what);
 }
 
 std::string url_view::operator()(std::string text) const {

@@ -138,7 +138,7 @@ void cluster::fail_calls(uint64_t node) {
 void cluster::probe() {
   std::lock_guard guard{mutex_};
   for (const auto& x : replicas_)
-    caf::anon_send(x, actors::atom::probe_v);
+    caf::anon_send(x, actors::atom::connected_v);
 }
 
 void cluster::tell(uint64_t node, const std::string& line) {

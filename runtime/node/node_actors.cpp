@@ -294,7 +294,7 @@ void node::spawn_controller() {
     *system_, forwarding, wiring.members, wall_ms);
   controller_ = system_->spawn(actors::controller, std::move(wiring));
   watch(controller_, "the controller");
-  caf::anon_send(directory_, actors::atom::confirm_v,
+  caf::anon_send(directory_, actors::atom::consult_v,
                  caf::actor_cast<caf::actor>(controller_));
 }
 

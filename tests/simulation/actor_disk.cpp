@@ -231,7 +231,7 @@ reader_actor::behavior_type run_disk_reader(reader_actor::pointer,
     },
     [](atom::locate, const channel_info&, log_time, log_offset, log_offset)
       -> caf::result<log_offset> { return caf::make_error(ec::internal); },
-    [](atom::retain, const channel_info&, const channel_settings&, log_time)
+    [](atom::plan_trim, const channel_info&, const channel_settings&, log_time)
       -> caf::result<trim_plan> { return caf::make_error(ec::internal); },
     [disk](atom::records, shard_id, raft_index first,
            raft_index last) -> caf::result<std::vector<storage::log_record>> {
@@ -251,13 +251,13 @@ reader_actor::behavior_type run_disk_reader(reader_actor::pointer,
         return to_caf(failure{ec::conflict, "it is not applied here"});
       return read_chunk(disk->content(), from, upto, disk->chunk_entries);
     },
-    [disk, copies](atom::fetch, shard_id, uint64_t token, uint64_t offset) {
-      return copies->part(*disk, token, offset);
+    [disk, copies](atom::fetch, const state_request& x) {
+      return copies->part(*disk, x.token, x.offset);
     },
-    [](atom::mend, const damaged_place&) -> caf::result<log_chunk> {
+    [](atom::fetch_row, const damaged_place&) -> caf::result<log_chunk> {
       return caf::make_error(ec::internal);
     },
-    [](atom::schedule, const schedule_query&) { return schedule_page{}; },
+    [](atom::read, const schedule_query&) { return schedule_page{}; },
     [disk](atom::load,
            shard_id) -> caf::result<std::shared_ptr<storage::shard_state>> {
       auto state = build_state(disk->content());

@@ -336,8 +336,8 @@ void full_cluster::inquire(size_t i, const std::string& subscription,
           return caf::actor_cast<caf::actor>(
             found->get_as<subscription_actor>(0));
         };
-        ask(i, whom, caf::make_message(atom::find_v, what), request_patience_ms,
-            take);
+        ask(i, whom, caf::make_message(atom::inquire_v, what),
+            request_patience_ms, take);
       });
 }
 

@@ -296,7 +296,7 @@ void full_node::spawn_controller() {
       if (!is_dead_)
         around_.fatal("the controller failed: " + from_caf(why).detail);
     });
-  caf::anon_send(directory_, atom::confirm_v, controller());
+  caf::anon_send(directory_, atom::consult_v, controller());
 }
 
 // -- time ---------------------------------------------------------------------
@@ -351,7 +351,7 @@ void full_node::receive(uint64_t from, const std::string& message) {
 
 void full_node::connected() {
   for (const auto& x : shards_)
-    caf::anon_send(x, atom::probe_v);
+    caf::anon_send(x, atom::connected_v);
 }
 
 bool full_node::has_writes() {

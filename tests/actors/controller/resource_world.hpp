@@ -162,7 +162,7 @@ inline caf::behavior fake_shard(caf::event_based_actor* self, world_ptr world,
       }
       self->send(watcher, atom::lead_v, shard_id{shard}, uint64_t{1});
     },
-    [world](atom::resource) { return world->channel_ids_end; },
+    [world](atom::next_id) { return world->channel_ids_end; },
     [](atom::await, raft_index index) { return index; },
     [world](atom::commit, const cursor_commit& x) {
       if (x.cursor.empty())
@@ -258,7 +258,7 @@ inline caf::behavior fake_supervisor(caf::event_based_actor*, world_ptr world) {
           found != world->followed.end())
         found->second.paused = true;
     },
-    [](atom::release, shard_id) {},
+    [](atom::vacate, shard_id) {},
     [world](atom::await, const std::string&) { return world->confirms; },
     [world](atom::subs, const report_query&) { return reports_of(*world); },
     [world](atom::subs, uint64_t)

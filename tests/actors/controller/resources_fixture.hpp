@@ -94,8 +94,9 @@ public:
       = caf::actor_cast<actors::supervisor_self_actor>(helpers_.back());
     helpers_.push_back(
       system.spawn([](caf::event_based_actor*) -> caf::behavior {
-        return {[](actors::atom::place, const actors::channel_info&, bool) {},
-                [](actors::atom::shut, const std::string&) {}};
+        return {
+          [](actors::atom::announce, const actors::channel_info&, bool) {},
+          [](actors::atom::withdraw, const std::string&) {}};
       }));
     wiring.directory
       = caf::actor_cast<actors::directory_actor>(helpers_.back());

@@ -162,8 +162,8 @@ TEST_CASE_METHOD(directory_world, "a channel that is not open is not missing",
   channel_info info;
   info.namespace_name = "a";
   info.name = "b";
-  caf::anon_send(directory, atom::place_v, info, true);
+  caf::anon_send(directory, atom::announce_v, info, true);
   CHECK(lookup("a/b").code() == ec::not_leader);
-  caf::anon_send(directory, atom::shut_v, "a/b");
+  caf::anon_send(directory, atom::withdraw_v, "a/b");
   CHECK(lookup("a/b").code() == ec::not_found);
 }

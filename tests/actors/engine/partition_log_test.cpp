@@ -116,7 +116,7 @@ struct partition_fixture : tests::actor_fixture {
   }
 
   tests::inquiry<append_report> write(std::string_view id) {
-    return ask<append_report>(atom::write_v, tests::one_event(id));
+    return ask<append_report>(atom::produce_v, tests::one_event(id));
   }
 
   event_outcome outcome_of(const tests::inquiry<append_report>& x) {

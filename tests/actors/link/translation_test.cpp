@@ -131,7 +131,7 @@ TEST_CASE_METHOD(wire_world, "a webhook is sent as released nodes send it",
 
 TEST_CASE_METHOD(wire_world, "an inquiry is sent as released nodes send it",
                  "[actors][link][versions]") {
-  call = {call_target::subscription, atom::find::value};
+  call = {call_target::subscription, atom::inquire::value};
   CHECK(version_for(call) == 4);
   check_form(call_part::request, inquiry_request{inquiry_verb::drop, 3, 4},
              wire_text({"verb", "2", "first", "3", "end", "4"}), atom::find_v);
@@ -145,7 +145,7 @@ TEST_CASE_METHOD(wire_world, "an inquiry is sent as released nodes send it",
 TEST_CASE_METHOD(wire_world, "reports are sent as released nodes send them",
                  "[actors][link][versions]") {
   using namespace std::string_literals;
-  call = {call_target::channel, atom::write::value};
+  call = {call_target::channel, atom::produce::value};
   check_form(call_part::answer,
              append_report{{{ec::none, true, log_offset{3}}, {}}, "no"},
              "\2no\0\7\0\0"s);
@@ -352,7 +352,7 @@ TEST_CASE_METHOD(wire_world, "a workload is asked as released nodes ask it",
   auto check = [&]<class Ask, class Answer>(auto verb, Ask x,
                                             const std::string& asked, Answer y,
                                             const std::string& answered) {
-    call = {call_target::workload, decltype(verb)::value};
+    call = name_call(call_target::workload, caf::make_message(verb));
     auto request = released(verb, key, asked);
     CHECK(bytes(call_part::request, caf::make_message(verb, key, x), 4)
           == request);
@@ -373,6 +373,34 @@ TEST_CASE_METHOD(wire_world, "a workload is asked as released nodes ask it",
         log_answer{"line", 6, true},
         wire_text({"text", "line", "next", "6", "ended", "1"}));
   check(atom::stop_v, end_request{}, "", end_answer{}, "");
+}
+
+TEST_CASE_METHOD(wire_world, "a renamed verb keeps its name between nodes",
+                 "[actors][link][versions]") {
+  auto check
+    = [&](call_target whom, auto own, caf::atom_value old, auto... xs) {
+        auto request = caf::make_message(own, xs...);
+        call = name_call(whom, request);
+        auto sent = bytes(call_part::request, request, 6);
+        std::string_view rest = sent;
+        auto got = read_message(system, rest).value();
+        CHECK(got.template get_as<caf::atom_value>(0) == old);
+        REQUIRE(from_wire(name_call(whom, got), call_part::request, got, rest)
+                  .has_value());
+        CHECK(got.template match_elements<decltype(own), decltype(xs)...>());
+        CHECK(got.template get_as<caf::atom_value>(0) == decltype(own)::value);
+        return sent;
+      };
+  using enum call_target;
+  const std::string key = "a";
+  check(channel, atom::claim_v, caf::atom("open"), key, uint64_t{1});
+  check(channel, atom::produce_v, caf::atom("write"), event_batch{});
+  check(reader, atom::fetch_row_v, caf::atom("mend"), damaged_place{});
+  check(subscription, atom::inquire_v, caf::atom("find"), inquiry_request{});
+  check(workload, atom::proxy_v, caf::atom("hook"), key, proxied_request{});
+  CHECK(check(reader, atom::fetch_v, caf::atom("fetch"),
+              state_request{shard_id{1}, 2, 3})
+        == released(atom::fetch_v, shard_id{1}, uint64_t{2}, uint64_t{3}));
 }
 
 } // namespace eventd::actors

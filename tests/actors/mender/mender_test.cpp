@@ -256,7 +256,7 @@ TEST_CASE_METHOD(mending_reader,
   CHECK(chunk.value().next == place.index + 1);
   // What another node mends itself with is given as it is.
   place = damage_record(6);
-  CHECK(ask<log_chunk>(with_mender, atom::mend_v, place).code()
+  CHECK(ask<log_chunk>(with_mender, atom::fetch_row_v, place).code()
         == ec::corrupt_record);
   CHECK_FALSE(is_whole(place));
 }

@@ -42,7 +42,7 @@ struct reader_world : node_fixture {
   }
   trim_plan retain(int64_t age_ms, uint64_t bytes, uint64_t n) {
     auto now = log_time{static_cast<uint64_t>(wall_ms())};
-    auto x = ask<trim_plan>(reader, atom::retain_v, orders,
+    auto x = ask<trim_plan>(reader, atom::plan_trim_v, orders,
                             channel_settings{age_ms, bytes, n, 0}, now);
     REQUIRE(x.code() == ec::none);
     return x.value();
@@ -136,7 +136,7 @@ TEST_CASE_METHOD(node_fixture, "a reader counts a damaged waiting event",
     scheduled_event{{1}, {}, "event"});
   auto write_and_read = [&] {
     REQUIRE(write_changes(*database, rows));
-    return ask<schedule_page>(reader, atom::schedule_v, what).code();
+    return ask<schedule_page>(reader, atom::read_v, what).code();
   };
   CHECK(write_and_read() == ec::none);
   CHECK(stats->corrupt_records == 0);

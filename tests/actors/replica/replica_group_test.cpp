@@ -81,10 +81,10 @@ TEST_CASE_METHOD(replica_group,
   advance(200);
   for (auto& x : nodes) {
     auto at = status(*x);
-    auto term = ask<uint64_t>(*x, atom::mend_v, at.applied);
+    auto term = ask<uint64_t>(*x, atom::term_v, at.applied);
     REQUIRE(term.code() == ec::none);
     CHECK(term.value() == at.term.value);
-    CHECK(answered_code(ask<uint64_t>(*x, atom::mend_v, at.applied + 1))
+    CHECK(answered_code(ask<uint64_t>(*x, atom::term_v, at.applied + 1))
           == ec::conflict);
   }
 }

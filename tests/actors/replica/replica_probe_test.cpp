@@ -26,11 +26,11 @@ TEST_CASE_METHOD(replica_group,
   // On who does not lead it has no effect.
   auto& follower = other(leader);
   auto term = status(follower).term;
-  caf::anon_send(follower.replica(), atom::probe_v);
+  caf::anon_send(follower.replica(), atom::connected_v);
   run();
   REQUIRE_FALSE(waits.answered());
   CHECK(status(follower).term == term);
-  caf::anon_send(leader.replica(), atom::probe_v);
+  caf::anon_send(leader.replica(), atom::connected_v);
   advance(10); // Not at once where the last heartbeats are on their way.
   CHECK(answered_code(waits) == ec::none);
   check_alive();
@@ -43,7 +43,7 @@ TEST_CASE_METHOD(replica_group,
   auto& leader = elect();
   advance(200);
   auto probe = [&] {
-    caf::anon_send(leader.replica(), atom::probe_v);
+    caf::anon_send(leader.replica(), atom::connected_v);
     run();
   };
   probe(); // Of what comes next, the one that waits is the only one.

@@ -270,7 +270,7 @@ TEST_CASE_METHOD(replica_world, "resources stand after a restart as before",
     REQUIRE(told.size() == 1);
     CHECK(told.at("b").document == "{2}");
     CHECK(told.at("b").index == b.value().index);
-    CHECK(ask<uint64_t>(replicas[0], atom::resource_v).value() == 5);
+    CHECK(ask<uint64_t>(replicas[0], atom::next_id_v).value() == 5);
   };
   CHECK(b.value().index > a.value().index);
   check();

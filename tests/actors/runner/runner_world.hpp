@@ -65,7 +65,7 @@ inline caf::behavior run_runner_shard(caf::event_based_actor* self,
     [log](atom::watch, const shard_watcher_actor&) {
       log->steps.push_back("watch");
     },
-    [](atom::resource) { return uint64_t{1}; },
+    [](atom::next_id) { return uint64_t{1}; },
     [](atom::confirm) { return raft_index{11}; },
     [log](atom::cursor, const std::string&) { return log->fence; },
     [self, log](atom::await, raft_index index) -> caf::result<raft_index> {
@@ -112,7 +112,7 @@ inline caf::behavior run_fake_supervisor(caf::event_based_actor*,
     [log](atom::pause, const std::string& uid) {
       log->steps.push_back("pause " + uid);
     },
-    [log](atom::release, shard_id shard) {
+    [log](atom::vacate, shard_id shard) {
       log->steps.push_back("release " + std::to_string(shard.value));
     },
     [log](atom::rest, shard_id shard) {
@@ -135,11 +135,11 @@ inline caf::behavior run_fake_directory(caf::event_based_actor*,
                                         runner_log_ptr log) {
   using namespace actors;
   return {
-    [log](atom::place, const channel_info& info, bool repeatable) {
+    [log](atom::announce, const channel_info& info, bool repeatable) {
       log->steps.push_back("place " + info.name
                            + (repeatable ? " repeatable" : ""));
     },
-    [log](atom::shut, const std::string& name) {
+    [log](atom::withdraw, const std::string& name) {
       log->steps.push_back("gone " + name);
     },
   };

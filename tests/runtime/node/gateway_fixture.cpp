@@ -146,10 +146,10 @@ fake_directory(actors::directory_actor::pointer self,
     [self, orders](atom::watch, const actors::route_watcher_actor& watcher) {
       self->send(watcher, atom::route_v, std::string{"prod/orders"}, orders);
     },
-    [](atom::place, const actors::channel_info&, bool) {},
-    [](atom::place, const std::string&, const actors::channel_actor&) {},
-    [](atom::shut, const std::string&) {},
-    [](atom::confirm, const caf::actor&) {},
+    [](atom::announce, const actors::channel_info&, bool) {},
+    [](atom::announce, const std::string&, const actors::channel_actor&) {},
+    [](atom::withdraw, const std::string&) {},
+    [](atom::consult, const caf::actor&) {},
     [](atom::route, const std::string&, const actors::channel_actor&) {},
     [](atom::unroute, const std::string&) {},
   };
@@ -194,7 +194,7 @@ fake_subscription(actors::subscription_actor::pointer, no_arguments) {
   return {
     [](atom::configure, const actors::subscription_spec&) {},
     [](atom::seek, log_offset to) { return to; },
-    [](atom::find, const actors::inquiry_request&) {
+    [](atom::inquire, const actors::inquiry_request&) {
       return actors::inquiry_answer{};
     },
     [](atom::status) {
