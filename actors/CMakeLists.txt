@@ -6,5 +6,5 @@ eventd_module(NAME actors
   HOT "(channel|log_writer|reader|text)/" "replica/"
   JOIN "(object|filter|kind|registry|store|source/.*)/"
     "(protocol|host|cluster|link|directory|mender|scrubber|reclaimer)/"
-    "(schedule|subscription|supervisor|delivery)/" "(engine|source|group|workload)/"
+    "(later|subscription|supervisor|delivery)/" "(engine|source|group|workload)/"
     "(controller|runner|rollout)/")

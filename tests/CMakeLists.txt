@@ -86,7 +86,7 @@ eventd_test(NAME test_actors QUICK
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
   JOIN "actors/(channel|cluster|directory|link|protocol)/"
     "actors/(controller|delivery|group|rollout|runner|source)/[^/]*$"
-    "actors/(log_writer|mender|reader|reclaimer|replica|schedule|scrubber|subscription|supervisor)/"
+    "actors/(log_writer|mender|reader|reclaimer|replica|later|scrubber|subscription|supervisor)/"
     "actors/(kind/queues|queue|registry)/")
 
 eventd_test(NAME test_runtime

@@ -12,9 +12,9 @@
 #include "actors/engine/bridge.hpp"
 #include "actors/engine/partitioner.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/later/schedule.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
-#include "actors/schedule/schedule.hpp"
 
 namespace eventd::actors {
 

@@ -10,9 +10,9 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/engine/bridge.hpp"
+#include "actors/later/schedule.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
-#include "actors/schedule/schedule.hpp"
 #include "actors/subscription/subscription.hpp"
 
 namespace eventd::actors {

@@ -6,8 +6,8 @@
 #include "actors/channel/channel.hpp"
 #include "actors/engine/bridge.hpp"
 #include "actors/engine/partition_log.hpp"
+#include "actors/later/schedule.hpp"
 #include "actors/protocol/partition.hpp"
-#include "actors/schedule/schedule.hpp"
 #include "actors/supervisor/supervisor.hpp"
 
 namespace eventd::actors {

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/schedule/due_cursor.hpp"
-#include "actors/schedule/schedule_round.hpp"
-#include "actors/schedule/schedule_store.hpp"
+#include "actors/later/due_cursor.hpp"
+#include "actors/later/schedule_round.hpp"
+#include "actors/later/schedule_store.hpp"
 
 namespace eventd::actors {
 

@@ -8,7 +8,7 @@
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/schedule/schedule.hpp"
+#include "actors/later/schedule.hpp"
 #include "storage/state/command.hpp"
 
 namespace eventd::actors {

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "actors/host/engine_driver.hpp"
+#include "actors/later/schedule_impl.hpp"
 #include "actors/protocol/actor_time.hpp"
-#include "actors/schedule/schedule_impl.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {

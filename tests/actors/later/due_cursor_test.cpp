@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/schedule/due_cursor.hpp"
+#include "actors/later/due_cursor.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/schedule/schedule_round.hpp"
+#include "actors/later/schedule_round.hpp"
 
 #include <algorithm>
 #include <cstring>
