@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // What each node does so that a change is in effect once it has been answered.
-// reconciler_effect.cpp has the part of the node that answers.
+// reconciler.cpp has the part of the node that answers.
 
 #include <chrono>
 #include <string>

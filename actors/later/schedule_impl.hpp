@@ -56,7 +56,7 @@ private:
   void fail_round(const failure& why);
   void refuse_round(failure why);
 
-  // -- events that are due: schedule_release.cpp
+  // -- events that are due
   bool is_due();
   void release();
   void append_to_log(const schedule_page& page, event_batch events);

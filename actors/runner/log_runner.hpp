@@ -25,7 +25,6 @@ public:
   void reports(const object_query& what, const figures_handler& then) override;
   void end() override { routes_.clear(); }
 
-  // log_runner_lead.cpp
   result<void> prepare(const resource_kind& kind,
                        json::object& document) override;
   bool advance(const table_row& row, const json::object& document,

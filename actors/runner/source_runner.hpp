@@ -95,7 +95,6 @@ private:
   void remove(const std::string& uid);
   void set_report(child& x, source_report report);
 
-  // source_runner_stop.cpp
   void halt(child& x);
   void halt_for_now(child& x, answer_counter& pending);
   void clean_up(child x, std::function<void()> then);

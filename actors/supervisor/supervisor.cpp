@@ -4,12 +4,16 @@
 #include "actors/supervisor/supervisor.hpp"
 
 #include <chrono>
+#include <memory>
+#include <utility>
 
 #include <caf/actor_cast.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/channel/channel.hpp"
 #include "actors/engine/bridge.hpp"
+#include "actors/engine/partition_log.hpp"
 #include "actors/later/schedule.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
@@ -30,6 +34,61 @@ std::string label_of(const subscription_spec& x) {
 failure not_here(const std::string& channel) {
   return {ec::not_leader, "another node leads the shard of channel " + channel};
 }
+
+/// Counts the flawed messages of a topic, and logs a cause once a minute.
+auto flaw_reporter(const supervisor_wiring& wiring, const channel_settings& x) {
+  return [stats = wiring.stats, warn = wiring.warn, now_ms = wiring.wall_ms,
+          topic = x.topic, due_ms = int64_t{0}](
+           uint64_t count, const std::string& cause) mutable {
+    stats->flawed_messages += count;
+    if (!warn || !topic || now_ms() < due_ms)
+      return;
+    due_ms = now_ms() + 60'000;
+    warn("topic " + topic->name + ": " + cause);
+  };
+}
+
+/// If a SCHEDULE or BRIDGE crashes, its log ends too, and both start again.
+template <class Helper, class Log>
+void tie_to_log(const Helper& helper, const char* role, const Log& log) {
+  caf::actor_cast<caf::abstract_actor*>(helper)->attach_functor(
+    [role, address = log.address()](const caf::error& why) {
+      if (auto actor = caf::actor_cast<caf::actor>(address);
+          actor && is_crash(why))
+        caf::anon_send(
+          actor,
+          caf::exit_msg{{},
+                        to_caf(failure{ec::actor_died,
+                                       std::string{"its "} + role
+                                         + " died: " + from_caf(why).detail})});
+    });
+}
+
+schedule_actor spawn_schedule_beside(const caf::actor& log,
+                                     const channel_info& info,
+                                     const channel_wiring& x) {
+  auto schedule = spawn_schedule(
+    log->home_system(), {info,
+                         log,
+                         x.shard,
+                         x.reader,
+                         {},
+                         caf::actor_cast<supervisor_node_actor>(x.supervisor),
+                         x.stats,
+                         x.wall_ms,
+                         x.reserve,
+                         x.map});
+  tie_to_log(schedule, "schedule", log);
+  return schedule;
+}
+
+/// A subscription with a damaged cursor gets no position until somebody seeks.
+bool has_started(const subscription_status& x) {
+  return x.ready || x.paused_reason == "CorruptRecord";
+}
+
+/// An actor that ends while it rests never answers in CAF 0.17.
+constexpr std::chrono::milliseconds children_rest_patience{rest_ms_max + 250};
 
 } // namespace
 
@@ -322,6 +381,202 @@ supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
     },
     [self](atom::stop) { return self->state.stop(); },
   };
+}
+
+// -- the actors of a log ------------------------------------------------------
+
+caf::actor supervisor_state::spawn_log(const channel_child& x) {
+  if (x.info.id != whole_id(x.info.id))
+    return self_->spawn<partition_log>(
+      x.info, x.settings,
+      partition_wiring{wiring_.engines, wiring_.shards.at(x.info.shard.value),
+                       supervisor_self_actor{self_}, page_bytes_,
+                       wiring_.wall_ms, flaw_reporter(wiring_, x.settings)});
+  channel_wiring wiring;
+  wiring.shard = wiring_.shards.at(x.info.shard.value);
+  wiring.reader = wiring_.readers.at(next_reader_++ % wiring_.readers.size());
+  wiring.supervisor = supervisor_self_actor{self_};
+  wiring.tail = wiring_.tail;
+  wiring.stats = wiring_.stats;
+  wiring.wall_ms = wiring_.wall_ms;
+  wiring.reserve = wiring_.reserve;
+  wiring.map = wiring_.map;
+  if (!partition_in(x.info.name))
+    wiring.spawn_schedule = spawn_schedule_beside;
+  return caf::actor_cast<caf::actor>(
+    self_->spawn(channel, x.info, x.settings, std::move(wiring)));
+}
+
+/// A CHANNEL starts its own SCHEDULE when it needs one. That of a channel in an
+/// engine runs beside the first partition, and ends with it.
+void supervisor_state::start_schedule(const channel_child& x) {
+  if (partition_in(x.info.name) != 0 || !wiring_.locals)
+    return;
+  auto made = spawn_schedule(
+    self_->system(),
+    {x.info, caf::actor_cast<caf::actor>(x.actor),
+     wiring_.shards.at(x.info.shard.value),
+     wiring_.readers.at(next_reader_++ % wiring_.readers.size()),
+     wiring_.directory, supervisor_node_actor{self_}, wiring_.stats,
+     wiring_.wall_ms, wiring_.reserve, wiring_.map});
+  tie_to_log(made, "schedule", x.actor);
+  wiring_.locals->set_channel(schedule_id(whole_id(x.info.id)),
+                              caf::actor_cast<caf::actor>(made));
+}
+
+/// A BRIDGE ends by itself when its CHANNEL does.
+void supervisor_state::start_bridge(channel_child& x) {
+  if (auto old = std::exchange(x.bridge, nullptr))
+    self_->send_exit(old, caf::exit_reason::user_shutdown);
+  if (x.settings.topic && x.info.id == whole_id(x.info.id))
+    x.bridge = spawn_bridge(self_->system(),
+                            {wiring_.engines, x.settings.topic, x.actor,
+                             wiring_.warn, flaw_reporter(wiring_, x.settings)});
+  if (x.bridge)
+    tie_to_log(x.bridge, "bridge", x.actor);
+  if (x.bridge && wiring_.locals)
+    wiring_.locals->set_channel(bridge_id(x.info.id), x.bridge);
+}
+
+// -- reports ------------------------------------------------------------------
+
+std::string supervisor_state::report_key(const channel_info& x) {
+  return report_prefix(x.namespace_name, x.name);
+}
+
+/// Subscriptions of different kinds may have the same name.
+std::string supervisor_state::report_key(const subscription_spec& x) {
+  return report_prefix(x.namespace_name, x.name) + x.uid;
+}
+
+caf::result<subscription_actor>
+supervisor_state::lookup(const std::string& name) const {
+  auto found = subscription_reports_.with_prefix(name + ' ');
+  if (found.empty()) // CONTROLLER asks only for those that exist.
+    return to_caf(failure{ec::not_leader, "subscription "
+                                            + std::string{whole_name(name)}
+                                            + " has not started yet"});
+  if (const auto& actor = subscriptions_.at(found.front().uid).actor)
+    return actor;
+  return to_caf(failure{ec::actor_died, "subscription "
+                                          + std::string{whole_name(name)}
+                                          + " is being started again"});
+}
+
+void supervisor_state::report(subscription_status x) {
+  auto found = subscriptions_.find(x.uid);
+  if (found == subscriptions_.end())
+    return;
+  auto& child = found->second;
+  if (has_started(x) && child.awaited.pending())
+    std::exchange(child.awaited, {}).deliver(true);
+  subscription_reports_.put(report_key(child.spec), std::move(x));
+}
+
+void supervisor_state::report(channel_status x) {
+  auto found = channels_.find(x.info.id);
+  if (found == channels_.end())
+    return;
+  // An in-memory channel gets a new epoch each time that it starts.
+  found->second.info.epoch = x.info.epoch;
+  auto key = report_key(found->second.info);
+  x.scheduled = channel_reports_.at(key).scheduled;
+  channel_reports_.put(key, std::move(x));
+}
+
+void supervisor_state::report(channel_id id, schedule_report x) {
+  auto found = channels_.find(id);
+  if (found == channels_.end())
+    return;
+  auto key = report_key(found->second.info);
+  auto status = channel_reports_.at(key);
+  status.scheduled = std::move(x);
+  channel_reports_.put(key, std::move(status));
+}
+
+/// SUBSCRIPTION answers `status` only after it has handled its new spec.
+caf::result<bool> supervisor_state::await(const std::string& uid) {
+  auto found = subscriptions_.find(uid);
+  if (found == subscriptions_.end() || !found->second.actor)
+    return uid.empty();
+  auto promise = self_->make_response_promise<bool>();
+  self_->request(found->second.actor, caf::infinite, atom::status_v)
+    .then(
+      [this, promise](const subscription_status& now) mutable {
+        auto child = subscriptions_.find(now.uid);
+        if (child == subscriptions_.end() || has_started(now)) {
+          promise.deliver(child != subscriptions_.end());
+          return;
+        }
+        // Changes of one object take turns, so an earlier caller has given up.
+        auto earlier = std::exchange(child->second.awaited, promise);
+        if (earlier.pending())
+          earlier.deliver(false);
+      },
+      [promise](const caf::error&) mutable { promise.deliver(false); });
+  return promise;
+}
+
+// -- stopping in order --------------------------------------------------------
+
+caf::result<caf::unit_t> supervisor_state::rest(shard_id shard) {
+  auto promise = self_->make_response_promise<caf::unit_t>();
+  let_rest(
+    [this, shard](const subscription_child& x) {
+      auto owner = channels_.find(x.channel);
+      return owner != channels_.end() && owner->second.info.shard == shard;
+    },
+    [promise]() mutable { promise.deliver(caf::unit); });
+  return promise;
+}
+
+void supervisor_state::let_rest(
+  const std::function<bool(const subscription_child&)>& is_meant,
+  std::function<void()> then) {
+  // This function counts as one, so that `then` is not called too early.
+  auto open = std::make_shared<size_t>(1);
+  auto rested = [open, then = std::move(then)] {
+    if (--*open == 0)
+      then();
+  };
+  for (const auto& [uid, x] : subscriptions_) {
+    if (!x.actor || !is_meant(x))
+      continue;
+    ++*open;
+    self_
+      ->request(caf::actor_cast<caf::actor>(x.actor), children_rest_patience,
+                atom::rest_v)
+      .then(rested, [rested](const caf::error&) { rested(); });
+  }
+  rested();
+}
+
+caf::result<caf::unit_t> supervisor_state::stop() {
+  stopping_ = true;
+  channel_actors_.close();
+  subscription_actors_.close();
+  stopped_ = self_->make_response_promise<caf::unit_t>();
+  auto promise = stopped_;
+  let_rest([](const subscription_child&) { return true; },
+           [this] { end_children(); });
+  return promise;
+}
+
+void supervisor_state::end_children() {
+  auto end_child = [this](const auto& actor) {
+    if (!actor)
+      return;
+    ending_.insert(actor.address());
+    self_->send_exit(actor, caf::exit_reason::user_shutdown);
+  };
+  for (auto& [uid, x] : subscriptions_)
+    end_child(x.actor);
+  for (auto& [id, x] : channels_)
+    end_child(x.actor);
+  for (auto& [address, x] : leaving_)
+    ending_.insert(address);
+  if (ending_.empty())
+    stopped_.deliver(caf::unit);
 }
 
 } // namespace eventd::actors

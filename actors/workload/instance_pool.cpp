@@ -1,12 +1,11 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Starts and ends the processes of instances. instance_pool_scale.cpp decides
-// how many there are, and instance_pool_jobs.cpp does that for jobs.
-
 #include "actors/workload/instance_pool.hpp"
 
 #include <algorithm>
+#include <csignal>
+#include <tuple>
 #include <utility>
 
 #include "actors/protocol/workloads.hpp"
@@ -21,6 +20,9 @@ constexpr int64_t last_grace_ms = 5'000;
 
 /// A process whose port has been closed for so long is started again.
 constexpr int64_t closed_port_ms = 2'000;
+
+/// A job that cannot start is dropped if no delivery has asked for it so long.
+constexpr int64_t unwanted_job_ms = 10'000;
 
 } // namespace
 
@@ -310,6 +312,222 @@ void instance_pool::expire(moment now) {
 void instance_pool::wake_at(std::optional<int64_t> ms) {
   if (ms && (!steps_.wake_ms || *ms < *steps_.wake_ms))
     steps_.wake_ms = ms;
+}
+
+// -- jobs ---------------------------------------------------------------------
+
+/// A job belongs to its event, and not to one delivery of it. A delivery waits
+/// only briefly for the start, and another node may repeat it after a failover.
+void instance_pool::assign_jobs(moment now) {
+  auto active = static_cast<size_t>(
+    std::ranges::count_if(instances_, [](const instance& x) {
+      return x.is_active() || x.process != process_stage::none;
+    }));
+  std::erase_if(waiting_, [&](const request& asked) {
+    auto job = std::ranges::find_if(instances_, [&](const instance& x) {
+      return x.identity == asked.identity && !x.is_claimed && !x.drain_end_ms;
+    });
+    if (job == instances_.end()) {
+      if (active >= order_.scale.max)
+        return false;
+      ++active;
+      auto& made = create(order_.wanted, now);
+      made.identity = asked.identity;
+      made.event = asked.event;
+      job = std::prev(instances_.end());
+    }
+    job->asked_ms = now.ms;
+    if (job->pod.phase == pod_phase::waiting)
+      return false;
+    running_[asked.id] = job->pod.name;
+    if (job->is_finished())
+      answer_job(*job, job->pod.message);
+    return true;
+  });
+}
+
+void instance_pool::finish_job(instance& x, const std::string& problem,
+                               moment now) {
+  x.pod.phase = problem.empty() ? pod_phase::succeeded : pod_phase::failed;
+  x.pod.message = problem;
+  x.set_ready(false, now);
+  x.due_ms = now.ms + finished_job_ms;
+  x.event = {};
+  answer_job(x, problem);
+}
+
+void instance_pool::answer_job(instance& x,
+                               const result<std::string>& outcome) {
+  if (order_.shape != workload_shape::job)
+    return;
+  std::erase_if(running_, [&](const auto& asked) {
+    if (asked.second != x.pod.name)
+      return false;
+    steps_.answers.push_back({asked.first, outcome});
+    x.is_claimed = outcome.has_value();
+    return true;
+  });
+}
+
+void instance_pool::tidy_jobs(moment now) {
+  size_t finished = 0;
+  for (auto i = instances_.rbegin(); i != instances_.rend(); ++i) {
+    auto& x = *i;
+    if (x.drain_end_ms)
+      continue;
+    auto is_waiting = x.pod.phase == pod_phase::waiting;
+    auto end_ms = x.is_finished() ? x.due_ms
+                  : is_waiting    ? x.asked_ms + unwanted_job_ms
+                                  : x.begun_ms + order_.timeout_ms;
+    auto is_spare
+      = x.is_finished()
+          ? x.is_claimed && ++finished > finished_jobs_max
+          : x.process == process_stage::none && x.from != order_.wanted;
+    if (now.ms < end_ms && !is_spare) {
+      wake_at(end_ms);
+    } else if (x.is_finished() || is_waiting) {
+      drain(x, 0, now);
+    } else {
+      x.process = process_stage::ending;
+      steps_.stops.push_back({x.pod.name, {x.from->launch->grace_ms}});
+      x.pod.reason = "DeadlineExceeded";
+      x.pod.last_exit
+        = {128 + SIGTERM, x.pod.reason, x.pod.started_ms, now.wall_ms};
+      finish_job(x, "the job was active longer than its deadline", now);
+    }
+  }
+}
+
+// -- scaling ------------------------------------------------------------------
+
+/// A new template takes over once one of its instances has passed its trial.
+/// Until then the old one serves, if it has ever worked.
+void instance_pool::choose_blueprint(moment now) {
+  auto has = [this](const blueprint_ptr& from, bool only_passed) {
+    return std::ranges::any_of(instances_, [&](const instance& x) {
+      return x.from == from && x.is_active()
+             && (x.pod.has_passed() || !only_passed);
+    });
+  };
+  const auto& wanted = order_.wanted;
+  if (order_.is_exclusive) {
+    // `take` sets `serving_` when a dry run has succeeded.
+    auto is_checked = serving_ && serving_->revision == wanted->revision;
+    serving_ = is_checked || !order_.fallback ? wanted : order_.fallback;
+    return;
+  }
+  auto keeps = has_been_ready_ && has(serving_, order_.fallback != nullptr);
+  auto chosen = has(wanted, true) ? wanted
+                : keeps           ? serving_
+                : order_.fallback ? order_.fallback
+                                  : wanted;
+  auto is_known = has_been_ready_ && chosen == serving_;
+  serving_ = chosen;
+  has_been_ready_ = is_known || has(serving_, true);
+  // The instance that has proved a template stays for a while, because its
+  // first request often follows soon.
+  if (has_been_ready_ && !is_known && needed_ms_.empty() && !is_crowded_())
+    needed_ms_.push_back(now.ms);
+}
+
+/// More instances come at once, and a spare one goes after `idle_ms`.
+uint32_t instance_pool::instances_needed(moment now) {
+  const auto& rules = order_.scale;
+  if (order_.shape == workload_shape::constant)
+    return rules.min;
+  size_t each = std::max(rules.concurrency == 0
+                           ? rules.target
+                           : std::min(rules.target, rules.concurrency),
+                         1U);
+  auto need = std::min<size_t>(
+    (waiting_.size() + running_.size() + each - 1) / each, rules.max);
+  // Those that were needed at the last call have been needed until now.
+  auto until_now = std::max(need, std::exchange(last_need_, need));
+  needed_ms_.resize(std::max(needed_ms_.size(), until_now));
+  std::fill_n(needed_ms_.begin(), until_now, now.ms);
+  // A sender whose request has waited in vain comes back after a pause.
+  auto idle_ms = has_been_ready_ ? rules.idle_ms
+                                 : std::max(rules.idle_ms, instance_wait_ms);
+  while (
+    needed_ms_.size() > need
+    && (needed_ms_.size() > rules.max || now.ms >= needed_ms_.back() + idle_ms))
+    needed_ms_.pop_back();
+  if (needed_ms_.size() > need)
+    wake_at(needed_ms_.back() + idle_ms);
+  return std::max(rules.min, static_cast<uint32_t>(needed_ms_.size()));
+}
+
+/// Replaces old instances one by one. There is at most one more than needed,
+/// and no ready one ends before another has taken its place.
+void instance_pool::scale(moment now) {
+  auto needed = instances_needed(now);
+  const auto& wanted = order_.wanted;
+  auto proves = order_.shape == workload_shape::on_demand && !order_.is_proven;
+  if (proves && serving_ == wanted)
+    needed = std::max(needed, 1U);
+  auto has_candidate = serving_ != wanted && (proves || needed > 0);
+  auto drain_ms = order_.timeout_ms;
+  std::vector<instance*> current;
+  std::vector<instance*> old;
+  size_t candidates = 0;
+  for (auto& x : instances_) {
+    if (!x.is_active())
+      continue;
+    if (x.from == serving_ && !x.is_dry_run)
+      current.push_back(&x);
+    else if (x.from == wanted && has_candidate && candidates == 0)
+      ++candidates;
+    else if (x.pod.has_passed() && !order_.is_exclusive)
+      old.push_back(&x);
+    else
+      drain(x, drain_ms, now);
+  }
+  std::ranges::stable_sort(current, std::greater{}, [](const instance* x) {
+    return std::pair{x->pod.is_ready, x->busy};
+  });
+  for (; current.size() > needed; current.pop_back())
+    drain(*current.back(), drain_ms, now);
+  auto ready = static_cast<size_t>(std::ranges::count_if(
+    current, [](const instance* x) { return x->pod.is_ready; }));
+  for (; !old.empty() && ready + old.size() > needed; old.pop_back())
+    drain(*old.back(), drain_ms, now);
+  if (has_candidate && candidates == 0)
+    create(wanted, now).is_dry_run = order_.is_exclusive;
+  if (order_.is_exclusive
+      && !std::ranges::all_of(instances_, &instance::is_dry_run))
+    return;
+  // More of a template that does not start would only fail in the same way.
+  auto is_doubtful = order_.shape == workload_shape::on_demand
+                     && !current.empty() && ready == 0
+                     && current.front()->failures > 0;
+  for (auto n = current.size();
+       n < needed && n + old.size() <= needed && !is_doubtful; ++n)
+    create(serving_, now);
+}
+
+/// The instance with the fewest requests gets the next one. Once a new template
+/// is ready, users expect it to answer, so the old instances come last.
+void instance_pool::assign() {
+  auto room = order_.scale.concurrency;
+  auto rank = [this](const instance& x) {
+    return std::tuple{x.from != serving_, x.busy, x.last_request};
+  };
+  for (; !waiting_.empty(); waiting_.pop_front()) {
+    instance* best = nullptr;
+    for (auto& x : instances_)
+      if ((x.from == serving_ ? x.pod.is_ready : x.pod.has_passed())
+          && !x.address.empty() && (room == 0 || x.busy < room)
+          && (!best || rank(x) < rank(*best)))
+        best = &x;
+    if (!best)
+      return;
+    auto id = waiting_.front().id;
+    ++best->busy;
+    best->last_request = id;
+    running_[id] = best->pod.name;
+    steps_.sends.push_back(
+      {id, best->address, order_.timeout_ms, order_.has_own_timeout});
+  }
 }
 
 } // namespace eventd::actors

@@ -155,13 +155,11 @@ private:
   int64_t trial_ms_of(const instance& x) const;
   void wake_at(std::optional<int64_t> ms);
 
-  // instance_pool_scale.cpp
   void choose_blueprint(moment now);
   uint32_t instances_needed(moment now);
   void scale(moment now);
   void assign();
 
-  // instance_pool_jobs.cpp
   void assign_jobs(moment now);
   void finish_job(instance& x, const std::string& problem, moment now);
   void answer_job(instance& x, const result<std::string>& outcome);
