@@ -24,11 +24,12 @@
 
 namespace eventd::actors {
 
-/// An actor may learn before its parent that its object is deleted, or that its
-/// shard has moved. It then ends with one of these two reasons.
+/// An actor may learn before its parent that its object is deleted, that its
+/// shard has moved, or that its topic was created again. These are no crashes.
 inline bool is_crash(const caf::error& why) {
   return why != caf::exit_reason::user_shutdown
-         && from_caf(why) != ec::not_leader;
+         && from_caf(why) != ec::not_leader
+         && from_caf(why) != ec::epoch_mismatch;
 }
 
 struct supervision_wiring {
