@@ -40,7 +40,7 @@ until_taken(bus& on, std::string target, size_t bytes, int64_t patience_ms,
   for (uint64_t tries = 0;; ++tries) {
     result<T> answer = co_await attempt();
     auto is_untaken = !answer
-                      && (answer.error() == ec::not_leader
+                      && (public_code(answer.error().code) == ec::not_leader
                           || answer.error() == ec::no_responders);
     if (!is_untaken || on.now_ms() >= end_ms || on.shared().draining
         || has_left())
