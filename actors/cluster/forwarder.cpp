@@ -20,7 +20,7 @@ namespace {
 class forwarder final : public caf::monitorable_actor {
 public:
   forwarder(caf::actor_config& config, forwarder_wiring wiring,
-            std::function<void(envelope&)> address)
+            std::function<void(routed_message&)> address)
     : caf::monitorable_actor(config), wiring_(std::move(wiring)),
       address_(std::move(address)) {}
 
@@ -34,13 +34,13 @@ public:
     const auto& content = mail->content();
     if (content.empty() || !content.match_element<caf::atom_value>(0))
       return;
-    envelope message{wiring_, *this, std::move(mail), thread};
+    routed_message message{wiring_, *this, std::move(mail), thread};
     address_(message);
   }
 
 private:
   const forwarder_wiring wiring_;
-  const std::function<void(envelope&)> address_;
+  const std::function<void(routed_message&)> address_;
 };
 
 bool only_reads(caf::atom_value verb) {
@@ -67,7 +67,7 @@ failure why_not_forwarded(const call_address& to, const shard_map& map) {
 
 } // namespace
 
-void envelope::forward(call_address to) {
+void routed_message::forward(call_address to) {
   to.node = node_for(to, *wiring.map);
   if (forward_here(to))
     return;
@@ -81,7 +81,7 @@ void envelope::forward(call_address to) {
   wiring.link->enqueue(mail->sender, mail->mid, std::move(call), thread);
 }
 
-bool envelope::forward_here(const call_address& to) {
+bool routed_message::forward_here(const call_address& to) {
   if (node_for(to, *wiring.map) != wiring.map->self())
     return false;
   auto actor = wiring.locals->find(to);
@@ -90,7 +90,7 @@ bool envelope::forward_here(const call_address& to) {
   return actor != nullptr;
 }
 
-void envelope::answer(caf::message what) const {
+void routed_message::answer(caf::message what) const {
   if (mail->sender && mail->mid.is_request())
     mail->sender->enqueue(forwarder.ctrl(), mail->mid.response_id(),
                           std::move(what), thread);
@@ -98,12 +98,13 @@ void envelope::answer(caf::message what) const {
 
 caf::actor make_forwarder(caf::actor_system& system, forwarder_wiring wiring,
                           call_address to) {
-  return make_forwarder(system, std::move(wiring),
-                        [to = std::move(to)](envelope& x) { x.forward(to); });
+  return make_forwarder(
+    system, std::move(wiring),
+    [to = std::move(to)](routed_message& x) { x.forward(to); });
 }
 
 caf::actor make_forwarder(caf::actor_system& system, forwarder_wiring wiring,
-                          std::function<void(envelope&)> address) {
+                          std::function<void(routed_message&)> address) {
   caf::actor_config config;
   return caf::make_actor<forwarder, caf::actor>(
     system.next_actor_id(), system.node(), &system, config, std::move(wiring),

@@ -30,7 +30,7 @@ struct forwarder_wiring {
 };
 
 /// A message on its way through a FORWARDER.
-struct envelope {
+struct routed_message {
   const forwarder_wiring& wiring;
   caf::abstract_actor& forwarder;
   caf::mailbox_element_ptr mail;
@@ -54,6 +54,6 @@ caf::actor make_forwarder(caf::actor_system& system, forwarder_wiring wiring,
 /// Makes a FORWARDER for messages that name their actor. `address` reads that
 /// name, and forwards or answers the message. Any thread may call it.
 caf::actor make_forwarder(caf::actor_system& system, forwarder_wiring wiring,
-                          std::function<void(envelope&)> address);
+                          std::function<void(routed_message&)> address);
 
 } // namespace eventd::actors

@@ -12,7 +12,7 @@ namespace eventd::actors {
 
 namespace {
 
-call_address group_address(const envelope& message, std::string name) {
+call_address group_address(const routed_message& message, std::string name) {
   shard_id home{stable_hash(name) % message.wiring.map->shards()};
   return {.kind = call_target::group, .shard = home, .name = std::move(name)};
 }
@@ -22,7 +22,7 @@ struct group_addresser {
   group_check check;
   workload_access workloads;
 
-  void operator()(envelope& message) const {
+  void operator()(routed_message& message) const {
     auto& content = message.mail->content();
     if (content.match_elements<atom::call, group_batch>()) {
       // Only a GROUP on this node takes a batch.
@@ -45,7 +45,7 @@ struct group_addresser {
     }
   }
 
-  call_address workload_address(const envelope& message,
+  call_address workload_address(const routed_message& message,
                                 std::string key) const {
     // The key has the kind before the namespace.
     auto home = group_address(message, key.substr(key.find('/') + 1)).shard;
@@ -67,7 +67,7 @@ struct group_addresser {
     return failure{ec::internal, "the delivery is for no group or workload"};
   }
 
-  void deliver(envelope& message, delivery_request& request) const {
+  void deliver(routed_message& message, delivery_request& request) const {
     auto allowed = check_right(request);
     if (!allowed && allowed.error() == ec::forbidden) {
       // A missing right looks like a server that is away, as for a channel.

@@ -13,7 +13,7 @@ namespace eventd::actors {
 
 namespace {
 
-void address_to_queue(envelope& message) {
+void address_to_queue(routed_message& message) {
   const auto& content = message.mail->content();
   if (!content.match_elements<atom::call, queue_request>())
     return;
