@@ -18,7 +18,7 @@
 
 namespace eventd::runtime {
 
-[[maybe_unused]] constexpr uint32_t current_protocol = 6;
+constexpr uint32_t current_protocol = 6;
 const uint32_t protocol_version_max = EVENTD_PROTOCOL_MAX;
 const uint32_t protocol_version_min = EVENTD_PROTOCOL_MIN;
 
@@ -80,7 +80,7 @@ std::string encode(const hello& x) {
   storage::put_fixed(out, static_cast<uint8_t>(x.join_only));
   storage::put_fixed(out, x.shards);
   // As the next version will do.
-  if constexpr (EVENTD_PROTOCOL_VERSIONS_AHEAD > 0)
+  if constexpr (protocol_version_max > current_protocol)
     storage::put_string(out, "a field of the next version");
   return out;
 }
