@@ -21,14 +21,14 @@ namespace eventd::actors {
 using workload_calls = caf::typed_actor<
   // Fails: no_responders (no instance has had room for some seconds, so none
   // has seen the request), unreachable, timeout, overloaded.
-  caf::replies_to<atom::hook, std::string,
+  caf::replies_to<atom::proxy, std::string,
                   proxied_request>::with<proxied_answer>,
   // Fails: not_found, invalid_request, overloaded.
   caf::replies_to<atom::read, std::string, log_request>::with<log_answer>,
   // Answers once its instances have ended.
   caf::replies_to<atom::stop, std::string, end_request>::with<end_answer>>;
 
-/// GROUP PROXY: represents all GROUPs and WORKLOADs, on whichever node.
-using group_proxy_actor = group_actor::extend_with<workload_calls>;
+/// The FORWARDER for all GROUPs and WORKLOADs.
+using group_forwarder_actor = group_actor::extend_with<workload_calls>;
 
 } // namespace eventd::actors

@@ -24,6 +24,14 @@ std::string channel_label(const channel_info& x) {
   return x.namespace_name + "/" + x.name;
 }
 
+/// Counts damage in rows that cannot be repaired, and passes the result on.
+template <class T>
+result<T> count_damage(node_stats& stats, result<T> x) {
+  if (!x && (x.error() == ec::corrupt_record || x.error() == ec::corrupt_store))
+    stats.corrupt_records.fetch_add(1, std::memory_order_relaxed);
+  return x;
+}
+
 } // namespace
 
 result<read_result> reader_state::read(const stored_read_request& x) const {
@@ -150,7 +158,7 @@ result<state_chunk> reader_state::fetch_state(shard_id shard, uint64_t token,
   if (token == 0) {
     if (auto done = make_room(); !done)
       return done.error();
-    auto made = storage::read_state(*database, shard);
+    auto made = count_damage(*stats, storage::read_state(*database, shard));
     if (!made)
       return made.error();
     copies.push_back({next_token++, shard, std::move(*made), {}});
@@ -195,7 +203,7 @@ reader(reader_actor::stateful_pointer<reader_state> self,
         return from.locate(when, first, end);
       });
     },
-    [self](atom::retain, const channel_info& channel,
+    [self](atom::plan_trim, const channel_info& channel,
            const channel_settings& settings, log_time now) {
       return self->state.answer<trim_plan>([self, channel, settings, now] {
         return self->state.retain(channel, settings, now);
@@ -208,14 +216,15 @@ reader(reader_actor::stateful_pointer<reader_state> self,
           return self->state.fetch(shard, from, upto, bytes_max);
         });
     },
-    [self](atom::fetch, shard_id shard, uint64_t token, uint64_t offset) {
-      return to_caf(self->state.fetch_state(shard, token, offset));
+    [self](atom::fetch, const state_request& x) {
+      return to_caf(self->state.fetch_state(x.shard, x.token, x.offset));
     },
-    [self](atom::mend, const damaged_place& place) {
+    [self](atom::fetch_row, const damaged_place& place) {
       return to_caf(self->state.give(place));
     },
-    [self](atom::schedule, const schedule_query& what) {
-      return to_caf(storage::read_schedule(*self->state.database, what));
+    [self](atom::read, const schedule_query& what) {
+      auto page = storage::read_schedule(*self->state.database, what);
+      return to_caf(count_damage(*self->state.stats, std::move(page)));
     },
     [self](atom::load, shard_id shard)
       -> caf::result<std::shared_ptr<storage::shard_state>> {

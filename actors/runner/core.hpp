@@ -35,6 +35,7 @@
 #include "actors/source/plan.hpp"
 #include "actors/store/object_table.hpp"
 #include "actors/supervisor/report_table.hpp"
+#include "actors/supervisor/supervision.hpp"
 #include "storage/state/command.hpp"
 
 /// What the parts of CONTROLLER share.
@@ -69,7 +70,7 @@ struct controller_wiring {
   std::vector<shard_actor> shards; ///< The replicas of this node, by number.
   supervisor_self_actor supervisor;
   directory_actor directory;
-  group_proxy_actor groups;
+  group_forwarder_actor groups;
   std::shared_ptr<queue_hub> queues; ///< If null, CONTROLLER makes one.
   std::shared_ptr<shard_map> map;
   std::shared_ptr<node_stats> stats = std::make_shared<node_stats>();
@@ -132,6 +133,7 @@ class runner;
 struct controller_core {
   controller_node_actor::pointer self = nullptr;
   controller_wiring wiring;
+  supervision_wiring supervising;
   object_table table;
   /// The newest report of each source that runs here.
   report_table<source_report> source_reports;

@@ -4,22 +4,24 @@
 #include "actors/supervisor/supervisor.hpp"
 
 #include <chrono>
+#include <memory>
+#include <utility>
 
 #include <caf/actor_cast.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/channel/channel.hpp"
 #include "actors/engine/bridge.hpp"
+#include "actors/engine/partition_log.hpp"
+#include "actors/later/schedule.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
-#include "actors/schedule/schedule.hpp"
 #include "actors/subscription/subscription.hpp"
 
 namespace eventd::actors {
 
 namespace {
-
-using std::chrono::milliseconds;
 
 std::string label_of(const channel_info& x) {
   return x.namespace_name + "/" + x.name;
@@ -33,31 +35,86 @@ failure not_here(const std::string& channel) {
   return {ec::not_leader, "another node leads the shard of channel " + channel};
 }
 
+/// Counts the flawed messages of a topic, and logs a cause once a minute.
+auto flaw_reporter(const supervisor_wiring& wiring, const channel_settings& x) {
+  return [stats = wiring.stats, warn = wiring.warn, now_ms = wiring.wall_ms,
+          topic = x.topic, due_ms = int64_t{0}](
+           uint64_t count, const std::string& cause) mutable {
+    stats->flawed_messages += count;
+    if (!warn || !topic || now_ms() < due_ms)
+      return;
+    due_ms = now_ms() + 60'000;
+    warn("topic " + topic->name + ": " + cause);
+  };
+}
+
+/// If a SCHEDULE or BRIDGE crashes, its log ends too, and both start again.
+template <class Helper, class Log>
+void tie_to_log(const Helper& helper, const char* role, const Log& log) {
+  caf::actor_cast<caf::abstract_actor*>(helper)->attach_functor(
+    [role, address = log.address()](const caf::error& why) {
+      if (auto actor = caf::actor_cast<caf::actor>(address);
+          actor && is_crash(why))
+        caf::anon_send(
+          actor,
+          caf::exit_msg{{},
+                        to_caf(failure{ec::actor_died,
+                                       std::string{"its "} + role
+                                         + " died: " + from_caf(why).detail})});
+    });
+}
+
+schedule_actor spawn_schedule_beside(const caf::actor& log,
+                                     const channel_info& info,
+                                     const channel_wiring& x) {
+  auto schedule = spawn_schedule(
+    log->home_system(), {info,
+                         log,
+                         x.shard,
+                         x.reader,
+                         {},
+                         caf::actor_cast<supervisor_node_actor>(x.supervisor),
+                         x.stats,
+                         x.wall_ms,
+                         x.reserve,
+                         x.map});
+  tie_to_log(schedule, "schedule", log);
+  return schedule;
+}
+
+/// A subscription with a damaged cursor gets no position until somebody seeks.
+bool has_started(const subscription_status& x) {
+  return x.ready || x.paused_reason == "CorruptRecord";
+}
+
+/// An actor that ends while it rests never answers in CAF 0.17.
+constexpr std::chrono::milliseconds children_rest_patience{rest_ms_max + 250};
+
 } // namespace
 
 void supervisor_state::init(pointer self, supervisor_wiring wiring) {
   self_ = self;
   wiring_ = std::move(wiring);
+  supervising_ = {self_, wiring_.stats, wiring_.locals, wiring_.warn};
   subscription_reports_.start_at(wiring_.wall_ms());
-  self_->set_down_handler(
-    [this](caf::down_msg& x) { end(x.source, x.reason); });
+  self_->set_down_handler([this](caf::down_msg& x) { down(x); });
   for (const auto& x : wiring_.vital)
     self_->monitor(x.address);
 }
 
 // -- starting -----------------------------------------------------------------
 
-void supervisor_state::start(channel_child& x) {
+spawned_child supervisor_state::spawn(channel_child& x) {
   auto actor = spawn_log(x);
-  self_->monitor(actor);
   x.actor = caf::actor_cast<channel_actor>(actor);
   start_bridge(x);
   start_schedule(x);
-  channel_ids_[actor.address()] = x.info.id;
-  x.policy.started(clock_ms(self_));
   if (wiring_.locals)
     wiring_.locals->set_channel(x.info.id, actor);
   self_->send(wiring_.directory, atom::route_v, label_of(x.info), x.actor);
+  for (const auto& uid : x.subscriptions)
+    subscription_actors_.start(uid);
+  return {actor, "channel " + label_of(x.info)};
 }
 
 /// No other node may call it any more.
@@ -69,31 +126,19 @@ void supervisor_state::leave(const channel_child& x) {
   if (wiring_.locals && partition_in(x.info.name) == 0)
     wiring_.locals->erase_channel(schedule_id(whole_id(x.info.id)));
   channel_reports_.erase(report_key(x.info));
-  if (x.actor)
-    channel_ids_.erase(x.actor.address());
 }
 
 void supervisor_state::leave(subscription_child& x) {
-  if (wiring_.locals)
-    wiring_.locals->erase(call_target::subscription, label_of(x.spec));
   subscription_reports_.erase(report_key(x.spec));
   if (x.awaited.pending())
     x.awaited.deliver(false);
-  if (!x.actor)
-    return;
-  uids_.erase(x.actor.address());
-  self_->send_exit(x.actor, caf::exit_reason::user_shutdown);
+  subscription_actors_.stop(x.spec.uid);
 }
 
-void supervisor_state::start(subscription_child& x) {
-  auto* owner = channel_named(x.spec.namespace_name + "/" + x.spec.channel);
-  if (owner == nullptr || !owner->actor) {
-    // Its channel is about to be started again, or is gone.
-    due_subscriptions_.emplace(clock_ms(self_) + restart_policy::first_ms,
-                               x.spec.uid);
-    arm(restart_policy::first_ms);
-    return;
-  }
+spawned_child supervisor_state::spawn(subscription_child& x) {
+  const auto* owner = &channels_.at(x.channel);
+  if (!owner->actor)
+    return {}; // It starts with its channel.
   subscription_wiring wiring;
   wiring.channel = owner->actor;
   wiring.info = owner->info;
@@ -108,85 +153,46 @@ void supervisor_state::start(subscription_child& x) {
   wiring.wall_ms = wiring_.wall_ms;
   wiring.compute = wiring_.compute;
   x.actor = self_->spawn(subscription, std::move(wiring), x.spec);
-  self_->monitor(x.actor);
-  uids_[x.actor.address()] = x.spec.uid;
-  if (wiring_.locals)
-    wiring_.locals->set(call_target::subscription, label_of(x.spec),
-                        caf::actor_cast<caf::actor>(x.actor));
-  x.policy.started(clock_ms(self_));
-}
-
-void supervisor_state::arm(int64_t delay_ms) {
-  self_->delayed_send(self_, milliseconds(delay_ms), atom::tick_v);
-}
-
-void supervisor_state::tick() {
-  if (stopping_)
-    return;
-  auto start_due = [this, now = clock_ms(self_)](auto& due, auto& children) {
-    while (!due.empty() && due.begin()->first <= now)
-      if (auto x = children.find(due.extract(due.begin()).mapped());
-          x != children.end() && !x->second.actor)
-        this->start(x->second);
-  };
-  start_due(due_channels_, channels_);
-  start_due(due_subscriptions_, subscriptions_);
+  return {caf::actor_cast<caf::actor>(x.actor),
+          "subscription " + label_of(x.spec), call_target::subscription,
+          label_of(x.spec)};
 }
 
 // -- ending -------------------------------------------------------------------
 
-void supervisor_state::end(const caf::actor_addr& address,
-                           const caf::error& why) {
+void supervisor_state::down(const caf::down_msg& message) {
+  const auto& [address, why] = message;
   for (const auto& x : wiring_.vital)
     if (x.address == address && why != caf::exit_reason::user_shutdown)
       wiring_.fatal(x.name, from_caf(why));
   if (auto left = leaving_.extract(address))
     forget_cursor(std::move(left.mapped()));
-  if (ending_.erase(address) > 0) {
-    if (ending_.empty())
-      stopped_.deliver(caf::unit);
-  } else if (auto uid = uids_.extract(address)) {
-    restart(subscriptions_.at(uid.mapped()), why);
-  } else if (auto id = channel_ids_.extract(address)) {
-    restart(channels_.at(id.mapped()), why);
-  }
+  if (ending_.erase(address) > 0 && ending_.empty())
+    stopped_.deliver(caf::unit);
+  channel_actors_.down(message);
+  subscription_actors_.down(message);
 }
 
-void supervisor_state::restart(channel_child& x, const caf::error& why) {
+void supervisor_state::ended(channel_child& x,
+                             const std::optional<caf::error>& why) {
   x.actor = nullptr;
   if (x.info.in_memory)
     report(x.info.id, {});
-  auto delay = x.policy.died(clock_ms(self_));
-  due_channels_.emplace(clock_ms(self_) + delay, x.info.id);
-  tell_restart("channel " + label_of(x.info), why, delay);
-  arm(delay);
-  // They do not monitor it themselves, because CAF keeps the monitor of an
-  // actor that has ended.
+  // Subscriptions do not monitor their channel, because CAF keeps the monitor
+  // of an actor that has ended.
   auto reason
-    = to_caf(failure{ec::actor_died, "its channel " + x.info.name + " ended"});
+    = to_caf(failure{why && is_crash(*why) ? ec::actor_died : ec::not_leader,
+                     "its channel " + x.info.name + " ended"});
   for (const auto& uid : x.subscriptions)
     if (const auto& actor = subscriptions_.at(uid).actor)
       self_->send_exit(actor, reason);
 }
 
-void supervisor_state::restart(subscription_child& x, const caf::error& why) {
+void supervisor_state::ended(subscription_child& x) {
   x.actor = nullptr;
   auto status = subscription_reports_.at(report_key(x.spec));
   status.ready = false;
   subscription_reports_.put(report_key(x.spec), std::move(status));
-  auto delay = x.policy.died(clock_ms(self_));
-  due_subscriptions_.emplace(clock_ms(self_) + delay, x.spec.uid);
-  tell_restart("subscription " + label_of(x.spec), why, delay);
-  arm(delay);
-}
-
-void supervisor_state::tell_restart(const std::string& what,
-                                    const caf::error& why, int64_t delay_ms) {
-  if (stopping_) // It does not start again.
-    return;
-  wiring_.stats->actor_restarts.fetch_add(1, std::memory_order_relaxed);
-  wiring_.warn(what + " died (" + from_caf(why).detail + "), starts again in "
-               + std::to_string(delay_ms) + " ms");
 }
 
 // -- requests -----------------------------------------------------------------
@@ -206,7 +212,7 @@ supervisor_state::open(const channel_info& info,
     channel_status status;
     status.info = info;
     channel_reports_.put(report_key(info), std::move(status));
-    start(x);
+    channel_actors_.start(info.id);
   } else if (x.actor) {
     self_->send(x.actor, atom::configure_v, settings);
     if (has_new_topic)
@@ -219,15 +225,13 @@ void supervisor_state::shut(channel_id id) {
   auto found = channels_.find(id);
   if (found == channels_.end())
     return;
-  auto actor = found->second.actor;
   self_->send(wiring_.directory, atom::unroute_v, label_of(found->second.info));
   by_name_.erase(label_of(found->second.info));
   leave(found->second);
   for (const auto& uid : found->second.subscriptions)
     leave(subscriptions_.extract(uid).mapped());
   channels_.erase(found);
-  if (actor)
-    self_->send_exit(actor, caf::exit_reason::user_shutdown);
+  channel_actors_.stop(id);
 }
 
 void supervisor_state::release(shard_id shard) {
@@ -276,7 +280,7 @@ supervisor_state::follow(const subscription_spec& spec) {
   status.name = spec.name;
   status.channel = spec.channel;
   subscription_reports_.put(report_key(spec), std::move(status));
-  start(x);
+  subscription_actors_.start(spec.uid);
   return x.actor;
 }
 
@@ -334,7 +338,7 @@ supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
            const channel_settings& settings) {
       return self->state.open(info, settings);
     },
-    [self](atom::release, shard_id shard) { self->state.release(shard); },
+    [self](atom::vacate, shard_id shard) { self->state.release(shard); },
     [self](atom::rest, shard_id shard) { return self->state.rest(shard); },
     [self](atom::pause, const std::string& uid) { self->state.pause(uid); },
     [self](atom::shut, channel_id id) {
@@ -376,8 +380,203 @@ supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
       return self->state.await(uid);
     },
     [self](atom::stop) { return self->state.stop(); },
-    [self](atom::tick) { self->state.tick(); },
   };
+}
+
+// -- the actors of a log ------------------------------------------------------
+
+caf::actor supervisor_state::spawn_log(const channel_child& x) {
+  if (x.info.id != whole_id(x.info.id))
+    return self_->spawn<partition_log>(
+      x.info, x.settings,
+      partition_wiring{wiring_.engines, wiring_.shards.at(x.info.shard.value),
+                       supervisor_self_actor{self_}, page_bytes_,
+                       wiring_.wall_ms, flaw_reporter(wiring_, x.settings)});
+  channel_wiring wiring;
+  wiring.shard = wiring_.shards.at(x.info.shard.value);
+  wiring.reader = wiring_.readers.at(next_reader_++ % wiring_.readers.size());
+  wiring.supervisor = supervisor_self_actor{self_};
+  wiring.tail = wiring_.tail;
+  wiring.stats = wiring_.stats;
+  wiring.wall_ms = wiring_.wall_ms;
+  wiring.reserve = wiring_.reserve;
+  wiring.map = wiring_.map;
+  if (!partition_in(x.info.name))
+    wiring.spawn_schedule = spawn_schedule_beside;
+  return caf::actor_cast<caf::actor>(
+    self_->spawn(channel, x.info, x.settings, std::move(wiring)));
+}
+
+/// A CHANNEL starts its own SCHEDULE when it needs one. That of a channel in an
+/// engine runs beside the first partition, and ends with it.
+void supervisor_state::start_schedule(const channel_child& x) {
+  if (partition_in(x.info.name) != 0 || !wiring_.locals)
+    return;
+  auto made = spawn_schedule(
+    self_->system(),
+    {x.info, caf::actor_cast<caf::actor>(x.actor),
+     wiring_.shards.at(x.info.shard.value),
+     wiring_.readers.at(next_reader_++ % wiring_.readers.size()),
+     wiring_.directory, supervisor_node_actor{self_}, wiring_.stats,
+     wiring_.wall_ms, wiring_.reserve, wiring_.map});
+  tie_to_log(made, "schedule", x.actor);
+  wiring_.locals->set_channel(schedule_id(whole_id(x.info.id)),
+                              caf::actor_cast<caf::actor>(made));
+}
+
+/// A BRIDGE ends by itself when its CHANNEL does.
+void supervisor_state::start_bridge(channel_child& x) {
+  if (auto old = std::exchange(x.bridge, nullptr))
+    self_->send_exit(old, caf::exit_reason::user_shutdown);
+  if (x.settings.topic && x.info.id == whole_id(x.info.id))
+    x.bridge = spawn_bridge(self_->system(),
+                            {wiring_.engines, x.settings.topic, x.actor,
+                             wiring_.warn, flaw_reporter(wiring_, x.settings)});
+  if (x.bridge)
+    tie_to_log(x.bridge, "bridge", x.actor);
+  if (x.bridge && wiring_.locals)
+    wiring_.locals->set_channel(bridge_id(x.info.id), x.bridge);
+}
+
+// -- reports ------------------------------------------------------------------
+
+std::string supervisor_state::report_key(const channel_info& x) {
+  return report_prefix(x.namespace_name, x.name);
+}
+
+/// Subscriptions of different kinds may have the same name.
+std::string supervisor_state::report_key(const subscription_spec& x) {
+  return report_prefix(x.namespace_name, x.name) + x.uid;
+}
+
+caf::result<subscription_actor>
+supervisor_state::lookup(const std::string& name) const {
+  auto found = subscription_reports_.with_prefix(name + ' ');
+  if (found.empty()) // CONTROLLER asks only for those that exist.
+    return to_caf(failure{ec::not_leader, "subscription "
+                                            + std::string{whole_name(name)}
+                                            + " has not started yet"});
+  if (const auto& actor = subscriptions_.at(found.front().uid).actor)
+    return actor;
+  return to_caf(failure{ec::actor_died, "subscription "
+                                          + std::string{whole_name(name)}
+                                          + " is being started again"});
+}
+
+void supervisor_state::report(subscription_status x) {
+  auto found = subscriptions_.find(x.uid);
+  if (found == subscriptions_.end())
+    return;
+  auto& child = found->second;
+  if (has_started(x) && child.awaited.pending())
+    std::exchange(child.awaited, {}).deliver(true);
+  subscription_reports_.put(report_key(child.spec), std::move(x));
+}
+
+void supervisor_state::report(channel_status x) {
+  auto found = channels_.find(x.info.id);
+  if (found == channels_.end())
+    return;
+  // An in-memory channel gets a new epoch each time that it starts.
+  found->second.info.epoch = x.info.epoch;
+  auto key = report_key(found->second.info);
+  x.scheduled = channel_reports_.at(key).scheduled;
+  channel_reports_.put(key, std::move(x));
+}
+
+void supervisor_state::report(channel_id id, schedule_report x) {
+  auto found = channels_.find(id);
+  if (found == channels_.end())
+    return;
+  auto key = report_key(found->second.info);
+  auto status = channel_reports_.at(key);
+  status.scheduled = std::move(x);
+  channel_reports_.put(key, std::move(status));
+}
+
+/// SUBSCRIPTION answers `status` only after it has handled its new spec.
+caf::result<bool> supervisor_state::await(const std::string& uid) {
+  auto found = subscriptions_.find(uid);
+  if (found == subscriptions_.end() || !found->second.actor)
+    return uid.empty();
+  auto promise = self_->make_response_promise<bool>();
+  self_->request(found->second.actor, caf::infinite, atom::status_v)
+    .then(
+      [this, promise](const subscription_status& now) mutable {
+        auto child = subscriptions_.find(now.uid);
+        if (child == subscriptions_.end() || has_started(now)) {
+          promise.deliver(child != subscriptions_.end());
+          return;
+        }
+        // Changes of one object take turns, so an earlier caller has given up.
+        auto earlier = std::exchange(child->second.awaited, promise);
+        if (earlier.pending())
+          earlier.deliver(false);
+      },
+      [promise](const caf::error&) mutable { promise.deliver(false); });
+  return promise;
+}
+
+// -- stopping in order --------------------------------------------------------
+
+caf::result<caf::unit_t> supervisor_state::rest(shard_id shard) {
+  auto promise = self_->make_response_promise<caf::unit_t>();
+  let_rest(
+    [this, shard](const subscription_child& x) {
+      auto owner = channels_.find(x.channel);
+      return owner != channels_.end() && owner->second.info.shard == shard;
+    },
+    [promise]() mutable { promise.deliver(caf::unit); });
+  return promise;
+}
+
+void supervisor_state::let_rest(
+  const std::function<bool(const subscription_child&)>& is_meant,
+  std::function<void()> then) {
+  // This function counts as one, so that `then` is not called too early.
+  auto open = std::make_shared<size_t>(1);
+  auto rested = [open, then = std::move(then)] {
+    if (--*open == 0)
+      then();
+  };
+  for (const auto& [uid, x] : subscriptions_) {
+    if (!x.actor || !is_meant(x))
+      continue;
+    ++*open;
+    self_
+      ->request(caf::actor_cast<caf::actor>(x.actor), children_rest_patience,
+                atom::rest_v)
+      .then(rested, [rested](const caf::error&) { rested(); });
+  }
+  rested();
+}
+
+caf::result<caf::unit_t> supervisor_state::stop() {
+  stopping_ = true;
+  channel_actors_.close();
+  subscription_actors_.close();
+  stopped_ = self_->make_response_promise<caf::unit_t>();
+  auto promise = stopped_;
+  let_rest([](const subscription_child&) { return true; },
+           [this] { end_children(); });
+  return promise;
+}
+
+void supervisor_state::end_children() {
+  auto end_child = [this](const auto& actor) {
+    if (!actor)
+      return;
+    ending_.insert(actor.address());
+    self_->send_exit(actor, caf::exit_reason::user_shutdown);
+  };
+  for (auto& [uid, x] : subscriptions_)
+    end_child(x.actor);
+  for (auto& [id, x] : channels_)
+    end_child(x.actor);
+  for (auto& [address, x] : leaving_)
+    ending_.insert(address);
+  if (ending_.empty())
+    stopped_.deliver(caf::unit);
 }
 
 } // namespace eventd::actors

@@ -48,7 +48,7 @@ workload_actor::behavior_type workload_impl::make_behavior() {
   pump();
   return {
     [this](atom::deliver, delivery_request& x) { return deliver(x); },
-    [this](atom::hook, const std::string&, proxied_request& x) {
+    [this](atom::proxy, const std::string&, proxied_request& x) {
       return proxy(x);
     },
     [this](atom::read, const std::string&, log_request& x) { return read(x); },
@@ -71,7 +71,7 @@ workload_actor::behavior_type workload_impl::make_behavior() {
       has_news_ = true;
       pump();
     },
-    [this](atom::release, const std::string& pod) {
+    [this](atom::evict, const std::string& pod) {
       core_.remove(pod, now());
       has_news_ = true;
       pump();
@@ -113,23 +113,12 @@ void workload_impl::pump() {
     end_now();
 }
 
-/// The timer is the timeout of a request that is never sent. A delayed message
-/// would keep an actor that has ended in memory, for a job as long as a week.
-void workload_impl::after(int64_t ms, std::function<void()> then) {
-  auto timer = new_request_id(caf::message_priority::normal);
-  add_multiplexed_response_handler(
-    timer.response_id(),
-    caf::behavior{[then = std::move(then)](caf::error&) { then(); }});
-  std::chrono::milliseconds wait{std::max<int64_t>(ms, 0)};
-  request_response_timeout(caf::duration{wait}, timer);
-}
-
 /// An earlier timer is enough, because each `pump` asks for the next one.
 void workload_impl::wake_at(int64_t ms) {
   if (!timers_.empty() && *timers_.begin() <= ms)
     return;
   timers_.insert(ms);
-  after(ms - now().ms, [this, ms] {
+  run_after(this, ms - now().ms, [this, ms] {
     timers_.erase(ms);
     pump();
   });

@@ -40,7 +40,7 @@ until_taken(bus& on, std::string target, size_t bytes, int64_t patience_ms,
   for (uint64_t tries = 0;; ++tries) {
     result<T> answer = co_await attempt();
     auto is_untaken = !answer
-                      && (answer.error() == ec::not_leader
+                      && (public_code(answer.error().code) == ec::not_leader
                           || answer.error() == ec::no_responders);
     if (!is_untaken || on.now_ms() >= end_ms || on.shared().draining
         || has_left())
@@ -274,7 +274,7 @@ bus::ask_service(std::string key, actors::proxied_request request,
                  std::function<bool()> has_left) {
   auto attempt = [&] {
     return bridge_.ask_within(service_answer_timeout_s, shared_.wiring.groups,
-                              actors::atom::hook_v, key, request);
+                              actors::atom::proxy_v, key, request);
   };
   co_return co_await until_taken<actors::proxied_answer>(
     *this, key, request.bytes(), limits::cold_start_ms_max, has_left, attempt);

@@ -52,18 +52,22 @@ using sources_actor = caf::typed_actor<
   caf::replies_to<actors::atom::sources,
                   bool>::with<std::vector<actors::source_report>>>;
 
+/// The message of the CONTROLLER that finds a SUBSCRIPTION on any node.
+using catalog_actor = caf::typed_actor<caf::replies_to<
+  actors::atom::lookup, std::string>::with<actors::subscription_actor>>;
+
 /// The parts of the node that protocols may ask.
 struct bus_wiring {
   actors::directory_actor directory;
   actors::store_actor store; ///< All objects.
   sources_actor sources;
-  actors::group_proxy_actor groups;
+  actors::group_forwarder_actor groups;
   std::shared_ptr<actors::queue_hub> queues; ///< Null in some tests.
   actors::delivery_router router;
   actors::resources_actor resources;   ///< Pauses and resumes subscriptions.
   actors::supervisor_actor supervisor; ///< Of this node.
-  actors::supervisor_actor catalog;    ///< Of the whole cluster.
-  actors::cluster_actor cluster;       ///< Null on a single node.
+  catalog_actor catalog;
+  actors::cluster_actor cluster; ///< Null on a single node.
   actors::member_versions members;
   std::shared_ptr<backup_maker> backups;
   std::vector<actors::shard_actor> replicas; ///< Of this node, by shard.

@@ -15,7 +15,7 @@
 #include "actors/controller/controller.hpp"
 #include "actors/delivery/channel_target.hpp"
 #include "actors/directory/directory.hpp"
-#include "actors/group/group_proxy.hpp"
+#include "actors/group/group_forwarder.hpp"
 #include "actors/log_writer/log_writer.hpp"
 #include "actors/reader/reader.hpp"
 #include "actors/reclaimer/reclaimer.hpp"
@@ -224,16 +224,16 @@ void full_node::spawn_services() {
   directory_ = system.spawn(actors::directory, std::move(names));
   channel_sender_ = spawn_channel_sender(
     system, {directory_, caf::actor_cast<dispatcher_actor>(port_)});
-  group_proxy_ = make_group_proxy(system, forwarding_);
-  router_
-    = {caf::actor_cast<dispatcher_actor>(port_), channel_sender_, group_proxy_,
-       hosts_, [](std::string_view url) { return may_be_channel(url, {}); }};
+  group_forwarder_ = make_group_forwarder(system, forwarding_);
+  router_ = {caf::actor_cast<dispatcher_actor>(port_), channel_sender_,
+             group_forwarder_, hosts_,
+             [](std::string_view url) { return may_be_channel(url, {}); }};
   supervisor_wiring wiring;
   wiring.shards = shards_;
   wiring.readers = {reader_};
   wiring.directory = directory_;
   wiring.router = router_;
-  wiring.groups = group_proxy_;
+  wiring.groups = group_forwarder_;
   wiring.tail = tail_;
   wiring.stats = stats_;
   wiring.wall_ms = [this] { return wall_ms(); };
@@ -246,9 +246,16 @@ void full_node::spawn_services() {
     if (!is_dead_)
       around_.fatal(who + " failed: " + why.detail);
   };
-  wiring.warn = around_.note;
+  wiring.warn = std::bind_front(&full_node::warn, this);
   supervisor_ = system.spawn(supervisor, std::move(wiring));
   forwarding_.locals->set_supervisor(untyped(supervisor_));
+}
+
+/// No fault of the network, of a disk or of another node may crash an actor.
+void full_node::warn(const std::string& line) {
+  around_.note(line);
+  if (!is_dead_ && stats_->actor_restarts > 0)
+    around_.fatal(line);
 }
 
 void full_node::spawn_controller() {
@@ -261,7 +268,7 @@ void full_node::spawn_controller() {
   wiring.forwarding = forwarding_;
   wiring.outlets.host = caf::actor_cast<host_actor>(port_);
   wiring.outlets.router = router_;
-  wiring.groups = group_proxy_;
+  wiring.groups = group_forwarder_;
   wiring.hosts = hosts_;
   wiring.allowed.program_dirs = {"/opt"};
   wiring.outlets.own_url = "http://eventd.invalid";
@@ -270,6 +277,7 @@ void full_node::spawn_controller() {
   wiring.new_uid
     = [this] { return std::to_string(seed_) + '-' + std::to_string(++uids_); };
   wiring.note = around_.note;
+  wiring.warn = std::bind_front(&full_node::warn, this);
   wiring.every_second = [this] { link_->sweep(); };
   wiring.members = member_versions{[this] {
     std::vector<node_view> all;
@@ -288,7 +296,7 @@ void full_node::spawn_controller() {
       if (!is_dead_)
         around_.fatal("the controller failed: " + from_caf(why).detail);
     });
-  caf::anon_send(directory_, atom::confirm_v, controller());
+  caf::anon_send(directory_, atom::consult_v, controller());
 }
 
 // -- time ---------------------------------------------------------------------
@@ -343,7 +351,7 @@ void full_node::receive(uint64_t from, const std::string& message) {
 
 void full_node::connected() {
   for (const auto& x : shards_)
-    caf::anon_send(x, atom::probe_v);
+    caf::anon_send(x, atom::connected_v);
 }
 
 bool full_node::has_writes() {

@@ -37,6 +37,7 @@ struct runner_log {
   actors::channel_settings settings;       ///< Of the last channel opened.
   std::vector<caf::typed_response_promise<raft_index>> waiting;
   std::vector<std::string> prefixes; ///< Chosen by the last query.
+  std::vector<std::string> warnings;
   bool link_answers = true;
   std::string fence;        ///< What shard 1 keeps as `objects_cursor`.
   bool has_applied = false; ///< False: `await` waits for `flush`.
@@ -64,7 +65,7 @@ inline caf::behavior run_runner_shard(caf::event_based_actor* self,
     [log](atom::watch, const shard_watcher_actor&) {
       log->steps.push_back("watch");
     },
-    [](atom::resource) { return uint64_t{1}; },
+    [](atom::next_id) { return uint64_t{1}; },
     [](atom::confirm) { return raft_index{11}; },
     [log](atom::cursor, const std::string&) { return log->fence; },
     [self, log](atom::await, raft_index index) -> caf::result<raft_index> {
@@ -111,7 +112,7 @@ inline caf::behavior run_fake_supervisor(caf::event_based_actor*,
     [log](atom::pause, const std::string& uid) {
       log->steps.push_back("pause " + uid);
     },
-    [log](atom::release, shard_id shard) {
+    [log](atom::vacate, shard_id shard) {
       log->steps.push_back("release " + std::to_string(shard.value));
     },
     [log](atom::rest, shard_id shard) {
@@ -134,11 +135,11 @@ inline caf::behavior run_fake_directory(caf::event_based_actor*,
                                         runner_log_ptr log) {
   using namespace actors;
   return {
-    [log](atom::place, const channel_info& info, bool repeatable) {
+    [log](atom::announce, const channel_info& info, bool repeatable) {
       log->steps.push_back("place " + info.name
                            + (repeatable ? " repeatable" : ""));
     },
-    [log](atom::shut, const std::string& name) {
+    [log](atom::withdraw, const std::string& name) {
       log->steps.push_back("gone " + name);
     },
   };
@@ -198,6 +199,8 @@ public:
     wiring.wall_ms = [this] { return now_ms(); };
     wiring.new_uid = [] { return std::string{"uid"}; };
     wiring.note = [](const std::string&) {};
+    wiring.warn = [x = log](const auto& line) { x->warnings.push_back(line); };
+    wiring.stats = stats;
     locals->set_supervisor(supervisor);
     locals->set_replicas(std::move(replicas));
     controller = system.spawn(actors::controller, std::move(wiring));
@@ -278,6 +281,8 @@ public:
     = std::make_shared<actors::shard_map>(1, 2);
   std::shared_ptr<actors::local_actors> locals
     = std::make_shared<actors::local_actors>();
+  std::shared_ptr<actors::node_stats> stats
+    = std::make_shared<actors::node_stats>();
   actors::controller_actor controller;
 
 private:

@@ -1,0 +1,525 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/later/schedule.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "actors/host/engine_driver.hpp"
+#include "actors/later/schedule_impl.hpp"
+#include "actors/protocol/actor_time.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// A round reads so many whole events for finds and cancels, or for a list.
+constexpr size_t round_cancels_max = 64;
+constexpr uint64_t round_listed_max = 1'000;
+
+/// So many events enter with one append, or `limits::entry_bytes_max`.
+constexpr uint64_t release_events_max = 4'096;
+
+/// The wall clock may jump, so it is read this often while an event waits.
+constexpr int64_t schedule_sleep_ms_max = 2'000;
+
+/// An event that is due for so long, and has not entered, is overdue.
+constexpr int64_t overdue_ms = 5'000;
+
+constexpr int64_t release_retry_ms = 250;
+constexpr int64_t skipped_retry_ms = 30'000;
+constexpr int64_t schedule_report_ms = 250;
+
+} // namespace
+
+caf::behavior schedule_impl::make_behavior() {
+  monitor(wiring_.log);
+  set_down_handler([this](caf::down_msg& x) { quit(x.reason); });
+  turn();
+  return {
+    [this](atom::schedule, event_batch& events, schedule_request& request) {
+      take(std::move(events), std::move(request));
+      return caf::delegated<schedule_answer>{};
+    },
+    [this](atom::tick) {
+      wakes_.erase(wakes_.begin(), wakes_.upper_bound(clock_ms(this)));
+      turn();
+    },
+    [this](atom::configure, const channel_settings& x) {
+      is_repeatable_ = x.dedup_window_ms > 0;
+    },
+  };
+}
+
+void schedule_impl::on_exit() {
+  refuse_round({ec::timeout, "the channel has moved; the outcome is unknown"});
+  for (auto& x : std::exchange(queue_, {}))
+    x.promise.deliver(
+      to_caf(failure{ec::not_leader, "the channel has stopped on this node"}));
+  store_ = nullptr;
+  wiring_ = {};
+}
+
+void schedule_impl::take(event_batch events, schedule_request request) {
+  queued x{{std::move(events), std::move(request)}, make_response_promise()};
+  auto bytes = x.job.events.records().size();
+  // The CHANNEL has one check open at a time, and publishes wait behind it.
+  if (x.job.request.verb != schedule_verb::check
+      && (queue_.size() >= limits::channel_queue_requests_max
+          || queue_bytes_ + bytes > limits::channel_queue_bytes_max)) {
+    x.promise.deliver(to_caf(failure{
+      ec::overloaded, "too many requests about events for later are waiting"}));
+    return;
+  }
+  queue_bytes_ += bytes;
+  queue_.push_back(std::move(x));
+  turn();
+}
+
+// -- rounds -------------------------------------------------------------------
+
+/// A round in memory may end inside the call that begins it.
+void schedule_impl::turn() {
+  if (getf(is_shutting_down_flag) || std::exchange(is_turning_, true))
+    return;
+  while (!is_busy_ && begin_round()) {
+  }
+  is_turning_ = false;
+  report();
+  sleep();
+}
+
+/// @returns false if there is nothing to do
+bool schedule_impl::begin_round() {
+  auto may_work = clock_ms(this) >= resume_ms_;
+  auto releases = is_synced_ && may_work && is_due();
+  if (queue_.empty() && !entered_ && !releases && (is_synced_ || !may_work))
+    return false;
+  is_busy_ = true;
+  if (!is_synced_)
+    sync();
+  else if (entered_)
+    remove_entered();
+  else if (has_released_ = releases && (queue_.empty() || !has_released_);
+           has_released_)
+    release();
+  else
+    serve();
+  return true;
+}
+
+void schedule_impl::end_round() {
+  is_busy_ = false;
+  turn();
+}
+
+void schedule_impl::sync() {
+  store_->sync([this](const result<channel_place>& x) {
+    if (!x) {
+      queue_bytes_ = 0;
+      for (auto& y : std::exchange(queue_, {}))
+        y.promise.deliver(to_caf(x.error()));
+      entered_.reset();
+      return hold_back(x.error());
+    }
+    if (std::exchange(term_, x->term) != x->term) {
+      // Another node may have removed them, or added others.
+      cursor_.reset();
+      entered_.reset();
+    }
+    totals_ = x->scheduled;
+    cursor_.on_totals(totals_);
+    is_synced_ = true;
+    end_round();
+  });
+}
+
+void schedule_impl::read(schedule_query what,
+                         std::function<void(schedule_page)> then) {
+  if (totals_.count == 0)
+    return then({});
+  what.total = totals_.count;
+  store_->read(std::move(what),
+               [this, then = std::move(then)](result<schedule_page> x) {
+                 x ? then(std::move(*x)) : fail_round(x.error());
+               });
+}
+
+void schedule_impl::change(storage::command x,
+                           std::function<void(raft_index)> then) {
+  is_synced_ = false;
+  store_->change(std::move(x),
+                 [this, then = std::move(then)](const result<raft_index>& at) {
+                   if (at)
+                     return then(*at);
+                   cursor_.reset();
+                   fail_round(at.error());
+                 });
+}
+
+void schedule_impl::confirm_and_answer() {
+  store_->confirm([this](const result<raft_index>& x) {
+    is_synced_ = x.has_value();
+    x ? answer_round() : fail_round(x.error());
+  });
+}
+
+void schedule_impl::answer_round() {
+  // The CHANNEL stops checking when it hears that nothing is left.
+  auto is_publish = [](const queued& x) {
+    return x.job.request.verb == schedule_verb::publish;
+  };
+  auto will_have = jobs_.front().request.verb == schedule_verb::check
+                   && std::ranges::any_of(queue_, is_publish);
+  for (size_t i = 0; i < jobs_.size(); ++i) {
+    jobs_[i].answer.total = totals_.count + (will_have ? 1 : 0);
+    promises_[i].deliver(std::move(jobs_[i].answer));
+  }
+  jobs_.clear();
+  promises_.clear();
+  end_round();
+}
+
+void schedule_impl::fail_round(const failure& why) {
+  if (jobs_.empty())
+    return hold_back(why);
+  refuse_round(why);
+  end_round();
+}
+
+void schedule_impl::refuse_round(failure why) {
+  if (is_repeatable_ && (why == ec::timeout || why == ec::shutting_down))
+    why = {ec::not_leader, "the channel is moving to another node"};
+  for (auto& x : std::exchange(promises_, {}))
+    x.deliver(to_caf(why));
+  jobs_.clear();
+}
+
+// -- requests -----------------------------------------------------------------
+
+/// Takes the oldest request, and those with the same verb that fit.
+void schedule_impl::serve() {
+  using enum schedule_verb;
+  auto verb = queue_.front().job.request.verb;
+  auto has_events = verb == publish || verb == check;
+  auto jobs_max = has_events ? SIZE_MAX : verb == list ? 1 : round_cancels_max;
+  schedule_query what{has_events ? schedule_query::kind::by_hash
+                                 : schedule_query::kind::by_id};
+  size_t bytes = 0;
+  std::erase_if(queue_, [&](queued& x) {
+    auto& [events, request, hashes, answer] = x.job;
+    if (request.verb != verb || jobs_.size() >= jobs_max
+        || bytes >= limits::entry_bytes_max)
+      return false;
+    queue_bytes_ -= events.records().size();
+    if (verb == publish && answer_at_once(x))
+      return true;
+    bytes += events.records().size();
+    for (size_t i = 0; i < events.size(); ++i)
+      hashes.push_back(hash_of(events[i]));
+    if (!has_events)
+      hashes = {hash_of(request.source, request.id)};
+    what.hashes.insert(what.hashes.end(), hashes.begin(), hashes.end());
+    jobs_.push_back(std::move(x.job));
+    promises_.push_back(std::move(x.promise));
+    return true;
+  });
+  if (jobs_.empty())
+    return end_round();
+  if (verb == list)
+    return this->list();
+  read(std::move(what), [this, verb](schedule_page found) {
+    if (verb == publish)
+      this->publish(found);
+    else if (verb != check)
+      this->cancel(std::move(found));
+    else if (mark_waiting(jobs_, found))
+      confirm_and_answer();
+    else
+      answer_round();
+  });
+}
+
+/// Gives a publish its time. One for now needs to wait only behind events that
+/// are due, because it may have the same time as those.
+bool schedule_impl::answer_at_once(queued& x) {
+  auto now_ms = wiring_.wall_ms();
+  auto due_ms = due_time(x.job.request.when, now_ms);
+  if (!due_ms) {
+    x.promise.deliver(to_caf(due_ms.error()));
+    return true;
+  }
+  x.job.answer.due_ms = *due_ms;
+  auto is_due = [now_ms](const auto& y) { return y.answer.due_ms <= now_ms; };
+  if (!is_due(x.job) || cursor_.next().due_ms <= now_ms
+      || std::ranges::any_of(jobs_, is_due))
+    return false;
+  x.promise.deliver(x.job.answer);
+  return true;
+}
+
+void schedule_impl::publish(const schedule_page& waiting) {
+  auto go_on = [this, waiting](const result<std::vector<append_result>>& x) {
+    if (!x)
+      return fail_round(x.error());
+    add(sort_out(jobs_, waiting, *x, wiring_.wall_ms()));
+  };
+  // The windows of an engine's partitions see the events when they enter.
+  if (has_engine_)
+    return go_on(std::vector<append_result>{});
+  ask_for<std::vector<append_result>>(*this, go_on, wiring_.log, atom::dedup_v,
+                                      batch_of(jobs_));
+}
+
+void schedule_impl::add(std::vector<scheduled_event> events) {
+  if (events.empty())
+    return confirm_and_answer();
+  uint64_t bytes = 0;
+  auto first_ms = INT64_MAX;
+  for (const auto& x : events) {
+    bytes += scheduled_bytes(x.record.size());
+    first_ms = std::min(first_ms, x.key.due_ms);
+  }
+  if (auto ok = store_->admit(bytes); !ok) {
+    is_synced_ = false; // Other channels may make room.
+    return fail_round(ok.error());
+  }
+  change(storage::schedule_events{id_, totals_.version, std::move(events)},
+         [this, first_ms](raft_index at) {
+           cursor_.on_added({first_ms, at.value, 0});
+           answer_round();
+         });
+}
+
+/// Also serves finds, which remove nothing.
+void schedule_impl::cancel(schedule_page found) {
+  removal made{id_, totals_.version, cursor_.first(), {}};
+  auto now_ms = wiring_.wall_ms();
+  // This node, or an earlier leader, may have sent what is due.
+  auto sent_ms = has_engine_ ? std::max(tried_ms_, now_ms) : -1;
+  for (auto& job : jobs_) {
+    job.answer.due_ms = now_ms;
+    auto x = take_found(job, found);
+    if (!x || job.request.verb != schedule_verb::cancel)
+      continue;
+    job.answer.is_too_late
+      = x->key.due_ms <= sent_ms && !cursor_.has_skipped(x->key);
+    if (!job.answer.is_too_late)
+      made.events.push_back(removal_item(*x));
+  }
+  if (made.events.empty())
+    return confirm_and_answer();
+  for (const auto& x : made.events)
+    cursor_.on_cancelled(x.key);
+  change(std::move(made), [this](raft_index) { answer_round(); });
+}
+
+void schedule_impl::list() {
+  const auto& request = jobs_.front().request;
+  schedule_query what;
+  what.from = std::max(request.from, cursor_.first());
+  what.events_max = std::clamp<uint64_t>(request.limit, 1, round_listed_max);
+  what.bytes_max = limits::entry_bytes_max;
+  read(std::move(what), [this](const schedule_page& page) {
+    auto& answer = jobs_.front().answer;
+    for (const auto& x : page.events)
+      answer.events.push_back(listed(x));
+    answer.next = page.next.value_or(due_key{});
+    confirm_and_answer();
+  });
+}
+
+schedule_actor spawn_schedule(caf::actor_system& system,
+                              schedule_wiring wiring) {
+  return caf::actor_cast<schedule_actor>(
+    system.spawn<schedule_impl>(std::move(wiring)));
+}
+
+// -- events that are due ------------------------------------------------------
+
+bool schedule_impl::is_due() {
+  if (totals_.count == 0 || is_at_engine_)
+    return false;
+  if (cursor_.has_skipped() && clock_ms(this) >= rewind_ms_)
+    cursor_.rewind();
+  return cursor_.read_ms() <= wiring_.wall_ms();
+}
+
+void schedule_impl::release() {
+  schedule_query what;
+  what.from = cursor_.next();
+  what.until_ms = wiring_.wall_ms();
+  what.events_max = lone_events_ > 0 ? 1 : release_events_max;
+  what.bytes_max = limits::entry_bytes_max;
+  if (!cursor_.has_skipped())
+    rewind_ms_ = clock_ms(this) + skipped_retry_ms;
+  read(std::move(what), [this](const schedule_page& page) {
+    if (page.events.empty() && !page.next && !cursor_.has_skipped())
+      skip_problem_ = "their rows are missing on this node";
+    cursor_.on_read(page);
+    has_looked_ = true;
+    if (page.events.empty()) {
+      problem_.clear();
+      lone_events_ = 0;
+      return end_round();
+    }
+    auto events = batch_of(page.events);
+    if (!events)
+      hold_back(events.error());
+    else if (has_engine_)
+      append_to_engine(page, *events);
+    else
+      append_to_log(page, std::move(*events));
+  });
+}
+
+schedule_impl::removal schedule_impl::removal_of(const schedule_page& page) {
+  removal made{id_, {}, {}, {}};
+  std::ranges::transform(page.events, std::back_inserter(made.events),
+                         removal_item);
+  return made;
+}
+
+/// One entry appends the events and removes their rows. But the CHANNEL makes
+/// none if it is in memory, or if all are duplicates.
+void schedule_impl::append_to_log(const schedule_page& page,
+                                  event_batch events) {
+  auto gone = removal_of(page);
+  gone.version = totals_.version;
+  gone.floor = page.next.value_or(page.events.back().key.after());
+  shared_bytes command{
+    std::make_shared<const std::string>(storage::encode(gone))};
+  is_synced_ = false;
+  auto go_on = [this, gone = std::move(gone)](const result<append_result>& x) {
+    if (!x) {
+      cursor_.reset();
+      return hold_back(x.error());
+    }
+    problem_.clear();
+    if (x->stored == 0 || wiring_.info.in_memory)
+      entered_ = gone;
+    end_round();
+  };
+  ask_for<append_result>(*this, std::move(go_on), wiring_.log,
+                         atom::append_due_v, std::move(events),
+                         std::move(command));
+}
+
+/// An engine may take long to answer, so the round does not wait for it.
+void schedule_impl::append_to_engine(const schedule_page& page,
+                                     const event_batch& events) {
+  auto hear = [this, sent = removal_of(page), first = listed(page.events[0]),
+               term = term_](const result<append_result>& done) {
+    is_at_engine_ = false;
+    if (term == term_)
+      hear_engine(sent, first, done);
+    turn();
+  };
+  auto send = [this, events, hear](const result<channel_actor>& whole) {
+    if (!whole)
+      return hear(whole.error());
+    ask_for<append_result>(*this, hear, *whole, atom::append_v, events);
+  };
+  tried_ms_ = std::max(tried_ms_, page.events.back().key.due_ms);
+  // A node that has lost the lead may not know of a cancel.
+  store_->confirm([this, send](const result<raft_index>& x) {
+    is_synced_ = is_at_engine_ = x.has_value();
+    if (!x)
+      return hold_back(x.error());
+    ask_for<channel_actor>(*this, send, wiring_.directory, atom::lookup_v,
+                           wiring_.info.namespace_name + '/'
+                             + std::string{whole_name(wiring_.info.name)});
+    end_round();
+  });
+}
+
+void schedule_impl::hear_engine(removal sent, const listed_event& first,
+                                const result<append_result>& done) {
+  if (!done && !is_refusal(done.error().code)) {
+    problem_ = done.error().detail;
+    resume_ms_ = clock_ms(this) + release_retry_ms;
+    return;
+  }
+  problem_.clear();
+  lone_events_ -= std::min<size_t>(lone_events_, 1);
+  if (done) {
+    entered_ = std::move(sent);
+  } else if (sent.events.size() > 1) {
+    lone_events_ = sent.events.size();
+  } else {
+    cursor_.on_refused(first.key);
+    skip_problem_ = "the engine refuses the event with the id " + first.id
+                    + " and the source " + first.source + ": "
+                    + done.error().detail;
+  }
+}
+
+/// If this fails, the events are appended again.
+void schedule_impl::remove_entered() {
+  auto gone = std::exchange(entered_, std::nullopt).value_or(removal{});
+  cursor_.on_entered(gone.events.front().key, gone.events.back().key);
+  gone.version = totals_.version;
+  gone.floor = cursor_.first();
+  change(std::move(gone), [this](raft_index) { end_round(); });
+}
+
+void schedule_impl::hold_back(const failure& why) {
+  problem_ = why.detail;
+  resume_ms_ = clock_ms(this) + release_retry_ms;
+  end_round();
+}
+
+// -- between rounds -----------------------------------------------------------
+
+std::string schedule_impl::why_overdue() const {
+  if (!problem_.empty())
+    return problem_;
+  if (cursor_.has_skipped())
+    return skip_problem_;
+  return is_at_engine_ ? "the engine has not confirmed it yet"
+                       : "it is in line with other events that are due";
+}
+
+void schedule_impl::report() {
+  schedule_report made;
+  if (totals_.count > 0) {
+    if (!has_looked_ && problem_.empty() && cursor_.read_ms() == 0)
+      return;
+    made = {totals_.count, totals_.bytes,
+            std::max(cursor_.first(), totals_.floor).due_ms};
+    if (made.first_ms <= wiring_.wall_ms() - overdue_ms)
+      made.problem = why_overdue();
+  }
+  if (made == reported_ || !wiring_.supervisor)
+    return;
+  auto now_ms = clock_ms(this);
+  if (now_ms < report_ms_) {
+    if (wakes_.insert(report_ms_).second)
+      delayed_send(this, std::chrono::milliseconds{report_ms_ - now_ms},
+                   atom::tick_v);
+    return;
+  }
+  report_ms_ = now_ms + schedule_report_ms;
+  send(wiring_.supervisor, atom::report_v, wiring_.info.id, made);
+  reported_ = std::move(made);
+}
+
+void schedule_impl::sleep() {
+  if (is_synced_ && totals_.count == 0)
+    return;
+  auto now_ms = clock_ms(this);
+  // While it waits for an answer, it wakes only to report.
+  auto wait_ms = is_busy_ || is_at_engine_ ? schedule_sleep_ms_max
+                 : now_ms < resume_ms_     ? resume_ms_ - now_ms
+                                       : cursor_.read_ms() - wiring_.wall_ms();
+  wait_ms = std::clamp<int64_t>(wait_ms, 1, schedule_sleep_ms_max);
+  if (!wakes_.empty() && *wakes_.begin() <= now_ms + wait_ms)
+    return;
+  wakes_.insert(now_ms + wait_ms);
+  delayed_send(this, std::chrono::milliseconds{wait_ms}, atom::tick_v);
+}
+
+} // namespace eventd::actors
