@@ -146,19 +146,19 @@ private:
       problems_.set(log.file.name, piece.problem);
     // The name may belong to another file by now. The next listing shows that.
     if (!piece.problem.empty() || piece.inode != log.file.inode)
-      return leave(now_ms + problems_.retry_ms());
+      return leave_file(now_ms + problems_.retry_ms());
     if (file_version now{piece.size, piece.changed_ms}; now != log.version) {
       log.version = now;
       log.grown_ms = now_ms;
       if (!trials_.empty() && trials_.back().needs_quiet)
-        return leave(0);
+        return leave_file(0);
     }
     if (!trials_.empty())
       return trials_.back().is_head_compared ? compare(std::move(piece))
                                              : compare_head(piece, now_ms);
     if (!fits(log.at, piece)) {
       logs_.start_over(log, now_ms);
-      return leave(0);
+      return leave_file(0);
     }
     if (log.at.offset == 0 && (!log.is_wanted || is_compressed(piece.bytes)))
       return skip();
@@ -166,7 +166,7 @@ private:
   }
 
   /// Ends the work on this file for now.
-  void leave(int64_t retry_ms) {
+  void leave_file(int64_t retry_ms) {
     log_->retry_ms = retry_ms;
     log_ = nullptr;
     trials_.clear();
@@ -178,7 +178,7 @@ private:
       skipped_.set(log_->file.name, "it is compressed, and is not read");
     log_->looked = log_->version;
     log_->is_done = true;
-    leave(0);
+    leave_file(0);
   }
 
   /// Begins the next trial. Unless the file waits, `log_` is read again.
@@ -189,7 +189,7 @@ private:
       trials_.pop_back();
     } else if (trial.is_early) {
       auto* original = trial.original;
-      leave(now_ms + copy_retry_ms);
+      leave_file(now_ms + copy_retry_ms);
       // If the original was emptied, its copy need not wait, and stays in
       // order.
       if (original->looked != original->version && now_ms >= original->retry_ms)
@@ -363,7 +363,7 @@ private:
                                   ? "its last line is not complete yet"
                                   : "");
     note_position();
-    leave(0);
+    leave_file(0);
   }
 
   std::shared_ptr<const file_spec> spec_;
