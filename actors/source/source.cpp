@@ -140,15 +140,19 @@ void source_state::stop() {
   // A source that stops does not retry what has failed.
   if (!is_busy_ || send_due_ms_ || (keep_due_ms_ && when_kept_))
     return finish();
-  // A change of leader may not wait for a slow sink, so store the progress now.
-  if (is_delivering_ && payloads_.front().lane
-      && outbox_->window().in_flight() > 0) {
-    position_.remember(payloads_.front().done);
-    if (const auto& lane = payloads_.front().settler)
-      remember_unconfirmed(*lane, true);
-    keep_then([] {});
-  }
   pump();
+}
+
+/// Stores which events of the batch have arrived. A source that stops does so
+/// after each answer, because a change of leader may not wait for the last.
+void source_state::keep_progress() {
+  position_.remember(payloads_.front().done);
+  if (const auto& lane = payloads_.front().settler)
+    remember_unconfirmed(*lane, true);
+  if (when_kept_)
+    keep_soon();
+  else
+    keep_then([] {});
 }
 
 /// Waits for the open attempts, stores the position, and quits.
@@ -705,7 +709,7 @@ void source_state::keep_position() {
                     + " MiB");
   cursor_commit row{write.is_whole ? order_.uid : changes_row(order_.uid),
                     storage::no_channel, std::move(write.text),
-                    static_cast<bool>(when_kept_)};
+                    when_kept_ || stop_due_ms_};
   // An answer of `unit_t` is an empty message, which a typed request's
   // continuation refuses in CAF 0.17; the untyped one takes it.
   self_
@@ -739,8 +743,11 @@ void source_state::kept() {
 void source_state::not_kept(const std::string& why) {
   keeping_ = false;
   ++keep_failures_;
-  if (stop_due_ms_)
-    return quit();
+  if (stop_due_ms_) {
+    // The next tick ends the source. The caller may still need its payload.
+    stop_due_ms_ = now();
+    return wake_at(now());
+  }
   keep_problem_ = "the position cannot be stored: " + why;
   note_failure(keep_problem_);
   keep_due_ms_ = now() + keep_pause_ms;
@@ -1098,6 +1105,8 @@ void source_state::pump() {
   } else if (stop_due_ms_) {
     if (outbox_->window().in_flight() == 0)
       finish();
+    else if (payloads_.front().lane)
+      keep_progress();
   } else if (outbox_->is_stuck(now()) && may_set_aside()) {
     set_aside();
   } else if (now() < outbox_->grace_end_ms()) {
@@ -1119,6 +1128,7 @@ delivery_request source_state::request_for(const delivery_step& step) const {
   } else {
     request.target = order_.sink_uri;
     request.ca = order_.ca;
+    request.flow.is_alone = outbox_->window().at(step).is_suspect;
     // The source ignores the body of the answer.
     request.leg = delivery_leg::reply;
     for (const auto& header : request.event[0].headers())
@@ -1149,8 +1159,10 @@ void source_state::attempt(const delivery_step& step) {
       if (own.expired())
         return;
       auto why = from_caf(error);
-      outbox_->on_obstacle(step, why, now());
-      note_failed_attempt(step, why.detail);
+      if (auto failed = outbox_->on_obstacle(step, why, now()))
+        on_outcome(step, *failed);
+      else
+        note_failed_attempt(step, why.detail);
       pump();
     });
 }
@@ -1212,7 +1224,7 @@ void source_state::end_event(const outgoing_event& event, bool has_arrived) {
 }
 
 result<void> source_state::may_set_aside() const {
-  if (!outbox_->has_room())
+  if (!outbox_->has_room(position_.remembered(), now()))
     return failure{ec::overloaded, "too many events wait for another attempt"};
   // An older node that took the source over would lose the events.
   return wiring_.members.all_speak(aside_protocol, "how to set events aside");

@@ -226,6 +226,7 @@ private:
   bool sink_has_failed() const;
 
   // -- the rest
+  void keep_progress();
   void finish();
   void end_now();
   bool has_unkept_position() const;

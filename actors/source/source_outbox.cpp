@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/group_target.hpp"
 #include "actors/source/source_position.hpp"
 #include "actors/subscription/schedules.hpp"
@@ -19,6 +20,10 @@ namespace {
 
 /// How much of an event's id the status shows.
 constexpr size_t shown_id_bytes_max = 200;
+
+/// The grace of a batch while the position remembers many events. It must end,
+/// because the source forgets them only when it reads them again.
+constexpr int64_t long_grace_ms = 30'000;
 
 size_t bytes_aside(const outgoing_event& event) {
   auto is_aside = event.held_by == outgoing_event::holder::position
@@ -144,6 +149,10 @@ delivery_step source_outbox::next(int64_t now_ms) {
 source_outbox::attempt_result
 source_outbox::on_outcome(const delivery_step& step,
                           const delivery_outcome& outcome, int64_t now_ms) {
+  if (outcome.hints.is_unconfirmed && window_.spare(step, now_ms))
+    return {};
+  if (outcome.hints.is_broken)
+    window_.suspect(step, false);
   if (window_.is_failure(step.leg, outcome)) {
     ++failures_in_row_;
     last_status_ = outcome.status;
@@ -170,8 +179,15 @@ source_outbox::on_outcome(const delivery_step& step,
   return {fate, remove(step.offset)};
 }
 
-void source_outbox::on_obstacle(const delivery_step& step, const failure& why,
-                                int64_t now_ms) {
+std::optional<delivery_outcome>
+source_outbox::on_obstacle(const delivery_step& step, const failure& why,
+                           int64_t now_ms) {
+  if (is_loss_of_member(why) && window_.suspect(step)) {
+    delivery_outcome none;
+    none.error = why.detail;
+    none.hints.is_of_one_member = true;
+    return none;
+  }
   const auto& uri = step.leg == delivery_leg::dead_letter
                       ? spec_.dead_letter_uri
                       : spec_.subscriber_uri;
@@ -180,7 +196,11 @@ void source_outbox::on_obstacle(const delivery_step& step, const failure& why,
   if (!is_to_group && why != ec::no_responders)
     count_sink_failure(now_ms);
   watch_.on_obstacle(step.leg, why, is_to_group, now_ms);
-  window_.hold(step, now_ms + put_back_ms);
+  if (is_to_group)
+    window_.hold(step, now_ms + put_back_ms);
+  else
+    window_.put_back(step, now_ms + put_back_ms);
+  return {};
 }
 
 void source_outbox::count_sink_failure(int64_t now_ms) {
@@ -210,11 +230,13 @@ bool source_outbox::is_stuck(int64_t now_ms) const {
   });
 }
 
-bool source_outbox::has_room() const {
-  auto most = is_sent_again(events_.at(*batch_.begin()).event)
-                ? limits::unstored_aside_events_max
-                : limits::waiting_events_max;
-  return events_.size() <= most && aside_bytes_ < limits::aside_bytes_max;
+bool source_outbox::has_room(size_t remembered, int64_t now_ms) const {
+  if (aside_bytes_ >= limits::aside_bytes_max)
+    return false;
+  if (!is_sent_again(events_.at(*batch_.begin()).event))
+    return events_.size() <= limits::waiting_events_max;
+  auto counted = now_ms < grace_end_ms_ + long_grace_ms ? remembered : 0;
+  return events_.size() + counted <= limits::unstored_aside_events_max;
 }
 
 std::vector<uint64_t> source_outbox::set_aside(source_marks& marks,

@@ -82,9 +82,10 @@ public:
   };
   attempt_result on_outcome(const delivery_step& step,
                             const delivery_outcome& outcome, int64_t now_ms);
-  /// The attempt could not be made, so it does not count.
-  void on_obstacle(const delivery_step& step, const failure& why,
-                   int64_t now_ms);
+  /// The attempt could not be made, so it does not count. But if the event
+  /// keeps killing members of a group, this returns what to pass `on_outcome`.
+  std::optional<delivery_outcome>
+  on_obstacle(const delivery_step& step, const failure& why, int64_t now_ms);
 
   // -- setting events aside
 
@@ -93,7 +94,8 @@ public:
   /// Whether newer events should pass the rest of the batch.
   bool is_stuck(int64_t now_ms) const;
   /// Whether the limits allow `set_aside`. @pre `has_batch()`
-  bool has_room() const;
+  /// @param remembered finished events that their origin will send again
+  bool has_room(size_t remembered, int64_t now_ms) const;
   /// Ends the batch. The attempts of its events go on.
   /// @param marks those of the batch; it adds the events that must be stored
   /// @param step the step of the position that will have these marks

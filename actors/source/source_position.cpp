@@ -156,7 +156,7 @@ void source_position::remember(const std::vector<uint64_t>& events) {
   delivered_.insert(delivered_.end(), events.begin(), events.end());
   if (delivered_.size() > delivered_max)
     delivered_.erase(delivered_.begin(), delivered_.end() - delivered_max);
-  needs_whole_ = needs_whole_ || !events.empty();
+  has_new_hashes_ = has_new_hashes_ || !events.empty();
 }
 
 bool source_position::remembers(uint64_t event) const {
@@ -174,16 +174,18 @@ bool source_position::forget_one(uint64_t event) {
   if (found == delivered_.end())
     return false;
   delivered_.erase(found);
-  needs_whole_ = true;
+  has_new_hashes_ = true;
   return true;
 }
 
 void source_position::forget_all() {
-  needs_whole_ = needs_whole_ || remembers_any();
+  has_new_hashes_ = has_new_hashes_ || remembers_any();
   delivered_.clear();
 }
 
 source_position::write source_position::next_write(bool allows_changes) {
+  if (std::exchange(has_new_hashes_, false))
+    needs_whole_ = true;
   if (allows_changes && !needs_whole_ && is_large()
       && changes_bytes_ < whole_bytes_)
     return {false, step_, changes({}, step_, 0)};

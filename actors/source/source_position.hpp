@@ -78,6 +78,7 @@ public:
   void remember(const std::vector<uint64_t>& events);
   bool remembers(uint64_t event) const;
   bool remembers_any() const { return !delivered_.empty(); }
+  size_t remembered() const { return delivered_.size(); }
   void forget(const std::vector<uint64_t>& events);
   /// Forgets one event with this hash. Returns whether there was one.
   bool forget_one(uint64_t event);
@@ -95,7 +96,7 @@ public:
   void stored(uint64_t step);
   bool is_large() const { return whole_bytes_ > small_bytes_max; }
   /// Whether something has changed that only the whole form can hold.
-  bool needs_whole() const { return needs_whole_; }
+  bool needs_whole() const { return needs_whole_ || has_new_hashes_; }
 
 private:
   source_marks& marks_with(std::string_view name);
@@ -115,6 +116,7 @@ private:
   uint64_t last_batch_ = 0;
 
   bool needs_whole_ = false;
+  bool has_new_hashes_ = false; ///< Since the last write began.
   uint64_t whole_step_ = 0; ///< The step of the last durable whole position.
   size_t whole_bytes_ = 0;
   size_t changes_bytes_ = 0; ///< The size of all changes written since then.

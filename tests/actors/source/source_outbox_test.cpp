@@ -29,6 +29,23 @@ void answer_all(source_outbox& outbox, int32_t status, int64_t now_ms) {
     outbox.on_outcome(step, outcome, now_ms);
 }
 
+struct leaving_lane : counter {
+  leaving_lane() : counter(1, 0, "") {}
+  bool can_leave() const override { return true; }
+};
+
+/// Emits the events "1" and "2" as one batch.
+struct pair_lane : leaving_lane {
+  source_step next(int64_t) override {
+    if (std::exchange(has_emitted, true))
+      return sleep_until{INT64_MAX};
+    return emit_events{{{"1", "/test", "test"}, {"2", "/test", "test"}},
+                       {{"n", std::string(mark_bytes, 'x')}}};
+  }
+  size_t mark_bytes = 1;
+  bool has_emitted = false;
+};
+
 /// A source whose URL fails on the event "2".
 class bad_event_fixture : public source_fixture {
 public:
@@ -80,7 +97,7 @@ TEST_CASE("an outbox sets only so many events and bytes aside",
   source_outbox outbox{"http://sink/", "", {}};
   auto event = outgoing("a", is_large ? 1 << 20 : 0);
   source_marks marks;
-  for (outbox.add(event, 0); outbox.has_room(); outbox.add(event, 0))
+  for (outbox.add(event, 0); outbox.has_room(0, 0); outbox.add(event, 0))
     outbox.set_aside(marks, marks.size());
   CHECK(stored_events(marks).size() == (is_large ? 8 : 10'000));
 }
@@ -209,6 +226,63 @@ TEST_CASE_METHOD(source_fixture, "a source shows what waits for a full channel",
   CHECK(std::string{string_at(world->report.figures, "oldestWaiting.reason")}
         == "Unavailable");
   end(source);
+}
+
+TEST_CASE("remembered messages take the room of failed ones, but not forever",
+          "[source][outbox]") {
+  source_outbox outbox{"http://sink/", "", {}};
+  auto event = outgoing("a");
+  event.settler = std::make_shared<leaving_lane>();
+  outbox.add(event, 0);
+  CHECK(outbox.has_room(999, 5'000));
+  CHECK_FALSE(outbox.has_room(1'000, 5'000));
+  CHECK(outbox.has_room(1'000, 60'000));
+}
+
+TEST_CASE("an event of a source fails when it has killed three members",
+          "[source][outbox]") {
+  source_outbox outbox{"http://sink/", "", {}};
+  outbox.add(outgoing("a"), 0);
+  const failure lost{ec::no_responders, "gone", because{"member"}};
+  for (int64_t now : {0, 1'000, 2'000})
+    CHECK(outbox.on_obstacle(outbox.next(now), lost, now).has_value()
+          == (now == 2'000));
+}
+
+TEST_CASE("a hash that comes during a write needs another",
+          "[source][outbox]") {
+  source_position position;
+  auto write = position.next_write(true);
+  position.remember({1});
+  position.stored(write.step);
+  CHECK(position.needs_whole());
+  position.stored(position.next_write(true).step);
+  CHECK_FALSE(position.needs_whole());
+}
+
+TEST_CASE_METHOD(
+  bad_event_fixture,
+  "a source that stops stores each answer, and ends even if it cannot",
+  "[source][outbox]") {
+  world->status_of = [](std::string_view) { return 0; };
+  auto plan = std::make_shared<source_plan>();
+  plan->begin = [](const source_marks&, int64_t) {
+    auto lane = std::make_unique<pair_lane>();
+    lane->mark_bytes = limits::position_bytes_max;
+    return one_lane(std::move(lane));
+  };
+  auto source = start(plan);
+  caf::anon_send(source, atom::stop_v);
+  run();
+  delivery_outcome accepted;
+  accepted.status = 202;
+  world->hanging.at(0).deliver(accepted);
+  run();
+  CHECK(source_position{world->cursors[order.uid]}.remembered() == 1);
+  world->hanging.at(1).deliver(accepted);
+  run();
+  advance(10);
+  CHECK(sched.clock().schedule().empty());
 }
 
 } // namespace eventd::tests::source_fakes
