@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/link/older_nodes.hpp"
+#include "actors/link/wire_verbs.hpp"
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/named_fields.hpp"
 #include "actors/protocol/node_interfaces.hpp"
@@ -281,35 +282,6 @@ text_codec codec_of(call_name call, call_part part) {
   return part == call_part::request ? form->request : form->answer;
 }
 
-// -- verbs that have another name between nodes -------------------------------
-
-struct wire_verb {
-  call_target target;
-  caf::atom_value own;
-  caf::atom_value sent; ///< As released nodes know it.
-};
-
-constexpr auto wire_verbs = std::to_array<wire_verb>({
-  {call_target::channel, atom::claim::value, caf::atom("open")},
-  {call_target::channel, atom::produce::value, caf::atom("write")},
-  {call_target::reader, atom::fetch_row::value, caf::atom("mend")},
-  {call_target::subscription, atom::inquire::value, caf::atom("find")},
-  {call_target::workload, atom::proxy::value, caf::atom("hook")},
-});
-
-/// Finds a verb by either of its names.
-const wire_verb* wire_verb_of(call_name call) {
-  const auto* found = std::ranges::find_if(wire_verbs, [call](const auto& x) {
-    return x.target == call.target
-           && (x.own == call.verb || x.sent == call.verb);
-  });
-  return found == wire_verbs.end() ? nullptr : found;
-}
-
-void replace_verb(caf::message& x, caf::atom_value verb) {
-  x.get_mutable_as<caf::atom_value>(0) = verb;
-}
-
 // -- payloads that have a tail ------------------------------------------------
 
 /// Calls `f` with the payload if it is a `T`, or with each `T` in its list.
@@ -367,7 +339,7 @@ std::string to_wire(call_name call, call_part part, caf::message& x,
     x = call.verb == atom::sources::value ? caf::make_message(call.verb, false)
                                           : caf::make_message(call.verb);
   if (const auto* verb = wire_verb_of(call); verb && part == call_part::request)
-    replace_verb(x, verb->sent);
+    x.get_mutable_as<caf::atom_value>(0) = verb->sent;
   std::string tail;
   each_with_tail(x, [&](auto& payload) {
     if (version >= tails_protocol)
@@ -383,7 +355,7 @@ std::string to_wire(call_name call, call_part part, caf::message& x,
 result<void> from_wire(call_name call, call_part part, caf::message& x,
                        std::string_view tail) {
   if (const auto* verb = wire_verb_of(call); verb && part == call_part::request)
-    replace_verb(x, verb->own);
+    x.get_mutable_as<caf::atom_value>(0) = verb->own;
   if (auto codec = codec_of(call, part); codec.read != nullptr)
     if (auto done = codec.read(x); !done)
       return done;
