@@ -1,6 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
@@ -9,12 +10,14 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "storage/codec/crc32c.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/row_kinds.hpp"
 #include "storage/state/copy.hpp"
 #include "storage/state/shard_state.hpp"
 
@@ -38,7 +41,9 @@ std::string with_crc(std::string bytes) {
 /// Rows with right keys and checksums, which chance hardly finds: the input is
 /// taken as [kind][bytes of the key's rest][rest][bytes of the row][row]…
 std::string well_formed(std::string_view input) {
-  constexpr std::string_view kinds = "aknRu"; // `state_row` of a state.
+  std::vector<row_kind> kinds;
+  std::ranges::copy_if(row_kinds, std::back_inserter(kinds),
+                       &row_kind::is_in_snapshot);
   std::string out;
   auto take = [&input](size_t n) {
     auto part = input.substr(0, n);
@@ -50,15 +55,13 @@ std::string well_formed(std::string_view input) {
   while (input.size() >= 3) {
     auto kind = kinds[static_cast<unsigned char>(take(1)[0]) % kinds.size()];
     std::string rest{take_short()};
-    if (kind == 'a' || kind == 'k')
-      rest.clear();
-    else if (kind == 'n')
-      rest.resize(4);
+    if (kind.rest_bytes != any_name)
+      rest.resize(kind.rest_bytes);
     else if (rest.empty())
       rest = "x";
-    put_string(out, state_key(static_cast<state_row>(kind), shard) + rest);
+    put_string(out, state_key(kind.letter, shard) + rest);
     std::string row{input.empty() ? input : take_short()};
-    if (kind == 'a')
+    if (kind.letter == state_row::applied)
       row.resize(sizeof(uint64_t));
     put_string(out, seal_row(row));
   }
