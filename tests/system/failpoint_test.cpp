@@ -13,6 +13,7 @@
 
 #include "storage/model/limits.hpp"
 #include "tests/fixtures/soak.hpp"
+#include "tests/system/leader_watch.hpp"
 #include "tests/system/trial.hpp"
 
 /// A node dies, or loses its power, at each step of what it writes
@@ -89,6 +90,9 @@ public:
         nodes_.kill(n); // So it forgets the failpoint.
         start_all();
       }
+      // Otherwise the follower may take the lead, and be killed as the leader.
+      if (x.how == way::election)
+        wait_settled(nodes_, nodes_.shard_of(trial_.channel()));
       // Only a leader has what nobody else has.
       n = diverged ? trial_.leader() : trial_.follower();
       lead_to(x.how, n, line);
