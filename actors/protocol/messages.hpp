@@ -171,13 +171,6 @@ struct call_address {
   bool repeatable = false;
 };
 
-/// Asks another node for a piece of a shard's applied state.
-struct state_request {
-  shard_id shard;
-  uint64_t token = 0;  ///< From the previous piece. 0 begins a new copy.
-  uint64_t offset = 0; ///< In bytes.
-};
-
 /// Entries of a shard's log as they are on the disk, and their idx rows. What
 /// is not there any more was given back to the disk.
 struct log_chunk {

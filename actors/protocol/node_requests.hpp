@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/model/units.hpp"
+
 /// Requests about the nodes of a cluster, and about what runs on one. Pure.
 namespace eventd::actors {
 
@@ -35,6 +37,13 @@ struct report_query {
   /// If there are any, only these prefixes are wanted. Nodes before protocol
   /// version 5 ignore them.
   std::vector<std::string> chosen = {};
+};
+
+/// Asks another node for a piece of a shard's applied state.
+struct state_request {
+  shard_id shard;
+  uint64_t token = 0;  ///< From the previous piece. 0 begins a new copy.
+  uint64_t offset = 0; ///< In bytes.
 };
 
 } // namespace eventd::actors
