@@ -274,13 +274,20 @@ TEST_CASE_METHOD(
   auto source = start(plan);
   caf::anon_send(source, atom::stop_v);
   run();
-  delivery_outcome accepted;
-  accepted.status = 202;
-  world->hanging.at(0).deliver(accepted);
-  run();
+  // Only its own actor may deliver a promise, so a request wakes the sink.
+  auto accept = [this](size_t i) {
+    world->status_of = [this, i](std::string_view) {
+      delivery_outcome accepted;
+      accepted.status = 202;
+      world->hanging.at(i).deliver(accepted);
+      return 202;
+    };
+    caf::anon_send(wiring.router.http, atom::deliver_v, world->sent.at(i));
+    run();
+  };
+  accept(0);
   CHECK(source_position{world->cursors[order.uid]}.remembered() == 1);
-  world->hanging.at(1).deliver(accepted);
-  run();
+  accept(1);
   advance(10);
   CHECK(sched.clock().schedule().empty());
 }
