@@ -1181,7 +1181,11 @@ void source_state::on_outcome(const delivery_step& step,
     ++refused_;
     ++refusals_;
     sink_problem_ = "the sink refused an event: " + outcome.error;
-    note_failure(sink_problem_);
+    auto id = readable(
+      std::string{event.record[0].id().substr(0, shown_mark_bytes_max)});
+    auto sentence = sink_problem_ + " (id '" + id + "')";
+    log_rarely(sentence);
+    note_failure(std::move(sentence));
     // A webhook must not hear that it is stored.
     if (is_delivering_ && payloads_.front().is_too_large)
       payloads_.front().answer = {outcome.status, sink_problem_, {}};

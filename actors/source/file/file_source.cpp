@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/object/duration.hpp"
 #include "actors/source/file/arrival_lane.hpp"
@@ -59,6 +60,9 @@ constexpr auto columns = std::to_array<column>({
   age_column,
   ready_column,
   reason_column,
+  delivery_column,
+  pending_column,
+  oldest_column,
 });
 constexpr auto categories = std::to_array<std::string_view>({"all", "sources"});
 
