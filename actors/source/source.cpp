@@ -21,6 +21,7 @@
 #include "actors/source/event_text.hpp"
 #include "actors/source/source_outbox.hpp"
 #include "actors/subscription/retry_policy.hpp"
+#include "actors/text/utf8.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/backoff.hpp"
 #include "storage/model/calendar.hpp"

@@ -55,7 +55,10 @@ public:
     if (logs_.needs_listing())
       return list(true, now_ms);
     auto* due = logs_.next(now_ms);
-    if (logs_.changed_marks() > (due ? marks_with_events_max : 0))
+    // A new log is stored before its lines are sent. Otherwise a restart would
+    // not find it again, if it is rotated while the sink is down.
+    auto can_wait = due && (due->at.offset > 0 || !due->is_wanted);
+    if (logs_.changed_marks() > (can_wait ? marks_with_events_max : 0))
       return emit_events{{}, logs_.take_marks()};
     if (!due || now_ms - listed_ms_ >= busy_listing_ms)
       return list(due != nullptr, now_ms);

@@ -236,7 +236,7 @@ TEST_CASE_METHOD(node_fixture, "an empty append stores nothing",
   CHECK(status(orders).end == log_offset{1});
 }
 
-// -- death and restart (R-48) -------------------------------------------------
+// -- death and restart --------------------------------------------------------
 
 TEST_CASE_METHOD(node_fixture,
                  "a channel that dies is started again and loses nothing that "

@@ -3,7 +3,7 @@
 
 // An event that a URL does not take stops no other event of its source, and is not lost.
 
-import { appendFileSync, rmSync } from 'node:fs';
+import { appendFileSync, renameSync, rmSync } from 'node:fs';
 import test from 'node:test';
 
 import { settled, startCluster } from '../support/cluster.mjs';
@@ -158,3 +158,20 @@ for (const [name, { kind, skip, start, open }] of Object.entries(origins)) {
     has(sink.taken.filter((x) => x.includes('bad')).length, 1);
   }, { skip });
 }
+
+test('a log that is rotated before its first line has arrived is found again', (t) => inFolder(t, async (directory) => {
+  const at = new Scene(t, await launch(t, ['--file-dir', directory]));
+  const sink = await pickySink(t);
+  appendFileSync(`${directory}/log`, 'old\n');
+  // The sink speaks no TLS, so the source gets no connection.
+  const uri = sink.to.uri.replace('http:', 'https:');
+  await at.create('FileSource', 's', { spec: { directory, pattern: 'log', mode: 'Lines', sink: { uri } } });
+  await until(() => at.get(at.pathOf('FileSource', 's')), { status: { eventd: { pending: 1 } } });
+  at.node.child.kill('SIGKILL');
+  await at.node.ended;
+  renameSync(`${directory}/log`, `${directory}/log.1`);
+  appendFileSync(`${directory}/log`, 'new\n');
+  await at.node.start();
+  await at.patch('FileSource', 's', { spec: { sink: sink.to } });
+  await until(() => [...sink.taken].sort(), ['new', 'old']);
+}));
