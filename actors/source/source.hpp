@@ -266,16 +266,16 @@ private:
   std::list<payload> payloads_;
   /// Null while the source is idle, to save memory.
   std::shared_ptr<source_outbox> outbox_;
-  bool is_delivering_ = false; ///< The first payload is the outbox's batch.
   std::optional<int64_t> backlog_due_ms_; ///< See `check_backlog`.
   /// When the source stops waiting for the repeats that it remembers.
   std::optional<int64_t> forget_due_ms_;
   bool is_busy_ = false;       ///< See `take_turn`.
+  bool is_delivering_ = false; ///< The first payload is the outbox's batch.
+  bool is_finishing_ = false;  ///< `finish` waits for open attempts.
   uint32_t send_failures_ = 0; ///< In a row.
   uint64_t refusals_ = 0;      ///< Events in a row that the sink has refused.
   std::optional<int64_t> send_due_ms_;
   std::optional<int64_t> stop_due_ms_; ///< Set once the source is stopping.
-  bool is_finishing_ = false;          ///< `finish` waits for open attempts.
 
   std::set<int64_t> ticks_; ///< When timers fire.
   uint64_t events_ = 0;
