@@ -12,7 +12,7 @@ namespace eventd::actors {
 
 namespace {
 
-namespace every_field {
+namespace heeded_paths {
 
 constexpr const char* container = R"(, "command": ["a"], "args": ["a"],
   "workingDir": "/a", "imagePullPolicy": "Never", "resizePolicy": [1],
@@ -117,7 +117,7 @@ void add_paths(const schema& x, const std::string& path,
     add_paths(*each.type, *all.insert(path_to(path, each.name)).first, all);
 }
 
-} // namespace every_field
+} // namespace heeded_paths
 
 } // namespace
 
@@ -125,12 +125,12 @@ TEST_CASE("each field of a pod has an effect, a warning or a refusal",
           "[kind][workloads]") {
   std::set<std::string> all;
   std::set<std::string> heeded;
-  every_field::add_paths(pod_shapes::pod, "", all);
-  for (auto [container, pod] : every_field::samples) {
+  heeded_paths::add_paths(pod_shapes::pod, "", all);
+  for (auto [container, pod] : heeded_paths::samples) {
     auto service = tests::knative_service_with(tests::template_with(
       R"("name": "a", "image": "a")" + std::string{container}, pod));
     auto& spec = service["spec"].as_object()["template"].as_object()["spec"];
-    every_field::find_heeded(service, spec, "", all, heeded);
+    heeded_paths::find_heeded(service, spec, "", all, heeded);
   }
   for (const auto& path : all) {
     INFO(path);
