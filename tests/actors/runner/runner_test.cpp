@@ -12,6 +12,7 @@
 
 #include "actors/group/group_kind.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/object/metadata.hpp"
 #include "tests/actors/runner/runner_world.hpp"
 
 namespace eventd::actors {
