@@ -8,7 +8,7 @@ import test from 'node:test';
 
 import { settled, startCluster } from '../support/cluster.mjs';
 import { withEngine } from '../support/engine_scene.mjs';
-import { inFolder, launch, soakOnly } from '../support/fixture.mjs';
+import { alsoInSoak, inFolder, launch, soakOnly } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { Scene, channelRef } from '../support/scene.mjs';
 import { startApi } from '../support/source_tools.mjs';
@@ -73,7 +73,7 @@ const outlasts = (signal) => async (t) => {
   await until(() => sink.taken, ['good', 'bad']);
 };
 
-test('a FileSource with bad lines', { concurrency: 4 }, (suite) => Promise.all([
+test('a FileSource with bad lines', { concurrency: 4, ...alsoInSoak }, (suite) => Promise.all([
   suite.test('passes one in ten', passes(range(3_000).map((n) => `${n % 10 ? 'good' : 'bad'} ${n}`))),
   suite.test('passes a run of several batches', passes([...lines('bad', 2_500), ...lines('good', 20)])),
   suite.test('sends 100 000 after one', soakOnly, passes(['bad', ...lines('good', 100_000)])),
