@@ -20,7 +20,7 @@ namespace {
 constexpr size_t round_cancels_max = 64;
 constexpr uint64_t round_listed_max = 1'000;
 
-/// So many events enter with one append, or `limits::entry_bytes_max`.
+/// The most events in one append. `limits::entry_bytes_max` also limits it.
 constexpr uint64_t release_events_max = 4'096;
 
 /// The wall clock may jump, so it is read this often while an event waits.

@@ -87,7 +87,7 @@ delivery_window::delivery_window(subscription_spec spec, const cursor& from,
 }
 
 void delivery_window::configure(subscription_spec spec, int64_t now_ms) {
-  // Who changes a subscription has a reason to try again now.
+  // A change may have fixed the cause, so try again now.
   rest_until_ms_.fill(0);
   auto reordered = spec.ordering != spec_.ordering;
   auto at_once = urgent_version_;
