@@ -13,11 +13,12 @@ option(EVENTD_WARNINGS_AS_ERRORS "Treat warnings as errors" ON)
 option(EVENTD_UNITY "Compile several sources as one" ON)
 set(EVENTD_SANITIZE "" CACHE STRING "Sanitizers: address,undefined or thread")
 
-# Without this leave, ccache stores nothing that uses a precompiled header.
+# Without the sloppiness, ccache stores nothing that uses a precompiled header.
+# In its depend mode, a miss costs no extra run of the preprocessor.
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER
-    env CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
+    env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 ${CCACHE})
   set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CXX_COMPILER_LAUNCHER})
 endif()
 

@@ -1,17 +1,15 @@
 # Another file of their folder has the same names in its anonymous namespace, so
 # these are always compiled alone.
 set_source_files_properties(
-  runtime/bus/append_joiner_test.cpp
   runtime/http/bad_body_vectors.cpp
   runtime/http/bad_header_vectors.cpp
-  runtime/http/page_guard_test.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 eventd_files(fixture_files fixtures)
 add_library(eventd_fixtures STATIC ${fixture_files})
 target_link_libraries(eventd_fixtures PUBLIC eventd::actors
   eventd::rocksdb)
-set_source_files_properties(fixtures/golden.cpp PROPERTIES COMPILE_DEFINITIONS
+target_compile_definitions(eventd_fixtures PRIVATE
   EVENTD_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/storage/codec/golden")
 eventd_precompiled(plain eventd_fixtures)
 
@@ -51,7 +49,8 @@ eventd_unity(eventd_simulation)
 eventd_test(NAME test_storage QUICK SOAK
   FOLDERS storage
   SOURCES faulty/wal_kinds.cpp faulty/wal_kinds.hpp faulty/wal_kinds_test.cpp
-  LINK eventd_fixtures eventd_simulation eventd::storage eventd::rocksdb)
+  LINK eventd_fixtures eventd_simulation eventd::storage eventd::rocksdb
+  JOIN "storage/(codec|model|state)/" "storage/rocks/|faulty/")
 
 eventd_test(NAME test_simulation QUICK SOAK
   SOURCES
@@ -74,6 +73,7 @@ eventd_test(NAME test_simulation QUICK SOAK
     simulation/workload_source.cpp
     simulation/workload_watch.cpp
   LINK eventd_simulation Boost::json)
+eventd_hot_first(test_simulation actors)
 
 eventd_test(NAME test_scenario QUICK
   FOLDERS scenario
@@ -87,22 +87,22 @@ eventd_test(NAME test_actors QUICK
   JOIN "actors/(channel|cluster|directory|link|protocol)/"
     "actors/(controller|delivery|group|rollout|runner|source)/[^/]*$"
     "actors/(log_writer|mender|reader|reclaimer|replica|later|scrubber|subscription|supervisor)/"
-    "actors/(kind/queues|queue|registry)/")
+    "actors/(engine|queue|source|workload)/" "actors/(kind/messaging|object)/" .)
 
 eventd_test(NAME test_runtime
   FOLDERS runtime
   LINK OpenSSL::SSL eventd::runtime simdjson::simdjson yaml-cpp OpenSSL::Crypto CLI11::CLI11
   JOIN "runtime/(access|cluster|delivery|file|host|net|program)/"
     "runtime/(bus|http|kube|node|rancher|rest|server|websocket)/"
-    "runtime/(amqp|backup)/")
-set_source_files_properties(runtime/text/samples_test.cpp PROPERTIES
-  COMPILE_DEFINITIONS
+    "runtime/config/" .)
+target_compile_definitions(test_runtime PRIVATE
   EVENTD_SAMPLES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/runtime/text/samples")
 
 eventd_test(NAME test_tools
   FOLDERS tools/client tools/eventctl tools/replay tools/bench
   SOURCES tools/fake_server.hpp
-  LINK eventd::eventctl_tool eventd::replay_tool eventd::bench_tool eventd::client yaml-cpp)
+  LINK eventd::eventctl_tool eventd::replay_tool eventd::bench_tool eventd::client yaml-cpp
+  JOIN .)
 
 # What tools/bench/compare measures beside eventd. It stands here because only
 # the tests of the tools may know RocksDB.
@@ -132,6 +132,7 @@ add_executable(eventd_faulty
 )
 target_link_libraries(eventd_faulty PRIVATE eventd_rules eventd_fixtures
   eventd_main eventd::rocksdb)
+eventd_unity(eventd_faulty)
 target_link_options(eventd_faulty PRIVATE
   LINKER:--wrap=_ZN6eventd7storage8database4openERKNS1_7optionsE)
 

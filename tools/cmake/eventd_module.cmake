@@ -1,7 +1,7 @@
 # One folder, one static library, one set of rules for all code.
 # Build type Dev optimises only the way of an event: see eventd_hot.
-set(CMAKE_C_FLAGS_DEV "-O1 -g1" CACHE STRING "" FORCE)
-set(CMAKE_CXX_FLAGS_DEV "-g1" CACHE STRING "" FORCE)
+set(CMAKE_C_FLAGS_DEV "-O1" CACHE STRING "" FORCE)
+set(CMAKE_CXX_FLAGS_DEV "" CACHE STRING "" FORCE)
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1" CACHE STRING "" FORCE)
 set(CMAKE_C_FLAGS_RELEASE "-O2 -g1" CACHE STRING "" FORCE)
 
@@ -13,7 +13,7 @@ target_compile_options(eventd_rules INTERFACE
   # saves 2 to 3 % of the instructions of a POST.
   $<$<CONFIG:Release>:-fno-plt>
   $<$<NOT:$<CONFIG:Release>>:-fno-omit-frame-pointer>
-  -fstack-protector-strong
+  $<$<NOT:$<CONFIG:Dev>>:-fstack-protector-strong>
   $<$<BOOL:${EVENTD_WARNINGS_AS_ERRORS}>:-Werror>
   # GCC 12 warns wrongly of its own std::string and std::variant at -O1 and
   # -O2, and of the operator delete of Asio's coroutine frames.
@@ -33,7 +33,7 @@ target_compile_definitions(eventd_rules INTERFACE
   BOOST_ASIO_DISABLE_AWAITABLE_FRAME_RECYCLING)
 if(EVENTD_SANITIZE)
   target_compile_options(eventd_rules INTERFACE
-    -fsanitize=${EVENTD_SANITIZE} -fno-sanitize-recover=all)
+    -g1 -fsanitize=${EVENTD_SANITIZE} -fno-sanitize-recover=all)
   target_link_options(eventd_rules INTERFACE -fsanitize=${EVENTD_SANITIZE})
 endif()
 
@@ -128,6 +128,9 @@ function(eventd_test)
   add_executable(${T_NAME} ${files} ${T_SOURCES})
   target_link_libraries(${T_NAME} PRIVATE
     eventd_rules ${T_LINK} Catch2::Catch2WithMain)
+  if(NOT EVENTD_SANITIZE)
+    target_link_libraries(${T_NAME} PRIVATE PkgConfig::tcmalloc)
+  endif()
   eventd_precompiled(test ${T_NAME})
   eventd_unity(${T_NAME} JOIN ${T_JOIN})
   add_dependencies(unit_tests ${T_NAME})

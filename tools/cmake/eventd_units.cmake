@@ -89,6 +89,9 @@ target_compile_options(eventd_headers_test PUBLIC -U_GLIBCXX_ASSERTIONS
   -fno-sanitize=null)
 # A needless std::move does no harm in a test.
 target_compile_options(eventd_headers_test PUBLIC -Wno-pessimizing-move)
+# An exception then fails the whole test case, and a CHECK needs no try block.
+target_compile_definitions(eventd_headers_test PUBLIC
+  $<$<CONFIG:Dev>:CATCH_CONFIG_FAST_COMPILE>)
 
 # eventd_precompiled(plain|hot|test TARGET…)
 function(eventd_precompiled flags)

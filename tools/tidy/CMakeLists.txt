@@ -3,6 +3,7 @@
 add_library(eventd_tidy STATIC
   exceptions.cpp includes.cpp project.cpp rules.hpp shape.cpp tree.cpp tree.hpp)
 target_include_directories(eventd_tidy PUBLIC ${PROJECT_SOURCE_DIR})
+eventd_unity(eventd_tidy)
 
 add_executable(eventd-tidy main.cpp)
 target_link_libraries(eventd-tidy PRIVATE eventd_tidy)
