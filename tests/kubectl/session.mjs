@@ -56,6 +56,7 @@ export async function startShell(t, { kubectl, url, folders = [], env, config })
     const shell = new Shell(work, {
       ...process.env,
       HOME: dir,
+      GOGC: '1000', // Else kubectl spends a third of its time on collecting garbage.
       PATH: [join(here, 'node_modules/.kubectl', kubectl), binDir,
         process.env.PATH].join(delimiter),
       EVENTD_SERVER: url,

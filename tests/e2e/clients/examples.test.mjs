@@ -7,8 +7,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { chromium } from 'playwright-core';
-
+import { startBrowser } from '../console/tab.mjs';
 import {
   becomes, eventctl, modules, startClient, startProgram, startProxy,
 } from '../support/client_tools.mjs';
@@ -243,8 +242,7 @@ async function securedPages(t, open, start) {
 test('in Chromium, pages resume and chat, also with tokens', alsoInSoak, async (t) => {
   const files = startProgram(t, 'python3',
     ['-u', '-m', 'http.server', '--bind', '127.0.0.1', '0']);
-  const browser = await chromium.launch(
-    { executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });
+  const browser = await startBrowser();
   t.after(() => browser.close());
   await becomes(() => files.lines.length > 0);
   const [origin] = files.lines[0].match(/http:[^)]*\d/);

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The console in Chromium, as an operator and as a viewer use it. This
-// needs the program `chromium` on PATH, or in the variable CHROMIUM.
+// needs `chromium-headless-shell` on PATH, or a browser in the variable CHROMIUM.
 
 import assert from 'node:assert/strict';
 import { request } from 'node:http';

@@ -18,7 +18,7 @@ const timezoneId = `Etc/GMT${new Intl.NumberFormat('en', { signDisplay: 'always'
 
 export const startBrowser = () => chromium.launch({
   executablePath: process.env.CHROMIUM
-    ?? process.env.PATH.split(delimiter).map((x) => join(x, 'chromium')).find(existsSync),
+    ?? process.env.PATH.split(delimiter).map((x) => join(x, 'chromium-headless-shell')).find(existsSync),
   args: ['--disable-gpu', '--disable-quic'],
 });
 
