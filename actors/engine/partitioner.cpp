@@ -193,7 +193,8 @@ private:
     for (size_t i = 0; i < x.indexes.size(); ++i) {
       auto& outcome = whole.report.events[x.indexes[i]] = report.events[i];
       outcome.partition = x.partition;
-      if (outcome.code == ec::not_leader && steady_ms() < whole.end_ms)
+      if (public_code(outcome.code) == ec::not_leader
+          && steady_ms() < whole.end_ms)
         again.push_back(x.indexes[i]);
       else if (outcome.code != ec::none)
         whole.report.problem = report.problem;
