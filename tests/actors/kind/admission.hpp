@@ -46,13 +46,13 @@ inline void check_accepted(const actors::resource_kind& kind,
   }
 }
 
-struct refusal {
+struct refused_members {
   const char* members;
   const char* field;
 };
 
 inline void check_refused(const actors::resource_kind& kind,
-                          const std::vector<refusal>& table) {
+                          const std::vector<refused_members>& table) {
   for (const auto& [members, field] : table) {
     INFO(kind.name << ": " << members);
     check_refused(admitted(kind, object_of(kind, members)),
