@@ -21,3 +21,5 @@ endif()
 eventd_code_check(lint code 60 lint)
 eventd_code_check(soak/lint soak 240 lint)
 eventd_code_check(lint-js code 0 lint-js)
+# These come first, because at the end they would leave a core idle.
+set_tests_properties(lint lint-js PROPERTIES COST 100000)

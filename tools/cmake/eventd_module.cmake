@@ -42,6 +42,10 @@ target_compile_options(eventd_rules INTERFACE
   $<$<CONFIG:Release>:-ffunction-sections -fdata-sections>)
 target_link_options(eventd_rules INTERFACE
   LINKER:--as-needed $<$<CONFIG:Release>:LINKER:--gc-sections>)
+# Tests start thousands of processes, and each would relocate its program.
+if(NOT EVENTD_SANITIZE)
+  target_link_options(eventd_rules INTERFACE $<$<CONFIG:Dev>:-no-pie>)
+endif()
 
 # ThreadSanitizer does not know the fences that Asio puts around handlers. They
 # only serve handlers that share memory without a lock or an atomic, which none

@@ -30,6 +30,9 @@ function(eventd_unity target)
 endfunction()
 
 set(eventd_has_lto $<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>)
+# The tests link several variants of eventd, so the linker keeps its results.
+target_link_options(eventd_rules INTERFACE
+  $<${eventd_has_lto}:LINKER:--thinlto-cache-dir=${CMAKE_BINARY_DIR}/lto>)
 
 # eventd_hot(TARGET): the build type Dev optimises it too, which takes the
 # compiler twice as long. In Release, the linker optimises such targets together.

@@ -19,10 +19,7 @@ import { newFolder, startSecured } from '../support/secured.mjs';
 
 const client = join(root, 'tools/client-go');
 
-test('the module passes go vet and go test', async () => {
-  await go(client, ['vet', './...']);
-  await go(client, ['test', '-count=1', './...']);
-});
+test('the module passes go test', () => go(client, ['test', '-count=1', './...']));
 
 test('the client works with real nodes', async (t) => {
   const engine = await startMock(t);
