@@ -63,6 +63,8 @@ std::string well_formed(std::string_view input) {
     std::string row{input.empty() ? input : take_short()};
     if (kind.letter == state_row::applied)
       row.resize(sizeof(uint64_t));
+    else if (kind.letter == state_row::by_time) // A hash, and then a record.
+      row.resize(std::max(row.size(), sizeof(event_hash) + 1));
     put_string(out, seal_row(row));
   }
   return with_crc(std::move(out));
