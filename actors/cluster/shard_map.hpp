@@ -123,6 +123,11 @@ public:
                        : why_outside(place());
   }
 
+  /// Whether this node has been unable to serve for so long that clients are
+  /// better off at another one. An election or a short pause does not count.
+  bool is_cut_off() const { return is_cut_off_; }
+  void set_cut_off(bool x) { is_cut_off_ = x; }
+
   /// A shard without a leader, or whose channels are not open yet; none: all
   /// requests can be served.
   std::optional<shard_id> unserved() const {
@@ -145,6 +150,7 @@ private:
   std::atomic<uint64_t> objects_needed_{0};
   std::atomic<uint64_t> objects_applied_{0};
   std::atomic<bool> is_catching_up_{false};
+  std::atomic<bool> is_cut_off_{false};
   std::atomic<belonging> place_{belonging::member};
 };
 
