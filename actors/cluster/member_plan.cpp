@@ -16,6 +16,9 @@ using storage::raft_server;
 using storage::raft_server_role;
 using kind = member_step::kind;
 
+/// Ends the address of a cordoned server. No version dials what follows a '#'.
+constexpr std::string_view cordon_mark = "#cordoned";
+
 bool is_of(const raft_server& x, uint64_t node) {
   return storage::node_of(x.id) == node;
 }
@@ -103,9 +106,12 @@ member_step next_member_step(const shard_status& now,
       fresh.role = raft_server_role::standby;
       // An address stands once: the older server of the node keeps it until
       // it goes.
+      fresh.address = dialed_address(x);
       for (const auto& y : step.servers)
-        if (y.address == fresh.address)
+        if (dialed_address(y) == fresh.address)
           fresh.address += "#" + std::to_string(x.id & 0xffffffff);
+      if (is_cordoned(storage::node_of(x.id), step.servers))
+        fresh.address += cordon_mark;
       step.servers.push_back(std::move(fresh));
       step.what = kind::change;
       return step;
@@ -195,15 +201,31 @@ bool needs_stalled_disk(const std::vector<node_view>& nodes) {
               <= std::ranges::count_if(nodes, &node_view::member);
 }
 
-uint64_t preferred_leader(shard_id shard,
-                          const std::vector<server_status>& servers) {
-  std::vector<uint64_t> nodes;
-  for (const auto& x : servers)
-    if (is_voter(x))
-      nodes.push_back(storage::node_of(x.server));
-  std::sort(nodes.begin(), nodes.end());
-  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
-  return nodes.empty() ? 0 : nodes[shard.value % nodes.size()];
+bool is_cordoned(uint64_t node, const std::vector<raft_server>& servers) {
+  return std::ranges::any_of(servers, [node](const raft_server& x) {
+    return is_of(x, node) && x.address.ends_with(cordon_mark);
+  });
+}
+
+member_step next_cordon_step(const shard_status& first,
+                             const member_change& asked) {
+  member_step step{.servers = servers_of(first)};
+  auto is_wanted = asked.what == member_change::kind::cordon;
+  if (!is_wanted && asked.what != member_change::kind::uncordon)
+    return step;
+  for (auto& x : step.servers) {
+    if (!is_of(x, asked.node) || x.address.ends_with(cordon_mark) == is_wanted)
+      continue;
+    if (is_wanted)
+      x.address += cordon_mark;
+    else
+      x.address.resize(x.address.size() - cordon_mark.size());
+    step.what = kind::change;
+    step.server = x.id;
+  }
+  if (first.changing)
+    step.what = kind::wait;
+  return step;
 }
 
 } // namespace eventd::actors

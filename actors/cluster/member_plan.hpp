@@ -79,10 +79,15 @@ bool is_quickly_elected(uint64_t node, const std::vector<node_view>& nodes);
 /// Whether each majority of the connected members has a stalled disk.
 bool needs_stalled_disk(const std::vector<node_view>& nodes);
 
-/// The node that shall lead a shard, so that leaders are spread evenly. 0: no
-/// voters.
-uint64_t preferred_leader(shard_id shard,
-                          const std::vector<server_status>& servers);
+/// Whether the operator keeps leads off the node. The servers of shard 0 say
+/// so: the mark outlives a restart and a new disk, and ends with the
+/// membership.
+bool is_cordoned(uint64_t node,
+                 const std::vector<storage::raft_server>& servers);
+
+/// Returns the step of shard 0 that sets or lifts a cordon, if that is asked.
+member_step next_cordon_step(const shard_status& first,
+                             const member_change& asked);
 
 std::vector<storage::raft_server> servers_of(const shard_status& x);
 

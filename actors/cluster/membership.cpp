@@ -9,6 +9,7 @@
 
 #include <caf/message.hpp>
 
+#include "actors/protocol/named_fields.hpp"
 #include "storage/raft/driver.hpp"
 #include "storage/raft/server_id.hpp"
 
@@ -28,8 +29,11 @@ constexpr auto step_patience = milliseconds(5'000);
 constexpr int64_t balance_every_ms = 500;
 /// A shard stays for a while where an election has put it.
 constexpr int64_t settled_ms = 2'000;
-/// A server that lacks more does not get the lead.
-constexpr uint64_t balance_lag_max = 1'000;
+/// A hand-over pauses the shard, so one that has failed is not repeated sooner.
+constexpr int64_t offer_every_ms = 2'000;
+/// How often the log repeats a fault, and the progress of catching up.
+constexpr int64_t fault_line_ms = 600'000;
+constexpr int64_t progress_line_ms = 10'000;
 
 /// Whether all shards have the same servers.
 bool are_alike(const std::vector<shard_status>& shards) {
@@ -45,6 +49,7 @@ bool are_alike(const std::vector<shard_status>& shards) {
 void membership_state::init(pointer self, membership_wiring wiring) {
   self_ = self;
   wiring_ = std::move(wiring);
+  self_check_ = self_check{wiring_.map->self()};
   standings_.resize(wiring_.shards.size());
   self_->delayed_send(self_, milliseconds(membership_tick_ms), atom::tick_v);
 }
@@ -119,11 +124,23 @@ void membership_state::call(shard_id shard,
 
 caf::result<cluster_view> membership_state::status() {
   auto promise = self_->make_response_promise<cluster_view>();
-  look(sources::leaders,
-       [this, promise](std::vector<shard_status> shards) mutable {
-         promise.deliver(render(shards));
-       });
+  status_askers_.push_back(promise);
+  answer_status();
   return promise;
+}
+
+void membership_state::answer_status() {
+  if (status_askers_.empty() || std::exchange(is_answering_status_, true))
+    return;
+  auto askers = std::make_shared<decltype(status_askers_)>();
+  askers->swap(status_askers_);
+  look(sources::leaders, [this, askers](const auto& shards) {
+    auto view = render(shards);
+    for (auto& x : *askers)
+      x.deliver(view);
+    is_answering_status_ = false;
+    answer_status();
+  });
 }
 
 // -- every moment -------------------------------------------------------------
@@ -136,6 +153,9 @@ void membership_state::tick() {
                            "be in progress; check with eventctl cluster"});
     asked_.reset();
   }
+  if (ticks_++ % (self_check::interval_ms / membership_tick_ms) == 0)
+    look(sources::own_replicas,
+         [this](const auto& shards) { check_fitness(shards); });
   if (looking_)
     return;
   auto changes = wiring_.map->changes();
@@ -143,22 +163,18 @@ void membership_state::tick() {
     return learn(shards_[0]);
   idle_at_.reset();
   looking_ = true;
-  look(
-    sources::own_replicas, [this, changes](std::vector<shard_status> shards) {
-      if (!is_settled(shards))
-        return look(sources::leaders,
-                    [this](auto said) { act(std::move(said)); });
-      lost_ticks_ = 0;
-      looking_ = false;
-      shards_ = std::move(shards);
-      learn(shards_[0]);
-      balance(shards_);
-      if (std::ranges::none_of(shards_, [&map = *wiring_.map](const auto& x) {
-            return map.is_own(x.shard)
-                   && preferred_leader(x.shard, x.servers) != map.self();
-          }))
-        idle_at_ = changes;
-    });
+  look(sources::own_replicas,
+       [this, changes](std::vector<shard_status> shards) {
+         if (!is_settled(shards))
+           return look(sources::leaders,
+                       [this](auto said) { act(std::move(said)); });
+         lost_ticks_ = 0;
+         looking_ = false;
+         shards_ = std::move(shards);
+         learn(shards_[0]);
+         if (!balance(shards_))
+           idle_at_ = changes;
+       });
 }
 
 /// Whether this node is a member, and each shard has a leader and the voters
@@ -213,36 +229,112 @@ void membership_state::learn(const shard_status& first) {
   wiring_.know(known);
 }
 
-void membership_state::balance(const std::vector<shard_status>& shards) {
-  // Whoever leads shard 0 carries out what is asked: it stays where it is.
-  // And who is not in all shards yet does not know who leads them.
-  if (asked_ || !are_alike(shards))
-    return;
-  auto now = clock_ms(self_);
-  for (const auto& x : shards) {
-    if (!wiring_.map->is_own(x.shard) || !x.ready) {
-      led_since_ms_.erase(x.shard.value);
-      continue;
-    }
-    auto since = led_since_ms_.try_emplace(x.shard.value, now).first->second;
-    auto better = preferred_leader(x.shard, x.servers);
-    if (better == 0 || better == wiring_.map->self() || changing_
-        || now - since < settled_ms || now - balanced_ms_ < balance_every_ms
-        || !is_quickly_elected(better, wiring_.nodes()))
-      continue;
-    for (const auto& server : x.servers) {
-      if (storage::node_of(server.server) != better || !is_voter(server)
-          || x.last - server.match > balance_lag_max || server.match.value == 0)
-        continue;
-      balanced_ms_ = now;
-      self_
-        ->request(wiring_.shards[x.shard.value], look_patience,
-                  atom::transfer_v, server.server)
-        .then([](raft_index) {}, [](const caf::error&) {});
-      return;
-    }
-  }
+// -- fitness ------------------------------------------------------------------
+
+void membership_state::hear(uint64_t node, const std::string& report) {
+  if (node_report parsed; from_fields(report, parsed))
+    self_check_.hear(node, std::move(parsed), wiring_.wall_ms());
 }
+
+void membership_state::check_fitness(const std::vector<shard_status>& shards) {
+  auto& map = *wiring_.map;
+  node_facts facts;
+  facts.wall_ms = wiring_.wall_ms();
+  facts.nodes = wiring_.nodes();
+  facts.is_disk_full = wiring_.is_disk_full();
+  facts.is_cordoned = is_cordoned(
+    map.self(), shards[0].servers.empty() ? servers_ : servers_of(shards[0]));
+  auto known = self_check_.fitness(facts.nodes);
+  for (uint32_t i = 0; i < shards.size(); ++i) {
+    shard_id shard{i};
+    facts.commits.push_back(shards[i].commit.value);
+    facts.copied.push_back(map.copied(shard));
+    if (known.reaches(map.owner(shard)))
+      facts.shards_with_leader |= bit_of(shard);
+    if (map.is_damaged(shard))
+      facts.damaged_shards |= bit_of(shard);
+  }
+  const auto& own = self_check_.check(facts);
+  auto message = std::make_shared<const std::string>(
+    static_cast<char>(peer_message::report) + to_fields(own));
+  for (const auto& x : facts.nodes)
+    if (x.node != map.self()
+        && wiring_.peers->version(x.node) >= fitness_protocol)
+      wiring_.peers->send(x.node, message);
+  log_faults(own);
+
+  auto fitness
+    = std::make_shared<const cluster_fitness>(self_check_.fitness(facts.nodes));
+  map.set_fitness(fitness);
+  map.set_lacks_room(lacks_room(shards[0], *fitness));
+  map.note_cut_off(!map.why_unavailable().empty()
+                   || is_isolated(shards[0], *fitness));
+  if (balance(shards))
+    idle_at_.reset();
+}
+
+void membership_state::log_faults(const node_report& own) {
+  uint64_t kinds = 0;
+  std::string text;
+  const node_fault* worst = nullptr;
+  for (const auto& fault : own.faults)
+    if (fault.is_lasting) {
+      kinds |= uint64_t{1} << static_cast<unsigned>(fault.kind);
+      text += (worst == nullptr ? "" : "; ") + fault.message;
+      worst = worst == nullptr ? &fault : worst;
+    }
+  auto now = clock_ms(self_);
+  if (std::exchange(logged_faults_, kinds) == kinds
+      && (kinds == 0 || now < log_faults_again_ms_))
+    return;
+  if (worst == nullptr)
+    return wiring_.note("this node is fit to lead again");
+  auto is_catching_up = worst->kind == fault_kind::behind;
+  log_faults_again_ms_
+    = now + (is_catching_up ? progress_line_ms : fault_line_ms);
+  auto is_routine = is_catching_up || worst->kind <= fault_kind::cordoned;
+  (is_routine ? wiring_.note
+              : wiring_.warn)("this node is unfit to lead: " + text);
+}
+
+bool membership_state::balance(const std::vector<shard_status>& shards) {
+  auto fitness = self_check_.fitness(wiring_.nodes());
+  // A node that is not in all shards yet does not know who leads them.
+  for (auto& x : fitness.nodes)
+    x.leaving = x.leaving || !votes_everywhere(x.node, shards);
+  // The leader of shard 0 carries out changes, so it should stay meanwhile.
+  auto may_spread = !asked_ && !changing_ && are_alike(shards);
+  auto now = clock_ms(self_);
+  auto has_work = false;
+  for (uint32_t i = 0; i < shards.size(); ++i) {
+    if (!wiring_.map->is_own(shard_id{i}) || !shards[i].ready) {
+      led_since_ms_.erase(i);
+      continue;
+    }
+    auto since = led_since_ms_.try_emplace(i, now).first->second;
+    auto heir = wanted_leader(shards[i], fitness);
+    if (heir.server == 0)
+      continue;
+    has_work = true;
+    auto is_time_to_spread = may_spread && now - since >= settled_ms
+                             && now - balanced_ms_ >= balance_every_ms;
+    if (now < offer_again_ms_[i] || (heir.why.empty() && !is_time_to_spread))
+      continue;
+    if (!heir.why.empty())
+      wiring_.note("shard " + std::to_string(i)
+                   + ": this node gives the lead to node "
+                   + std::to_string(storage::node_of(heir.server))
+                   + ", because " + heir.why);
+    balanced_ms_ = now;
+    offer_again_ms_[i] = now + offer_every_ms;
+    self_
+      ->request(wiring_.shards[i], look_patience, atom::transfer_v, heir.server)
+      .then([](raft_index) {}, [](const caf::error&) {});
+  }
+  return has_work;
+}
+
+// -- changing the servers -----------------------------------------------------
 
 void membership_state::coordinate(const std::vector<shard_status>& shards) {
   if (changing_ || !shards[0].ready)
@@ -252,6 +344,10 @@ void membership_state::coordinate(const std::vector<shard_status>& shards) {
   std::optional<member_change> asked;
   if (asked_)
     asked = asked_->what;
+  if (asked)
+    if (auto step = next_cordon_step(shards[0], *asked);
+        step.what != member_step::kind::done)
+      return carry_out(shards[0], step);
   auto wanted = wanted_voters(servers_of(shards[0]), nodes, asked);
   for (const auto& x : shards) {
     if (x.servers.empty() || wiring_.map->owner(x.shard) == 0)
@@ -326,6 +422,9 @@ membership_actor::behavior_type membership(membership_state::pointer self,
       return self->state.change(x);
     },
     [self](atom::tick) { self->state.tick(); },
+    [self](atom::report, uint64_t node, const std::string& report) {
+      self->state.hear(node, report);
+    },
   };
 }
 

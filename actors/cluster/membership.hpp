@@ -18,6 +18,8 @@
 #include <caf/typed_response_promise.hpp>
 
 #include "actors/cluster/member_plan.hpp"
+#include "actors/cluster/peer_outlet.hpp"
+#include "actors/cluster/self_check.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/cluster_view.hpp"
@@ -27,11 +29,14 @@ namespace eventd::actors {
 
 using membership_actor = cluster_actor::extend<
   // To itself: what is to be done about the servers of the shards.
-  caf::reacts_to<atom::tick>>;
+  caf::reacts_to<atom::tick>,
+  // From LINK: the id of another node, and the fields of its `node_report`.
+  caf::reacts_to<atom::report, uint64_t, std::string>>;
 
 struct membership_wiring {
   std::vector<shard_actor> shards; ///< The replicas of this node, by number.
-  std::shared_ptr<const shard_map> map;
+  std::shared_ptr<shard_map> map;
+  peer_outlet* peers = nullptr; ///< Outlives the actor.
   caf::actor link;
   std::string cluster_id;
   uint64_t server = 0; ///< This node's Raft server id.
@@ -45,6 +50,9 @@ struct membership_wiring {
   std::function<result<void>(uint64_t node, const std::string& address)>
     may_dial;
   std::function<void(const std::string&)> note; ///< A line for the log.
+  std::function<void(const std::string&)> warn;
+  std::function<int64_t()> wall_ms;
+  std::function<bool()> is_disk_full;
   /// Why this node does not take events at the moment; empty: it does.
   std::function<std::string()> waits_for = {};
 };
@@ -54,7 +62,8 @@ struct membership_wiring {
 /// then made true of the others, one after the other, one server at a time. So
 /// whoever leads shard 0 next goes on where the last one ended.
 ///
-/// It also spreads leadership: a shard is handed to the node whose turn it is.
+/// On every node, it also reports the node's fitness, and hands the shards that
+/// the node leads to their `wanted_leader`.
 class membership_state {
 public:
   static constexpr const char* name = "eventd.membership";
@@ -67,6 +76,7 @@ public:
   caf::result<cluster_view> status();
   caf::result<cluster_view> change(const member_change& x);
   void tick();
+  void hear(uint64_t node, const std::string& report);
 
 private:
   struct asked_change {
@@ -118,7 +128,11 @@ private:
   void look_for_removal(const std::vector<shard_status>& shards);
   void judge(shard_id shard, const shard_status& said);
   void set_place(belonging x);
-  void balance(const std::vector<shard_status>& shards);
+  void answer_status();
+  void check_fitness(const std::vector<shard_status>& shards);
+  void log_faults(const node_report& own);
+  /// @returns whether a shard that this node leads should move
+  bool balance(const std::vector<shard_status>& shards);
   void coordinate(const std::vector<shard_status>& shards);
   void carry_out(const shard_status& shard, const member_step& step);
   void pass_on();
@@ -144,7 +158,15 @@ private:
   int64_t asked_others_ms_ = 0;
   int64_t balanced_ms_ = 0;
   int lost_ticks_ = 0; ///< In which a shard had no leader that is known.
-  std::map<uint64_t, int64_t> led_since_ms_; ///< By shard, of those led here.
+  std::map<uint64_t, int64_t> led_since_ms_;   ///< By shard, of those led here.
+  std::map<uint64_t, int64_t> offer_again_ms_; ///< By shard.
+  /// These wait for the next look. Anybody may probe, so one runs at a time.
+  std::vector<caf::typed_response_promise<cluster_view>> status_askers_;
+  bool is_answering_status_ = false;
+  self_check self_check_;
+  int64_t ticks_ = 0;
+  uint64_t logged_faults_ = 0; ///< A bit for each kind.
+  int64_t log_faults_again_ms_ = 0;
 };
 
 /// Thread: scheduler. Blocking: never.

@@ -10,6 +10,7 @@
 
 #include <caf/message.hpp>
 
+#include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/membership.hpp"
 #include "storage/raft/server_id.hpp"
 
@@ -126,6 +127,12 @@ void membership_state::refuse_if_too_old(const std::vector<node_view>& nodes) {
 }
 
 caf::result<cluster_view> membership_state::change(const member_change& x) {
+  if (x.what == member_change::kind::cordon
+      || x.what == member_change::kind::uncordon)
+    if (auto known
+        = member_versions{wiring_.nodes}.all_speak(fitness_protocol, "cordons");
+        !known)
+      return to_caf(known.error());
   auto owner = wiring_.map->owner(shard_id{0});
   if (owner == 0)
     return to_caf(
@@ -135,16 +142,16 @@ caf::result<cluster_view> membership_state::change(const member_change& x) {
   if (owner != wiring_.map->self()) {
     // Its leader coordinates.
     auto promise = self_->make_response_promise<cluster_view>();
-    ask_coordinator(owner, x, change_patience_ms,
-                    [this, x, promise](result<cluster_view> done) mutable {
-                      if (done)
-                        promise.deliver(std::move(*done));
-                      else if (done.error() == ec::unreachable)
-                        take_on(
-                          {x, {promise}, clock_ms(self_) + change_patience_ms});
-                      else
-                        promise.deliver(to_caf(done.error()));
-                    });
+    ask_coordinator(
+      owner, x, change_patience_ms,
+      [this, x, promise](result<cluster_view> done) mutable {
+        if (done)
+          promise.deliver(std::move(*done));
+        else if (done.error() == ec::unreachable)
+          take_on({x, {promise}, clock_ms(self_) + change_patience_ms});
+        else
+          promise.deliver(to_caf(done.error()));
+      });
     return promise;
   }
   if (asked_ && asked_->what == x && asked_->promises.size() < askers_max) {

@@ -66,13 +66,43 @@ json::array replicas_of(const shard_status& x) {
   return made;
 }
 
+/// Whether a node's copy of the shard cannot be relied on.
+bool is_impaired(uint64_t node, shard_id shard,
+                 const cluster_fitness& fitness) {
+  return std::ranges::any_of(fitness.faults_of(node), [&](const node_fault& x) {
+    return x.kind > fault_kind::cordoned && x.is_lasting && !x.is_over
+           && (x.shards & bit_of(shard)) != 0;
+  });
+}
+
+void add_fitness(json::object& row, uint64_t node,
+                 const std::vector<shard_status>& shards,
+                 const cluster_fitness& fitness) {
+  row["cordoned"] = is_cordoned(node, servers_of(shards[0]));
+  json::array faults;
+  for (const auto& x : fitness.faults_of(node)) {
+    if (!x.is_lasting || x.kind == fault_kind::cordoned)
+      continue;
+    auto has_ended = x.is_over && x.kind != fault_kind::unproven;
+    faults.push_back(json::object{
+      {"reason", std::string{reason_of(x.kind)}},
+      {"message", x.message + (has_ended ? " (this has just ended)" : "")}});
+  }
+  row["unfit"] = std::move(faults);
+  auto why = why_unsafe_to_stop(node, shards, fitness);
+  row["safeToStop"] = why.empty();
+  if (!why.empty())
+    row["neededBecause"] = why;
+}
+
 json::object shard_row(uint32_t shard, const shard_status& x,
-                       const std::vector<node_view>& nodes) {
+                       const cluster_fitness& fitness) {
   // A node that came back with a new directory is not the server it was.
   auto all_work = std::ranges::all_of(x.servers, [&](const server_status& y) {
-    return std::ranges::any_of(nodes, [&](const node_view& node) {
+    return std::ranges::any_of(fitness.nodes, [&](const node_view& node) {
       return node.server == y.server && node.connected
-             && node.disk != disk_state::stalled;
+             && node.disk != disk_state::stalled
+             && !is_impaired(node.node, shard_id{shard}, fitness);
     });
   });
   auto leader = storage::node_of(x.leader);
@@ -93,9 +123,9 @@ json::object shard_row(uint32_t shard, const shard_status& x,
 
 cluster_view membership_state::render(const std::vector<shard_status>& shards,
                                       std::optional<bool> changed) const {
-  auto views = wiring_.nodes();
+  auto fitness = self_check_.fitness(wiring_.nodes());
   json::array nodes;
-  for (const auto& x : views) {
+  for (const auto& x : fitness.nodes) {
     uint64_t leads = 0;
     for (uint32_t i = 0; i < wiring_.map->shards(); ++i)
       leads += wiring_.map->owner(shard_id{i}) == x.node ? 1 : 0;
@@ -113,6 +143,7 @@ cluster_view membership_state::render(const std::vector<shard_status>& shards,
       {"leads", leads},
       {"disk", disk_state_name(x.disk)},
     });
+    add_fitness(nodes.back().get_object(), x.node, shards, fitness);
     if (x.disk == disk_state::stalled)
       nodes.back().get_object()["waitsFor"] = "the disk is stalled";
     if (x.node == wiring_.map->self() && wiring_.waits_for)
@@ -121,7 +152,7 @@ cluster_view membership_state::render(const std::vector<shard_status>& shards,
   }
   json::array rows;
   for (uint32_t i = 0; i < shards.size(); ++i)
-    rows.push_back(shard_row(i, shards[i], views));
+    rows.push_back(shard_row(i, shards[i], fitness));
   json::object made{
     {"clusterId", wiring_.cluster_id},
     {"self", wiring_.map->self()},

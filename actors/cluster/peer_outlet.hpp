@@ -51,6 +51,7 @@ enum class peer_message : uint8_t {
   answer = 3,
   leaving = 4, ///< The sender stops: it is no heir any more.
   disk = 5,    ///< How long the sender waits for its slow disk.
+  report = 6,  ///< The sender's `node_report`, for MEMBERSHIP.
 };
 
 } // namespace eventd::actors

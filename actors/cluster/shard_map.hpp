@@ -7,12 +7,16 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "storage/model/units.hpp"
 
 namespace eventd::actors {
+
+struct cluster_fitness;
 
 /// Whether this node is one of its cluster's, as far as it knows.
 enum class belonging : uint8_t {
@@ -35,6 +39,9 @@ constexpr std::string_view why_outside(belonging x) {
   }
   return {};
 }
+
+inline constexpr std::string_view why_no_room
+  = "too many nodes have a full disk or are away; eventctl cluster names them";
 
 /// Who leads each shard, as this node's replicas know it. Threads: any; what
 /// is read may be old a moment later.
@@ -125,8 +132,29 @@ public:
 
   /// Whether this node has been unable to serve for so long that clients are
   /// better off at another one. An election or a short pause does not count.
-  bool is_cut_off() const { return is_cut_off_; }
-  void set_cut_off(bool x) { is_cut_off_ = x; }
+  bool is_cut_off() const { return cut_off_s_ >= 10; }
+  /// Turns true sooner, because to send new clients elsewhere costs nothing.
+  bool seems_cut_off() const { return cut_off_s_ >= 2; }
+  /// MEMBERSHIP calls it every second.
+  void note_cut_off(bool x) { cut_off_s_ = x ? cut_off_s_ + 1 : 0; }
+
+  /// Whether too many nodes have a full disk for an event to be committed.
+  bool lacks_room() const { return lacks_room_; }
+  void set_lacks_room(bool x) { lacks_room_ = x; }
+
+  /// Returns what MEMBERSHIP has found last; null before, and on a single node.
+  std::shared_ptr<const cluster_fitness> fitness() const {
+    std::lock_guard guard{fitness_mutex_};
+    return fitness_;
+  }
+  void set_fitness(std::shared_ptr<const cluster_fitness> x) {
+    std::lock_guard guard{fitness_mutex_};
+    fitness_ = std::move(x);
+  }
+
+  /// How far the copy of a snapshot has come, which the log does not show.
+  uint64_t copied(shard_id x) const { return copied_[x.value]; }
+  void set_copied(shard_id x, raft_index to) { copied_[x.value] = to.value; }
 
   /// A shard without a leader, or whose channels are not open yet; none: all
   /// requests can be served.
@@ -150,7 +178,12 @@ private:
   std::atomic<uint64_t> objects_needed_{0};
   std::atomic<uint64_t> objects_applied_{0};
   std::atomic<bool> is_catching_up_{false};
-  std::atomic<bool> is_cut_off_{false};
+  std::atomic<uint64_t> cut_off_s_{0};
+  std::atomic<bool> lacks_room_{false};
+  std::vector<std::atomic<uint64_t>> copied_
+    = std::vector<std::atomic<uint64_t>>(shards_);
+  mutable std::mutex fitness_mutex_;
+  std::shared_ptr<const cluster_fitness> fitness_;
   std::atomic<belonging> place_{belonging::member};
 };
 

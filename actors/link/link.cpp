@@ -11,6 +11,7 @@
 #include <caf/exit_reason.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/make_actor.hpp>
+#include <caf/send.hpp>
 
 #include "actors/link/link_bytes.hpp"
 #include "actors/link/older_nodes.hpp"
@@ -267,6 +268,11 @@ void link_actor::sweep() {
 
 result<void> link_actor::receive(uint64_t node, peer_message kind,
                                  std::string_view bytes) {
+  if (kind == peer_message::report) {
+    if (auto whom = wiring_.locals->find({.kind = call_target::membership}))
+      caf::anon_send(whom, atom::report_v, node, std::string{bytes});
+    return {};
+  }
   return kind == peer_message::call ? serve(node, bytes)
                                     : take_answer(node, bytes);
 }

@@ -16,7 +16,9 @@ namespace eventd::actors {
 
 /// What an operator asks of MEMBERSHIP.
 struct member_change {
-  enum class kind : uint8_t { add, remove, replace } what = kind::add;
+  enum class kind : uint8_t { add, remove, replace, cordon, uncordon };
+
+  kind what = kind::add;
   uint64_t node = 0;
   std::string address; ///< With `add`.
 
@@ -24,8 +26,8 @@ struct member_change {
 };
 
 /// By `member_change::kind`. Nodes send these words.
-inline constexpr auto member_verbs
-  = std::to_array<std::string_view>({"add", "remove", "replace"});
+inline constexpr auto member_verbs = std::to_array<std::string_view>(
+  {"add", "remove", "replace", "cordon", "uncordon"});
 
 inline std::string verb_of(const member_change& x) {
   return std::string{member_verbs.at(static_cast<size_t>(x.what))};

@@ -59,6 +59,8 @@ public:
       return;
     auto& x = *copy_;
     x.catch_up(driver_.last(), copied_to_, state_.applied());
+    if (wiring_.map)
+      wiring_.map->set_copied(wiring_.shard, x.next());
     if (x.next() <= x.end()) {
       // What is left of the disk is for what lets the shard go on, as the state
       // and the snapshot do: with them what is deleted goes.

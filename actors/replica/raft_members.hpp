@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <tuple>
 #include <vector>
 
+#include "actors/cluster/fitness.hpp"
 #include "actors/replica/read_lease.hpp"
 #include "actors/replica/replica.hpp"
 #include "storage/raft/server_id.hpp"
@@ -73,14 +75,23 @@ public:
            && wiring_.outlet->disk_delay_ms(node) < disk_health::stall_ms;
   }
 
-  /// The voter that has most of the log; 0: there is none that may lead.
+  /// Returns the fittest voter that may lead, or 0. Among equals, it is the one
+  /// with most of the log.
   /// `unasked`: none that was asked before and is silent since.
   uint64_t best_heir(const read_lease* unasked = nullptr) const {
+    auto fitness = wiring_.map ? wiring_.map->fitness() : nullptr;
+    auto cost = [&](uint64_t server) {
+      auto lag = driver_.last() - driver_.match_of(server);
+      auto node = storage::node_of(server);
+      return std::tuple{lag > caught_up_lag_max,
+                        fitness ? fitness->penalty(node, wiring_.shard) : 0,
+                        lag};
+    };
     uint64_t best = 0;
     for (const auto& x : servers())
       if (x.id != wiring_.server && is_voter(x) && may_lead(x.id, false)
           && !(unasked && unasked->waits_for(x.id))
-          && (best == 0 || driver_.match_of(x.id) > driver_.match_of(best)))
+          && (best == 0 || cost(x.id) < cost(best)))
         best = x.id;
     return best;
   }

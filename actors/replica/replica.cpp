@@ -31,6 +31,10 @@ caf::result<proposed> replica_state::propose(shared_bytes payload) {
     return to_caf(failure{ec::shutting_down, "the node stops"});
   if (!ready_)
     return to_caf(failure{ec::not_leader, "the shard has no leader yet"});
+  // Events that cannot be committed would hold up the commands that make room.
+  if (wiring_.map && wiring_.map->lacks_room()
+      && storage::needs_room(*payload.data))
+    return to_caf(failure{ec::no_space, std::string{why_no_room}});
   if (auto ok = queue_.admit(*payload.data, host_.is_disk_full()); !ok)
     return to_caf(ok.error());
   auto promise = self_->make_response_promise<proposed>();

@@ -14,7 +14,7 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
-#include "actors/cluster/member_plan.hpp"
+#include "actors/cluster/fitness.hpp"
 #include "actors/protocol/registration.hpp"
 #include "runtime/backup/backup_maker.hpp"
 #include "runtime/cluster/tls.hpp"
@@ -78,6 +78,12 @@ cluster_figures figures_of(const actors::shard_map& map, const cluster* links) {
     for (const auto& x : links->nodes())
       if (x.member && x.node != map.self())
         made.peers[x.node] = x.connected;
+  if (auto fitness = map.fitness()) {
+    for (size_t i = 0; i < actors::fault_kinds; ++i)
+      made.unfit[reason_of(static_cast<actors::fault_kind>(i))] = false;
+    for (const auto& fault : fitness->faults_of(map.self()))
+      made.unfit[reason_of(fault.kind)] = fault.is_lasting;
+  }
   return made;
 }
 
@@ -304,9 +310,13 @@ result<void> node::has_its_shards() const {
                                  "stalled disk; eventctl cluster names them"};
   if (reserve_->low())
     return failure{ec::no_space, reserve_->describe()};
+  if (map_->lacks_room())
+    return failure{ec::no_space, std::string{actors::why_no_room}};
   if (auto shard = map_->unserved())
     return failure{ec::not_ready, "shard " + std::to_string(shard->value)
                                     + " has no leader that serves"};
+  if (map_->is_cut_off())
+    return failure{ec::not_ready, "this node cannot reach the leaders"};
   if (map_->is_catching_up())
     return failure{
       ec::not_ready,

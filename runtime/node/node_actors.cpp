@@ -325,6 +325,10 @@ void node::spawn_membership() {
     return cluster_->may_dial(node, address);
   };
   members.note = [](const std::string& line) { spdlog::info("{}", line); };
+  members.warn = [](const std::string& line) { spdlog::warn("{}", line); };
+  members.peers = cluster_.get();
+  members.wall_ms = wall_ms;
+  members.is_disk_full = [reserve = reserve_] { return reserve->low(); };
   members.waits_for = [this] {
     auto ready = has_its_shards();
     return ready ? std::string{} : ready.error().detail;

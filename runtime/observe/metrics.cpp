@@ -146,6 +146,10 @@ void health(metrics_page& out, const metrics_input& x) {
              "1 while this node has a link to another member.");
   for (const auto& [node, is_connected] : x.cluster.peers)
     out.sample(numbered("peer", node), is_connected ? "1" : "0");
+  out.family("eventd_node_unfit",
+             "1 while this node should lead no shard for this reason.");
+  for (const auto& [reason, is_unfit] : x.cluster.unfit)
+    out.sample("reason=\"" + std::string{reason} + '"', is_unfit ? "1" : "0");
 }
 
 void shard_figures(metrics_page& out, const metrics_input& x) {

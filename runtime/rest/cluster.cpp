@@ -74,8 +74,11 @@ task<result<member_change>> read_change(http_session& session) {
   auto node = parse_node_id(name);
   if (!node)
     co_return bad_field(node.error().detail, "id");
-  auto verb = session.method() == "DELETE" ? member_change::kind::remove
-                                           : member_change::kind::replace;
+  using kind = member_change::kind;
+  auto is_delete = session.method() == "DELETE";
+  auto verb = is_delete ? kind::remove : kind::replace;
+  if (session.request().subresource == "cordon")
+    verb = is_delete ? kind::uncordon : kind::cordon;
   co_return member_change{verb, *node, {}};
 }
 
@@ -103,7 +106,27 @@ task<result<cluster_view>> carry_out(http_session& session) {
   co_return done;
 }
 
+task<std::string> why_needed(http_session& session) {
+  auto cluster = session.shared().wiring.cluster;
+  if (!cluster)
+    co_return "this node runs alone, so no other can take over";
+  auto view
+    = co_await session.bus().asks().ask(cluster, actors::atom::status_v);
+  if (!view)
+    co_return view.error().detail;
+  for (const auto& node : view->document.at("nodes").as_array())
+    if (node.at("self").as_bool() && !node.at("safeToStop").as_bool())
+      co_return node.at("neededBecause").as_string().c_str();
+  co_return "";
+}
+
 } // namespace
+
+task<> handle_safe_to_stop(http_session& session) {
+  if (auto why = co_await why_needed(session); !why.empty())
+    co_return co_await session.fail({ec::not_ready, std::move(why)}, 503);
+  co_await session.answer_uncached("text/plain; charset=utf-8", "ok\n");
+}
 
 task<> handle_cluster(http_session& session) {
   auto answer = co_await carry_out(session);

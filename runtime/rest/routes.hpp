@@ -34,6 +34,7 @@ task<> handle_progress(http_session& session);
 task<> handle_kept(http_session& session);
 task<> handle_operation(http_session& session);
 task<> handle_cluster(http_session& session);
+task<> handle_safe_to_stop(http_session& session);
 task<> handle_backup(http_session& session);
 task<> handle_life(http_session& session);
 task<> handle_ready(http_session& session);
@@ -104,6 +105,9 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    "nodes"},
   {"/v1/cluster/nodes/{name}/replace", "POST", handle_cluster,
    route_kinds::none, "replace", "nodes"},
+  {"/v1/cluster/nodes/{name}/cordon", "POST, DELETE", handle_cluster,
+   route_kinds::none, "cordon", "nodes"},
+  for_everybody({"/readyz/safe-to-stop", read_only, handle_safe_to_stop}),
   {"/v1/backup", "POST", handle_backup, route_kinds::none, "", "backups"},
   for_probes({"/healthz", read_only, handle_life}),
   for_probes({"/livez", read_only, handle_life}),

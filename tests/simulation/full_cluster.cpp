@@ -49,7 +49,8 @@ private:
   size_t from_;
 };
 
-full_cluster::full_cluster(uint64_t seed) : dice_(seed) {
+full_cluster::full_cluster(uint64_t seed, bool moves_leads)
+  : dice_(seed), moves_leads_(moves_leads) {
   for (size_t i = 0; i < full_nodes; ++i) {
     outlets_.push_back(std::make_unique<outlet>(*this, i));
     start(i);
@@ -148,6 +149,7 @@ void full_cluster::start(size_t i) {
   tell(name + " starts");
   full_node::surroundings around;
   around.peers = outlets_[i].get();
+  around.moves_leads = moves_leads_;
   around.request = [this, i](uint64_t ticket, const caf::message& what) {
     arrived_.emplace_back([this, i, ticket, what] {
       serve(i, what, [this, i, ticket](caf::message answer) {
@@ -291,6 +293,13 @@ void full_cluster::ask_channel(size_t i, const std::string& name,
 void full_cluster::change(size_t i, object_request what,
                           then_with<object_response> then) {
   ask(i, &full_node::controller,
+      caf::make_message(atom::change_v, std::move(what)), request_patience_ms,
+      unpacked(std::move(then)));
+}
+
+void full_cluster::change_members(size_t i, member_change what,
+                                  then_with<cluster_view> then) {
+  ask(i, &full_node::membership,
       caf::make_message(atom::change_v, std::move(what)), request_patience_ms,
       unpacked(std::move(then)));
 }

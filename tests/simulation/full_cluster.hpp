@@ -29,7 +29,8 @@ class full_cluster {
 public:
   using answer_with = std::function<void(caf::message)>;
 
-  explicit full_cluster(uint64_t seed);
+  /// @param moves_leads whether the nodes hand over leads by their fitness
+  explicit full_cluster(uint64_t seed, bool moves_leads = true);
   ~full_cluster();
 
   /// Handles a node's requests to the dispatcher and to HOST.
@@ -65,6 +66,7 @@ public:
   actors::queue_hub* queues_of(size_t i) const {
     return nodes_[i] ? &nodes_[i]->hub() : nullptr;
   }
+  full_node& node(size_t i) { return *nodes_[i]; }
   void start(size_t i);
   void crash(size_t i);
   /// Cuts or repairs the link between two nodes.
@@ -82,6 +84,8 @@ public:
 
   void change(size_t i, actors::object_request what,
               then_with<actors::object_response> then);
+  void change_members(size_t i, actors::member_change what,
+                      then_with<actors::cluster_view> then);
   void find(size_t i, actors::object_query what,
             then_with<actors::object_list> then);
   void watch(size_t i, actors::object_query what, uint64_t after,
@@ -133,6 +137,7 @@ private:
   void end_question(uint64_t ticket, result<caf::message> answer);
 
   std::mt19937_64 dice_;
+  bool moves_leads_;
   temp_dir disks_ = temp_dir::in_memory();
   int64_t now_us_ = 0;
   std::multimap<int64_t, std::function<void()>> agenda_;

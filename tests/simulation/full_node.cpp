@@ -95,6 +95,9 @@ full_node::full_node(uint64_t id, const std::string& directory, int64_t now_us,
     tail_(std::make_shared<storage::tail_cache>(size_t{1} << 16)),
     stats_(std::make_shared<node_stats>()) {
   open(directory);
+  reserve_ = std::make_shared<storage::disk_reserve>(
+    "", limits::disk_reserve_bytes,
+    [this](const std::string&) { return free_bytes_; });
   forwarding_.map = map_ = std::make_shared<shard_map>(id, full_shards);
   forwarding_.locals = std::make_shared<local_actors>();
   link_ = link_holder{world_.system,
@@ -106,6 +109,8 @@ full_node::full_node(uint64_t id, const std::string& directory, int64_t now_us,
   spawn_shards();
   spawn_services();
   spawn_controller();
+  if (around_.moves_leads)
+    spawn_membership();
 }
 
 full_node::~full_node() {
@@ -119,6 +124,8 @@ full_node::~full_node() {
     caf::anon_send_exit(x, caf::exit_reason::user_shutdown);
     world_.run();
   };
+  if (membership_)
+    end(membership_);
   end(controller_);
   end(supervisor_);
   end(channel_sender_);
@@ -203,6 +210,7 @@ void full_node::spawn_shards() {
     wiring.rules = &database_->rules();
     wiring.tail = tail_;
     wiring.stats = stats_;
+    wiring.reserve = reserve_;
     wiring.server = id_;
     wiring.reader = reader_;
     wiring.outlet = outlet_.get();
@@ -230,6 +238,7 @@ void full_node::spawn_services() {
              [](std::string_view url) { return may_be_channel(url, {}); }};
   supervisor_wiring wiring;
   wiring.shards = shards_;
+  wiring.reserve = reserve_;
   wiring.readers = {reader_};
   wiring.directory = directory_;
   wiring.router = router_;
@@ -279,15 +288,7 @@ void full_node::spawn_controller() {
   wiring.note = around_.note;
   wiring.warn = std::bind_front(&full_node::warn, this);
   wiring.every_second = [this] { link_->sweep(); };
-  wiring.members = member_versions{[this] {
-    std::vector<node_view> all;
-    for (uint64_t id = 1; id <= full_nodes; ++id) {
-      auto is_there = id == id_ || outlet_->connected(id);
-      all.push_back({id, std::to_string(id), id, is_there, "this", false, true,
-                     UINT32_MAX});
-    }
-    return all;
-  }};
+  wiring.members = member_versions{[this] { return nodes(); }};
   wiring.queues = hub_ = std::make_shared<queue_hub>(
     world_.system, forwarding_, wiring.members, wiring.wall_ms);
   controller_ = world_.system.spawn(actors::controller, std::move(wiring));
@@ -299,6 +300,39 @@ void full_node::spawn_controller() {
   caf::anon_send(directory_, atom::consult_v, controller());
 }
 
+void full_node::spawn_membership() {
+  membership_wiring wiring;
+  wiring.shards = shards_;
+  wiring.map = map_;
+  wiring.peers = outlet_.get();
+  wiring.link = forwarding_.link;
+  wiring.server = id_;
+  wiring.nodes = [this] { return nodes(); };
+  wiring.know = [](const std::vector<storage::raft_server>&) {};
+  wiring.place = [this](belonging x) { map_->set_place(x); };
+  wiring.note = wiring.warn = around_.note;
+  wiring.wall_ms = [this] { return wall_ms(); };
+  wiring.is_disk_full = [this] { return reserve_->low(); };
+  membership_ = world_.system.spawn(actors::membership, std::move(wiring));
+  forwarding_.locals->set_membership(membership());
+}
+
+std::vector<node_view> full_node::nodes() {
+  std::vector<node_view> all;
+  for (uint64_t id = 1; id <= full_nodes; ++id)
+    all.push_back({id, std::to_string(id), id,
+                   id == id_ || outlet_->connected(id), "this", false, true,
+                   UINT32_MAX,
+                   disk_health::state_of(outlet_->disk_delay_ms(id),
+                                         replica_wiring{}.election_ms)});
+  return all;
+}
+
+void full_node::set_disk_full(bool is_full) {
+  free_bytes_ = is_full ? limits::disk_reserve_bytes / 2 : UINT64_MAX;
+  reserve_->free_now();
+}
+
 // -- time ---------------------------------------------------------------------
 
 int64_t full_node::steady_us() {
@@ -306,7 +340,7 @@ int64_t full_node::steady_us() {
 }
 
 int64_t full_node::wall_ms() {
-  return first_wall_ms + (steady_us() - origin_us_) / 1'000;
+  return first_wall_ms + clock_ahead_ms_ + (steady_us() - origin_us_) / 1'000;
 }
 
 std::optional<int64_t> full_node::next_timer_us() {

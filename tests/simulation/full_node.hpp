@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "actors/cluster/forwarder.hpp"
+#include "actors/cluster/membership.hpp"
 #include "actors/delivery/channel_sender.hpp"
 #include "actors/link/link.hpp"
 #include "actors/protocol/delivery_router.hpp"
@@ -21,6 +22,7 @@
 #include "actors/queue/hub.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/disk_reserve.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 #include "tests/fixtures/write_gate.hpp"
 
@@ -43,6 +45,7 @@ public:
     std::function<void(uint64_t ticket, const caf::message&)> response;
     std::function<void(const std::string&)> note;
     std::function<void(const std::string&)> fatal;
+    bool moves_leads = false; ///< Whether it runs MEMBERSHIP.
   };
 
   /// @param seed is different for each run
@@ -71,6 +74,13 @@ public:
   int64_t disk_delay_ms() { return stats_->disk.delay_ms(steady_us() / 1'000); }
   bool is_writing() const { return write_began_ms_.has_value(); }
 
+  void set_disk_full(bool is_full);
+  void set_clock_ahead(int64_t ms) { clock_ahead_ms_ = ms; }
+  /// Only marks the copy. The tests of MENDER damage real files.
+  void set_damaged(uint32_t shard, bool is_damaged) {
+    map_->set_damaged(shard_id{shard}, is_damaged);
+  }
+
   const actors::shard_map& map() const { return *map_; }
   /// Returns the term in which it leads the shard, or 0.
   raft_term lead_term(uint32_t shard) const {
@@ -82,6 +92,7 @@ public:
 
   caf::actor controller() const { return untyped(controller_); }
   caf::actor directory() const { return untyped(directory_); }
+  caf::actor membership() const { return untyped(membership_); }
   caf::actor groups() const { return untyped(group_forwarder_); }
   caf::actor queues() const { return untyped(hub_->forwarder); }
   actors::queue_hub& hub() const { return *hub_; }
@@ -97,6 +108,8 @@ private:
   void spawn_shards();
   void spawn_services();
   void spawn_controller();
+  void spawn_membership();
+  std::vector<actors::node_view> nodes();
   void warn(const std::string& line);
   int64_t steady_us();
   int64_t wall_ms();
@@ -107,6 +120,9 @@ private:
   bool is_dead_ = false;
   uint64_t tickets_ = 0;
   uint64_t uids_ = 0;
+  int64_t clock_ahead_ms_ = 0;
+  uint64_t free_bytes_ = UINT64_MAX;
+  std::shared_ptr<storage::disk_reserve> reserve_;
   std::optional<int64_t> write_began_ms_;
   std::unique_ptr<actors::peer_outlet> outlet_;
   std::unique_ptr<storage::database> database_;
@@ -135,6 +151,7 @@ private:
   actors::directory_actor directory_;
   actors::supervisor_self_actor supervisor_;
   actors::controller_actor controller_;
+  actors::membership_actor membership_;
 };
 
 } // namespace eventd::tests

@@ -60,7 +60,8 @@ private:
 };
 
 struct disk_scene {
-  explicit disk_scene(uint64_t seed) : cluster(seed), publisher(cluster) {
+  explicit disk_scene(uint64_t seed)
+    : cluster(seed, false), publisher(cluster) {
     publisher.begin();
     REQUIRE(publisher.flows_within(6'000));
   }

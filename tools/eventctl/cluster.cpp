@@ -7,6 +7,8 @@
 #include <iostream>
 #include <memory>
 #include <string>
+#include <thread>
+#include <utility>
 
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
@@ -147,6 +149,97 @@ exit_code replace(const globals& shared, const std::string& text) {
      "is in its place"});
 }
 
+exit_code cordon(const globals& shared, const std::string& text, bool is_on) {
+  auto node = runtime::parse_node_id(text);
+  if (!node)
+    return tools::report(node.error());
+  auto id = std::to_string(*node);
+  std::string done = is_on ? "cordoned" : "uncordoned";
+  return change(shared,
+                {.method = is_on ? "POST" : "DELETE",
+                 .target = std::string{nodes_path} + '/' + id + "/cordon",
+                 .is_repeatable = true},
+                id, {done, "already " + done, done});
+}
+
+struct stop_question {
+  std::string node;
+  bool waits = false;
+  int64_t timeout_s = 600;
+};
+
+/// @errors `ec::not_ready` if the cluster needs the node; those of `fetch`
+result<void> check_stop(tools::http_client& server, const std::string& id) {
+  auto view = fetch(server, cluster_path);
+  if (!view)
+    return view.error();
+  for (const auto& node : array_at(*view, {"nodes"})) {
+    if (text_at(node, {"id"}) != id)
+      continue;
+    const auto* is_safe = find_at(node, {"safeToStop"});
+    if (is_safe == nullptr)
+      return failure{ec::invalid_request,
+                     "the node that has answered is too old "
+                     "to tell; ask one that is upgraded"};
+    if (*is_safe == json::value(true))
+      return {};
+    return failure{ec::not_ready, "node " + id + " is not safe to stop: "
+                                    + text_at(node, {"neededBecause"})};
+  }
+  return failure{ec::not_found, "node " + id + " is not in the cluster"};
+}
+
+exit_code safe_to_stop(const globals& shared, const stop_question& asked) {
+  using namespace std::chrono;
+  auto node = runtime::parse_node_id(asked.node);
+  if (!node)
+    return tools::report(node.error());
+  auto server = client_of(shared);
+  if (!server)
+    return tools::report(server.error());
+  auto end = steady_clock::now() + seconds{asked.waits ? asked.timeout_s : 0};
+  for (std::string told;; std::this_thread::sleep_for(500ms)) {
+    auto safe = check_stop(*server, std::to_string(*node));
+    if (safe)
+      break;
+    const auto& why = safe.error();
+    if (steady_clock::now() >= end
+        || (why != ec::not_ready
+            && tools::exit_code_of(why.code) != exit_code::unreachable))
+      return tools::report(why);
+    if (std::exchange(told, why.detail) != why.detail)
+      std::cerr << "waiting: " << told << '\n';
+  }
+  std::cout << "node/" << *node << " is safe to stop" << std::endl;
+  return exit_code::ok;
+}
+
+void add_safe_to_stop(tools::command parent, const globals& shared) {
+  auto asked = std::make_shared<stop_question>();
+  auto command = parent.add_subcommand(
+    "safe-to-stop", "Check that the cluster can go on without a node");
+  command.footer("Exit codes: 0 it can, 1 it cannot. Example:\n"
+                 "  eventctl cluster safe-to-stop 2 --wait");
+  command.add_option("NODE", &asked->node, "The node's id").required();
+  command.add_flag("--wait", asked->waits, "Wait until it is safe");
+  command.add_option("--timeout", &asked->timeout_s, "Seconds to wait at most")
+    .in_seconds()
+    .between(0, 86'400)
+    .show_default();
+  command.runs([&shared, asked] { return safe_to_stop(shared, *asked); });
+}
+
+void add_cordon(tools::command parent, const globals& shared, bool is_on) {
+  auto id = std::make_shared<std::string>();
+  std::string name = is_on ? "cordon" : "uncordon";
+  auto command = parent.add_subcommand(
+    name, is_on ? "Keep the leads off a node; it still votes and serves clients"
+                : "Let a cordoned node lead again");
+  command.footer("Example:\n  eventctl cluster " + name + " 3");
+  command.add_option("NODE", id.get(), "The node's id").required();
+  command.runs([&shared, id, is_on] { return cordon(shared, *id, is_on); });
+}
+
 void add_add(tools::command parent, const globals& shared) {
   auto node = std::make_shared<std::string>();
   auto command = parent.add_subcommand(
@@ -197,6 +290,9 @@ void add_cluster(tools::command app, const globals& shared) {
   add_add(parent, shared);
   add_node_remove(parent, shared);
   add_replace(parent, shared);
+  add_cordon(parent, shared, true);
+  add_cordon(parent, shared, false);
+  add_safe_to_stop(parent, shared);
   parent.runs([&shared] { return show(shared); });
 }
 

@@ -28,6 +28,13 @@ std::string state_of(const json::value& node) {
   return is_true(node, "connected") ? "connected" : "away";
 }
 
+std::string why_unfit(const json::value& node) {
+  std::string text = is_true(node, "cordoned") ? "it is cordoned" : "";
+  for (const auto& fault : array_at(node, {"unfit"}))
+    text += (text.empty() ? "" : "; ") + text_at(fault, {"message"});
+  return text;
+}
+
 std::string leader_of(const json::value& shard) {
   auto leader = text_at(shard, {"leader"});
   return leader == "0" ? "none" : leader;
@@ -63,10 +70,16 @@ std::string lag_of(const json::value& shard) {
 } // namespace
 
 std::vector<table_row> node_rows(const json::value& cluster) {
-  std::vector<table_row> rows{{"ID", "ADDRESS", "STATE", "LEADS", "VERSION"}};
+  std::vector<table_row> rows{
+    {"ID", "ADDRESS", "STATE", "LEADS", "VERSION", "UNFIT"}};
   for (auto& x : array_at(cluster, {"nodes"}))
     rows.push_back({text_at(x, {"id"}), text_at(x, {"address"}), state_of(x),
-                    text_at(x, {"leads"}), text_at(x, {"version"})});
+                    text_at(x, {"leads"}), text_at(x, {"version"}),
+                    why_unfit(x)});
+  if (std::all_of(rows.begin() + 1, rows.end(),
+                  [](const table_row& x) { return x.back().empty(); }))
+    for (auto& row : rows)
+      row.pop_back();
   return rows;
 }
 

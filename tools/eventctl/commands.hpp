@@ -59,7 +59,7 @@ void add_scheduled(tools::command app, const globals& shared);
 /// Adds `trace`, which prints where one event went.
 void add_trace(tools::command app, const globals& shared);
 
-/// Adds `cluster` and `cluster add|remove|replace`.
+/// Adds `cluster` and its subcommands.
 void add_cluster(tools::command app, const globals& shared);
 
 /// Adds `backup`, which saves the data of a running node in a file.

@@ -28,12 +28,14 @@ function viewOfSingleNode(): View {
 
 function Node({ of }: { of: Member }) {
   const [tone, label]: [Tone, string] = node.error ? ['idle', 'Unknown'] : !of.member ? ['idle', 'Not a member']
-    : !of.connected ? ['bad', 'Away'] : of.waitsFor ? ['bad', 'Not ready'] : ['ok', 'Connected'];
+    : !of.connected ? ['bad', 'Away'] : of.waitsFor ? ['bad', 'Not ready']
+      : of.unfit?.length ? ['warn', 'Unfit to lead'] : of.cordoned ? ['info', 'Cordoned'] : ['ok', 'Connected'];
   const own = (name: string) => of.self && node.metrics && bytes(metric(name).at(0));
   return (
     <Card title={<>Node {of.id} {of.self && <span class="count">serves this page</span>}</>} aside={<Badge tone={tone} label={label} />}>
       <Facts rows={{
         'Address': <code>{of.address}</code>, 'Version': of.version, 'Leads': counted(of.leads, 'shard'),
+        'Unfit because': of.unfit?.map((x) => x.message).join('; '),
         'Waits for': of.waitsFor, 'Memory': node.isAlone && own('process_resident_memory_bytes'),
       }} />
     </Card>);

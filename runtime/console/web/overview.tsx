@@ -29,6 +29,9 @@ function findingsOfNodes() {
     add('bad', counted(leaderless, 'shard'), 'No leader', 'Their channels take no events.');
   for (const { id, address } of node.cluster?.nodes.filter((x) => x.member && !x.connected) ?? [])
     add('bad', `Node ${id}`, 'Away', `This node has no connection to ${address}.`);
+  for (const { id, unfit = [] } of node.cluster?.nodes ?? [])
+    if (unfit.length)
+      add('warn', `Node ${id}`, 'Unfit to lead', unfit.map((x) => x.message).join('; '));
   if (free < size / 10)
     add(free < size / 50 ? 'bad' : 'warn', 'The disk', 'Nearly full', `${bytes(free)} of ${bytes(size)} are free.`);
   if (metric('eventd_corrupt_records_total')[0] > 0)

@@ -271,31 +271,23 @@ TEST_CASE("each way between groups of four nodes takes one server at a time",
 
 // -- leaders ------------------------------------------------------------------
 
-TEST_CASE("leaders are spread over the voters, standbys lead nothing",
+TEST_CASE("a cordon is set once, outlives a new disk, and is lifted",
           "[actors][member_plan]") {
-  auto servers = shard_model{{voter(3), voter(1), standby(4), voter(2)}, 0}
-                   .status()
-                   .servers;
-  std::vector<uint64_t> leaders;
-  for (uint32_t i = 0; i < 6; ++i)
-    leaders.push_back(preferred_leader(shard_id{i}, servers));
-  CHECK(leaders == std::vector<uint64_t>{1, 2, 3, 1, 2, 3});
-}
-
-TEST_CASE("a node with two servers is preferred once",
-          "[actors][member_plan]") {
-  auto servers
-    = shard_model{{voter(1), voter(2), voter(2, 8)}, 0}.status().servers;
-  CHECK(preferred_leader(shard_id{0}, servers) == 1);
-  CHECK(preferred_leader(shard_id{1}, servers) == 2);
-  CHECK(preferred_leader(shard_id{2}, servers) == 1);
-}
-
-TEST_CASE("without voters nobody is preferred", "[actors][member_plan]") {
-  CHECK(preferred_leader(shard_id{5}, {}) == 0);
-  CHECK(
-    preferred_leader(shard_id{5}, shard_model{{standby(1)}, 0}.status().servers)
-    == 0);
+  shard_model shard{three, voter(1).id};
+  auto apply = [&](member_change::kind verb) {
+    auto step = next_cordon_step(shard.status(), asked(verb, 2));
+    shard.servers = step.servers;
+    return step.what;
+  };
+  CHECK(apply(member_change::kind::cordon) == kind::change);
+  CHECK(apply(member_change::kind::cordon) == kind::done);
+  CHECK(apply(member_change::kind::replace) == kind::done);
+  CHECK_FALSE(actors::is_cordoned(1, shard.servers));
+  shard.reach({voter(1), voter(2, 8), voter(3)});
+  CHECK(actors::is_cordoned(2, shard.servers));
+  CHECK(actors::dialed_address(shard.servers.back()) == voter(2).address);
+  CHECK(apply(member_change::kind::uncordon) == kind::change);
+  CHECK_FALSE(actors::is_cordoned(2, shard.servers));
 }
 
 TEST_CASE("a status says the servers with their roles",

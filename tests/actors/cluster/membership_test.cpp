@@ -326,3 +326,17 @@ TEST_CASE_METHOD(membership_world,
   advance(200);
   CHECK(cluster->known.empty());
 }
+
+TEST_CASE_METHOD(membership_world, "a cordon needs all nodes to know cordons",
+                 "[actors][membership]") {
+  for (auto& x : cluster->nodes)
+    x.member = true;
+  CHECK(change("cordon", 2).code() == ec::invalid_request);
+  for (auto& x : cluster->nodes)
+    x.protocol = actors::fitness_protocol;
+  CHECK(change("cordon", 9).code() == ec::not_found);
+  auto cordoned = change("cordon", 2);
+  advance(1'000);
+  REQUIRE(cordoned.code() == ec::none);
+  CHECK(cordoned.value().document.at("nodes").at(1).at("cordoned").as_bool());
+}

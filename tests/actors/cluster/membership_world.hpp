@@ -46,9 +46,9 @@ struct member_cluster {
   /// does.
   std::optional<actors::shard_status> elsewhere;
   std::optional<actors::shard_status> elsewhere_1; ///< And of shard 1.
-  std::vector<actors::call_address> calls;   ///< That the link was to carry.
-  std::deque<failure> refusals;              ///< Of the next promotions.
-  boost::json::object answer{{"self", 2}};   ///< Of another MEMBERSHIP.
+  std::vector<actors::call_address> calls; ///< That the link was to carry.
+  std::deque<failure> refusals;            ///< Of the next promotions.
+  boost::json::object answer{{"self", 2}}; ///< Of another MEMBERSHIP.
   bool link_works = true;
   ec link_trouble = ec::not_leader; ///< What a call fails with else.
   std::shared_ptr<actors::shard_map> map
@@ -200,6 +200,10 @@ public:
     };
     wiring.note
       = [x = cluster](const std::string& line) { x->notes.push_back(line); };
+    wiring.warn = wiring.note;
+    wiring.peers = &peers_;
+    wiring.wall_ms = [] { return int64_t{0}; };
+    wiring.is_disk_full = [] { return false; };
     wiring.waits_for = [x = cluster] { return x->waits_for; };
     membership = system.spawn(actors::membership, std::move(wiring));
     // It has looked once.
@@ -241,6 +245,14 @@ public:
   actors::membership_actor membership;
 
 private:
+  /// The other nodes are too old for reports.
+  struct old_peers : actors::peer_outlet {
+    bool send(uint64_t, std::shared_ptr<const std::string>) override {
+      FAIL_CHECK("an older node gets a report");
+      return false;
+    }
+    uint32_t version(uint64_t) const override { return 1; }
+  } peers_;
   std::vector<caf::actor> fakes_;
 };
 

@@ -226,3 +226,17 @@ TEST_CASE("following a server that never answered ends at once",
         == exit_code::unreachable);
   CHECK(server.seen().size() == 1);
 }
+
+TEST_CASE("safe-to-stop succeeds only if the cluster says so",
+          "[eventctl][cluster]") {
+  auto server = answering(200, R"({"nodes":[{"id":1,"safeToStop":true},
+    {"id":2,"safeToStop":false,"neededBecause":"node 1 is away"},{"id":3}]})");
+  CHECK(run(server, {"cluster", "safe-to-stop", "1"}).code == exit_code::ok);
+  auto needed = run(server, {"cluster", "safe-to-stop", "2"});
+  CHECK(needed.code == exit_code::error);
+  CHECK(needed.err.find("node 1 is away") != std::string::npos);
+  CHECK(run(server, {"cluster", "safe-to-stop", "3", "--wait"}).code
+        == exit_code::refused);
+  CHECK(run(server, {"cluster", "safe-to-stop", "4", "--wait"}).code
+        == exit_code::not_found);
+}

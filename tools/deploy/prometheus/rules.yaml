@@ -37,6 +37,22 @@ groups:
       summary: >-
         A node has no link to node {{ $labels.peer }}. Start it or repair the
         network, before another failure costs the majority.
+  - alert: EventdNodeUnfit
+    expr: eventd_node_unfit{reason!="cordoned"} == 1
+    for: 2m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $labels.instance }} is unfit to lead ({{ $labels.reason }}). Run
+        eventctl cluster for the details, and repair it before another fails.
+  - alert: EventdConnectionsRefused
+    expr: rate(eventd_connections_refused_total[5m]) > 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $labels.instance }} refuses connections ({{ $labels.reason }}). Raise
+        the limit, or name your balancer with --trusted-proxy.
   - alert: EventdReplicaBehind
     expr: max by (job, peer) (eventd_replica_lag_entries) > 10000
     for: 10m

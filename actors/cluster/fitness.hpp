@@ -1,0 +1,121 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/cluster/member_plan.hpp"
+
+/// How fit the nodes are, and what follows from that. Pure values.
+namespace eventd::actors {
+
+/// The protocol version that brought reports and cordons.
+inline constexpr uint32_t fitness_protocol = 8;
+
+/// A copy that lacks more entries has not caught up.
+inline constexpr uint64_t caught_up_lag_max = 1'000;
+
+/// Each is worse than all before it together. The values are on the wire.
+enum class fault_kind : uint8_t {
+  unproven, ///< It has just started, or a fault has come back recently.
+  cordoned,
+  clock,
+  damage,
+  link,
+  behind,
+  full_disk,
+  stalled_disk,
+};
+inline constexpr size_t fault_kinds = 8;
+
+/// Returns the word that the API and the metrics use.
+std::string_view reason_of(fault_kind kind);
+
+/// A set of shards has one bit for each.
+inline constexpr uint64_t all_shards = UINT64_MAX;
+constexpr uint64_t bit_of(shard_id shard) {
+  return uint64_t{1} << shard.value;
+}
+
+/// A reason why a node should not lead. It keeps leads away from the node in
+/// any case, but costs the node its leads only if it is lasting and not over.
+struct node_fault {
+  fault_kind kind = {};
+  uint64_t shards = 0;
+  std::string message = {};
+  uint64_t count = 0; ///< Of missing links.
+  bool is_lasting = false;
+  bool is_over = false; ///< It ended a moment ago, and may come back.
+};
+
+/// A node sends this to all others every second.
+struct node_report {
+  int64_t wall_ms = 0;
+  std::vector<uint64_t> links = {};   ///< The nodes that it hears and reaches.
+  std::vector<uint64_t> commits = {}; ///< By shard: committed, and on its disk.
+  uint64_t shards_with_leader = 0;
+  std::vector<node_fault> faults = {};
+};
+
+void each_field(auto& f, node_fault& x) {
+  f("kind", x.kind);
+  f("shards", x.shards);
+  f("message", x.message);
+  f("count", x.count);
+  f("lasting", x.is_lasting);
+  f("over", x.is_over);
+}
+
+void each_field(auto& f, node_report& x) {
+  f("wall", x.wall_ms);
+  f("link", x.links);
+  f("commit", x.commits);
+  f("led", x.shards_with_leader);
+  f("fault", x.faults);
+}
+
+/// All that one node knows about the fitness of the cluster's nodes.
+struct cluster_fitness {
+  uint64_t self = 0;
+  std::vector<node_view> nodes;
+  /// The recent ones by node, including this one. Older versions send none.
+  std::map<uint64_t, node_report> reports;
+
+  /// Whether this node and the other one hear each other.
+  bool reaches(uint64_t node) const;
+  const std::vector<node_fault>& faults_of(uint64_t node) const;
+  /// Whether the node has this fault now, in any of these shards.
+  bool has(uint64_t node, fault_kind kind, uint64_t shards = all_shards) const;
+  /// Tells how bad a new leader the node would be. 0 means that it is fit.
+  uint64_t penalty(uint64_t node, shard_id shard) const;
+};
+
+struct leader_choice {
+  uint64_t server = 0; ///< 0: the lead stays.
+  std::string why;     ///< The leader's fault; empty if only to spread leads.
+};
+
+/// Chooses who should take over a shard that this node leads. A lead moves to a
+/// node with a lower penalty, or to the shard's home if that is fit. All nodes
+/// rank each other by the same reports, so a lead cannot go in circles.
+leader_choice wanted_leader(const shard_status& shard,
+                            const cluster_fitness& fitness);
+
+/// Whether full disks keep the reachable voters from storing more events.
+bool lacks_room(const shard_status& shard, const cluster_fitness& fitness);
+
+/// Whether this node lacks a majority, or a leader that others know.
+bool is_isolated(const shard_status& first, const cluster_fitness& fitness);
+
+/// Returns an empty text if, without the node, each shard keeps a connected
+/// majority that has caught up. `shards` is what their leaders say.
+std::string why_unsafe_to_stop(uint64_t node,
+                               const std::vector<shard_status>& shards,
+                               const cluster_fitness& fitness);
+
+} // namespace eventd::actors

@@ -1,0 +1,76 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <vector>
+
+#include "actors/cluster/fitness.hpp"
+
+namespace eventd::actors {
+
+/// What a node sees of itself at one moment.
+struct node_facts {
+  int64_t wall_ms = 0;
+  std::vector<node_view> nodes;
+  std::vector<uint64_t> commits; ///< By shard.
+  std::vector<uint64_t> copied;  ///< By shard: how far a snapshot has come.
+  uint64_t shards_with_leader = 0;
+  uint64_t damaged_shards = 0;
+  bool is_disk_full = false;
+  bool is_cordoned = false;
+};
+
+/// Finds a node's own faults, by comparing it with the reports of the others.
+/// It counts checks instead of time, so a node that has paused does not blame
+/// others for the silence.
+class self_check {
+public:
+  static constexpr int64_t interval_ms = 1'000;
+
+  self_check() = default;
+  explicit self_check(uint64_t self) { fitness_.self = self; }
+
+  /// @param wall_ms this node's clock when the report arrived
+  void hear(uint64_t node, node_report report, int64_t wall_ms);
+
+  /// Returns this node's next report. Call it once in each interval.
+  const node_report& check(const node_facts& facts);
+
+  /// Returns the newest reports, with the nodes as they are now.
+  cluster_fitness fitness(std::vector<node_view> nodes) const;
+
+private:
+  struct peer {
+    int silent_checks = 0;
+    int64_t clock_ahead_ms = 0;
+  };
+  struct fault_history {
+    node_fault last;
+    int level = 0; ///< Rises while the fault is there, and falls more slowly.
+  };
+
+  void forget_silent_peers();
+  std::vector<node_fault> find_faults(const node_facts& facts);
+  node_fault find_clock_skew() const;
+  node_fault find_missing_links() const;
+  node_fault find_lag(const node_facts& facts);
+  /// Returns the fault as it is reported; without shards if it is not.
+  node_fault follow(node_fault seen);
+  node_fault probation();
+
+  cluster_fitness fitness_;
+  std::map<uint64_t, peer> peers_;
+  /// The highest commits of the others at the last few checks, oldest first.
+  std::deque<std::vector<uint64_t>> commits_of_others_;
+  std::array<fault_history, fault_kinds> histories_;
+  int64_t checks_ = 0;
+  int64_t last_faulty_check_ = INT32_MIN;
+  int64_t probation_checks_ = 0;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,202 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/cluster/fitness.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/cluster/self_check.hpp"
+#include "actors/protocol/named_fields.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Three nodes that check themselves and exchange reports. Index 0 is unused.
+struct reporting_nodes {
+  reporting_nodes() {
+    for (uint64_t id : ids) {
+      checks[id] = self_check{id};
+      facts[id].commits = facts[id].copied = std::vector<uint64_t>(6);
+      for (uint64_t other : ids)
+        facts[id].nodes.push_back(
+          {other, "", other, true, "", false, true, fitness_protocol});
+    }
+    pass(3);
+  }
+
+  node_view& view(uint64_t from, uint64_t of) {
+    return facts[from].nodes[of - 1];
+  }
+
+  void cut(uint64_t a, uint64_t b) {
+    view(a, b).connected = view(b, a).connected = false;
+  }
+
+  void pass(int seconds) {
+    for (int i = 0; i < seconds; ++i)
+      for (uint64_t id : ids) {
+        node_report sent;
+        REQUIRE(from_fields(to_fields(checks[id].check(facts[id])), sent));
+        for (uint64_t other : ids)
+          if (other != id && view(id, other).connected)
+            checks[other].hear(id, sent, facts[other].wall_ms);
+      }
+  }
+
+  cluster_fitness seen_by(uint64_t id) const {
+    return checks[id].fitness(facts[id].nodes);
+  }
+
+  static shard_status shard(uint32_t number) {
+    shard_status status;
+    status.shard = shard_id{number};
+    status.ready = true;
+    status.last = raft_index{5'000};
+    auto role = static_cast<uint8_t>(storage::raft_server_role::voter);
+    for (uint64_t id : ids)
+      status.servers.push_back({id, "", role, status.last});
+    return status;
+  }
+
+  /// Lets the leaders act once, and returns the leader of each shard.
+  std::string leaders_after(int seconds) {
+    pass(seconds);
+    for (uint32_t i = 0; i < leaders.size(); ++i)
+      if (auto to = wanted_leader(shard(i), seen_by(leaders[i] - '0')).server)
+        leaders[i] = static_cast<char>('0' + to);
+    return leaders;
+  }
+
+  std::string why_unfit(uint64_t id) const {
+    auto fitness = seen_by(id);
+    const auto& faults = fitness.faults_of(id);
+    return faults.empty() ? "" : faults.front().message;
+  }
+
+  std::string why_needed(uint64_t id) const {
+    return why_unsafe_to_stop(id, {shard(0)}, seen_by(id));
+  }
+
+  static constexpr std::array<uint64_t, 3> ids{1, 2, 3};
+  std::array<self_check, 4> checks;
+  std::array<node_facts, 4> facts;
+  std::string leaders = "123123";
+};
+
+} // namespace
+
+TEST_CASE_METHOD(reporting_nodes, "leads spread over fit nodes",
+                 "[actors][fitness]") {
+  leaders = "111111";
+  CHECK(leaders_after(0) == "123123");
+}
+
+TEST_CASE_METHOD(reporting_nodes, "only a lasting fault costs a node its leads",
+                 "[actors][fitness]") {
+  std::string why;
+  std::string wanted = "121122";
+  SECTION("full disk") {
+    facts[3].is_disk_full = true;
+    why = "its disk is full";
+  }
+  SECTION("clock") {
+    facts[3].wall_ms = 600'000;
+    why = "its clock is 600 s ahead of that of node 2";
+  }
+  SECTION("damage counts only for its shard") {
+    facts[3].damaged_shards = bit_of(shard_id{2});
+    why = "its copy of shard 2 is damaged";
+    wanted = "121123";
+  }
+  SECTION("missing objects count for all shards") {
+    facts[1].commits[0] = facts[2].commits[0] = 900;
+    facts[3].copied[0] = 200;
+    why = "it is behind by 700 log entries in shard 0";
+  }
+  SECTION("a link in one direction") {
+    view(1, 3).connected = false;
+    why = "it has no link to node 1";
+    wanted = "222222";
+  }
+  CHECK(leaders_after(2) == "123123");
+  CHECK(leaders_after(4) == wanted);
+  CHECK(leaders_after(60) == wanted);
+  CHECK(why_unfit(3) == why);
+  CHECK(why_unfit(2) == "");
+}
+
+TEST_CASE_METHOD(reporting_nodes, "no lead moves without a better node",
+                 "[actors][fitness]") {
+  SECTION("all are cordoned") {
+    for (auto& x : facts)
+      x.is_cordoned = true;
+  }
+  SECTION("most disks are full") {
+    facts[1].is_disk_full = facts[2].is_disk_full = true;
+    pass(1);
+    CHECK(lacks_room(shard(0), seen_by(3)));
+  }
+  SECTION("a node is dead, and the other two disagree on the time") {
+    cut(1, 3);
+    cut(2, 3);
+    facts[1].wall_ms = 600'000;
+  }
+  for (int second = 0; second < 20; ++second)
+    CHECK(leaders_after(1) == "123123");
+}
+
+TEST_CASE_METHOD(reporting_nodes, "a cordoned node leads only if it must",
+                 "[actors][fitness]") {
+  facts[3].is_cordoned = true;
+  CHECK(leaders_after(1) == "121122");
+  cut(1, 2);
+  CHECK(leaders_after(4) == "333333");
+  CHECK(leaders_after(60) == "333333");
+}
+
+TEST_CASE_METHOD(reporting_nodes,
+                 "a node whose fault keeps returning waits longer each time",
+                 "[actors][fitness]") {
+  for (int wait_s : {6, 10, 20, 40}) {
+    facts[3].is_disk_full = true;
+    CHECK(leaders_after(3) == "121122");
+    facts[3].is_disk_full = false;
+    for (int second = 1; second < wait_s; ++second)
+      CHECK(leaders_after(1) == "121122");
+    CHECK(leaders_after(1) == "123123");
+  }
+}
+
+TEST_CASE_METHOD(reporting_nodes,
+                 "a node is safe to stop if the rest can go on",
+                 "[actors][fitness]") {
+  const std::string lost = "shard 0 would lose its majority; node 3 ";
+  CHECK(why_needed(1) == "");
+  SECTION("lag") {
+    auto first = shard(0);
+    first.servers[2].match = raft_index{10};
+    CHECK(why_unsafe_to_stop(1, {first}, seen_by(1))
+          == lost + "has not caught up");
+    CHECK(why_unsafe_to_stop(3, {first}, seen_by(1)) == "");
+  }
+  SECTION("another node stops") {
+    view(1, 3).leaving = true;
+    CHECK(why_needed(1) == lost + "is stopping");
+  }
+  SECTION("full disks") {
+    facts[3].is_disk_full = true;
+    pass(1);
+    CHECK(why_needed(1) == lost + "has a full disk");
+    facts[1].is_disk_full = true;
+    pass(1);
+    CHECK(why_needed(1) == "");
+  }
+  SECTION("a link") {
+    cut(2, 3);
+    pass(1);
+    CHECK(why_needed(1) == "the other nodes lack links to each other");
+  }
+}
+
+} // namespace eventd::actors
