@@ -76,7 +76,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: eventd}
       containers:
         - name: eventd
-          image: localhost/eventd:0.5.0
+          image: localhost/eventd:0.6.0
           # A node that knows its peers by name must not be in its own list.
           command:
             - sh
