@@ -6,10 +6,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import {
-  closeSync, mkdtempSync, openSync, readFileSync, readdirSync, rmdirSync, writeFileSync, writeSync,
+  closeSync, openSync, readFileSync, readdirSync, writeFileSync, writeSync,
 } from 'node:fs';
 import { request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
@@ -21,6 +20,7 @@ import { binDir, inTime, launch, patienceMs } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { Scene, event, events } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
+import { asRoot, smallDisk } from '../support/small_disk.mjs';
 
 const failureOf = (running) => running.then(() => assert.fail('it has succeeded'), (x) => x);
 
@@ -106,15 +106,6 @@ test('a restore may open more files than the soft limit of a shell', async (t) =
     '--listen', '127.0.0.1:0', '--data-dir', join(newFolder(t), 'data'),
     '--restore', await backUp(t, at.node)], /^ready (.*)/, {});
 });
-
-async function smallDisk(t, size) {
-  const folder = mkdtempSync(join(tmpdir(), 'eventd-disk-'));
-  await run('mount', ['-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', folder]);
-  t.after(() => run('umount', ['--lazy', folder]).then(() => rmdirSync(folder)));
-  return folder;
-}
-
-const asRoot = { skip: process.env.EVENTD_WITHOUT_ROOT === '1' && 'mounting needs root' };
 
 test('a full disk ends a backup or a restore, and leaves nothing behind', asRoot, async (t) => {
   const [disk, tiny] = [await smallDisk(t, '320m'), await smallDisk(t, '4m')];
