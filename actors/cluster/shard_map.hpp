@@ -52,7 +52,8 @@ public:
       owners_(std::make_unique<std::atomic<uint64_t>[]>(shards)),
       served_(std::make_unique<std::atomic<uint64_t>[]>(shards)),
       terms_(std::make_unique<std::atomic<uint64_t>[]>(shards)),
-      leases_(std::make_unique<std::atomic<int64_t>[]>(shards)) {}
+      leases_(std::make_unique<std::atomic<int64_t>[]>(shards)),
+      damaged_(std::make_unique<std::atomic<bool>[]>(shards)) {}
 
   uint64_t self() const { return self_; }
   uint32_t shards() const { return shards_; }
@@ -156,6 +157,11 @@ public:
   uint64_t copied(shard_id x) const { return copied_[x.value]; }
   void set_copied(shard_id x, raft_index to) { copied_[x.value] = to.value; }
 
+  /// Whether this node knows of damage in its copy of the shard that it has
+  /// not repaired yet.
+  bool is_damaged(shard_id x) const { return damaged_[x.value]; }
+  void set_damaged(shard_id x, bool value) { damaged_[x.value] = value; }
+
   /// A shard without a leader, or whose channels are not open yet; none: all
   /// requests can be served.
   std::optional<shard_id> unserved() const {
@@ -174,6 +180,7 @@ private:
   std::unique_ptr<std::atomic<uint64_t>[]> served_;
   std::unique_ptr<std::atomic<uint64_t>[]> terms_;
   std::unique_ptr<std::atomic<int64_t>[]> leases_;
+  std::unique_ptr<std::atomic<bool>[]> damaged_;
   std::atomic<uint64_t> changes_{0};
   std::atomic<uint64_t> objects_needed_{0};
   std::atomic<uint64_t> objects_applied_{0};
