@@ -240,6 +240,7 @@ int main(int argc, char** argv) {
     serve_until(signals);
   }
   notify("STOPPING=1\nSTATUS=stopping");
+  (*node)->leave_balancers([&] { return took(signals); });
   spdlog::info("draining");
   (*node)->stop();
   spdlog::info("stopped");

@@ -89,6 +89,12 @@ public:
       spawn(bus().context(), say_goodbye(), shared_from_this());
   }
 
+  /// A client that is still in its handshake is refused at its login.
+  void dismiss(const failure& why) override {
+    if (opening_.is_done())
+      abort(refusal::of(why), none);
+  }
+
   void abort(const refusal& why, method_id cause) override {
     if (!is_live())
       return;

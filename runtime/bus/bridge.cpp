@@ -102,11 +102,15 @@ void bridge::sweep() {
         {ec::timeout, "no answer in time; the outcome is unknown"});
 }
 
-void bridge::interrupt_waits() {
-  waits_interrupted_ = true;
+void bridge::end_waits(const failure& why) {
   for (size_t i = 0; i < slots_.size(); ++i)
     if (slots_[i].who && slots_[i].is_wait)
-      release(i)->fail(node_stops());
+      release(i)->fail(why);
+}
+
+void bridge::interrupt_waits() {
+  waits_interrupted_ = true;
+  end_waits(node_stops());
 }
 
 void bridge::close() {

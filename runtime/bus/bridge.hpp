@@ -81,7 +81,7 @@ public:
   }
 
   /// The same for a question whose answer may be long in coming. It ends with
-  /// `ec::shutting_down` when the node drains.
+  /// `ec::shutting_down` when the node drains or is cut off.
   template <class Handle, class... Ts>
   auto wait_for(uint64_t timeout_s, const Handle& to, Ts... xs) {
     return start(timeout_s, true, to, std::move(xs)...);
@@ -97,6 +97,9 @@ public:
 
   /// Call once a second: fails what waited too long.
   void sweep();
+
+  /// Fails all that `wait_for` holds now.
+  void end_waits(const failure& why);
 
   /// Fails all that `wait_for` holds, now and from now on.
   void interrupt_waits();

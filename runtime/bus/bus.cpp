@@ -43,7 +43,7 @@ until_taken(bus& on, std::string target, size_t bytes, int64_t patience_ms,
                       && (public_code(answer.error().code) == ec::not_leader
                           || answer.error() == ec::no_responders);
     if (!is_untaken || on.now_ms() >= end_ms || on.shared().draining
-        || has_left())
+        || on.shared().is_cut_off() || has_left())
       co_return answer;
     co_await sleep_ms(backoff<int64_t>(5, 160, tries));
   }
@@ -73,6 +73,11 @@ void bus::pass_second() {
 void bus::drain() {
   bridge_.interrupt_waits();
   groups().interrupt_waits();
+}
+
+void bus::end_waits(const failure& why) {
+  bridge_.end_waits(why);
+  groups().end_waits(why);
 }
 
 void bus::close() {

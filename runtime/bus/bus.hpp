@@ -113,6 +113,9 @@ public:
   /// From now on, all long waits end with `ec::shutting_down`.
   void drain();
 
+  /// Ends the long waits that are open now, but no later ones.
+  void end_waits(const failure& why);
+
   /// From now on, all requests do. The context may then be destroyed.
   void close();
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "actors/cluster/member_versions.hpp"
+#include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/workload_interfaces.hpp"
@@ -68,12 +69,15 @@ struct bus_wiring {
   actors::supervisor_actor supervisor; ///< Of this node.
   catalog_actor catalog;
   actors::cluster_actor cluster; ///< Null on a single node.
+  std::shared_ptr<const actors::shard_map> map; ///< Null on a single node.
   actors::member_versions members;
   std::shared_ptr<backup_maker> backups;
   std::vector<actors::shard_actor> replicas; ///< Of this node, by shard.
   std::function<cluster_figures()> figures;
   /// Returns why the node cannot serve, if it cannot.
   std::function<result<void>()> ready;
+  /// Returns what the start still waits for. A full disk does not hold it up.
+  std::function<result<void>()> started = [] { return result<void>{}; };
   /// Whether it has confirmed changes of objects that it has not applied.
   std::function<bool()> is_behind = [] { return false; };
   std::string version; ///< "0.1.0"
@@ -83,6 +87,22 @@ struct bus_wiring {
 struct bus_shared {
   bus_shared(std::function<int64_t()> clock, cloudevents::parse_limits bounds)
     : mono_us(std::move(clock)), event_bounds(bounds) {}
+
+  /// Whether clients must go to another node. This may end again.
+  bool is_cut_off() const {
+    return serving && wiring.map
+           && (wiring.map->is_cut_off()
+               || wiring.map->place() == actors::belonging::removed);
+  }
+
+  /// Returns the reason, which fits into the close frame of a WebSocket.
+  /// @pre the node serves, and belongs to a cluster
+  std::string why_cut_off() const {
+    if (auto why = wiring.map->why_unavailable(); !why.empty())
+      return std::string{why};
+    return "this node is cut off from the majority, or from a node that leads "
+           "a shard; use another node";
+  }
 
   const std::function<int64_t()> mono_us; ///< A clock that never goes back.
   const cloudevents::parse_limits event_bounds;
@@ -105,6 +125,7 @@ struct bus_shared {
 
   // The stages in the life of a node, in their order. None is ever reset.
   std::atomic<bool> serving{false};
+  std::atomic<bool> stopping{false}; ///< It serves on, but its probes fail.
   std::atomic<bool> resting{false};  ///< It begins no more calls.
   std::atomic<bool> draining{false}; ///< It only finishes what has begun.
 };

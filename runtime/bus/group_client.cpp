@@ -238,7 +238,11 @@ void group_client::sweep() {
 
 void group_client::interrupt_waits() {
   refuses_waits_ = true;
-  fail_where(node_stops(), [](const pending& x) { return x.waits; });
+  end_waits(node_stops());
+}
+
+void group_client::end_waits(const failure& why) {
+  fail_where(why, [](const pending& x) { return x.waits; });
 }
 
 void group_client::close() {

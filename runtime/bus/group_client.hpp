@@ -56,6 +56,8 @@ public:
   // As in `bridge`:
   void sweep();
   void interrupt_waits();
+  /// Fails the requests that a GROUP may hold back now, but no later ones.
+  void end_waits(const failure& why);
   void close();
 
 private:

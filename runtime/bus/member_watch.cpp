@@ -27,6 +27,8 @@ task<result<std::vector<presence_note>>> member_watch::next() {
   }
   if (bus_.shared().draining)
     co_return node_stops();
+  if (bus_.shared().is_cut_off())
+    co_return failure{ec::not_leader, bus_.shared().why_cut_off()};
   if (!answer && (is_first || !is_retryable(answer.error())))
     co_return answer.error();
   if (!answer) {

@@ -76,9 +76,10 @@ void session_member::leave(const std::string& reason) {
 void session_member::end() {
   if (std::exchange(has_ended_, true))
     return;
-  // If the node stops or a token expires, the member may come back within its
-  // lease. A member with a `run` never comes back.
-  auto was_sent_away = bus_.shared().draining || client_->was_locked_out;
+  // If the node stops or is cut off, or a token expires, the member may come
+  // back within its lease. A member with a `run` never comes back.
+  auto was_sent_away = bus_.shared().draining || bus_.shared().is_cut_off()
+                       || client_->was_locked_out;
   if (client_->was_left || (was_sent_away && !member_.run.empty()))
     return leave(actors::leave_reason::left);
   if (was_sent_away)

@@ -72,6 +72,10 @@ void add_gateway_options(CLI::App& app, gateway_limits& x) {
           16 * kib * kib * kib,
           "Bytes a second that one user may send to this node; 0: no limit",
           unit::bytes},
+         {"shutdown-delay", x.shutdown_delay_s, 0, 600,
+          "Seconds that a node serves on after SIGTERM, if a balancer probes "
+          "/readyz/balancer",
+          unit::seconds},
          {"idle-timeout", x.idle_timeout_s, 1, 3'600,
           "Seconds until a connection without a request is closed",
           unit::seconds}})

@@ -36,6 +36,8 @@ struct gateway_limits {
   uint64_t header_timeout_s = limits::header_timeout_s;
   uint64_t body_bytes_per_s_min = limits::body_bytes_per_s_min;
   uint64_t idle_timeout_s = limits::idle_timeout_s;
+  /// By default, haproxy needs three probes that fail, 2 s apart.
+  uint64_t shutdown_delay_s = 7;
   uint64_t identity_requests_per_s = 0; ///< 0: no limit.
   uint64_t identity_bytes_per_s = 0;
 };

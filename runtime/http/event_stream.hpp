@@ -45,6 +45,9 @@ public:
 
   /// Sends what is left, and ends the answer. @param trailer whole lines
   task<> end(std::string_view trailer = {}) {
+    // This is a comment, so that an EventSource just connects again.
+    if (session_.shared().is_cut_off())
+      text += ": " + session_.shared().why_cut_off() + "\n\n";
     if (!text.empty())
       co_await send();
     if (std::exchange(is_open_, false))

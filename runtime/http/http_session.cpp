@@ -9,6 +9,7 @@
 
 #include "actors/delivery/channel_target.hpp"
 #include "actors/kind/eventing/eventing.hpp"
+#include "runtime/api/object_options.hpp"
 
 namespace eventd::runtime {
 
@@ -92,6 +93,14 @@ void http_session::drain() {
     return other->drain();
   if (idle_)
     close();
+}
+
+/// The bus ends streams and long polls. An idle connection stays, because it
+/// may be that of a probe or of the operator.
+void http_session::dismiss(const failure& why) {
+  if (auto other = upgraded_.lock())
+    return other->dismiss(why);
+  keep_alive_ = keep_alive_ && !(routed_.row && needs_cluster());
 }
 
 void http_session::close() {
@@ -262,7 +271,7 @@ task<> http_session::serve() {
   if (!passed)
     return fail_and_close(passed.error());
   framing_ = *passed;
-  keep_alive_ = !framing_.close && !shared().draining;
+  keep_alive_ = !framing_.close;
   body_done_ = framing_.kind == body_framing::none
                || (framing_.kind == body_framing::length
                    && framing_.content_length == 0);
@@ -310,7 +319,27 @@ task<> http_session::handle_caller() {
   if (!routed_.is_allowed)
     return fail({ec::method_not_allowed, wrong_method(method(), routed_)}, 0,
                 "Allow: " + std::string{row.methods} + "\r\n");
+  if (shared().is_cut_off() && needs_cluster())
+    return refuse_as_cut_off();
   return row.answer(*this);
+}
+
+/// Probes, metrics, backups, the console and /v1/cluster do not. Nor does a
+/// read that asks for this node's copy of the objects.
+bool http_session::needs_cluster() const {
+  const auto& row = *routed_.row;
+  if (row.subresource.empty()
+      && (action_.verb == "get" || action_.verb == "list") && request().kind)
+    if (auto options = read_options_of(request(), {});
+        options && !options->fresh)
+      return false;
+  return row.kinds != route_kinds::none || row.takes_events
+         || row.has_event_stream || is_for_service() || wants_websocket();
+}
+
+task<> http_session::refuse_as_cut_off() {
+  keep_alive_ = false; // The balancer gives a new connection to another node.
+  return fail({ec::not_leader, shared().why_cut_off()});
 }
 
 task<> http_session::linger() {

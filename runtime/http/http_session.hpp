@@ -25,6 +25,8 @@ public:
   virtual ~upgraded_connection() = default;
   virtual void pass_second() = 0;
   virtual void drain() = 0; ///< Closes politely, as the node stops.
+  /// Closes because the node is cut off.
+  virtual void dismiss(const failure& why) = 0;
   /// Closes because the client's rights have ended.
   virtual void lock_out(const failure& why) = 0;
   virtual void cut() = 0;
@@ -42,6 +44,7 @@ public:
   task<> run() override;
   void pass_second() override;
   void drain() override;
+  void dismiss(const failure& why) override;
   void close() override;
 
   // -- for the handlers: what was asked ---------------------------------------
@@ -181,6 +184,8 @@ private:
   task<> handle();
   task<> handle_unidentified(failure why);
   task<> handle_caller();
+  bool needs_cluster() const;
+  task<> refuse_as_cut_off();
   access::action action_of_request();
   result<void> identify();
   result<void> authorize();

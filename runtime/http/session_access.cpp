@@ -102,6 +102,21 @@ task<> http_session::handle_unidentified(failure why) {
   // that.
   if (why == ec::not_ready && request().path == "/metrics" && !is_for_service())
     co_return co_await answer_uncached(metrics_media_type, render_not_ready());
+  // A node that starts holds the request, as it does during an election.
+  auto end_ms = bus().now_ms() + limits::owner_patience_ms;
+  while (why == ec::not_ready && shared().serving
+         && !shared().wiring.is_behind() && !shared().draining
+         && bus().now_ms() < end_ms) {
+    if (shared().is_cut_off())
+      co_return co_await refuse_as_cut_off();
+    co_await sleep_ms(limits::owner_retry_ms);
+    auto known = identify();
+    if (known)
+      co_return co_await handle_caller();
+    why = known.error();
+  }
+  if (why == ec::not_ready)
+    keep_alive_ = false;
   auto* updater = shared().updater;
   if (why.reason == access::unknown_key) {
     auto has_news = co_await updater->issuers().await_news();

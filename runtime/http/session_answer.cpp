@@ -42,6 +42,8 @@ std::string& http_session::begin(unsigned status) {
     keep_alive_ = false;
     lingers_ = true;
   }
+  if (shared().stopping)
+    keep_alive_ = false;
   status_ = status;
   if (std::exchange(is_change_, false))
     caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
@@ -200,6 +202,8 @@ task<> http_session::end_stream(std::string_view trailer) {
     return send_nothing();
   output_ += "0\r\n";
   output_ += trailer;
+  if (shared().is_cut_off() && needs_cluster())
+    add_header(output_, "Eventd-Reason", shared().why_cut_off());
   output_ += "\r\n";
   return send();
 }

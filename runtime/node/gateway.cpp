@@ -223,6 +223,13 @@ bool gateway::wait_until_quiet(std::chrono::milliseconds patience) {
                                   [this] { return shared_.is_quiet(); });
 }
 
+std::chrono::seconds gateway::announce_stop() {
+  shared_.stopping = true;
+  auto is_balanced = shared_.mono_us() < shared_.balanced_until_us;
+  return std::chrono::seconds(
+    is_balanced ? shared_.options.bounds.shutdown_delay_s : 0);
+}
+
 void gateway::rest() {
   using std::chrono::milliseconds, std::chrono::steady_clock;
   shared_.resting = true;
@@ -234,7 +241,7 @@ void gateway::rest() {
 }
 
 bool gateway::drain(std::chrono::milliseconds patience) {
-  shared_.draining = true;
+  shared_.stopping = shared_.draining = true;
   stop_listening();
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->drain(); });
@@ -255,7 +262,7 @@ void gateway::pass_second() {
 void gateway::stop() {
   if (threads_.empty())
     return;
-  shared_.draining = true;
+  shared_.stopping = shared_.draining = true;
   stop_listening();
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->stop(); });

@@ -24,8 +24,8 @@ class local_tokens;
 namespace eventd::runtime {
 
 /// The node's I/O threads, with the listeners and deliveries that run on them.
-/// Order: `start`, `serve`, `rest`, `drain`, `stop`. The actor system must live
-/// longer.
+/// Order: `start`, `serve`, `announce_stop`, `rest`, `drain`, `stop`. The actor
+/// system must live longer.
 /// Threads: one owner calls; it works on threads of its own.
 class gateway {
 public:
@@ -75,6 +75,11 @@ public:
   const access::authority& authority() const { return shared_.authority; }
   /// What sources show at that port; null: they need nothing.
   std::shared_ptr<const actors::local_tokens> tokens() const;
+
+  /// Turns the probes of readiness to 503, and closes each HTTP connection
+  /// after its next answer. All else goes on.
+  /// @returns the time that balancers need to notice; 0 if there is none
+  std::chrono::seconds announce_stop();
 
   /// Refuses new calls to groups, and lets the open ones finish while members
   /// are still connected. Blocking: up to `actors::call_rest_ms_max`.

@@ -291,10 +291,29 @@ result<void> node::recover_shards() {
 
 result<void> node::is_ready() const {
   auto ok = has_its_shards();
-  if (ok && settings_.access.checks_callers
-      && !gateway_->authority().now().rights)
-    return failure{ec::not_ready, "the node does not know the roles yet"};
+  if (ok)
+    ok = has_roles();
+  if (ok)
+    has_started_ = true;
   return ok;
+}
+
+result<void> node::has_started() const {
+  if (has_started_)
+    return {};
+  auto ok = has_leaders();
+  if (ok)
+    ok = has_roles();
+  if (!ok)
+    return failure{ec::not_ready, "the node is starting: " + ok.error().detail};
+  has_started_ = true;
+  return {};
+}
+
+result<void> node::has_roles() const {
+  if (settings_.access.checks_callers && !gateway_->authority().now().rights)
+    return failure{ec::not_ready, "the node does not know the roles yet"};
+  return {};
 }
 
 result<void> node::has_its_shards() const {
@@ -312,6 +331,10 @@ result<void> node::has_its_shards() const {
     return failure{ec::no_space, reserve_->describe()};
   if (map_->lacks_room())
     return failure{ec::no_space, std::string{actors::why_no_room}};
+  return has_leaders();
+}
+
+result<void> node::has_leaders() const {
   if (auto shard = map_->unserved())
     return failure{ec::not_ready, "shard " + std::to_string(shard->value)
                                     + " has no leader that serves"};
@@ -339,12 +362,14 @@ void node::serve() {
   if (cluster_)
     wiring.members
       = actors::member_versions{[x = cluster_.get()] { return x->nodes(); }};
+  wiring.map = cluster_ ? map_ : nullptr;
   wiring.replicas = shards_;
   wiring.figures = [this] { return figures_of(*map_, cluster_.get()); };
   wiring.backups = backups_ = std::make_shared<backup_maker>(
     backup_wiring{settings_.data_dir, database_.get(), system_.get(), shards_,
                   link_ ? link_.handle() : caf::actor{}, map_, reserve_});
   wiring.ready = [this] { return is_ready(); };
+  wiring.started = [this] { return has_started(); };
   wiring.is_behind = [map = map_] { return map->is_behind(); };
   wiring.version = EVENTD_VERSION;
   gateway_->serve(std::move(wiring));

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -69,6 +70,10 @@ public:
   /// The same, as programs on this machine reach it.
   std::string local_url() const;
 
+  /// Tells balancers that the node will stop, and serves on until they know.
+  /// @param interrupted waits for a moment, and returns true to end the wait
+  void leave_balancers(const std::function<bool()>& interrupted);
+
   /// Hands over what it leads, takes no new requests, lets what runs finish,
   /// keeps cursors, stops. Within 10 s; what is not finished then is delivered
   /// again later.
@@ -80,6 +85,9 @@ private:
   std::vector<listener_spec> listeners() const;
   /// Unlike `is_ready`, it may be called after the gateway is gone.
   result<void> has_its_shards() const;
+  result<void> has_leaders() const;
+  result<void> has_roles() const;
+  result<void> has_started() const;
 
   /// Opens the directory, and where it is damaged and other nodes have the
   /// data, sets its files aside and opens it as a new one.
@@ -144,6 +152,7 @@ private:
   actors::resources_actor resources_; ///< A FORWARDER to them.
   actors::cluster_actor membership_;
   actors::link_holder link_;
+  mutable std::atomic<bool> has_started_{false};
   bool stopped_ = false;
 };
 

@@ -82,6 +82,19 @@ void node::hand_over() {
   }
 }
 
+void node::leave_balancers(const std::function<bool()>& interrupted) {
+  auto delay = gateway_->announce_stop();
+  if (delay == 0s)
+    return;
+  spdlog::info("the node serves for {} s more, so that the balancer can take "
+               "it out (--shutdown-delay); a second signal ends this wait",
+               delay.count());
+  auto end = std::chrono::steady_clock::now() + delay;
+  while (std::chrono::steady_clock::now() < end)
+    if (interrupted())
+      return;
+}
+
 void node::stop() {
   if (stopped_ || !system_)
     return;

@@ -12,12 +12,28 @@ namespace eventd::runtime {
 namespace {
 
 result<void> readiness(server_shared& shared) {
-  if (shared.draining)
-    return failure{ec::shutting_down, "the node is shutting down"};
+  if (shared.stopping)
+    return node_stops();
   auto ready = shared.wiring.ready ? shared.wiring.ready() : result<void>{};
   if (ready)
     shared.was_ready = true;
   return ready;
+}
+
+/// After so long without a probe, the node assumes that it has no balancer.
+constexpr int64_t balancer_silence_us = 40'000'000;
+
+/// Returns why a balancer should send its clients to other nodes.
+result<void> takes_clients(server_shared& shared) {
+  if (shared.stopping)
+    return node_stops();
+  // The map's count lags by a second, and a ready node must not fail for that.
+  if (const auto& map = shared.wiring.map;
+      map
+      && (map->is_cut_off() || map->place() != actors::belonging::member
+          || (map->seems_cut_off() && !readiness(shared))))
+    return failure{ec::not_ready, shared.why_cut_off()};
+  return shared.wiring.started();
 }
 
 task<> answer_health(http_session& session, result<void> health) {
@@ -38,8 +54,8 @@ task<bool> ask_queues(bus& on, metrics_input& out) {
     if (hub->node_of(*x) != hub->node())
       continue;
     actors::queue_request what{x};
-    auto answer = co_await on.asks().wait_for(scrape_patience_s, hub->forwarder,
-                                              actors::atom::call_v, what);
+    auto answer = co_await on.asks().ask_within(
+      scrape_patience_s, hub->forwarder, actors::atom::call_v, what);
     if (answer)
       out.queues.push_back(
         {std::move(answer->report),
@@ -55,7 +71,7 @@ task<bool> ask_queues(bus& on, metrics_input& out) {
 task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
   const auto& wiring = session.shared().wiring;
   auto ask = [&asks = session.bus().asks()](const auto& whom, auto... what) {
-    return asks.wait_for(scrape_patience_s, whom, what...);
+    return asks.ask_within(scrape_patience_s, whom, what...);
   };
   auto channels = co_await ask(wiring.supervisor, actors::atom::chans_v);
   if (!channels)
@@ -87,6 +103,14 @@ task<> handle_life(http_session& session) {
 
 task<> handle_ready(http_session& session) {
   return answer_health(session, readiness(session.shared()));
+}
+
+task<> handle_balancer(http_session& session) {
+  auto& shared = session.shared();
+  auto health = takes_clients(shared);
+  if (health)
+    shared.balanced_until_us = shared.mono_us() + balancer_silence_us;
+  return answer_health(session, std::move(health));
 }
 
 task<> handle_started(http_session& session) {

@@ -38,6 +38,7 @@ task<> handle_safe_to_stop(http_session& session);
 task<> handle_backup(http_session& session);
 task<> handle_life(http_session& session);
 task<> handle_ready(http_session& session);
+task<> handle_balancer(http_session& session);
 task<> handle_started(http_session& session);
 task<> handle_metrics(http_session& session);
 
@@ -112,6 +113,7 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
   for_probes({"/healthz", read_only, handle_life}),
   for_probes({"/livez", read_only, handle_life}),
   for_everybody({"/readyz", read_only, handle_ready}),
+  for_everybody({"/readyz/balancer", read_only, handle_balancer}),
   for_everybody({"/startupz", read_only, handle_started}),
   from_the_start({"/metrics", read_only, handle_metrics}),
 });

@@ -40,6 +40,8 @@ task<result<void>> client_connection::log_in(std::string token,
                                              access::action what) {
   if (!shared().serving)
     co_return shared().not_yet();
+  if (shared().is_cut_off())
+    co_return failure{ec::shutting_down, shared().why_cut_off()};
   if (!caller_->is_checked())
     co_return result<void>{};
   access::credentials shown;

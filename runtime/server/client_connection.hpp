@@ -28,6 +28,10 @@ public:
   /// The node stops: finish what has begun, and return from `run`.
   virtual void drain() = 0;
 
+  /// The node is cut off: tell the client why, and make it connect again. It
+  /// is called every second while that lasts.
+  virtual void dismiss(const failure& /*why*/) { close(); }
+
   /// Cuts the connection, so that `run` returns soon.
   virtual void close() { socket_->close(); }
 
@@ -41,7 +45,8 @@ public:
   /// Identifies the caller by a token, or if that is empty by its certificate.
   /// It is for protocols whose clients log in once. A refusal goes to the audit
   /// log as one of `what`.
-  /// @errors `ec::unauthorized`; `ec::not_ready`: the node cannot serve now
+  /// @errors `ec::unauthorized`; `ec::not_ready`: the node cannot serve now;
+  ///   `ec::shutting_down`: it is cut off
   task<result<void>> log_in(std::string token, access::action what);
 
 protected:

@@ -107,6 +107,8 @@ struct server_shared : bus_shared {
   byte_budget answers{limits::answers_bytes_max}; ///< Being read.
   byte_budget session_bytes{session_bytes_max};
   std::atomic<bool> was_ready{false};
+  /// Until then, by `mono_us`, a balancer may rely on its last probe.
+  std::atomic<int64_t> balanced_until_us{0};
   std::mutex mutex;
   std::condition_variable changed;
   std::string waits_for; ///< Until `serving`; guarded by `mutex`.

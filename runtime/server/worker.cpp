@@ -69,6 +69,19 @@ void io_worker::pass_second() {
   // A connection that closes leaves the set only later, from its coroutine.
   for (auto* x : connections_)
     x->pass_second();
+  dismiss_clients();
+}
+
+/// To its clients, a node that is cut off looks like one that stops. They all
+/// know how to go on after that.
+void io_worker::dismiss_clients() {
+  // A removed node waits for the map too, so that it can answer its removal.
+  if (!shared_.is_cut_off() || !shared_.wiring.map->is_cut_off())
+    return;
+  failure why{ec::shutting_down, shared_.why_cut_off()};
+  for (auto* x : connections_)
+    x->dismiss(why);
+  bus_.end_waits(why);
 }
 
 void io_worker::adopt(wire_protocol& protocol, accepted_socket socket) {

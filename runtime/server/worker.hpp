@@ -55,6 +55,7 @@ public:
 private:
   void on_deliver(actors::delivery_request&& request, delivery_promise promise);
   task<> count_seconds();
+  void dismiss_clients();
 
   server_shared& shared_;
   std::unordered_set<client_connection*> connections_;

@@ -166,6 +166,10 @@ public:
 
   void drain() override { close(close_code::going_away, "the node stops"); }
 
+  void dismiss(const failure& why) override {
+    close(close_code::try_later, why.detail);
+  }
+
   void lock_out(const failure& why) override {
     was_locked_out = true;
     close(lock_out_code(why), why.detail);

@@ -168,7 +168,7 @@ export const table = [
   ['GET /readyz/safe-to-stop', 503, 'anybody'],
   ['HEAD /readyz/safe-to-stop', 503, 'anybody'],
   ['POST /v1/cluster/nodes/9/replace', 404, 'right', 'create nodes/replace'],
-  ...pages(['/healthz', '/livez', '/readyz', '/startupz', '/version'], 'anybody'),
+  ...pages(['/healthz', '/livez', '/readyz', '/readyz/balancer', '/startupz', '/version'], 'anybody'),
   ...pages(['/console', '/console/app.js'], 'anybody'),
   ...pages(['/metrics'], 'right', 'get /metrics'),
   ...pages(['/api', '/apis', '/apis/eventd.dev', '/api/v1', messaging, '/openapi/v2',

@@ -53,6 +53,8 @@ const std::vector<row> options{
    [](const gateway_limits& x) { return x.header_timeout_s; }},
   {"body-bytes-per-second-min", 1'024, 1, 1'048'576,
    [](const gateway_limits& x) { return x.body_bytes_per_s_min; }},
+  {"shutdown-delay", 7, 0, 600,
+   [](const gateway_limits& x) { return x.shutdown_delay_s; }},
   {"idle-timeout", 75, 1, 3'600,
    [](const gateway_limits& x) { return x.idle_timeout_s; }}};
 

@@ -326,6 +326,7 @@ void gateway_fixture::start(runtime::server_options options, bool in_cluster) {
     fake_supervisor, system.spawn(fake_subscription, no_arguments{}));
   if (in_cluster)
     wiring.cluster = system.spawn(fake_cluster, no_arguments{});
+  wiring.map = shard_map;
   wiring.ready = [this]() -> result<void> {
     if (ready)
       return {};

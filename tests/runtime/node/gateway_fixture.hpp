@@ -169,6 +169,8 @@ struct gateway_fixture {
     = std::make_shared<actors::node_stats>();
   std::atomic<int64_t> clock_us{0};
   std::atomic<bool> ready{true};
+  std::shared_ptr<actors::shard_map> shard_map
+    = std::make_shared<actors::shard_map>(1, 1);
   actors::channel_actor orders;
   std::shared_ptr<fake_objects> objects = std::make_shared<fake_objects>();
   std::shared_ptr<fake_hooks> hooks = std::make_shared<fake_hooks>();

@@ -56,8 +56,8 @@ TEST_CASE("a gateway that is held says why it does not serve, and serves later",
     client.send("GET " + target + " HTTP/1.1\r\nHost: x\r\n\r\n");
     return client.read_answer();
   };
-  for (const auto* target :
-       {"/v1/cluster", "/readyz", "/prod/orders?from=earliest"}) {
+  for (const auto* target : {"/v1/cluster", "/readyz", "/readyz/balancer",
+                             "/prod/orders?from=earliest"}) {
     INFO(target);
     auto held = ask(target);
     CHECK(held.status == 503);
@@ -126,6 +126,78 @@ TEST_CASE_METHOD(gateway_fixture, "a drain that is not patient tells so",
   CHECK(get("/healthz").status == 200);
   CHECK_FALSE(gate->drain(std::chrono::milliseconds{50}));
   gate->stop();
+  CHECK(client.is_at_end());
+}
+
+TEST_CASE_METHOD(gateway_fixture,
+                 "a node that will stop fails its probes, and serves on",
+                 "[gateway]") {
+  auto delay_s = 0;
+  CHECK(get("/readyz").status == 200);
+  SECTION("it does not wait if no balancer has probed it") {}
+  SECTION("it waits for a balancer, also if it takes no events") {
+    ready = false;
+    CHECK(get("/readyz/balancer").status == 200);
+    delay_s = 7;
+  }
+  SECTION("it does not wait for one that has been silent for a minute") {
+    CHECK(get("/readyz/balancer").status == 200);
+    clock_us += 60'000'000;
+  }
+  auto early = connect();
+  auto text = post_text("/prod/orders", event_headers("a"), "{}");
+  early.send(text.substr(0, text.size() - 1));
+  settle();
+  CHECK(gate->announce_stop().count() == delay_s);
+  CHECK(get("/readyz/balancer").status == 503);
+  CHECK(get("/readyz").status == 503);
+  early.send("}");
+  for (auto answer : {early.read_answer(), ask(text)}) {
+    CHECK(answer.status == 202);
+    CHECK(answer.header("connection") == "close");
+  }
+}
+
+TEST_CASE_METHOD(gateway_fixture,
+                 "a node that is cut off or removed serves only its operator",
+                 "[gateway]") {
+  std::string reason = "this node is cut off";
+  SECTION("cut off") {
+    while (!shard_map->is_cut_off())
+      shard_map->note_cut_off(true);
+  }
+  SECTION("removed") {
+    shard_map->set_place(actors::belonging::removed);
+    reason = "this node is not in the cluster";
+  }
+  auto publish = [&] { return post("/prod/orders", event_headers("a"), "{}"); };
+  for (const auto& answer :
+       {publish(), get("/readyz/balancer"), get("/api/v1/configmaps?watch=1"),
+        get("/v1/namespaces/prod/channels/orders/events?wait=60")}) {
+    CHECK(answer.status == 503);
+    CHECK(answer.body.find(reason) != std::string::npos);
+  }
+  CHECK(publish().header("connection") == "close");
+  for (const auto* path : {"/v1/cluster", "/livez", "/metrics", "/version",
+                           "/api/v1/configmaps?resourceVersion=0"})
+    CHECK(get(path).status == 200);
+  shard_map->note_cut_off(false);
+  shard_map->set_place(actors::belonging::member);
+  CHECK(publish().status == 202);
+  CHECK(get("/readyz/balancer").status == 200);
+}
+
+TEST_CASE_METHOD(gateway_fixture, "a node that is cut off ends long polls",
+                 "[gateway]") {
+  auto client = connect();
+  client.send("GET /v1/namespaces/prod/channels/orders/events?wait=60 HTTP/1.1"
+              "\r\nHost: x\r\nAccept: application/cloudevents-batch+json"
+              "\r\n\r\n");
+  log->waiting.get_future().wait();
+  while (!shard_map->is_cut_off())
+    shard_map->note_cut_off(true);
+  pass_seconds(1);
+  CHECK(client.read_answer().body == "[]");
   CHECK(client.is_at_end());
 }
 
