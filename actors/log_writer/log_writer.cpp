@@ -35,11 +35,11 @@ void log_writer_state::spare_damaged_families() {
   auto n = database->spare_damaged_families();
   if (!n || *n == stats->damaged_families.load(std::memory_order_relaxed))
     return;
-  stats->damaged_families.store(*n, std::memory_order_relaxed);
-  if (note)
+  if (stats->damaged_families.exchange(*n) < *n && note)
     note("damage: a compaction found a damaged table, so its column family is "
          "no longer compacted and frees no space. In a cluster, replace this "
-         "node's data once the other nodes are healthy");
+         "node's data once the other nodes are healthy, unless "
+         "eventd_damaged_families returns to 0");
 }
 
 log_writer_actor::behavior_type

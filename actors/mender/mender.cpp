@@ -10,7 +10,9 @@
 #include <caf/actor_cast.hpp>
 #include <caf/message.hpp>
 
+#include "storage/rocks/on_disk.hpp"
 #include "storage/state/mend.hpp"
+#include "storage/state/scrub.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::actors {
@@ -18,6 +20,26 @@ namespace eventd::actors {
 namespace {
 
 using std::chrono::milliseconds;
+
+constexpr milliseconds damage_check_interval{5'000};
+
+/// Damage that is left is looked at this often, because it may go away.
+constexpr int64_t unrepaired_retry_ms = 30'000;
+
+/// Further damaged places are forgotten until somebody reads them again.
+constexpr size_t unrepaired_places_max = 1'024;
+
+bool has_damaged_rows(const storage::database& db,
+                      const storage::row_kind& kind, shard_id shard) {
+  std::string next;
+  do {
+    auto piece = storage::scrub_kind(db, kind, shard, next, UINT64_MAX);
+    if (!piece)
+      return storage::tells_of_damage(piece.error());
+    next = std::move(piece->next);
+  } while (!next.empty());
+  return false;
+}
 
 /// Whether another try may end otherwise.
 bool may_change(const failure& why) {
@@ -30,7 +52,74 @@ bool may_change(const failure& why) {
 void mender_state::init(pointer self, mender_wiring wiring) {
   self_ = self;
   wiring_ = std::move(wiring);
+  waiting_events_ = std::make_unique<schedule_repair>(
+    self, wiring_, [this](const std::string& line) { say(line); },
+    [this] { tell_map(); });
+  check();
 }
+
+// -- damage that is left ------------------------------------------------------
+
+void mender_state::tell_map() {
+  auto damaged = waiting_events_->damaged();
+  for (const auto& [k, x] : unrepaired_)
+    damaged.insert(x.shard);
+  for (shard_id shard; shard.value < wiring_.map->shards(); ++shard)
+    wiring_.map->set_damaged(shard, damaged.contains(shard)
+                                      || damaged_states_.contains(shard));
+}
+
+void mender_state::remember(const damaged_place& place) {
+  const auto& db = *wiring_.database;
+  auto holds_it = [&](shard_id shard) {
+    if (place.index.value != 0)
+      return shard == place.shard;
+    auto row = storage::shard_state::channel_row_of(db, shard, place.channel);
+    return row && row->has_value();
+  };
+  unrepaired_.erase(key_of(place));
+  for (shard_id shard; shard.value < db.shards(); ++shard)
+    if (unrepaired_.size() < unrepaired_places_max && holds_it(shard))
+      unrepaired_[key_of(place)]
+        = {place, shard, clock_ms(self_) + unrepaired_retry_ms};
+  tell_map();
+}
+
+void mender_state::check_state(shard_id shard) {
+  auto is_damaged_in = [&](storage::row_owner owner) {
+    return std::ranges::any_of(storage::row_kinds, [&](const auto& kind) {
+      return kind.owner == owner
+             && has_damaged_rows(*wiring_.database, kind, shard);
+    });
+  };
+  if (!damaged_states_.contains(shard)
+      && !waiting_events_->damaged().contains(shard)
+      && is_damaged_in(storage::row_owner::schedule))
+    waiting_events_->start(shard);
+  if (is_damaged_in(storage::row_owner::shard)
+      || is_damaged_in(storage::row_owner::replica))
+    damaged_states_[shard] = clock_ms(self_) + unrepaired_retry_ms;
+  else
+    damaged_states_.erase(shard);
+  tell_map();
+}
+
+void mender_state::check() {
+  self_->delayed_send(self_, damage_check_interval, atom::check_v);
+  waiting_events_->check();
+  auto now_ms = clock_ms(self_);
+  // Both loops change their maps, so they walk copies.
+  for (auto states = damaged_states_; const auto& [shard, retry_ms] : states)
+    if (retry_ms <= now_ms)
+      check_state(shard);
+  // Half of the room stays free for readers.
+  for (auto places = unrepaired_; const auto& [k, x] : places)
+    if (x.retry_ms <= now_ms && !works_.contains(k)
+        && works_.size() < limits::mends_inflight_max / 2)
+      start(x.place);
+}
+
+// -- entries, and rows of the index -------------------------------------------
 
 void mender_state::say(const std::string& line) {
   if (!wiring_.note)
@@ -95,15 +184,21 @@ caf::result<uint64_t> mender_state::mend(const damaged_place& place) {
       failure{ec::overloaded, "too many damaged places are being mended"}));
     return promise;
   }
+  works_[k].promises.push_back(promise);
+  start(place);
+  return promise;
+}
+
+void mender_state::start(const damaged_place& place) {
+  remember(place);
+  auto k = key_of(place);
   auto& x = works_[k];
   x.place = place;
   x.deadline_ms = clock_ms(self_) + limits::mend_patience_ms;
-  x.promises.push_back(promise);
   if (place.index.value != 0)
     ask_term(k);
   else
     begin_round(k);
-  return promise;
 }
 
 void mender_state::ask_term(const key& k) {
@@ -144,8 +239,7 @@ void mender_state::ask_next(const key& k) {
       return;
     }
     // A damaged block hides whether there was such a row at all.
-    if (x.place.index.value == 0 && !x.may_change && !x.is_damaged
-        && !x.why.empty())
+    if (x.place.index.value == 0 && x.is_gone())
       return end(k, uint64_t{0}, {});
     end(k, failure{ec::corrupt_record, "no other node has an intact copy"},
         text_of(x.place)
@@ -209,7 +303,13 @@ void mender_state::write(const key& k, uint64_t node,
 void mender_state::end(const key& k, const result<uint64_t>& answer,
                        const std::string& line) {
   auto done = std::move(works_.extract(k).mapped());
-  if (!line.empty())
+  // If all other nodes have given the entry up, nobody needs it any more.
+  if (answer || done.is_gone()) {
+    unrepaired_.erase(k);
+    tell_map();
+  }
+  // A retry that fails again is no news.
+  if (!line.empty() && (answer || !done.promises.empty()))
     say(line);
   for (auto& promise : done.promises) {
     if (answer)
@@ -245,6 +345,12 @@ mender_actor::behavior_type mender(mender_state::pointer self,
     [self](atom::mend, const damaged_place& place) {
       return self->state.mend(place);
     },
+    [self](atom::mend, shard_id shard) {
+      return self->state.waiting_events().await(shard);
+    },
+    [self](atom::report, shard_id shard) { self->state.check_state(shard); },
+    [self](atom::copy) { self->state.waiting_events().step(); },
+    [self](atom::check) { self->state.check(); },
     [self](atom::tick) { self->state.tick(); },
   };
 }

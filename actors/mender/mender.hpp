@@ -15,8 +15,8 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/cluster/local_actors.hpp"
 #include "actors/mender/line_budget.hpp"
+#include "actors/mender/schedule_repair.hpp"
 #include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
@@ -25,21 +25,13 @@
 
 namespace eventd::actors {
 
-struct mender_wiring {
-  const storage::database* database = nullptr; ///< Outlives the actor.
-  std::shared_ptr<local_actors> locals;        ///< Has this node's REPLICAs.
-  caf::actor link;
-  log_writer_actor log_writer;
-  /// All other nodes of the cluster, those that are away among them.
-  std::function<std::vector<uint64_t>()> peers;
-  std::shared_ptr<node_stats> stats;
-  std::function<void(const std::string&)> note; ///< A line for the log.
-};
-
 /// Mends one damaged place at a time for each that is asked for: the REPLICA
 /// says in which term the entry was written, the other nodes are asked in turn
 /// until one has it whole, the LOG WRITER writes it, synced. Who asks for what
 /// is being mended already waits with the others.
+///
+/// It also repairs waiting events, and tells the shard map which shards have
+/// damage that is left.
 class mender_state {
 public:
   static constexpr const char* name = "eventd.mender";
@@ -51,6 +43,9 @@ public:
   caf::result<uint64_t> mend(const damaged_place& place);
   /// What rests goes on.
   void tick();
+  void check();
+  void check_state(shard_id shard);
+  schedule_repair& waiting_events() { return *waiting_events_; }
 
 private:
   using key = std::tuple<shard_id, raft_index, channel_id, log_offset>;
@@ -64,8 +59,20 @@ private:
     bool resting = false;        ///< Until the next round.
     std::string why;             ///< Of the last refusal.
     std::vector<caf::typed_response_promise<uint64_t>> promises;
+
+    /// Whether all that were asked in this round have answered `not_found`.
+    bool is_gone() const { return !may_change && !is_damaged && !why.empty(); }
   };
 
+  struct unrepaired {
+    damaged_place place;
+    shard_id shard;
+    int64_t retry_ms = 0;
+  };
+
+  void start(const damaged_place& place);
+  void remember(const damaged_place& place);
+  void tell_map();
   static key key_of(const damaged_place& x);
   std::string label_of(channel_id id) const;
   std::string text_of(const damaged_place& x) const;
@@ -85,12 +92,15 @@ private:
   pointer self_ = nullptr;
   mender_wiring wiring_;
   std::map<key, work> works_; ///< Bounded by `limits::mends_inflight_max`.
+  std::map<key, unrepaired> unrepaired_; ///< Includes those of `works_`.
+  /// When to look again at each shard that has damage in `state`.
+  std::map<shard_id, int64_t> damaged_states_;
+  std::unique_ptr<schedule_repair> waiting_events_;
   line_budget lines_{limits::damage_lines_a_minute, 60'000};
   bool timer_ = false;
 };
 
-/// Blocking, where it reads a channel's name: spawn it detached; tests may
-/// spawn it on their scheduler.
+/// Blocking: spawn it detached; tests may spawn it on their scheduler.
 mender_actor::behavior_type mender(mender_state::pointer self,
                                    mender_wiring wiring);
 

@@ -117,6 +117,15 @@ using mender_actor = caf::typed_actor<
   // no such row on any node.
   // Fails: corrupt_record (no other node has it), overloaded, timeout.
   caf::replies_to<atom::mend, damaged_place>::with<uint64_t>,
+  // The same for the events that wait in a shard. After a failure, the repair
+  // goes on. Fails: timeout.
+  caf::replies_to<atom::mend, shard_id>::with<uint64_t>,
+  // This shard's state is damaged. It finds out where, and what can be done.
+  caf::reacts_to<atom::report, shard_id>,
+  // To itself: the next step in the repair of waiting events.
+  caf::reacts_to<atom::copy>,
+  // To itself, every few seconds: looks at damage that is not repaired.
+  caf::reacts_to<atom::check>,
   // To itself: what waits for a node that is away.
   caf::reacts_to<atom::tick>>;
 

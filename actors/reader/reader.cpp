@@ -8,6 +8,7 @@
 #include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/read/channel_reader.hpp"
+#include "storage/rocks/on_disk.hpp"
 #include "storage/state/mend.hpp"
 #include "storage/state/schedule_rows.hpp"
 
@@ -24,7 +25,7 @@ std::string channel_label(const channel_info& x) {
   return x.namespace_name + "/" + x.name;
 }
 
-/// Counts damage in rows that cannot be repaired, and passes the result on.
+/// Counts damage in the state or the waiting events, and passes the result on.
 template <class T>
 result<T> count_damage(node_stats& stats, result<T> x) {
   if (!x && (x.error() == ec::corrupt_record || x.error() == ec::corrupt_store))
@@ -139,6 +140,33 @@ void reader_state::mend(const damaged_place& place, Done done, Failed failed) {
     .then(std::move(done), std::move(failed));
 }
 
+caf::result<schedule_page>
+reader_state::read_waiting(const schedule_query& what) const {
+  auto page = count_damage(*stats, storage::read_schedule(*database, what));
+  if (page || !storage::tells_of_damage(page.error()))
+    return to_caf(std::move(page));
+  auto why = page.error();
+  why.detail = "waiting events are damaged: " + why.detail;
+  if (!mender) {
+    why.detail += "; start with --salvage to keep what is readable";
+    return to_caf(why);
+  }
+  auto promise = self->make_response_promise<schedule_page>();
+  self->request(mender, caf::infinite, atom::mend_v, what.shard)
+    .then(
+      [this, what, promise](uint64_t) mutable {
+        if (auto again = storage::read_schedule(*database, what))
+          promise.deliver(std::move(*again));
+        else
+          promise.deliver(to_caf(again.error()));
+      },
+      [why, promise](const caf::error& delay) mutable {
+        why.detail += "; " + from_caf(delay).detail;
+        promise.deliver(to_caf(why));
+      });
+  return promise;
+}
+
 result<void> reader_state::make_room() {
   auto idle = std::chrono::milliseconds(limits::state_copy_idle_ms);
   auto now = self->clock().now();
@@ -159,6 +187,8 @@ result<state_chunk> reader_state::fetch_state(shard_id shard, uint64_t token,
     if (auto done = make_room(); !done)
       return done.error();
     auto made = count_damage(*stats, storage::read_state(*database, shard));
+    if (!made && mender && storage::tells_of_damage(made.error()))
+      self->anon_send(mender, atom::report_v, shard);
     if (!made)
       return made.error();
     copies.push_back({next_token++, shard, std::move(*made), {}});
@@ -223,8 +253,7 @@ reader(reader_actor::stateful_pointer<reader_state> self,
       return to_caf(self->state.give(place));
     },
     [self](atom::read, const schedule_query& what) {
-      auto page = storage::read_schedule(*self->state.database, what);
-      return to_caf(count_damage(*self->state.stats, std::move(page)));
+      return self->state.read_waiting(what);
     },
     [self](atom::load, shard_id shard)
       -> caf::result<std::shared_ptr<storage::shard_state>> {

@@ -51,6 +51,9 @@ struct reader_state {
   template <class T>
   caf::result<T> answer(std::function<result<T>()> read);
 
+  /// The same for events that wait, which only another node can repair.
+  caf::result<schedule_page> read_waiting(const schedule_query& what) const;
+
   /// A state that another node fetches piece by piece.
   struct copy {
     uint64_t token;

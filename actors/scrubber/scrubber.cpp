@@ -46,38 +46,53 @@ void scrubber_state::look() {
   next_shard();
 }
 
-/// Stops at a kind's first damage, because more of it needs the same remedy.
+/// Stops at a range's first damage, because more of it needs the same remedy.
 void scrubber_state::look_at_kind(uint64_t bytes_max) {
   const auto& kind = storage::row_kinds[kind_];
   if (kind.is_repairable())
-    return next_kind();
-  auto piece
-    = storage::scrub_kind(*wiring_.database, kind, next_key_, bytes_max);
+    return next_range();
+  auto piece = storage::scrub_kind(*wiring_.database, kind, shard_, next_key_,
+                                   bytes_max);
   if (!piece) {
-    report(kind.name, piece.error());
-    return next_kind();
+    report(kind, piece.error());
+    return next_range();
   }
   wiring_.stats->scrubbed_bytes.fetch_add(piece->bytes,
                                           std::memory_order_relaxed);
   if (piece->next.empty())
-    return next_kind();
+    return next_range();
   next_key_ = std::move(piece->next);
   go_on(piece_ms);
 }
 
-void scrubber_state::report(const std::string& kind, const failure& why) {
-  auto line = "the rows of " + kind + " cannot be read: " + why.detail;
+void scrubber_state::report(const storage::row_kind& kind, const failure& why) {
+  using storage::row_owner;
+  auto line = std::string{"the rows of "} + kind.name
+              + " cannot be read: " + why.detail;
   // A lack of file descriptors, for example, is no reason to give up the data.
   if (!storage::tells_of_damage(why))
     return wiring_.note(line);
+  if (kind.owner == row_owner::schedule) {
+    self_->anon_send(wiring_.mender, atom::mend_v, shard_);
+  } else {
+    self_->anon_send(wiring_.mender, atom::report_v, shard_);
+    line += "; eventd cannot repair them. If the other nodes are healthy, "
+            "start this one with an empty data directory";
+  }
+  // One block can hold rows of several kinds and shards.
+  if (why == ec::corrupt_store && !bad_blocks_.insert(why.detail).second)
+    return;
   wiring_.stats->corrupt_records.fetch_add(1, std::memory_order_relaxed);
-  wiring_.note("damage: " + line
-               + "; eventd cannot repair them. If the other nodes are healthy, "
-                 "start this one with an empty data directory");
+  wiring_.note("damage: " + line);
 }
 
-void scrubber_state::next_kind() {
-  ++kind_;
+/// Goes on with this kind in the next shard, or with the next kind.
+void scrubber_state::next_range() {
+  ++shard_;
+  if (shard_.value == wiring_.database->shards()) {
+    shard_ = {};
+    ++kind_;
+  }
   next_key_.clear();
   go_on(1);
 }
@@ -112,6 +127,7 @@ void scrubber_state::end_pass() {
     wiring_.note("damage: " + std::to_string(damages_)
                  + " damaged places were found in one pass through all logs");
   damages_ = 0;
+  bad_blocks_.clear();
   kind_ = 0;
   shard_ = {};
   tried_.reset();

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@
 #include "actors/protocol/stats.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/row_kinds.hpp"
 
 namespace eventd::actors {
 
@@ -29,8 +31,8 @@ struct scrubber_wiring {
 
 /// Slowly reads all `storage::row_kinds`, pauses, and begins again. Nobody else
 /// reads a follower, which would lead with its damage one day. A pass begins
-/// with the kinds that cannot be repaired, and reports their damage. Then it
-/// reads each shard's applied log and index, which the MENDER can repair.
+/// with the state and the waiting events. Then it reads each shard's applied
+/// log and index. It tells the MENDER of the damage that it finds.
 class scrubber_state {
 public:
   static constexpr const char* name = "eventd.scrubber";
@@ -49,8 +51,8 @@ private:
   };
 
   void look_at_kind(uint64_t bytes_max);
-  void report(const std::string& kind, const failure& why);
-  void next_kind();
+  void report(const storage::row_kind& kind, const failure& why);
+  void next_range();
   void look_at_records(uint64_t bytes_max);
   void look_at_rows(uint64_t bytes_max);
   void begin_shard();
@@ -64,6 +66,7 @@ private:
   scrubber_wiring wiring_;
   size_t kind_ = 0; ///< In `storage::row_kinds`. At its end, the shards follow.
   std::string next_key_; ///< Of that kind. Empty before its first row.
+  std::set<std::string> bad_blocks_; ///< Their errors, in this pass.
   shard_id shard_;
   bool begun_ = false; ///< `shard_` is.
   raft_index next_;

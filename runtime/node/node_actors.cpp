@@ -109,7 +109,8 @@ void node::spawn_disk_actors() {
     actors::reclaimer_wiring{database_.get(), reserve_, warn});
   if (cluster_) {
     actors::mender_wiring mending{
-      database_.get(), locals_, link_.handle(), log_writer_, {}, stats_, warn};
+      database_.get(), locals_, link_.handle(), log_writer_, {},
+      stats_,          warn,    map_,           reserve_};
     mending.peers = [this] {
       std::vector<uint64_t> others;
       for (const auto& x : cluster_->nodes())

@@ -195,7 +195,10 @@ reclaim_rules& database::rules() {
 result<void> database::write(write_batch& batch, bool sync) {
   rocksdb::WriteOptions options;
   options.sync = sync;
-  // Whatever else is written at the same time, ours ends here or later.
+  std::lock_guard guard{impl_->write_mutex};
+  if (impl_->observer != nullptr)
+    if (auto s = batch.impl_->rows.Iterate(impl_->observer); !s.ok())
+      return failure_of(s, impl_->db->GetName());
   auto end = impl_->db->GetLatestSequenceNumber()
              + static_cast<uint64_t>(batch.impl_->rows.Count());
   pad_to_frame(batch.impl_->rows);

@@ -203,6 +203,7 @@ public:
 
 private:
   friend class cursor;
+  friend class schedule_rewrite;
   friend class write_batch;
   struct impl;
   explicit database(std::unique_ptr<impl> x);

@@ -13,6 +13,7 @@
 
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
+#include <rocksdb/write_batch.h>
 
 #include "storage/model/assert.hpp"
 #include "storage/rocks/block_seal.hpp"
@@ -115,6 +116,9 @@ struct database::impl {
   std::set<std::string> spared;      ///< Families that are no longer compacted.
   std::unique_ptr<synced_mark> mark; ///< Null if the database is read-only.
   bool has_copies = false;
+  std::mutex write_mutex; ///< Guards each write, `spared` and `observer`.
+  /// Sees each batch while a `schedule_rewrite` is under way. Otherwise null.
+  rocksdb::WriteBatch::Handler* observer = nullptr;
   std::mutex notes_mutex;
   /// The encoded `log_contents` of table files, by shard and file number.
   std::map<uint32_t, std::map<uint64_t, std::string>> notes;

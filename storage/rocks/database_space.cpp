@@ -33,6 +33,12 @@ std::string read_contents_note(const std::string& path) {
 
 result<void> database::compact(family where, std::string_view first,
                                std::string_view end) {
+  if (where.which == family::kind::schedule) {
+    // A rewrite keeps old and new files apart, and compacts at its end.
+    std::lock_guard guard{impl_->write_mutex};
+    if (impl_->observer != nullptr)
+      return {};
+  }
   rocksdb::CompactRangeOptions options;
   options.bottommost_level_compaction
     = rocksdb::BottommostLevelCompaction::kForceOptimized;
@@ -53,8 +59,9 @@ result<void> database::compact(family where, std::string_view first,
 }
 
 result<uint32_t> database::spare_damaged_families() {
-  if (!impl_->damage)
+  if (!impl_->damage || !impl_->damage->has_found())
     return 0u;
+  std::lock_guard guard{impl_->write_mutex};
   for (const auto& name : impl_->damage->found()) {
     if (impl_->spared.contains(name))
       continue;

@@ -76,7 +76,7 @@ struct row_kind {
   }
 
   /// Whether another node's copy can replace one damaged row. That is safe only
-  /// if no later entry changes the row. Damage in other rows is only reported.
+  /// if no later entry changes the row. Waiting events are repaired as a whole.
   constexpr bool is_repairable() const {
     return owner == row_owner::log || rebuild == row_rebuild::from_log;
   }

@@ -68,13 +68,21 @@ void table_damage::OnBackgroundError(rocksdb::BackgroundErrorReason reason,
   auto [family, newest] = std::exchange(failing(), {});
   const auto* rows = resealed_rows(family);
   if (reason != rocksdb::BackgroundErrorReason::kCompaction
-      || !error->IsCorruption() || rows == nullptr)
+      || !error->IsCorruption()
+      || (rows == nullptr && family != rocksdb::kDefaultColumnFamilyName))
     return;
-  if (!reseal_block(env_, *error, *rows, newest)) {
+  if (rows == nullptr || !reseal_block(env_, *error, *rows, newest)) {
     std::lock_guard guard{mutex_};
     found_.insert(std::move(family));
+    has_found_ = true;
   }
   *error = rocksdb::Status::OK();
+}
+
+void table_damage::forget(const std::string& family) {
+  std::lock_guard guard{mutex_};
+  found_.erase(family);
+  has_found_ = !found_.empty();
 }
 
 std::set<std::string> table_damage::found() const {

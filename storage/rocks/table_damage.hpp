@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <mutex>
 #include <set>
 #include <string>
@@ -18,7 +19,7 @@ namespace eventd::storage {
 /// there. Null: those of the state, whose keys nothing else would prove.
 const row_form* resealed_rows(const std::string& family);
 
-/// Keeps a damaged table of a log or of `idx`, which a compaction meets, from
+/// Keeps a damaged table outside of `state`, which a compaction meets, from
 /// ending all writes: RocksDB else lets nothing be written after that, at no
 /// later start either. The block is resealed, and RocksDB compacts the table a
 /// second later; where that can not be, its family is named in `found`.
@@ -34,11 +35,15 @@ public:
 
   /// Names of the families that can not be compacted as they are.
   std::set<std::string> found() const;
+  bool has_found() const { return has_found_; }
+  /// Call it when the family's damaged tables are gone.
+  void forget(const std::string& family);
 
 private:
   rocksdb::Env& env_;
   mutable std::mutex mutex_;
   std::set<std::string> found_;
+  std::atomic<bool> has_found_{false};
 };
 
 } // namespace eventd::storage

@@ -29,20 +29,27 @@ std::string hash_key(shard_id shard, channel_id channel, const event_hash& x) {
 result<schedule_page> read_by_time(const database& db,
                                    const schedule_query& what) {
   schedule_page page;
+  // The events before the damage can enter. The next page reports it.
+  auto end_at = [&page](const failure& why) -> result<schedule_page> {
+    if (page.events.empty())
+      return why;
+    page.next = page.events.back().key.after();
+    return std::move(page);
+  };
   auto walk = db.walk_schedule(
     state_key(state_row::by_time, what.shard, what.channel + 1));
   for (walk.seek(time_key(what.shard, what.channel, what.from)); walk.valid();
        walk.next()) {
     auto x = decode_scheduled(walk.key(), walk.value());
     if (!x)
-      return x.error();
+      return end_at(x.error());
     page.take(what, std::move(*x));
     // Many removed rows may follow the last event.
     if (page.next || page.events.size() >= what.total)
       return page;
   }
   if (auto ok = walk.status(); !ok)
-    return ok.error();
+    return end_at(ok.error());
   return page;
 }
 

@@ -138,14 +138,15 @@ result<scrubbed_rows> scrub_rows(const database& db, shard_id shard,
 }
 
 result<scrubbed_kind> scrub_kind(const database& db, const row_kind& kind,
-                                 const std::string& from, uint64_t bytes_max) {
+                                 shard_id shard, const std::string& from,
+                                 uint64_t bytes_max) {
   EVENTD_ASSERT(kind.letter != no_letter);
-  auto end = state_key(kind.letter, shard_id{db.shards()});
+  auto end = state_key(kind.letter, shard + 1);
   // A background walk would take a snapshot, and make RocksDB rewrite the logs.
   auto walk = kind.owner == row_owner::schedule
                 ? db.walk_schedule(end)
                 : db.walk(family_of(kind.owner));
-  walk.seek(from.empty() ? state_key(kind.letter, shard_id{0}) : from);
+  walk.seek(from.empty() ? state_key(kind.letter, shard) : from);
   uint64_t bytes = 0;
   for (uint64_t n = 0; walk.valid() && walk.key() < end; walk.next(), ++n) {
     if (bytes >= bytes_max || n == scrubbed_rows_max)

@@ -52,11 +52,12 @@ struct scrubbed_kind {
   uint64_t bytes = 0;
 };
 
-/// Checks about `bytes_max` of a kind's rows in all shards. It begins at the
+/// Checks about `bytes_max` of a kind's rows in one shard. It begins at the
 /// key `from`, or at the first row if that is empty.
 /// @pre the kind has a letter
 /// @errors those of `row_kind::check` and `cursor::status`, at the first damage
 result<scrubbed_kind> scrub_kind(const database& db, const row_kind& kind,
-                                 const std::string& from, uint64_t bytes_max);
+                                 shard_id shard, const std::string& from,
+                                 uint64_t bytes_max);
 
 } // namespace eventd::storage

@@ -43,6 +43,17 @@ struct fake_peers {
   std::map<uint64_t, std::function<result<log_chunk>(const damaged_place&)>>
     answers;
   std::vector<call> calls;
+  /// The state that each node gives. The others refuse.
+  std::map<uint64_t, storage::copied_state> states;
+
+  result<state_chunk> piece(uint64_t node, const state_request& what) const {
+    if (!states.contains(node))
+      return failure{ec::corrupt_store, "damaged, too"};
+    const auto& [applied, bytes] = states.at(node);
+    return state_chunk{1, applied, bytes.size(),
+                       bytes.substr(what.offset, 100)};
+  }
+
   /// What was asked of nodes that never answer.
   std::vector<caf::response_promise> unanswered;
 };
@@ -52,6 +63,13 @@ inline caf::behavior run_fake_peers(caf::event_based_actor* self,
   return {
     [self, peers](atom::call, const call_address& to,
                   const caf::message& what) -> caf::result<log_chunk> {
+      if (what.match_element<state_request>(1)) {
+        auto piece = peers->piece(to.node, what.get_as<state_request>(1));
+        if (!piece)
+          return to_caf(piece.error());
+        self->make_response_promise().deliver(*piece);
+        return caf::delegated<log_chunk>{};
+      }
       auto place = what.get_as<damaged_place>(1);
       peers->calls.push_back({to.node, place});
       auto found = peers->answers.find(to.node);
@@ -81,9 +99,10 @@ struct mender_world : node_fixture {
     locals->set_replicas(std::move(own));
     peers->answers[2] = peers->answers[3]
       = [this](const damaged_place& x) { return give(x); };
+    damage_map = std::make_shared<shard_map>(1, database->shards());
     link = system.spawn(run_fake_peers, peers);
-    mender_wiring wiring{database.get(), locals, link, log_writer, {},
-                         stats,          {}};
+    mender_wiring wiring{database.get(), locals, link,      log_writer, {},
+                         stats,          {},     damage_map};
     wiring.peers = [] { return std::vector<uint64_t>{3, 2}; };
     wiring.note = [this](const std::string& line) { lines.push_back(line); };
     mender = system.spawn(actors::mender, std::move(wiring));
@@ -156,6 +175,7 @@ struct mender_world : node_fixture {
   std::shared_ptr<local_actors> locals = std::make_shared<local_actors>();
   std::shared_ptr<fake_peers> peers = std::make_shared<fake_peers>();
   std::vector<std::string> lines;
+  std::shared_ptr<shard_map> damage_map;
   caf::actor link;
   mender_actor mender;
 

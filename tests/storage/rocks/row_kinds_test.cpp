@@ -106,9 +106,10 @@ TEST_CASE_METHOD(
     CHECK_FALSE(kind.check(key, value));
     if (kind.is_repairable())
       continue;
-    CHECK(scrub_kind(db, kind, {}, UINT64_MAX).value().next == "");
+    CHECK(scrub_kind(db, kind, home, {}, UINT64_MAX).value().next == "");
     put(db, family_of(kind.owner), key, value);
-    CHECK(scrub_kind(db, kind, {}, UINT64_MAX).error() == ec::corrupt_record);
+    CHECK(scrub_kind(db, kind, home, {}, UINT64_MAX).error()
+          == ec::corrupt_record);
   }
 }
 
@@ -119,7 +120,7 @@ TEST_CASE_METHOD(
   auto table = tests::tables_of(dir / "data", "default").at(0);
   tests::flip_bit(table, tests::bytes_of(table).find("soon"));
   auto db = database::open({dir / "data", 2, false, {}}).value();
-  auto why = scrub_kind(*db, *find_row_kind("T"), {}, UINT64_MAX).error();
+  auto why = scrub_kind(*db, *find_row_kind("T"), home, {}, UINT64_MAX).error();
   CHECK(why == ec::corrupt_store);
   CHECK(why.detail.find(table.filename().string()) != std::string::npos);
 }

@@ -50,8 +50,10 @@ struct table_fixture {
 TEST_CASE_METHOD(table_fixture,
                  "a damaged table that a compaction meets does not end writes",
                  "[storage][table_damage]") {
-  auto [where, name] = GENERATE(table<family, std::string>(
-    {{idx_family, "idx"}, {log_family(shard_id{0}), "log-0"}}));
+  auto [where, name]
+    = GENERATE(table<family, std::string>({{idx_family, "idx"},
+                                           {log_family(shard_id{0}), "log-0"},
+                                           {schedule_family, "default"}}));
   auto has_copies = GENERATE(true, false);
   damage(where, name);
   auto db = open(has_copies);
