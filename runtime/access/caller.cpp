@@ -97,7 +97,8 @@ result<void> caller::confirm() {
     return unknown_caller("the token or certificate has expired");
   if (!self_->account_uid.empty() && !rights().has_account(self_->account_uid))
     return unknown_caller("the token's ServiceAccount or Secret was deleted");
-  if (self_->is_local && tls_) // Plain listeners are on loopback.
+  // Plain listeners are on loopback.
+  if (self_->is_local && (tls_ || is_forwarded_))
     return unknown_caller("the token of a source is only for its machine");
   return {};
 }

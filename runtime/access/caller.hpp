@@ -29,6 +29,16 @@ public:
   const std::string& address() const { return from_; }
   const identity& who() const { return as_ ? *as_ : *self_; }
 
+  /// Replaces the arguments of the constructor.
+  /// @param is_forwarded the client is behind a proxy, and so never counts as
+  ///   being on this machine
+  void set_address(std::string from, std::string counted_as,
+                   bool is_forwarded) {
+    from_ = std::move(from);
+    counted_as_ = std::move(counted_as);
+    is_forwarded_ = is_forwarded;
+  }
+
   /// Begins a request. If the token is the same as before, this costs only a
   /// comparison.
   /// @errors `ec::unauthorized`, `ec::forbidden`, `ec::not_ready`. They
@@ -74,8 +84,9 @@ private:
   const std::string* limited_name() const;
 
   authority& node_;
-  const std::string from_;
-  const std::string counted_as_;
+  std::string from_;
+  std::string counted_as_;
+  bool is_forwarded_ = false;
   SSL* const tls_;
   access_snapshot known_;
   std::string token_;

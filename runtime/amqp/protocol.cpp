@@ -159,7 +159,8 @@ private:
     constexpr std::string_view older{"AMQP\1\1\0\x09", 8};
     if (!unread().starts_with(protocol_header)
         && !unread().starts_with(older)) {
-      output().append(protocol_header);
+      if (check_no_proxy_preface(unread()))
+        output().append(protocol_header);
       co_return false;
     }
     input_.consume(protocol_header.size());

@@ -321,11 +321,21 @@ result<void> backup_maker::read_piece(std::string& out) {
   return {};
 }
 
+result<void> backup_maker::claim(std::string client) {
+  std::lock_guard guard{client_mutex_};
+  if (!client_.empty())
+    return failure{ec::conflict,
+                   "this node is making a backup already, for " + client_};
+  client_ = std::move(client);
+  return {};
+}
+
 void backup_maker::end() {
   std::lock_guard guard{mutex_};
   if (!is_closed_)
     clean_up();
-  is_claimed_ = false;
+  std::lock_guard client_guard{client_mutex_};
+  client_.clear();
 }
 
 void backup_maker::close() {

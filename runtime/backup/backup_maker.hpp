@@ -43,8 +43,9 @@ public:
   /// @pre this process has opened the database
   explicit backup_maker(backup_wiring wiring);
 
-  /// Returns false if a backup is in progress.
-  bool claim() { return !is_claimed_.exchange(true); }
+  /// @param client who asks; not empty
+  /// @errors `ec::conflict`, naming the client of the backup in progress
+  result<void> claim(std::string client);
 
   /// Waits until this node has all that any node has acknowledged, takes a
   /// checkpoint, and returns the first bytes of the backup.
@@ -74,7 +75,8 @@ private:
   void clean_up();
 
   const std::filesystem::path folder_; ///< Holds the checkpoint.
-  std::atomic<bool> is_claimed_{false};
+  std::mutex client_mutex_;
+  std::string client_; ///< Has the claim. Empty: nobody.
   std::atomic<bool> is_closed_{false};
   std::mutex mutex_; ///< Guards all below.
   backup_wiring wiring_;

@@ -38,6 +38,12 @@ void channel_follower::end() {
   wake_.notify();
 }
 
+void channel_follower::end_at(log_offset stop) {
+  stop_ = std::min(stop_, stop);
+  if (at_.next >= stop_)
+    end();
+}
+
 task<result<void>> channel_follower::open(position from,
                                           std::optional<uint64_t> epoch,
                                           std::optional<uint32_t> partition) {

@@ -55,6 +55,10 @@ public:
 
   /// None of the functions above is called afterwards.
   void end();
+
+  /// The same, once it has sent the events before `stop`.
+  void end_at(log_offset stop);
+
   const feed_place& place() const { return at_; }
 
   /// Returns why the last `open` lost events: "trimmed", "epoch", or empty.

@@ -277,6 +277,18 @@ result<command_line> check_actions(command_line x) {
   return x;
 }
 
+result<void> check_config_parts(config& x) {
+  if (auto done = check_listen(x); !done)
+    return done.error();
+  if (auto done = check_trusted_proxies(x.balancers); !done)
+    return done.error();
+  if (auto done = check_web(x.web); !done)
+    return done.error();
+  if (auto done = check_source_config(x.sources); !done)
+    return done.error();
+  return check_engines(x.engines);
+}
+
 } // namespace
 
 result<command_line> parse_command_line(int argc, const char* const* argv) {
@@ -287,6 +299,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   add_options(app, x.settings);
   add_gateway_options(app, x.settings.bounds);
   add_web_options(app, x.settings.web);
+  add_trusted_proxy_options(app, x.settings.balancers);
   std::vector<std::string> services;
   add_service_options(app, services);
   add_source_options(app, x.settings.sources);
@@ -315,13 +328,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
       return done.error();
   if (x.settings.io_threads == 0)
     x.settings.io_threads = io_threads_for(usable_cores());
-  if (auto done = check_listen(x.settings); !done)
-    return done.error();
-  if (auto done = check_web(x.settings.web); !done)
-    return done.error();
-  if (auto done = check_source_config(x.settings.sources); !done)
-    return done.error();
-  if (auto done = check_engines(x.settings.engines); !done)
+  if (auto done = check_config_parts(x.settings); !done)
     return done.error();
   auto through = check_proxy(proxy);
   if (!through)

@@ -14,6 +14,7 @@
 #include "runtime/config/proxy_config.hpp"
 #include "runtime/config/service_config.hpp"
 #include "runtime/config/source_config.hpp"
+#include "runtime/config/trusted_proxies.hpp"
 #include "runtime/config/web_config.hpp"
 #include "storage/model/error.hpp"
 
@@ -32,6 +33,7 @@ struct config {
   std::optional<uint32_t> shards;  ///< Fixed when the data is made.
   gateway_limits bounds;
   web_config web;
+  trusted_proxies balancers;
   access_config access;
   proxy_config proxy;           ///< For requests that this node makes.
   actors::service_map services; ///< The same on all nodes.

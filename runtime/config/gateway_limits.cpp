@@ -59,7 +59,7 @@ void add_gateway_options(CLI::App& app, gateway_limits& x) {
           "open, 16384 at most"},
          {"connections-per-address-max", x.connections_per_address_max, 1,
           1'000'000,
-          "Connections from one IP address; loopback has no such limit"},
+          "Connections from one IP address, except loopback and proxies"},
          {"header-timeout", x.header_timeout_s, 2, 300,
           "Seconds that a request header may take", unit::seconds},
          {"body-bytes-per-second-min", x.body_bytes_per_s_min, 1, kib * kib,

@@ -62,6 +62,12 @@ http_session::http_session(http_protocol& protocol, accepted_socket x)
   : client_connection(std::move(x)), protocol_(protocol),
     date_(renew_date(worker_)), pace_(bounds().body_bytes_per_s_min) {}
 
+http_session::~http_session() {
+  end_request();
+  if (is_handed_over_)
+    --protocol_.websockets;
+}
+
 void http_session::set_deadline(uint64_t seconds) {
   // Part of the current second is gone. One more makes `seconds` a lower bound.
   deadline_s_ = worker_.now_s() + seconds + 1;
@@ -78,6 +84,8 @@ void http_session::pass_second() {
   check_again();
   if (auto other = upgraded_.lock())
     return other->pass_second();
+  if (polls_client_)
+    check_client();
   auto now_s = worker_.now_s();
   if ((deadline_s_ != 0 && now_s >= deadline_s_) || pace_.is_slow(now_s))
     return close();
@@ -143,6 +151,10 @@ task<> http_session::run() {
 
 void http_session::end_request() {
   is_admitted_ = is_change_ = is_dry_run_ = awaits_audit_ = false;
+  if (when_left_)
+    when_client_leaves({});
+  if (proxy_header_ == proxy_header::x_forwarded_for)
+    forget_forwarded();
   give_back_room();
 }
 
@@ -232,6 +244,8 @@ result<bool> http_session::parse_header() {
     failed = http::error::bad_version;
   if (!failed || failed == http::error::need_more)
     return false;
+  if (auto ok = check_no_proxy_preface({input_.data(), end_}); !ok)
+    return ok.error();
   auto large = failed == http::error::header_limit;
   return failure{large ? ec::payload_too_large : ec::invalid_request,
                  "the request's header: " + failed.message()
@@ -302,6 +316,9 @@ task<> http_session::prepare_and_handle() {
 }
 
 task<> http_session::handle() {
+  if (proxy_header_ == proxy_header::x_forwarded_for)
+    if (auto ok = take_forwarded_for(); !ok)
+      return fail_as_node(ok.error());
   const auto& row = *routed_.row;
   if (!shared().serving && !row.always)
     return fail(shared().not_yet());

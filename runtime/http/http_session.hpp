@@ -39,7 +39,7 @@ class http_session final : public client_connection,
                            public std::enable_shared_from_this<http_session> {
 public:
   http_session(http_protocol& protocol, accepted_socket x);
-  ~http_session() override { end_request(); }
+  ~http_session() override;
 
   task<> run() override;
   void pass_second() override;
@@ -86,6 +86,14 @@ public:
   result<std::string_view> take_body(size_t bytes_max);
 
   // -- for the handlers: who asks -------------------------------------------
+
+  /// Returns the address that belongs at the end of `X-Forwarded-For` when the
+  /// request is passed on.
+  std::string last_hop() const {
+    return proxy_header_ == proxy_header::x_forwarded_for
+             ? peer_.address().to_string()
+             : caller_->address();
+  }
 
   /// Returns the request in the terms that roles use.
   const access::action& action() const { return action_; }
@@ -155,14 +163,22 @@ public:
   /// Sets the name of a new object, for errors and the audit log.
   void name_object(std::string name);
 
-  /// Turns on TCP keepalive, which notices a lost client while nothing is sent.
-  void probe_client();
+  /// Call it before a wait that may be long. If the client leaves during this
+  /// request, its place is free at once, and all later writes fail. It does
+  /// nothing after `when_client_leaves`.
+  void close_when_client_leaves();
+
+  /// Closes in the middle of an answer, which the metrics then count as a 500.
+  void cut_answer() {
+    status_ = 500;
+    close();
+  }
 
   /// Whether the client has closed the connection. It does not wait.
   bool has_client_left() { return socket_->has_ended(); }
 
-  /// Calls `then` when the client closes the connection. An empty function
-  /// cancels this. Pass one before you write the answer.
+  /// Calls `then` when the client closes the connection, or its half of it. An
+  /// empty function cancels this. @pre nothing is being sent
   void when_client_leaves(std::function<void()> then);
 
   /// Gives the connection to another protocol after a 101. It still counts as
@@ -187,6 +203,7 @@ private:
   bool needs_cluster() const;
   task<> refuse_as_cut_off();
   access::action action_of_request();
+  result<void> take_forwarded_for();
   result<void> identify();
   result<void> authorize();
   void check_again();
@@ -207,6 +224,8 @@ private:
   void end_request();
   bool is_event_source() const;
   bool is_for_service() const { return request().subresource == "proxy"; }
+  void probe_client();
+  void check_client();
   void skip_small_body();
   void set_deadline(uint64_t seconds);
   void set_header_deadline();
@@ -245,9 +264,12 @@ private:
   bool body_done_ = true;
   bool keep_alive_ = false;
   bool lingers_ = false;
-  bool is_broken_ = false;   ///< Sending has failed.
-  bool is_admitted_ = false; ///< `caller_` has identified this request.
-  bool is_change_ = false;   ///< The audit log waits for its status.
+  bool is_handed_over_ = false;
+  bool is_probed_ = false;
+  bool polls_client_ = false; ///< Each second, for `when_left_`.
+  bool is_broken_ = false;    ///< Sending has failed.
+  bool is_admitted_ = false;  ///< `caller_` has identified this request.
+  bool is_change_ = false;    ///< The audit log waits for its status.
   bool is_dry_run_ = false;
   bool awaits_audit_ = false; ///< Its line may not be written yet.
 };

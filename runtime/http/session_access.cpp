@@ -13,6 +13,7 @@
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/page_guard.hpp"
 #include "runtime/net/url.hpp"
+#include "runtime/server/proxy_headers.hpp"
 
 namespace eventd::runtime {
 
@@ -47,6 +48,20 @@ access::action http_session::action_of_request() {
   }
   made.path = x.path;
   return made;
+}
+
+/// A proxy may use one connection for many clients, so a client is counted only
+/// while its request lasts.
+result<void> http_session::take_forwarded_for() {
+  auto list = header_list("x-forwarded-for");
+  if (list.empty())
+    return {};
+  auto client = forwarded_client(list, shared().options.balancers);
+  if (!client)
+    worker_.warn_rarely(
+      "a proxy's X-Forwarded-For does not end with an IP address",
+      caller_->address());
+  return admit_forwarded(client);
 }
 
 result<void> http_session::identify() {

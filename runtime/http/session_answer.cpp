@@ -248,7 +248,10 @@ task<> http_session::fail(const failure& why, unsigned status,
   return finish(text);
 }
 
+/// Turns on TCP keepalive, which notices a lost client while nothing is sent.
 void http_session::probe_client() {
+  if (std::exchange(is_probed_, true))
+    return;
   auto set = [&](int level, int option, int value) {
     ::setsockopt(socket_->raw().native_handle(), level, option, &value,
                  sizeof value);
@@ -263,19 +266,40 @@ void http_session::probe_client() {
 void http_session::when_client_leaves(std::function<void()> then) {
   boost::system::error_code ignored;
   when_left_ = std::move(then);
+  polls_client_ = false;
   socket_->raw().cancel(ignored);
   if (!when_left_)
     return;
-  socket_->raw().async_wait(
-    tcp::socket::wait_read, [self = shared_from_this()](auto failed) {
-      if (!failed && self->when_left_ && self->has_client_left())
-        self->when_left_();
-    });
+  socket_->raw().async_wait(tcp::socket::wait_read,
+                            [self = shared_from_this()](auto failed) {
+                              if (!self->when_left_)
+                                return;
+                              if (!self->socket_->is_open())
+                                self->abandon();
+                              else if (!failed)
+                                self->check_client();
+                            });
+}
+
+/// If the client has sent more, a wait on the socket would end at once. So from
+/// then on this is called each second.
+void http_session::check_client() {
+  polls_client_ = !socket_->has_hung_up() && !has_client_left();
+  if (!polls_client_)
+    when_left_();
+}
+
+void http_session::close_when_client_leaves() {
+  probe_client();
+  if (!when_left_)
+    when_client_leaves([this] { abandon(); });
 }
 
 void http_session::hand_over(std::weak_ptr<upgraded_connection> to) {
   upgraded_ = std::move(to);
   status_ = 101;
+  ++protocol_.websockets;
+  is_handed_over_ = true;
   keep_alive_ = false;
   // Otherwise the kernel buffers megabytes, and pings and answers wait behind
   // them.

@@ -56,7 +56,6 @@ public:
     changes_ = std::move(*begun);
     owes_bookmark_ = !options_.version && options_.initial_events;
     add_header(session_.begin(200), "Content-Type", "application/json");
-    session_.probe_client();
     if (!co_await session_.begin_stream())
       co_return;
     while (co_await step()) {
@@ -94,6 +93,7 @@ private:
       co_await session_.end_stream();
       co_return false;
     }
+    session_.close_when_client_leaves();
     auto wait_s = std::min(static_cast<uint64_t>(left), bookmark_s);
     auto found = co_await follower_.next(wait_s * 1'000);
     if (!found) {
@@ -108,16 +108,11 @@ private:
       co_await session_.end_stream();
       co_return false;
     }
-    auto is_quiet = found->empty();
     changes_ = std::move(*found);
     at_ = 0;
-    if (is_quiet && options_.bookmarks) {
+    if (changes_.empty() && options_.bookmarks)
       bookmark(false);
-    } else if (is_quiet && session_.has_client_left()) {
-      session_.close();
-      co_return false;
-    }
-    co_return true;
+    co_return session_.socket()->is_open();
   }
 
   void take(const actors::object_change& x) {

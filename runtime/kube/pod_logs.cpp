@@ -26,7 +26,6 @@ task<> handle_pod_log(http_session& session) {
   add_header(head, "Cache-Control", "no-store");
   if (reader.is_ended())
     co_return co_await session.finish(*text);
-  session.probe_client();
   if (!co_await session.begin_stream())
     co_return;
   while (co_await session.write(*text)) {
@@ -34,6 +33,7 @@ task<> handle_pod_log(http_session& session) {
       co_return co_await session.end_stream();
     if (session.has_client_left())
       break;
+    session.close_when_client_leaves();
     text = co_await reader.next();
     // A Pod that is gone has ended. After other errors, the stream is cut, so
     // that the client does not take it for complete.

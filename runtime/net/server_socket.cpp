@@ -6,6 +6,7 @@
 #include <boost/asio/ip/basic_resolver.hpp>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 namespace eventd::runtime {
@@ -53,6 +54,11 @@ bool server_socket::has_ended() {
   char byte = 0;
   auto n = ::recv(socket_.native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
   return n == 0 || (n < 0 && errno != EAGAIN);
+}
+
+bool server_socket::has_hung_up() {
+  pollfd state{socket_.native_handle(), POLLRDHUP, 0};
+  return !is_open() || ::poll(&state, 1, 0) > 0;
 }
 
 void server_socket::end_sending() {

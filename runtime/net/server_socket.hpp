@@ -57,6 +57,8 @@ public:
 
   /// Whether the client has ended the connection. Does not wait.
   bool has_ended();
+  /// The same, even if unread bytes come before the end.
+  bool has_hung_up();
   void end_sending();
   void close();
 

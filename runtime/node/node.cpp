@@ -53,6 +53,7 @@ server_options server_options_of(const config& settings) {
   server_options options;
   options.io_threads = settings.io_threads;
   options.web = settings.web;
+  options.balancers = settings.balancers;
   options.proxy = settings.proxy;
   options.node_id = settings.cluster ? settings.cluster->node_id : 1;
   options.data_dir = settings.data_dir;

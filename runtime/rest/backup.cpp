@@ -4,7 +4,10 @@
 #include <cstdint>
 #include <string>
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <spdlog/spdlog.h>
+#include <sys/socket.h>
 
 #include "runtime/backup/backup_maker.hpp"
 #include "runtime/file/slow_work.hpp"
@@ -18,6 +21,15 @@ namespace eventd::runtime {
 namespace {
 
 constexpr std::string_view without_majority_query = "withoutMajority=true";
+
+/// Lets the kernel cut the connection if the client takes no byte for so long.
+/// Unlike the deadline of a write, this spares a client that is only slow.
+/// @param ms 0 turns it off
+void limit_client_silence(http_session& session, uint64_t ms) {
+  auto value = static_cast<unsigned>(ms);
+  ::setsockopt(session.socket()->raw().native_handle(), IPPROTO_TCP,
+               TCP_USER_TIMEOUT, &value, sizeof value);
+}
 
 /// Sends all but the end of the answer, and returns the number of bytes.
 task<result<uint64_t>> send_backup(http_session& session, slow_work& threads) {
@@ -69,9 +81,8 @@ result<void> admit_backup(http_session& session) {
   if (const auto& node = session.shared().options;
       node.stats->disk.is_stalled(node.mono_us() / 1'000))
     return failure{ec::io_error, "the disk is stalled; ask another node"};
-  if (!maker->claim())
-    return failure{ec::conflict, "this node is making a backup already"};
-  return {};
+  const auto& caller = *session.caller();
+  return maker->claim(caller.who().user + " at " + caller.address());
 }
 
 } // namespace
@@ -80,7 +91,10 @@ task<> handle_backup(http_session& session) {
   if (auto ok = admit_backup(session); !ok)
     co_return co_await session.fail(ok.error());
   slow_work threads{session.worker().context()};
+  // A silent client keeps all others from taking a backup.
+  limit_client_silence(session, session.bounds().idle_timeout_s * 1'000 / 3);
   auto sent = co_await send_backup(session, threads);
+  limit_client_silence(session, 0);
   if (sent)
     spdlog::info("backup: sent {} bytes", *sent);
   else
@@ -102,7 +116,7 @@ task<> handle_backup(http_session& session) {
   else if (session.status() == 0)
     co_await session.fail_as_node(sent.error());
   else
-    session.close();
+    session.cut_answer();
 }
 
 } // namespace eventd::runtime

@@ -159,6 +159,7 @@ task<result<void>> show_operation(group_question& x) {
     co_await out.send();
     if (!out.is_open() || view.has_ended())
       break;
+    x.session.close_when_client_leaves();
     answer = co_await x.ask(verb);
   }
   co_await out.end();

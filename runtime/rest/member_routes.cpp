@@ -36,6 +36,7 @@ task<result<void>> list_members(group_question& x) {
     co_await out.send();
     if (!out.is_open())
       break;
+    x.session.close_when_client_leaves();
     notes = co_await watch.next();
   }
   co_await out.end(); // The client learns the reason when it connects again.
@@ -122,6 +123,7 @@ task<result<void>> drain_member(group_question& x) {
     = answer && !has_left ? answer->members[0] : actors::group_member{};
   while (answer && !has_left && on.now_ms() < until_ms
          && !x.session.has_client_left()) {
+    x.session.close_when_client_leaves();
     verb = group_verb::members{answer->mark.revision, true,
                                std::clamp<int64_t>(until_ms - on.now_ms(), 1,
                                                    actors::group_wait_ms_max)};

@@ -141,7 +141,7 @@ task<> handle_metrics(http_session& session) {
   co_await shared.process.refresh();
   input.process = shared.process.last();
   input.wall_ms = shared.options.wall_ms();
-  input.connections = shared.connections;
+  input.connections = shared.clients.size();
   input.refusals = shared.authority.audit.refusals();
   input.websockets = session.protocol().websockets;
   input.group_requests = shared.group_asks;

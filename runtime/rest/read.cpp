@@ -22,6 +22,26 @@ namespace {
 /// empty. `Eventd-Next-Offset` says where to go on.
 constexpr size_t filtered_pieces_max = 256;
 
+/// A wait at a CHANNEL, which may outlast its reader.
+struct event_wait {
+  explicit event_wait(net::io_context& context) : changed(context) {}
+
+  task<> run(io_worker& worker, std::string channel, log_offset next,
+             int64_t wait_ms) {
+    end = co_await find_owner<log_offset>(
+      [&] { return worker.bus().wait_for_events(channel, next, wait_ms); });
+    is_over = true;
+    if (is_abandoned)
+      worker.shared().abandoned_waits.give_back(1);
+    changed.notify();
+  }
+
+  wakeup changed;
+  result<log_offset> end;
+  bool is_over = false;
+  bool is_abandoned = false;
+};
+
 /// One read on its way.
 class read_job {
 public:
@@ -218,13 +238,24 @@ task<result<void>> read_job::fill_page() {
   co_return result<void>{};
 }
 
-/// @returns whether there is more now; false too when the node drains
+/// @returns whether there is more now; false too when the client has left
 task<result<bool>> read_job::wait_for_more(int64_t wait_ms) {
-  auto end = co_await find_owner<log_offset>(
-    [&] { return bus_.wait_for_events(channel_, next_, wait_ms); });
-  if (!end)
-    co_return end.error();
-  end_ = *end;
+  auto wait = std::make_shared<event_wait>(bus_.context());
+  spawn(bus_.context(), wait->run(session_.worker(), channel_, next_, wait_ms),
+        wait);
+  session_.when_client_leaves([&] {
+    if (!wait->is_over && !wait->is_abandoned)
+      wait->is_abandoned = session_.shared().abandoned_waits.take(1);
+    wait->changed.notify();
+  });
+  while (!wait->is_over && !wait->is_abandoned)
+    co_await wait->changed.wait();
+  session_.when_client_leaves({});
+  if (wait->is_abandoned)
+    co_return false;
+  if (!wait->end)
+    co_return wait->end.error();
+  end_ = *wait->end;
   co_return end_ > next_;
 }
 
@@ -350,8 +381,11 @@ task<> read_job::stream_events() {
   if (!out.text.empty())
     out.flush();
   result<void> done;
+  // A client that has closed only its half still gets the stored events.
+  session_.when_client_leaves([&] { follower.end_at(end_); });
   if (left_ > 0)
     done = co_await follower.run_until_failure(out);
+  session_.when_client_leaves({});
   std::string trailer;
   if (done || done.error() == ec::shutting_down)
     add_header(trailer, "Eventd-Next-Offset", next.value);

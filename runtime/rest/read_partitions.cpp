@@ -130,6 +130,7 @@ task<> stream_partitions(http_session& session, uint32_t partitions) {
   co_await out.begin();
   for (size_t i = 0; i < partitions; ++i)
     spawn(on.context(), all->follow(i), all);
+  session.when_client_leaves([all] { all->end({}); });
   while (out.is_open() && all->is_open()) {
     auto has_news = true;
     if (all->text.empty())

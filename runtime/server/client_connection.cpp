@@ -3,37 +3,183 @@
 
 #include "runtime/server/client_connection.hpp"
 
+#include <array>
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <sys/socket.h>
+
 #include "runtime/access/access_updater.hpp"
+#include "runtime/net/deadline.hpp"
+#include "runtime/server/proxy_headers.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
-std::shared_ptr<access::caller> caller_at(server_socket& socket,
-                                          access::authority& node) {
-  boost::system::error_code is_gone;
-  auto from = socket.raw().remote_endpoint(is_gone).address();
-  return std::make_shared<access::caller>(
-    node, from.to_string(), plain_address(from).to_string(),
-    socket.tls() ? socket.tls()->native() : nullptr);
+/// Between two looks at a PROXY header that comes in pieces, which is rare.
+constexpr int64_t preface_pause_ms = 20;
+
+std::string flags_for_preface(const tcp::endpoint& peer) {
+  return "the PROXY protocol needs --proxy-header proxy-protocol and "
+         "--trusted-proxy "
+         + unmapped(peer.address()).to_string();
+}
+
+/// Whether the handshake has failed because the first bytes were not TLS.
+bool began_without_tls(tls_session& tls) {
+  auto reason = ERR_GET_REASON(tls.error());
+  return reason == SSL_R_WRONG_VERSION_NUMBER
+         || reason == SSL_R_PACKET_LENGTH_TOO_LONG;
 }
 
 } // namespace
 
 client_connection::client_connection(accepted_socket x)
-  : worker_(x.worker), ticket_(std::move(x.ticket)), listener_(x.kind),
+  : worker_(x.worker), peer_(x.peer),
+    proxy_header_(x.is_trusted_proxy ? shared().options.balancers.header
+                                     : proxy_header::none),
+    listener_(x.kind),
     socket_(std::make_shared<server_socket>(
       std::move(x.socket), x.kind == listener_kind::tls
                              ? shared().authority.now().trusted->tls.get()
                              : nullptr)),
-    caller_(caller_at(*socket_, shared().authority)) {
+    caller_(std::make_shared<access::caller>(
+      shared().authority, peer_.address().to_string(),
+      plain_address(peer_.address()).to_string(),
+      socket_->tls() ? socket_->tls()->native() : nullptr)),
+    ticket_(std::move(x.ticket)) {
   ++shared().connections;
 }
 
 client_connection::~client_connection() {
+  if (!ticket_)
+    shared().abandoned_waits.give_back(1);
   worker_.leave(this);
   --shared().connections;
   shared().one_ended();
+}
+
+void client_connection::after_run() {
+  if (proxy_header_ != proxy_header::proxy_protocol && socket_->tls()
+      && began_without_tls(*socket_->tls()))
+    worker_.warn_rarely("a client has not begun with TLS",
+                        "if it is a proxy, " + flags_for_preface(peer_));
+  close();
+}
+
+void client_connection::abandon() {
+  close();
+  if (!ticket_ || !shared().abandoned_waits.take(1))
+    return;
+  ticket_.reset();
+  forwarded_ticket_.reset();
+}
+
+task<> client_connection::start(wire_protocol& protocol) {
+  if (proxy_header_ == proxy_header::proxy_protocol)
+    return run_behind_proxy(protocol);
+  return run();
+}
+
+task<> client_connection::run_behind_proxy(wire_protocol& protocol) {
+  deadline late{socket_->get_executor(), [this] { close(); }};
+  late.set(deadline::clock::now()
+           + std::chrono::seconds(bounds().header_timeout_s));
+  auto ok = co_await take_proxy_preface();
+  if (ok) {
+    late.cancel();
+    co_await run();
+  } else if (ok.error() == ec::invalid_request) {
+    worker_.warn_rarely("a proxy was refused",
+                        caller_->address() + ": " + ok.error().detail);
+  } else if (ok.error() == ec::overloaded && !socket_->tls()) {
+    late.set(deadline::clock::now() + std::chrono::seconds{1});
+    co_await turn_away(protocol, ok.error());
+  }
+}
+
+/// It only peeks until it knows the header's size, because all other bytes
+/// belong to TLS or to the protocol.
+task<result<void>> client_connection::take_proxy_preface() {
+  const failure gone{ec::unreachable, "the proxy has closed the connection"};
+  auto& raw = socket_->raw();
+  std::array<char, proxy_line_bytes_max> bytes{};
+  result<proxy_preface> preface;
+  for (;;) {
+    co_await raw.async_wait(tcp::socket::wait_read, no_throw);
+    auto is_all = socket_->has_hung_up();
+    auto n = ::recv(raw.native_handle(), bytes.data(), bytes.size(),
+                    MSG_PEEK | MSG_DONTWAIT);
+    preface
+      = read_proxy_preface({bytes.data(), n > 0 ? static_cast<size_t>(n) : 0});
+    if (!preface)
+      co_return preface.error();
+    if (!preface->needs_more)
+      break;
+    if (is_all)
+      co_return gone;
+    co_await sleep_ms(preface_pause_ms);
+  }
+  if (preface->bytes == 0)
+    co_return result<void>{};
+  for (auto left = preface->bytes; left > 0;) {
+    auto [failed, n]
+      = co_await raw.async_read_some(net::buffer(bytes, left), no_throw);
+    if (failed)
+      co_return gone;
+    left -= n;
+  }
+  // In version 1, a health check names the proxy's own end of the connection.
+  tcp::endpoint own{unmapped(peer_.address()), peer_.port()};
+  auto client = preface->client.value_or(own);
+  co_return admit_forwarded(client == own ? std::nullopt
+                                          : std::optional{client.address()});
+}
+
+/// It reads first, because with unread bytes the end would be a reset.
+task<> client_connection::turn_away(wire_protocol& protocol, failure why) {
+  auto& raw = socket_->raw();
+  std::string heard(limits::socket_read_bytes, '\0');
+  auto [failed, n] = co_await raw.async_read_some(net::buffer(heard), no_throw);
+  heard.resize(n);
+  auto answer = protocol.refusal(worker_, heard, why);
+  co_await raw.async_write_some(net::buffer(answer), no_throw);
+}
+
+result<void> client_connection::admit_forwarded(
+  const std::optional<net::ip::address>& client) {
+  auto from = client.value_or(peer_.address());
+  caller_->set_address(from.to_string(), plain_address(from).to_string(), true);
+  // The checks of a proxy may pass through another one.
+  if (!client
+      || (!is_exempt(from) && shared().options.balancers.contains(from)))
+    return {};
+  auto ticket = shared().clients.enter_forwarded(from);
+  if (!ticket) {
+    worker_.warn_rarely("a connection was refused", ticket.error().detail);
+    return ticket.error();
+  }
+  forwarded_ticket_ = std::move(*ticket);
+  return {};
+}
+
+void client_connection::forget_forwarded() {
+  forwarded_ticket_.reset();
+  auto from = peer_.address();
+  caller_->set_address(from.to_string(), plain_address(from).to_string(),
+                       false);
+}
+
+result<void> client_connection::check_no_proxy_preface(std::string_view bytes) {
+  if (!looks_like_proxy_preface(bytes))
+    return {};
+  auto why
+    = proxy_header_ == proxy_header::proxy_protocol
+        ? "a PROXY header may come only once, at the start of a connection"
+        : flags_for_preface(peer_);
+  worker_.warn_rarely("a PROXY header was refused", why);
+  return failure{ec::invalid_request, why};
 }
 
 task<result<void>> client_connection::log_in(std::string token,

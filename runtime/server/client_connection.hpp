@@ -18,9 +18,15 @@ public:
   client_connection(const client_connection&) = delete;
   client_connection& operator=(const client_connection&) = delete;
 
+  /// Reads the PROXY header if the peer may send one, and then calls `run`.
+  task<> start(wire_protocol& protocol);
+
   /// Serves the client. The connection lives until this returns, and is then
   /// closed.
   virtual task<> run() = 0;
+
+  /// Closes, and logs a hint if TLS may have failed for a PROXY header.
+  void after_run();
 
   /// Checks deadlines, and that the caller still has its rights.
   virtual void pass_second() = 0;
@@ -50,11 +56,35 @@ public:
   task<result<void>> log_in(std::string token, access::action what);
 
 protected:
+  /// Takes the address that a trusted proxy has passed on as the caller's, and
+  /// counts it. Without one, the proxy's own address stands for its client.
+  /// @errors `ec::overloaded`
+  result<void> admit_forwarded(const std::optional<net::ip::address>& client);
+
+  /// Undoes `admit_forwarded`, as the proxy may serve another client next.
+  void forget_forwarded();
+
+  /// Call it with first bytes that the protocol does not understand. If they
+  /// are a PROXY header, it logs and returns which flags that needs.
+  result<void> check_no_proxy_preface(std::string_view bytes);
+
+  /// Closes, and frees the client's place although `run` still waits.
+  void abandon();
+
   io_worker& worker_;
-  const connection_ticket ticket_;
+  const tcp::endpoint peer_;
+  const proxy_header proxy_header_; ///< `none` unless the peer is trusted.
   const listener_kind listener_;
   const std::shared_ptr<server_socket> socket_;
   const std::shared_ptr<access::caller> caller_;
+
+private:
+  task<> run_behind_proxy(wire_protocol& protocol);
+  task<result<void>> take_proxy_preface();
+  task<> turn_away(wire_protocol& protocol, failure why);
+
+  connection_ticket ticket_;           ///< Null once it is abandoned.
+  connection_ticket forwarded_ticket_; ///< Of the client behind a proxy.
 };
 
 } // namespace eventd::runtime

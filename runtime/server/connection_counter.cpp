@@ -27,7 +27,7 @@ bool is_exempt(const ip::address& x) {
 }
 
 void connection_release::operator()(connection_counter* counter) const {
-  counter->leave(address, is_container);
+  counter->leave(*this);
 }
 
 result<connection_ticket> connection_counter::enter(const ip::address& from,
@@ -42,29 +42,51 @@ result<connection_ticket> connection_counter::enter(const ip::address& from,
     return failure{ec::overloaded, "the node has " + std::to_string(all_max_)
                                      + " connections, as many as it may"};
   }
-  if (!is_exempt(address)) {
-    auto& open = by_address_[address]; // Where it is new the bound is not met.
-    if (open >= per_address_max_) {
-      ++refused_for_address_;
-      return failure{ec::overloaded, address.to_string() + " has "
-                                       + std::to_string(per_address_max_)
-                                       + " connections, as many as it may"};
-    }
-    ++open;
-  }
+  const auto* hint
+    = is_container ? "" : "; if it is a proxy, name it with --trusted-proxy";
+  if (!is_exempt(address))
+    if (auto ok = count_address(address, hint); !ok)
+      return ok.error();
   ++all_;
   containers_ += is_container ? 1 : 0;
   return connection_ticket{this, connection_release{address, is_container}};
 }
 
-void connection_counter::leave(const ip::address& from, bool is_container) {
+result<connection_ticket>
+connection_counter::enter_forwarded(const ip::address& from) {
+  connection_release release{.address = plain_address(from),
+                             .is_forwarded = true};
   std::lock_guard guard{mutex_};
-  EVENTD_ASSERT(all_ > 0);
-  --all_;
-  containers_ -= is_container ? 1 : 0;
-  if (is_exempt(from))
-    return;
-  auto open = by_address_.find(from);
+  if (auto ok = count_address(release.address, ""); !ok)
+    return ok.error();
+  return connection_ticket{this, release};
+}
+
+result<void> connection_counter::count_address(const ip::address& address,
+                                               const char* hint) {
+  auto& count = by_address_[address]; // A new one is below the limit.
+  if (count < per_address_max_) {
+    ++count;
+    return {};
+  }
+  ++refused_for_address_;
+  return failure{
+    ec::overloaded,
+    address.to_string() + " has " + std::to_string(per_address_max_)
+      + " connections, as many as it may (--connections-per-address-max)"
+      + hint};
+}
+
+void connection_counter::leave(const connection_release& ticket) {
+  std::lock_guard guard{mutex_};
+  if (!ticket.is_forwarded) {
+    EVENTD_ASSERT(all_ > 0);
+    --all_;
+    containers_ -= ticket.is_container ? 1 : 0;
+    if (is_exempt(ticket.address))
+      return;
+  }
+  auto open = by_address_.find(ticket.address);
   EVENTD_ASSERT(open != by_address_.end() && open->second > 0);
   if (--open->second == 0)
     by_address_.erase(open);

@@ -29,6 +29,7 @@ bool is_exempt(const boost::asio::ip::address& x);
 struct connection_release {
   boost::asio::ip::address address;
   bool is_container = false;
+  bool is_forwarded = false;
 
   void operator()(connection_counter* counter) const;
 };
@@ -54,18 +55,26 @@ public:
   result<connection_ticket> enter(const boost::asio::ip::address& from,
                                   bool is_container = false);
 
+  /// Counts a client behind a proxy, whose connection has entered already.
+  /// Here, loopback is limited like any other address.
+  result<connection_ticket>
+  enter_forwarded(const boost::asio::ip::address& from);
+
+  size_t size() const { return all_; }
   uint64_t refused_for_all() const { return refused_for_all_; }
   uint64_t refused_for_address() const { return refused_for_address_; }
 
 private:
   friend struct connection_release;
 
-  void leave(const boost::asio::ip::address& from, bool is_container);
+  result<void> count_address(const boost::asio::ip::address& address,
+                             const char* hint);
+  void leave(const connection_release& ticket);
 
   const size_t all_max_;
   const size_t per_address_max_;
   std::mutex mutex_;
-  size_t all_ = 0;
+  std::atomic<size_t> all_{0};
   size_t containers_ = 0;                                 ///< Among `all_`.
   std::map<boost::asio::ip::address, size_t> by_address_; ///< Without zeros.
   std::atomic<uint64_t> refused_for_all_{0};

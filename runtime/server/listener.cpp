@@ -54,10 +54,7 @@ void listener::close() {
 /// It reads what has come, because with unread bytes the end would be a reset.
 /// The answer fits into the empty socket.
 task<> listener::refuse(tcp_socket socket, failure why) {
-  if (home_.now_s() >= silent_until_s_) {
-    spdlog::warn("a connection was refused: {}", why.detail);
-    silent_until_s_ = home_.now_s() + refusal_silence_s;
-  }
+  home_.warn_rarely("a connection was refused", why.detail);
   if (kind() == listener_kind::tls)
     co_return;
   std::array<char, limits::socket_read_bytes> bytes{};
@@ -76,12 +73,14 @@ task<> listener::refuse(tcp_socket socket, failure why) {
 }
 
 result<connection_ticket> listener::admit(const tcp_socket& socket,
-                                          net::ip::address from) {
+                                          net::ip::address from,
+                                          bool is_trusted_proxy) {
   auto is_container = kind() == listener_kind::containers;
-  // All of podman's containers have the machine's own address. Like loopback,
-  // it is not limited as if it were one client.
+  // All of podman's containers have the machine's own address. Like loopback
+  // and a proxy, it is not limited as if it were one client.
   boost::system::error_code ignored;
-  if (is_container && socket.local_endpoint(ignored).address() == from)
+  if (is_trusted_proxy
+      || (is_container && socket.local_endpoint(ignored).address() == from))
     from = net::ip::address_v4::loopback();
   return home_.shared().clients.enter(from, is_container);
 }
@@ -100,12 +99,16 @@ task<> listener::accept() {
       co_await pause_.async_wait(no_throw);
       continue;
     }
-    auto ticket = admit(socket, from.address());
+    auto is_proxy
+      = kind() != listener_kind::containers
+        && home_.shared().options.balancers.contains(from.address());
+    auto ticket = admit(socket, from.address(), is_proxy);
     if (!ticket) {
       spawn(home_.context(), refuse(std::move(socket), ticket.error()));
       continue;
     }
-    accepted_socket x{*worker, std::move(socket), std::move(*ticket), kind()};
+    accepted_socket x{*worker, std::move(socket), std::move(*ticket), kind(),
+                      from,    is_proxy};
     net::dispatch(worker->context(),
                   [this, worker, x = std::move(x)]() mutable {
                     worker->adopt(*spec_.protocol, std::move(x));

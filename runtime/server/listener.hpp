@@ -27,6 +27,8 @@ struct accepted_socket {
   tcp_socket socket;
   connection_ticket ticket;
   listener_kind kind;
+  tcp::endpoint peer;
+  bool is_trusted_proxy;
 };
 
 /// What a listener speaks: docs/internals/add-a-protocol.md. It outlives its
@@ -82,7 +84,7 @@ public:
 private:
   task<> accept();
   result<connection_ticket> admit(const tcp_socket& socket,
-                                  net::ip::address from);
+                                  net::ip::address from, bool is_trusted_proxy);
   task<> refuse(tcp_socket socket, failure why);
 
   const listener_spec spec_;
@@ -90,8 +92,7 @@ private:
   io_worker& home_;
   tcp_acceptor acceptor_;
   steady_timer pause_;
-  uint64_t silent_until_s_ = 0; ///< No log line of refusals before.
-  unsigned waiting_ = 0;        ///< Refused connections, for their request.
+  unsigned waiting_ = 0; ///< Refused connections, for their request.
   tcp::endpoint here_;
 };
 

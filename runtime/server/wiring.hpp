@@ -13,6 +13,7 @@
 #include "runtime/bus/bus_shared.hpp"
 #include "runtime/config/gateway_limits.hpp"
 #include "runtime/config/proxy_config.hpp"
+#include "runtime/config/trusted_proxies.hpp"
 #include "runtime/config/web_config.hpp"
 #include "runtime/delivery/dispatcher.hpp"
 #include "runtime/server/listener.hpp"
@@ -29,6 +30,7 @@ struct server_options {
   unsigned io_threads = 1; ///< At least 1.
   gateway_limits bounds;   ///< 0 connections: `limits::connections_max`.
   web_config web;
+  trusted_proxies balancers;
   access_config access;
   uint64_t node_id = 1;
   std::string data_dir;       ///< For keys and the audit log.
@@ -52,6 +54,11 @@ inline constexpr size_t session_bytes_max = size_t{256} << 20;
 /// has held some of it for this long loses its connection. Otherwise a few slow
 /// clients could lock all others out.
 inline constexpr uint64_t slow_client_s = 5;
+
+/// A wait at an actor lasts until its time is over, even if its client has
+/// gone. Beyond this many such waits, they count as connections of their
+/// clients. Otherwise one address could use up all places at the actors.
+inline constexpr size_t abandoned_waits_max = 4'096;
 
 /// What the I/O threads of one node share, beyond what their buses share.
 /// Each member is atomic, or is written before the first connection comes.
@@ -106,6 +113,7 @@ struct server_shared : bus_shared {
   delivery_load deliveries;
   byte_budget answers{limits::answers_bytes_max}; ///< Being read.
   byte_budget session_bytes{session_bytes_max};
+  byte_budget abandoned_waits{abandoned_waits_max}; ///< Each takes 1.
   std::atomic<bool> was_ready{false};
   /// Until then, by `mono_us`, a balancer may rely on its last probe.
   std::atomic<int64_t> balanced_until_us{0};

@@ -89,16 +89,29 @@ void io_worker::adopt(wire_protocol& protocol, accepted_socket socket) {
     return;
   auto x = protocol.adopt(std::move(socket));
   connections_.insert(x.get());
-  net::co_spawn(context_, x->run(), [x](const std::exception_ptr& thrown) {
-    log_exception(thrown);
-    x->close();
-  });
+  net::co_spawn(context_, x->start(protocol),
+                [x](const std::exception_ptr& thrown) {
+                  log_exception(thrown);
+                  x->after_run();
+                });
+}
+
+bool io_worker::may_log(std::string_view topic) {
+  auto& until_s = silent_until_s_[topic];
+  if (now_s() < until_s)
+    return false;
+  until_s = now_s() + refusal_silence_s;
+  return true;
+}
+
+void io_worker::warn_rarely(std::string_view topic, std::string_view detail) {
+  if (may_log(topic))
+    spdlog::warn("{}: {}", topic, detail);
 }
 
 void io_worker::note_slow_client(std::string_view address) {
-  if (now_s() < silent_until_s_)
+  if (!may_log("slow clients"))
     return;
-  silent_until_s_ = now_s() + refusal_silence_s;
   spdlog::warn("clients that send or read slowly hold too much memory, so the "
                "node closes connections, such as one of {}",
                address);

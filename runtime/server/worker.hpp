@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <map>
 #include <string_view>
 #include <unordered_set>
 #include <vector>
@@ -43,6 +44,10 @@ public:
   void adopt(wire_protocol& protocol, accepted_socket socket);
   void leave(client_connection* x) { connections_.erase(x); }
 
+  /// Logs "topic: detail", at most once a minute for each topic.
+  /// @param topic a literal
+  void warn_rarely(std::string_view topic, std::string_view detail);
+
   /// Logs that a client loses its connection, at most once a minute.
   void note_slow_client(std::string_view address);
 
@@ -53,6 +58,7 @@ public:
   void stop();
 
 private:
+  bool may_log(std::string_view topic);
   void on_deliver(actors::delivery_request&& request, delivery_promise promise);
   task<> count_seconds();
   void dismiss_clients();
@@ -60,7 +66,7 @@ private:
   server_shared& shared_;
   std::unordered_set<client_connection*> connections_;
   std::vector<io_worker*> peers_;
-  uint64_t silent_until_s_ = 0;
+  std::map<std::string_view, uint64_t> silent_until_s_; ///< By topic.
   // Destroyed before the above: frames of coroutines end with the context.
   net::io_context context_{1};
   net::executor_work_guard<io_executor> work_;

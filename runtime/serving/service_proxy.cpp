@@ -65,7 +65,7 @@ std::vector<actors::http_header> headers_for_service(http_session& session) {
              && !(is_checked && is_credential(name, x.value)))
       made.push_back({std::string{x.name}, std::string{x.value}});
   }
-  made.push_back({"X-Forwarded-For", senders.append(caller.address())});
+  made.push_back({"X-Forwarded-For", senders.append(session.last_hop())});
   made.push_back({"X-Forwarded-Host", host});
   auto is_tls = session.socket()->tls() != nullptr;
   made.push_back({"X-Forwarded-Proto", is_tls ? "https" : "http"});

@@ -48,17 +48,13 @@ public:
   open_websocket(http_session& session, int window_bits, uint64_t ping_s,
                  message_form form)
     : websocket(window_bits, form), worker_(session.worker()),
-      protocol_(session.protocol()), socket_(session.socket()),
-      caller_(session.caller()),
+      socket_(session.socket()), caller_(session.caller()),
       reader_(session.bounds().body_bytes_max, window_bits > 0, form),
       room_(worker_.context()), ping_s_(ping_s), began_s_(worker_.now_s()),
-      alive_s_(began_s_) {
-    ++protocol_.websockets;
-  }
+      alive_s_(began_s_) {}
 
   ~open_websocket() override {
     worker_.shared().session_bytes.give_back(charged_);
-    --protocol_.websockets;
   }
 
   task<std::optional<std::string_view>> read() override {
@@ -319,7 +315,6 @@ private:
   }
 
   io_worker& worker_;
-  http_protocol& protocol_;
   const std::shared_ptr<server_socket> socket_;
   const std::shared_ptr<access::caller> caller_;
   message_reader reader_;

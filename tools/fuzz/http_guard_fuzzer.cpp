@@ -20,6 +20,7 @@
 #include "runtime/net/framing_guard.hpp"
 #include "runtime/net/message_parser.hpp"
 #include "runtime/net/response.hpp"
+#include "runtime/server/proxy_headers.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 #include "tools/fuzz/routes.hpp"
@@ -182,6 +183,25 @@ void check_answer(const failure& why, std::string_view origin,
   require(heard.fields().size() == n_fields);
 }
 
+// -- what proxies send --------------------------------------------------------
+
+/// More bytes never change a verdict, and a client cannot hide the address that
+/// its proxy has appended.
+void check_proxy_headers(std::string_view bytes, size_t cut) {
+  auto whole = read_proxy_preface(bytes);
+  auto part = read_proxy_preface(bytes.substr(0, cut));
+  if (!part)
+    require(!whole);
+  else if (part->needs_more)
+    require(cut < proxy_line_bytes_max);
+  else
+    require(whole && whole->bytes == part->bytes
+            && whole->client == part->client);
+  require(!forwarded_client(bytes, {}) || bytes.find_first_of(".:") != npos);
+  require(forwarded_client(std::string{bytes} + ",192.0.2.1", {})
+          == boost::asio::ip::make_address("192.0.2.1"));
+}
+
 // -- a connection -------------------------------------------------------------
 
 /// Reads a client's bytes with the calls of `http_session`, without its socket.
@@ -342,6 +362,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   require(single.run() == told);
   auto at = bytes.empty() ? 0 : hash % bytes.size();
   check_field(bytes.substr(0, at), bytes.substr(at));
+  check_proxy_headers(bytes, at);
   check_field("X-Field", bytes);
   check_field(bytes, "value");
   return 0;

@@ -33,4 +33,15 @@ TEST_CASE_METHOD(checking_node,
   CHECK(client.check_again(publish).error() == ec::unauthorized);
 }
 
+TEST_CASE_METHOD(checking_node, "a source's token does not pass a proxy",
+                 "[access][proxies]") {
+  caller client{node, "127.0.0.1", "127.0.0.1", nullptr};
+  credentials shown;
+  shown.decoded = token_for(identity_of("root", {"system:masters"}));
+  for (auto is_forwarded : {false, true, false}) {
+    client.set_address("127.0.0.1", "127.0.0.1", is_forwarded);
+    CHECK(client.identify(shown).has_error() == is_forwarded);
+  }
+}
+
 } // namespace eventd::runtime::access

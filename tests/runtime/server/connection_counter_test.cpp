@@ -136,3 +136,18 @@ TEST_CASE("containers get half of the connections, and others the rest",
   first->reset();
   CHECK(counter.enter(at("192.0.2.2"), true));
 }
+
+TEST_CASE("a client behind a proxy counts for its address, even for loopback",
+          "[gateway][connection_counter]") {
+  connection_counter counter{10, 1};
+  auto remote = counter.enter_forwarded(at("192.0.2.1"));
+  auto local = counter.enter_forwarded(at("127.0.0.1"));
+  REQUIRE((remote && local));
+  CHECK(counter.size() == 0);
+  CHECK(
+    counter.enter(at("192.0.2.1")).error().detail.ends_with("--trusted-proxy"));
+  CHECK(counter.enter(at("127.0.0.1")));
+  CHECK(!counter.enter_forwarded(at("127.0.0.1")));
+  local->reset();
+  CHECK(counter.enter_forwarded(at("127.0.0.1")));
+}
