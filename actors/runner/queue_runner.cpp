@@ -58,8 +58,26 @@ struct queue_survey {
   object_figures figures;
   std::map<std::string, result<queue_report>> reports;    ///< By uid.
   std::map<std::string, std::set<std::string>> exchanges; ///< Of each queue.
+  std::map<channel_id, target_ptr> delayed; ///< The exchanges that delay.
+  object_figures delayed_logs;
+
+  /// An EXCHANGE does not see a delayed message until it enters the log.
+  void note_overdue() {
+    for (const auto& [id, exchange] : delayed) {
+      const auto& later = delayed_logs.channels[id].scheduled;
+      auto& report = reports.at(exchange->uid);
+      if (later.problem.empty() || !report || !report->reason.empty())
+        continue;
+      report->reason = "Overdue";
+      report->message = "delayed messages of " + exchange->log_key
+                        + " are overdue: " + later.problem;
+      report->offset = delayed_logs.channels[id].end.value;
+      report->since_ms = later.first_ms;
+    }
+  }
 
   void sum_up(int64_t now_ms) {
+    note_overdue();
     for (const auto& [uid, sources] : exchanges) {
       queue_report worst;
       for (const auto& source : sources)
@@ -231,10 +249,15 @@ void queue_runner::reports(const object_query& what,
     all->sum_up(core.now());
     then({all, &all->figures});
   }};
+  object_query delayed;
   auto ask = [&](const target_ptr& x) {
     auto [place, is_new] = all->reports.try_emplace(x->uid);
     if (!is_new)
       return;
+    if (x->exchange && x->exchange->is_delayed) {
+      all->delayed[x->channel] = x;
+      delayed.chosen.push_back(x->object);
+    }
     auto take = [to = place, done = answers.expect()](result<queue_report> y) {
       to->second = std::move(y);
       done({});
@@ -260,6 +283,11 @@ void queue_runner::reports(const object_query& what,
     all->figures = *logs;
     done({});
   });
+  if (!delayed.chosen.empty())
+    logs_.reports(delayed, [all, done = answers.expect()](const auto& logs) {
+      all->delayed_logs = *logs;
+      done({});
+    });
   answers.close();
 }
 

@@ -87,10 +87,12 @@ TEST_CASE_METHOD(scrubber_world,
   CHECK(stats->scrub_passes == 1);
   CHECK_FALSE(is_whole(first));
   CHECK(is_whole(second));
+  CHECK(damage_map->is_damaged(orders.shard));
   whole = true;
   advance(limits::scrub_pause_ms + 10'000);
   CHECK(stats->scrub_passes == 2);
   CHECK(is_whole(first));
+  CHECK_FALSE(damage_map->is_damaged(orders.shard));
   CHECK(record_at(4).count == 2);
 }
 
@@ -100,7 +102,7 @@ TEST_CASE_METHOD(scrubber_world,
                  "[actors][scrubber]") {
   std::vector<std::string> expected;
   for (const auto& kind : storage::row_kinds) {
-    if (kind.is_repairable())
+    if (kind.is_repairable() || kind.owner == storage::row_owner::schedule)
       continue;
     for (const auto* rest : {"x", "y"})
       overwrite(family_of(kind.owner),
@@ -113,6 +115,7 @@ TEST_CASE_METHOD(scrubber_world,
   for (size_t i = 0; i < lines.size(); ++i)
     CHECK(lines[i].starts_with(expected[i]));
   CHECK(peers->calls.empty());
+  CHECK(damage_map->is_damaged(orders.shard));
   advance(limits::scrub_pause_ms + 10'000);
   CHECK(stats->corrupt_records == 2 * expected.size());
 }

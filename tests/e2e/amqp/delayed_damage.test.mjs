@@ -1,0 +1,62 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// A table file with delayed messages is damaged.
+
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+
+import { settled, startCluster } from '../support/cluster.mjs';
+import { soakOnly } from '../support/fixture.mjs';
+import { has, until } from '../support/inbox.mjs';
+
+import { AmqpScene, launchAmqp, numbered, stop, texts } from './amqp_scene.mjs';
+
+const jobs = numbered(300).map((n) => `job-${n}-`.padEnd(300, '.'));
+
+async function delayJobs(at, ms) {
+  const ch = await at.client();
+  await ch.assertExchange('x', 'x-delayed-message', { arguments: { 'x-delayed-type': 'fanout' } });
+  await ch.bound('q', 'x');
+  await Promise.all(jobs.map((text) => ch.post('x', '', text, { headers: { 'x-delay': ms } })));
+}
+
+/** Restarts the node with zeros in place of some jobs and their keys. */
+async function damage(node) {
+  await stop(node, 'SIGTERM');
+  await stop(await node.start(), 'SIGTERM');
+  const tables = readdirSync(node.dir).filter((name) => name.endsWith('.sst'))
+    .map((name) => ({ path: join(node.dir, name), bytes: readFileSync(join(node.dir, name)) }))
+    // Only the tables of waiting events have a filter.
+    .filter(({ bytes }) => bytes.includes('fullfilter') && bytes.includes(jobs[200]));
+  const [{ path, bytes }] = has(tables, (all) => all.length === 1);
+  const at = bytes.indexOf(jobs[200]);
+  writeFileSync(path, bytes.fill(0, at, at + 1024));
+  await node.start();
+}
+
+test('a single node says why delayed messages do not reach their queue', soakOnly, async (t) => {
+  const at = new AmqpScene(t, await launchAmqp(t));
+  await delayJobs(at, 10_000);
+  await damage(at.node);
+  await at.shows('q', {
+    messages: (n) => n > 100,
+    delivery: 'Exchange is stuck',
+    oldestUnrouted: { reason: 'Overdue', message: /damaged.*--salvage/ },
+  });
+});
+
+test('each node of a cluster repairs its delayed messages, and all arrive once', soakOnly, async (t) => {
+  const { nodes } = await startCluster(t, [], launchAmqp);
+  const at = new AmqpScene(t, nodes[0]);
+  await delayJobs(at, 50_000);
+  for (const node of nodes) {
+    await damage(node);
+    await until(() => node.log, /the waiting events are repaired, with 600 rows/);
+  }
+  await settled(nodes[0]);
+  const ch = await at.client();
+  await until(() => ch.checkQueue('q'), { messageCount: jobs.length });
+  has(texts(await ch.empty('q')), jobs);
+});
