@@ -52,6 +52,14 @@ std::vector<uint64_t> member_versions::away() const {
   return found;
 }
 
+bool member_versions::is_leaving(uint64_t node) const {
+  if (nodes_)
+    for (const auto& x : nodes_())
+      if (x.node == node)
+        return x.leaving;
+  return false;
+}
+
 uint32_t member_versions::version_of(uint64_t node) const {
   if (nodes_)
     for (const auto& x : nodes_())

@@ -46,6 +46,9 @@ public:
   /// Returns the members to which this node has no connection.
   std::vector<uint64_t> away() const;
 
+  /// Whether the node has said that it stops, and has not started again.
+  bool is_leaving(uint64_t node) const;
+
   /// Returns the version of one node, or 1 if it is not known.
   uint32_t version_of(uint64_t node) const;
 

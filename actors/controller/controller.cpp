@@ -151,10 +151,12 @@ void controller_state::end_reconciling() {
 void controller_state::reload() {
   if (!core.table.is_reloading()) {
     core.table.begin_reload();
+    queues.set_reloading(true);
     return;
   }
   for (const auto& row : core.table.end_reload())
     apply(row, *row.object);
+  queues.set_reloading(false);
   wake_all();
 }
 

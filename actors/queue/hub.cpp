@@ -36,7 +36,14 @@ bool queue_hub::is_away(uint64_t other) const {
               == 0;
 }
 
+bool queue_hub::is_unreachable(const route_target& x) const {
+  return x.node() != 0 && is_away(x.node())
+         && !is_away(wiring.map->owner(shard_id{0}));
+}
+
 bool queue_hub::has_ended(const route_target& x) const {
+  if (x.is_lost())
+    return true;
   if (!x.queue || x.node() != node())
     return false;
   return x.object

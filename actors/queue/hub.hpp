@@ -14,6 +14,9 @@
 
 namespace eventd::actors {
 
+/// The queues in the memory of a node are lost when it is away this long.
+inline constexpr int64_t lost_node_ms = 10'000;
+
 /// What all users of queues on one node share. Threads: any.
 struct queue_hub {
   queue_hub(caf::actor_system& system, forwarder_wiring forwarding,
@@ -28,7 +31,11 @@ struct queue_hub {
 
   bool is_away(uint64_t other) const;
 
-  /// Whether the queue was in the memory of this node before it restarted, or
+  /// Whether the queue is in the memory of a node that is away, while this node
+  /// belongs to the majority.
+  bool is_unreachable(const route_target& x) const;
+
+  /// Whether the queue is lost, was in the memory of this node before it restarted, or
   /// is a reply queue of this node whose consumer has gone.
   bool has_ended(const route_target& x) const;
 

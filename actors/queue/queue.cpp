@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/queue/intake.hpp"
+#include "actors/queue/seal.hpp"
 #include "actors/queue/target_actor.hpp"
 #include "storage/model/limits.hpp"
 
@@ -20,13 +21,12 @@ struct receiver_times {
   int64_t lease_ms;
 };
 constexpr receiver_times near_receiver{20'000, 60'000};
-constexpr receiver_times far_receiver{2'000, 5'000};
+constexpr receiver_times far_receiver{2'000, limits::receiver_lease_ms};
 
 /// In a cluster, a new QUEUE gives receivers this long to say what they have.
 constexpr int64_t attach_grace_ms = 1'000;
 
-/// A durable auto-delete queue waits so long for a consumer whose node has
-/// gone.
+/// An auto-delete queue waits so long for a consumer whose node has gone.
 constexpr uint64_t deserted_ms = 60'000;
 
 /// The REPLICA adds up to `limits::cursor_interval_ms`.
@@ -57,11 +57,16 @@ private:
     int64_t end_ms = 0; ///< Of the wait, or if there is none, of the lease.
   };
 
+  /// The queue delivers only if it knows that the stored cursor has no seal.
+  enum class seal_state : uint8_t { none, sealed, removing };
+
   const queue_spec& spec() const { return target_->queue.value(); }
   uint64_t ready() const { return core_.line().ready().size(); }
 
   void begin(const channel_status& log, std::optional<cursor> stored) override {
     core_.restore(stored.value_or(cursor{}), log.earliest.value, log.end.value);
+    // Even a cursor without a seal may still be on its way to the disk.
+    seal_ = stored ? seal_state::sealed : seal_state::none;
     if (!hub().wiring.link)
       return;
     used_ms_ += attach_grace_ms;
@@ -79,7 +84,36 @@ private:
   void reconfigure() override { core_.configure(spec().rules); }
   uint64_t known_end() const override { return core_.line().end(); }
   void grow(uint64_t end) override { core_.grow(end); }
-  cursor position() const override { return core_.line().position(); }
+
+  cursor position() const override {
+    auto at = core_.line().position();
+    if (seal_ == seal_state::sealed && hub().members.all_speak(seal_protocol))
+      at.history = encode_seal(core_.seen(), epoch());
+    return at;
+  }
+
+  void begin_rest() override {
+    if (!has_log())
+      return;
+    core_.recall();
+    seal_ = seal_state::sealed;
+    ++rests_;
+  }
+
+  void remove_seal() {
+    seal_ = seal_state::removing;
+    store_now([this, rests = rests_](const result<void>& stored) {
+      auto enter = [this, rests](seal_state next) {
+        if (rests == rests_)
+          seal_ = next;
+      };
+      seal_problem_ = stored ? "" : stored.error().detail;
+      if (stored)
+        enter(seal_state::none);
+      else
+        after(queue_retry_ms, [enter] { enter(seal_state::sealed); });
+    });
+  }
 
   void serve(queue_request& x, ticket number) override {
     if (is_retired_)
@@ -95,7 +129,7 @@ private:
       if (is_in_grace_)
         return answer(number, failure{ec::not_leader, "it is starting"});
       core_.purge();
-      return store_now(number, made);
+      return store_and_answer(number, made);
     case queue_verb::retire:
       if (x.if_unused && core_.consumers() > 0)
         return answer(number, failure{ec::conflict, "in use"});
@@ -110,6 +144,7 @@ private:
     case queue_verb::trace:
       made.state = core_.state_of(x.offset);
       made.report = report();
+      made.is_retired = target_->is_lost();
     }
     answer(number, std::move(made));
   }
@@ -123,6 +158,8 @@ private:
     if (read_problem_)
       say(*read_problem_ == ec::corrupt_record ? "Damaged" : "Unavailable",
           read_problem_->detail);
+    else if (seal_ == seal_state::removing && !seal_problem_.empty())
+      say("Unavailable", "it cannot store its position: " + seal_problem_);
     else if (!forward_problem_.empty())
       say("DeadLetterFails", forward_problem_);
     return with_publishers(std::move(made));
@@ -228,7 +265,8 @@ private:
       return;
     used_ms_ = now_ms();
     is_deserted_ = spec().auto_deletes;
-    if (is_deserted_ && !is_in_grace_ && !(is_forced && has_log()))
+    auto may_return = is_forced && (has_log() || hub().wiring.link);
+    if (is_deserted_ && !is_in_grace_ && !may_return)
       retire();
   }
 
@@ -255,7 +293,9 @@ private:
       wake_at(leases_due_ms_);
     if (is_retired_ || is_resting())
       return;
-    if (!is_in_grace_)
+    if (seal_ == seal_state::sealed && !leases_.empty())
+      remove_seal();
+    if (!is_in_grace_ && seal_ != seal_state::removing)
       step(now);
     read_missing();
     if (core_.take_change())
@@ -341,6 +381,9 @@ private:
   int64_t used_ms_ = now_ms();
   uint64_t counted_memory_ = 0; ///< Its part of `queue_hub::memory`.
   std::optional<failure> read_problem_;
+  std::string seal_problem_;
+  uint64_t rests_ = 0;
+  seal_state seal_ = seal_state::none;
   bool is_deserted_ = false; ///< It has lost its last consumer once.
   bool is_in_grace_ = false;
   bool is_reading_ = false;

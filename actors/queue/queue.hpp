@@ -17,6 +17,9 @@ inline constexpr uint64_t queue_memory_max = uint64_t{256} << 20;
 inline constexpr uint64_t replies_memory_max = uint64_t{16} << 20;
 inline constexpr uint64_t queues_memory_max = uint64_t{1} << 30;
 
+/// A QUEUE drops a receiver on another node that is silent for so long.
+inline constexpr int64_t receiver_lease_ms = 5'000;
+
 } // namespace eventd::limits
 
 /// Beside the messages of `queue_actor`, QUEUE and EXCHANGE take two from their

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "actors/queue/seal.hpp"
+
 namespace eventd::actors {
 
 void queue_core::configure(queue_rules rules) {
@@ -16,6 +18,33 @@ void queue_core::configure(queue_rules rules) {
 void queue_core::restore(const cursor& at, uint64_t start, uint64_t end) {
   line_.restore(at, start, end);
   restored_end_ = end;
+  if (auto sealed = decode_seal(at.history, at.epoch))
+    seen_earlier_ = std::move(*sealed);
+  else
+    seen_earlier_.add(0, end);
+}
+
+void queue_core::recall() {
+  for (auto& [id, each] : receivers_) {
+    empty_outbox(each);
+    check_credit(id);
+  }
+}
+
+offset_set queue_core::seen() const {
+  offset_set all;
+  for (auto [end, first] : seen_earlier_.ranges())
+    all.add(line_.unfinished().first(first).value_or(end), end);
+  auto add_keys = [&all](const auto& by_offset) {
+    for (const auto& entry : by_offset)
+      if (!all.contains(entry.first))
+        all.add(entry.first, entry.first + 1);
+  };
+  add_keys(returns_);
+  add_keys(dying_);
+  for (const auto& [id, each] : receivers_)
+    add_keys(each.held);
+  return all;
 }
 
 // -- messages -----------------------------------------------------------------
@@ -69,6 +98,8 @@ std::optional<uint64_t> queue_core::missing() const {
     return dying_.begin()->first;
   if (auto head = line_.ready().first(); head && !line_.find(*head))
     return head;
+  if (!undated_.empty() && undated_.begin()->first == line_.unfinished().first())
+    return undated_.begin()->first;
   return rules_.bytes_max ? line_.unmeasured() : std::nullopt;
 }
 
@@ -79,6 +110,9 @@ void queue_core::load(const std::vector<event_batch>& batches) {
       if (auto offset = batch.first_offset.value + i;
           line_.ready().contains(offset) || dying_.contains(offset))
         line_.load(batch.slice(i, i + 1), false);
+      else if (auto open = undated_.extract(offset))
+        receivers_.at(open.mapped()).held.at(offset).stored_ms
+          = static_cast<int64_t>(batch.stored_at.value);
 }
 
 void queue_core::purge() {
@@ -119,7 +153,7 @@ result<void> queue_core::sync(const receiver_sync& x) {
       || !x.unseen.empty() || !x.requeued.empty())
     empty_outbox(own);
   if (x.attaches)
-    attach(own, x.held);
+    attach(x.id, x.held);
   for (auto [offsets, how] : {std::pair{&x.acked, outcome::acked},
                               {&x.rejected, outcome::rejected},
                               {&x.requeued, outcome::requeued},
@@ -138,14 +172,18 @@ result<void> queue_core::sync(const receiver_sync& x) {
   return {};
 }
 
-void queue_core::attach(receiver& x, std::vector<uint64_t> held) {
+void queue_core::attach(uint64_t id, std::vector<uint64_t> held) {
+  auto& x = receivers_.at(id);
   std::sort(held.begin(), held.end());
   for (auto i = x.held.begin(); i != x.held.end();)
     if (auto offset = i++->first; !std::ranges::binary_search(held, offset))
       settle(x, offset, outcome::requeued);
   for (auto offset : held)
-    if (line_.ready().contains(offset))
+    if (line_.ready().contains(offset)) {
+      if (!line_.find(offset))
+        undated_.emplace(offset, id);
       hold(x, offset);
+    }
 }
 
 void queue_core::hold(receiver& x, uint64_t offset) {
@@ -160,6 +198,8 @@ void queue_core::settle(receiver& x, uint64_t offset, outcome how) {
   auto open = x.held.extract(offset);
   if (!open)
     return; // It was settled before a failover, or another receiver has it now.
+  if (open.mapped().stored_ms == 0)
+    undated_.erase(offset);
   if (how == outcome::acked) {
     ++counts_.acked;
     return finish(offset);
@@ -187,7 +227,7 @@ void queue_core::drop(uint64_t id) {
   if (found == receivers_.end())
     return;
   empty_outbox(found->second);
-  attach(found->second, {});
+  attach(id, {});
   found->second.wish = receiver_wish::leave;
   set_consumer(id, false);
   receivers_.erase(found);
@@ -253,8 +293,8 @@ bool queue_core::hand_out(const message_line::body& x) {
       continue;
     auto offset = x.event.first_offset.value;
     auto returns = returns_.contains(offset) ? returns_[offset] : 0;
-    to.outbox.push_back(
-      {offset, x.event, returns, returns > 0 || offset < restored_end_});
+    auto was_seen = returns > 0 || (offset < restored_end_ && seen_earlier_.contains(offset));
+    to.outbox.push_back({offset, x.event, returns, was_seen});
     to.outbox_bytes += x.event.records().size();
     hold(to, offset);
     if (to.wish == receiver_wish::one)

@@ -46,8 +46,14 @@ public:
 
   void configure(queue_rules rules);
 
-  /// Nobody knows who has seen these messages, so all count as redelivered.
+  /// Unless the cursor has a seal, all these messages count as redelivered.
   void restore(const cursor& at, uint64_t start, uint64_t end);
+
+  /// Takes back the deliveries that no receiver has fetched yet.
+  void recall();
+
+  /// Returns a set with all unfinished messages that a client may have seen.
+  offset_set seen() const;
 
   const message_line& line() const { return line_; }
   void shed() { line_.shed(); }
@@ -128,7 +134,7 @@ private:
   enum class outcome : uint8_t { acked, rejected, requeued, unseen };
 
   result<void> check(const receiver_sync& x) const;
-  void attach(receiver& x, std::vector<uint64_t> held);
+  void attach(uint64_t id, std::vector<uint64_t> held);
   void hold(receiver& x, uint64_t offset);
   void settle(receiver& x, uint64_t offset, outcome how);
   void empty_outbox(receiver& x);
@@ -153,6 +159,9 @@ private:
   uint64_t served_ = 0;                  ///< Who has got the last message.
   std::map<uint64_t, uint64_t> returns_; ///< By offset; none is 0.
   uint64_t restored_end_ = 0;
+  offset_set seen_earlier_; ///< An earlier QUEUE may have delivered these.
+  /// Open messages whose time has to be read from the log, with their receivers.
+  std::map<uint64_t, uint64_t> undated_;
   /// The messages below it found a waiting consumer, so they do not expire on
   /// their way to it.
   uint64_t awaited_end_ = 0;

@@ -52,7 +52,8 @@ caf::behavior target_actor::make_behavior() {
     [this](atom::rest) {
       rest_end_ms_ = now_ms() + target_rest_ms;
       after(target_rest_ms, [] {});
-      store_now(take_ticket());
+      begin_rest();
+      store_and_answer(take_ticket());
       return caf::delegated<queue_answer>{};
     },
     [this](atom::tick) { run_timers(); },
@@ -198,23 +199,32 @@ void target_actor::store_later(int64_t wait_ms) {
     store_ms_ = std::min(store_ms_.value_or(INT64_MAX), now_ms() + wait_ms);
 }
 
-void target_actor::store_now(ticket number, queue_answer x) {
-  store_ms_.reset();
+void target_actor::store_and_answer(ticket number, const queue_answer& x) {
   if (!has_log() || !has_begun_)
-    return answer(number, std::move(x));
+    return answer(number, x);
+  store_now([this, number, x](const result<void>& stored) {
+    answer(number, stored ? result<queue_answer>{x} : stored.error());
+  });
+}
+
+void target_actor::store_now(const std::function<void(const result<void>&)>& then) {
+  store_ms_.reset();
   auto at = position();
   at.epoch = epoch_;
   // CAF 0.17 needs an untyped handle for an answer without a value.
   request(
     caf::actor_cast<caf::actor>(wiring_.replica), caf::infinite, atom::commit_v,
-    cursor_commit{target_->uid, target_->channel, encode(at), number != 0})
+    cursor_commit{target_->uid, target_->channel, encode(at), then != nullptr})
     .then(
-      [this, number, x, low = at.low] {
+      [this, then, low = at.low] {
         release(low);
-        answer(number, x);
+        if (then)
+          then({});
+        turn();
       },
-      [this, number](const caf::error& why) {
-        answer(number, from_caf(why));
+      [this, then](const caf::error& why) {
+        if (then)
+          then(from_caf(why));
         store_later(limits::cursor_interval_ms);
         turn();
       });

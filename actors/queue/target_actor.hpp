@@ -40,6 +40,8 @@ protected:
     = 0;
   virtual void serve(queue_request& x, ticket number) = 0;
   virtual void reconfigure() {}
+  /// Runs before the position is stored for a stop or a handover.
+  virtual void begin_rest() {}
   virtual uint64_t known_end() const = 0;
   virtual void grow(uint64_t end) = 0;
   /// Returns what to store. Its epoch is set later.
@@ -50,6 +52,7 @@ protected:
   queue_hub& hub() const { return *wiring_.hub; }
   int64_t now_ms() { return clock_ms(this); }
   bool has_log() const { return target_->node() == 0; }
+  incarnation epoch() const { return epoch_; }
   bool is_resting() { return now_ms() < rest_end_ms_; }
 
   /// Returns a token that is the same whenever this message is passed on again.
@@ -104,9 +107,11 @@ protected:
 
   /// Stores the position soon.
   void store_later(int64_t wait_ms);
+  /// With `then`, it does not wait for other cursors, and reports the result.
+  void store_now(const std::function<void(const result<void>&)>& then = {});
   /// Answers `number` with `x` once the position is durable.
-  void store_now(ticket number = 0, queue_answer x = {});
-  void store_urgently() { store_now(++tickets_); }
+  void store_and_answer(ticket number, const queue_answer& x = {});
+  void store_urgently() { store_and_answer(0); }
 
   /// Publishes until each target has taken its messages, or is gone.
   /// @param then gets the number of copies that full queues have refused

@@ -50,7 +50,7 @@ void drop_repeats(std::vector<target_ptr>& all) {
 
 } // namespace
 
-target_ptr read_target(const object_ptr& x) {
+target_ptr read_target(const object_ptr& x, const target_ptr& before) {
   if (x->kind != &queue_kind && !may_be_exchange(*x))
     return nullptr;
   auto document = parse_document(x->document());
@@ -69,6 +69,12 @@ target_ptr read_target(const object_ptr& x) {
   made->log_key = run_key(*x->kind, x->namespace_name(), x->name());
   made->channel = channel_id{number_at(*document, "status.eventd.id")};
   made->shard = shard_id{number_at(*document, "status.eventd.shard")};
+  if (made->node() != 0) {
+    made->loss = before && before->loss && before->uid == made->uid ? before->loss : std::make_shared<std::atomic<bool>>();
+    made->has_loss_mark = annotation_of(*document, exchange_key("lost")) == "true";
+    if (made->has_loss_mark)
+      *made->loss = true;
+  }
   return made->queue || made->exchange ? made : nullptr;
 }
 
@@ -78,6 +84,13 @@ object_request patch_of(const stored_object& x, const json::object& patch) {
   made.body = json::serialize(patch);
   made.version_wanted = std::to_string(x.version);
   return made;
+}
+
+object_request loss_mark_of(const route_target& x) {
+  json::object patch;
+  auto& notes = ensure_object(ensure_object(patch["metadata"])["annotations"]);
+  notes[exchange_key("lost")] = "true";
+  return patch_of(*x.object, patch);
 }
 
 object_request removal_of(const route_target& x) {
@@ -145,15 +158,15 @@ void topology::replace(const target_ptr& before, const target_ptr& after) {
       .erase({before->namespace_name, before->spec().name});
     if (const auto* other = alternate_of(*before))
       alternates_.erase({{before->namespace_name, *other}, before});
-    if (abandoned_.erase(before) > 0 && after && after->uid == before->uid
+    if (auto old = abandoned_.extract(before); old && after && after->uid == before->uid
         && after->spec().auto_deletes)
-      abandoned_.insert(after);
+      abandoned_.emplace(after, old.mapped());
     for (const auto& x : before->spec().bindings) {
       auto key = key_of(*before, x);
       bindings_.erase(key);
       if (auto source = find_exchange(key.exchange);
           source && source->spec().auto_deletes && !has_bindings(key.exchange))
-        abandoned_.insert(source);
+        abandoned_.emplace(source, before->is_lost() ? rebind_wait_ms : 0);
     }
   }
   if (!after)
@@ -269,7 +282,17 @@ std::set<target_ptr> topology::upstream_of(const target_ptr& x) const {
 
 std::vector<target_ptr> topology::abandoned() const {
   std::shared_lock guard{mutex_};
-  return {abandoned_.begin(), abandoned_.end()};
+  std::vector<target_ptr> due;
+  for (const auto& [source, left_ms] : abandoned_)
+    if (left_ms <= 0)
+      due.push_back(source);
+  return due;
+}
+
+void topology::pass_time(int64_t elapsed_ms) {
+  std::lock_guard guard{mutex_};
+  for (auto& [source, left_ms] : abandoned_)
+    left_ms -= elapsed_ms;
 }
 
 // -- routing ------------------------------------------------------------------

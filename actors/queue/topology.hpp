@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,7 +21,11 @@ namespace eventd::actors {
 /// to "amq.rabbitmq.reply-to.NODE.TOKEN".
 inline constexpr std::string_view reply_queue = "amq.rabbitmq.reply-to";
 
-/// One version of a queue or an exchange. It never changes.
+/// An auto-delete exchange outlives a lost queue by so long, because the
+/// client of that queue is about to bind a new one.
+inline constexpr int64_t rebind_wait_ms = 30'000;
+
+/// One version of a queue or an exchange. Only `loss` ever changes.
 struct route_target {
   /// Null for a reply queue, and for a built-in exchange before its first use.
   object_ptr object;
@@ -31,6 +36,12 @@ struct route_target {
   shard_id shard;
   std::optional<queue_spec> queue; ///< Exactly one of these two is set.
   std::optional<exchange_spec> exchange;
+  bool has_loss_mark = false; ///< See `loss_mark_of`.
+  /// All versions of a queue in memory share it. Null for other targets.
+  std::shared_ptr<std::atomic<bool>> loss;
+
+  /// Whether the queue ends because of its node, and not at a user's request.
+  bool is_lost() const { return loss && *loss; }
 
   const amqp_spec& spec() const {
     return queue ? static_cast<const amqp_spec&>(*queue) : exchange.value();
@@ -43,7 +54,12 @@ struct route_target {
 using target_ptr = std::shared_ptr<const route_target>;
 
 /// Returns null if the object is neither a queue nor an exchange.
-target_ptr read_target(const object_ptr& x);
+/// @param before the previous target with this key, if there is one
+target_ptr read_target(const object_ptr& x, const target_ptr& before = {});
+
+/// Returns the request that marks a queue in memory as lost. The mark tells all
+/// nodes to let its clients recover, and the leader to delete it.
+object_request loss_mark_of(const route_target& x);
 
 /// Returns the request that deletes the object. An exchange that has adopted
 /// its Channel only loses its annotations.
@@ -83,6 +99,9 @@ public:
 
   /// Returns the auto-delete exchanges that have lost their last binding.
   std::vector<target_ptr> abandoned() const;
+
+  /// Counts down `rebind_wait_ms`.
+  void pass_time(int64_t elapsed_ms);
 
   /// Returns the queues that a message reaches, and then the exchanges on its
   /// way that have a Channel. Each is there once.
@@ -124,7 +143,7 @@ private:
   std::map<binding_key, target_ptr> bindings_;
   /// Each exchange that has an alternate, after the name of that.
   std::set<std::pair<full_name, target_ptr>> alternates_;
-  std::set<target_ptr> abandoned_;
+  std::map<target_ptr, int64_t> abandoned_; ///< With the time left, in ms.
 };
 
 } // namespace eventd::actors

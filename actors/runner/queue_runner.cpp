@@ -16,8 +16,7 @@ namespace {
 
 constexpr std::chrono::milliseconds queue_patience{1'000};
 
-/// The queues in the memory of a node are deleted when it is away this long.
-constexpr uint64_t lost_node_ticks = 10 * ticks_a_second;
+constexpr uint64_t lost_node_ticks = lost_node_ms / controller_tick_ms;
 
 /// So that queues cannot use up the objects of all other kinds.
 constexpr size_t queues_max = limits::resources_max / 2;
@@ -103,10 +102,16 @@ target_ptr queue_runner::target_at(const std::string& key) const {
 void queue_runner::changed(const stored_object& x, const table_row&) {
   auto before = target_at(x.key);
   const auto* row = core.table.find_live(x.key);
-  auto after = row ? read_target(row->object) : nullptr;
+  auto after = row ? read_target(row->object, before) : nullptr;
   if (!before && !after)
     return;
+  if (is_reloading_ && before && before->loss && (!after || after->uid != before->uid))
+    *before->loss = true;
   hub().routes.replace(before, after);
+  if (after && after->has_loss_mark)
+    marked_.insert(x.key);
+  else
+    marked_.erase(x.key);
   if (before && before->node() != 0)
     in_memory_[{before->node(), before->queue->run}].erase(x.key);
   if (after && after->node() != 0)
@@ -184,9 +189,13 @@ void queue_runner::tick() {
   if (core.table.is_reloading())
     return;
   remove_orphans();
-  if (core.leader)
-    for (const auto& x : hub().routes.abandoned())
-      remove(*x);
+  hub().routes.pass_time(controller_tick_ms);
+  if (!core.leader)
+    return;
+  for (const auto& key : marked_)
+    remove(targets_.at(key));
+  for (const auto& x : hub().routes.abandoned())
+    remove(x);
 }
 
 void queue_runner::remove_orphans() {
@@ -195,24 +204,33 @@ void queue_runner::remove_orphans() {
   for (const auto& [place, keys] : in_memory_) {
     const auto& [node, run] = place;
     if (core.leader && hub().is_away(node))
-      away_ticks_[node] = before[node] + 1;
+      away_ticks_[node] = hub().members.is_leaving(node) ? lost_node_ticks + 1 : before[node] + 1;
     if (node == hub().node() ? run != hub().run
                              : away_ticks_[node] > lost_node_ticks)
       for (const auto& key : keys)
-        remove(*targets_.at(key));
+        remove(targets_.at(key), hub().wiring.link && !marked_.contains(key));
   }
 }
 
 /// After a failure, the next tick tries again.
-void queue_runner::remove(const route_target& x) {
+void queue_runner::remove(const target_ptr& x, bool marks_first) {
   if (removing_.size() >= 4 * limits::reconciles_inflight_max
-      || !removing_.insert(x.uid).second)
+      || !removing_.insert(x->uid).second)
     return;
+  auto finish = [this, x, marks_first](bool goes_on) {
+    removing_.erase(x->uid);
+    if (marks_first && goes_on)
+      remove(x);
+  };
   core.self
     ->request(controller_actor{core.self}, caf::infinite, atom::change_v,
-              removal_of(x))
-    .then([this, uid = x.uid](const object_response&) { removing_.erase(uid); },
-          [this, uid = x.uid](const caf::error&) { removing_.erase(uid); });
+              marks_first ? loss_mark_of(*x) : removal_of(*x))
+    .then([finish](const object_response&) { finish(true); },
+          [finish](const caf::error& error) {
+            // A queue that has no room for the mark must still go.
+            auto why = from_caf(error);
+            finish(why == ec::no_space || (!is_retryable(why) && why != ec::conflict));
+          });
 }
 
 // -- status -------------------------------------------------------------------

@@ -24,6 +24,9 @@ public:
     return kind == &queue_kind;
   }
 
+  /// A reload hides why a queue has gone, so it counts as lost.
+  void set_reloading(bool x) { is_reloading_ = x; }
+
   void changed(const stored_object& x, const table_row& before) override;
   void tick() override;
   void rest(shard_id shard, answer_counter& pending) override;
@@ -58,7 +61,7 @@ private:
   void take_over(const table_row& row) override { refresh(row.object->key); }
   void let_go(shard_id shard) override;
   void remove_orphans();
-  void remove(const route_target& x);
+  void remove(const target_ptr& x, bool marks_first = false);
 
   runner& logs_;
   std::map<std::string, target_ptr> targets_; ///< By key.
@@ -66,6 +69,8 @@ private:
   std::map<std::pair<uint64_t, std::string>, std::set<std::string>> in_memory_;
   std::map<uint64_t, uint64_t> away_ticks_; ///< By node.
   std::set<std::string> removing_;          ///< Uids.
+  std::set<std::string> marked_; ///< The keys of queues with a loss mark.
+  bool is_reloading_ = false;
 };
 
 } // namespace eventd::actors

@@ -112,6 +112,7 @@ task<outcome<>> consumers::consume(const method& x, actors::target_ptr queue) {
   if (own.awaits_receipt() || own.has_ended() || !own.is_consumer)
     co_return give_up(own);
   own.tag = std::move(tag);
+  client_.losses.used(*own.target);
   own.flush();
   if (!x.no_wait)
     client_.send(channel_, method_id::basic_consume_ok, own.tag);
@@ -185,7 +186,16 @@ task<outcome<>> consumers::get(const method& x, actors::target_ptr queue) {
 }
 
 void consumers::ended(receiver& x) {
-  if (x.is_consumer && !x.tag.empty() && client_.hears_cancel)
+  auto was_consuming = x.is_consumer && !x.tag.empty();
+  if (was_consuming && x.target->is_lost()) {
+    const auto& queue = x.target->queue.value();
+    if (queue.auto_deletes || !client_.hears_cancel || !client_.hub().is_away(queue.node))
+      return client_.report_loss(*x.target);
+    client_.losses.cancelled(x.target); // RabbitMQ only cancels, too.
+  } else if (was_consuming && x.was_displaced()) {
+    return client_.report_loss(*x.target);
+  }
+  if (was_consuming && client_.hears_cancel)
     cancelled_.push_back(x.tag);
   remove(x);
   delay_cancels(delays_cancels_);
@@ -330,6 +340,8 @@ outcome<> consumers::pass_second() {
   auto shortest_ms = ack_timeout_ms;
   for (const auto& x : std::vector{receivers_}) {
     x->pass_second();
+    if (!client_.is_live())
+      return {};
     shortest_ms = std::min(shortest_ms, x->timeout_ms.value_or(shortest_ms));
     if (!x->is_consumer && x->open == 0 && !x->is_getting
         && x->used_s + 1 < now_s)

@@ -182,6 +182,7 @@ task<outcome<>> declarations::remove_abandoned() {
 }
 
 task<outcome<>> declarations::remove(target_ptr x) {
+  client_.losses.used(*x);
   auto done = co_await remove_only(std::move(x));
   co_return done ? co_await remove_abandoned() : done;
 }
@@ -278,6 +279,8 @@ task<outcome<>> declarations::declare_exchange(const method& x) {
   auto wanted = exchange_of(x);
   if (!wanted)
     co_return wanted.error();
+  if (found && client_.is_in_cluster())
+    client_.losses.declared_again(*found);
   if (found)
     co_return compare(**found, *wanted);
   if (x.exchange.starts_with("amq."))
@@ -367,10 +370,16 @@ task<outcome<>> declarations::bind(const method& x) {
       done = each ? co_await realize(*each) : each.error();
   if (!done)
     co_return done;
-  co_return co_await edit_bindings(*to, [&](auto& all) {
+  done = co_await edit_bindings(*to, [&](auto& all) {
     if (std::ranges::count(all, one) == 0)
       all.push_back(one);
   });
+  // An auto-delete exchange may have lost its last binding just before.
+  auto source = find_exchange(x.exchange);
+  if (!source)
+    co_return source.error();
+  client_.losses.used(**source);
+  co_return done;
 }
 
 } // namespace eventd::runtime::amqp

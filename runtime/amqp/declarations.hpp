@@ -86,6 +86,8 @@ private:
   outcome<> check_exclusive(bool takes_name);
   planned plan_queue(const method& x, const std::string& name,
                      const boost::json::object& arguments);
+  task<bool> is_lost(actors::target_ptr queue);
+  task<outcome<>> remove_as_lost(actors::target_ptr queue);
   task<outcome<>> remove_if_lost(actors::target_ptr queue);
   task<outcome<actors::queue_answer>> declare_once(const method& x,
                                                    const std::string& name);

@@ -18,6 +18,9 @@ namespace {
 constexpr size_t open_publishes_max = 8'192;
 constexpr size_t open_publish_bytes_max = size_t{4} << 20;
 
+/// If parked copies use up that room, their queue is lost after this time.
+constexpr int64_t parked_full_ms = 2'000;
+
 size_t bytes_of_item(const event_batch& x) {
   return x.records().size() + sizeof x;
 }
@@ -35,6 +38,8 @@ void outlets::publish(const std::shared_ptr<ledger>& from,
     const auto& event = to->queue ? events.for_queue : events.for_exchange;
     x.items.push_back({event, from, number});
     bytes_.set(bytes_.bytes() + bytes_of_item(event));
+    if (x.is_parked)
+      park(x);
     if (!std::exchange(x.target, to))
       spawn(client_.bus().context(), run(x), client_.shared_from_this());
   }
@@ -46,6 +51,10 @@ bool outlets::is_full() const {
          || bytes_.bytes() >= (client_.is_memory_short()
                                  ? limits::small_body_bytes_max
                                  : open_publish_bytes_max);
+}
+
+bool outlets::is_idle() const {
+  return std::ranges::all_of(all_, [](const auto& x) { return x.second.is_parked; });
 }
 
 task<> outlets::finish() {
@@ -66,11 +75,14 @@ task<> outlets::run(outlet& x) {
     auto done = co_await client_.bus().asks().ask(
       client_.hub().forwarder, actors::atom::call_v, std::move(batch));
     // A queue that is deleted takes its messages along.
-    if (!done && !client_.hub().routes.newest(*x.target))
+    if (!done && (x.target->is_lost() || !client_.hub().routes.newest(*x.target)))
       done = actors::queue_answer{};
     auto why = done ? failure{} : done.error();
     set_blocked(x, why == ec::no_space ? &why : nullptr);
+    x.is_parked = !done && client_.hub().is_unreachable(*x.target);
     if (!done && should_repeat(x, why)) {
+      if (x.is_parked)
+        co_await park_or_give_up(x);
       co_await session::pause(tries++);
       continue;
     }
@@ -80,6 +92,27 @@ task<> outlets::run(outlet& x) {
   }
   set_blocked(x, nullptr);
   all_.erase(all_.find(x.target->uid));
+}
+
+void outlets::park(outlet& x) {
+  for (auto i = x.items.rbegin(); i != x.items.rend() && i->from; ++i) {
+    auto from = std::exchange(i->from, nullptr);
+    --from->entries[i->number - from->first].open;
+    confirm(*from);
+  }
+}
+
+task<> outlets::park_or_give_up(outlet& x) {
+  park(x);
+  client_.progress.notify();
+  auto now_ms = client_.bus().now_ms();
+  auto waited_ms = now_ms - x.failing_since_ms.value_or(now_ms);
+  auto queue = client_.hub().routes.newest(*x.target);
+  if (!queue || waited_ms < (is_full() ? parked_full_ms : actors::lost_node_ms))
+    co_return;
+  // After a failure, the next round tries again.
+  if (co_await client_.bus().change_object(loss_mark_of(*queue)))
+    spdlog::warn("{} is lost: it is in the memory of node {}, which a publisher has not reached for {} ms", queue->log_key, queue->node(), waited_ms);
 }
 
 bool outlets::should_repeat(outlet& x, const failure& why) {
@@ -117,6 +150,8 @@ void outlets::conclude(outlet& x, size_t count,
     auto one = std::move(x.items.front());
     x.items.pop_front();
     bytes += bytes_of_item(one.event);
+    if (!one.from)
+      continue;
     auto& from = *one.from;
     auto& entry = from.entries[one.number - from.first];
     --entry.open;

@@ -32,6 +32,9 @@ struct ledger {
 /// Carries the messages of one connection to their queues and exchanges, and
 /// confirms them. Each target has one batch on its way at a time, which is
 /// repeated until it is stored. So no message overtakes another.
+///
+/// Confirms do not wait for a queue in the memory of an unreachable node. Its
+/// copies are parked here. It either gets them all, or is marked as lost.
 /// Threads: the I/O thread.
 class outlets {
 public:
@@ -52,12 +55,13 @@ public:
   /// gone.
   task<> finish();
 
-  bool is_idle() const { return all_.empty(); }
+  /// Whether only parked copies are left.
+  bool is_idle() const;
 
 private:
   struct item {
     event_batch event;
-    std::shared_ptr<ledger> from;
+    std::shared_ptr<ledger> from; ///< Null once the copy was parked.
     uint64_t number = 0;
   };
 
@@ -66,9 +70,12 @@ private:
     std::deque<item> items = {};
     std::optional<int64_t> failing_since_ms = {};
     bool is_blocked = false;
+    bool is_parked = false;
   };
 
   task<> run(outlet& x);
+  void park(outlet& x);
+  task<> park_or_give_up(outlet& x);
   bool should_repeat(outlet& x, const failure& why);
   void set_blocked(outlet& x, const failure* why);
   void conclude(outlet& x, size_t count,

@@ -82,6 +82,8 @@ public:
         return abort(refusal::of(ok.error()), none);
     for (auto& [number, x] : channels_)
       x.pass_second();
+    losses.pass_second(hub().routes);
+    check_losses();
   }
 
   void drain() override {

@@ -151,28 +151,46 @@ declarations::planned declarations::plan_queue(const method& x,
 }
 
 /// A client that connects again may find the queue of its old connection or of
-/// its lost node. It need not wait for the lease of that node.
-task<outcome<>> declarations::remove_if_lost(target_ptr queue) {
+/// its old node. It need not wait for the lease of that node.
+task<bool> declarations::is_lost(target_ptr queue) {
   auto& hub = client_.hub();
-  if (!queue || queue->node() == 0)
-    co_return outcome<>{};
+  auto is_local = queue->node() == hub.node();
+  auto is_locked
+    = !queue->queue.value().connection.empty() && !client_.owns(*queue);
   for (uint64_t i = 0; i < lost_node_pauses && routes().newest(*queue); ++i) {
-    auto is_there
-      = queue->node() == hub.node()
-        || co_await client_.bus().asks().ask(
+    if (hub.has_ended(*queue) || (!is_local && hub.members.is_leaving(queue->node())))
+      co_return true;
+    result<queue_answer> answer{queue_answer{}};
+    if (!is_local)
+      answer = co_await client_.bus().asks().ask(
           hub.forwarder, actors::atom::call_v, actors::queue_request{queue});
-    auto is_locked
-      = !queue->queue.value().connection.empty() && !client_.owns(*queue);
-    if (is_there && (!is_locked || i >= lost_owner_pauses))
-      break;
+    if (answer && (answer->is_retired || !is_locked || i >= lost_owner_pauses))
+      co_return answer->is_retired;
     co_await session::pause(i);
   }
-  if (!hub.has_ended(*queue) && !hub.is_away(queue->node()))
+  co_return hub.has_ended(*queue) || hub.is_away(queue->node());
+}
+
+task<outcome<>> declarations::remove_as_lost(target_ptr queue) {
+  auto marked = co_await change([&](const auto&) -> planned {
+    auto now = routes().newest(*queue);
+    if (!now || now->has_loss_mark || !client_.is_in_cluster())
+      return {};
+    return std::optional{loss_mark_of(*now)};
+  });
+  // A queue that has no room for the mark must still go.
+  if (!marked && marked.error().code == reply_code::internal_error)
+    co_return marked;
+  co_return co_await remove_only(queue);
+}
+
+task<outcome<>> declarations::remove_if_lost(target_ptr queue) {
+  if (!queue || queue->node() == 0 || !co_await is_lost(queue))
     co_return outcome<>{};
   auto ok = queue->queue.value().connection.empty()
               ? check(queue_kind, queue->spec().name, "create")
               : check_exclusive(true);
-  co_return ok ? co_await remove_only(queue) : ok;
+  co_return ok ? co_await remove_as_lost(queue) : ok;
 }
 
 task<outcome<queue_answer>>
@@ -183,8 +201,9 @@ declarations::declare_once(const method& x, const std::string& name) {
                       "invalid arg " + arguments.error().detail + ", for "
                         + client_.title("queue", name)};
   outcome<> ok;
+  auto before = routes().queue(client_.space, name);
   if (!x.passive)
-    ok = co_await remove_if_lost(routes().queue(client_.space, name));
+    ok = co_await remove_if_lost(before);
   if (!x.passive && ok)
     ok = co_await change(
       [&](const auto&) { return plan_queue(x, name, *arguments); });
@@ -193,7 +212,14 @@ declarations::declare_once(const method& x, const std::string& name) {
     co_return found.error();
   if (auto same = x.passive ? ok : compare(**found, x, *arguments); !same)
     co_return same.error();
-  co_return co_await ask({*found, actors::queue_verb::declare});
+  auto answer = co_await ask({*found, actors::queue_verb::declare});
+  if (answer && !x.passive && client_.is_in_cluster()) {
+    if ((*found)->node() == client_.hub().node())
+      client_.losses.declared_here(*found);
+    if (before && before->uid == (*found)->uid)
+      client_.losses.declared_again(*found);
+  }
+  co_return answer;
 }
 
 task<outcome<queue_answer>> declarations::declare_queue(const method& x,
@@ -241,6 +267,12 @@ task<outcome<uint64_t>> declarations::empty_queue(const method& x) {
 }
 
 task<> declarations::release_queues() {
+  // This node may be unable to delete them. Their QUEUEs then tell the client's
+  // next node that they are lost.
+  if (client_.is_in_cluster() && client_.is_dismissed())
+    for (const auto& name : exclusive_)
+      if (auto queue = routes().queue(client_.space, name); queue && client_.owns(*queue))
+        *queue->loss = true;
   while (!exclusive_.empty() && releases_ < releases_max) {
     ++releases_;
     spawn(client_.bus().context(), release_some(), client_.shared_from_this());
@@ -254,7 +286,8 @@ task<> declarations::release_some() {
     auto found = routes().queue(client_.space,
                                 exclusive_.extract(exclusive_.begin()).value());
     for (uint64_t tries = 0; found && client_.owns(*found); ++tries) {
-      if (co_await remove(found) || client_.shared().draining)
+      auto removal = found->is_lost() ? remove_as_lost(found) : remove(found);
+      if (co_await std::move(removal) || client_.shared().draining)
         break;
       co_await session::pause(tries);
     }

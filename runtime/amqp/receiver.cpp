@@ -5,6 +5,8 @@
 
 #include <boost/asio/post.hpp>
 
+#include "actors/queue/queue.hpp"
+
 namespace eventd::runtime::amqp {
 
 using actors::receiver_wish;
@@ -18,6 +20,10 @@ constexpr size_t recent_acks_max = 16'384;
 
 /// How long the last acks wait for a new leader.
 constexpr int64_t leave_patience_ms = 10'000;
+
+/// In a cluster, a consumer waits for so many pauses, two seconds, while another
+/// one is in its way. The node of that one may just have failed.
+constexpr uint64_t exclusive_pauses = 26;
 
 void add_offsets(std::vector<uint64_t>& to, const std::vector<uint64_t>& more) {
   to.insert(to.end(), more.begin(), more.end());
@@ -88,7 +94,7 @@ void receiver::flush() {
   x.id = id_;
   x.node = client_->hub().node();
   x.is_exclusive = is_exclusive;
-  x.is_forced = client_->shared().draining;
+  x.is_forced = client_->is_dismissed();
   x.attaches = !is_attached_;
   if (x.attaches) {
     if (owner_)
@@ -96,7 +102,7 @@ void receiver::flush() {
     for (const auto* more : {&x.acked, &x.rejected, &x.unseen})
       add_offsets(x.held, *more);
   }
-  sent_.push_back({++requests_, x});
+  sent_.push_back({++requests_, x, client_->bus().now_ms()});
   asked_node_ = client_->hub().node_of(*target);
   client_->bus().asks().ask_then(
     [self = shared_from_this(), number = requests_](const auto& answer) {
@@ -116,6 +122,7 @@ void receiver::take(uint64_t number, const result<actors::queue_answer>& x) {
   auto asked = std::move(sent_.front());
   sent_.pop_front();
   is_attached_ = true;
+  renewed_ms_ = asked.sent_ms;
   failures_ = 0;
   problem.reset();
   remember_acks(asked.sync.acked);
@@ -160,7 +167,8 @@ void receiver::fail(const failure& why) {
     add_offsets(next_.acked, std::exchange(x, {}));
   if (!client_->hub().routes.newest(*target))
     problem = failure{ec::not_found};
-  if (!is_retryable(*problem)
+  auto may_be_freed = *problem == ec::forbidden && client_->is_in_cluster() && failures_ < exclusive_pauses;
+  if ((!is_retryable(*problem) && !may_be_freed)
       || (!owner_
           && (why == ec::shutting_down
               || client_->bus().now_ms() - left_ms_ >= leave_patience_ms)))
@@ -178,6 +186,17 @@ task<> receiver::try_again() {
 void receiver::pass_second() {
   if (!sent_.empty() && asked_node_ != client_->hub().node_of(*target))
     fail({ec::not_leader, "it is moving to another node"});
+}
+
+bool receiver::was_displaced() const {
+  if (!problem || !client_->is_in_cluster())
+    return false;
+  if (*problem != ec::not_found)
+    return true;
+  const auto& queue = target->queue.value();
+  return (queue.auto_deletes || queue.rules.expires_ms)
+         && client_->hub().node_of(*target) != client_->hub().node()
+         && client_->bus().now_ms() - renewed_ms_ >= limits::receiver_lease_ms;
 }
 
 void receiver::end() {

@@ -63,6 +63,10 @@ public:
 
   bool has_ended() const { return has_ended_; }
 
+  /// Whether it has ended because the QUEUE took it for dead, and then deleted
+  /// itself or gave its place to another consumer.
+  bool was_displaced() const;
+
   const actors::target_ptr target;
   std::string tag; ///< Set from consume-ok until the cancel.
   bool is_consumer = false;
@@ -81,6 +85,7 @@ private:
   struct request {
     uint64_t number = 0;
     actors::receiver_sync sync;
+    int64_t sent_ms = 0;
     /// Its messages would overtake some that have gone back to the queue.
     bool is_stale = false;
   };
@@ -102,6 +107,7 @@ private:
   std::array<std::vector<uint64_t>, 2> recent_acks_;
   int64_t rotated_ms_ = 0;
   int64_t left_ms_ = 0;
+  int64_t renewed_ms_ = 0; ///< When it sent the last request that succeeded.
   uint64_t failures_ = 0;
   bool is_attached_ = false;
   bool is_posted_ = false;

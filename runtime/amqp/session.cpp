@@ -5,6 +5,7 @@
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
+#include <spdlog/spdlog.h>
 
 #include "actors/text/token.hpp"
 #include "storage/model/backoff.hpp"
@@ -73,6 +74,21 @@ bool session::takes_deliveries() const {
 void session::close() {
   client_connection::close();
   progress.notify();
+}
+
+void session::report_loss(const actors::route_target& x) {
+  if (!is_live())
+    return;
+  auto why = x.is_lost() ? " was lost with node " + std::to_string(x.node())
+                         : " was deleted or taken over in the meantime";
+  spdlog::info("AMQP client {} must connect again: {}{}", caller_->address(), x.log_key, why);
+  abort({reply_code::connection_forced,
+         title(x.queue ? "queue" : "exchange", x.spec().name) + why + "; connect and declare it again"});
+}
+
+void session::check_losses() {
+  if (auto queue = losses.lost([this](uint64_t x) { return hub().is_away(x); }))
+    report_loss(*queue);
 }
 
 outcome<> session::check(const access::action& what) {

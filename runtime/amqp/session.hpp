@@ -8,6 +8,7 @@
 
 #include "actors/queue/hub.hpp"
 #include "runtime/amqp/frames.hpp"
+#include "runtime/amqp/loss_watch.hpp"
 #include "runtime/net/wakeup.hpp"
 #include "runtime/server/client_connection.hpp"
 
@@ -83,6 +84,19 @@ public:
   /// Whether neither side has begun to close the connection.
   bool is_live() const { return !is_closing_ && socket_->is_open(); }
 
+  bool is_in_cluster() const { return static_cast<bool>(hub().wiring.link); }
+
+  /// Whether this node sends its clients away, which then try another one.
+  bool is_dismissed() const {
+    return shared().draining || hub().wiring.map->is_cut_off();
+  }
+
+  /// Closes the connection, so that the client declares `x` again.
+  void report_loss(const actors::route_target& x);
+
+  /// Does that if `losses` has a lost queue.
+  void check_losses();
+
   /// The frames of one turn of the thread leave together.
   template <class... Ts>
   void send(uint16_t channel, method_id what, const Ts&... fields) {
@@ -147,6 +161,7 @@ public:
   bool hears_cancel = false;
   bool hears_blocked = false;
   bool qos_changes_consumers = false;
+  loss_watch losses; ///< Empty on a single node.
   wakeup progress; ///< Notified whenever something that was open has ended.
 
 protected:

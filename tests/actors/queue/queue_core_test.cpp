@@ -165,6 +165,53 @@ TEST_CASE_METHOD(queue_world,
   CHECK(take(2) == "0r");
 }
 
+TEST_CASE_METHOD(queue_world, "a handover marks only what was seen, and a crash all", "[queue]") {
+  consume(1, 4);
+  publish(5);
+  take(1);
+  consume(1, 4, {.requeued = {1}, .unseen = {2}});
+  hand_over();
+  publish(1);
+  hand_over();
+  consume(2, 9);
+  CHECK(take(2) == "0r 1r 2 3r 4 5");
+  leave(2);
+  publish(1);
+  fail_over();
+  hand_over();
+  consume(2, 9);
+  CHECK(take(2) == "0r 1r 2r 3r 4r 5r 6r");
+}
+
+TEST_CASE("a seal has fixed bytes, and errs only towards seen", "[queue]") {
+  const incarnation epoch{7};
+  offset_set seen;
+  seen.add(2, 5);
+  seen.add(6, 7);
+  auto bytes = encode_seal(seen, epoch);
+  CHECK(bytes == "\7\2\3\1\1");
+  CHECK(decode_seal(bytes, epoch).value().ranges() == seen.ranges());
+  CHECK_FALSE(decode_seal(bytes, incarnation{8}));
+  CHECK_FALSE(decode_seal(bytes.substr(0, 4), epoch));
+  CHECK_FALSE(decode_seal("", {}));
+  for (uint64_t i = 10; i <= 4 * seal_ranges_max; i += 2)
+    seen.add(i, i + 1);
+  auto coarse = decode_seal(encode_seal(seen, epoch), epoch).value();
+  CHECK(coarse.ranges().size() == seal_ranges_max);
+  CHECK(std::ranges::all_of(seen.ranges(), [&](const auto& x) { return coarse.contains(x.second); }));
+}
+
+TEST_CASE_METHOD(queue_world, "a new leader learns the age of what consumers hold", "[queue]") {
+  publish(3);
+  for (uint64_t i = 0; i < 3; ++i)
+    log[i].stored_at = log_time{100 + i};
+  fail_over();
+  consume(1, 3, {.held = {0, 1, 2}});
+  CHECK(core.report().since_ms == 100);
+  consume(1, 3, {.acked = {0, 1}});
+  CHECK(core.report().since_ms == 102);
+}
+
 TEST_CASE_METHOD(queue_world, "batches and receivers of a queue have limits",
                  "[queue]") {
   consume(1, 1'000);
@@ -204,8 +251,12 @@ struct queue_model {
     } else if (has_log) {
       while (!held.empty())
         give_back(held.begin()->first);
-      seen = ready;
-      real.fail_over();
+      if (id == 1) {
+        seen = ready;
+        real.fail_over();
+      } else {
+        real.hand_over();
+      }
       real.step();
     }
   }

@@ -6,6 +6,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/queue/queue_core.hpp"
+#include "actors/queue/seal.hpp"
 #include "tests/actors/queue/messages.hpp"
 #include "tests/fixtures/print.hpp"
 
@@ -55,8 +56,15 @@ struct queue_world {
     attached.erase(id);
   }
 
-  void fail_over() {
-    auto stored = decode_cursor(encode(core.line().position())).value();
+  void hand_over() {
+    core.recall();
+    fail_over(encode_seal(core.seen(), {}));
+  }
+
+  void fail_over(std::string seal = {}) {
+    auto at = core.line().position();
+    at.history = std::move(seal);
+    auto stored = decode_cursor(encode(at)).value();
     core = {rules, true};
     core.restore(stored, 0, log.size());
     attached.clear();

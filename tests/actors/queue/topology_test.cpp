@@ -166,4 +166,19 @@ TEST_CASE_METHOD(topology_world,
   CHECK(routes.abandoned().empty());
 }
 
+TEST_CASE_METHOD(topology_world, "an auto-delete exchange waits for the client of a lost queue", "[queue]") {
+  exchange({.name = "X", .auto_deletes = true}, exchange_type::direct);
+  exchange({.name = "Y", .auto_deletes = true}, exchange_type::direct);
+  auto old = queue("a", {{"X"}, {"Y"}});
+  auto lost = std::make_shared<route_target>(*old);
+  lost->loss = std::make_shared<std::atomic<bool>>(true);
+  routes.replace(old, lost);
+  routes.replace(lost, nullptr);
+  routes.pass_time(rebind_wait_ms - 1);
+  CHECK(routes.abandoned().empty());
+  queue("b", {{"Y"}});
+  routes.pass_time(1);
+  CHECK(letters(routes.abandoned()) == "X");
+}
+
 } // namespace eventd::actors
