@@ -112,7 +112,10 @@ public:
   /// now. It may have revoked rights, so the node passes no request on until
   /// `note_objects` reaches it.
   void fall_behind(raft_index x) {
-    objects_needed_ = std::max(objects_needed_.load(), x.value);
+    auto known = objects_needed_.load();
+    while (known < x.value
+           && !objects_needed_.compare_exchange_weak(known, x.value)) {
+    }
   }
   void note_objects(raft_index applied, bool is_catching_up) {
     objects_applied_ = applied.value;
@@ -127,7 +130,7 @@ public:
   /// Returns why this node serves no shard at all, or an empty text.
   std::string_view why_unavailable() const {
     return is_behind() ? "this node has missed changes of objects while its "
-                         "disk was stalled; use another node"
+                         "disk was stalled or full; use another node"
                        : why_outside(place());
   }
 

@@ -119,8 +119,8 @@ controller_state::await_runners(raft_index version, const std::string& uid) {
 }
 
 caf::result<raft_index> controller_state::await_rights(raft_index version) {
-  // A stalled disk must not hold up the changes of the whole cluster.
-  if (is_disk_stalled(core) && led_.empty()) {
+  // A stalled or full disk must not hold up the changes of the whole cluster.
+  if ((is_disk_stalled(core) || core.wiring.map->is_behind()) && led_.empty()) {
     core.wiring.map->fall_behind(version);
     return version;
   }

@@ -90,10 +90,11 @@ using reader_actor = caf::typed_actor<
   // Where the settings put the channel's start, seen from a log time.
   caf::replies_to<atom::plan_trim, channel_info, channel_settings,
                   log_time>::with<trim_plan>,
-  // Entries of a shard's log, both ends included, all stored.
+  // Entries of a shard's log, both ends included, all stored. It ends with the
+  // entry that reaches so many bytes.
   // Fails: corrupt_record, corrupt_store, io_error.
-  caf::replies_to<atom::records, shard_id, raft_index,
-                  raft_index>::with<std::vector<storage::log_record>>,
+  caf::replies_to<atom::records, shard_id, raft_index, raft_index,
+                  uint64_t>::with<std::vector<storage::log_record>>,
   // For another node: entries from an index up to another, which is applied
   // here; at most so many bytes, but for one that is larger.
   caf::replies_to<atom::fetch, shard_id, raft_index, raft_index,

@@ -65,11 +65,6 @@ result<log_chunk> reader_state::give(const damaged_place& place) const {
   return chunk_of(std::move(*part));
 }
 
-result<std::vector<storage::log_record>>
-reader_state::records(shard_id shard, raft_index first, raft_index last) const {
-  return storage::read_records(*database, shard, first, last);
-}
-
 result<trim_plan> reader_state::retain(const channel_info& channel,
                                        const channel_settings& settings,
                                        log_time now) const {
@@ -262,10 +257,12 @@ reader(reader_actor::stateful_pointer<reader_state> self,
         return to_caf(x.error());
       return std::make_shared<storage::shard_state>(std::move(*x));
     },
-    [self](atom::records, shard_id shard, raft_index first, raft_index last) {
+    [self](atom::records, shard_id shard, raft_index first, raft_index last,
+           uint64_t bytes_max) {
       return self->state.answer<std::vector<storage::log_record>>(
-        [self, shard, first, last] {
-          return self->state.records(shard, first, last);
+        [self, shard, first, last, bytes_max] {
+          return storage::read_records(*self->state.database, shard, first,
+                                       last, bytes_max);
         });
     },
   };

@@ -37,8 +37,6 @@ struct reader_state {
                           uint64_t bytes_max) const;
   result<state_chunk> fetch_state(shard_id shard, uint64_t token,
                                   uint64_t offset);
-  result<std::vector<storage::log_record>>
-  records(shard_id shard, raft_index first, raft_index last) const;
   result<trim_plan> retain(const channel_info& channel,
                            const channel_settings& settings,
                            log_time now) const;

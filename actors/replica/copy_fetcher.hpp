@@ -6,6 +6,7 @@
 #include "actors/replica/entry_window.hpp"
 #include "actors/replica/log_copy.hpp"
 #include "actors/replica/replica_host.hpp"
+#include "actors/replica/send_window.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/raft/server_id.hpp"
 
@@ -46,7 +47,7 @@ public:
     auto has_records = [](const auto& job) { return !job.records.empty(); };
     if (!std::any_of(jobs.begin(), jobs.end(), has_records))
       return;
-    copy_.reset();
+    finish();
     // The state may be ahead of the log, and this says by how much.
     if (copied_to_.value == 0 || state_.applied() > driver_.last())
       return;
@@ -64,14 +65,13 @@ public:
     if (x.next() <= x.end()) {
       // What is left of the disk is for what lets the shard go on, as the state
       // and the snapshot do: with them what is deleted goes.
-      auto is_full = wiring_.reserve && wiring_.reserve->spent();
+      auto is_full = host_.refuses_events();
       if (is_full && !std::exchange(x.is_held_up, true))
         note_copy("waits for free disk space before it copies more");
       x.is_held_up = is_full;
       return is_full ? retry_copy()
                      : ask_source(&copy_fetcher::take_entries, wiring_.shard,
-                                  x.next(), x.end(),
-                                  uint64_t{limits::copy_chunk_bytes});
+                                  x.next(), x.end(), window_.bytes());
     }
     if (!x.has_state())
       return ask_source(
@@ -80,13 +80,42 @@ public:
     install();
   }
 
-  /// The state of the snapshot is loaded.
-  void finish() { copy_.reset(); }
+  /// The state of the snapshot is loaded, or the copy is not needed any more.
+  void finish() {
+    copy_.reset();
+    window_ = send_window{wiring_.election_ms};
+    wiring_.rules->set_copied(wiring_.shard, {});
+  }
+
+  bool is_installing() const { return copy_ && copy_->installing; }
+
+  /// Gives up the copied entries that the leader's state at `applied` hides.
+  void trim_copy(raft_index applied,
+                 storage::reclaim_rules::channel_starts starts) {
+    if (copy_)
+      wiring_.rules->set_copied(wiring_.shard,
+                                {std::max(driver_.last(), state_.applied()) + 1,
+                                 std::min(applied, copy_->offer().index),
+                                 std::move(starts)});
+  }
+
+  /// Calls the READER of another server.
+  template <class... Ts>
+  auto fetch_from(uint64_t server, Ts... xs) {
+    call_address to;
+    to.node = storage::node_of(server);
+    to.kind = call_target::reader;
+    to.shard = wiring_.shard;
+    to.repeatable = true;
+    return self_->request(wiring_.link, caf::infinite, atom::call_v, to,
+                          caf::make_message(atom::fetch_v, xs...));
+  }
 
 private:
   struct running_copy : log_copy {
     using log_copy::log_copy;
     bool asking = false; ///< An answer or a write is on its way.
+    int64_t asked_ms = 0;
     bool installing = false;
     bool is_held_up = false; ///< By a full disk; said once.
   };
@@ -106,15 +135,9 @@ private:
   template <class T, class... Ts>
   void ask_source(void (copy_fetcher::*take)(T&), Ts... xs) {
     auto& x = *copy_;
-    call_address to;
-    to.node = storage::node_of(x.offer().peer);
-    to.kind = call_target::reader;
-    to.shard = wiring_.shard;
-    to.repeatable = true;
     x.asking = true;
-    self_
-      ->request(wiring_.link, caf::infinite, atom::call_v, to,
-                caf::make_message(atom::fetch_v, xs...))
+    x.asked_ms = host_.now_ms();
+    fetch_from(x.offer().peer, xs...)
       .then(
         [this, take, generation = x.offer().peer](T& answer) {
           if (!copy_ || host_.has_failed() || generation != copy_->offer().peer)
@@ -125,6 +148,7 @@ private:
         [this, generation = x.offer().peer](const caf::error& why) {
           if (!copy_ || host_.has_failed() || generation != copy_->offer().peer)
             return retry_copy();
+          window_ = send_window{wiring_.election_ms};
           auto refusal = from_caf(why);
           host_.note("the copy waits: " + refusal.detail);
           // A given up state begins anew. So does one that is ahead of what a
@@ -137,6 +161,14 @@ private:
 
   void take_entries(log_chunk& part) {
     auto& x = *copy_;
+    uint64_t bytes = 0;
+    for (const auto& record : part.records)
+      bytes += record.size();
+    window_.on_arrival(bytes, host_.now_ms() - x.asked_ms);
+    // Other shards may have used the room meanwhile.
+    if (host_.refuses_events())
+      return retry_copy();
+    host_.use_room(bytes);
     auto job = host_.new_job(driver_.last());
     if (!x.take(part, job))
       return retry_copy();
@@ -175,7 +207,7 @@ private:
     if (!*wanted) {
       // A write is on its way, or another leader has something else to offer.
       if (driver_.last() >= x.offer().index)
-        copy_.reset();
+        finish();
       else
         retry_copy();
       return install_(std::move(jobs), std::nullopt);
@@ -208,6 +240,7 @@ private:
   const storage::shard_state& state_;
   installer install_;
   std::optional<running_copy> copy_;
+  send_window window_{wiring_.election_ms}; ///< The size of the next piece.
   raft_index copied_to_; ///< Beyond the log's end; 0: nothing.
 };
 

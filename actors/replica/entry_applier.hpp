@@ -120,6 +120,30 @@ public:
       });
   }
 
+  /// Hides the events that a later state of the shard has hidden or deleted.
+  /// The entries that did so there lead to the same state when they arrive
+  /// here.
+  void trim_ahead(
+    const std::unordered_map<channel_id, storage::channel_row>& later) {
+    std::vector<storage::row_change> rows;
+    for (const auto& [id, row] : state_.channels()) {
+      storage::trim_channel trim{id, row.end, row.bytes_end};
+      if (auto x = later.find(id);
+          x != later.end() && x->second.start <= row.end)
+        trim = {id, x->second.start, x->second.bytes_below};
+      if (trim.start <= row.start)
+        continue;
+      auto payload = storage::encode(storage::command{trim});
+      note_garbage(payload);
+      state_.trim_ahead(trim, rows);
+      note_command(state_.applied(), payload);
+    }
+    if (rows.empty())
+      return;
+    held_.count(0, false);
+    hold(std::move(rows), state_.applied());
+  }
+
   /// Goes on with the state of a snapshot, which is at entry `below` or later.
   void replace_state(storage::shard_state next, raft_index below) {
     drop_hidden(next, below);

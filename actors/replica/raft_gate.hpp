@@ -27,13 +27,16 @@ public:
   /// passes as long as no events wait before it. The leader answers at once, so
   /// it hears of it no more often than by heartbeats.
   /// @returns false: the message is dropped
-  bool cut_events(storage::raft_message& x, int64_t now_ms) {
+  bool cut_events(storage::raft_message& x, bool also_commands,
+                  int64_t now_ms) {
     auto first
-      = std::find_if(x.records.begin(), x.records.end(),
-                     [](const storage::log_record& record) {
-                       return record.type == storage::entry_type::command
-                              && storage::needs_room(*record.payload);
-                     });
+      = also_commands
+          ? x.records.begin()
+          : std::find_if(x.records.begin(), x.records.end(),
+                         [](const storage::log_record& record) {
+                           return record.type == storage::entry_type::command
+                                  && storage::needs_room(*record.payload);
+                         });
     if (first == x.records.end())
       return true;
     if (now_ms < cut_again_ms_)

@@ -10,12 +10,16 @@
 #include <vector>
 
 #include "actors/replica/entry_window.hpp"
+#include "actors/replica/send_window.hpp"
 #include "storage/raft/server_id.hpp"
 
 namespace eventd::actors {
 
 /// Sends the driver's messages to the other servers, and puts the entries in.
 /// It reads from the disk those that are not in memory any more.
+///
+/// libraft does not know the sizes of entries, so its appends name all that a
+/// follower lacks. The sender passes them on as the follower's window allows.
 class raft_sender {
 public:
   raft_sender(shard_actor::pointer self, const replica_wiring& wiring,
@@ -24,18 +28,35 @@ public:
 
   void send_messages() {
     for (auto& x : driver_.take_messages()) {
-      // Only entries follow each other; a vote waits for none of them.
-      auto waits = x.kind == raft_message_kind::append ? backlogs_.find(x.peer)
-                                                       : backlogs_.end();
-      if (waits == backlogs_.end()) {
-        fill_and_send(std::move(x));
-        continue;
-      }
-      waits->second.push_back(std::move(x));
-      if (waits->second.size() > limits::raft_backlog_max)
-        waits->second.pop_front();
+      if (x.kind == raft_message_kind::append && leads_in(x.term))
+        take_append(std::move(x));
+      else if (x.n_records == 0)
+        send(std::move(x));
     }
   }
+
+  /// Call it after the driver has taken the answer, and before `send_messages`.
+  void heard_follower(uint64_t server, bool has_rejected, uint64_t stamp_us) {
+    auto found = feeds_.find(server);
+    if (found == feeds_.end())
+      return;
+    auto& x = found->second;
+    x.is_broken = x.is_broken || has_rejected;
+    auto match = driver_.match_of(server);
+    auto before = x.unconfirmed_bytes;
+    for (; !x.parts.empty() && x.parts.front().last <= match;
+         x.parts.pop_front())
+      x.unconfirmed_bytes -= x.parts.front().bytes;
+    // A window that is mostly unused says nothing about the link.
+    if (stamp_us != 0 && (x.sent < x.end || before >= x.window.bytes() / 2))
+      x.window.on_arrival(before - x.unconfirmed_bytes,
+                          (clock_us(*self_) - static_cast<int64_t>(stamp_us))
+                            / 1'000);
+    x.sent = std::max(x.sent, match);
+    send_more(x);
+  }
+
+  void step_down() { feeds_.clear(); }
 
   /// Answers carry the leader's newest time back, for its read lease.
   void heard_leader(uint64_t server, raft_term term, uint64_t stamp_us) {
@@ -51,69 +72,142 @@ private:
   using raft_message = storage::raft_message;
   using raft_message_kind = storage::raft_message_kind;
 
-  void fill_and_send(raft_message message) {
-    if (message.kind != raft_message_kind::append || message.n_records == 0)
-      return send(std::move(message));
-    if (!log_.reaches_back_to(message.index + 1))
-      return read_and_send(std::move(message));
-    std::vector<log_record> records;
-    records.reserve(message.n_records);
-    for (uint64_t i = 1; i <= message.n_records; ++i)
-      records.push_back(log_.at(message.index + i));
-    send_parts(std::move(message), std::move(records));
+  /// Even an empty entry takes memory at both ends.
+  static constexpr uint64_t entry_overhead_bytes = 64;
+
+  /// The entries for one follower since libraft has last gone back in the log.
+  struct feed {
+    struct part {
+      raft_index last;
+      uint64_t bytes;
+    };
+
+    send_window window;
+    raft_message append = {}; ///< The driver's newest.
+    raft_index sent = {};
+    raft_index end = {};
+    std::deque<part> parts = {}; ///< Sent, and not yet confirmed.
+    uint64_t unconfirmed_bytes = 0;
+    bool is_broken = true; ///< It begins again with the driver's next append.
+    bool is_reading = false;
+  };
+
+  bool leads_in(raft_term term) const {
+    return driver_.role() == storage::raft_role::leader
+           && driver_.term() == term;
   }
 
-  void read_and_send(raft_message message) {
-    auto server = message.peer;
-    backlogs_.try_emplace(server);
-    auto first = message.index + 1;
-    // What is applied is on the disk; behind it the rest is in memory.
-    auto last = std::min(log_.below(), message.index + message.n_records);
-    self_
-      ->request(wiring_.reader, caf::infinite, atom::records_v, wiring_.shard,
-                first, last)
-      .then(
-        [this, message, last,
-         server](std::vector<log_record>& records) mutable {
-          if (driver_.may_send(message)) {
-            auto end = message.index + message.n_records;
-            for (auto i = last + 1; i <= end && i > log_.below(); ++i)
-              records.push_back(log_.at(i));
-            message.n_records = static_cast<uint32_t>(records.size());
-            send_parts(std::move(message), std::move(records));
-          }
-          send_backlog(server);
-        },
-        [this, server](const caf::error&) {
-          // Damage that no other node can mend. The follower asks again.
-          send_backlog(server);
-        });
+  bool can_continue(const feed& x) const {
+    return !x.is_broken && leads_in(x.append.term)
+           && x.sent >= driver_.start().index;
   }
 
-  void send_backlog(uint64_t server) {
-    auto waiting = std::exchange(backlogs_[server], {});
-    backlogs_.erase(server);
-    for (auto& x : waiting) {
-      if (auto found = backlogs_.find(server); found != backlogs_.end())
-        found->second.push_back(std::move(x));
-      else if (driver_.may_send(x))
-        fill_and_send(std::move(x));
+  /// Until a follower answers, libraft names the same entries with each
+  /// heartbeat. They are sent again only if the follower rejects one.
+  void take_append(raft_message append) {
+    auto found = feeds_.find(append.peer);
+    if (found == feeds_.end())
+      found
+        = feeds_.emplace(append.peer, feed{send_window{wiring_.election_ms}})
+            .first;
+    auto& x = found->second;
+    auto end = append.index + append.n_records;
+    if (!can_continue(x) || append.index > x.end || end < x.sent) {
+      x.window = send_window{wiring_.election_ms};
+      x.sent = append.index;
+      x.parts.clear();
+      x.unconfirmed_bytes = 0;
+      x.is_broken = false;
+    }
+    x.append = std::move(append);
+    x.end = end;
+    auto before = x.sent;
+    send_more(x);
+    if (x.sent == before && can_continue(x))
+      send_entries(x, {});
+  }
+
+  /// Commits wait for the followers that have all committed entries, so these
+  /// get all that is proposed at once.
+  uint64_t room_of(const feed& x) const {
+    uint64_t bytes = driver_.match_of(x.append.peer) >= log_.below()
+                       ? limits::shard_inflight_bytes_max
+                       : x.window.bytes();
+    return std::min<uint64_t>(bytes - std::min(bytes, x.unconfirmed_bytes),
+                              limits::raft_message_bytes_max);
+  }
+
+  void send_more(feed& x) {
+    while (x.sent < x.end && can_continue(x)) {
+      auto room = room_of(x);
+      if (room == 0)
+        return;
+      if (!log_.reaches_back_to(x.sent + 1))
+        return read_more(x, room);
+      std::vector<log_record> records;
+      for (auto i = x.sent + 1; i <= x.end && room > 0; ++i) {
+        records.push_back(log_.at(i));
+        room -= std::min(room, cost_of(records.back()));
+      }
+      send_entries(x, std::move(records));
     }
   }
 
-  void send_parts(raft_message message, std::vector<log_record> records) {
+  void read_more(feed& x, uint64_t room) {
+    if (std::exchange(x.is_reading, true))
+      return;
+    auto take = [this, server = x.append.peer, term = x.append.term,
+                 after = x.sent](std::vector<log_record> records) {
+      auto found = feeds_.find(server);
+      if (found == feeds_.end() || found->second.append.term != term)
+        return;
+      auto& now = found->second;
+      now.is_reading = false;
+      // Damage that no other node can repair. libraft asks again.
+      now.is_broken = now.is_broken || records.empty();
+      if (now.sent == after && can_continue(now))
+        send_entries(now, std::move(records));
+      send_more(now);
+    };
+    auto last = std::min(
+      {x.end, log_.below(), x.sent + 1 + room / entry_overhead_bytes});
+    self_
+      ->request(wiring_.reader, caf::infinite, atom::records_v, wiring_.shard,
+                x.sent + 1, last, room)
+      .then([take](std::vector<log_record>& xs) { take(std::move(xs)); },
+            [take](const caf::error&) { take({}); });
+  }
+
+  static uint64_t cost_of(const log_record& x) {
+    return x.payload->size() + entry_overhead_bytes;
+  }
+
+  /// Without entries, it sends a heartbeat that shows whether any were lost.
+  void send_entries(feed& x, std::vector<log_record> records) {
+    auto append = x.append;
+    append.index = x.sent;
+    append.index_term
+      = driver_.known_term(x.sent).value_or(driver_.start().term);
+    append.n_records = static_cast<uint32_t>(records.size());
+    uint64_t bytes = 0;
+    for (const auto& record : records)
+      bytes += cost_of(record);
+    x.sent = x.sent + records.size();
+    x.unconfirmed_bytes += bytes;
+    if (bytes > 0)
+      x.parts.push_back({x.sent, bytes});
     for (auto& part :
-         storage::with_records(std::move(message), std::move(records),
+         storage::with_records(std::move(append), std::move(records),
                                limits::raft_message_bytes_max))
-      send(std::move(part));
+      x.is_broken = x.is_broken || !send(std::move(part));
   }
 
   /// What can not be sent is lost, as on any network. Who was asked to take
   /// over needs no time-out to pass for its first election only: libraft says
   /// so of the later ones, too, which another leader has not agreed to.
-  void send(raft_message message) {
+  bool send(raft_message message) {
     if (wiring_.outlet == nullptr)
-      return;
+      return false;
     auto to = message.peer;
     uint64_t stamp = 0;
     if (message.kind == raft_message_kind::append
@@ -128,15 +222,14 @@ private:
       = std::make_shared<std::string>(1, static_cast<char>(peer_message::raft));
     bytes->append(storage::encode(
       {wiring_.shard, wiring_.server, to, stamp, std::move(message)}));
-    wiring_.outlet->send(storage::node_of(to), std::move(bytes));
+    return wiring_.outlet->send(storage::node_of(to), std::move(bytes));
   }
 
   shard_actor::pointer self_;
   const replica_wiring& wiring_;
   storage::raft_driver& driver_;
   const entry_window& log_;
-  /// By server, while entries are read for it: what waits behind them.
-  std::map<uint64_t, std::deque<raft_message>> backlogs_;
+  std::map<uint64_t, feed> feeds_; ///< By server, while this one leads.
   struct {
     uint64_t server = 0;
     raft_term term;

@@ -22,6 +22,24 @@ public:
   bool is_disk_full() const {
     return wiring_.reserve && wiring_.reserve->low();
   }
+  /// Whether this follower takes no events. Shard 0 may use more of the
+  /// reserve, because a node that lacks its objects serves no client. So may a
+  /// shard that `waits` for this follower, because deletions queue up behind
+  /// the events.
+  bool refuses_events(bool waits = false) const {
+    if (!wiring_.reserve || !wiring_.reserve->spent())
+      return false;
+    return wiring_.reserve->is_below(reclaim_room_bytes)
+           || (wiring_.shard != shard_id{0} && !(waits && is_needed()));
+  }
+  /// Whether it takes no entry at all, because the next write may fail.
+  bool refuses_commands() const {
+    return wiring_.reserve->is_below(vote_room_bytes) && !is_needed();
+  }
+  void use_room(uint64_t bytes) const {
+    if (wiring_.reserve)
+      wiring_.reserve->take(bytes);
+  }
   int64_t now_us() const { return clock_us(*self_); }
   int64_t now_ms() const { return now_us() / 1'000; }
 
@@ -58,6 +76,15 @@ public:
   }
 
 private:
+  /// The memtables and one step of the RECLAIMER need this much free disk.
+  static constexpr uint64_t reclaim_room_bytes = uint64_t{80} << 20;
+  static constexpr uint64_t vote_room_bytes = uint64_t{16} << 20;
+
+  /// False if a majority is known to have room without this node.
+  bool is_needed() const {
+    return !wiring_.map || !wiring_.map->fitness() || wiring_.map->lacks_room();
+  }
+
   shard_actor::pointer self_;
   replica_wiring wiring_;
   bool failed_ = false;

@@ -78,13 +78,32 @@ void replica_state::write(storage::raft_driver::jobs jobs) {
   }
 }
 
+/// Cuts off the entries that the disk has no room for.
+/// @returns false if the whole message is dropped
+bool replica_state::fit_to_disk(storage::raft_message& append) {
+  if (host_.refuses_events(append.commit <= driver_.last())) {
+    auto commit = append.commit;
+    if (!gate_.cut_events(append, host_.refuses_commands(), host_.now_ms()))
+      return false;
+    auto taken = append.index <= driver_.last() ? append.n_records : 0;
+    if (commit > driver_.last() + taken) {
+      room_.ask(append.peer);
+      if (shard_ == shard_id{0} && wiring_.map)
+        wiring_.map->fall_behind(commit);
+    }
+  }
+  for (const auto& record : append.records)
+    host_.use_room(record.payload->size());
+  return true;
+}
+
 void replica_state::receive(storage::raft_packet packet) {
   // To or from another life of a data directory.
   if (host_.has_failed() || packet.to != wiring_.server
       || packet.shard != shard_)
     return;
-  if (wiring_.reserve && wiring_.reserve->spent()
-      && !gate_.cut_events(packet.message, host_.now_ms()))
+  if (packet.message.kind == storage::raft_message_kind::append
+      && !fit_to_disk(packet.message))
     return;
   if (packet.message.kind == storage::raft_message_kind::vote
       && gate_.is_too_early(packet.message, host_.now_ms()))
@@ -99,10 +118,14 @@ void replica_state::receive(storage::raft_packet packet) {
   auto kind = packet.message.kind;
   auto committed = packet.message.commit;
   auto term = packet.message.term;
+  auto has_rejected = packet.message.rejected.value != 0;
   if (!host_.check(
         driver_.receive(std::move(packet.message), host_.now_ms(), jobs)))
     return;
   note_contact(kind, term, packet.from, packet.stamp_us);
+  if (kind == storage::raft_message_kind::append_answer
+      && term == driver_.term())
+    sender_.heard_follower(packet.from, has_rejected, packet.stamp_us);
   if (!catch_up_to_ && kind == storage::raft_message_kind::append)
     catch_up_to_ = committed;
   tell_progress();
@@ -248,6 +271,7 @@ void replica_state::step_down() {
   barrier_ = {};
   ready_ = false;
   trial_ = {};
+  sender_.step_down();
   auto why
     = to_caf(failure{ec::not_leader, "another node leads the shard now"});
   queue_.refuse_all(why);

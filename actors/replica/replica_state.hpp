@@ -10,6 +10,7 @@
 #include "actors/replica/open_requests.hpp"
 #include "actors/replica/raft_gate.hpp"
 #include "actors/replica/raft_sender.hpp"
+#include "actors/replica/room_maker.hpp"
 
 namespace eventd::actors {
 
@@ -52,6 +53,7 @@ private:
   shard_status status() const;
   // -- replica_raft.cpp: steps of the driver, and who leads
   void receive(storage::raft_packet packet);
+  bool fit_to_disk(storage::raft_message& append);
   /// Carries out what a step of the driver asks for.
   void take(storage::raft_driver::jobs jobs);
   void end_step(storage::raft_driver::jobs&& jobs);
@@ -97,6 +99,7 @@ private:
   const storage::shard_state& state_ = applier_.state();
   entry_window log_;
   copy_fetcher fetcher_;
+  room_maker room_{host_, applier_, fetcher_};
   cursor_writer cursors_{self_};
   raft_sender sender_{self_, wiring_, driver_, log_};
   raft_members members_{wiring_, driver_};

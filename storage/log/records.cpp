@@ -43,18 +43,26 @@ log_record log_record_from(std::string_view bytes) {
 
 result<std::vector<log_record>> read_records(const database& from,
                                              shard_id shard, raft_index first,
-                                             raft_index last) {
+                                             raft_index last,
+                                             uint64_t bytes_max) {
   std::vector<log_record> out;
   if (first > last)
     return out;
   auto walk = from.walk(log_family(shard));
   auto expected = first;
+  uint64_t bytes = 0;
+  auto add = [&](std::string_view record) {
+    out.push_back(log_record_from(record));
+    bytes += record.size();
+    if (bytes >= bytes_max)
+      last = expected;
+  };
   walk.seek(log_key(first));
   for (; walk.valid() && expected <= last; walk.next(), ++expected) {
     if (index_of_log_key(walk.key()) != expected
         || !decode_record(walk.value()))
       break;
-    out.push_back(log_record_from(walk.value()));
+    add(walk.value());
   }
   // One by one from where the walk met damage: what was written anew is read
   // past the damaged block.
@@ -69,7 +77,7 @@ result<std::vector<log_record>> read_records(const database& from,
       x.damage = damaged_place{shard, expected, {}, {}, 0};
       return x;
     }
-    out.push_back(log_record_from(**record));
+    add(**record);
   }
   return out;
 }

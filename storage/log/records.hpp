@@ -25,11 +25,13 @@ namespace eventd::storage {
 result<std::optional<std::string>>
 read_record(const database& from, shard_id shard, raft_index index);
 
-/// Returns the entries from `first` up to and including `last`.
+/// Returns the entries from `first` up to and including `last`. It ends
+/// early, with the entry that reaches `bytes_max`.
 /// @errors `ec::corrupt_record`, `ec::corrupt_store`; both name the entry
 result<std::vector<log_record>> read_records(const database& from,
                                              shard_id shard, raft_index first,
-                                             raft_index last);
+                                             raft_index last,
+                                             uint64_t bytes_max = UINT64_MAX);
 
 /// Unseals what a `get` has returned, and passes on its error or its absence.
 /// @errors also as `open_row`

@@ -282,14 +282,10 @@ inline constexpr size_t replica_held_rows_max = 4'096;
 /// Largest Raft message between nodes, but for a single larger entry.
 inline constexpr size_t raft_message_bytes_max = size_t{1} << 20;
 
-/// Messages to one follower that wait behind entries read from the disk; beyond
-/// it the oldest is dropped, which Raft tolerates.
-inline constexpr size_t raft_backlog_max = 64;
-
 /// How long a request waits for a shard to get a leader. Unit: ms.
 inline constexpr int64_t owner_patience_ms = 5'000;
 
-/// A piece of what a replica copies that lacks more than the log has.
+/// A piece of the state that a replica copies.
 inline constexpr size_t copy_chunk_bytes = size_t{1} << 20;
 
 /// Applied states that other nodes fetch piece by piece at a time: one of each

@@ -44,9 +44,8 @@ result<raft_driver> raft_driver::start(const options& x,
   self.shard_ = x.shard;
   self.election_ms_ = x.election_ms;
   self.contact_ms_ = now_ms;
-  shim_options options{x.id,           x.address.c_str(),
-                       x.seed,         x.election_ms,
-                       x.heartbeat_ms, x.inflight_entries_max};
+  shim_options options{x.id, x.address.c_str(), x.seed, x.election_ms,
+                       x.heartbeat_ms};
   self.raft_.reset(shim_new(&options));
   if (!self.raft_)
     return failure{ec::raft_failed, "libraft cannot be started"};

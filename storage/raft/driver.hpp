@@ -42,8 +42,6 @@ public:
     unsigned seed = 1;
     unsigned election_ms = 400;
     unsigned heartbeat_ms = 80;
-    /// To one follower without its answer, because libraft counts entries.
-    unsigned inflight_entries_max = 64;
   };
 
   using jobs = std::vector<write_job>;
@@ -82,8 +80,9 @@ public:
   ///   must stop
   result<void> receive(raft_message message, int64_t now_ms, jobs& out);
 
-  /// What may leave now. An append holds no entries yet: put them in with
-  /// `with_records`, and only while `may_send` says so.
+  /// What may leave now. An append names all entries that the follower lacks,
+  /// and holds none yet: put them in with `with_records`, and only while
+  /// `may_send` says so.
   std::vector<raft_message> take_messages();
 
   /// False for an append of a term in which this server leads no more: the

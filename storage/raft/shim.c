@@ -1,6 +1,7 @@
 /* Copyright 2026 The eventd authors. */
 /* SPDX-License-Identifier: Apache-2.0 */
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -31,7 +32,8 @@ shim_raft *shim_new(const struct shim_options *options) {
   /* A snapshot is an offer here, cheap to repeat. The default of 30 s is how
    * long a follower would wait after one lost answer. */
   raft_set_install_snapshot_timeout(&r->raft, 2 * options->election_ms);
-  raft_set_max_inflight_entries(&r->raft, options->inflight_entries_max);
+  /* The caller bounds what it sends, by bytes. */
+  raft_set_max_inflight_entries(&r->raft, INT_MAX);
   /* Set from the environment (LIBRAFT_TRACE) by raft_init. */
   r->raft.tracer = NULL;
   return r;

@@ -26,7 +26,6 @@ struct shim_options {
   unsigned seed;
   unsigned election_ms;
   unsigned heartbeat_ms;
-  unsigned inflight_entries_max; /* To one follower without its answer. */
 };
 
 /* An entry as the core needs it: only a change needs its bytes. */

@@ -28,7 +28,7 @@ disk_reserve::disk_reserve(std::string path, uint64_t bytes,
     free_bytes_(free_(path_)) {}
 
 bool disk_reserve::spent() const {
-  return free_bytes_ < bytes_ - std::min(bytes_, limits::disk_in_flight_bytes);
+  return is_below(bytes_ - std::min(bytes_, limits::disk_in_flight_bytes));
 }
 
 bool disk_reserve::has_plenty() {

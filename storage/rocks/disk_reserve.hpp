@@ -36,8 +36,21 @@ public:
   /// others sent before they knew is not to be taken any more either.
   bool spent() const;
 
+  /// Counts bytes from other nodes until the next `free_now`, because a node
+  /// that catches up can fill the reserve before that. RocksDB writes them
+  /// twice.
+  void take(uint64_t bytes) { taken_bytes_ += 2 * bytes; }
+
+  /// Whether less than this is free, without what was taken.
+  bool is_below(uint64_t bytes) const {
+    return free_bytes_ < bytes + taken_bytes_;
+  }
+
   /// Asks the file system what is free, and remembers the answer.
-  uint64_t free_now() { return free_bytes_ = free_(path_); }
+  uint64_t free_now() {
+    taken_bytes_ = 0;
+    return free_bytes_ = free_(path_);
+  }
 
   /// So much more than the reserve is free that the disk is not low again at
   /// once.
@@ -56,6 +69,7 @@ private:
   const uint64_t bytes_;
   const free_bytes_function free_;
   std::atomic<uint64_t> free_bytes_;
+  std::atomic<uint64_t> taken_bytes_{0};
   mutable std::mutex mutex_;
   std::string progress_; ///< Guarded by `mutex_`.
 };

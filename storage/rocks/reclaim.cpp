@@ -61,9 +61,9 @@ reclaim_rules::reclaim_rules(uint32_t shards) : shards_(shards) {}
 void reclaim_rules::set_raft_start(shard_id shard, raft_index index) {
   auto& x = shards_[shard.value];
   std::lock_guard guard{x.mutex};
-  if (x.raft_start >= index)
+  if (x.own.end >= index)
     return;
-  x.raft_start = index;
+  x.own.end = index;
   ++version_;
 }
 
@@ -71,22 +71,32 @@ void reclaim_rules::set_channel_start(shard_id shard, channel_id channel,
                                       log_offset start) {
   auto& x = shards_[shard.value];
   std::lock_guard guard{x.mutex};
-  x.starts[channel] = start;
+  x.own.starts[channel] = start;
   ++version_;
 }
 
 void reclaim_rules::close_channel(shard_id shard, channel_id channel) {
   auto& x = shards_[shard.value];
   std::lock_guard guard{x.mutex};
-  x.starts.erase(channel);
+  x.own.starts.erase(channel);
+  ++version_;
+}
+
+void reclaim_rules::set_copied(shard_id shard, range copied) {
+  auto& x = shards_[shard.value];
+  std::lock_guard guard{x.mutex};
+  if (x.copied == copied)
+    return;
+  x.copied = std::move(copied);
   ++version_;
 }
 
 bool reclaim_rules::removable(shard_id shard, raft_index index,
                               std::string_view record) const {
-  const auto& x = shards_[shard.value];
-  std::lock_guard guard{x.mutex};
-  if (index >= x.raft_start)
+  const auto& of_shard = shards_[shard.value];
+  std::lock_guard guard{of_shard.mutex};
+  const auto& x = of_shard.at(index);
+  if (index >= x.end)
     return false;
   auto header = decode_record(record);
   if (!header)
@@ -107,9 +117,10 @@ void reclaim_rules::judge(shard_id shard, const log_contents* contents,
                           log_file& x) const {
   x.hidden_bytes = 0;
   x.is_hidden = false;
-  const auto& rules = shards_[shard.value];
-  std::lock_guard guard{rules.mutex};
-  if (x.first >= rules.raft_start || x.last >= rules.raft_start + last_entries)
+  const auto& of_shard = shards_[shard.value];
+  std::lock_guard guard{of_shard.mutex};
+  const auto& rules = of_shard.at(x.last);
+  if (x.first >= rules.end || x.last >= rules.end + last_entries)
     return;
   if (contents == nullptr) {
     x.hidden_bytes = x.bytes;
@@ -127,8 +138,9 @@ void reclaim_rules::judge(shard_id shard, const log_contents* contents,
                 / (part.end - part.first_end);
   }
   auto all = listed + contents->unlisted_bytes + contents->other_bytes;
-  x.is_hidden = hidden == listed && contents->unlisted_bytes == 0
-                && x.last < rules.raft_start;
+  // A copied file is rewritten and not dropped, because its rule may end first.
+  x.is_hidden = &rules == &of_shard.own && hidden == listed
+                && contents->unlisted_bytes == 0 && x.last < rules.end;
   if (listed != 0)
     hidden += contents->unlisted_bytes * hidden / listed;
   hidden += contents->other_bytes;

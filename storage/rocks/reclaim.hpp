@@ -26,6 +26,17 @@ namespace eventd::storage {
 /// asked by RocksDB's compaction threads. Threads: any. Blocking: a short lock.
 class reclaim_rules {
 public:
+  using channel_starts = std::unordered_map<channel_id, log_offset>;
+
+  /// The records from `first` to below `end` may go if `starts` hides them.
+  struct range {
+    raft_index first;
+    raft_index end;
+    channel_starts starts;
+
+    bool operator==(const range&) const = default;
+  };
+
   explicit reclaim_rules(uint32_t shards);
 
   /// Records below `index` are committed and Raft needs them no more.
@@ -36,6 +47,10 @@ public:
 
   /// The channel is deleted: all its events are hidden.
   void close_channel(shard_id shard, channel_id channel);
+
+  /// An unfinished copy lies beyond the own log, so the leader's state decides
+  /// about its records. Pass an empty range before the log grows into it.
+  void set_copied(shard_id shard, range copied);
 
   /// True where the record may be removed. A record that can not be read is
   /// kept: damage is reported by who reads it.
@@ -52,8 +67,12 @@ public:
 private:
   struct shard_rules {
     mutable std::mutex mutex;
-    raft_index raft_start{};
-    std::unordered_map<channel_id, log_offset> starts;
+    range own; ///< It ends at the Raft start.
+    range copied;
+
+    const range& at(raft_index index) const {
+      return copied.end > copied.first && index >= copied.first ? copied : own;
+    }
   };
   std::vector<shard_rules> shards_;
   std::atomic<uint64_t> version_{0};

@@ -236,6 +236,11 @@ row_change shard_state::row_of(const channel_row& x) const {
   return put_row(state_key(state_row::channel, shard_, x.id), channel_body(x));
 }
 
+void shard_state::trim_ahead(const trim_channel& x,
+                             std::vector<row_change>& rows) {
+  command_applier{*this, applied_, rows}(x);
+}
+
 row_change shard_state::applied_row() const {
   return put_index(state_key(state_row::applied, shard_), applied_);
 }

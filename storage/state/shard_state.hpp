@@ -87,6 +87,9 @@ public:
   result<void> apply(raft_index index, entry_type type,
                      std::string_view payload, std::vector<row_change>& rows);
 
+  /// Applies a trim, or a part of one, that is committed further on in the log.
+  void trim_ahead(const trim_channel& x, std::vector<row_change>& rows);
+
   raft_index applied() const { return applied_; }
   uint64_t channel_ids_end() const { return channel_ids_end_; }
   /// Of the events that wait, in all channels.

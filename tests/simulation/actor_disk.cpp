@@ -233,15 +233,16 @@ reader_actor::behavior_type run_disk_reader(reader_actor::pointer,
       -> caf::result<log_offset> { return caf::make_error(ec::internal); },
     [](atom::plan_trim, const channel_info&, const channel_settings&, log_time)
       -> caf::result<trim_plan> { return caf::make_error(ec::internal); },
-    [disk](atom::records, shard_id, raft_index first,
-           raft_index last) -> caf::result<std::vector<storage::log_record>> {
+    [disk](atom::records, shard_id, raft_index first, raft_index last,
+           uint64_t room) -> caf::result<std::vector<storage::log_record>> {
       ++disk->reads;
       std::vector<storage::log_record> found;
-      for (auto i = first; i <= last; ++i) {
+      for (auto i = first; i <= last && room > 0; ++i) {
         auto* record = disk->content().find(i);
         if (record == nullptr)
           return to_caf(failure{ec::corrupt_record, "no entry", i.value});
         found.push_back(*record);
+        room -= std::min<uint64_t>(room, record->payload->size());
       }
       return found;
     },

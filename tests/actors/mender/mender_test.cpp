@@ -246,7 +246,8 @@ TEST_CASE_METHOD(mending_reader,
                  "[actors][reader][mender]") {
   auto place = damage_record(2);
   auto records = ask<std::vector<storage::log_record>>(
-    with_mender, atom::records_v, place.shard, place.index, place.index);
+    with_mender, atom::records_v, place.shard, place.index, place.index,
+    uint64_t{1});
   REQUIRE(records.code() == ec::none);
   CHECK(records.value().size() == 1);
   place = damage_record(4);
