@@ -239,6 +239,10 @@ struct kube_access {
   std::string token;
   std::string token_file; ///< See `http_call`.
   http_trust trust;
+  /// Returns all this as its files have it now. May be empty. Threads: any.
+  std::function<kube_access()> renew = {};
+
+  kube_access now() const { return renew ? renew() : *this; }
 };
 
 /// Makes tokens that are valid only on this machine, while this node runs.

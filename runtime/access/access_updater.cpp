@@ -3,8 +3,6 @@
 
 #include "runtime/access/access_updater.hpp"
 
-#include <chrono>
-
 #include <boost/json/serialize.hpp>
 #include <spdlog/spdlog.h>
 
@@ -25,9 +23,6 @@ constexpr std::array policy_kinds{&actors::role_kind,
                                   &actors::cluster_role_binding_kind,
                                   &actors::service_account_kind,
                                   &actors::secret_kind};
-
-/// If the key files take longer, the log says so.
-constexpr std::chrono::seconds key_files_patience{5};
 
 constexpr uint64_t policy_wait_ms = 60'000;
 constexpr int64_t policy_retry_ms = 100;
@@ -76,28 +71,20 @@ access_updater::access_updater(bus& on, access::authority& node,
     files_(node_, settings_.data_dir + "/access", settings_.host,
            settings_.public_url) {}
 
-access_updater::~access_updater() {
-  for (auto patience = key_files_patience; !reader_.flush(patience);
-       patience *= 2)
-    spdlog::warn("the stop waits for the disk with the keys and tokens");
-}
-
 result<void> access_updater::open() {
   const auto& oidc = node_.options.config.oidc;
   if (auto ok = access::check_issuers(oidc); !ok)
     return ok;
-  auto ca
-    = oidc.ca.empty() ? std::string{} : access::read_setting_file(oidc.ca);
-  if (!ca)
-    return ca.error();
-  issuers_.emplace(bus_.context(), node_, answers_, settings_.proxy, *ca);
+  issuers_.emplace(bus_.context(), node_, answers_, settings_.proxy);
   return files_.refresh();
 }
 
 void access_updater::start(uint16_t port) {
   files_.serve_at(port);
-  report(files_.refresh(), file_problem_);
-  spawn(bus_.context(), follow_files());
+  if (auto done = files_.refresh(); !done)
+    spdlog::warn("{}", done.error().detail);
+  watch_.emplace("the keys and tokens", [this] { return files_.refresh(); });
+  spawn(bus_.context(), pass_seconds());
   if (node_.options.config.checks_callers)
     spawn(bus_.context(), follow_objects());
 }
@@ -107,22 +94,8 @@ std::shared_ptr<const actors::local_tokens> access_updater::tokens() const {
   return key ? std::make_shared<source_tokens>(*key) : nullptr;
 }
 
-/// Logs a problem once, however long it lasts.
-void access_updater::report(const result<void>& x, std::string& last) {
-  auto problem = x ? "" : x.error().detail;
-  if (std::exchange(last, problem) != problem && !x)
-    spdlog::warn("{}", problem);
-}
-
-task<> access_updater::follow_files() {
-  auto hung = false;
+task<> access_updater::pass_seconds() {
   while (!bus_.shared().draining) {
-    if (reader_.backlog_bytes() == 0)
-      reader_.add([this] { report(files_.refresh(), file_problem_); });
-    auto hangs = reader_.busy_for() > key_files_patience;
-    if (!std::exchange(hung, hangs) && hangs)
-      spdlog::warn("the disk with the keys and tokens does not answer; the "
-                   "node goes on with those that it has read");
     issuers_->pass_second();
     if (node_.now().rights)
       spawn(bus_.context(), publish_key());
@@ -138,11 +111,11 @@ task<> access_updater::publish_key() {
   auto request = publication_of(key, settings_.node_id);
   auto done = co_await bus_.change_object(request);
   is_publishing_ = false;
-  if (!done && done.error() != ec::already_exists)
-    report(failure{done.error().code,
-                   "other nodes do not know this node's key for tokens yet: "
-                     + done.error().detail},
-           key_problem_);
+  if (!done && done.error() != ec::already_exists
+      && std::exchange(key_problem_, done.error().detail)
+           != done.error().detail)
+    spdlog::warn("other nodes do not know this node's key for tokens yet: {}",
+                 key_problem_);
 }
 
 /// Loads all roles, accounts and keys.

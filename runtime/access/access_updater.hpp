@@ -11,7 +11,6 @@
 #include "actors/protocol/objects.hpp"
 #include "runtime/access/issuer_keys.hpp"
 #include "runtime/access/key_files.hpp"
-#include "runtime/schedule/file_thread.hpp"
 
 namespace eventd::actors {
 class local_tokens;
@@ -37,9 +36,6 @@ public:
   access_updater(bus& on, access::authority& node, byte_budget& answers,
                  options settings);
 
-  /// Waits until no file is being read.
-  ~access_updater();
-
   /// Reads the key files, and creates those that are missing. It blocks.
   /// @errors `ec::invalid_config`
   result<void> open();
@@ -55,14 +51,13 @@ public:
   std::shared_ptr<const actors::local_tokens> tokens() const;
 
 private:
-  task<> follow_files();
+  task<> pass_seconds();
   task<> follow_objects();
   task<> follow_changes(uint64_t version);
   task<result<uint64_t>> load_objects();
   task<> publish_key();
   void take(const actors::stored_object& x, const actors::object_ptr& now);
   void apply();
-  void report(const result<void>& x, std::string& last);
 
   bus& bus_;
   access::authority& node_;
@@ -75,9 +70,8 @@ private:
   bool has_new_parts_ = false;
   bool has_new_keys_ = false;
   bool is_publishing_ = false;
-  std::string file_problem_;
   std::string key_problem_;
-  file_thread reader_; ///< After `start`, only it uses `files_`.
+  std::optional<file_watch> watch_; ///< After `start`, only it uses `files_`.
 };
 
 } // namespace eventd::runtime

@@ -42,9 +42,8 @@ result<void> check_issuers(const oidc_config& x) {
 }
 
 issuer_keys::issuer_keys(net::io_context& context, authority& node,
-                         byte_budget& answers, proxy_config proxy,
-                         std::string ca)
-  : context_(context), node_(node), ca_(std::move(ca)),
+                         byte_budget& answers, proxy_config proxy)
+  : context_(context), node_(node),
     client_(context, answers, 0, {}, std::move(proxy), node.targets()) {
   for (const auto& url : node.options.config.oidc.issuers)
     issuers_.push_back({url});
@@ -111,7 +110,7 @@ task<result<json::object>> issuer_keys::fetch(const issuer& x,
   if (!url)
     co_return url.error();
   auto how = std::make_shared<actors::http_trust>();
-  how->ca = ca_;
+  how->ca = node_.now().trusted->issuer_ca;
   how->also_system = true;
   how->is_configured = url->key() == parse_http_url(x.url)->key();
   std::string request;

@@ -21,10 +21,8 @@ result<void> check_issuers(const oidc_config& x);
 class issuer_keys {
 public:
   /// @param answers see `client`
-  /// @param ca the trusted certificates in PEM form, besides those of the
-  ///   system
   issuer_keys(net::io_context& context, authority& node, byte_budget& answers,
-              proxy_config proxy, std::string ca);
+              proxy_config proxy);
 
   /// Starts the lookups that are due. Call it once a second.
   void pass_second();
@@ -51,7 +49,6 @@ private:
 
   net::io_context& context_;
   authority& node_;
-  const std::string ca_;
   client client_;
   std::list<issuer> issuers_;
   std::atomic<int> n_asked_{0};

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 
 #include <boost/json/serialize.hpp>
 #include <fcntl.h>
+#include <openssl/ssl.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
@@ -16,7 +16,6 @@
 #include "runtime/config/directories.hpp"
 #include "runtime/net/pem.hpp"
 #include "runtime/net/tls_context.hpp"
-#include "runtime/text/unicode.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::runtime::access {
@@ -28,7 +27,6 @@ namespace {
 constexpr int64_t day_ms = 86'400'000;
 /// How often eventd renews its own certificate and the administrator's token.
 constexpr int64_t renewal_ms = 30 * day_ms;
-constexpr size_t setting_file_bytes_max = size_t{4} << 20;
 
 constexpr std::string_view admin_kubeconfig = R"(apiVersion: v1
 kind: Config
@@ -78,24 +76,6 @@ bool is_missing(const std::string& path) {
 
 } // namespace
 
-result<std::string> read_setting_file(const std::string& path) {
-  std::error_code problem;
-  auto size = fs::file_size(path, problem);
-  if (problem)
-    return bad_file(path, "cannot be read: " + problem.message());
-  if (size > setting_file_bytes_max)
-    return bad_file(path, "is larger than 4 MiB");
-  // Asks for the size again, because the file may have been replaced.
-  std::ifstream in{path, std::ios::binary | std::ios::ate};
-  std::string bytes(std::clamp<int64_t>(in.tellg(), 0, setting_file_bytes_max),
-                    '\0');
-  if (!in.seekg(0).read(bytes.data(), bytes.size()))
-    return bad_file(path, "cannot be read by the user of eventd");
-  if (auto text = decoded_lines(bytes))
-    return text;
-  return bad_file(path, "is not text in UTF-8 or UTF-16");
-}
-
 key_files::key_files(authority& node, std::string folder,
                      const std::string& host, std::string public_url)
   : node_(node), config_(node.options.config), folder_(std::move(folder)),
@@ -112,7 +92,7 @@ result<void> key_files::refresh() {
   if (auto now_ms = node_.options.wall_ms();
       now_ms > renewed_ms_ + renewal_ms) {
     renewed_ms_ = now_ms;
-    taken_.clear();
+    changes_ = {};
   }
   auto first = make_own_files();
   auto note = [&](const result<void>& x) { first = first ? x : first; };
@@ -123,6 +103,8 @@ result<void> key_files::refresh() {
     tls.push_back(config_.client_ca);
   if (config_.tls)
     note(follow(tls, &key_files::take_certificate));
+  if (!config_.oidc.ca.empty())
+    note(follow({config_.oidc.ca}, &key_files::take_issuer_ca));
   if (!config_.token_file.empty())
     note(follow({config_.token_file}, &key_files::take_tokens));
   if (config_.checks_callers)
@@ -151,26 +133,21 @@ result<void> key_files::make_own_files() {
   return {};
 }
 
-/// Calls `take` if the files have changed. It compares their content, because a
-/// file can be replaced and keep its time.
 result<void> key_files::follow(const texts& paths,
                                result<void> (key_files::*take)(const texts&)) {
-  texts files;
-  std::string digests;
-  for (const auto& path : paths) {
-    auto text = read_setting_file(path);
-    if (!text)
-      return text.error();
-    digests += digest_of(*text);
-    files.push_back(std::move(*text));
+  return changes_.follow(paths, std::bind_front(take, this));
+}
+
+result<void> key_files::take_issuer_ca(const texts& files) {
+  // A bad file does not stop the start. Each request to an issuer reports it.
+  if (!node_.now().trusted->issuer_ca.empty()) {
+    auto trial = new_tls_context(TLS_client_method());
+    if (!trial)
+      return failure{ec::internal, "TLS cannot be set up"};
+    if (auto ok = add_authorities(trial.get(), files[0]); !ok)
+      return ok;
   }
-  if (taken_[paths] == digests)
-    return {};
-  auto names = fmt::format("{}", fmt::join(paths, ", "));
-  if (auto ok = (this->*take)(files); !ok)
-    return bad_file(names, ok.error().detail);
-  if (!std::exchange(taken_[paths], digests).empty())
-    spdlog::info("read {} again", names);
+  node_.change_trust([&](trust& x) { x.issuer_ca = files[0]; });
   return {};
 }
 

@@ -3,17 +3,13 @@
 
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 
 #include "runtime/access/authority.hpp"
+#include "runtime/net/file_watch.hpp"
 
 namespace eventd::runtime::access {
-
-/// Returns the whole text of a file as UTF-8. Blocks.
-/// @errors `ec::invalid_config`, naming the file
-result<std::string> read_setting_file(const std::string& path);
 
 /// Keeps an authority up to date with the files of certificates, keys and
 /// tokens. It also creates those that eventd owns.
@@ -41,6 +37,7 @@ private:
   result<void> follow(const texts& paths,
                       result<void> (key_files::*take)(const texts&));
   result<void> take_certificate(const texts& files);
+  result<void> take_issuer_ca(const texts& files);
   result<void> take_tokens(const texts& files);
   result<void> take_key(const texts& files);
   result<void> write_admin_files();
@@ -52,7 +49,7 @@ private:
   texts hosts_;
   uint16_t port_ = 0;
   std::string chain_;
-  std::map<texts, std::string> taken_; ///< Digests, by paths.
+  file_changes changes_;
   int64_t renewed_ms_ = 0;
   bool admin_files_stale_ = false;
 };

@@ -37,6 +37,7 @@ struct trust {
   std::optional<token_key> local_key;         ///< For sources; only in memory.
   std::map<std::string, token_key> node_keys; ///< By name of their ConfigMap.
   std::map<std::string, std::vector<token_key>> issuer_keys;
+  std::string issuer_ca; ///< Trusted for issuers besides the system's, as PEM.
   oidc_config oidc;
 
   /// Returns the owner of a token. The caller must check that the identity has

@@ -75,13 +75,21 @@ void link_acceptor::close() {
     x->stream->close();
 }
 
+void link_acceptor::check_trust() {
+  for (const auto& x : connections_)
+    if (!x->stream->is_trusted_by(context_.tls.get()))
+      x->stream->close();
+}
+
 task<> link_acceptor::accept() {
   for (;;) {
-    auto x = std::make_shared<connection>(context_.io, context_.tls.get());
-    auto [failed]
-      = co_await acceptor_.async_accept(x->stream->socket(), no_throw);
+    tcp_socket socket{context_.io.get_executor()};
+    auto [failed] = co_await acceptor_.async_accept(socket, no_throw);
     if (!acceptor_.is_open())
       co_return;
+    // Only now, because the certificate may have changed during the wait.
+    auto x = std::make_shared<connection>(context_.io, context_.tls.get());
+    x->stream->socket() = std::move(socket);
     boost::system::error_code gone;
     auto from
       = failed ? tcp::endpoint{} : x->stream->socket().remote_endpoint(gone);

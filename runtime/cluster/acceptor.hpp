@@ -43,6 +43,9 @@ public:
   /// Cuts every connection; what runs ends soon after.
   void close();
 
+  /// Disconnects a peer whose authority is no longer trusted.
+  void check_trust();
+
 private:
   struct connection;
   using connection_ptr = std::shared_ptr<connection>;

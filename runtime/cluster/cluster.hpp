@@ -53,6 +53,7 @@ public:
 
   const storage::identity& who() const { return who_; }
   uint64_t node() const { return settings_.node_id; }
+  std::shared_ptr<SSL_CTX> tls() const { return transport_->tls(); }
 
   /// From now on messages go to these.
   void serve(std::vector<actors::shard_actor> replicas,

@@ -117,6 +117,14 @@ void dialer::close() {
     current_->stream->close();
 }
 
+void dialer::check_trust() {
+  if (!current_ || current_->stream->is_trusted_by(context_.tls.get()))
+    return;
+  if (current_->usable)
+    current_->fail(trouble::tls, "its authority is no longer trusted");
+  current_->stream->close();
+}
+
 bool dialer::send(link_bytes message) {
   auto pushed = outbox_.push(std::move(message));
   if (pushed == outbox::pushed::wake)

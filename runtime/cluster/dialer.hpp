@@ -71,6 +71,9 @@ public:
   /// Cuts the connection for good; `disconnected` is still called.
   void close();
 
+  /// Disconnects a peer whose authority is no longer trusted.
+  void check_trust();
+
   bool send(link_bytes message);
   size_t queued_bytes() const { return outbox_.bytes(); }
 

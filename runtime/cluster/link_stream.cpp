@@ -10,6 +10,8 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "runtime/cluster/tls.hpp"
+
 namespace eventd::runtime {
 
 namespace {
@@ -67,6 +69,10 @@ task<link_stream::error_code> link_stream::begin(role as) {
   if (ERR_GET_REASON(tls->error()) == SSL_R_WRONG_VERSION_NUMBER)
     co_return tls_mismatch();
   co_return explain(step.failed);
+}
+
+bool link_stream::is_trusted_by(SSL_CTX* tls) {
+  return is_peer_trusted(stream_.tls()->native(), tls);
 }
 
 /// Returns OpenSSL's own error, if that is what has failed.

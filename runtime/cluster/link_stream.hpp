@@ -30,7 +30,7 @@ public:
   using error_code = boost::system::error_code;
   enum class role : uint8_t { client, server };
 
-  /// `tls` is null for a plain connection and outlives the stream.
+  /// `tls` is null for a plain connection.
   link_stream(net::io_context& context, SSL_CTX* tls);
 
   /// What is connected or accepted, before `begin`.
@@ -58,6 +58,9 @@ public:
 
   /// Closes the stream so long after now; a later call moves the deadline.
   void expire_after(std::chrono::milliseconds time);
+
+  /// Whether an authority of `tls` has signed the peer. @pre it uses TLS
+  bool is_trusted_by(SSL_CTX* tls);
 
   /// The deadline closed it.
   bool is_expired() const { return expired_; }

@@ -29,4 +29,12 @@ struct tls_files {
 /// @errors `ec::invalid_config`: a file can not be used; says which
 result<std::shared_ptr<SSL_CTX>> load_tls(const tls_files& files);
 
+/// Checks that other nodes with the same authorities would accept this one.
+/// @errors `ec::invalid_config`
+result<void> check_own_certificate(SSL_CTX* context);
+
+/// Whether an authority of `context` has signed the peer of an open connection.
+/// Its certificate may have expired since the handshake.
+bool is_peer_trusted(SSL* connection, SSL_CTX* context);
+
 } // namespace eventd::runtime

@@ -16,6 +16,7 @@
 #include "runtime/cluster/dialer.hpp"
 #include "runtime/cluster/link_context.hpp"
 #include "runtime/cluster/tls.hpp"
+#include "runtime/net/file_watch.hpp"
 #include "runtime/schedule/io_loop.hpp"
 #include "storage/model/assert.hpp"
 
@@ -26,6 +27,45 @@ struct cluster_transport::impl {
     : context(std::move(options)), acceptor(context),
       work(context.io.get_executor()) {}
 
+  result<void> open_tls(const tls_files& files) {
+    file_changes changes;
+    const file_changes::texts paths{files.cert, files.key, files.ca};
+    // Notes the content first, so that no change is missed. `load_tls` reports
+    // the errors.
+    std::ignore
+      = changes.follow(paths, [](const auto&) { return result<void>{}; });
+    auto first = load_tls(files);
+    if (!first)
+      return first.error();
+    context.tls = tls = *first;
+    trusts_itself = check_own_certificate(tls.get()).has_value();
+    watch.emplace("the cluster's certificates", [=, this]() mutable {
+      return changes.follow(paths, [&](const auto&) { return renew(files); });
+    });
+    return {};
+  }
+
+  /// Threads: that of `watch`.
+  result<void> renew(const tls_files& files) {
+    auto next = load_tls(files);
+    if (!next)
+      return next.error();
+    auto accepted = check_own_certificate(next->get());
+    if (!accepted && trusts_itself)
+      return accepted;
+    trusts_itself = accepted.has_value();
+    net::post(context.io, [this, made = *next] {
+      std::lock_guard lock{mutex};
+      context.tls = tls = made;
+      acceptor.check_trust();
+      for (const auto& [node, each] : dialers)
+        each->check_trust();
+    });
+    return {};
+  }
+
+  /// False if the file of authorities lists only those of the other nodes.
+  bool trusts_itself = false;
   link_context context;
   link_acceptor acceptor;
   std::optional<net::executor_work_guard<io_executor>> work;
@@ -34,6 +74,9 @@ struct cluster_transport::impl {
   mutable std::mutex mutex; ///< Of what follows.
   std::map<uint64_t, std::shared_ptr<dialer>> dialers;
   bool stopped = false;
+  std::shared_ptr<SSL_CTX> tls;
+
+  std::optional<file_watch> watch; ///< Ends first, because it uses the rest.
 };
 
 cluster_transport::cluster_transport(std::unique_ptr<impl> x)
@@ -48,12 +91,9 @@ cluster_transport::start(transport_options options) {
                 && on.warn);
   tls_files files{options.tls_cert, options.tls_key, options.tls_ca};
   auto x = std::make_unique<impl>(std::move(options));
-  if (!files.empty()) {
-    auto tls = load_tls(files);
-    if (!tls)
-      return tls.error();
-    x->context.tls = std::move(*tls);
-  }
+  if (!files.empty())
+    if (auto done = x->open_tls(files); !done)
+      return done.error();
   if (auto opened = x->acceptor.open(); !opened)
     return opened.error();
   x->acceptor.start();
@@ -68,6 +108,11 @@ cluster_transport::~cluster_transport() {
 
 uint16_t cluster_transport::port() const {
   return impl_->acceptor.port();
+}
+
+std::shared_ptr<SSL_CTX> cluster_transport::tls() const {
+  std::lock_guard lock{impl_->mutex};
+  return impl_->tls;
 }
 
 void cluster_transport::set_peers(std::vector<peer_address> peers) {
@@ -119,6 +164,7 @@ void cluster_transport::stop() {
       return;
     dialers.swap(impl_->dialers);
   }
+  impl_->watch.reset();
   net::post(impl_->context.io, [x = impl_.get(), &dialers] {
     x->acceptor.close();
     for (const auto& [node, each] : dialers)

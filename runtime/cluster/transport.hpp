@@ -11,6 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include <openssl/types.h>
+
 #include "runtime/cluster/hello.hpp"
 #include "storage/model/error.hpp"
 
@@ -100,6 +102,10 @@ public:
 
   /// The port that was bound.
   uint16_t port() const;
+
+  /// The certificates that new connections use; null without TLS. They follow
+  /// their files.
+  std::shared_ptr<SSL_CTX> tls() const;
 
   /// Dials these, and no longer what is not among them. A peer whose address
   /// stays is left alone; our own id is passed over.

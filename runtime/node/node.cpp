@@ -20,11 +20,11 @@
 #include "runtime/cluster/tls.hpp"
 #include "runtime/config/cores.hpp"
 #include "runtime/config/directories.hpp"
-#include "runtime/config/kube_access.hpp"
 #include "runtime/config/node_address.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/net/url.hpp"
 #include "runtime/node/file_limit.hpp"
+#include "runtime/node/kube_files.hpp"
 #include "runtime/observe/metrics.hpp"
 #include "runtime/schedule/scheduler.hpp"
 #include "storage/raft/server_id.hpp"
@@ -73,6 +73,7 @@ server_options server_options_of(const config& settings) {
 
 cluster_figures figures_of(const actors::shard_map& map, const cluster* links) {
   cluster_figures made;
+  made.tls = links ? links->tls() : nullptr;
   for (uint32_t i = 0; i < map.shards(); ++i)
     made.leaders.push_back(map.owner(shard_id{i}));
   if (links)
@@ -122,7 +123,7 @@ node::start(const config& settings, const std::function<bool()>& interrupted,
     = idle_connections_for(files, *connections, settings.io_threads);
   std::unique_ptr<node> self{new node(settings)};
   self->settings_.open_tables_max = open_tables_for(files, *connections);
-  auto kubernetes = find_kube_access(settings.sources.kubeconfig);
+  auto kubernetes = follow_kube_access(settings.sources.kubeconfig);
   if (!kubernetes)
     return kubernetes.error();
   self->kubernetes_ = std::move(*kubernetes);

@@ -135,7 +135,10 @@ task<> handle_metrics(http_session& session) {
   co_await shared.disk.refresh();
   input.disk = shared.disk.last();
   input.is_complete = input.is_complete && !shared.disk.hangs();
-  input.certificates = shared.options.cluster_certificates;
+  if (!input.cluster.tls)
+    input.certificates = shared.options.cluster_certificates;
+  add_expiry(input.certificates, input.cluster.tls.get(), "cluster",
+             "cluster-ca");
   if (auto trusted = shared.authority.now().trusted)
     add_expiry(input.certificates, trusted->tls.get(), "server", "client-ca");
   co_await shared.process.refresh();

@@ -59,12 +59,13 @@ int64_t pause_asked_by_api(const http_reply& reply) {
 http_call call(const watch_order& order, const std::string& target,
                std::string accept) {
   http_call made;
-  made.url = order.access.api.url + target;
+  auto api = order.access.api.now();
+  made.url = api.url + target;
   made.headers.emplace_back("Accept", std::move(accept));
-  if (const auto& token = order.access.api.token; !token.empty())
-    made.headers.emplace_back("Authorization", "Bearer " + token);
-  made.token_file = order.access.api.token_file;
-  made.trust = order.access.api.trust;
+  if (!api.token.empty())
+    made.headers.emplace_back("Authorization", "Bearer " + api.token);
+  made.token_file = api.token_file;
+  made.trust = api.trust;
   made.trust.is_configured = true;
   made.timeout_ms = answer_wait_ms;
   made.is_stream = true;

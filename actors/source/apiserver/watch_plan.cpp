@@ -103,13 +103,20 @@ result<api_access> access_of(const source_context& in,
                    "the Secret " + *secret + " of " + made.account
                      + " has no token",
                    because{"SecretNotComplete"}};
-  made.api.token = std::move(*token);
-  made.api.token_file.clear();
-  if (auto ca = secret_value(in, namespace_name, {*secret, "ca.crt"}))
-    made.api.trust.ca = std::move(*ca);
-  // The server would prefer a client certificate to the token.
-  made.api.trust.certificate.clear();
-  made.api.trust.key.clear();
+  auto renew = [cluster = in.cluster, token = std::move(*token),
+                ca = secret_value(in, namespace_name, {*secret, "ca.crt"})] {
+    auto api = cluster.now();
+    api.token = token;
+    api.token_file.clear();
+    if (ca)
+      api.trust.ca = *ca;
+    // The server would prefer a client certificate to the token.
+    api.trust.certificate.clear();
+    api.trust.key.clear();
+    return api;
+  };
+  made.api = renew();
+  made.api.renew = renew;
   return made;
 }
 
