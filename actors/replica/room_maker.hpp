@@ -63,7 +63,8 @@ private:
     storage::reclaim_rules::channel_starts starts;
     for (const auto& row : *rows) {
       if (row.what != storage::row_change::kind::put
-          || row.where != storage::state_family || !row.key.starts_with(prefix))
+          || row.where.index != storage::state_family.index
+          || !row.key.starts_with(prefix))
         continue;
       auto channel = storage::decode_channel(row.value);
       if (!channel)

@@ -117,10 +117,9 @@ std::optional<disk_figures> read_disk_figures(const std::string& path);
 struct cluster_figures {
   std::vector<uint64_t> leaders;  ///< The node for each shard, or 0.
   std::map<uint64_t, bool> peers; ///< Whether each other member is connected.
-  std::map<std::string_view, bool> unfit = {
-    std::shared_ptr<SSL_CTX> tls = {}; ///< Of the port between nodes, if any.
-};                                     ///< This node, by reason.
-};                                     // namespace eventd::runtime
+  std::map<std::string_view, bool> unfit = {}; ///< This node, by reason.
+  std::shared_ptr<SSL_CTX> tls = {}; ///< Of the port between nodes, if any.
+};
 
 /// When certificates expire, in seconds since 1970, by what they are used for.
 using certificate_ends = std::map<std::string, int64_t>;

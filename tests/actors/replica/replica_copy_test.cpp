@@ -217,3 +217,41 @@ TEST_CASE_METHOD(copying_group, "a replica votes while it copies",
   advance(2'000);
   check_equal(away, third);
 }
+
+TEST_CASE_METHOD(copying_group,
+                 "a full follower drops what its leader has dropped, and ends "
+                 "with the same state",
+                 "[actors][replica][copy][full]") {
+  auto& leader = elect();
+  auto& full = other(leader);
+  open_channel(leader);
+  for (uint64_t i = 0; i < 5; ++i) {
+    advance(200);
+    full.set_free(i < 3 ? limits::disk_reserve_bytes : 0);
+    REQUIRE(propose_event(leader, i).code() == ec::none);
+  }
+  uint64_t start = 0;
+  full.disk().written = [&](const storage::write_job& job) {
+    for (const auto& row : job.rows)
+      if (row.key
+          == storage::state_key(storage::state_row::channel, shard_id{0},
+                                channel))
+        start = storage::decode_channel(row.value)->start.value;
+  };
+  auto start_after = [&](const storage::command& x) {
+    REQUIRE(propose(leader, x).code() == ec::none);
+    advance(5'000);
+    return start;
+  };
+  CHECK(start_after(storage::trim_channel{channel, log_offset{1}, 1}) == 1);
+  SECTION("beyond its end") {
+    CHECK(start_after(storage::trim_channel{channel, log_offset{4}, 4}) == 3);
+  }
+  SECTION("a deleted channel") {
+    CHECK(start_after(storage::close_channel{channel}) == 3);
+  }
+  full.disk().written = nullptr;
+  full.set_free(limits::disk_reserve_bytes);
+  advance(2'000);
+  check_equal(full, leader);
+}

@@ -114,3 +114,19 @@ TEST_CASE_METHOD(replica_group,
   CHECK(answered_code(waits) == ec::none);
   check_alive();
 }
+
+TEST_CASE_METHOD(replica_group,
+                 "a full follower takes shard 0 while it keeps room to reclaim",
+                 "[actors][replica][group][full]") {
+  auto& leader = elect();
+  open_channel(leader);
+  auto& full = other(leader);
+  full.set_free(uint64_t{81} << 20);
+  REQUIRE(propose_event(leader, 0).code() == ec::none);
+  advance(1'000);
+  CHECK(status(full).last == status(leader).last);
+  full.set_free(uint64_t{79} << 20);
+  REQUIRE(propose_event(leader, 1).code() == ec::none);
+  advance(1'000);
+  CHECK(status(full).last < status(leader).last);
+}

@@ -3,6 +3,7 @@
 
 #include "runtime/cluster/tls.hpp"
 
+#include <filesystem>
 #include <fstream>
 
 #include <catch2/catch_test_macros.hpp>
@@ -152,4 +153,32 @@ TEST_CASE_METHOD(tls_world, "a transport does not start without its TLS files",
   CHECK_THROWS_AS(
     (link_node{1, [](transport_options& x) { x.tls_cert = "/nowhere.crt"; }}),
     std::runtime_error);
+}
+
+TEST_CASE_METHOD(
+  tls_world,
+  "nodes follow their files to another authority, and leave the old one",
+  "[runtime][tls]") {
+  auto point = [&](const std::string& link, const std::string& to) {
+    std::filesystem::create_symlink(to, files / "next");
+    std::filesystem::rename(files / "next", files / link);
+  };
+  auto renew = [&](const std::string& node) {
+    point(node + ".key", "x.key");
+    point(node + ".crt", "x.crt");
+    point(node + ".ca", "other.ca");
+  };
+  point("a.ca", "ours.ca");
+  point("b.ca", "ours.ca");
+  link_node a{1, with("a", "a")};
+  link_node b{2, with("b", "b")};
+  a.dial(2, b->port());
+  REQUIRE(a.connects());
+  renew("b");
+  REQUIRE(a.warns("the TLS handshake failed"));
+  renew("a");
+  CHECK(a.eventually([](const auto& x) { return x.connected.size() == 2; }));
+  CHECK(check_own_certificate(a->tls().get()).has_value());
+  CHECK_FALSE(
+    check_own_certificate(load_tls(named("x", "ours"))->get()).has_value());
 }

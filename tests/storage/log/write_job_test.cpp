@@ -52,6 +52,7 @@ TEST_CASE_METHOD(write_job_fixture,
   auto records = read_records(*db, shard, raft_index{1}, raft_index{3});
   REQUIRE(records);
   REQUIRE(records->size() == 3);
+  CHECK(read_records(*db, shard, raft_index{1}, raft_index{3}, 1)->size() == 1);
   CHECK(*(*records)[2].payload == "three");
   CHECK((*records)[2].term == raft_term{1});
   CHECK(read_records(*db, shard_id{0}, raft_index{1}, raft_index{0})->empty());

@@ -72,3 +72,13 @@ TEST_CASE("a full disk says what is free, what is needed and what is done",
         == "the disk is full: 90 MiB free, 136 MiB needed; giving space back, "
            "12 MiB so far");
 }
+
+TEST_CASE("entries of other nodes count until the disk is asked again",
+          "[storage][disk_reserve]") {
+  disk_reserve reserve{"/", 1, [](const std::string&) { return 100; }};
+  reserve.take(10);
+  CHECK(reserve.is_below(81));
+  CHECK_FALSE(reserve.is_below(80));
+  reserve.free_now();
+  CHECK_FALSE(reserve.is_below(100));
+}

@@ -259,3 +259,20 @@ TEST_CASE("of a file is hidden what lies below the Raft start and its "
   CHECK(file.hidden_bytes == 2'000);
   CHECK_FALSE(file.is_hidden);
 }
+
+TEST_CASE("the leader's state decides about the records of an unfinished copy",
+          "[storage][reclaim]") {
+  reclaim_rules rules{1};
+  auto removable = [&](uint64_t index) {
+    return rules.removable(shard, raft_index{index}, events_record());
+  };
+  rules.set_copied(shard,
+                   {raft_index{7}, raft_index{9}, {{a, log_offset{11}}}});
+  CHECK_FALSE(removable(7));
+  rules.set_copied(shard,
+                   {raft_index{7}, raft_index{9}, {{a, log_offset{12}}}});
+  for (uint64_t index : {6, 7, 8, 9})
+    CHECK(removable(index) == (index == 7 || index == 8));
+  rules.set_copied(shard, {});
+  CHECK_FALSE(removable(7));
+}
