@@ -57,7 +57,7 @@ public:
   bool is_up_to_date(uint64_t server) const {
     auto match = driver_.match_of(server);
     return match.value != 0 && match >= driver_.configuration_index()
-           && driver_.last() - match <= limits::shard_inflight_entries_max;
+           && driver_.last() - match <= caught_up_lag_max;
   }
 
   /// Not when it was asked to by another: it still votes, and stands for

@@ -63,7 +63,7 @@ private:
     storage::reclaim_rules::channel_starts starts;
     for (const auto& row : *rows) {
       if (row.what != storage::row_change::kind::put
-          || row.where.index != storage::state_family.index
+          || row.where.which != storage::family::kind::state
           || !row.key.starts_with(prefix))
         continue;
       auto channel = storage::decode_channel(row.value);

@@ -9,8 +9,8 @@
 
 #include "runtime/net/file_watch.hpp"
 #include "tests/fixtures/certificates.hpp"
-#include "tests/fixtures/eventually.hpp"
 #include "tests/fixtures/temp_dir.hpp"
+#include "tests/runtime/cluster/cluster_fixture.hpp"
 
 namespace eventd::runtime {
 
@@ -30,7 +30,8 @@ users: [{name: x, user: {token: secret}}]
   tests::certificate_authority{"new"}.write_ca(dir / "ca");
   auto renewed = read_setting_file(dir / "ca").value();
   REQUIRE(api.trust.ca != renewed);
-  CHECK(tests::eventually([&] { return api.now().trust.ca == renewed; }));
+  CHECK(
+    tests::clusters::eventually([&] { return api.now().trust.ca == renewed; }));
 }
 
 } // namespace eventd::runtime
