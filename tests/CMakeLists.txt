@@ -58,6 +58,7 @@ eventd_test(NAME test_simulation QUICK SOAK
     simulation/full_cluster.cpp
     simulation/full_cluster.hpp
     simulation/full_cluster_test.cpp
+    simulation/half_broken_test.cpp
     simulation/hanging_disk_test.cpp
     simulation/full_node.cpp
     simulation/full_node.hpp
