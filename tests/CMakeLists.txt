@@ -225,7 +225,7 @@ foreach(file IN LISTS e2e_tests)
 endforeach()
 # These measure time, or run several clusters at once.
 set_tests_properties(soak/e2e/sources/position soak/e2e/groups/failover
-  soak/e2e/releases/upgrade
+  soak/e2e/releases/upgrade soak/e2e/node/balancer
   PROPERTIES RUN_SERIAL TRUE)
 
 if(CMAKE_BUILD_TYPE STREQUAL "Release")

@@ -70,7 +70,7 @@ export const onSecuredNode = (title, flags, start = launchSecured) =>
   onOneNode(title, flags, start, User);
 
 /** Starts three nodes that share a certificate authority. A fourth node creates it. */
-export async function startSecuredCluster(t, flags = []) {
+export async function startSecuredCluster(t, flags = [], start = launchChecking) {
   const maker = await launchSecured(t);
   maker.child.kill('SIGTERM');
   const copyAuthority = (dir) => {
@@ -78,7 +78,7 @@ export async function startSecuredCluster(t, flags = []) {
       cpSync(maker.file(name), join(dir, 'access', name));
   };
   return startCluster(t, ['--tls', '--shards', '2', ...flags],
-    (_, all) => launchChecking(t, all, copyAuthority));
+    (_, all) => start(t, all, copyAuthority));
 }
 
 const groupOf = (resource) => [

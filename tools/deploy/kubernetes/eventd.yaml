@@ -58,7 +58,8 @@ spec:
       # These links are variables such as EVENTD_PORT, which look like settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 30
+      # The stop may take 30 s, after the 7 s of --shutdown-delay.
+      terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -122,8 +123,10 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
+          # It passes once the node has the objects and knows all leaders. It
+          # also passes on a full disk, so that you can still make room.
           readinessProbe:
-            httpGet: {scheme: HTTPS, port: https, path: /readyz}
+            httpGet: {scheme: HTTPS, port: https, path: /readyz/balancer}
             periodSeconds: 2
             timeoutSeconds: 2
           resources:
