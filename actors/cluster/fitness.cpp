@@ -47,6 +47,12 @@ std::vector<uint64_t> turns_of(const shard_status& shard) {
   return nodes;
 }
 
+bool reports_that(uint64_t node, bool node_report::*flag,
+                  const cluster_fitness& fitness) {
+  auto found = fitness.reports.find(node);
+  return found != fitness.reports.end() && found->second.*flag;
+}
+
 /// Returns the node's voter if it is up to date and can go on, or else why not.
 result<uint64_t> working_voter(uint64_t node, const shard_status& shard,
                                const cluster_fitness& fitness) {
@@ -54,7 +60,7 @@ result<uint64_t> working_voter(uint64_t node, const shard_status& shard,
   if (!fitness.reaches(node))
     return no("is away");
   const auto& view = *std::ranges::find(fitness.nodes, node, &node_view::node);
-  if (view.leaving)
+  if (view.leaving || reports_that(node, &node_report::is_stopping, fitness))
     return no("is stopping");
   if (view.disk == disk_state::stalled)
     return no("has a stalled disk");
@@ -79,6 +85,8 @@ std::string why_no_substitute(uint64_t node, uint64_t stopped,
                               const cluster_fitness& fitness) {
   if (auto voter = working_voter(node, shard, fitness); !voter)
     return voter.error().detail;
+  if (reports_that(node, &node_report::is_starting, fitness))
+    return "is starting";
   // If all disks are full, the operator must be able to replace them.
   if (fitness.has(node, fault_kind::full_disk)
       && !fitness.has(stopped, fault_kind::full_disk))
@@ -144,14 +152,15 @@ uint64_t cluster_fitness::penalty(uint64_t node, shard_id shard) const {
 }
 
 leader_choice wanted_leader(const shard_status& shard,
-                            const cluster_fitness& fitness) {
+                            const cluster_fitness& fitness, uint64_t tried) {
   // If most disks are full, a node with room could commit no event either.
-  auto weigh
-    = [&, ignores_room = lacks_room(shard, fitness)](const auto& fault) {
-        return ignores_room && fault.kind == fault_kind::full_disk
-                 ? 0
-                 : weight_of(fault, shard.shard);
-      };
+  auto ignores_room = fitness.has(fitness.self, fault_kind::full_disk)
+                      && lacks_room(shard, fitness);
+  auto weigh = [&](const node_fault& fault) {
+    return ignores_room && fault.kind == fault_kind::full_disk
+             ? 0
+             : weight_of(fault, shard.shard);
+  };
   leader_choice choice;
   uint64_t lowest = 0;
   for (const auto& fault : fitness.faults_of(fitness.self))
@@ -160,7 +169,10 @@ leader_choice wanted_leader(const shard_status& shard,
       choice.why += (choice.why.empty() ? "" : "; ") + fault.message;
     }
   auto turns = turns_of(shard);
-  for (auto node : turns) {
+  auto candidates = turns;
+  if (std::erase(candidates, tried) > 0)
+    candidates.push_back(tried);
+  for (auto node : candidates) {
     // A node that sends no reports would give the lead straight back.
     if (node == fitness.self || !fitness.reports.contains(node))
       continue;
@@ -205,7 +217,8 @@ bool is_isolated(const shard_status& first, const cluster_fitness& fitness) {
   // A node can serve with few links, if they go to the leaders.
   return (own == 0 && 2 * reached <= std::ssize(voters))
          || std::ranges::any_of(fitness.reports, [own](const auto& x) {
-              return (x.second.shards_with_leader & ~own) != 0;
+              auto theirs = x.second.shards_with_leader;
+              return theirs != own && (theirs & own) == own;
             });
 }
 

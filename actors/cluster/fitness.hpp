@@ -60,6 +60,8 @@ struct node_report {
   std::vector<uint64_t> commits = {}; ///< By shard: committed, and on its disk.
   uint64_t shards_with_leader = 0;
   std::vector<node_fault> faults = {};
+  bool is_starting = false; ///< It does not serve clients yet.
+  bool is_stopping = false; ///< It still serves them, for the balancer's sake.
 };
 
 void each_field(auto& f, node_fault& x) {
@@ -77,6 +79,8 @@ void each_field(auto& f, node_report& x) {
   f("commit", x.commits);
   f("led", x.shards_with_leader);
   f("fault", x.faults);
+  f("starting", x.is_starting);
+  f("stopping", x.is_stopping);
 }
 
 /// All that one node knows about the fitness of the cluster's nodes.
@@ -103,13 +107,15 @@ struct leader_choice {
 /// Chooses who should take over a shard that this node leads. A lead moves to a
 /// node with a lower penalty, or to the shard's home if that is fit. All nodes
 /// rank each other by the same reports, so a lead cannot go in circles.
+/// @param tried a node that has failed to take over, so its equals go first
 leader_choice wanted_leader(const shard_status& shard,
-                            const cluster_fitness& fitness);
+                            const cluster_fitness& fitness, uint64_t tried = 0);
 
 /// Whether full disks keep the reachable voters from storing more events.
 bool lacks_room(const shard_status& shard, const cluster_fitness& fitness);
 
-/// Whether this node lacks a majority, or a leader that others know.
+/// Whether this node lacks a majority, or another node reaches all the
+/// leaders that this one does, and more.
 bool is_isolated(const shard_status& first, const cluster_fitness& fitness);
 
 /// Returns an empty text if, without the node, each shard keeps a connected

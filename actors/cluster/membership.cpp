@@ -29,8 +29,11 @@ constexpr auto step_patience = milliseconds(5'000);
 constexpr int64_t balance_every_ms = 500;
 /// A shard stays for a while where an election has put it.
 constexpr int64_t settled_ms = 2'000;
-/// A hand-over pauses the shard, so one that has failed is not repeated sooner.
-constexpr int64_t offer_every_ms = 2'000;
+/// A hand-over pauses the shard, so one that has failed is repeated slowly.
+constexpr int64_t offer_pause_ms_min = 2'000;
+constexpr int64_t offer_pause_ms_max = 16'000;
+/// Syncs that take this long make a REPLICA give up its lead.
+constexpr int64_t crawling_disk_ms = 1'000;
 /// How often the log repeats a fault, and the progress of catching up.
 constexpr int64_t fault_line_ms = 600'000;
 constexpr int64_t progress_line_ms = 10'000;
@@ -231,6 +234,12 @@ void membership_state::learn(const shard_status& first) {
 
 // -- fitness ------------------------------------------------------------------
 
+void membership_state::announce_stop() {
+  is_stopping_ = true;
+  look(sources::own_replicas,
+       [this](const auto& shards) { check_fitness(shards); });
+}
+
 void membership_state::hear(uint64_t node, const std::string& report) {
   if (node_report parsed; from_fields(report, parsed))
     self_check_.hear(node, std::move(parsed), wiring_.wall_ms());
@@ -242,6 +251,8 @@ void membership_state::check_fitness(const std::vector<shard_status>& shards) {
   facts.wall_ms = wiring_.wall_ms();
   facts.nodes = wiring_.nodes();
   facts.is_disk_full = wiring_.is_disk_full();
+  facts.is_serving = !map.unserved() && !map.is_catching_up();
+  facts.is_stopping = is_stopping_;
   facts.is_cordoned = is_cordoned(
     map.self(), shards[0].servers.empty() ? servers_ : servers_of(shards[0]));
   auto known = self_check_.fitness(facts.nodes);
@@ -297,41 +308,65 @@ void membership_state::log_faults(const node_report& own) {
               : wiring_.warn)("this node is unfit to lead: " + text);
 }
 
-bool membership_state::balance(const std::vector<shard_status>& shards) {
+/// Returns the fitness without the nodes that could not keep a lead.
+cluster_fitness membership_state::possible_heirs(
+  const std::vector<shard_status>& shards) const {
+  auto self = wiring_.map->self();
+  auto crawls = [this](uint64_t node) {
+    return wiring_.peers->disk_delay_ms(node) >= crawling_disk_ms;
+  };
   auto fitness = self_check_.fitness(wiring_.nodes());
   // A node that is not in all shards yet does not know who leads them.
   for (auto& x : fitness.nodes)
-    x.leaving = x.leaving || !votes_everywhere(x.node, shards);
+    x.leaving = x.leaving || !votes_everywhere(x.node, shards)
+                || (crawls(x.node) && !crawls(self));
+  return fitness;
+}
+
+bool membership_state::balance(const std::vector<shard_status>& shards) {
+  auto fitness = possible_heirs(shards);
   // The leader of shard 0 carries out changes, so it should stay meanwhile.
   auto may_spread = !asked_ && !changing_ && are_alike(shards);
   auto now = clock_ms(self_);
   auto has_work = false;
   for (uint32_t i = 0; i < shards.size(); ++i) {
     if (!wiring_.map->is_own(shard_id{i}) || !shards[i].ready) {
-      led_since_ms_.erase(i);
+      leads_.erase(i);
       continue;
     }
-    auto since = led_since_ms_.try_emplace(i, now).first->second;
-    auto heir = wanted_leader(shards[i], fitness);
+    auto& lead = leads_[i];
+    if (lead.term != shards[i].term)
+      lead = {shards[i].term, now};
+    auto heir = wanted_leader(shards[i], fitness, lead.offered_to);
     if (heir.server == 0)
       continue;
     has_work = true;
-    auto is_time_to_spread = may_spread && now - since >= settled_ms
+    auto is_time_to_spread = may_spread && now - lead.since_ms >= settled_ms
                              && now - balanced_ms_ >= balance_every_ms;
-    if (now < offer_again_ms_[i] || (heir.why.empty() && !is_time_to_spread))
-      continue;
-    if (!heir.why.empty())
-      wiring_.note("shard " + std::to_string(i)
-                   + ": this node gives the lead to node "
-                   + std::to_string(storage::node_of(heir.server))
-                   + ", because " + heir.why);
-    balanced_ms_ = now;
-    offer_again_ms_[i] = now + offer_every_ms;
-    self_
-      ->request(wiring_.shards[i], look_patience, atom::transfer_v, heir.server)
-      .then([](raft_index) {}, [](const caf::error&) {});
+    auto pause_ms = storage::node_of(heir.server) == lead.offered_to
+                      ? lead.pause_ms
+                      : std::min(lead.pause_ms, offer_pause_ms_min);
+    if (now >= lead.offered_ms + pause_ms
+        && (!heir.why.empty() || is_time_to_spread))
+      offer(shard_id{i}, heir);
   }
   return has_work;
+}
+
+void membership_state::offer(shard_id shard, const leader_choice& heir) {
+  auto& lead = leads_[shard.value];
+  lead.offered_to = storage::node_of(heir.server);
+  lead.offered_ms = balanced_ms_ = clock_ms(self_);
+  lead.pause_ms
+    = std::clamp(2 * lead.pause_ms, offer_pause_ms_min, offer_pause_ms_max);
+  if (!heir.why.empty())
+    wiring_.note("shard " + std::to_string(shard.value)
+                 + ": this node gives the lead to node "
+                 + std::to_string(lead.offered_to) + ", because " + heir.why);
+  self_
+    ->request(wiring_.shards[shard.value], look_patience, atom::transfer_v,
+              heir.server)
+    .then([](raft_index) {}, [](const caf::error&) {});
 }
 
 // -- changing the servers -----------------------------------------------------
@@ -422,6 +457,7 @@ membership_actor::behavior_type membership(membership_state::pointer self,
       return self->state.change(x);
     },
     [self](atom::tick) { self->state.tick(); },
+    [self](atom::stop) { self->state.announce_stop(); },
     [self](atom::report, uint64_t node, const std::string& report) {
       self->state.hear(node, report);
     },

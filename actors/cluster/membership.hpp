@@ -30,6 +30,8 @@ namespace eventd::actors {
 using membership_actor = cluster_actor::extend<
   // To itself: what is to be done about the servers of the shards.
   caf::reacts_to<atom::tick>,
+  // The node will stop soon: tells the others at once.
+  caf::reacts_to<atom::stop>,
   // From LINK: the id of another node, and the fields of its `node_report`.
   caf::reacts_to<atom::report, uint64_t, std::string>>;
 
@@ -76,6 +78,7 @@ public:
   caf::result<cluster_view> status();
   caf::result<cluster_view> change(const member_change& x);
   void tick();
+  void announce_stop();
   void hear(uint64_t node, const std::string& report);
 
 private:
@@ -95,6 +98,14 @@ private:
     /// Since when its leaders say that this node is not in it; 0: they do not.
     int64_t out_since_ms = 0;
     bool is_out = false; ///< They have said so for a while.
+  };
+  /// A shard that this node leads, and its attempts to hand it over.
+  struct own_lead {
+    raft_term term;
+    int64_t since_ms = 0;
+    uint64_t offered_to = 0; ///< A node.
+    int64_t offered_ms = 0;
+    int64_t pause_ms = 0;
   };
 
   void ask_coordinator(uint64_t owner, const member_change& x,
@@ -131,6 +142,8 @@ private:
   void answer_status();
   void check_fitness(const std::vector<shard_status>& shards);
   void log_faults(const node_report& own);
+  cluster_fitness possible_heirs(const std::vector<shard_status>& shards) const;
+  void offer(shard_id shard, const leader_choice& heir);
   /// @returns whether a shard that this node leads should move
   bool balance(const std::vector<shard_status>& shards);
   void coordinate(const std::vector<shard_status>& shards);
@@ -158,12 +171,12 @@ private:
   int64_t asked_others_ms_ = 0;
   int64_t balanced_ms_ = 0;
   int lost_ticks_ = 0; ///< In which a shard had no leader that is known.
-  std::map<uint64_t, int64_t> led_since_ms_;   ///< By shard, of those led here.
-  std::map<uint64_t, int64_t> offer_again_ms_; ///< By shard.
+  std::map<uint64_t, own_lead> leads_; ///< By shard.
   /// These wait for the next look. Anybody may probe, so one runs at a time.
   std::vector<caf::typed_response_promise<cluster_view>> status_askers_;
   bool is_answering_status_ = false;
   self_check self_check_;
+  bool is_stopping_ = false;
   int64_t ticks_ = 0;
   uint64_t logged_faults_ = 0; ///< A bit for each kind.
   int64_t log_faults_again_ms_ = 0;

@@ -59,6 +59,9 @@ const node_report& self_check::check(const node_facts& facts) {
   for (const auto& x : facts.nodes)
     if (x.member && x.node != fitness_.self && fitness_.reaches(x.node))
       own.links.push_back(x.node);
+  has_served_ = has_served_ || (facts.is_serving && !own.links.empty());
+  own.is_starting = !has_served_;
+  own.is_stopping = facts.is_stopping;
   for (auto& seen : find_faults(facts))
     own.faults.push_back(follow(std::move(seen)));
   own.faults.push_back(probation());

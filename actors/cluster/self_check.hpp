@@ -23,6 +23,8 @@ struct node_facts {
   uint64_t damaged_shards = 0;
   bool is_disk_full = false;
   bool is_cordoned = false;
+  bool is_serving = true;
+  bool is_stopping = false;
 };
 
 /// Finds a node's own faults, by comparing it with the reports of the others.
@@ -68,6 +70,7 @@ private:
   /// The highest commits of the others at the last few checks, oldest first.
   std::deque<std::vector<uint64_t>> commits_of_others_;
   std::array<fault_history, fault_kinds> histories_;
+  bool has_served_ = false;
   int64_t checks_ = 0;
   int64_t last_faulty_check_ = INT32_MIN;
   int64_t probation_checks_ = 0;

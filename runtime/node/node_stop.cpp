@@ -86,6 +86,9 @@ void node::leave_balancers(const std::function<bool()>& interrupted) {
   auto delay = gateway_->announce_stop();
   if (delay == 0s)
     return;
+  if (membership_)
+    caf::anon_send(caf::actor_cast<caf::actor>(membership_),
+                   actors::atom::stop_v);
   spdlog::info("the node serves for {} s more, so that the balancer can take "
                "it out (--shutdown-delay); a second signal ends this wait",
                delay.count());

@@ -4,6 +4,7 @@
 #include "actors/cluster/fitness.hpp"
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators_range.hpp>
 
 #include "actors/cluster/self_check.hpp"
 #include "actors/protocol/named_fields.hpp"
@@ -184,6 +185,15 @@ TEST_CASE_METHOD(reporting_nodes,
     view(1, 3).leaving = true;
     CHECK(why_needed(1) == lost + "is stopping");
   }
+  SECTION("another node waits for its balancer, and then starts again") {
+    facts[3].is_stopping = true;
+    pass(1);
+    CHECK(why_needed(1) == lost + "is stopping");
+    checks[3] = self_check{3};
+    facts[3].is_stopping = facts[3].is_serving = false;
+    pass(3);
+    CHECK(why_needed(1) == lost + "is starting");
+  }
   SECTION("full disks") {
     facts[3].is_disk_full = true;
     pass(1);
@@ -197,6 +207,41 @@ TEST_CASE_METHOD(reporting_nodes,
     pass(1);
     CHECK(why_needed(1) == "the other nodes lack links to each other");
   }
+}
+
+TEST_CASE_METHOD(reporting_nodes, "leads come to rest with any mix of faults",
+                 "[actors][fitness]") {
+  auto mix = GENERATE(range(0U, 128U));
+  CAPTURE(mix);
+  for (uint64_t id : ids) {
+    facts[id].is_disk_full = (mix >> id & 1) != 0;
+    facts[id].is_cordoned = (mix >> (id + 3) & 1) != 0;
+  }
+  if (mix % 2 == 1)
+    cut(1, 2);
+  for (int second = 0; second < 8; ++second)
+    leaders_after(1);
+  auto settled = leaders;
+  CHECK(leaders_after(1) == settled);
+}
+
+TEST_CASE_METHOD(reporting_nodes, "a failed hand-over tries another node next",
+                 "[actors][fitness]") {
+  facts[1].is_cordoned = true;
+  pass(1);
+  CHECK(wanted_leader(shard(0), seen_by(1)).server == 2);
+  CHECK(wanted_leader(shard(0), seen_by(1), 2).server == 3);
+}
+
+TEST_CASE_METHOD(reporting_nodes,
+                 "a node is isolated only if another one is better off",
+                 "[actors][fitness]") {
+  facts[1].shards_with_leader = 0b011;
+  facts[2].shards_with_leader = 0b110;
+  facts[3].shards_with_leader = 0b010;
+  pass(1);
+  CHECK_FALSE(is_isolated(shard(0), seen_by(1)));
+  CHECK(is_isolated(shard(0), seen_by(3)));
 }
 
 } // namespace eventd::actors
