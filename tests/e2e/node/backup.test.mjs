@@ -306,7 +306,7 @@ test('a node makes one backup at a time, and cleans up however it ends', async (
   const folder = newFolder(t);
   const file = join(folder, 'backup');
   writeFileSync(file, 'older');
-  has(await failureOf(eventctl(node, 'backup', file)), { code: 4, stderr: /making a backup already/ });
+  has(await failureOf(eventctl(node, 'backup', file)), { code: 4, stderr: /making a backup already, for .* at 127.0.0.1/ });
   has([readdirSync(folder), readFileSync(file, 'utf8')], [['backup'], 'older']);
   stalled.destroy();
   await until(() => !hasCheckpoint(node));
@@ -322,6 +322,7 @@ test('a node makes one backup at a time, and cleans up however it ends', async (
   node.url = impatient.url;
   await stall();
   await until(() => /stopped reading/.test(impatient.log) && !hasCheckpoint(node));
+  await until(async () => String(await at.get('/metrics')), /backup.*code="500"} 1/);
   await kill(impatient);
 });
 
