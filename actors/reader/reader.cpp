@@ -183,7 +183,7 @@ result<state_chunk> reader_state::fetch_state(shard_id shard, uint64_t token,
       return done.error();
     auto made = count_damage(*stats, storage::read_state(*database, shard));
     if (!made && mender && storage::tells_of_damage(made.error()))
-      self->anon_send(mender, atom::report_v, shard);
+      self->send(mender, atom::report_v, shard);
     if (!made)
       return made.error();
     copies.push_back({next_token++, shard, std::move(*made), {}});

@@ -73,9 +73,11 @@ void scrubber_state::report(const storage::row_kind& kind, const failure& why) {
   if (!storage::tells_of_damage(why))
     return wiring_.note(line);
   if (kind.owner == row_owner::schedule) {
-    self_->anon_send(wiring_.mender, atom::mend_v, shard_);
+    // The MENDER keeps trying, and logs the outcome.
+    self_->request(wiring_.mender, caf::infinite, atom::mend_v, shard_)
+      .then([](uint64_t) {}, [](const caf::error&) {});
   } else {
-    self_->anon_send(wiring_.mender, atom::report_v, shard_);
+    self_->send(wiring_.mender, atom::report_v, shard_);
     line += "; eventd cannot repair them. If the other nodes are healthy, "
             "start this one with an empty data directory";
   }

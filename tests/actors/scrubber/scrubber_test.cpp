@@ -3,6 +3,8 @@
 
 #include "actors/scrubber/scrubber.hpp"
 
+#include <catch2/generators/catch_generators.hpp>
+
 #include "storage/rocks/row_kinds.hpp"
 #include "storage/state/schedule_rows.hpp"
 #include "tests/actors/mender/mender_world.hpp"
@@ -136,4 +138,29 @@ TEST_CASE_METHOD(scrubber_world,
   CHECK(lines.at(0).starts_with("damage: the rows of waiting events cannot"));
   CHECK(stats->corrupt_records == 2);
   CHECK(is_whole(record));
+}
+
+TEST_CASE_METHOD(
+  scrubber_world,
+  "a scrub has waiting events repaired, and goes on however that ends",
+  "[actors][scrubber]") {
+  auto delayed = ask<schedule_answer>(
+    caf::actor_cast<schedule_actor>(owner(orders)), atom::schedule_v,
+    events({"a"}),
+    schedule_request{schedule_verb::publish, {limits::delay_ms_max, true}});
+  REQUIRE(delayed.code() == ec::none);
+  advance(100);
+  auto has_copy = GENERATE(true, false);
+  if (has_copy)
+    peers->states[2] = read_state(*database, orders.shard).value();
+  auto walk = database->walk_schedule("\xff");
+  walk.seek(state_key(storage::state_row::by_time, orders.shard));
+  overwrite(storage::schedule_family, std::string{walk.key()}, "damaged");
+  begin();
+  auto has_ended = std::make_shared<bool>(false);
+  scrubber->attach_functor([has_ended] { *has_ended = true; });
+  mender->attach_functor([has_ended] { *has_ended = true; });
+  advance(3 * limits::mend_patience_ms);
+  CHECK(damage_map->is_damaged(orders.shard) == !has_copy);
+  CHECK_FALSE(*has_ended);
 }

@@ -22,15 +22,19 @@ async function delayJobs(at, ms) {
   await Promise.all(jobs.map((text) => ch.post('x', '', text, { headers: { 'x-delay': ms } })));
 }
 
+/** Returns the table file in which this job waits. Only such tables have a filter. */
+const tableOf = ({ dir }, job) => readdirSync(dir).filter((name) => name.endsWith('.sst'))
+  .map((name) => ({ path: join(dir, name), bytes: readFileSync(join(dir, name)) }))
+  .find(({ bytes }) => bytes.includes('fullfilter') && bytes.includes(job));
+
 /** Restarts the node with zeros in place of some jobs and their keys. */
 async function damage(node) {
   await stop(node, 'SIGTERM');
-  await stop(await node.start(), 'SIGTERM');
-  const tables = readdirSync(node.dir).filter((name) => name.endsWith('.sst'))
-    .map((name) => ({ path: join(node.dir, name), bytes: readFileSync(join(node.dir, name)) }))
-    // Only the tables of waiting events have a filter.
-    .filter(({ bytes }) => bytes.includes('fullfilter') && bytes.includes(jobs[200]));
-  const [{ path, bytes }] = has(tables, (all) => all.length === 1);
+  // A start moves the rows that the node has applied into tables.
+  const { path, bytes } = await until(async () => {
+    await stop(await node.start(), 'SIGTERM');
+    return tableOf(node, jobs[200]);
+  });
   const at = bytes.indexOf(jobs[200]);
   writeFileSync(path, bytes.fill(0, at, at + 1024));
   await node.start();
