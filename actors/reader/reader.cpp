@@ -259,11 +259,10 @@ reader(reader_actor::stateful_pointer<reader_state> self,
     },
     [self](atom::records, shard_id shard, raft_index first, raft_index last,
            uint64_t bytes_max) {
-      return self->state.answer<std::vector<storage::log_record>>(
-        [self, shard, first, last, bytes_max] {
-          return storage::read_records(*self->state.database, shard, first,
-                                       last, bytes_max);
-        });
+      return self->state.answer<std::vector<storage::log_record>>([=] {
+        return storage::read_records(*self->state.database, shard, first, last,
+                                     bytes_max);
+      });
     },
   };
 }

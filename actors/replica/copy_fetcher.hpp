@@ -68,7 +68,6 @@ public:
       auto is_full = host_.refuses_events();
       if (is_full && !std::exchange(x.is_held_up, true))
         note_copy("waits for free disk space before it copies more");
-      x.is_held_up = is_full;
       return is_full ? retry_copy()
                      : ask_source(&copy_fetcher::take_entries, wiring_.shard,
                                   x.next(), x.end(), window_.bytes());

@@ -36,13 +36,14 @@ public:
   }
 
   /// Call it after the driver has taken the answer, and before `send_messages`.
-  void heard_follower(uint64_t server, bool has_rejected, uint64_t stamp_us) {
+  /// @param lacked the first entry that a rejection says is missing, or 0
+  void heard_follower(uint64_t server, raft_index lacked, uint64_t stamp_us) {
     auto found = feeds_.find(server);
     if (found == feeds_.end())
       return;
     auto& x = found->second;
-    x.is_broken = x.is_broken || has_rejected;
     auto match = driver_.match_of(server);
+    x.is_broken = x.is_broken || lacked > match;
     auto before = x.unconfirmed_bytes;
     for (; !x.parts.empty() && x.parts.front().last <= match;
          x.parts.pop_front())

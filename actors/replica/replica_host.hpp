@@ -23,18 +23,18 @@ public:
     return wiring_.reserve && wiring_.reserve->low();
   }
   /// Whether this follower takes no events. Shard 0 may use more of the
-  /// reserve, because a node that lacks its objects serves no client. So may a
-  /// shard that `waits` for this follower, because deletions queue up behind
-  /// the events.
-  bool refuses_events(bool waits = false) const {
+  /// reserve, because a node that lacks its objects serves no client. All may
+  /// if the majority needs this node, because deletions wait behind the events.
+  bool refuses_events() const {
     if (!wiring_.reserve || !wiring_.reserve->spent())
       return false;
     return wiring_.reserve->is_below(reclaim_room_bytes)
-           || (wiring_.shard != shard_id{0} && !(waits && is_needed()));
+           || (wiring_.shard != shard_id{0} && !is_needed());
   }
   /// Whether it takes no entry at all, because the next write may fail.
   bool refuses_commands() const {
-    return wiring_.reserve->is_below(vote_room_bytes) && !is_needed();
+    return wiring_.reserve->is_below(vote_room_bytes) && wiring_.map
+           && wiring_.map->fitness() && !is_needed();
   }
   void use_room(uint64_t bytes) const {
     if (wiring_.reserve)
@@ -80,10 +80,7 @@ private:
   static constexpr uint64_t reclaim_room_bytes = uint64_t{80} << 20;
   static constexpr uint64_t vote_room_bytes = uint64_t{16} << 20;
 
-  /// False if a majority is known to have room without this node.
-  bool is_needed() const {
-    return !wiring_.map || !wiring_.map->fitness() || wiring_.map->lacks_room();
-  }
+  bool is_needed() const { return wiring_.map && wiring_.map->lacks_room(); }
 
   shard_actor::pointer self_;
   replica_wiring wiring_;

@@ -81,7 +81,7 @@ void replica_state::write(storage::raft_driver::jobs jobs) {
 /// Cuts off the entries that the disk has no room for.
 /// @returns false if the whole message is dropped
 bool replica_state::fit_to_disk(storage::raft_message& append) {
-  if (host_.refuses_events(append.commit <= driver_.last())) {
+  if (host_.refuses_events()) {
     auto commit = append.commit;
     if (!gate_.cut_events(append, host_.refuses_commands(), host_.now_ms()))
       return false;
@@ -118,14 +118,14 @@ void replica_state::receive(storage::raft_packet packet) {
   auto kind = packet.message.kind;
   auto committed = packet.message.commit;
   auto term = packet.message.term;
-  auto has_rejected = packet.message.rejected.value != 0;
+  auto lacked = std::min(packet.message.rejected, packet.message.index + 1);
   if (!host_.check(
         driver_.receive(std::move(packet.message), host_.now_ms(), jobs)))
     return;
   note_contact(kind, term, packet.from, packet.stamp_us);
   if (kind == storage::raft_message_kind::append_answer
       && term == driver_.term())
-    sender_.heard_follower(packet.from, has_rejected, packet.stamp_us);
+    sender_.heard_follower(packet.from, lacked, packet.stamp_us);
   if (!catch_up_to_ && kind == storage::raft_message_kind::append)
     catch_up_to_ = committed;
   tell_progress();

@@ -43,6 +43,7 @@ private:
         leader, state_request{shard_, state_->token(), state_->state().size()})
       .then(
         [this, leader](const state_chunk& part) {
+          state_bytes_ = static_cast<int64_t>(part.total);
           if (host_.has_failed() || fetcher_.is_installing()
               || state_->take(part, applier_.state().applied())
                    != log_copy::piece::taken)
@@ -80,8 +81,7 @@ private:
   void finish(const result<void>& done) {
     if (!std::exchange(has_failed_, !done) && !done)
       host_.note("cannot ask the leader what to free: " + done.error().detail);
-    next_ms_ = host_.now_ms() + interval_ms
-               + std::ssize(state_->state()) / state_bytes_per_ms;
+    next_ms_ = host_.now_ms() + interval_ms + state_bytes_ / state_bytes_per_ms;
     state_.reset();
   }
 
@@ -90,6 +90,7 @@ private:
   entry_applier& applier_;
   copy_fetcher& fetcher_;
   std::unique_ptr<log_copy> state_; ///< While its pieces arrive.
+  int64_t state_bytes_ = 0;
   int64_t next_ms_ = 0;
   int64_t quiet_until_ms_ = 0;
   bool has_failed_ = false;
