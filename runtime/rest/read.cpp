@@ -39,6 +39,7 @@ struct event_wait {
   wakeup changed;
   result<log_offset> end;
   bool is_over = false;
+  bool has_client_left = false;
   bool is_abandoned = false;
 };
 
@@ -83,6 +84,7 @@ private:
   log_offset stop_{~uint64_t{0}};
   uint64_t left_ = ~uint64_t{0}; ///< Events that may still be answered.
   std::string text_;
+  std::shared_ptr<event_wait> wait_;
   log_offset told_;        ///< An EventSource would resume here.
   bool is_costly_ = false; ///< The filter has needed a job.
   bool known_ = false;     ///< Where the channel stands.
@@ -240,22 +242,26 @@ task<result<void>> read_job::fill_page() {
 
 /// @returns whether there is more now; false too when the client has left
 task<result<bool>> read_job::wait_for_more(int64_t wait_ms) {
-  auto wait = std::make_shared<event_wait>(bus_.context());
-  spawn(bus_.context(), wait->run(session_.worker(), channel_, next_, wait_ms),
-        wait);
-  session_.when_client_leaves([&] {
-    if (!wait->is_over && !wait->is_abandoned)
-      wait->is_abandoned = session_.shared().abandoned_waits.take(1);
-    wait->changed.notify();
-  });
-  while (!wait->is_over && !wait->is_abandoned)
-    co_await wait->changed.wait();
-  session_.when_client_leaves({});
-  if (wait->is_abandoned)
-    co_return false;
-  if (!wait->end)
-    co_return wait->end.error();
-  end_ = *wait->end;
+  if (!wait_) {
+    wait_ = std::make_shared<event_wait>(bus_.context());
+    session_.when_client_leaves([wait = wait_] {
+      wait->has_client_left = true;
+      wait->changed.notify();
+    });
+  }
+  wait_->is_over = false;
+  spawn(bus_.context(), wait_->run(session_.worker(), channel_, next_, wait_ms),
+        wait_);
+  while (!wait_->is_over) {
+    if (wait_->has_client_left && session_.shared().abandoned_waits.take(1)) {
+      wait_->is_abandoned = true;
+      co_return false;
+    }
+    co_await wait_->changed.wait();
+  }
+  if (!wait_->end)
+    co_return wait_->end.error();
+  end_ = *wait_->end;
   co_return end_ > next_;
 }
 

@@ -52,10 +52,12 @@ struct merged_events final : downstream {
 
   task<result<void>> open(http_session& session, uint32_t partitions);
   task<> follow(size_t partition);
+  task<> end_after_stored(bus& on);
 
   std::deque<channel_follower> followers;
   std::vector<std::string> ids; ///< Of the last event of each partition.
   std::string text;
+  size_t ended_followers = 0;
   uint64_t left = 0;           ///< Events that may still be answered.
   bool tells_by_event = false; ///< As in `append_start`.
   std::optional<result<void>> outcome;
@@ -115,7 +117,18 @@ task<> merged_events::follow(size_t partition) {
     append_start(text, id(), tells_by_event);
   };
   auto done = co_await x.run_until_failure(*this);
-  end(done);
+  if (!done || ++ended_followers == followers.size())
+    end(done);
+}
+
+/// A client that has closed only its half still gets the stored events.
+task<> merged_events::end_after_stored(bus& on) {
+  for (auto& x : followers) {
+    auto status = co_await on.status_of(x.place().channel);
+    if (!status)
+      co_return end(status.error());
+    x.end_at(status->end);
+  }
 }
 
 } // namespace
@@ -130,7 +143,8 @@ task<> stream_partitions(http_session& session, uint32_t partitions) {
   co_await out.begin();
   for (size_t i = 0; i < partitions; ++i)
     spawn(on.context(), all->follow(i), all);
-  session.when_client_leaves([all] { all->end({}); });
+  session.when_client_leaves(
+    [all, &on] { spawn(on.context(), all->end_after_stored(on), all); });
   while (out.is_open() && all->is_open()) {
     auto has_news = true;
     if (all->text.empty())
@@ -139,7 +153,8 @@ task<> stream_partitions(http_session& session, uint32_t partitions) {
     if (!has_news)
       out.ping();
     all->room.notify();
-    co_await out.send();
+    if (!out.text.empty())
+      co_await out.send();
     if (on.known(added))
       all->end(failure{
         ec::conflict, "partitions were added: connect again with the last id"});

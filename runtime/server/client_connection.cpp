@@ -90,6 +90,14 @@ task<> client_connection::run_behind_proxy(wire_protocol& protocol) {
   if (ok) {
     late.cancel();
     co_await run();
+    // Health checks and sources need no header. Users do, or they could write
+    // their own.
+    const auto& who = caller_->who();
+    if (ticket_ && !forwarded_ticket_ && !who.is_anonymous() && !who.is_local
+        && caller_->address() == peer_.address().to_string())
+      worker_.warn_rarely("a user came with the address of a trusted proxy",
+                          "check that " + caller_->address()
+                            + " sends the PROXY header for every client");
   } else if (ok.error() == ec::invalid_request) {
     worker_.warn_rarely("a proxy was refused",
                         caller_->address() + ": " + ok.error().detail);

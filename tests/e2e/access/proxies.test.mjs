@@ -132,6 +132,12 @@ for (const [name, start, refused] of [['plain', launch, /as many as it may/], ['
   });
 }
 
+test('the log names a proxy that passes a user on without the PROXY header', async (t) => {
+  const at = new User(t, await launchSecured(t, flagsFor('proxy-protocol')));
+  has(await (await dial(at)).ask(requestOf(at, at.pathOf('Channel'), 'Connection: close\r\n')), ok);
+  await until(() => at.node.log, /check that 127.0.0.2 sends the PROXY header/);
+});
+
 test('a PROXY header may come in pieces, but not take for ever', async (t) => {
   const at = new User(t, await launch(t, [...flagsFor('proxy-protocol'), '--header-timeout', '3']));
   const [stuck, slow] = await Promise.all(range(2).map(() => dial(at, 'PRO')));
