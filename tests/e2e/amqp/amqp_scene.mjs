@@ -5,6 +5,7 @@
 
 import amqp from 'amqplib';
 
+import { startCluster } from '../support/cluster.mjs';
 import { freePort, inTime, launch } from '../support/fixture.mjs';
 import { Inbox, has, pluck, range, until } from '../support/inbox.mjs';
 import { onOneNode } from '../support/scene.mjs';
@@ -27,6 +28,12 @@ export async function launchAmqp(t, flags = [], start = launch) {
   const amqpPort = await freePort();
   const node = await start(t, ['--amqp-listen', `127.0.0.1:${amqpPort}`, ...flags]);
   return Object.assign(node, { amqpPort });
+}
+
+/** Starts three nodes, and returns a scene for each. */
+export async function startScenes(t) {
+  const { nodes } = await startCluster(t, ['--log-level', 'error'], launchAmqp);
+  return nodes.map((node) => new AmqpScene(t, node));
 }
 
 export function stop(node, signal = 'SIGKILL') {

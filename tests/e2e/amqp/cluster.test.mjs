@@ -7,17 +7,11 @@ import { randomBytes } from 'node:crypto';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { ledWithout, settled, startCluster } from '../support/cluster.mjs';
+import { ledWithout, settled } from '../support/cluster.mjs';
 import { soakOnly, usualOrLong } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 
-import { AmqpScene, launchAmqp, numbered, stop, texts } from './amqp_scene.mjs';
-
-/** Returns a scene for each node. */
-async function startScenes(t) {
-  const { nodes } = await startCluster(t, ['--log-level', 'error'], launchAmqp);
-  return nodes.map((node) => new AmqpScene(t, node));
-}
+import { numbered, startScenes, stop, texts } from './amqp_scene.mjs';
 
 const pause = (ms) => async (node) => {
   node.child.kill('SIGSTOP');

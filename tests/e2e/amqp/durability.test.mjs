@@ -64,6 +64,16 @@ for (const [what, keepsAcks, interrupt] of [
   });
 }
 
+test('a stop marks only delivered messages as redelivered, and a later crash forgets none', async (t) => {
+  const [at, first] = await start(t);
+  const marks = async (ch) => pluck(await (await ch.inbox('q')).take(3), 'redelivered');
+  await first.assertQueue('q');
+  await first.fill('q', numbered(3));
+  await first.one('q');
+  has(await marks(await restart(at, 'SIGTERM')), [true, false, false]);
+  has(await marks(await restart(at)), [true, true, true]);
+});
+
 test('SIGKILL under load loses nothing that was confirmed, or accepted over HTTP', async (t) => {
   const [at, old] = await start(t);
   await old.assertExchange('c', 'fanout');
