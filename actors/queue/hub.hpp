@@ -35,8 +35,8 @@ struct queue_hub {
   /// belongs to the majority.
   bool is_unreachable(const route_target& x) const;
 
-  /// Whether the queue is lost, was in the memory of this node before it restarted, or
-  /// is a reply queue of this node whose consumer has gone.
+  /// Whether the queue is lost, was in the memory of this node before it
+  /// restarted, or is a reply queue of this node whose consumer has gone.
   bool has_ended(const route_target& x) const;
 
   /// Returns an id for a `receiver_sync`.

@@ -98,7 +98,8 @@ std::optional<uint64_t> queue_core::missing() const {
     return dying_.begin()->first;
   if (auto head = line_.ready().first(); head && !line_.find(*head))
     return head;
-  if (!undated_.empty() && undated_.begin()->first == line_.unfinished().first())
+  if (!undated_.empty()
+      && undated_.begin()->first == line_.unfinished().first())
     return undated_.begin()->first;
   return rules_.bytes_max ? line_.unmeasured() : std::nullopt;
 }
@@ -293,7 +294,9 @@ bool queue_core::hand_out(const message_line::body& x) {
       continue;
     auto offset = x.event.first_offset.value;
     auto returns = returns_.contains(offset) ? returns_[offset] : 0;
-    auto was_seen = returns > 0 || (offset < restored_end_ && seen_earlier_.contains(offset));
+    auto was_seen
+      = returns > 0
+        || (offset < restored_end_ && seen_earlier_.contains(offset));
     to.outbox.push_back({offset, x.event, returns, was_seen});
     to.outbox_bytes += x.event.records().size();
     hold(to, offset);

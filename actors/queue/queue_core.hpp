@@ -160,7 +160,8 @@ private:
   std::map<uint64_t, uint64_t> returns_; ///< By offset; none is 0.
   uint64_t restored_end_ = 0;
   offset_set seen_earlier_; ///< An earlier QUEUE may have delivered these.
-  /// Open messages whose time has to be read from the log, with their receivers.
+  /// Open messages whose time has to be read from the log, with their
+  /// receivers.
   std::map<uint64_t, uint64_t> undated_;
   /// The messages below it found a waiting consumer, so they do not expire on
   /// their way to it.

@@ -207,7 +207,8 @@ void target_actor::store_and_answer(ticket number, const queue_answer& x) {
   });
 }
 
-void target_actor::store_now(const std::function<void(const result<void>&)>& then) {
+void target_actor::store_now(
+  const std::function<void(const result<void>&)>& then) {
   store_ms_.reset();
   auto at = position();
   at.epoch = epoch_;

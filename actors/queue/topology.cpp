@@ -70,8 +70,11 @@ target_ptr read_target(const object_ptr& x, const target_ptr& before) {
   made->channel = channel_id{number_at(*document, "status.eventd.id")};
   made->shard = shard_id{number_at(*document, "status.eventd.shard")};
   if (made->node() != 0) {
-    made->loss = before && before->loss && before->uid == made->uid ? before->loss : std::make_shared<std::atomic<bool>>();
-    made->has_loss_mark = annotation_of(*document, exchange_key("lost")) == "true";
+    made->loss = before && before->loss && before->uid == made->uid
+                   ? before->loss
+                   : std::make_shared<std::atomic<bool>>();
+    made->has_loss_mark
+      = annotation_of(*document, exchange_key("lost")) == "true";
     if (made->has_loss_mark)
       *made->loss = true;
   }
@@ -158,8 +161,8 @@ void topology::replace(const target_ptr& before, const target_ptr& after) {
       .erase({before->namespace_name, before->spec().name});
     if (const auto* other = alternate_of(*before))
       alternates_.erase({{before->namespace_name, *other}, before});
-    if (auto old = abandoned_.extract(before); old && after && after->uid == before->uid
-        && after->spec().auto_deletes)
+    if (auto old = abandoned_.extract(before);
+        old && after && after->uid == before->uid && after->spec().auto_deletes)
       abandoned_.emplace(after, old.mapped());
     for (const auto& x : before->spec().bindings) {
       auto key = key_of(*before, x);

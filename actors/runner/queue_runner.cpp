@@ -105,7 +105,8 @@ void queue_runner::changed(const stored_object& x, const table_row&) {
   auto after = row ? read_target(row->object, before) : nullptr;
   if (!before && !after)
     return;
-  if (is_reloading_ && before && before->loss && (!after || after->uid != before->uid))
+  if (is_reloading_ && before && before->loss
+      && (!after || after->uid != before->uid))
     *before->loss = true;
   hub().routes.replace(before, after);
   if (after && after->has_loss_mark)
@@ -204,7 +205,8 @@ void queue_runner::remove_orphans() {
   for (const auto& [place, keys] : in_memory_) {
     const auto& [node, run] = place;
     if (core.leader && hub().is_away(node))
-      away_ticks_[node] = hub().members.is_leaving(node) ? lost_node_ticks + 1 : before[node] + 1;
+      away_ticks_[node] = hub().members.is_leaving(node) ? lost_node_ticks + 1
+                                                         : before[node] + 1;
     if (node == hub().node() ? run != hub().run
                              : away_ticks_[node] > lost_node_ticks)
       for (const auto& key : keys)
@@ -229,7 +231,8 @@ void queue_runner::remove(const target_ptr& x, bool marks_first) {
           [finish](const caf::error& error) {
             // A queue that has no room for the mark must still go.
             auto why = from_caf(error);
-            finish(why == ec::no_space || (!is_retryable(why) && why != ec::conflict));
+            finish(why == ec::no_space
+                   || (!is_retryable(why) && why != ec::conflict));
           });
 }
 

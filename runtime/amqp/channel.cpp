@@ -205,7 +205,8 @@ void channel::pass_second() {
 void channel::refuse(const refusal& why, method_id cause) {
   // A library does not repeat a recovery that has failed with a channel error.
   if (why.code == reply_code::not_found
-      && (cause == queue_bind || cause == exchange_bind || cause == basic_consume))
+      && (cause == queue_bind || cause == exchange_bind
+          || cause == basic_consume))
     if (auto gone = client_.losses.swept(client_.hub().routes))
       client_.report_loss(*gone);
   if (has_ended_)

@@ -189,7 +189,8 @@ void consumers::ended(receiver& x) {
   auto was_consuming = x.is_consumer && !x.tag.empty();
   if (was_consuming && x.target->is_lost()) {
     const auto& queue = x.target->queue.value();
-    if (queue.auto_deletes || !client_.hears_cancel || !client_.hub().is_away(queue.node))
+    if (queue.auto_deletes || !client_.hears_cancel
+        || !client_.hub().is_away(queue.node))
       return client_.report_loss(*x.target);
     client_.losses.cancelled(x.target); // RabbitMQ only cancels, too.
   } else if (was_consuming && x.was_displaced()) {

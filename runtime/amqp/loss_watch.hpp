@@ -64,7 +64,8 @@ public:
     });
     for (auto& [uid, x] : leftovers_)
       x.left_ms -= 1'000;
-    std::erase_if(leftovers_, [](const auto& x) { return x.second.left_ms <= 0; });
+    std::erase_if(leftovers_,
+                  [](const auto& x) { return x.second.left_ms <= 0; });
   }
 
 private:
@@ -73,9 +74,9 @@ private:
     int64_t left_ms = actors::rebind_wait_ms;
   };
 
-  std::map<std::string, actors::target_ptr> local_; ///< By uid.
+  std::map<std::string, actors::target_ptr> local_;     ///< By uid.
   std::map<std::string, actors::target_ptr> cancelled_; ///< By name.
-  std::map<std::string, leftover> leftovers_; ///< By uid.
+  std::map<std::string, leftover> leftovers_;           ///< By uid.
 };
 
 } // namespace eventd::runtime::amqp

@@ -54,7 +54,8 @@ bool outlets::is_full() const {
 }
 
 bool outlets::is_idle() const {
-  return std::ranges::all_of(all_, [](const auto& x) { return x.second.is_parked; });
+  return std::ranges::all_of(all_,
+                             [](const auto& x) { return x.second.is_parked; });
 }
 
 task<> outlets::finish() {
@@ -75,7 +76,8 @@ task<> outlets::run(outlet& x) {
     auto done = co_await client_.bus().asks().ask(
       client_.hub().forwarder, actors::atom::call_v, std::move(batch));
     // A queue that is deleted takes its messages along.
-    if (!done && (x.target->is_lost() || !client_.hub().routes.newest(*x.target)))
+    if (!done
+        && (x.target->is_lost() || !client_.hub().routes.newest(*x.target)))
       done = actors::queue_answer{};
     auto why = done ? failure{} : done.error();
     set_blocked(x, why == ec::no_space ? &why : nullptr);
@@ -112,7 +114,9 @@ task<> outlets::park_or_give_up(outlet& x) {
     co_return;
   // After a failure, the next round tries again.
   if (co_await client_.bus().change_object(loss_mark_of(*queue)))
-    spdlog::warn("{} is lost: it is in the memory of node {}, which a publisher has not reached for {} ms", queue->log_key, queue->node(), waited_ms);
+    spdlog::warn("{} is lost: it is in the memory of node {}, which a "
+                 "publisher has not reached for {} ms",
+                 queue->log_key, queue->node(), waited_ms);
 }
 
 bool outlets::should_repeat(outlet& x, const failure& why) {

@@ -158,12 +158,13 @@ task<bool> declarations::is_lost(target_ptr queue) {
   auto is_locked
     = !queue->queue.value().connection.empty() && !client_.owns(*queue);
   for (uint64_t i = 0; i < lost_node_pauses && routes().newest(*queue); ++i) {
-    if (hub.has_ended(*queue) || (!is_local && hub.members.is_leaving(queue->node())))
+    if (hub.has_ended(*queue)
+        || (!is_local && hub.members.is_leaving(queue->node())))
       co_return true;
     result<queue_answer> answer{queue_answer{}};
     if (!is_local)
       answer = co_await client_.bus().asks().ask(
-          hub.forwarder, actors::atom::call_v, actors::queue_request{queue});
+        hub.forwarder, actors::atom::call_v, actors::queue_request{queue});
     if (answer && (answer->is_retired || !is_locked || i >= lost_owner_pauses))
       co_return answer->is_retired;
     co_await session::pause(i);
@@ -271,7 +272,8 @@ task<> declarations::release_queues() {
   // next node that they are lost.
   if (client_.is_in_cluster() && client_.is_dismissed())
     for (const auto& name : exclusive_)
-      if (auto queue = routes().queue(client_.space, name); queue && client_.owns(*queue))
+      if (auto queue = routes().queue(client_.space, name);
+          queue && client_.owns(*queue))
         *queue->loss = true;
   while (!exclusive_.empty() && releases_ < releases_max) {
     ++releases_;

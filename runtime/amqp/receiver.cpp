@@ -21,8 +21,8 @@ constexpr size_t recent_acks_max = 16'384;
 /// How long the last acks wait for a new leader.
 constexpr int64_t leave_patience_ms = 10'000;
 
-/// In a cluster, a consumer waits for so many pauses, two seconds, while another
-/// one is in its way. The node of that one may just have failed.
+/// In a cluster, a consumer waits for so many pauses, two seconds, while
+/// another one is in its way. The node of that one may just have failed.
 constexpr uint64_t exclusive_pauses = 26;
 
 void add_offsets(std::vector<uint64_t>& to, const std::vector<uint64_t>& more) {
@@ -167,7 +167,8 @@ void receiver::fail(const failure& why) {
     add_offsets(next_.acked, std::exchange(x, {}));
   if (!client_->hub().routes.newest(*target))
     problem = failure{ec::not_found};
-  auto may_be_freed = *problem == ec::forbidden && client_->is_in_cluster() && failures_ < exclusive_pauses;
+  auto may_be_freed = *problem == ec::forbidden && client_->is_in_cluster()
+                      && failures_ < exclusive_pauses;
   if ((!is_retryable(*problem) && !may_be_freed)
       || (!owner_
           && (why == ec::shutting_down

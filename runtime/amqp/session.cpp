@@ -81,9 +81,11 @@ void session::report_loss(const actors::route_target& x) {
     return;
   auto why = x.is_lost() ? " was lost with node " + std::to_string(x.node())
                          : " was deleted or taken over in the meantime";
-  spdlog::info("AMQP client {} must connect again: {}{}", caller_->address(), x.log_key, why);
+  spdlog::info("AMQP client {} must connect again: {}{}", caller_->address(),
+               x.log_key, why);
   abort({reply_code::connection_forced,
-         title(x.queue ? "queue" : "exchange", x.spec().name) + why + "; connect and declare it again"});
+         title(x.queue ? "queue" : "exchange", x.spec().name) + why
+           + "; connect and declare it again"});
 }
 
 void session::check_losses() {

@@ -162,7 +162,7 @@ public:
   bool hears_blocked = false;
   bool qos_changes_consumers = false;
   loss_watch losses; ///< Empty on a single node.
-  wakeup progress; ///< Notified whenever something that was open has ended.
+  wakeup progress;   ///< Notified whenever something that was open has ended.
 
 protected:
   std::string& output();

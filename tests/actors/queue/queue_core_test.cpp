@@ -165,7 +165,9 @@ TEST_CASE_METHOD(queue_world,
   CHECK(take(2) == "0r");
 }
 
-TEST_CASE_METHOD(queue_world, "a handover marks only what was seen, and a crash all", "[queue]") {
+TEST_CASE_METHOD(queue_world,
+                 "a handover marks only what was seen, and a crash all",
+                 "[queue]") {
   consume(1, 4);
   publish(5);
   take(1);
@@ -198,10 +200,13 @@ TEST_CASE("a seal has fixed bytes, and errs only towards seen", "[queue]") {
     seen.add(i, i + 1);
   auto coarse = decode_seal(encode_seal(seen, epoch), epoch).value();
   CHECK(coarse.ranges().size() == seal_ranges_max);
-  CHECK(std::ranges::all_of(seen.ranges(), [&](const auto& x) { return coarse.contains(x.second); }));
+  CHECK(std::ranges::all_of(
+    seen.ranges(), [&](const auto& x) { return coarse.contains(x.second); }));
 }
 
-TEST_CASE_METHOD(queue_world, "a new leader learns the age of what consumers hold", "[queue]") {
+TEST_CASE_METHOD(queue_world,
+                 "a new leader learns the age of what consumers hold",
+                 "[queue]") {
   publish(3);
   for (uint64_t i = 0; i < 3; ++i)
     log[i].stored_at = log_time{100 + i};

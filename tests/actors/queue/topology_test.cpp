@@ -166,7 +166,9 @@ TEST_CASE_METHOD(topology_world,
   CHECK(routes.abandoned().empty());
 }
 
-TEST_CASE_METHOD(topology_world, "an auto-delete exchange waits for the client of a lost queue", "[queue]") {
+TEST_CASE_METHOD(topology_world,
+                 "an auto-delete exchange waits for the client of a lost queue",
+                 "[queue]") {
   exchange({.name = "X", .auto_deletes = true}, exchange_type::direct);
   exchange({.name = "Y", .auto_deletes = true}, exchange_type::direct);
   auto old = queue("a", {{"X"}, {"Y"}});
