@@ -7,6 +7,7 @@
 
 #include <caf/actor_cast.hpp>
 
+#include "actors/cluster/fitness.hpp"
 #include "actors/text/token.hpp"
 
 namespace eventd::actors {
@@ -37,8 +38,19 @@ bool queue_hub::is_away(uint64_t other) const {
 }
 
 bool queue_hub::is_unreachable(const route_target& x) const {
-  return x.node() != 0 && is_away(x.node())
-         && !is_away(wiring.map->owner(shard_id{0}));
+  if (x.node() == 0 || !is_away(x.node())
+      || is_away(wiring.map->owner(shard_id{0}))
+      || !members.all_speak(fitness_protocol))
+    return false;
+  if (x.spec().auto_deletes || !x.queue.value().connection.empty())
+    return true;
+  // Other queues may have a backlog, which one broken link must not cost them.
+  auto fitness = wiring.map->fitness();
+  return fitness
+         && std::ranges::none_of(fitness->reports, [&](const auto& peer) {
+              return !is_away(peer.first)
+                     && std::ranges::count(peer.second.links, x.node()) > 0;
+            });
 }
 
 bool queue_hub::has_ended(const route_target& x) const {

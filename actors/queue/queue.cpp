@@ -293,7 +293,7 @@ private:
       wake_at(leases_due_ms_);
     if (is_retired_ || is_resting())
       return;
-    if (seal_ == seal_state::sealed && !leases_.empty())
+    if (seal_ == seal_state::sealed && !leases_.empty() && ready() > 0)
       remove_seal();
     if (!is_in_grace_ && seal_ != seal_state::removing)
       step(now);

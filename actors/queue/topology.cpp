@@ -16,6 +16,8 @@ namespace eventd::actors {
 
 namespace {
 
+constexpr std::string_view loss_mark = "queue.eventd.dev/lost";
+
 /// The words of a key. An empty key has none, and "." has two.
 struct key_words {
   std::string_view rest;
@@ -73,8 +75,7 @@ target_ptr read_target(const object_ptr& x, const target_ptr& before) {
     made->loss = before && before->loss && before->uid == made->uid
                    ? before->loss
                    : std::make_shared<std::atomic<bool>>();
-    made->has_loss_mark
-      = annotation_of(*document, exchange_key("lost")) == "true";
+    made->has_loss_mark = annotation_of(*document, loss_mark) == "true";
     if (made->has_loss_mark)
       *made->loss = true;
   }
@@ -92,7 +93,7 @@ object_request patch_of(const stored_object& x, const json::object& patch) {
 object_request loss_mark_of(const route_target& x) {
   json::object patch;
   auto& notes = ensure_object(ensure_object(patch["metadata"])["annotations"]);
-  notes[exchange_key("lost")] = "true";
+  notes[loss_mark] = "true";
   return patch_of(*x.object, patch);
 }
 

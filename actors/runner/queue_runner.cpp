@@ -5,6 +5,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/cluster/fitness.hpp"
 #include "actors/queue/queue.hpp"
 #include "actors/queue/queue_status.hpp"
 #include "actors/store/edit.hpp"
@@ -191,12 +192,14 @@ void queue_runner::tick() {
     return;
   remove_orphans();
   hub().routes.pass_time(controller_tick_ms);
-  if (!core.leader)
-    return;
-  for (const auto& key : marked_)
-    remove(targets_.at(key));
-  for (const auto& x : hub().routes.abandoned())
-    remove(x);
+  // An older leader does not know the mark.
+  if (core.leader
+      || (!marked_.empty() && !hub().members.all_speak(fitness_protocol)))
+    for (const auto& key : marked_)
+      remove(targets_.at(key));
+  if (core.leader)
+    for (const auto& x : hub().routes.abandoned())
+      remove(x);
 }
 
 void queue_runner::remove_orphans() {

@@ -207,8 +207,10 @@ void channel::refuse(const refusal& why, method_id cause) {
   if (why.code == reply_code::not_found
       && (cause == queue_bind || cause == exchange_bind
           || cause == basic_consume))
-    if (auto gone = client_.losses.swept(client_.hub().routes))
-      client_.report_loss(*gone);
+    for (const auto& gone : client_.losses.swept(client_.hub().routes))
+      if (why.detail.ends_with(client_.title(gone->queue ? "queue" : "exchange",
+                                             gone->spec().name)))
+        client_.report_loss(*gone);
   if (has_ended_)
     return;
   if (why.ends_connection())

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "actors/queue/topology.hpp"
 
@@ -40,12 +41,14 @@ public:
     cancelled_[queue->spec().name] = queue;
   }
 
-  /// Returns what has gone between its declaration and its first use, or null.
-  actors::target_ptr swept(const actors::topology& routes) const {
+  /// Returns those that have gone between their declaration and their first
+  /// use.
+  std::vector<actors::target_ptr> swept(const actors::topology& routes) const {
+    std::vector<actors::target_ptr> gone;
     for (const auto& [uid, x] : leftovers_)
       if (x.target->is_lost() || !routes.newest(*x.target))
-        return x.target;
-    return nullptr;
+        gone.push_back(x.target);
+    return gone;
   }
 
   /// Returns a lost queue whose node is there again, or null.

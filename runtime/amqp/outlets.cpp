@@ -82,9 +82,9 @@ task<> outlets::run(outlet& x) {
     auto why = done ? failure{} : done.error();
     set_blocked(x, why == ec::no_space ? &why : nullptr);
     x.is_parked = !done && client_.hub().is_unreachable(*x.target);
+    if (x.is_parked)
+      co_await park_or_give_up(x);
     if (!done && should_repeat(x, why)) {
-      if (x.is_parked)
-        co_await park_or_give_up(x);
       co_await session::pause(tries++);
       continue;
     }
@@ -110,7 +110,8 @@ task<> outlets::park_or_give_up(outlet& x) {
   auto now_ms = client_.bus().now_ms();
   auto waited_ms = now_ms - x.failing_since_ms.value_or(now_ms);
   auto queue = client_.hub().routes.newest(*x.target);
-  if (!queue || waited_ms < (is_full() ? parked_full_ms : actors::lost_node_ms))
+  auto timeout_ms = is_full() ? parked_full_ms : actors::lost_node_ms;
+  if (!queue || (waited_ms < timeout_ms && !client_.shared().draining))
     co_return;
   // After a failure, the next round tries again.
   if (co_await client_.bus().change_object(loss_mark_of(*queue)))
@@ -154,12 +155,15 @@ void outlets::conclude(outlet& x, size_t count,
     auto one = std::move(x.items.front());
     x.items.pop_front();
     bytes += bytes_of_item(one.event);
-    if (!one.from)
+    auto has_failed = !how || std::ranges::binary_search(how->refused, i);
+    if (!one.from) {
+      unnoticed += has_failed && !is_by_rule ? 1 : 0;
       continue;
+    }
     auto& from = *one.from;
     auto& entry = from.entries[one.number - from.first];
     --entry.open;
-    if (!how || std::ranges::binary_search(how->refused, i)) {
+    if (has_failed) {
       entry.has_failed = from.has_failed = true;
       unnoticed += from.answers == ledger::mode::plain && !is_by_rule ? 1 : 0;
     }

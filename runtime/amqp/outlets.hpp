@@ -57,6 +57,7 @@ public:
 
   /// Whether only parked copies are left.
   bool is_idle() const;
+  bool is_empty() const { return all_.empty(); }
 
 private:
   struct item {

@@ -119,7 +119,7 @@ private:
   }
 
   task<> say_goodbye() {
-    co_await progress.wait_for([this] { return out_.is_idle(); },
+    co_await progress.wait_for([this] { return out_.is_empty(); },
                                wakeup::clock::now() + drain_publishes);
     abort(refusal::of(node_stops()), none);
     co_await progress.wait_for([this] { return !socket_->is_open(); },

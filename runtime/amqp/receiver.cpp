@@ -123,7 +123,7 @@ void receiver::take(uint64_t number, const result<actors::queue_answer>& x) {
   sent_.pop_front();
   is_attached_ = true;
   renewed_ms_ = asked.sent_ms;
-  failures_ = 0;
+  failures_ = refusals_ = 0;
   problem.reset();
   remember_acks(asked.sync.acked);
   if (asked.sync.is_urgent && asked.sync.is_consumer == is_consumer)
@@ -168,7 +168,7 @@ void receiver::fail(const failure& why) {
   if (!client_->hub().routes.newest(*target))
     problem = failure{ec::not_found};
   auto may_be_freed = *problem == ec::forbidden && client_->is_in_cluster()
-                      && failures_ < exclusive_pauses;
+                      && refusals_++ < exclusive_pauses;
   if ((!is_retryable(*problem) && !may_be_freed)
       || (!owner_
           && (why == ec::shutting_down

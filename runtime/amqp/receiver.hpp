@@ -109,6 +109,7 @@ private:
   int64_t left_ms_ = 0;
   int64_t renewed_ms_ = 0; ///< When it sent the last request that succeeded.
   uint64_t failures_ = 0;
+  uint64_t refusals_ = 0; ///< The failures because of exclusive use.
   bool is_attached_ = false;
   bool is_posted_ = false;
   bool is_pausing_ = false;

@@ -86,6 +86,8 @@ test('without a fault of a node', async (t) => {
     const next = await scenes[2].client();
     await next.assertQueue('left', autoDelete);
     await old.link.close();
+    const other = (await next.link.createChannel()).on('error', () => {});
+    has(await other.consume('unknown', () => {}).catch((x) => x.code), 404);
     has(await next.refusal((x) => x.inbox('left')), forced(/queue 'left'/));
   });
   await t.test('a handover marks only the messages that were delivered', async () => {
@@ -112,7 +114,9 @@ test('a node that pauses', soakOnly, async (t) => {
       for (const text of numbered(20))
         has(await sender.post('amq.fanout', text), true);
     });
-    has(texts(await owner.got.take(20)), numbered(20));
+    await owner.got.next({ text: '19' });
+    // The first was on its way, so it may come twice.
+    has(texts(owner.got.all()).join(), new RegExp(`^(0,)?${numbered(20).join()}$`));
   });
   await t.test('loses its queue if too many messages wait, and says so', async () => {
     await duringPause(scenes, () => sender.fill('own', range(12).map(() => Buffer.alloc(500_000))));
