@@ -15,15 +15,19 @@ using namespace actors;
 
 namespace {
 
-/// A connection of a client. It ends with this run of its node.
+/// A connection of a client. It ends with this run of its node, or when the
+/// node is cut off.
 struct queue_client {
   full_cluster& cluster;
   size_t node;
   std::string run;
+  std::shared_ptr<bool> is_closed = std::make_shared<bool>(false);
 
   queue_hub* hub() const {
     auto* x = cluster.queues_of(node);
-    return x && x->run == run ? x : nullptr;
+    if (!x || x->run != run || cluster.map_of(node).is_cut_off())
+      *is_closed = true;
+    return *is_closed ? nullptr : x;
   }
 };
 
@@ -200,7 +204,8 @@ private:
   void connect(const std::function<void(const queue_client&)>& then) {
     auto node = cluster_.any_node();
     if (auto* x = cluster_.queues_of(node);
-        x && x->routes.queue("default", "inbox"))
+        x && x->routes.queue("default", "inbox")
+        && !cluster_.map_of(node).is_cut_off())
       return then({cluster_, node, x->run});
     cluster_.after(100, [this, then] { connect(then); });
   }
