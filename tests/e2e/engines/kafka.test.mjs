@@ -5,6 +5,7 @@
 // their topics, what other clients see, partitions, and failures.
 
 import assert from 'node:assert/strict';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -164,6 +165,9 @@ it('SSE follows all partitions, and resumes in each', async (at) => {
   const rest = await at.listen('channels/c/events', { 'last-event-id': first.at(-1).lastEventId })
     .take(14, 'message');
   assert.deepEqual(byKey([...first, ...rest]), byKey(keyed(24)));
+  const { port, pathname } = new URL(at.url('channels/c/events'));
+  const halfClosed = connect(port, '127.0.0.1').end(`GET ${pathname} HTTP/1.0\r\nAccept: text/event-stream\r\n\r\n`);
+  has((await halfClosed.toArray()).join('').match(/specversion/g), { length: 24 });
 });
 
 it('status, pause, seek and replay cover all partitions', async (at) => {
