@@ -75,6 +75,8 @@ private:
 
   /// Even an empty entry takes memory at both ends.
   static constexpr uint64_t entry_overhead_bytes = 64;
+  /// With several parts, the link stays busy while the first is confirmed.
+  static constexpr uint64_t parts_per_window = 8;
 
   /// The entries for one follower since libraft has last gone back in the log.
   struct feed {
@@ -134,8 +136,9 @@ private:
     uint64_t bytes = driver_.match_of(x.append.peer) >= log_.below()
                        ? limits::shard_inflight_bytes_max
                        : x.window.bytes();
-    return std::min<uint64_t>(bytes - std::min(bytes, x.unconfirmed_bytes),
-                              limits::raft_message_bytes_max);
+    return std::min<uint64_t>({bytes - std::min(bytes, x.unconfirmed_bytes),
+                               bytes / parts_per_window,
+                               limits::raft_message_bytes_max});
   }
 
   void send_more(feed& x) {

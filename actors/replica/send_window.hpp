@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 
 namespace eventd::actors {
 
@@ -20,14 +21,18 @@ public:
 
   uint64_t bytes() const { return bytes_; }
 
-  /// A whole window that arrives in time doubles it. A late one halves it.
+  /// A whole window that arrives in time adds half. A late one halves it.
+  /// A late heartbeat, with 0 bytes, counts against the next bytes.
   void on_arrival(uint64_t bytes, int64_t round_trip_ms) {
     // With the smallest window, the delay is the link's own. It may have grown.
     shortest_ms_ = std::min(round_trip_ms,
                             bytes_ == bytes_min ? election_ms_ : shortest_ms_);
-    auto is_late = round_trip_ms > shortest_ms_ + election_ms_ / 4;
+    is_late_ = is_late_ || round_trip_ms > shortest_ms_ + election_ms_ / 4;
+    if (bytes == 0)
+      return;
+    auto is_late = std::exchange(is_late_, false);
     bytes = std::min(bytes, bytes_);
-    bytes_ = std::clamp(is_late ? bytes_ - bytes / 2 : bytes_ + bytes,
+    bytes_ = std::clamp(is_late ? bytes_ - bytes / 2 : bytes_ + bytes / 2,
                         bytes_min, bytes_max);
   }
 
@@ -35,6 +40,7 @@ private:
   int64_t election_ms_;
   int64_t shortest_ms_ = 0;
   uint64_t bytes_ = bytes_min;
+  bool is_late_ = false;
 };
 
 } // namespace eventd::actors

@@ -21,9 +21,11 @@ TEST_CASE("a window grows until round trips take longer", "[replica]") {
       window.on_arrival(window.bytes(), round_trip_ms);
     return window.bytes();
   };
-  CHECK(after(1, 10) == 2 * send_window::bytes_min);
+  CHECK(after(1, 10) == send_window::bytes_min * 3 / 2);
   CHECK(after(20, 110) == send_window::bytes_max);
   CHECK(after(1, 111) == send_window::bytes_max / 2);
+  window.on_arrival(0, 111);
+  CHECK(after(1, 10) == send_window::bytes_max / 4);
   // The delay stays, so it is not the window's fault.
   CHECK(after(20, 200) == send_window::bytes_max);
   CHECK(after(20, 1'000) == send_window::bytes_min);
