@@ -18,6 +18,19 @@ namespace {
 /// Another node reads its whole state before it sends the first piece.
 constexpr std::chrono::seconds state_piece_timeout{60};
 
+/// The rows may use half of the reserve, because only the end of the repair
+/// frees the old files. RocksDB writes each row twice.
+bool fits_on_disk(const storage::schedule_rewrite::rows& rows,
+                  storage::disk_reserve& reserve) {
+  reserve.free_now();
+  if (!reserve.low())
+    return true;
+  uint64_t bytes = limits::disk_reserve_bytes / 2;
+  for (const auto& [key, value] : rows)
+    bytes += 2 * (key.size() + value.size());
+  return !reserve.is_below(bytes);
+}
+
 } // namespace
 
 schedule_repair::schedule_repair(mender_actor::pointer self,
@@ -182,11 +195,9 @@ void schedule_repair::write() {
     return retry(&schedule_repair::write, reached
                                             ? "this node is behind the others"
                                             : reached.error().detail);
-  if (wiring_.reserve && !rows_.empty()) {
-    wiring_.reserve->free_now();
-    if (wiring_.reserve->low())
-      return retry(&schedule_repair::write, "the disk is nearly full");
-  }
+  if (wiring_.reserve && !rows_.empty()
+      && !fits_on_disk(rows_, *wiring_.reserve))
+    return retry(&schedule_repair::write, "the disk is nearly full");
   if (auto done = rewrite_->put_some(rows_); !done)
     return retry(&schedule_repair::read_own, done.error().detail);
   problem_.clear();
