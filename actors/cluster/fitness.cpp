@@ -174,7 +174,8 @@ leader_choice wanted_leader(const shard_status& shard,
     candidates.push_back(tried);
   for (auto node : candidates) {
     // A node that sends no reports would give the lead straight back.
-    if (node == fitness.self || !fitness.reports.contains(node))
+    if (node == fitness.self || !fitness.reports.contains(node)
+        || fitness.has(node, fault_kind::unproven))
       continue;
     uint64_t penalty = 0;
     for (const auto& fault : fitness.faults_of(node))
@@ -244,6 +245,8 @@ std::string why_unsafe_to_stop(uint64_t node,
       else
         reasons += "; node " + std::to_string(other) + ' ' + why;
     }
+    if (reasons.empty())
+      reasons = "; it has fewer than three voters";
     if (2 * left.size() <= voters.size())
       return label.append(" would lose its majority").append(reasons);
     if (2 * most_linked(left, fitness) <= voters.size())

@@ -242,13 +242,14 @@ void membership_state::announce_stop() {
 
 void membership_state::hear(uint64_t node, const std::string& report) {
   if (node_report parsed; from_fields(report, parsed))
-    self_check_.hear(node, std::move(parsed), wiring_.wall_ms());
+    self_check_.hear(node, std::move(parsed), clock_ms(self_));
 }
 
 void membership_state::check_fitness(const std::vector<shard_status>& shards) {
   auto& map = *wiring_.map;
   node_facts facts;
   facts.wall_ms = wiring_.wall_ms();
+  facts.steady_ms = clock_ms(self_);
   facts.nodes = wiring_.nodes();
   facts.is_disk_full = wiring_.is_disk_full();
   facts.is_serving = !map.unserved() && !map.is_catching_up();
@@ -360,9 +361,9 @@ void membership_state::offer(shard_id shard, const leader_choice& heir) {
   lead.pause_ms
     = std::clamp(2 * lead.pause_ms, offer_pause_ms_min, offer_pause_ms_max);
   if (!heir.why.empty())
-    wiring_.note("shard " + std::to_string(shard.value)
-                 + ": this node gives the lead to node "
-                 + std::to_string(lead.offered_to) + ", because " + heir.why);
+    wiring_.note("shard " + std::to_string(shard.value) + ": node "
+                 + std::to_string(lead.offered_to)
+                 + " gets the lead, because this node is unfit: " + heir.why);
   self_
     ->request(wiring_.shards[shard.value], look_patience, atom::transfer_v,
               heir.server)

@@ -79,9 +79,10 @@ void add_fitness(json::object& row, uint64_t node,
                  const std::vector<shard_status>& shards,
                  const cluster_fitness& fitness) {
   row["cordoned"] = is_cordoned(node, servers_of(shards[0]));
+  auto is_member = row["member"].as_bool();
   json::array faults;
   for (const auto& x : fitness.faults_of(node)) {
-    if (!x.is_lasting || x.kind == fault_kind::cordoned)
+    if (!is_member || !x.is_lasting || x.kind == fault_kind::cordoned)
       continue;
     auto has_ended = x.is_over && x.kind != fault_kind::unproven;
     faults.push_back(json::object{
@@ -89,7 +90,7 @@ void add_fitness(json::object& row, uint64_t node,
       {"message", x.message + (has_ended ? " (this has just ended)" : "")}});
   }
   row["unfit"] = std::move(faults);
-  auto why = why_unsafe_to_stop(node, shards, fitness);
+  auto why = is_member ? why_unsafe_to_stop(node, shards, fitness) : "";
   row["safeToStop"] = why.empty();
   if (!why.empty())
     row["neededBecause"] = why;

@@ -41,8 +41,8 @@ std::string list_of_shards(uint64_t shards) {
 
 } // namespace
 
-void self_check::hear(uint64_t node, node_report report, int64_t wall_ms) {
-  peers_[node] = {0, std::max<int64_t>(report.wall_ms, 0) - wall_ms};
+void self_check::hear(uint64_t node, node_report report, int64_t steady_ms) {
+  peers_[node] = {0, std::max<int64_t>(report.wall_ms, 0) - steady_ms};
   fitness_.reports[node] = std::move(report);
 }
 
@@ -93,25 +93,34 @@ std::vector<node_fault> self_check::find_faults(const node_facts& facts) {
     find_missing_links(),
     {fault_kind::damage, facts.damaged_shards,
      "its copy of " + list_of_shards(facts.damaged_shards) + " is damaged"},
-    find_clock_skew(),
+    find_clock_skew(facts),
     fault_if(facts.is_cordoned, fault_kind::cordoned, "it is cordoned"),
   };
 }
 
-/// A clock is right if most nodes agree with it. Of only two that disagree,
-/// neither is.
-node_fault self_check::find_clock_skew() const {
+/// A clock is right if most nodes agree with it. In a tie, it is right if it
+/// was before and has not been set since.
+node_fault self_check::find_clock_skew(const node_facts& facts) {
+  auto epoch_ms = facts.wall_ms - facts.steady_ms;
   size_t far = 0;
   std::string message;
   for (const auto& [node, x] : peers_)
-    if (auto skew_ms = std::abs(x.clock_ahead_ms);
+    if (auto skew_ms = std::abs(x.epoch_ms - epoch_ms);
         skew_ms > clock_skew_ms_max) {
       ++far;
       message = "its clock is " + std::to_string((skew_ms + 500) / 1'000)
-                + (x.clock_ahead_ms > 0 ? " s behind" : " s ahead of")
+                + (x.epoch_ms > epoch_ms ? " s behind" : " s ahead of")
                 + " that of node " + std::to_string(node);
     }
-  return fault_if(2 * far > peers_.size(), fault_kind::clock,
+  auto near = 1 + peers_.size() - far;
+  if (near > far && !peers_.empty())
+    confirmed_epoch_ms_ = epoch_ms;
+  else if (near < far)
+    confirmed_epoch_ms_.reset();
+  auto is_confirmed
+    = confirmed_epoch_ms_
+      && std::abs(epoch_ms - *confirmed_epoch_ms_) <= clock_skew_ms_max;
+  return fault_if(far > 0 && !is_confirmed, fault_kind::clock,
                   std::move(message));
 }
 

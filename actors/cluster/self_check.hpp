@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "actors/cluster/fitness.hpp"
@@ -16,6 +17,7 @@ namespace eventd::actors {
 /// What a node sees of itself at one moment.
 struct node_facts {
   int64_t wall_ms = 0;
+  int64_t steady_ms = 0;
   std::vector<node_view> nodes;
   std::vector<uint64_t> commits; ///< By shard.
   std::vector<uint64_t> copied;  ///< By shard: how far a snapshot has come.
@@ -37,8 +39,7 @@ public:
   self_check() = default;
   explicit self_check(uint64_t self) { fitness_.self = self; }
 
-  /// @param wall_ms this node's clock when the report arrived
-  void hear(uint64_t node, node_report report, int64_t wall_ms);
+  void hear(uint64_t node, node_report report, int64_t steady_ms);
 
   /// Returns this node's next report. Call it once in each interval.
   const node_report& check(const node_facts& facts);
@@ -49,7 +50,7 @@ public:
 private:
   struct peer {
     int silent_checks = 0;
-    int64_t clock_ahead_ms = 0;
+    int64_t epoch_ms = 0; ///< Its wall clock minus our steady one.
   };
   struct fault_history {
     node_fault last;
@@ -58,7 +59,7 @@ private:
 
   void forget_silent_peers();
   std::vector<node_fault> find_faults(const node_facts& facts);
-  node_fault find_clock_skew() const;
+  node_fault find_clock_skew(const node_facts& facts);
   node_fault find_missing_links() const;
   node_fault find_lag(const node_facts& facts);
   /// Returns the fault as it is reported; without shards if it is not.
@@ -70,6 +71,8 @@ private:
   /// The highest commits of the others at the last few checks, oldest first.
   std::deque<std::vector<uint64_t>> commits_of_others_;
   std::array<fault_history, fault_kinds> histories_;
+  /// The wall clock minus the steady one, when most nodes last agreed with it.
+  std::optional<int64_t> confirmed_epoch_ms_;
   bool has_served_ = false;
   int64_t checks_ = 0;
   int64_t last_faulty_check_ = INT32_MIN;

@@ -203,7 +203,12 @@ exit_code safe_to_stop(const globals& shared, const stop_question& asked) {
     if (safe)
       break;
     const auto& why = safe.error();
-    if (steady_clock::now() >= end
+    auto is_late = steady_clock::now() >= end;
+    if (is_late && why == ec::not_ready) {
+      std::cerr << why.detail << '\n';
+      return exit_code::error;
+    }
+    if (is_late
         || (why != ec::not_ready
             && tools::exit_code_of(why.code) != exit_code::unreachable))
       return tools::report(why);

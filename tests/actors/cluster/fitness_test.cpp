@@ -41,7 +41,7 @@ struct reporting_nodes {
         REQUIRE(from_fields(to_fields(checks[id].check(facts[id])), sent));
         for (uint64_t other : ids)
           if (other != id && view(id, other).connected)
-            checks[other].hear(id, sent, facts[other].wall_ms);
+            checks[other].hear(id, sent, 0);
       }
   }
 
@@ -137,11 +137,6 @@ TEST_CASE_METHOD(reporting_nodes, "no lead moves without a better node",
     facts[1].is_disk_full = facts[2].is_disk_full = true;
     pass(1);
     CHECK(lacks_room(shard(0), seen_by(3)));
-  }
-  SECTION("a node is dead, and the other two disagree on the time") {
-    cut(1, 3);
-    cut(2, 3);
-    facts[1].wall_ms = 600'000;
   }
   for (int second = 0; second < 20; ++second)
     CHECK(leaders_after(1) == "123123");
@@ -242,6 +237,25 @@ TEST_CASE_METHOD(reporting_nodes,
   pass(1);
   CHECK_FALSE(is_isolated(shard(0), seen_by(1)));
   CHECK(is_isolated(shard(0), seen_by(3)));
+}
+
+TEST_CASE_METHOD(reporting_nodes,
+                 "a wrong clock gets no lead while the third node is down",
+                 "[actors][fitness]") {
+  facts[3].wall_ms = 600'000;
+  pass(GENERATE(0, 5));
+  cut(1, 2);
+  cut(3, 2);
+  leaders = "113113";
+  CHECK(leaders_after(5) == "111111");
+  for (uint64_t restarted : {3, 1, 3}) {
+    checks[restarted] = self_check{restarted};
+    checks[4 - restarted].hear(restarted,
+                               checks[restarted].check(facts[restarted]), 0);
+    CHECK(leaders_after(0) == "111111");
+    for (int second = 0; second < 10; ++second)
+      CHECK(leaders_after(1) == "111111");
+  }
 }
 
 } // namespace eventd::actors

@@ -51,7 +51,7 @@ test('one full disk stops no channel, and its node leads again with room',
       await at.publish(events(3), `c${n}`);
     assert.match(await table(nodes[0]), /^3 .* its disk is full/m);
     assert.match(await page(nodes[0], '/readyz/safe-to-stop'), /node 3 has/);
-    await until(() => nodes[2].log, /gives the lead to node \d, because its disk is full/);
+    await until(() => nodes[2].log, /gets the lead, because this node is unfit: its disk is full/);
     rmSync(join(disk, 'other'));
     await settled(nodes[0]);
   });
