@@ -68,7 +68,7 @@ struct bus_wiring {
   actors::resources_actor resources;   ///< Pauses and resumes subscriptions.
   actors::supervisor_actor supervisor; ///< Of this node.
   catalog_actor catalog;
-  actors::cluster_actor cluster; ///< Null on a single node.
+  actors::cluster_actor cluster;                ///< Null on a single node.
   std::shared_ptr<const actors::shard_map> map; ///< Null on a single node.
   actors::member_versions members;
   std::shared_ptr<backup_maker> backups;

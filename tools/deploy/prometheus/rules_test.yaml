@@ -59,6 +59,32 @@ tests:
           another failure costs the majority.
 - interval: 1m
   input_series:
+  - {series: 'eventd_node_unfit{job="eventd",instance="a",reason="clock"}', values: 1x40}
+  - {series: 'eventd_node_unfit{job="eventd",instance="b",reason="cordoned"}', values: 1x40}
+  alert_rule_test:
+  - alertname: EventdNodeUnfit
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, instance: a, reason: clock}
+      exp_annotations:
+        summary: >-
+          a is unfit to lead (clock). Run eventctl cluster for the details, and
+          repair it before another fails.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_connections_refused_total{job="eventd",instance="a",reason="address"}', values: 0+9x40}
+  - {series: 'eventd_connections_refused_total{job="eventd",instance="b",reason="address"}', values: 9x40}
+  alert_rule_test:
+  - alertname: EventdConnectionsRefused
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, instance: a, reason: address}
+      exp_annotations:
+        summary: >-
+          a refuses connections (address). Raise the limit, or name your
+          balancer with --trusted-proxy.
+- interval: 1m
+  input_series:
   - {series: 'eventd_replica_lag_entries{job="eventd",instance="a",peer="2"}', values: 20000x40}
   - {series: 'eventd_replica_lag_entries{job="eventd",instance="a",peer="3"}', values: 50x40}
   alert_rule_test:
@@ -362,29 +388,3 @@ tests:
         summary: >-
           A part of eventd on a has crashed and was started again. That is a
           bug: report it with the log.
-- interval: 1m
-  input_series:
-  - {series: 'eventd_node_unfit{job="eventd",instance="a",reason="clock"}', values: 1x40}
-  - {series: 'eventd_node_unfit{job="eventd",instance="b",reason="cordoned"}', values: 1x40}
-  alert_rule_test:
-  - alertname: EventdNodeUnfit
-    eval_time: 30m
-    exp_alerts:
-    - exp_labels: {severity: warning, job: eventd, instance: a, reason: clock}
-      exp_annotations:
-        summary: >-
-          a is unfit to lead (clock). Run eventctl cluster for the details, and
-          repair it before another fails.
-- interval: 1m
-  input_series:
-  - {series: 'eventd_connections_refused_total{job="eventd",instance="a",reason="address"}', values: 0+9x40}
-  - {series: 'eventd_connections_refused_total{job="eventd",instance="b",reason="address"}', values: 9x40}
-  alert_rule_test:
-  - alertname: EventdConnectionsRefused
-    eval_time: 30m
-    exp_alerts:
-    - exp_labels: {severity: warning, job: eventd, instance: a, reason: address}
-      exp_annotations:
-        summary: >-
-          a refuses connections (address). Raise the limit, or name your
-          balancer with --trusted-proxy.
