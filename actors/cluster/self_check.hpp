@@ -14,7 +14,7 @@
 
 namespace eventd::actors {
 
-/// What a node sees of itself at one moment.
+/// A node's own state at the time of one check.
 struct node_facts {
   int64_t wall_ms = 0;
   int64_t steady_ms = 0;

@@ -80,9 +80,9 @@ public:
   ///   must stop
   result<void> receive(raft_message message, int64_t now_ms, jobs& out);
 
-  /// What may leave now. An append names all entries that the follower lacks,
-  /// and holds none yet: put them in with `with_records`, and only while
-  /// `may_send` says so.
+  /// Returns the messages to send now. An append names all entries that the
+  /// follower lacks, but holds none yet: put them in with `with_records`, and
+  /// only while `may_send` says so.
   std::vector<raft_message> take_messages();
 
   /// False for an append of a term in which this server leads no more: the
