@@ -25,15 +25,6 @@ constexpr int lost_ticks_max = 10;
 constexpr auto look_patience = milliseconds(1'000);
 /// One step; what takes longer is asked for again.
 constexpr auto step_patience = milliseconds(5'000);
-/// Between two shards that one node hands over.
-constexpr int64_t balance_every_ms = 500;
-/// A shard stays for a while where an election has put it.
-constexpr int64_t settled_ms = 2'000;
-/// A hand-over pauses the shard, so one that has failed is repeated slowly.
-constexpr int64_t offer_pause_ms_min = 2'000;
-constexpr int64_t offer_pause_ms_max = 16'000;
-/// Syncs that take this long make a REPLICA give up its lead.
-constexpr int64_t crawling_disk_ms = 1'000;
 /// How often the log repeats a fault, and the progress of catching up.
 constexpr int64_t fault_line_ms = 600'000;
 constexpr int64_t progress_line_ms = 10'000;
@@ -243,6 +234,9 @@ void membership_state::announce_stop() {
 void membership_state::hear(uint64_t node, const std::string& report) {
   if (node_report parsed; from_fields(report, parsed))
     self_check_.hear(node, std::move(parsed), clock_ms(self_));
+  else if (unreadable_nodes_.insert(node).second)
+    wiring_.warn("cannot read the fitness report of node "
+                 + std::to_string(node) + ", so it counts as unreachable");
 }
 
 void membership_state::check_fitness(const std::vector<shard_status>& shards) {
@@ -314,7 +308,7 @@ cluster_fitness membership_state::possible_heirs(
   const std::vector<shard_status>& shards) const {
   auto self = wiring_.map->self();
   auto crawls = [this](uint64_t node) {
-    return wiring_.peers->disk_delay_ms(node) >= crawling_disk_ms;
+    return wiring_.peers->disk_delay_ms(node) >= very_slow_disk_ms;
   };
   auto fitness = self_check_.fitness(wiring_.nodes());
   // A node that is not in all shards yet does not know who leads them.
@@ -325,44 +319,23 @@ cluster_fitness membership_state::possible_heirs(
 }
 
 bool membership_state::balance(const std::vector<shard_status>& shards) {
-  auto fitness = possible_heirs(shards);
+  auto led = shards;
+  std::erase_if(led, [this](const shard_status& x) {
+    return !x.ready || !wiring_.map->is_own(x.shard);
+  });
   // The leader of shard 0 carries out changes, so it should stay meanwhile.
   auto may_spread = !asked_ && !changing_ && are_alike(shards);
-  auto now = clock_ms(self_);
-  auto has_work = false;
-  for (uint32_t i = 0; i < shards.size(); ++i) {
-    if (!wiring_.map->is_own(shard_id{i}) || !shards[i].ready) {
-      leads_.erase(i);
-      continue;
-    }
-    auto& lead = leads_[i];
-    if (lead.term != shards[i].term)
-      lead = {shards[i].term, now};
-    auto heir = wanted_leader(shards[i], fitness, lead.offered_to);
-    if (heir.server == 0)
-      continue;
-    has_work = true;
-    auto is_time_to_spread = may_spread && now - lead.since_ms >= settled_ms
-                             && now - balanced_ms_ >= balance_every_ms;
-    auto pause_ms = storage::node_of(heir.server) == lead.offered_to
-                      ? lead.pause_ms
-                      : std::min(lead.pause_ms, offer_pause_ms_min);
-    if (now >= lead.offered_ms + pause_ms
-        && (!heir.why.empty() || is_time_to_spread))
-      offer(shard_id{i}, heir);
-  }
-  return has_work;
+  auto plan
+    = balancer_.next(led, possible_heirs(shards), may_spread, clock_ms(self_));
+  for (const auto& [shard, heir] : plan.offers)
+    offer(shard, heir);
+  return plan.has_work;
 }
 
 void membership_state::offer(shard_id shard, const leader_choice& heir) {
-  auto& lead = leads_[shard.value];
-  lead.offered_to = storage::node_of(heir.server);
-  lead.offered_ms = balanced_ms_ = clock_ms(self_);
-  lead.pause_ms
-    = std::clamp(2 * lead.pause_ms, offer_pause_ms_min, offer_pause_ms_max);
   if (!heir.why.empty())
     wiring_.note("shard " + std::to_string(shard.value) + ": node "
-                 + std::to_string(lead.offered_to)
+                 + std::to_string(storage::node_of(heir.server))
                  + " gets the lead, because this node is unfit: " + heir.why);
   self_
     ->request(wiring_.shards[shard.value], look_patience, atom::transfer_v,

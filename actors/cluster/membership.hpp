@@ -6,9 +6,9 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +17,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
+#include "actors/cluster/lead_balancer.hpp"
 #include "actors/cluster/member_plan.hpp"
 #include "actors/cluster/peer_outlet.hpp"
 #include "actors/cluster/self_check.hpp"
@@ -99,14 +100,6 @@ private:
     int64_t out_since_ms = 0;
     bool is_out = false; ///< They have said so for a while.
   };
-  /// A shard that this node leads, and its attempts to hand it over.
-  struct own_lead {
-    raft_term term;
-    int64_t since_ms = 0;
-    uint64_t offered_to = 0; ///< A node.
-    int64_t offered_ms = 0;
-    int64_t pause_ms = 0;
-  };
 
   void ask_coordinator(uint64_t owner, const member_change& x,
                        int64_t patience_ms,
@@ -169,13 +162,13 @@ private:
   std::vector<standing> standings_; ///< By shard.
   belonging place_ = belonging::member;
   int64_t asked_others_ms_ = 0;
-  int64_t balanced_ms_ = 0;
   int lost_ticks_ = 0; ///< In which a shard had no leader that is known.
-  std::map<uint64_t, own_lead> leads_; ///< By shard.
+  lead_balancer balancer_;
   /// These wait for the next look. Anybody may probe, so one runs at a time.
   std::vector<caf::typed_response_promise<cluster_view>> status_askers_;
   bool is_answering_status_ = false;
   self_check self_check_;
+  std::set<uint64_t> unreadable_nodes_; ///< The log has named them.
   bool is_stopping_ = false;
   int64_t ticks_ = 0;
   uint64_t logged_faults_ = 0; ///< A bit for each kind.

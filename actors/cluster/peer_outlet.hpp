@@ -9,6 +9,9 @@
 
 namespace eventd::actors {
 
+/// Syncs that keep taking this long are worth a change of leader.
+inline constexpr int64_t very_slow_disk_ms = 1'000;
+
 /// The way to the other nodes.
 class peer_outlet {
 public:

@@ -24,9 +24,6 @@ constexpr int64_t probe_interval_ms = 10;
 /// wait for a sync that is under way.
 constexpr int64_t syncs_per_election = 4;
 
-/// Syncs that keep taking this long are worth a change of leader.
-constexpr int64_t very_slow_ms = 1'000;
-
 } // namespace
 
 // -- steps --------------------------------------------------------------------
@@ -364,7 +361,7 @@ void replica_state::pass_on_without_lease() {
 bool replica_state::is_far_slower() {
   auto now = host_.now_ms();
   auto delay_ms = wiring_.stats->disk.delay_ms(now);
-  if (delay_ms < std::max(very_slow_ms, wiring_.election_ms)
+  if (delay_ms < std::max(very_slow_disk_ms, wiring_.election_ms)
       || delay_ms < disk_trial::advantage_min * members_.majority_delay_ms())
     kept_up_ms_ = now;
   return now - kept_up_ms_ >= disk_health::stall_ms;

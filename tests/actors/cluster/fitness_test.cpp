@@ -6,6 +6,7 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators_range.hpp>
 
+#include "actors/cluster/lead_balancer.hpp"
 #include "actors/cluster/self_check.hpp"
 #include "actors/protocol/named_fields.hpp"
 
@@ -256,6 +257,29 @@ TEST_CASE_METHOD(reporting_nodes,
     for (int second = 0; second < 10; ++second)
       CHECK(leaders_after(1) == "111111");
   }
+}
+
+TEST_CASE_METHOD(reporting_nodes,
+                 "only an unfit node hurries to offer its leads",
+                 "[actors][fitness]") {
+  std::vector led{shard(1), shard(2)};
+  for (auto& x : led)
+    x.term = raft_term{1};
+  auto times_of_offers = [&](bool may_spread) {
+    lead_balancer balancer;
+    std::vector<int64_t> times;
+    for (int64_t ms = 0; ms < 4'000; ms += 100) {
+      auto plan = balancer.next(led, seen_by(1), may_spread, ms);
+      CHECK(plan.has_work);
+      times.insert(times.end(), plan.offers.size(), ms);
+    }
+    return times;
+  };
+  CHECK(times_of_offers(false).empty());
+  CHECK(times_of_offers(true) == std::vector<int64_t>{2'000, 2'500});
+  facts[1].is_cordoned = true;
+  pass(1);
+  CHECK(times_of_offers(false) == std::vector<int64_t>{0, 0, 2'000, 2'000});
 }
 
 } // namespace eventd::actors
