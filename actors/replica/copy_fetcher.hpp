@@ -67,7 +67,7 @@ public:
       // and the snapshot do: with them what is deleted goes.
       auto is_full = host_.refuses_events();
       if (is_full && !std::exchange(x.is_held_up, true))
-        note_copy("waits for free disk space before it copies more");
+        note_copy("waits for free disk space before it copies more entries");
       return is_full ? retry_copy()
                      : ask_source(&copy_fetcher::take_entries, wiring_.shard,
                                   x.next(), x.end(), window_.bytes());
@@ -187,7 +187,7 @@ private:
   void take_state(state_chunk& part) {
     auto taken = copy_->take(part, state_.applied());
     if (taken == log_copy::piece::too_large)
-      note_copy("gets a state that is too large");
+      note_copy("cannot take the oversized state");
     return taken == log_copy::piece::taken ? continue_copy() : retry_copy();
   }
 

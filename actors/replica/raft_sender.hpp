@@ -28,7 +28,7 @@ public:
 
   void send_messages() {
     for (auto& x : driver_.take_messages()) {
-      if (x.kind == raft_message_kind::append && leads_in(x.term))
+      if (x.kind == raft_message_kind::append && driver_.leads_in(x.term))
         take_append(std::move(x));
       else if (x.n_records == 0)
         send(std::move(x));
@@ -95,13 +95,8 @@ private:
     bool is_reading = false;
   };
 
-  bool leads_in(raft_term term) const {
-    return driver_.role() == storage::raft_role::leader
-           && driver_.term() == term;
-  }
-
   bool can_continue(const feed& x) const {
-    return !x.is_broken && leads_in(x.append.term)
+    return !x.is_broken && driver_.leads_in(x.append.term)
            && x.sent >= driver_.start().index;
   }
 

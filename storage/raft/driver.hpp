@@ -82,12 +82,12 @@ public:
 
   /// Returns the messages to send now. An append names all entries that the
   /// follower lacks, but holds none yet: put them in with `with_records`, and
-  /// only while `may_send` says so.
+  /// only while this server `leads_in` its term. Later, they may be others.
   std::vector<raft_message> take_messages();
 
-  /// False for an append of a term in which this server leads no more: the
-  /// entries it names may be others by now.
-  bool may_send(const raft_message& x) const;
+  bool leads_in(raft_term x) const {
+    return role() == raft_role::leader && term() == x;
+  }
 
   /// The newest offer of a snapshot, once: the log begins below what the leader
   /// still has. The caller copies the committed entries and the state up to it

@@ -96,12 +96,6 @@ std::vector<raft_message> raft_driver::take_messages() {
   return std::exchange(outbox_, {});
 }
 
-bool raft_driver::may_send(const raft_message& x) const {
-  if (x.kind != raft_message_kind::append || x.n_records == 0)
-    return true;
-  return role() == raft_role::leader && term() == x.term;
-}
-
 result<void> raft_driver::probe(int64_t now_ms, jobs& out) {
   if (role() != raft_role::leader)
     return {};

@@ -269,7 +269,7 @@ void model_node::install(const raft_message& offer, int64_t now_ms) {
 std::vector<raft_message> model_node::take_messages() {
   std::vector<raft_message> out;
   for (auto& x : driver_->take_messages()) {
-    if (!driver_->may_send(x))
+    if (x.n_records > 0 && !driver_->leads_in(x.term))
       continue;
     if (x.kind != storage::raft_message_kind::append) {
       out.push_back(std::move(x));
