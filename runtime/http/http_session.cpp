@@ -350,8 +350,8 @@ bool http_session::needs_cluster() const {
     if (auto options = read_options_of(request(), {});
         options && !options->fresh)
       return false;
-  return row.kinds != route_kinds::none || row.takes_events
-         || row.has_event_stream || is_for_service() || wants_websocket();
+  return row.kinds != route_kinds::none || row.needs_cluster || row.takes_events
+         || is_for_service() || wants_websocket();
 }
 
 task<> http_session::refuse_as_cut_off() {

@@ -60,6 +60,7 @@ struct http_route {
   // The functions below set the rest.
   route_audience open_to = route_audience::allowed;
   bool always = false;
+  bool needs_cluster = false;
   bool takes_events = false;
   bool has_event_stream = false;
   bool needs_websocket = false;
@@ -81,6 +82,12 @@ constexpr http_route for_identified_readers(http_route x) {
 
 constexpr http_route for_everybody(http_route x) {
   x.open_to = route_audience::everybody;
+  return x;
+}
+
+/// A node that is cut off refuses it, as it does all routes about a kind.
+constexpr http_route with_cluster(http_route x) {
+  x.needs_cluster = true;
   return x;
 }
 
@@ -109,7 +116,7 @@ constexpr http_route for_publishers(http_route x) {
 /// It can answer with server-sent events, so an EventSource may be asking.
 constexpr http_route for_streams(http_route x) {
   x.has_event_stream = true;
-  return x;
+  return with_cluster(x);
 }
 
 /// It matches only a WebSocket handshake. A later row takes all other requests.

@@ -21,7 +21,7 @@ task<> handle_sink(http_session& session);
 
 inline constexpr auto serving_routes = std::to_array<http_route>({
   // The token in the query says where the events go. The handler checks it.
-  for_containers({"/v1/sink", "POST", handle_sink}),
+  with_cluster(for_containers({"/v1/sink", "POST", handle_sink})),
 });
 
 inline constexpr std::string_view sink_path = serving_routes[0].pattern;

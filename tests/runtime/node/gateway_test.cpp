@@ -173,6 +173,7 @@ TEST_CASE_METHOD(gateway_fixture,
   auto publish = [&] { return post("/prod/orders", event_headers("a"), "{}"); };
   for (const auto& answer :
        {publish(), get("/readyz/balancer"), get("/api/v1/configmaps?watch=1"),
+        get("/v1/externalhandlers"), post("/v1/sink", event_headers("a"), "{}"),
         get("/v1/namespaces/prod/channels/orders/events?wait=60")}) {
     CHECK(answer.status == 503);
     CHECK(answer.body.find(reason) != std::string::npos);
