@@ -32,6 +32,11 @@ constexpr auto nodes_path = "/v1/cluster/nodes";
 /// and says so; this is a little more.
 constexpr std::chrono::seconds change_timeout{630};
 
+/// Accepts "3", and "node/3" as these commands print it.
+auto parse_node(const std::string& text) {
+  return runtime::parse_node_id(text.substr(text.starts_with("node/") ? 5 : 0));
+}
+
 exit_code show(const globals& shared) {
   auto format = format_of(shared);
   if (format == output_format::name)
@@ -125,7 +130,7 @@ bool confirmed(const std::string& id) {
 }
 
 exit_code remove(const globals& shared, const std::string& text, bool yes) {
-  auto node = runtime::parse_node_id(text);
+  auto node = parse_node(text);
   if (!node)
     return tools::report(node.error());
   auto id = std::to_string(*node);
@@ -138,7 +143,7 @@ exit_code remove(const globals& shared, const std::string& text, bool yes) {
 }
 
 exit_code replace(const globals& shared, const std::string& text) {
-  auto node = runtime::parse_node_id(text);
+  auto node = parse_node(text);
   if (!node)
     return tools::report(node.error());
   auto id = std::to_string(*node);
@@ -150,7 +155,7 @@ exit_code replace(const globals& shared, const std::string& text) {
 }
 
 exit_code cordon(const globals& shared, const std::string& text, bool is_on) {
-  auto node = runtime::parse_node_id(text);
+  auto node = parse_node(text);
   if (!node)
     return tools::report(node.error());
   auto id = std::to_string(*node);
@@ -191,7 +196,7 @@ result<void> check_stop(tools::http_client& server, const std::string& id) {
 
 exit_code safe_to_stop(const globals& shared, const stop_question& asked) {
   using namespace std::chrono;
-  auto node = runtime::parse_node_id(asked.node);
+  auto node = parse_node(asked.node);
   if (!node)
     return tools::report(node.error());
   auto server = client_of(shared);

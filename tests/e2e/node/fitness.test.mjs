@@ -33,8 +33,18 @@ test('a cordon keeps the leads off a node, also after a restart', async (t) => {
   await first.start();
   await until(() => page(second, '/readyz/safe-to-stop'), 'ok\n');
   await until(() => page(first, '/metrics'), /^eventd_node_unfit{reason="cordoned"} 1$/m);
-  await eventctl(second, 'cluster', 'uncordon', '1');
+  await eventctl(second, 'cluster', 'uncordon', 'node/1');
   await settled(second);
+});
+
+test('no node is safe to stop while another one waits out its shutdown delay', soakOnly, async (t) => {
+  const { nodes: [first, second] } = await startCluster(t, ['--shutdown-delay', '20']);
+  await until(() => page(first, '/readyz/balancer'), 'ok\n'); // Without a balancer, there is no delay.
+  await until(() => page(second, '/readyz/safe-to-stop'), 'ok\n');
+  first.child.kill('SIGTERM');
+  await until(() => page(second, '/readyz/safe-to-stop'), /node 1 is stopping/);
+  assert.equal((await fetch(`${first.url}/readyz/balancer`)).status, 503);
+  assert.equal((await fetch(`${first.url}/livez`)).status, 200);
 });
 
 test('one full disk stops no channel, and its node leads again with room',
