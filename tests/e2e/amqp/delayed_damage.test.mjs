@@ -54,10 +54,14 @@ test('a single node says why delayed messages do not reach their queue', soakOnl
 test('each node of a cluster repairs its delayed messages, and all arrive once', soakOnly, async (t) => {
   const { nodes } = await startCluster(t, [], launchAmqp);
   const at = new AmqpScene(t, nodes[0]);
+  const due = Date.now() + 50_000;
   await delayJobs(at, 50_000);
   for (const node of nodes) {
     await damage(node);
-    await until(() => node.log, /the waiting events are repaired, with 600 rows/);
+    await until(() => node.log, /the waiting events are repaired/);
+    // On a slow machine, the jobs are due before the last node is repaired.
+    if (node === nodes[0] || Date.now() < due)
+      has(node.log, /are repaired, with 600 rows/);
   }
   await settled(nodes[0]);
   const ch = await at.client();
