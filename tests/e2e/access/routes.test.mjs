@@ -31,7 +31,7 @@ const routesOfServer = () => [
   ...rowsIn('api/reviews.cpp', 'review_table')
     .map((row) => ['POST', row.match(/^"(.+?)",/)[1]]),
   ...foldersWithRoutes().flatMap((x) => rowsIn(`${x}/routes.hpp`, `${x}_routes`)).flatMap((row) => {
-    const [, pattern, methods] = row.replace('read_only', '"GET, HEAD"').match(/^(?:\w+\(\s*\{)?"(.+?)",\s+"(.+?)",/);
+    const [, pattern, methods] = row.replace('read_only', '"GET, HEAD"').match(/^(?:\w+\(\s*)*\{?"(.+?)",\s+"(.+?)",/);
     return methods.split(', ').map((x) => [x, pattern, row.match(/route_kinds::(\w+)/)?.[1], row.startsWith('for_websockets')]);
   }),
 ];
