@@ -43,6 +43,8 @@ struct route_target {
   /// Whether the queue ends because of its node, and not at a user's request.
   bool is_lost() const { return loss && *loss; }
 
+  bool is_tap() const { return queue && queue->is_tap; }
+
   const amqp_spec& spec() const {
     return queue ? static_cast<const amqp_spec&>(*queue) : exchange.value();
   }

@@ -217,6 +217,8 @@ result<queue_spec> read_queue(const json::object& document) {
   made.node = parse_number(memory.string("node").value_or("")).value_or(0);
   made.run = memory.string("run").value_or("");
   made.connection = memory.string("connection").value_or("");
+  made.is_tap = !made.connection.empty()
+                && annotation_of(document, tap_annotation) == "true";
   if (memory.present() && made.node == 0)
     memory.refuse("node", "must be the number of a node");
   if (!made.is_durable && made.node == 0)

@@ -92,12 +92,18 @@ struct amqp_spec {
   std::vector<queue_binding> bindings = {};
 };
 
+/// Marks the exclusive queue of a client that may only read. Such a tap gets
+/// copies, but publishers and other queues fare as if it did not exist. Nodes
+/// before protocol 9 ignore the mark.
+inline constexpr std::string_view tap_annotation = "queue.eventd.dev/tap";
+
 struct queue_spec : amqp_spec {
   json::object arguments;
   queue_rules rules;
   uint64_t node = 0;      ///< It has the messages in memory. 0: a log has them.
   std::string run;        ///< The queue ends with this run of that node.
   std::string connection; ///< Set if the queue is exclusive.
+  bool is_tap = false;    ///< See `tap_annotation`.
 };
 
 /// @errors `ec::invalid_resource`
