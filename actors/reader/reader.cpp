@@ -35,7 +35,7 @@ result<T> count_damage(node_stats& stats, result<T> x) {
 
 } // namespace
 
-result<read_result> reader_state::read(const stored_read_request& x) const {
+result<read_result> reader_state::read(const stored_read_request& x) {
   storage::channel_reader from{*database, x.channel.shard, x.channel.id,
                                channel_label(x.channel)};
   read_result y;
@@ -45,6 +45,8 @@ result<read_result> reader_state::read(const stored_read_request& x) const {
                         y.batches);
   if (!done)
     return done.error();
+  for (auto& batch : y.batches)
+    entries.share(batch);
   y.next = y.batches.empty() ? x.what.from : y.batches.back().end_offset();
   return y;
 }

@@ -15,6 +15,7 @@
 
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "actors/reader/shared_entries.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/state/copy.hpp"
 
@@ -30,9 +31,10 @@ struct reader_state {
   std::shared_ptr<node_stats> stats;
   mender_actor mender; ///< Null: the node is alone.
   log_writer_actor log_writer;
+  shared_entries entries;
 
   /// Fails: offset_trimmed, corrupt_record, io_error.
-  result<read_result> read(const stored_read_request& x) const;
+  result<read_result> read(const stored_read_request& x);
   result<log_chunk> fetch(shard_id shard, raft_index from, raft_index upto,
                           uint64_t bytes_max) const;
   result<state_chunk> fetch_state(shard_id shard, uint64_t token,

@@ -53,6 +53,9 @@ void channel_reader::seek(const channel_status& channel, log_offset offset) {
 }
 
 void channel_reader::read_on(int64_t now) {
+  // An idle subscription must not keep its last large event in memory.
+  if (buffer_.bytes() > limits::small_body_bytes_max && window_.low() >= end_)
+    buffer_.clear();
   if (reading_)
     return;
   if (now < read_backoff_.not_before_ms)

@@ -145,6 +145,14 @@ public:
   /// The same events from index `first` up to `end`, without a copy.
   event_batch slice(size_t first, size_t end) const;
 
+  /// The memory that the batch keeps alive. It may have other events, too.
+  const std::shared_ptr<const std::string>& buffer() const { return bytes_; }
+
+  /// Gives up its own buffer. @pre `equal` has the same bytes
+  void share_buffer(std::shared_ptr<const std::string> equal) {
+    bytes_ = std::move(equal);
+  }
+
   log_offset first_offset{}; ///< Offset of the first event.
   log_time stored_at{};      ///< When they were stored. Unit: ms, wall clock.
   log_time logged_at{};      ///< The same by the log's clock, for windows.
