@@ -22,19 +22,20 @@
 
 namespace amqp_client {
 
-constexpr auto usage
-  = "amqp-client queue|exchange|call|idle HOST PORT COUNT OPEN BODY_BYTES";
+constexpr auto usage = "amqp-client queue|exchange|call|idle|fanout HOST PORT "
+                       "COUNT OPEN BODY_BYTES";
 constexpr int patience_s = 30;
 constexpr int idle_ms = 2'000;
 constexpr uint16_t prefetch = 100;
 constexpr amqp_channel_t channel = 1;
-constexpr size_t body_bytes_min = 20;      ///< Holds the message's number.
-constexpr size_t body_bytes_max = 100'000; ///< Fits into one frame.
+constexpr size_t body_bytes_min = 20; ///< Holds the message's number.
+constexpr size_t body_bytes_max = 1'000'000;
+constexpr size_t piece_bytes = 100'000; ///< Fits into one frame.
 
 struct job {
   const char* host = "";
   int port = 0;
-  size_t count = 0; ///< Of messages, calls or connections.
+  size_t count = 0; ///< Of messages, calls, connections or queues.
   size_t open = 0;  ///< The most publishes that wait for their confirms.
   size_t body_bytes = 0;
 
@@ -135,7 +136,8 @@ public:
     add_frame(AMQP_FRAME_HEADER,
               number(AMQP_BASIC_CLASS << 16, 4) + number(body.size(), 8),
               {bytes, size});
-    add_frame(AMQP_FRAME_BODY, {}, body);
+    for (size_t at = 0; at < body.size(); at += piece_bytes)
+      add_frame(AMQP_FRAME_BODY, {}, body.substr(at, piece_bytes));
   }
 
   /// Declares a quorum queue if it is durable, or else a classic one.
@@ -164,8 +166,12 @@ public:
     auto tag
       = expect<amqp_basic_deliver_t>(AMQP_BASIC_DELIVER_METHOD)->delivery_tag;
     read(AMQP_FRAME_HEADER);
-    require(view(read(AMQP_FRAME_BODY).payload.body_fragment) == body,
-            "a message is missing, repeated, changed or out of order");
+    while (!body.empty()) {
+      auto piece = view(read(AMQP_FRAME_BODY).payload.body_fragment);
+      require(body.starts_with(piece),
+              "a message is missing, repeated, changed or out of order");
+      body.remove_prefix(piece.size());
+    }
     tell(AMQP_BASIC_ACK_METHOD, amqp_basic_ack_t{tag, false});
   }
 
@@ -262,6 +268,26 @@ void fill_and_drain(const job& x, bool has_exchange) {
   link.remove(queue);
 }
 
+/// Sends one message to many durable queues, and then takes it from each.
+void fan_out(job x) {
+  auto exchange = amqp_cstring_bytes("amq.fanout");
+  connection link{x};
+  std::vector<std::string> names;
+  while (names.size() < x.count) {
+    names.push_back("device-" + std::to_string(names.size()));
+    auto queue = amqp_cstring_bytes(names.back().c_str());
+    link.declare(queue, true);
+    link.ask(AMQP_QUEUE_BIND_METHOD,
+             amqp_queue_bind_t{0, queue, exchange, queue, false, {}});
+  }
+  x.count = 1;
+  publish_confirmed(x, link, exchange, {});
+  for (const auto& name : names) {
+    link.consume(amqp_cstring_bytes(name.c_str()));
+    link.receive(x.body(0));
+  }
+}
+
 /// Reports the median of a call and its reply, in microseconds.
 void call(const job& x) {
   auto calls = amqp_cstring_bytes("calls");
@@ -318,10 +344,12 @@ int main(int argc, char** argv) {
   client::require(x.count > 0 && x.open > 0, "COUNT and OPEN must be above 0");
   client::require(x.body_bytes >= client::body_bytes_min
                     && x.body_bytes <= client::body_bytes_max,
-                  "BODY_BYTES must be from 20 to 100000");
+                  "BODY_BYTES must be from 20 to 1000000");
   std::string_view verb = argv[1];
   if (verb == "queue" || verb == "exchange")
     client::fill_and_drain(x, verb == "exchange");
+  else if (verb == "fanout")
+    client::fan_out(x);
   else if (verb == "call")
     client::call(x);
   else if (verb == "idle")
