@@ -412,6 +412,7 @@ private:
   }
 
   void tick() {
+    dedup_.read_if_permitted();
     auto now_ms = host_.now_ms();
     if (!host_.take_due_ticks(now_ms))
       return;

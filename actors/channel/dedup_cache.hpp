@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <caf/send.hpp>
+
 #include "actors/channel/committed_log.hpp"
 #include "actors/channel/counted_queue.hpp"
 #include "actors/channel/pending_append.hpp"
@@ -87,6 +89,21 @@ public:
             [begin](const caf::error&) { begin({}); });
   }
 
+  /// Continues a load that has waited for memory. Call it at each tick.
+  void read_if_permitted() {
+    if (!permit_ || !permit_->is_granted())
+      return;
+    auto from = next_read_;
+    stored_read_request what{
+      host_.info(),
+      {from, limits::dedup_events_max, window_piece_bytes},
+      log_.end()};
+    host_.ask(host_.reader(), atom::read_v, what)
+      .then([this, from, held = std::exchange(permit_, nullptr)](
+              read_result& x) { load_more(from, std::move(x.batches)); },
+            [this, from](const caf::error& why) { load_past(from, why); });
+  }
+
   /// Unloads the window if it is idle, or if memory is short.
   /// @pre no append or trim is in flight
   void unload_if_due(int64_t idle_ms) {
@@ -140,14 +157,13 @@ private:
       unloaded_.reset();
       return end_loading();
     }
-    stored_read_request what{
-      host_.info(),
-      {from, limits::dedup_events_max, window_piece_bytes},
-      log_.end()};
-    host_.ask(host_.reader(), atom::read_v, what)
-      .then(
-        [this, from](read_result& x) { load_more(from, std::move(x.batches)); },
-        [this, from](const caf::error& why) { load_past(from, why); });
+    next_read_ = from;
+    permit_ = host_.stats().dedup_reads.acquire(
+      {limits::entry_bytes_max},
+      [self = caf::actor_cast<caf::actor>(host_.self())] {
+        caf::anon_send(self, atom::tick_v);
+      });
+    read_if_permitted();
   }
 
   /// Skips events that are damaged or gone. Readers report the damage.
@@ -182,6 +198,8 @@ private:
   dedup_window window_;
   std::optional<log_offset> unloaded_; ///< The window lacks all from here on.
   bool is_loading_ = false;
+  log_offset next_read_;
+  permit_ptr permit_;        ///< Set while the next read waits for it.
   size_t counted_bytes_ = 0; ///< Its share of `node_stats::dedup_bytes`.
   int64_t used_ms_ = 0;      ///< When it last placed an append.
 };

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/protocol/byte_semaphore.hpp"
 #include "actors/protocol/disk_health.hpp"
 #include "actors/protocol/storage_meter.hpp"
 
@@ -123,6 +124,8 @@ struct node_stats {
   disk_health disk;
   storage_meter storage;
   object_stats objects;
+  /// For the reads that load dedup windows. Beyond it, channels take turns.
+  byte_semaphore dedup_reads{uint64_t{16} << 20};
 };
 
 } // namespace eventd::actors

@@ -17,6 +17,9 @@ constexpr int64_t skip_store_ms = 2'000;
 
 constexpr int64_t exchange_retry_ms = 500;
 
+/// The status tells of a wait for memory after this long.
+constexpr int64_t long_memory_wait_ms = 5'000;
+
 class exchange_impl final : public target_actor {
 public:
   using target_actor::target_actor;
@@ -101,9 +104,11 @@ private:
     return mark && mark->value == target_->uid;
   }
 
-  queue_report report() const {
+  queue_report report() {
     queue_report made;
-    const auto& why = read_problem_.empty() ? forward_problem_ : read_problem_;
+    auto why = read_problem_.empty() ? forward_problem_ : read_problem_;
+    if (waits_since_ms_ && now_ms() - *waits_since_ms_ >= long_memory_wait_ms)
+      why = "other exchanges of the namespace hold all memory for routing";
     if (!why.empty()) {
       made.reason = "RoutingFails";
       made.message = "events of " + target_->log_key + " wait: " + why;
@@ -126,9 +131,17 @@ private:
   void work() override {
     if (next_ >= end_ || is_resting() || std::exchange(is_busy_, true))
       return;
-    auto go_on = [this](const result<read_result>& x) {
+    waits_since_ms_ = now_ms();
+    acquire(hub().exchange_reads,
+            {limits::entry_bytes_max, target_->namespace_name},
+            [this](const permit_ptr& permit) { read_next(permit); });
+  }
+
+  void read_next(const permit_ptr& permit) {
+    waits_since_ms_.reset();
+    auto go_on = [this, permit](const result<read_result>& x) {
       read_problem_.clear();
-      x ? route(*x) : fail(x.error());
+      x ? route(*x, permit) : fail(x.error());
     };
     ask<read_result>(log_, go_on, atom::read_v,
                      read_request{next_, limits::read_ahead_events_max,
@@ -143,19 +156,23 @@ private:
     after(exchange_retry_ms, [this] { is_busy_ = false; });
   }
 
-  void route(const read_result& read) {
+  void route(const read_result& read, const permit_ptr& permit) {
+    auto next = read.next;
     parcels all;
     auto store_ms = skip_store_ms;
     for (const auto& batch : read.batches)
-      for (size_t i = 0; i < batch.size(); ++i)
+      for (size_t i = 0; i < batch.size() && !all.is_full(); ++i)
         if (auto event = batch[i]; !envelope::of(event) || was_delayed(event)) {
           route(event, batch.first_offset + i, all);
           store_ms = limits::owner_retry_ms;
+          if (all.is_full())
+            next = batch.first_offset + i + 1;
         }
-    if (all.empty())
-      return advance(read.next, store_ms);
+    if (all.by_uid.empty())
+      return advance(next, store_ms);
+    permit->resize(all.bytes);
     next_stored_at_ = read.batches.front().stored_at;
-    forward(std::move(all), [this, next = read.next, store_ms](uint64_t) {
+    forward(std::move(all), [this, next, store_ms, permit](uint64_t) {
       advance(next, store_ms);
     });
   }
@@ -179,14 +196,14 @@ private:
       return;
     auto copy = with_envelope(event, x, body_of(event), token_for(at),
                               deaths_of(event));
-    for (const auto& to : targets)
-      add_to(all, to, copy);
+    all.add(targets, copy);
   }
 
   const log_time born_at_{static_cast<uint64_t>(hub().wall_ms())};
   log_offset next_; ///< All events below it are routed.
   log_offset end_;
   log_time next_stored_at_;
+  std::optional<int64_t> waits_since_ms_; ///< For a permit to read.
   bool is_busy_ = false;
   bool is_in_memory_ = false;
   std::string read_problem_;

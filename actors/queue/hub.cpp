@@ -63,6 +63,18 @@ bool queue_hub::has_ended(const route_target& x) const {
            : !wiring.locals->find({.kind = call_target::queue, .name = x.uid});
 }
 
+byte_semaphore::demand queue_hub::demand_of(const queue_request& publish,
+                                            uint64_t backlog) const {
+  // A queue in this node's memory makes no copy, so it never waits.
+  if (publish.to->node() == node())
+    return {};
+  // A node that hangs must not hold up the copies for the others.
+  byte_semaphore::demand all{0, std::to_string(node_of(*publish.to)), backlog};
+  for (const auto& event : publish.events)
+    all.bytes += event.records().size() + message_overhead_bytes;
+  return all;
+}
+
 uint64_t queue_hub::new_receiver() {
   constexpr uint64_t nodes = 1'021; // A prime, so that 1 000 and 2 000 differ.
   auto now_us = static_cast<uint64_t>(wall_ms()) * 1'000;

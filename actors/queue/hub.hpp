@@ -9,8 +9,32 @@
 
 #include "actors/cluster/forwarder.hpp"
 #include "actors/cluster/member_versions.hpp"
+#include "actors/protocol/byte_semaphore.hpp"
 #include "actors/protocol/queues.hpp"
 #include "actors/queue/topology.hpp"
+#include "actors/queue/transient_memory.hpp"
+
+namespace eventd::limits {
+
+/// All queues without a log on a node. Beyond it, they refuse messages.
+inline constexpr uint64_t queues_memory_max = uint64_t{1} << 30;
+
+/// The same for taps, which must not take memory from other queues.
+inline constexpr uint64_t taps_memory_max = uint64_t{128} << 20;
+
+/// The bodies that all queues with a log keep for later. Beyond it, they read
+/// them again.
+inline constexpr uint64_t queues_cache_bytes_max = uint64_t{32} << 20;
+
+/// The copies of fan-outs on their way to one node. Further ones wait. All
+/// other writes and Raft's heartbeats stand behind them, so it is small.
+inline constexpr uint64_t fan_out_bytes_max = uint64_t{4} << 20;
+
+/// Messages that were read from a log, and have not reached their consumers or
+/// targets yet. Further reads wait.
+inline constexpr uint64_t in_transit_bytes_max = uint64_t{16} << 20;
+
+} // namespace eventd::limits
 
 namespace eventd::actors {
 
@@ -39,6 +63,10 @@ struct queue_hub {
   /// restarted, or is a reply queue of this node whose consumer has gone.
   bool has_ended(const route_target& x) const;
 
+  /// Returns what a publish needs of `copies`.
+  byte_semaphore::demand demand_of(const queue_request& publish,
+                                   uint64_t backlog) const;
+
   /// Returns an id for a `receiver_sync`.
   uint64_t new_receiver();
 
@@ -49,7 +77,16 @@ struct queue_hub {
   /// The FORWARDER for all QUEUEs and EXCHANGEs.
   const queue_actor forwarder;
   topology routes;
-  std::atomic<uint64_t> memory{0}; ///< Bytes in the queues without a log.
+
+  // The memory for messages (decision 46).
+  transient_memory transient{limits::queues_memory_max};
+  transient_memory taps{limits::taps_memory_max};
+  std::atomic<uint64_t> cached_bytes{0};
+  byte_semaphore copies{limits::fan_out_bytes_max};
+  byte_semaphore queue_reads{limits::in_transit_bytes_max};
+  /// These two count by namespace, because a full quota can hold them for long.
+  byte_semaphore dead_letters{limits::in_transit_bytes_max};
+  byte_semaphore exchange_reads{limits::in_transit_bytes_max};
 
 private:
   std::atomic<uint64_t> last_receiver_us_{0};

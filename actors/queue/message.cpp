@@ -3,6 +3,7 @@
 
 #include "actors/queue/message.hpp"
 
+#include <algorithm>
 #include <bit>
 
 #include "actors/channel/lineage.hpp"
@@ -233,6 +234,33 @@ std::string properties_after_delay(const envelope& x) {
   auto is_short = ms >= INT32_MIN;
   add_field(headers, {"x-delay", is_short ? 'I' : 'l',
                       std::string_view{bytes}.substr(is_short ? 4 : 0)});
+  properties[property::headers] = headers;
+  return properties.encode();
+}
+
+std::string properties_within(const envelope& x, size_t bytes_max) {
+  constexpr std::string_view mark = "x-eventd-omitted-headers";
+  auto properties = x.parsed();
+  auto fields = fields_of(properties.get(property::headers));
+  std::erase_if(fields, [&](const auto& y) { return y.name == mark; });
+  std::ranges::stable_sort(fields, {}, [](const table_field& y) {
+    return y.name.size() + y.value.size();
+  });
+  std::string only_mark;
+  add_number(only_mark, mark, 0);
+  properties[property::headers] = only_mark;
+  auto other_bytes = properties.encode().size();
+  std::string headers;
+  auto omitted = fields.size();
+  for (const auto& each : fields) {
+    std::string field;
+    add_field(field, each);
+    if (other_bytes + headers.size() + field.size() > bytes_max)
+      break;
+    headers += field;
+    --omitted;
+  }
+  add_number(headers, mark, omitted);
   properties[property::headers] = headers;
   return properties.encode();
 }

@@ -112,6 +112,10 @@ event_batch mark_delayed(const event_view& event, std::string_view uid);
 /// negative, so no other exchange holds it back, and it has no BCC.
 std::string properties_after_delay(const envelope& x);
 
+/// Returns the properties without as many of the largest headers as it takes to
+/// fit. The header x-eventd-omitted-headers counts them.
+std::string properties_within(const envelope& x, size_t bytes_max);
+
 /// Returns what a headers exchange sees. An event that has not come as a
 /// message has its attributes there with and without "ce-".
 std::string headers_to_match(const event_view& event, const envelope& x);

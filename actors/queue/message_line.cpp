@@ -3,6 +3,8 @@
 
 #include "actors/queue/message_line.hpp"
 
+#include <utility>
+
 #include "actors/queue/message.hpp"
 #include "storage/model/words.hpp"
 
@@ -14,8 +16,7 @@ namespace {
 constexpr uint64_t cached_bodies_bytes = uint64_t{512} << 10;
 
 uint64_t memory_of(const event_batch& x) {
-  constexpr uint64_t overhead_bytes = 256;
-  return x.records().size() + overhead_bytes;
+  return x.empty() ? 0 : x.records().size() + message_overhead_bytes;
 }
 
 } // namespace
@@ -50,6 +51,11 @@ const message_line::body* message_line::find(uint64_t offset) const {
   return found == bodies_.end() ? nullptr : &found->second;
 }
 
+bool message_line::has_event(uint64_t offset) const {
+  const auto* x = find(offset);
+  return x != nullptr && !x->event.empty();
+}
+
 void message_line::grow(uint64_t end) {
   ready_.add(end_, end);
   unfinished_.add(end_, end);
@@ -69,39 +75,44 @@ void message_line::load(event_batch event, bool is_new) {
     ready_bytes_ += view.data().size();
     measured_ = offset + 1;
   }
-  if ((is_new && !keeps_new()) || bodies_.contains(offset))
+  if ((is_new && !keeps_new()) || has_event(offset))
     return;
   memory_ += memory_of(event);
   body made{std::move(event), view.data().size()};
   if (auto x = envelope::of(view))
     made.expiration_ms = parse_number(x->parsed().get(property::expiration));
-  bodies_.emplace_hint(bodies_.end(), offset, std::move(made));
+  if (account_)
+    account_->add(made.event);
+  bodies_.insert_or_assign(bodies_.end(), offset, std::move(made));
 }
 
 void message_line::erase_bodies(uint64_t begin, uint64_t end) {
   for (auto i = bodies_.lower_bound(begin);
-       i != bodies_.end() && i->first < end; i = bodies_.erase(i))
+       i != bodies_.end() && i->first < end; i = bodies_.erase(i)) {
     memory_ -= memory_of(i->second.event);
+    if (account_)
+      account_->remove(i->second.event);
+  }
 }
 
 void message_line::make_room() {
-  if (has_log_ && memory_ >= cached_bodies_bytes)
-    erase_bodies(0, end_);
+  if (memory_ >= cached_bodies_bytes)
+    shed();
 }
 
 void message_line::shed() {
   if (!has_log_)
     return;
-  auto head = ready_.first().value_or(end_);
-  erase_bodies(0, head);
-  erase_bodies(head + 1, end_);
-  // It would keep the buffer of its whole entry alive.
+  std::erase_if(bodies_, [head = ready_.first(),
+                          oldest = unfinished_.first()](const auto& x) {
+    return x.first != head && x.first != oldest;
+  });
   for (auto& [offset, x] : bodies_) {
-    auto copy = lone_event(std::string{x.event.records()});
-    copy.first_offset = x.event.first_offset;
-    copy.stored_at = x.event.stored_at;
-    x.event = std::move(copy);
+    auto whole = std::exchange(x.event, {});
+    x.event.first_offset = whole.first_offset;
+    x.event.stored_at = whole.stored_at;
   }
+  memory_ = 0;
 }
 
 void message_line::forget_body(uint64_t offset) {

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "actors/queue/offset_set.hpp"
+#include "actors/queue/transient_memory.hpp"
 #include "actors/subscription/cursor.hpp"
 
 namespace eventd::actors {
@@ -16,12 +17,15 @@ namespace eventd::actors {
 class message_line {
 public:
   struct body {
-    event_batch event;  ///< With its offset and time.
+    event_batch event;  ///< With its offset and time. Empty after `shed`.
     uint64_t bytes = 0; ///< Of its data.
     std::optional<uint64_t> expiration_ms = {};
   };
 
-  explicit message_line(bool has_log) : has_log_(has_log) {}
+  /// @param account counts the bodies, until `forget_bodies`; may be null
+  explicit message_line(bool has_log,
+                        transient_memory::account* account = nullptr)
+    : has_log_(has_log), account_(account) {}
 
   /// Makes all from `start` to `end` ready that the cursor has not done.
   void restore(const cursor& at, uint64_t start, uint64_t end);
@@ -40,8 +44,9 @@ public:
   /// About what the bodies take.
   uint64_t memory() const { return memory_; }
 
-  /// Returns null if the body has to be read from the log.
+  /// Returns null if only the log knows the time and size of the message.
   const body* find(uint64_t offset) const;
+  bool has_event(uint64_t offset) const;
 
   /// The messages up to `end` are new, and ready.
   void grow(uint64_t end);
@@ -53,12 +58,14 @@ public:
   /// @param is_new unless it `keeps_new`, the body is only measured
   void load(event_batch event, bool is_new);
 
-  /// Forgets all bodies that the log has too, if they are many.
+  /// Calls `shed` if the bodies are many.
   void make_room();
 
-  /// Forgets all of them but the first.
+  /// Forgets all bodies that the log has too. The first ready message and the
+  /// oldest one keep their time, size and expiration.
   void shed();
   void forget_body(uint64_t offset);
+  void forget_bodies() { erase_bodies(0, end_); }
 
   /// The message is not ready any more. @returns its bytes, if they are known
   std::optional<uint64_t> take(uint64_t offset);
@@ -75,6 +82,7 @@ private:
   void measure_again() { measured_ = ready_bytes_ = 0; }
 
   bool has_log_;
+  transient_memory::account* account_;
   uint64_t end_ = 0;
   offset_set ready_;
   offset_set unfinished_;

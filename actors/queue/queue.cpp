@@ -38,6 +38,9 @@ constexpr int64_t queue_retry_ms = 500;
 /// So long after a read or a publish, the bodies in a log leave the memory.
 constexpr int64_t shed_after_ms = 5'000;
 
+/// The shortest read, for a queue that finds no room in the node's cache.
+constexpr uint32_t uncached_read_events = 8;
+
 class queue_impl final : public target_actor {
 public:
   using target_actor::target_actor;
@@ -45,7 +48,10 @@ public:
   const char* name() const override { return "eventd.queue"; }
 
   void on_exit() override {
-    hub().memory -= counted_memory_;
+    hub().cached_bytes -= cached_bytes_;
+    read_permit_ = letters_permit_ = nullptr;
+    leases_.clear();
+    core_.forget_bodies();
     core_ = {{}, has_log()};
     target_actor::on_exit();
   }
@@ -55,6 +61,8 @@ private:
     uint64_t node = 0;
     ticket waiting = 0;
     int64_t end_ms = 0; ///< Of the wait, or if there is none, of the lease.
+    /// Messages that were read for it count until its next request.
+    std::vector<permit_ptr> reads = {};
   };
 
   /// The queue delivers only if it knows that the stored cursor has no seal.
@@ -166,14 +174,14 @@ private:
   }
 
   void publish(queue_request& x, ticket number) {
-    auto lacks_memory
-      = !has_log()
-        && (hub().memory >= limits::queues_memory_max
-            || counted_memory_ >= (target_->object
-                                     ? limits::queue_memory_max
-                                     : limits::replies_memory_max));
+    auto held = core_.line().memory();
+    auto most
+      = target_->object ? limits::queue_memory_max : limits::replies_memory_max;
+    auto lacks_memory = account_ && (held >= most || !account_->admits(held));
     auto taken = intake_.admit(std::move(x.events), spec().rules, lacks_memory,
                                hub().wall_ms());
+    if (target_->is_tap()) // A reader must not make a publish fail.
+      taken.answer = {};
     auto batch = has_log() ? joined(taken.events) : event_batch{};
     auto finish = [this, number, own = std::move(taken)](
                     const result<append_result>& stored) mutable {
@@ -291,18 +299,22 @@ private:
       check_leases(now);
     if (!leases_.empty())
       wake_at(leases_due_ms_);
-    if (is_retired_ || is_resting())
-      return;
+    if (is_retired_ || is_resting()) {
+      read_permit_ = letters_permit_ = nullptr;
+      return limit_cache();
+    }
     if (seal_ == seal_state::sealed && !leases_.empty() && ready() > 0)
       remove_seal();
-    if (!is_in_grace_ && seal_ != seal_state::removing)
+    auto delivers = !is_in_grace_ && seal_ != seal_state::removing;
+    if (delivers)
       step(now);
-    read_missing();
+    else
+      letters_permit_ = nullptr;
+    last_read_.reset();
+    limit_cache();
+    read_missing(delivers);
     if (core_.take_change())
       store_later(ack_store_ms);
-    if (!has_log())
-      hub().memory += core_.line().memory()
-                      - std::exchange(counted_memory_, core_.line().memory());
   }
 
   void step(int64_t now) {
@@ -310,8 +322,11 @@ private:
     if (auto due_ms = core_.step(wall_ms))
       wake_at(now + *due_ms - wall_ms);
     for (auto id : core_.take_due())
-      if (auto x = leases_.find(id); x != leases_.end())
+      if (auto x = leases_.find(id); x != leases_.end()) {
+        if (auto permit = last_read_.lock())
+          x->second.reads.push_back(std::move(permit));
         end_wait(id, x->second);
+      }
     send_dead_letters(wall_ms);
     auto idle_ms = spec().rules.expires_ms;
     if (is_deserted_ && spec().auto_deletes)
@@ -322,29 +337,80 @@ private:
     }
   }
 
-  void read_missing() {
-    auto from = core_.missing();
-    if (!from)
+  // -- bodies -----------------------------------------------------------------
+
+  void read_missing(bool delivers) {
+    auto from = core_.missing(delivers,
+                              letters_permit_ && letters_permit_->is_granted());
+    if (!from) {
       read_problem_.reset();
-    if (!from || std::exchange(is_reading_, true))
+      read_permit_ = nullptr;
+    }
+    if (!from || is_reading_)
       return;
+    // After a start, queues with consumers go before the idle ones.
+    if (!read_permit_)
+      read_permit_
+        = acquire(hub().queue_reads,
+                  {limits::entry_bytes_max, "",
+                   leases_.empty() ? limits::in_transit_bytes_max : 0});
+    if (!read_permit_->is_granted())
+      return;
+    // A read of damage waits for a repair, which must not stop other queues.
+    if (read_problem_ && *read_problem_ == ec::corrupt_record) {
+      read_permit_->resize(0);
+      if (letters_permit_ && letters_permit_->is_granted())
+        letters_permit_->resize(0);
+    }
+    is_reading_ = true;
     // An idle queue needs only its head. Damage may lie behind the head.
     auto wants_one = read_problem_ || (leases_.empty() && !will_shed_);
-    read_request what{log_offset{*from},
-                      wants_one ? 1 : limits::read_ahead_events_max,
-                      limits::read_ahead_bytes_max};
-    auto load = [this](const result<read_result>& x) {
-      if (!x) {
-        auto wait_ms = read_problem_ ? queue_retry_ms : 0;
-        read_problem_ = x.error();
-        return after(wait_ms, [this] { is_reading_ = false; });
-      }
-      is_reading_ = false;
-      read_problem_.reset();
-      core_.load(x->batches);
-      shed_later();
-    };
-    ask<read_result>(log_, load, atom::read_v, what);
+    ask<read_result>(
+      log_,
+      [this, permit = std::exchange(read_permit_, nullptr)](const auto& x) {
+        load(x, permit);
+      },
+      atom::read_v,
+      read_request{log_offset{*from}, wants_one ? 1 : read_events_,
+                   limits::read_ahead_bytes_max});
+  }
+
+  void load(const result<read_result>& read, const permit_ptr& permit) {
+    if (!read) {
+      auto wait_ms = read_problem_ ? queue_retry_ms : 0;
+      read_problem_ = read.error();
+      return after(wait_ms, [this] { is_reading_ = false; });
+    }
+    is_reading_ = false;
+    read_problem_.reset();
+    read_bytes_ = 0;
+    for (const auto& batch : read->batches)
+      read_bytes_ += batch.buffer()->size();
+    permit->resize(read_bytes_);
+    last_read_ = permit;
+    read_events_ = std::min(2 * read_events_, limits::read_ahead_events_max);
+    core_.load(read->batches);
+    shed_later();
+  }
+
+  /// Keeps the bodies that this turn has not used only if the node has room.
+  void limit_cache() {
+    auto bytes = has_log() ? core_.line().memory() : 0;
+    if (bytes == 0)
+      read_bytes_ = 0;
+    bytes = std::max(bytes, read_bytes_);
+    if (bytes == cached_bytes_)
+      return;
+    auto most = limits::queues_cache_bytes_max / (leases_.empty() ? 4 : 1);
+    if (bytes > cached_bytes_
+        && hub().cached_bytes + bytes - cached_bytes_ > most) {
+      core_.shed();
+      bytes = read_bytes_ = 0;
+      // Unless the queue measures its messages, it has read these in vain.
+      if (!spec().rules.bytes_max || !core_.line().unmeasured())
+        read_events_ = std::max(read_events_ / 4, uncached_read_events);
+    }
+    hub().cached_bytes += bytes - std::exchange(cached_bytes_, bytes);
   }
 
   void shed_later() {
@@ -356,30 +422,51 @@ private:
   }
 
   void send_dead_letters(int64_t wall_ms) {
+    if (!core_.has_dead())
+      return;
+    if (!letters_permit_)
+      letters_permit_ = acquire(
+        hub().dead_letters, {limits::entry_bytes_max, target_->namespace_name});
+    if (!letters_permit_->is_granted())
+      return;
     auto dead = core_.take_dead();
     if (dead.empty())
       return;
     parcels all;
-    auto unrouted = dead.size();
-    for (const auto& x : dead) {
+    size_t count = 0;
+    size_t unrouted = 0;
+    while (count < dead.size() && !all.is_full()) {
+      const auto& x = dead[count++];
       auto letter = dead_letter_of(x.event[0], spec(), x.why, wall_ms,
                                    token_for(x.event.first_offset));
       auto targets = hub().routes.route_dead_letter(*target_, letter[0]);
-      for (const auto& to : targets)
-        add_to(all, to, letter);
-      unrouted -= !targets.empty() && targets.front()->queue ? 1 : 0;
+      all.add(targets, letter);
+      auto keeps = [](const auto& to) { return to->queue && !to->is_tap(); };
+      unrouted += std::ranges::none_of(targets, keeps) ? 1 : 0;
     }
-    forward(std::move(all), [this, unrouted](uint64_t refused) {
-      core_.buried(unrouted + refused);
-    });
+    core_.limit_dead(count);
+    letters_permit_->resize(all.bytes);
+    forward(std::move(all),
+            [this, unrouted, held = std::exchange(letters_permit_, nullptr)](
+              uint64_t refused) { core_.buried(unrouted + refused); });
   }
 
-  queue_core core_{spec().rules, has_log()};
+  const std::shared_ptr<transient_memory::account> account_
+    = has_log() ? nullptr
+                : (target_->is_tap() ? hub().taps : hub().transient)
+                    .account_of(target_->namespace_name);
+  queue_core core_{spec().rules, has_log(), account_.get()};
   intake intake_{core_};
   std::map<uint64_t, lease> leases_; ///< By receiver.
   int64_t leases_due_ms_ = INT64_MAX;
   int64_t used_ms_ = now_ms();
-  uint64_t counted_memory_ = 0; ///< Its part of `queue_hub::memory`.
+  permit_ptr read_permit_;    ///< For the next read.
+  permit_ptr letters_permit_; ///< For the next dead letters.
+  /// The permit of the read that has ended in this turn.
+  std::weak_ptr<byte_semaphore::permit> last_read_;
+  uint64_t read_bytes_ = 0;   ///< The entries that the last read keeps alive.
+  uint64_t cached_bytes_ = 0; ///< Its part of `queue_hub::cached_bytes`.
+  uint32_t read_events_ = limits::read_ahead_events_max;
   std::optional<failure> read_problem_;
   std::string seal_problem_;
   uint64_t rests_ = 0;

@@ -11,11 +11,10 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::target_ptr)
 
 namespace eventd::limits {
 
-/// The memory of one queue without a log, of a reply queue, and of all on a
-/// node. Beyond one of them, it refuses messages.
+/// The memory of one queue without a log, and of a reply queue. Beyond it, the
+/// queue refuses messages.
 inline constexpr uint64_t queue_memory_max = uint64_t{256} << 20;
 inline constexpr uint64_t replies_memory_max = uint64_t{16} << 20;
-inline constexpr uint64_t queues_memory_max = uint64_t{1} << 30;
 
 /// A QUEUE drops a receiver on another node that is silent for so long.
 inline constexpr int64_t receiver_lease_ms = 5'000;

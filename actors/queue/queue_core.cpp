@@ -93,10 +93,13 @@ void queue_core::add(event_batch event, bool is_surplus) {
   }
 }
 
-std::optional<uint64_t> queue_core::missing() const {
-  if (burying_.empty() && !dying_.empty() && !line_.find(dying_.begin()->first))
+std::optional<uint64_t> queue_core::missing(bool delivers,
+                                            bool sends_dead) const {
+  if (sends_dead && has_dead() && !line_.has_event(dying_.begin()->first))
     return dying_.begin()->first;
-  if (auto head = line_.ready().first(); head && !line_.find(*head))
+  if (auto head = line_.ready().first();
+      head && !line_.has_event(*head)
+      && (!line_.find(*head) || (delivers && can_hand_out())))
     return head;
   if (!undated_.empty()
       && undated_.begin()->first == line_.unfinished().first())
@@ -281,6 +284,13 @@ bool queue_core::has_room() const {
          < limits::queue_open_max;
 }
 
+bool queue_core::can_hand_out() const {
+  auto is_full = [this](auto id) { return receivers_.at(id).is_outbox_full(); };
+  return has_room()
+         && !std::ranges::all_of(getters_.empty() ? with_credit_ : getters_,
+                                 is_full);
+}
+
 /// Consumers take turns. @returns false if nobody can take it now
 bool queue_core::hand_out(const message_line::body& x) {
   const auto& all = getters_.empty() ? with_credit_ : getters_;
@@ -289,8 +299,7 @@ bool queue_core::hand_out(const message_line::body& x) {
     if (next == all.end())
       next = all.begin();
     auto& to = receivers_.at(*next);
-    if (to.outbox.size() >= limits::queue_batch_max
-        || to.outbox_bytes >= limits::queue_batch_bytes)
+    if (to.is_outbox_full())
       continue;
     auto offset = x.event.first_offset.value;
     auto returns = returns_.contains(offset) ? returns_[offset] : 0;
@@ -341,7 +350,7 @@ std::optional<int64_t> queue_core::step(int64_t now_ms) {
             && is_too_long(0, 0))) {
       line_.take(*head);
       kill(*head, has_expired ? death_reason::expired : death_reason::maxlen);
-    } else if (!hand_out(*x)) {
+    } else if (x->event.empty() || !hand_out(*x)) {
       next_ms = expiry_ms;
       break;
     }
@@ -374,7 +383,7 @@ std::vector<dead_message> queue_core::take_dead() {
   size_t bytes = 0;
   for (auto [offset, why] : dying_) {
     const auto* x = line_.find(offset);
-    if (!x || made.size() >= limits::queue_batch_max
+    if (!x || x->event.empty() || made.size() >= limits::queue_batch_max
         || bytes >= limits::queue_batch_bytes)
       break;
     bytes += x->event.records().size();

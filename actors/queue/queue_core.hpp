@@ -41,8 +41,9 @@ struct dead_message {
 /// are those of the wall clock. Pure.
 class queue_core {
 public:
-  queue_core(queue_rules rules, bool has_log)
-    : rules_(std::move(rules)), line_(has_log) {}
+  queue_core(queue_rules rules, bool has_log,
+             transient_memory::account* account = nullptr)
+    : rules_(std::move(rules)), line_(has_log, account) {}
 
   void configure(queue_rules rules);
 
@@ -57,6 +58,7 @@ public:
 
   const message_line& line() const { return line_; }
   void shed() { line_.shed(); }
+  void forget_bodies() { line_.forget_bodies(); }
 
   // -- messages ---------------------------------------------------------------
 
@@ -77,7 +79,10 @@ public:
   void add(event_batch event, bool is_surplus = false);
 
   /// Returns the offset from which it needs a read of the log.
-  std::optional<uint64_t> missing() const;
+  /// @param delivers whether `step` will follow the read
+  /// @param sends_dead whether `take_dead` will
+  std::optional<uint64_t> missing(bool delivers = true,
+                                  bool sends_dead = true) const;
   void load(const std::vector<event_batch>& batches);
 
   void purge();
@@ -106,8 +111,12 @@ public:
   /// @returns when the first message expires, if it does
   std::optional<int64_t> step(int64_t now_ms);
 
+  /// Whether dead letters wait for `take_dead`.
+  bool has_dead() const { return burying_.empty() && !dying_.empty(); }
   /// Returns the next dead letters. Until `buried`, there are no more.
   std::vector<dead_message> take_dead();
+  /// Only the first `count` of them are sent. The others will come again.
+  void limit_dead(size_t count) { burying_.resize(count); }
   /// @param unrouted how many of them no queue has got
   void buried(uint64_t unrouted);
 
@@ -129,6 +138,11 @@ private:
     std::map<uint64_t, open_message> held; ///< With those in the outbox.
     std::vector<queue_delivery> outbox;
     size_t outbox_bytes = 0;
+
+    bool is_outbox_full() const {
+      return outbox.size() >= limits::queue_batch_max
+             || outbox_bytes >= limits::queue_batch_bytes;
+    }
   };
 
   enum class outcome : uint8_t { acked, rejected, requeued, unseen };
@@ -141,6 +155,7 @@ private:
   void set_consumer(uint64_t id, bool is_consumer);
   void check_credit(uint64_t id);
   uint64_t credit_up_to(uint64_t enough) const;
+  bool can_hand_out() const;
   bool hand_out(const message_line::body& x);
   std::optional<int64_t> expiry_of(const message_line::body& x) const;
   bool is_too_long(uint64_t more, uint64_t more_bytes) const;

@@ -3,6 +3,8 @@
 
 #include "actors/queue/target_actor.hpp"
 
+#include <caf/send.hpp>
+
 #include "actors/channel/lineage.hpp"
 #include "storage/model/backoff.hpp"
 #include "storage/model/limits.hpp"
@@ -57,6 +59,11 @@ caf::behavior target_actor::make_behavior() {
       return caf::delegated<queue_answer>{};
     },
     [this](atom::tick) { run_timers(); },
+    [this](atom::tick, uint64_t permit) {
+      if (auto then = after_permits_.extract(permit))
+        then.mapped()();
+      turn();
+    },
   };
 }
 
@@ -64,6 +71,7 @@ void target_actor::on_exit() {
   while (!promises_.empty())
     answer(promises_.begin()->first, target_is_moving());
   timers_.clear();
+  after_permits_.clear();
   after_parcels_ = nullptr;
   wiring_ = {};
   if (log_)
@@ -116,6 +124,28 @@ void target_actor::run_timers() {
   while (!timers_.empty() && timers_.begin()->first <= now)
     timers_.extract(timers_.begin()).mapped()();
   turn();
+}
+
+// -- memory -------------------------------------------------------------------
+
+void target_actor::acquire(byte_semaphore& from, byte_semaphore::demand what,
+                           std::function<void(permit_ptr)> then) {
+  auto permit
+    = from.acquire(std::move(what), [self = caf::actor_cast<caf::actor>(this),
+                                     number = ++permits_] {
+        caf::anon_send(self, atom::tick_v, number);
+      });
+  if (permit->is_granted())
+    return then(std::move(permit));
+  after_permits_[permits_] = [permit, f = std::move(then)] { f(permit); };
+}
+
+permit_ptr target_actor::acquire(byte_semaphore& from,
+                                 byte_semaphore::demand what) {
+  return from.acquire(std::move(what),
+                      [self = caf::actor_cast<caf::actor>(this)] {
+                        caf::anon_send(self, atom::tick_v);
+                      });
 }
 
 // -- the log ------------------------------------------------------------------
@@ -233,31 +263,51 @@ void target_actor::store_now(
 
 // -- other targets ------------------------------------------------------------
 
-void target_actor::add_to(parcels& all, const target_ptr& to,
-                          event_batch event) {
-  all.try_emplace(to->uid, queue_request{to, queue_verb::publish})
-    .first->second.events.push_back(std::move(event));
+void target_actor::parcels::add(const std::vector<target_ptr>& targets,
+                                const event_batch& event) {
+  bytes += event.records().size() + targets.size() * sizeof event;
+  for (const auto& to : targets)
+    by_uid.try_emplace(to->uid, queue_request{to, queue_verb::publish})
+      .first->second.events.push_back(event);
 }
 
 void target_actor::forward(parcels all, std::function<void(uint64_t)> then) {
-  if (all.empty())
+  if (all.by_uid.empty())
     return after(0, [then] { then(0); });
-  open_parcels_ = all.size();
+  open_parcels_ = all.by_uid.size();
   after_parcels_ = std::move(then);
-  for (auto& [uid, x] : all) {
+  for (auto& [uid, x] : all.by_uid) {
     x.has_dead_letters = target_->queue.has_value();
-    send_parcel(std::move(x), 0);
+    queue_parcel(std::move(x), 0, false);
   }
 }
 
+/// @param is_urgent it may be stored already, so it has to arrive within the
+///   dedup window
+void target_actor::queue_parcel(queue_request x, uint64_t tries,
+                                bool is_urgent) {
+  auto demand = hub().demand_of(x, is_urgent ? 0 : queued_bytes_);
+  queued_bytes_ += demand.bytes;
+  acquire(hub().copies, demand,
+          [this, tries, bytes = demand.bytes,
+           parcel = std::move(x)](permit_ptr permit) mutable {
+            queued_bytes_ -= bytes;
+            send_parcel(std::move(parcel), tries, std::move(permit));
+          });
+}
+
 /// A queue that refuses a message counts that in its own status.
-void target_actor::send_parcel(queue_request x, uint64_t tries) {
-  auto go_on = [this, x, tries](const result<queue_answer>& done) {
+void target_actor::send_parcel(queue_request x, uint64_t tries,
+                               permit_ptr permit) {
+  auto go_on = [this, x, tries,
+                held = std::move(permit)](const result<queue_answer>& done) {
     if (!done && hub().routes.newest(*x.to)) {
       forward_problem_
         = x.to->log_key + " takes no messages: " + done.error().detail;
       return after(backoff<int64_t>(10, 500, tries),
-                   [this, x, tries] { send_parcel(x, tries + 1); });
+                   [this, x, tries, is_urgent = done.error() != ec::no_space] {
+                     queue_parcel(x, tries + 1, is_urgent);
+                   });
     }
     refused_copies_ += done ? done->refused.size() : 0;
     if (--open_parcels_ > 0)

@@ -13,6 +13,7 @@
 #include "actors/protocol/error.hpp"
 #include "actors/queue/queue.hpp"
 #include "actors/subscription/cursor.hpp"
+#include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 
@@ -32,8 +33,17 @@ public:
 protected:
   /// Stands for a request that is not answered yet. 0 stands for none.
   using ticket = uint64_t;
-  /// Messages for other targets, by their uids.
-  using parcels = std::map<std::string, queue_request>;
+
+  /// Messages for other targets.
+  struct parcels {
+    void add(const std::vector<target_ptr>& targets, const event_batch& event);
+
+    /// Even a shared message takes some memory for each of its targets.
+    bool is_full() const { return bytes >= 2 * limits::entry_bytes_max; }
+
+    std::map<std::string, queue_request> by_uid;
+    uint64_t bytes = 0;
+  };
 
   /// @param stored none if the actor has never run
   virtual void begin(const channel_status& log, std::optional<cursor> stored)
@@ -62,6 +72,12 @@ protected:
   void after(int64_t wait_ms, std::function<void()> then);
   /// Lets `work` run at this time of the steady clock, or before.
   void wake_at(int64_t due_ms);
+
+  /// Calls `then` with a granted permit, at once or later.
+  void acquire(byte_semaphore& from, byte_semaphore::demand what,
+               std::function<void(permit_ptr)> then);
+  /// Returns a permit. If that has to wait, `work` runs once it is granted.
+  permit_ptr acquire(byte_semaphore& from, byte_semaphore::demand what);
 
   /// Calls `then` with the `result`, and then does the work.
   template <class T, class Handle, class F, class... Ts>
@@ -113,10 +129,9 @@ protected:
   void store_and_answer(ticket number, const queue_answer& x = {});
   void store_urgently() { store_and_answer(0); }
 
-  /// Publishes until each target has taken its messages, or is gone.
+  /// Publishes in portions, until each target has its messages or is gone.
   /// @param then gets the number of copies that full queues have refused
   void forward(parcels all, std::function<void(uint64_t)> then);
-  static void add_to(parcels& all, const target_ptr& to, event_batch event);
 
   queue_wiring wiring_;
   target_ptr target_;
@@ -130,7 +145,8 @@ private:
   void follow();
   void turn();
   void run_timers();
-  void send_parcel(queue_request x, uint64_t tries);
+  void queue_parcel(queue_request x, uint64_t tries, bool is_urgent);
+  void send_parcel(queue_request x, uint64_t tries, permit_ptr permit);
 
   bool has_begun_ = false;
   incarnation epoch_;
@@ -140,6 +156,10 @@ private:
   std::set<int64_t> wakes_;
   std::optional<int64_t> store_ms_;
   int64_t rest_end_ms_ = 0;
+  /// What to do when a permit is granted, by the number in its message.
+  std::map<uint64_t, std::function<void()>> after_permits_;
+  uint64_t permits_ = 0;
+  uint64_t queued_bytes_ = 0; ///< Of the parcels that wait for permits.
   size_t open_parcels_ = 0;
   uint64_t refused_copies_ = 0;
   std::function<void(uint64_t)> after_parcels_;

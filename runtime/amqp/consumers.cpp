@@ -49,6 +49,21 @@ std::string with_delivery_count(const actors::envelope& x, uint64_t count) {
   return properties.encode();
 }
 
+/// The bytes of a header frame beside its properties.
+constexpr size_t header_frame_overhead = 20;
+
+/// AMQP cannot split a header. Clients that ask for small frames still send and
+/// expect large headers, which RabbitMQ lets pass. So only a CloudEvent has to
+/// fit into the client's frame, and any other message into the largest one.
+std::string fit_into_frame(const actors::envelope& x, size_t frame_bytes_max) {
+  auto is_event = actors::find_field(x.parsed().get(actors::property::headers),
+                                     "ce-specversion");
+  auto most = (is_event ? frame_bytes_max : limits::amqp_frame_bytes_max)
+              - header_frame_overhead;
+  return x.properties.size() > most ? actors::properties_within(x, most)
+                                    : std::string{x.properties};
+}
+
 } // namespace
 
 // -- consumers ----------------------------------------------------------------
@@ -247,20 +262,30 @@ void consumers::state_wish(const receiver& x, actors::receiver_sync& out) {
   auto is_hungry = x.is_consumer && !x.tag.empty() && (x.no_ack || room() > 0)
                    && client_.wants_deliveries();
   out.wish = x.is_getting ? one : is_hungry ? messages : nothing;
+  if (x.awaits_room)
+    out.wish = nothing;
 }
 
 bool consumers::deliver(receiver& x, const actors::queue_delivery& what,
                         uint64_t ready) {
-  auto is_got = std::exchange(x.is_getting, false);
-  if (!is_got
-      && (x.tag.empty() || (!x.no_ack && room() == 0)
-          || !client_.takes_deliveries()))
+  if (!x.is_getting && (x.tag.empty() || (!x.no_ack && room() == 0)))
     return false;
   auto event = what.event[0];
+  if (auto bytes = event.record().size();
+      !client_.has_memory_for(bytes)
+      || !(x.is_getting || client_.takes_deliveries())) {
+    client_.await_room(x, bytes);
+    return false;
+  }
+  auto is_got = std::exchange(x.is_getting, false);
   std::string memory;
   auto message = actors::envelope::of(event, memory);
   if (what.returns > 0 && x.target->queue.value().rules.shows_delivery_count)
     message.properties = memory = with_delivery_count(message, what.returns);
+  if (message.properties.size() + header_frame_overhead
+      > client_.frame_bytes_max)
+    message.properties = memory
+      = fit_into_frame(message, client_.frame_bytes_max);
   x.has_got = is_got;
   if (is_got)
     client_.send(channel_, method_id::basic_get_ok, ++tags_,

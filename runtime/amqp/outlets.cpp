@@ -21,6 +21,9 @@ constexpr size_t open_publish_bytes_max = size_t{4} << 20;
 /// If parked copies use up that room, their queue is lost after this time.
 constexpr int64_t parked_full_ms = 2'000;
 
+/// A message with more targets than a queue and its exchange is a fan-out.
+constexpr size_t plain_targets_max = 2;
+
 size_t bytes_of_item(const event_batch& x) {
   return x.records().size() + sizeof x;
 }
@@ -33,11 +36,22 @@ void outlets::publish(const std::shared_ptr<ledger>& from,
   auto number = from->first + from->entries.size();
   from->entries.push_back({static_cast<uint32_t>(targets.size())});
   ++entries_;
+  std::shared_ptr<charge> shared;
+  if (targets.size() > plain_targets_max) {
+    shared = std::make_shared<charge>(client_.shared().session_bytes);
+    auto bodies
+      = events.for_queue.buffer() == events.for_exchange.buffer() ? 1U : 2U;
+    shared->set(bodies * bytes_of_item(events.for_queue)
+                + targets.size() * sizeof(item));
+  }
   for (const auto& to : targets) {
     auto& x = all_[to->uid];
     const auto& event = to->queue ? events.for_queue : events.for_exchange;
-    x.items.push_back({event, from, number});
-    bytes_.set(bytes_.bytes() + bytes_of_item(event));
+    x.items.push_back({event, from, number, shared});
+    if (shared)
+      fan_out_bytes_ += bytes_of_item(event);
+    else
+      bytes_.set(bytes_.bytes() + bytes_of_item(event));
     if (x.is_parked)
       park(x);
     if (!std::exchange(x.target, to))
@@ -48,9 +62,9 @@ void outlets::publish(const std::shared_ptr<ledger>& from,
 
 bool outlets::is_full() const {
   return entries_ >= open_publishes_max
-         || bytes_.bytes() >= (client_.is_memory_short()
-                                 ? limits::small_body_bytes_max
-                                 : open_publish_bytes_max);
+         || bytes_.bytes() + fan_out_bytes_ >= (client_.is_memory_short()
+                                                  ? limits::small_body_bytes_max
+                                                  : open_publish_bytes_max);
 }
 
 bool outlets::is_idle() const {
@@ -70,11 +84,20 @@ task<> outlets::run(outlet& x) {
     actors::queue_request batch{x.target, actors::queue_verb::publish};
     batch.events.reserve(std::min(x.items.size(), limits::queue_batch_max));
     size_t count = 0;
+    auto is_fan_out = false;
     for (size_t bytes = 0;
-         count < x.items.size() && bytes < limits::queue_batch_bytes; ++count)
+         count < x.items.size() && bytes < limits::queue_batch_bytes; ++count) {
       bytes += bytes_of_item(batch.events.emplace_back(x.items[count].event));
+      is_fan_out = is_fan_out || x.items[count].shared;
+    }
+    actors::permit_ptr permit;
+    // A repeat goes first, because it has to arrive within the dedup window.
+    if (is_fan_out)
+      permit = co_await wait_for_turn(client_.hub().demand_of(
+        batch, tries > 0 && !x.is_blocked ? 0 : queued_bytes_));
     auto done = co_await client_.bus().asks().ask(
       client_.hub().forwarder, actors::atom::call_v, std::move(batch));
+    permit = nullptr;
     // A queue that is deleted takes its messages along.
     if (!done
         && (x.target->is_lost() || !client_.hub().routes.newest(*x.target)))
@@ -94,6 +117,20 @@ task<> outlets::run(outlet& x) {
   }
   set_blocked(x, nullptr);
   all_.erase(all_.find(x.target->uid));
+}
+
+task<actors::permit_ptr>
+outlets::wait_for_turn(actors::byte_semaphore::demand what) {
+  auto& context = client_.bus().context();
+  auto granted = std::make_shared<wakeup>(context);
+  auto permit = client_.hub().copies.acquire(what, [&context, granted] {
+    net::post(context, [granted] { granted->notify(); });
+  });
+  queued_bytes_ += what.bytes;
+  while (!permit->is_granted())
+    co_await granted->wait();
+  queued_bytes_ -= what.bytes;
+  co_return permit;
 }
 
 void outlets::park(outlet& x) {
@@ -154,7 +191,10 @@ void outlets::conclude(outlet& x, size_t count,
   for (size_t i = 0; i < count; ++i) {
     auto one = std::move(x.items.front());
     x.items.pop_front();
-    bytes += bytes_of_item(one.event);
+    if (one.shared)
+      fan_out_bytes_ -= bytes_of_item(one.event);
+    else
+      bytes += bytes_of_item(one.event);
     auto has_failed = !how || std::ranges::binary_search(how->refused, i);
     if (!one.from) {
       unnoticed += has_failed && !is_by_rule ? 1 : 0;

@@ -31,7 +31,8 @@ struct ledger {
 
 /// Carries the messages of one connection to their queues and exchanges, and
 /// confirms them. Each target has one batch on its way at a time, which is
-/// repeated until it is stored. So no message overtakes another.
+/// repeated until it is stored. So no message overtakes another. The copies of
+/// a fan-out take turns with those of all other publishers on the node.
 ///
 /// Confirms do not wait for a queue in the memory of an unreachable node. Its
 /// copies are parked here. It either gets them all, or is marked as lost.
@@ -64,6 +65,8 @@ private:
     event_batch event;
     std::shared_ptr<ledger> from; ///< Null once the copy was parked.
     uint64_t number = 0;
+    /// Set in a fan-out, whose copies share one charge.
+    std::shared_ptr<charge> shared;
   };
 
   struct outlet {
@@ -75,6 +78,7 @@ private:
   };
 
   task<> run(outlet& x);
+  task<actors::permit_ptr> wait_for_turn(actors::byte_semaphore::demand what);
   void park(outlet& x);
   task<> park_or_give_up(outlet& x);
   bool should_repeat(outlet& x, const failure& why);
@@ -85,7 +89,9 @@ private:
 
   session& client_;
   std::map<std::string, outlet> all_; ///< By uid; those that have items.
-  charge bytes_;
+  charge bytes_;             ///< Of the items that have no shared charge.
+  size_t fan_out_bytes_ = 0; ///< Of the others.
+  size_t queued_bytes_ = 0;  ///< Of the batches that wait for their turn.
   size_t entries_ = 0;
   size_t blocked_ = 0;
 };

@@ -38,6 +38,11 @@ receiver::receiver(session& client, receiver_owner& owner,
   ++client.node.receivers;
 }
 
+receiver::~receiver() {
+  client_->stop_awaiting_room(*this);
+  --client_->node.receivers;
+}
+
 void receiver::settle(uint64_t offset, verdict how) {
   if (has_ended_)
     return;

@@ -37,7 +37,7 @@ enum class verdict : uint8_t { ack, reject, requeue };
 class receiver : public std::enable_shared_from_this<receiver> {
 public:
   receiver(session& client, receiver_owner& owner, actors::target_ptr queue);
-  ~receiver() { --client_->node.receivers; }
+  ~receiver();
 
   receiver(const receiver&) = delete;
   receiver& operator=(const receiver&) = delete;
@@ -74,6 +74,7 @@ public:
   bool no_ack = false;
   bool is_getting = false; ///< Until it has a message, or the queue is empty.
   bool has_got = false;
+  bool awaits_room = false; ///< See `session::await_room`.
   uint64_t prefetch = 0;
   uint64_t open = 0; ///< Deliveries that the client has not settled.
   uint64_t used_s = 0;

@@ -8,6 +8,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/text/token.hpp"
+#include "runtime/amqp/receiver.hpp"
 #include "storage/model/backoff.hpp"
 
 namespace eventd::runtime::amqp {
@@ -15,6 +16,11 @@ namespace eventd::runtime::amqp {
 namespace {
 
 constexpr size_t unsent_bytes_wanted = size_t{512} << 10;
+
+/// The time that resumed receivers get for their deliveries before the next
+/// ones resume. It is longer if connections compete for the node's memory.
+constexpr int64_t resume_pause_ms = 2;
+constexpr int64_t crowded_resume_pause_ms = 100;
 
 } // namespace
 
@@ -69,6 +75,47 @@ bool session::takes_deliveries() const {
   return !has_left_
          && unsent() < (is_memory_short() ? limits::small_body_bytes_max
                                           : 4 * unsent_bytes_wanted);
+}
+
+bool session::has_memory_for(size_t bytes) const {
+  return bytes <= limits::small_body_bytes_max
+         || bytes <= resumed_charge_.bytes()
+         || shared().session_bytes.used() < session_bytes_max;
+}
+
+void session::await_room(receiver& x, size_t bytes) {
+  if (!std::exchange(x.awaits_room, true))
+    paused_.emplace_back(&x, bytes);
+  if (!std::exchange(is_resuming_, true))
+    spawn(bus().context(), resume_receivers(), shared_from_this());
+}
+
+void session::stop_awaiting_room(const receiver& x) {
+  if (x.awaits_room)
+    paused_.remove_if([&x](const auto& each) { return each.first == &x; });
+}
+
+task<> session::resume_receivers() {
+  while (is_live() && !paused_.empty()) {
+    if (!wants_deliveries()) {
+      co_await progress.wait();
+      continue;
+    }
+    size_t bytes = 0;
+    while (!paused_.empty() && bytes < unsent_bytes_wanted
+           && has_memory_for(paused_.front().second)) {
+      auto [next, size] = paused_.front();
+      paused_.pop_front();
+      bytes += size;
+      next->awaits_room = false;
+      next->poke();
+    }
+    resumed_charge_.set(bytes);
+    co_await sleep_ms(is_memory_short() ? crowded_resume_pause_ms
+                                        : resume_pause_ms);
+    resumed_charge_.set(0);
+  }
+  is_resuming_ = false;
 }
 
 void session::close() {

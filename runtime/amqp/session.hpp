@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <list>
 #include <memory>
 #include <string>
 
@@ -28,6 +29,8 @@ inline constexpr int64_t amqp_patience_ms = 30'000;
 } // namespace eventd::limits
 
 namespace eventd::runtime::amqp {
+
+class receiver;
 
 /// What the connections of a node share. Threads: any.
 struct node_state {
@@ -112,6 +115,14 @@ public:
   bool wants_deliveries();
   /// The same, with some room for the deliveries that were on their way.
   bool takes_deliveries() const;
+  /// Whether the node has the memory to send a message of this size.
+  bool has_memory_for(size_t bytes) const;
+
+  /// Pauses a receiver until there is room for the delivery that it has turned
+  /// down. Receivers resume one after the other, or their queues would all read
+  /// messages that only a few can deliver.
+  void await_room(receiver& x, size_t bytes);
+  void stop_awaiting_room(const receiver& x);
 
   /// Whether the sessions of the node hold so much that each must hold little.
   bool is_memory_short() const;
@@ -177,13 +188,17 @@ protected:
 
 private:
   void write();
+  task<> resume_receivers();
 
   std::string output_;
   std::string writing_;
   charge output_charge_;
+  std::list<std::pair<receiver*, size_t>> paused_; ///< See `await_room`.
+  charge resumed_charge_{shared().session_bytes};  ///< For expected deliveries.
   uint64_t ids_ = 0;
   std::string last_id_ = id + '-';
   bool is_writing_ = false;
+  bool is_resuming_ = false;
   bool was_full_ = false;
 };
 

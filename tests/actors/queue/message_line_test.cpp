@@ -66,6 +66,8 @@ TEST_CASE("only a line without a log keeps all bodies in memory", "[queue]") {
     line.shed();
     CHECK(line.ready_bytes() == 2'000'000);
     CHECK(line.find(0));
+    CHECK(line.has_event(0) != has_log);
+    CHECK((line.memory() == 0) == has_log);
     CHECK((line.find(1) == nullptr) == has_log);
     line.purge();
     CHECK(line.memory() == 0);

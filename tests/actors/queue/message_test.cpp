@@ -12,6 +12,25 @@ namespace eventd::actors {
 
 using namespace std::string_literals;
 
+TEST_CASE("properties that must fit lose their largest headers", "[queue]") {
+  auto given = tests::amqp_properties(
+    {{property::message_id, "id"},
+     {property::headers,
+      tests::amqp_table({{"large", 'S', std::string(900, 'x')},
+                         {"medium", 'S', std::string(500, 'x')},
+                         {"small", 'S', "x"}})}});
+  for (auto [most, omitted] : {std::pair{1'000U, 1}, {500U, 2}}) {
+    auto bytes = properties_within({"", "", given}, most);
+    CHECK(bytes.size() <= most);
+    auto properties = message_properties::parse(bytes).value();
+    auto headers = properties.get(property::headers);
+    CHECK(properties.get(property::message_id) == "id");
+    CHECK(find_field(headers, "small"));
+    CHECK(find_field(headers, "x-eventd-omitted-headers").value().number()
+          == omitted);
+  }
+}
+
 TEST_CASE("the envelope of a message is stored as these bytes", "[queue]") {
   auto properties = tests::amqp_properties({{property::content_type, "t/p"},
                                             {property::headers, "\1hV"},

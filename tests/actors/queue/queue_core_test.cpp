@@ -126,6 +126,38 @@ TEST_CASE("a dead letter is done only when it has been passed on", "[queue]") {
   CHECK(x.core.report().lost_ms == x.now_ms);
 }
 
+TEST_CASE("a queue reads a body again only if it can pass it on", "[queue]") {
+  queue_world x{{.ttl_ms = 100, .dead_letter_exchange = "d"}};
+  x.publish(1);
+  x.core.shed();
+  CHECK(x.core.step(x.now_ms) == 1'100);
+  CHECK(x.core.report().since_ms == 1'000);
+  CHECK_FALSE(x.core.missing());
+  SECTION("to a consumer") {
+    REQUIRE(
+      x.core.sync({.id = 1, .wish = receiver_wish::one, .attaches = true}));
+    CHECK_FALSE(x.core.missing(false, true));
+    x.step();
+    CHECK(x.take(1) == "0");
+  }
+  SECTION("as a dead letter") {
+    x.core.step(1'100);
+    CHECK(x.core.take_dead().empty());
+    CHECK_FALSE(x.core.missing(true, false));
+    x.step();
+    CHECK(x.bury() == "0 expired;");
+  }
+}
+
+TEST_CASE("dead letters beyond a portion come with the next one", "[queue]") {
+  queue_world x{{.ttl_ms = 0, .dead_letter_exchange = "d"}};
+  x.publish(3);
+  CHECK(x.core.take_dead().size() == 3);
+  x.core.limit_dead(1);
+  x.core.buried(0);
+  CHECK(x.bury() == "1 expired;2 expired;");
+}
+
 TEST_CASE("a single active consumer gets all messages until it goes",
           "[queue]") {
   queue_world x{{.has_single_consumer = true}};
