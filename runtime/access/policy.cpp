@@ -250,6 +250,16 @@ bool policy::allows(const identity& who, const action& what) const {
                          [&](const rule& x) { return x.allows(what); }));
 }
 
+bool policy::allows_some(const identity& who, action what) const {
+  auto allows_one = [&](const rule& x) {
+    what.name = x.names.empty() ? std::string_view{} : x.names.front();
+    return x.allows(what);
+  };
+  return who.is_master()
+         || (who.only_sink.empty() && !is_reserved(what)
+             && any_rule(who, what.namespace_name, allows_one));
+}
+
 rule_list policy::rules_of(const identity& who,
                            std::string_view namespace_name) const {
   if (who.is_master())

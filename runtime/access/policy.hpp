@@ -33,6 +33,9 @@ public:
   /// Allocates nothing, and looks only at the bindings of this caller.
   bool allows(const identity& who, const action& what) const;
 
+  /// Whether it is allowed for at least one name. It ignores `what.name`.
+  bool allows_some(const identity& who, action what) const;
+
   /// Returns all rules that apply to a caller in a namespace.
   rule_list rules_of(const identity& who,
                      std::string_view namespace_name) const;

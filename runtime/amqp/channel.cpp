@@ -198,7 +198,10 @@ task<outcome<>> channel::end_transaction(const method& x) {
 
 void channel::pass_second() {
   std::erase_if(leaving_, [](const auto& x) { return x->has_ended(); });
-  if (auto ok = receiving_.pass_second(); !ok)
+  auto ok = receiving_.pass_second();
+  if (ok)
+    ok = sending_.check_unfinished();
+  if (!ok)
     refuse(ok.error(), none);
 }
 

@@ -339,8 +339,11 @@ task<outcome<>> declarations::edit_bindings(target_ptr x, binding_edit edit) {
 outcome<target_ptr> declarations::destination_of(const method& x, bool binds) {
   if (x.exchange.empty())
     return default_exchange();
-  auto ok
-    = binds ? check(channel_kind, x.exchange, "watch", "events") : outcome<>{};
+  // An unbind must not hide from `check_own_queues` where messages came from.
+  auto is_own = x.id == method_id::queue_unbind
+                && exclusive_.contains(std::string{x.queue});
+  auto ok = binds || is_own ? check(channel_kind, x.exchange, "watch", "events")
+                            : outcome<>{};
   if (ok && (x.id == method_id::queue_bind || x.id == method_id::queue_unbind))
     return find_queue(x.queue, "update");
   if (ok)

@@ -31,6 +31,9 @@ public:
   /// Carries out queue.purge or queue.delete. Returns the number of messages.
   task<outcome<uint64_t>> empty_queue(const method& x);
 
+  /// Checks that the client could still declare and bind its exclusive queues.
+  outcome<> check_own_queues();
+
   /// Deletes the exclusive queues. It tries until they are gone.
   task<> release_queues();
 
@@ -84,6 +87,7 @@ private:
   outcome<> compare(const actors::route_target& x, const method& wanted,
                     const boost::json::object& arguments) const;
   outcome<> check_exclusive(bool takes_name);
+  outcome<> check_dead_letters(const actors::queue_rules& rules);
   planned plan_queue(const method& x, const std::string& name,
                      const boost::json::object& arguments);
   task<bool> is_lost(actors::target_ptr queue);

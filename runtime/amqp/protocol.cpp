@@ -77,9 +77,8 @@ public:
       worker_.note_slow_client(caller_->address());
       return close();
     }
-    if (caller_->is_checked())
-      if (auto ok = caller_->check_again(logging_in); !ok)
-        return abort(refusal::of(ok.error()), none);
+    if (auto ok = check_rights(); !ok)
+      return lock_out(ok.error());
     for (auto& [number, x] : channels_)
       x.pass_second();
     losses.pass_second(hub().routes);
@@ -108,6 +107,22 @@ private:
   void on_room() override {
     for (auto& [number, x] : channels_)
       x.on_room();
+  }
+
+  outcome<> check_rights() {
+    if (!caller_->is_checked())
+      return {};
+    if (auto ok = caller_->check_again(logging_in); !ok)
+      return refusal::of(ok.error());
+    return objects_.check_own_queues();
+  }
+
+  /// Its queues must not go on until the client answers the close. But a method
+  /// in progress may still add one, and then `run` releases them.
+  void lock_out(const refusal& why) {
+    abort(why, none);
+    if (is_reading_)
+      spawn(bus().context(), objects_.release_queues(), shared_from_this());
   }
 
   void begin_closing() {

@@ -77,10 +77,7 @@ outcome<actors::target_ptr> publisher::begin(const method& x) {
   if (x.exchange.empty())
     return exchange_ = nullptr;
   if (client_.caller()->is_checked())
-    if (auto ok = client_.check({"create", actors::channel_kind.group,
-                                 "channels", "events", client_.space,
-                                 actors::object_name_for(x.exchange)});
-        !ok)
+    if (auto ok = client_.check_publish(actors::channel_kind, x.exchange); !ok)
       return ok.error();
   exchange_ = client_.hub().routes.exchange(client_.space, x.exchange);
   if (!exchange_)
@@ -166,22 +163,45 @@ outcome<> publisher::check(actors::message_properties& x) const {
   return exchange_ ? outcome<>{} : check_queues(headers);
 }
 
-/// Whoever knows a name that the server has chosen may reply to it.
 outcome<> publisher::check_queues(std::string_view headers) const {
-  if (!client_.caller()->is_checked())
-    return {};
-  for (auto name : actors::routing_keys(key_, headers)) {
-    auto queue = client_.hub().routes.queue(client_.space, name);
-    if (name.starts_with("amq.gen-") || name.starts_with(actors::reply_queue)
-        || (queue && client_.owns(*queue)))
-      continue;
-    if (auto ok
-        = client_.check({"create", actors::queue_kind.group, "queues", "events",
-                         client_.space, actors::object_name_for(name)});
-        !ok)
-      return ok;
-  }
+  if (client_.caller()->is_checked())
+    for (auto name : actors::routing_keys(key_, headers))
+      if (auto ok = check_queue(name); !ok)
+        return ok;
   return {};
+}
+
+/// No role can list a name that the server chooses, so any writer may reply to
+/// it. The name is no secret: Queue objects and stored requests show it.
+outcome<> publisher::check_queue(std::string_view name) const {
+  if ((name.starts_with("amq.gen-") || name.starts_with(actors::reply_queue))
+      && client_.is_writer())
+    return {};
+  if (auto queue = client_.hub().routes.queue(client_.space, name);
+      queue && client_.owns(*queue))
+    return {};
+  return client_.check_publish(actors::queue_kind, name);
+}
+
+outcome<> publisher::check_unfinished() const {
+  if (!awaits_content() || !exchange_)
+    return {};
+  return client_.check_publish(actors::channel_kind, exchange_->spec().name);
+}
+
+/// A transaction may stay open for longer than the client keeps its rights.
+outcome<> publisher::check_uncommitted() const {
+  outcome<> ok;
+  for (const auto& [x, exchange] : uncommitted_) {
+    if (exchange)
+      ok = client_.check_publish(actors::channel_kind, exchange->spec().name);
+    else
+      for (size_t i = 0; ok && i < x.targets.size(); ++i)
+        ok = check_queue(x.targets[i]->spec().name);
+    if (!ok)
+      break;
+  }
+  return ok;
 }
 
 outcome<> publisher::finish(std::string_view body,
@@ -219,7 +239,7 @@ outcome<> publisher::finish(std::string_view body,
     = events_to_send(message, body, client_.new_id(), source_, delay_ms > 0);
   client_.caller()->count_more(body.size());
   if (mode() != ledger::mode::transactions) {
-    pass_on(made);
+    pass_on(made, exchange_);
     return {};
   }
   auto bytes = made.events.for_queue.records().size() + sizeof made
@@ -229,12 +249,16 @@ outcome<> publisher::finish(std::string_view body,
                         + std::to_string(transaction_bytes_max) + " bytes");
   if (!uncommitted_charge_.add(bytes))
     return lack_of_memory();
-  uncommitted_.push_back(std::move(made));
+  uncommitted_.emplace_back(std::move(made), exchange_);
   return {};
 }
 
-void publisher::pass_on(const routed& x) {
-  if (x.is_mandatory && (x.targets.empty() || !x.targets.front()->queue)) {
+void publisher::pass_on(const routed& x, const actors::target_ptr& exchange) {
+  // A tap counts only if the publisher has named it.
+  auto counts = [&](const actors::target_ptr& to) {
+    return to->queue && !(exchange && to->is_tap());
+  };
+  if (x.is_mandatory && std::ranges::none_of(x.targets, counts)) {
     auto event = x.events.for_queue[0];
     auto message = actors::envelope::of(event).value_or(actors::envelope{});
     client_.send(ledger_->channel, method_id::basic_return,
@@ -259,13 +283,16 @@ outcome<> publisher::select(ledger::mode wanted) {
 }
 
 task<outcome<>> publisher::commit() {
-  for (auto& x : uncommitted_) {
+  if (client_.caller()->is_checked())
+    if (auto ok = check_uncommitted(); !ok)
+      co_return ok;
+  for (auto& [x, exchange] : uncommitted_) {
     // A queue may have been deleted since the publish, or made again.
     for (auto& to : x.targets)
       if (to->queue)
         to = client_.hub().routes.queue(client_.space, to->spec().name);
     std::erase(x.targets, nullptr);
-    pass_on(x);
+    pass_on(x, exchange);
   }
   rollback();
   co_await out_.finish();
@@ -275,7 +302,7 @@ task<outcome<>> publisher::commit() {
 }
 
 void publisher::rollback() {
-  uncommitted_ = std::vector<routed>{};
+  uncommitted_ = decltype(uncommitted_){};
   uncommitted_charge_.set(0);
 }
 

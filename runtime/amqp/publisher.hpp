@@ -25,6 +25,9 @@ public:
   /// @param replies the reply queue of the channel, or null
   outcome<> take(const frame& x, const actors::route_target* replies);
 
+  /// Checks the right for a message whose content has not all arrived.
+  outcome<> check_unfinished() const;
+
   bool has_open() const { return !ledger_->entries.empty(); }
 
   ledger::mode mode() const { return ledger_->answers; }
@@ -48,8 +51,10 @@ private:
   outcome<> take_header(std::string_view payload);
   outcome<> check(actors::message_properties& x) const;
   outcome<> check_queues(std::string_view headers) const;
+  outcome<> check_queue(std::string_view name) const;
+  outcome<> check_uncommitted() const;
   outcome<> finish(std::string_view body, const actors::route_target* replies);
-  void pass_on(const routed& x);
+  void pass_on(const routed& x, const actors::target_ptr& exchange);
   void forget_message();
 
   session& client_;
@@ -64,7 +69,8 @@ private:
   std::string body_; ///< Only if it has several frames.
   uint64_t body_bytes_ = 0;
   charge message_charge_;
-  std::vector<routed> uncommitted_;
+  /// Each with its exchange, or null for the default one.
+  std::vector<std::pair<routed, actors::target_ptr>> uncommitted_;
   charge uncommitted_charge_;
 };
 

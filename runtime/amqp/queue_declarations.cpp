@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/kind/messaging/channel.hpp"
 #include "runtime/amqp/declarations.hpp"
 
 namespace eventd::runtime::amqp {
@@ -122,6 +123,34 @@ outcome<> declarations::check_exclusive(bool takes_name) {
   return client_.check_own_queue(takes_name);
 }
 
+outcome<> declarations::check_dead_letters(const actors::queue_rules& rules) {
+  if (!rules.dead_letter_exchange)
+    return {};
+  if (!rules.dead_letter_exchange->empty())
+    return client_.check_publish(actors::channel_kind,
+                                 *rules.dead_letter_exchange);
+  if (rules.dead_letter_key)
+    return client_.check_publish(queue_kind, *rules.dead_letter_key);
+  return client_.check(
+    {"create", queue_kind.group, queue_kind.plural, "events", client_.space});
+}
+
+outcome<> declarations::check_own_queues() {
+  for (const auto& name : exclusive_) {
+    auto queue = routes().queue(client_.space, name);
+    if (!queue || !client_.owns(*queue))
+      continue;
+    auto ok = client_.check_consumer(*queue);
+    if (ok)
+      ok = check_dead_letters(queue->queue.value().rules);
+    if (ok)
+      ok = client_.check_own_queue(!queue->is_tap());
+    if (!ok)
+      return ok;
+  }
+  return {};
+}
+
 declarations::planned declarations::plan_queue(const method& x,
                                                const std::string& name,
                                                const json::object& arguments) {
@@ -146,6 +175,10 @@ declarations::planned declarations::plan_queue(const method& x,
   if (x.exclusive) {
     spec["memory"].get_object()["connection"] = client_.id;
     exclusive_.insert(name);
+  }
+  if (x.exclusive && !client_.is_writer()) {
+    auto& meta = actors::ensure_object(document["metadata"]);
+    actors::ensure_object(meta["annotations"])[actors::tap_annotation] = "true";
   }
   return creation(queue_kind, name, std::move(document));
 }
@@ -213,7 +246,11 @@ declarations::declare_once(const method& x, const std::string& name) {
     co_return found.error();
   if (auto same = x.passive ? ok : compare(**found, x, *arguments); !same)
     co_return same.error();
-  auto answer = co_await ask({*found, actors::queue_verb::declare});
+  // A reader must not keep the queue of another client from expiring.
+  auto verb = client_.owns(**found) || client_.is_writer()
+                ? actors::queue_verb::declare
+                : actors::queue_verb::inspect;
+  auto answer = co_await ask({*found, verb});
   if (answer && !x.passive && client_.is_in_cluster()) {
     if ((*found)->node() == client_.hub().node())
       client_.losses.declared_here(*found);

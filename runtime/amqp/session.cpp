@@ -7,6 +7,7 @@
 #include <boost/asio/write.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/kind/messaging/channel.hpp"
 #include "actors/text/token.hpp"
 #include "runtime/amqp/receiver.hpp"
 #include "storage/model/backoff.hpp"
@@ -146,22 +147,41 @@ outcome<> session::check(const access::action& what) {
   return {};
 }
 
-outcome<> session::check_own_queue(bool takes_name) {
-  auto is_ours = [](const std::string& x) {
-    return x.starts_with("channels") || x.starts_with("queues")
-           || x.starts_with('*');
+/// Whether the client has this verb for any channel or queue of the namespace.
+bool session::may_somewhere(std::string_view verb) const {
+  if (!caller_->is_checked())
+    return true;
+  caller_->catch_up();
+  auto may = [&](const actors::resource_kind& kind, std::string_view below) {
+    return caller_->rights().allows_some(
+      caller_->who(), {verb, kind.group, kind.plural, below, space});
   };
-  auto is_enough = [&](const std::string& verb) {
-    return !takes_name || verb == "create" || verb == "*";
-  };
-  for (const auto& x : caller_->rights().rules_of(caller_->who(), space))
-    if (std::ranges::any_of(x.resources, is_ours)
-        && std::ranges::any_of(x.verbs, is_enough))
-      return {};
+  using actors::channel_kind, actors::queue_kind;
+  return may(queue_kind, "consumers") || may(queue_kind, "events")
+         || may(channel_kind, "events") || may(queue_kind, "")
+         || may(channel_kind, "");
+}
+
+outcome<> session::check_own_queue(bool needs_writer) {
+  if (is_writer())
+    return {};
+  if (!needs_writer)
+    for (const auto* verb :
+         {"watch", "get", "list", "update", "patch", "delete"})
+      if (may_somewhere(verb))
+        return {};
   return check({"create", actors::queue_kind.group, "queues", "", space});
 }
 
+outcome<> session::check_publish(const actors::resource_kind& kind,
+                                 std::string_view name) {
+  return check({"create", kind.group, kind.plural, "events", space,
+                actors::object_name_for(name)});
+}
+
 outcome<> session::check_consumer(const actors::route_target& queue) {
+  if (!queue.object)
+    return check_own_queue(false);
   auto now = caller_->is_checked() ? hub().routes.newest(queue) : nullptr;
   if (!now)
     return {};

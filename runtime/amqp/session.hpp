@@ -134,10 +134,17 @@ public:
 
   outcome<> check(const access::action& what);
 
+  /// Checks that the client may publish to this exchange or queue.
+  outcome<> check_publish(const actors::resource_kind& kind,
+                          std::string_view name);
+
+  /// Whether the client may declare, publish or consume anything in the
+  /// namespace. If not, it must change nothing for the other clients.
+  bool is_writer() const { return may_somewhere("create"); }
+
   /// A queue of the client's own needs only some right on the channels or
-  /// queues of the namespace. To take a name from others, that must be a
-  /// `create`.
-  outcome<> check_own_queue(bool takes_name);
+  /// queues of the namespace.
+  outcome<> check_own_queue(bool needs_writer);
 
   /// Checks that the client may take the messages of a queue. For one of its
   /// own, that is the right to watch the exchanges.
@@ -189,6 +196,7 @@ protected:
 private:
   void write();
   task<> resume_receivers();
+  bool may_somewhere(std::string_view verb) const;
 
   std::string output_;
   std::string writing_;
