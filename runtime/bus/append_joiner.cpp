@@ -55,7 +55,7 @@ struct append_joiner::group {
   actors::joined_append message;
   std::vector<publish_handler> waiters;
   size_t bytes = 0; ///< Taken from `bus_shared::bodies`.
-  channel_publishes* counts = nullptr;
+  std::shared_ptr<channel_publishes> counts;
 };
 
 append_joiner::append_joiner(bus& on) : bus_(on) {}

@@ -115,8 +115,7 @@ void bus::on_route(const std::string& key,
   auto& route = routes_[key];
   route.channel = channel;
   if (!route.counts)
-    route.counts
-      = shared_.publishes.of(std::string{actors::whole_name(key)}).get();
+    route.counts = shared_.publishes.of(std::string{actors::whole_name(key)});
 }
 
 const channel_route* bus::known(std::string_view channel) const {
@@ -137,7 +136,7 @@ task<result<channel_route>> bus::look_up(std::string_view channel) {
     co_return found.error();
   }
   // It is not kept: the DIRECTORY withdraws only the routes that it announced.
-  co_return channel_route{*found, shared_.publishes.of(whole).get()};
+  co_return channel_route{*found, shared_.publishes.of(whole)};
 }
 
 task<result<actors::append_result>>

@@ -40,7 +40,7 @@ class group_client;
 /// Where the requests for a channel go, and where its publishes are counted.
 struct channel_route {
   actors::channel_actor channel;
-  channel_publishes* counts = nullptr; ///< Lives as long as `bus_shared`.
+  std::shared_ptr<channel_publishes> counts;
 };
 
 /// A channel, or one partition of it, as a reader finds it.

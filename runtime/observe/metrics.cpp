@@ -225,17 +225,25 @@ std::shared_ptr<channel_publishes>
 publish_stats::of(const std::string& channel) {
   std::lock_guard guard{mutex_};
   if (auto found = channels_.find(channel); found != channels_.end())
-    return found->second;
-  auto full = channels_.size() >= limits::metric_channels_max;
-  auto& counts = channels_[full ? std::string{other_label} : channel];
+    if (auto counts = found->second.lock())
+      return counts;
+  std::erase_if(channels_, [](const auto& x) { return x.second.expired(); });
+  std::string other{other_label};
+  auto full
+    = channels_.size() - channels_.count(other) >= limits::metric_channels_max;
+  auto& known = channels_[full ? other : channel];
+  auto counts = known.lock();
   if (!counts)
-    counts = std::make_shared<channel_publishes>();
+    known = counts = std::make_shared<channel_publishes>();
   return counts;
 }
 
 std::vector<publish_stats::entry> publish_stats::snapshot() const {
   std::lock_guard guard{mutex_};
-  std::vector<entry> all{channels_.begin(), channels_.end()};
+  std::vector<entry> all;
+  for (const auto& [name, known] : channels_)
+    if (auto counts = known.lock())
+      all.emplace_back(name, std::move(counts));
   std::sort(all.begin(), all.end());
   return all;
 }

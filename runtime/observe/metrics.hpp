@@ -59,7 +59,8 @@ class publish_stats {
 public:
   using entry = std::pair<std::string, std::shared_ptr<channel_publishes>>;
 
-  /// The counts of "namespace/name"; keep what it answers, it takes a lock.
+  /// The counts of "namespace/name"; it takes a lock. They last while somebody
+  /// keeps them, as the routes of a channel do until it is deleted.
   std::shared_ptr<channel_publishes> of(const std::string& channel);
 
   /// All channels by name, "other" among them where it is used.
@@ -69,7 +70,7 @@ public:
 
 private:
   mutable std::mutex mutex_;
-  std::unordered_map<std::string, std::shared_ptr<channel_publishes>> channels_;
+  std::unordered_map<std::string, std::weak_ptr<channel_publishes>> channels_;
 };
 
 /// All requests that publish nothing, by route, verb and status. The server's

@@ -38,19 +38,22 @@ task<result<channel_route>> require_channel(http_session& session) {
   co_return found;
 }
 
+/// Counts a publish that was answered before it reached the bus.
+void count_refusal(http_session& session) {
+  if (const auto* route = session.bus().known(session.request().key))
+    route->counts->count(session.status());
+}
+
 task<> store_events(http_session& session) {
   auto& on = session.bus();
   auto& shared = session.shared();
   auto key = session.request().key;
   auto begin_us = shared.mono_us();
   // A client that waits for `100 Continue` hears of a missing channel first.
-  const auto* known = on.known(key);
-  auto* counts = known ? known->counts : nullptr;
-  if (!counts) {
+  if (!on.known(key)) {
     auto found = co_await require_channel(session);
     if (!found)
       co_return;
-    counts = found->counts;
   }
   auto bytes_max = shared.options.bounds.body_bytes_max;
   result<std::string_view> body;
@@ -61,7 +64,7 @@ task<> store_events(http_session& session) {
   auto when = delivery_time_of(session.fields());
   if (body && !when) {
     co_await session.fail(when.error());
-    counts->count(session.status());
+    count_refusal(session);
   } else if (body) {
     auto stored = co_await on.publish(key, session.fields(), *body, 0, *when);
     if (stored)
@@ -70,7 +73,7 @@ task<> store_events(http_session& session) {
       co_await session.fail(stored.error());
   } else {
     co_await session.fail_as_node(body.error());
-    counts->count(session.status());
+    count_refusal(session);
   }
   auto took_us = shared.mono_us() - begin_us;
   shared.publishes.duration.record(

@@ -27,6 +27,7 @@ TEST_CASE_METHOD(bus_fixture, "a publish is counted if its channel exists",
                  "[bus]") {
   CHECK(publish("a"));
   CHECK(run(bus.publish("prod/orders", "{}")).error() == ec::invalid_event);
+  auto kept = shared.publishes.of("prod/fresh");
   CHECK(publish("b", "prod/fresh")); // The DIRECTORY has not announced it.
   CHECK_FALSE(publish("c", "prod/none"));
   std::string counted;

@@ -44,7 +44,8 @@ TEST_CASE("a histogram's buckets count up and end with all",
 
 TEST_CASE("every sample stands under its HELP and TYPE", "[observe][metrics]") {
   publish_stats publishes;
-  publishes.of("prod/orders")->count(202);
+  auto orders = publishes.of("prod/orders");
+  orders->count(202);
   actors::node_stats stats;
   auto page = render_metrics({"1", publishes, stats});
   std::set<std::string> typed;
@@ -95,8 +96,10 @@ TEST_CASE("publish requests are counted by channel and status",
 TEST_CASE("past the cap channels are counted together as other",
           "[observe][metrics]") {
   publish_stats publishes;
-  for (size_t i = 0; i < limits::metric_channels_max; ++i)
-    publishes.of("n/c" + std::to_string(i));
+  std::vector<std::shared_ptr<channel_publishes>> kept(
+    limits::metric_channels_max);
+  for (size_t i = 0; i < kept.size(); ++i)
+    kept[i] = publishes.of("n/c" + std::to_string(i));
   auto beyond = publishes.of("n/one-more");
   CHECK(beyond == publishes.of("n/another"));
   CHECK(beyond != publishes.of("n/c0"));
@@ -106,6 +109,9 @@ TEST_CASE("past the cap channels are counted together as other",
   auto page = render_metrics({"1", publishes, stats});
   CHECK(line(page, "eventd_publish_total{channel=\"other\",code=\"202\"}")
           .ends_with(" 1"));
+  kept.pop_back(); // A deleted channel leaves its place to a new one.
+  CHECK(publishes.snapshot().size() == limits::metric_channels_max);
+  CHECK(publishes.of("n/new") != beyond);
 }
 
 TEST_CASE("labels are escaped and subscriptions show their lag",
@@ -189,10 +195,11 @@ TEST_CASE("a page has a bound on its series, and names those in trouble",
   actors::node_stats stats;
   metrics_input input{"1", publishes, stats};
   input.cluster.leaders.resize(8);
+  std::vector<std::shared_ptr<channel_publishes>> kept;
   for (int i = 0; i < 100; ++i) {
     auto name = input.channels.emplace_back().info.name = std::to_string(i);
     for (auto status : channel_publishes::statuses)
-      publishes.of(name)->count(status);
+      kept.emplace_back(publishes.of(name))->count(status);
   }
   actors::object_stats::counts objects;
   for (int i = 0; i < 2'000; ++i) {
