@@ -3,20 +3,23 @@
 
 #pragma once
 
+#include "runtime/http/answer_budget.hpp"
 #include "runtime/http/router.hpp"
 #include "runtime/http/service_hosts.hpp"
-#include "runtime/net/byte_budget.hpp"
 #include "runtime/observe/metrics.hpp"
 #include "runtime/server/listener.hpp"
 
 namespace eventd::runtime {
 
 /// What answers of more than `small_answer_bytes_max` may hold until their
-/// clients have read them. Beyond it, a further one is refused. Beyond
+/// clients have read them. Beyond it, a further one waits or is refused. Beyond
 /// `full_pages_bytes_max`, reads already get short pages.
 inline constexpr size_t unsent_answers_bytes_max = size_t{256} << 20;
 inline constexpr size_t full_pages_bytes_max = size_t{32} << 20;
 inline constexpr size_t small_answer_bytes_max = size_t{64} << 10;
+
+/// Most large answers, or one piece of them, are built within this much memory.
+inline constexpr size_t usual_answer_bytes = size_t{1} << 20;
 
 /// HTTP/1.1, and what its connections share. A listener for containers serves
 /// only the routes that are `for_containers`.
@@ -33,7 +36,7 @@ struct http_protocol final : wire_protocol {
   const router& routes;
   const service_hosts services;
   request_stats requests; ///< All but publishes.
-  byte_budget unsent_answers{unsent_answers_bytes_max};
+  answer_budget unsent_answers{unsent_answers_bytes_max};
   std::atomic<size_t> websockets{0};
   std::atomic<uint64_t> pages_silent_until_s{0}; ///< No log line before.
 };

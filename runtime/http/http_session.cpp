@@ -150,7 +150,8 @@ task<> http_session::run() {
 }
 
 void http_session::end_request() {
-  is_admitted_ = is_change_ = is_dry_run_ = awaits_audit_ = false;
+  is_admitted_ = is_change_ = is_streaming_ = is_dry_run_ = awaits_audit_
+    = false;
   if (when_left_)
     when_client_leaves({});
   if (proxy_header_ == proxy_header::x_forwarded_for)
@@ -160,8 +161,9 @@ void http_session::end_request() {
 
 void http_session::give_back_room() {
   shared().bodies.give_back(std::exchange(reserved_bytes_, 0));
-  if (answer_bytes_ > 0)
-    hold_answer(0);
+  kept_bytes_ = 0;
+  if (answer_.bytes > 0)
+    release_answer();
 }
 
 /// Returns room behind the unread bytes, at most one step. It frees the memory

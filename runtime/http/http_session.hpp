@@ -118,6 +118,18 @@ public:
   // None of these keeps an argument. So a handler can return their task, or
   // free a large text before it waits.
 
+  /// Takes memory for an answer, or for its next piece. Call it before you ask
+  /// for data that can be large. It waits while there is no room. The memory
+  /// returns after the next `write`, or at the end of the request.
+  /// @errors `ec::overloaded`, for `fail_as_node`
+  task<result<void>> reserve_answer(size_t bytes = usual_answer_bytes);
+
+  /// Returns that memory at once. Call it before a wait that may be long.
+  void release_answer() { hold_answer(0); }
+
+  /// Sets how much the handler keeps between its writes. That counts, too.
+  void keep_for_answer(size_t bytes) { kept_bytes_ = bytes; }
+
   /// Counts an answer that has grown to this size. Returns false if memory is
   /// so scarce that it should end here.
   bool may_extend_answer(size_t bytes);
@@ -211,7 +223,7 @@ private:
   task<> send();
   task<> send_when_audited();
   task<bool> send_piece();
-  bool hold_answer(size_t bytes);
+  bool hold_answer(size_t bytes, bool has_begun = false);
   bool holds_scarce_room() const;
   void give_back_room();
   task<result<void>> continue_if_asked();
@@ -253,7 +265,8 @@ private:
   body_pace pace_;
   uint64_t deadline_s_ = 0;   ///< 0: none.
   size_t reserved_bytes_ = 0; ///< Taken from the node's budget.
-  size_t answer_bytes_ = 0;   ///< Taken from `unsent_answers`.
+  answer_budget::share answer_;
+  size_t kept_bytes_ = 0; ///< See `keep_for_answer`.
   /// From then on, the transfer that is under way is slow. 0: none.
   uint64_t slow_from_s_ = 0;
   size_t header_bytes_ = 0;
@@ -270,6 +283,7 @@ private:
   bool is_broken_ = false;    ///< Sending has failed.
   bool is_admitted_ = false;  ///< `caller_` has identified this request.
   bool is_change_ = false;    ///< The audit log waits for its status.
+  bool is_streaming_ = false;
   bool is_dry_run_ = false;
   bool awaits_audit_ = false; ///< Its line may not be written yet.
 };

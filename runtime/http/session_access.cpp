@@ -187,7 +187,7 @@ void http_session::check_again() {
   caller_->catch_up();
   // A change that is already being carried out still gets its answer.
   if (!is_admitted_ || !caller_->is_checked()
-      || (method() != "GET" && body_done_))
+      || (method() != "GET" && body_done_ && !is_streaming_))
     return;
   auto ok = caller_->check_again(action_);
   if (ok)

@@ -19,7 +19,9 @@
 #include "runtime/http/page_guard.hpp"
 #include "runtime/net/offload.hpp"
 #include "runtime/net/status.hpp"
+#include "runtime/net/wakeup.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/backoff.hpp"
 
 /// How a session answers.
 namespace eventd::runtime {
@@ -28,6 +30,14 @@ namespace {
 
 /// How long the answer to a change waits for its line in the audit log.
 constexpr std::chrono::seconds audit_patience{1};
+
+/// How long an answer waits for memory. In this time, slow readers lose theirs.
+constexpr uint64_t answer_wait_s = 3 * slow_client_s;
+
+failure no_room_for_answer() {
+  return {ec::overloaded,
+          "too many large answers wait for clients that read slowly"};
+}
 
 task<> send_nothing() {
   co_return;
@@ -63,16 +73,31 @@ void http_session::skip_small_body() {
 
 /// Sets what its answer counts in the node's budget. Returns false if there is
 /// no room for that.
-bool http_session::hold_answer(size_t bytes) {
-  auto& budget = protocol_.unsent_answers;
+bool http_session::hold_answer(size_t bytes, bool has_begun) {
+  bytes += kept_bytes_;
   if (bytes <= small_answer_bytes_max)
     bytes = 0;
-  if (bytes < answer_bytes_)
-    budget.give_back(answer_bytes_ - bytes);
-  else if (bytes > answer_bytes_ && !budget.take(bytes - answer_bytes_))
-    return false;
-  answer_bytes_ = bytes;
-  return true;
+  if (answer_.bytes == 0 && bytes > 0) {
+    const auto& who = caller_->who();
+    answer_.caller = who.is_anonymous() ? caller_->address() : who.user;
+    answer_.route = routed_.row ? routed_.row->pattern : "";
+  }
+  return protocol_.unsent_answers.resize(answer_, bytes, has_begun);
+}
+
+task<result<void>> http_session::reserve_answer(size_t bytes) {
+  auto end_s = worker_.now_s() + answer_wait_s;
+  for (uint64_t tries = 0; !hold_answer(bytes); ++tries) {
+    if (!socket_->is_open() || shared().draining)
+      co_return no_room_for_answer();
+    if (worker_.now_s() > end_s) {
+      worker_.warn_rarely("an answer has found no memory",
+                          "it was for " + caller_->address());
+      co_return no_room_for_answer();
+    }
+    co_await sleep_ms(backoff<int64_t>(1, 100, tries));
+  }
+  co_return result<void>{};
 }
 
 bool http_session::may_extend_answer(size_t bytes) {
@@ -104,15 +129,15 @@ task<> http_session::send_when_audited() {
 }
 
 task<bool> http_session::send_piece() {
-  if (output_.empty())
-    co_return true;
-  co_await send();
-  hold_answer(0);
+  if (!output_.empty())
+    co_await send();
+  release_answer();
   co_return !is_broken_;
 }
 
 task<> http_session::send() {
-  if (output_.size() > small_answer_bytes_max && !hold_answer(output_.size())) {
+  if (output_.size() > small_answer_bytes_max
+      && !hold_answer(output_.size(), true)) {
     worker_.note_slow_client(caller_->address());
     close();
   }
@@ -142,9 +167,7 @@ task<> http_session::finish(std::string_view body) {
   // Other methods may have had an effect, which an error would deny.
   if (body.size() > small_answer_bytes_max && status_ == 200
       && method() == "GET" && !hold_answer(body.size()))
-    return fail({ec::overloaded,
-                 "too many large answers wait for clients that read slowly"},
-                503);
+    return fail_as_node(no_room_for_answer());
   if (keep_alive_ && !speaks_chunked())
     output_ += "Connection: keep-alive\r\n"; // HTTP/1.0 closes by default.
   // A 304 has the length of the body, but not its bytes.
@@ -178,6 +201,7 @@ task<> http_session::answer_uncached(std::string_view type,
 }
 
 task<bool> http_session::begin_stream() {
+  is_streaming_ = true;
   if (speaks_chunked())
     output_ += "Transfer-Encoding: chunked\r\n";
   else

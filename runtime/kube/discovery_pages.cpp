@@ -16,6 +16,9 @@ task<> handle_discovery(http_session& session) {
   // The first request for a page of OpenAPI builds it.
   constexpr size_t openapi_steps = size_t{1} << 20;
   size_t steps = session.target().starts_with("/openapi") ? openapi_steps : 0;
+  if (steps > 0)
+    if (auto ok = co_await session.reserve_answer(); !ok)
+      co_return co_await session.fail_as_node(ok.error());
   std::optional<static_answer> found;
   std::function<void()> find = [&] {
     found = discovery_answer(session.target(), session.header("accept"));

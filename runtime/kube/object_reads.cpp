@@ -156,6 +156,8 @@ task<> write_list(http_session& session, const api_request& request,
                   actors::object_list found) {
   found.version = options.page_version.value_or(found.version);
   auto page = cut_page(found, options);
+  session.keep_for_answer(found.objects.capacity()
+                          * sizeof(actors::object_ptr));
   auto version = std::to_string(found.version);
   auto base = session.base_url();
   auto view = view_of(session, options, base);
@@ -223,7 +225,8 @@ task<> write_one(http_session& session, const api_request& request,
   }
   add_header(session.begin(200), "Content-Type",
              options.is_table ? table_media_type : "application/json");
-  co_await session.finish(text);
+  auto sending = session.finish(std::exchange(text, {}));
+  co_await std::move(sending);
 }
 
 task<> write_found(http_session& session, const api_request& request,
@@ -289,6 +292,9 @@ task<> answer_read(http_session& session) {
   auto options = read_options_of(session.request(), session.header("accept"));
   if (!options)
     co_return co_await session.fail(options.error());
+  if (session.request().name.empty())
+    if (auto ok = co_await session.reserve_answer(); !ok)
+      co_return co_await session.fail_as_node(ok.error());
   if (options->watch && session.request().name.empty())
     co_return co_await answer_watch(session, *options);
   auto query = query_of(session.request(), *options);

@@ -76,6 +76,9 @@ private:
     auto is_told = at_ == changes_.size();
     if (is_told && std::exchange(owes_bookmark_, false))
       bookmark(true);
+    if (is_told)
+      changes_ = object_follower::changes{};
+    session_.keep_for_answer(changes_.size() * sizeof(actors::object_change));
     auto writing = session_.write(std::exchange(text_, {}));
     if (!co_await std::move(writing))
       co_return false;

@@ -13,6 +13,8 @@ task<> handle_pod_log(http_session& session) {
     = parse_log_query(request.query, session.shared().options.wall_ms());
   if (!query)
     co_return co_await session.fail(query.error());
+  if (auto ok = co_await session.reserve_answer(); !ok)
+    co_return co_await session.fail_as_node(ok.error());
   pod_log_reader reader{session.bus(), std::move(*query)};
   std::string space{request.namespace_name};
   std::string name{request.name};

@@ -27,6 +27,9 @@ using page = task<result<std::string>>;
 
 task<> answer_with(http_session& session, unsigned status,
                    page (*make)(http_session&, const project&)) {
+  if (session.method() == "GET")
+    if (auto ok = co_await session.reserve_answer(); !ok)
+      co_return co_await session.fail_as_node(ok.error());
   auto in = project_of(session);
   result<std::string> text;
   if (in)

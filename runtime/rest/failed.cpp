@@ -13,6 +13,7 @@
 #include "actors/protocol/partition.hpp"
 #include "runtime/bus/inquiries.hpp"
 #include "runtime/http/http_session.hpp"
+#include "runtime/rest/item_list.hpp"
 #include "runtime/rest/routes.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -168,8 +169,9 @@ boost::json::object in_partition(boost::json::object made,
   return made;
 }
 
-std::string failed_item(const actors::failed_event& x, const failed_step& step,
-                        const url_view& shown) {
+boost::json::object failed_item(const actors::failed_event& x,
+                                const failed_step& step,
+                                const url_view& shown) {
   auto made = in_partition({{"offset", x.offset}}, step);
   made["id"] = x.id;
   made["source"] = x.cause.source;
@@ -185,17 +187,18 @@ std::string failed_item(const actors::failed_event& x, const failed_step& step,
     made["nextAt"] = to_rfc3339(x.next_ms);
   if (x.is_retrying)
     made["retrying"] = true;
-  return boost::json::serialize(made);
+  return made;
 }
 
-task<result<std::string>> list_failed(http_session& session,
-                                      std::vector<failed_step> steps,
-                                      uint64_t room) {
+/// Returns the fields that follow the items.
+task<result<boost::json::object>> list_failed(http_session& session,
+                                              item_list& items,
+                                              std::vector<failed_step> steps,
+                                              uint64_t room) {
   const auto& request = session.request();
   url_view shown{
     session.caller()->may({"get", request.kind->group, request.kind->plural, "",
                            request.namespace_name, request.name})};
-  std::string items;
   boost::json::object rest;
   boost::json::array lacking;
   uint64_t total = 0;
@@ -204,6 +207,9 @@ task<result<std::string>> list_failed(http_session& session,
     do {
       // One more than there is room for shows where the next page begins.
       step.what.limit = rest.empty() ? room + 1 : 0;
+      found = actors::inquiry_answer{}; // A slow client must not hold them.
+      if (auto ok = co_await items.make_room(step.what.limit); !ok)
+        co_return ok.error();
       found = co_await take_step(session.bus(), step);
       if (!found)
         co_return found.error();
@@ -213,7 +219,7 @@ task<result<std::string>> list_failed(http_session& session,
           break;
         }
         --room;
-        items += (items.empty() ? "" : ",") + failed_item(x, step, shown);
+        items.add(failed_item(x, step, shown));
         step.what.first = x.offset + 1;
       }
     } while (found->events.size() == actors::inquiry_events_max);
@@ -225,8 +231,7 @@ task<result<std::string>> list_failed(http_session& session,
   rest["total"] = total;
   if (!lacking.empty())
     rest["lacking"] = std::move(lacking);
-  co_return R"({"items":[)" + items + "],"
-    + boost::json::serialize(rest).substr(1);
+  co_return rest;
 }
 
 task<result<std::string>> change_failed(http_session& session,
@@ -280,28 +285,25 @@ task<result<std::string>> change_failed(http_session& session,
   co_return boost::json::serialize(made);
 }
 
-task<result<std::string>> failed_answer(http_session& session,
-                                        inquiry_verb verb) {
-  auto is_list = verb == inquiry_verb::list;
-  auto query = parse_failed_query(session.request().query, verb);
-  if (!query)
-    co_return query.error();
-  auto steps = co_await plan_steps(session, verb, *query);
-  if (!steps)
-    co_return steps.error();
-  if (is_list)
-    co_return co_await list_failed(session, std::move(*steps),
-                                   query->limit.value_or(failed_page_max));
-  co_return co_await change_failed(session, std::move(*steps), query->offset);
-}
-
 } // namespace
 
 task<> handle_failed(http_session& session) {
   auto verb = session.method() == "GET"    ? inquiry_verb::list
               : session.method() == "POST" ? inquiry_verb::retry
                                            : inquiry_verb::drop;
-  auto text = co_await failed_answer(session, verb);
+  auto query = parse_failed_query(session.request().query, verb);
+  if (!query)
+    co_return co_await session.fail(query.error());
+  auto steps = co_await plan_steps(session, verb, *query);
+  if (!steps)
+    co_return co_await session.fail(steps.error());
+  if (verb == inquiry_verb::list) {
+    item_list items{session};
+    auto rest = co_await list_failed(session, items, std::move(*steps),
+                                     query->limit.value_or(failed_page_max));
+    co_return co_await items.end(std::move(rest));
+  }
+  auto text = co_await change_failed(session, std::move(*steps), query->offset);
   if (text && verb != inquiry_verb::retry)
     co_return co_await session.answer_uncached("application/json", *text);
   co_await session.answer_json(text, 202);

@@ -146,6 +146,9 @@ task<> serve_group(http_session& session, group_handler handler,
   if (done) {
     auto body = co_await session.read_body(session.bounds().body_bytes_max);
     if (body) {
+      if (session.method() == "GET")
+        if (auto ok = co_await session.reserve_answer(); !ok)
+          co_return co_await session.fail_as_node(ok.error());
       x.body.type = session.header("content-type");
       x.body.bytes = *body;
       done = co_await handler(x);
@@ -159,7 +162,8 @@ task<> serve_group(http_session& session, group_handler handler,
 
 task<result<void>> answer_group_json(http_session& session, std::string text) {
   add_header(session.begin(200), "Content-Type", "application/json");
-  co_await session.finish(text);
+  auto sending = session.finish(std::exchange(text, {}));
+  co_await std::move(sending);
   co_return result<void>{};
 }
 

@@ -24,7 +24,8 @@ task<result<void>> list_members(group_question& x) {
   if (!notes)
     co_return notes.error();
   if (!x.watches)
-    co_return co_await answer_group_json(x.session, notes->front().json);
+    co_return co_await answer_group_json(x.session,
+                                         std::move(notes->front().json));
   event_stream out{x.session};
   co_await out.begin();
   while (notes) {
@@ -33,6 +34,7 @@ task<result<void>> list_members(group_question& x) {
                  note.json);
     if (notes->empty())
       out.ping();
+    notes->clear();
     co_await out.send();
     if (!out.is_open())
       break;

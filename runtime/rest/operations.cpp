@@ -94,32 +94,7 @@ task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
   co_return co_await ask_queues(session.bus(), out);
 }
 
-} // namespace
-
-/// A node that can answer is alive.
-task<> handle_life(http_session& session) {
-  return answer_health(session, {});
-}
-
-task<> handle_ready(http_session& session) {
-  return answer_health(session, readiness(session.shared()));
-}
-
-task<> handle_balancer(http_session& session) {
-  auto& shared = session.shared();
-  auto health = takes_clients(shared);
-  if (health)
-    shared.balanced_until_us = shared.mono_us() + balancer_silence_us;
-  return answer_health(session, std::move(health));
-}
-
-task<> handle_started(http_session& session) {
-  auto& shared = session.shared();
-  return answer_health(session,
-                       shared.was_ready ? result<void>{} : readiness(shared));
-}
-
-task<> handle_metrics(http_session& session) {
+task<std::string> metrics_text(http_session& session) {
   auto& shared = session.shared();
   metrics_input input{EVENTD_VERSION, shared.publishes, *shared.options.stats};
   input.requests = session.protocol().requests.snapshot();
@@ -151,7 +126,41 @@ task<> handle_metrics(http_session& session) {
   input.refused_for_all = shared.clients.refused_for_all();
   input.refused_for_address = shared.clients.refused_for_address();
   input.inflight_bytes = shared.bodies.used();
-  co_await session.answer_uncached(metrics_media_type, render_metrics(input));
+  co_return render_metrics(input);
+}
+
+} // namespace
+
+/// A node that can answer is alive.
+task<> handle_life(http_session& session) {
+  return answer_health(session, {});
+}
+
+task<> handle_ready(http_session& session) {
+  return answer_health(session, readiness(session.shared()));
+}
+
+task<> handle_balancer(http_session& session) {
+  auto& shared = session.shared();
+  auto health = takes_clients(shared);
+  if (health)
+    shared.balanced_until_us = shared.mono_us() + balancer_silence_us;
+  return answer_health(session, std::move(health));
+}
+
+task<> handle_started(http_session& session) {
+  auto& shared = session.shared();
+  return answer_health(session,
+                       shared.was_ready ? result<void>{} : readiness(shared));
+}
+
+task<> handle_metrics(http_session& session) {
+  if (auto ok = co_await session.reserve_answer(4 * usual_answer_bytes); !ok)
+    co_return co_await session.fail_as_node(ok.error());
+  auto text = co_await metrics_text(session);
+  auto sending
+    = session.answer_uncached(metrics_media_type, std::exchange(text, {}));
+  co_await std::move(sending);
 }
 
 task<> handle_nothing(http_session& session) {

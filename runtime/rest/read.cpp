@@ -242,6 +242,7 @@ task<result<void>> read_job::fill_page() {
 
 /// @returns whether there is more now; false too when the client has left
 task<result<bool>> read_job::wait_for_more(int64_t wait_ms) {
+  session_.release_answer();
   if (!wait_) {
     wait_ = std::make_shared<event_wait>(bus_.context());
     session_.when_client_leaves([wait = wait_] {
@@ -298,6 +299,9 @@ task<> read_job::run() {
       co_return co_await stream_partitions(session_, ok.error().partitions);
     co_return co_await fail(ok.error());
   }
+  if (next_ < end_)
+    if (auto ok = co_await session_.reserve_answer(); !ok)
+      co_return co_await session_.fail_as_node(ok.error());
   if (format_ == read_format::batch)
     text_ = "[";
   else if (format_ == read_format::sse && !resumes_)
@@ -349,6 +353,10 @@ task<> read_job::stream_lines() {
     if (is_empty && (partition_ || !query_.filter.takes_all())
         && session_.has_client_left())
       co_return;
+    // Live readers all wake at once, and share the few events that are new.
+    if (!wait_ && !is_full() && next_ < end_)
+      if (auto ok = co_await session_.reserve_answer(); !ok)
+        co_return session_.cut_answer();
     more = co_await next_piece();
     if (!more && more.error() == ec::overloaded) {
       co_await sleep_ms(actors::filter_retry_ms);
@@ -384,7 +392,9 @@ task<> read_job::stream_events() {
   add_headers(headers);
   co_await out.begin(headers);
   out.text = std::move(text_);
-  if (!out.text.empty())
+  if (out.text.empty())
+    session_.release_answer();
+  else
     out.flush();
   result<void> done;
   // A client that has closed only its half still gets the stored events.

@@ -9,6 +9,7 @@
 
 #include "runtime/bus/later.hpp"
 #include "runtime/http/http_session.hpp"
+#include "runtime/rest/item_list.hpp"
 #include "runtime/rest/routes.hpp"
 #include "storage/model/words.hpp"
 
@@ -77,17 +78,23 @@ result<scheduled_query> parse_scheduled_query(std::string_view query,
   return made;
 }
 
-task<result<boost::json::object>> scheduled_page(bus& on, std::string channel,
+/// Returns the fields that follow the items.
+task<result<boost::json::object>> scheduled_page(bus& on, item_list& items,
+                                                 std::string channel,
                                                  scheduled_query what) {
-  boost::json::object made{{"items", boost::json::array{}}};
+  boost::json::object made;
   size_t reads = 0;
   do {
+    if (auto ok = co_await items.make_room(what.limit); !ok)
+      co_return ok.error();
     auto part = co_await list_scheduled(on, channel, what.from, what.limit);
     if (!part)
       co_return part.error();
-    for (const auto& x : part->events)
-      add_scheduled(
-        made["items"].get_array().emplace_back(nullptr).emplace_object(), x);
+    for (const auto& x : part->events) {
+      boost::json::object item;
+      add_scheduled(item, x);
+      items.add(item);
+    }
     made["total"] = part->total;
     what.from = part->next;
     what.limit -= std::min<uint64_t>(what.limit, part->events.size());
@@ -121,9 +128,12 @@ task<> handle_scheduled(http_session& session) {
   if (!query)
     co_return co_await session.fail(query.error());
   std::string key{session.request().key};
-  auto work = cancels ? cancellation(session.bus(), key, *query)
-                      : scheduled_page(session.bus(), key, *query);
-  auto made = co_await std::move(work);
+  if (!cancels) {
+    item_list items{session};
+    auto rest = co_await scheduled_page(session.bus(), items, key, *query);
+    co_return co_await items.end(std::move(rest));
+  }
+  auto made = co_await cancellation(session.bus(), key, *query);
   if (!made)
     co_return co_await session.fail(made.error());
   co_await session.answer_uncached("application/json",

@@ -46,6 +46,8 @@ task<> handle_trace(http_session& session) {
   auto query = parse_trace_query(session.request().query);
   if (!query)
     co_return co_await session.fail(query.error());
+  if (auto ok = co_await session.reserve_answer(); !ok)
+    co_return co_await session.fail_as_node(ok.error());
   const auto& caller = *session.caller();
   trace_reader reader{[&] { return session.has_client_left(); },
                       [&](const std::string& log) {
@@ -59,7 +61,9 @@ task<> handle_trace(http_session& session) {
   auto text = co_await trace_event(session.bus(), key, *query, reader);
   if (!text)
     co_return co_await session.fail(text.error());
-  co_await session.answer_uncached("application/json", *text);
+  auto sending
+    = session.answer_uncached("application/json", std::exchange(*text, {}));
+  co_await std::move(sending);
 }
 
 } // namespace eventd::runtime
