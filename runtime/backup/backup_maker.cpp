@@ -321,21 +321,11 @@ result<void> backup_maker::read_piece(std::string& out) {
   return {};
 }
 
-result<void> backup_maker::claim(std::string client) {
-  std::lock_guard guard{client_mutex_};
-  if (!client_.empty())
-    return failure{ec::conflict,
-                   "this node is making a backup already, for " + client_};
-  client_ = std::move(client);
-  return {};
-}
-
 void backup_maker::end() {
   std::lock_guard guard{mutex_};
   if (!is_closed_)
     clean_up();
-  std::lock_guard client_guard{client_mutex_};
-  client_.clear();
+  slot_.release();
 }
 
 void backup_maker::close() {

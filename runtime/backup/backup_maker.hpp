@@ -18,6 +18,7 @@
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "runtime/backup/backup_file.hpp"
+#include "runtime/backup/backup_slot.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 
@@ -34,18 +35,16 @@ struct backup_wiring {
   std::shared_ptr<storage::disk_reserve> reserve;
 };
 
-/// Makes the backups of a running node, one at a time. The caller of a
-/// successful `claim` calls `begin`, then `next` again and again, and always
-/// `end`. Threads: any. Blocking: all calls but `claim`.
+/// Makes the backups of a running node, one at a time. A caller that has
+/// claimed the slot calls `begin`, then `next` again and again, and always
+/// `end`. Threads: any. Blocking: all calls but `slot`.
 class backup_maker {
 public:
   /// Removes what a backup has left when the node was killed.
   /// @pre this process has opened the database
   explicit backup_maker(backup_wiring wiring);
 
-  /// @param client who asks; not empty
-  /// @errors `ec::conflict`, naming the client of the backup in progress
-  result<void> claim(std::string client);
+  backup_slot& slot() { return slot_; }
 
   /// Waits until this node has all that any node has acknowledged, takes a
   /// checkpoint, and returns the first bytes of the backup.
@@ -75,8 +74,7 @@ private:
   void clean_up();
 
   const std::filesystem::path folder_; ///< Holds the checkpoint.
-  std::mutex client_mutex_;
-  std::string client_; ///< Has the claim. Empty: nobody.
+  backup_slot slot_;
   std::atomic<bool> is_closed_{false};
   std::mutex mutex_; ///< Guards all below.
   backup_wiring wiring_;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include <boost/asio/post.hpp>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <spdlog/spdlog.h>
@@ -21,6 +22,14 @@ namespace eventd::runtime {
 namespace {
 
 constexpr std::string_view without_majority_query = "withoutMajority=true";
+
+/// How long a request waits for an evicted backup to remove its checkpoint.
+constexpr int64_t eviction_wait_ms = 10'000;
+
+/// How long a client may be silent, and how far it may fall behind.
+uint64_t backup_timeout_ms(const http_session& session) {
+  return session.bounds().idle_timeout_s * 1'000 / 3;
+}
 
 /// Lets the kernel cut the connection if the client takes no byte for so long.
 /// Unlike the deadline of a write, this spares a client that is only slow.
@@ -48,8 +57,14 @@ task<result<uint64_t>> send_backup(http_session& session, slow_work& threads) {
   auto is_there = co_await session.begin_stream();
   uint64_t bytes = 0;
   while (!piece->empty()) {
+    maker->slot().begin_write(session.bus().now_ms());
     if (is_there)
       is_there = co_await session.write(*piece);
+    maker->slot().end_write(piece->size(), session.bus().now_ms());
+    if (maker->slot().is_free_soon())
+      co_return failure{
+        ec::conflict,
+        "the client reads too slowly, and another has asked for a backup"};
     if (!is_there)
       co_return failure{ec::unreachable,
                         "the client has left, or has stopped reading"};
@@ -75,14 +90,33 @@ result<void> admit_backup(http_session& session) {
                    "the only parameter is "
                      + std::string{without_majority_query},
                    std::string{query}};
-  const auto& maker = session.shared().wiring.backups;
-  if (!maker)
+  if (!session.shared().wiring.backups)
     return failure{ec::not_found, "this node has no data directory"};
   if (const auto& node = session.shared().options;
       node.stats->disk.is_stalled(node.mono_us() / 1'000))
     return failure{ec::io_error, "the disk is stalled; ask another node"};
-  const auto& caller = *session.caller();
-  return maker->claim(caller.who().user + " at " + caller.address());
+  return {};
+}
+
+task<result<void>> claim_backup_slot(http_session& session) {
+  auto& on = session.bus();
+  auto& slot = session.shared().wiring.backups->slot();
+  backup_slot::client self;
+  self.name
+    = session.caller()->who().user + " at " + session.caller()->address();
+  self.lag_ms_max = static_cast<int64_t>(backup_timeout_ms(session));
+  self.evict = [&on, weak = session.weak_from_this()] {
+    net::post(on.context(), [weak] {
+      if (auto slow = weak.lock())
+        slow->close();
+    });
+  };
+  for (auto end_ms = on.now_ms() + eviction_wait_ms;;) {
+    auto ok = slot.claim(self, on.now_ms());
+    if (ok || !slot.is_free_soon() || on.now_ms() >= end_ms)
+      co_return ok;
+    co_await sleep_ms(limits::owner_retry_ms);
+  }
 }
 
 } // namespace
@@ -90,9 +124,11 @@ result<void> admit_backup(http_session& session) {
 task<> handle_backup(http_session& session) {
   if (auto ok = admit_backup(session); !ok)
     co_return co_await session.fail(ok.error());
+  if (auto ok = co_await claim_backup_slot(session); !ok)
+    co_return co_await session.fail(ok.error());
   slow_work threads{session.worker().context()};
   // A silent client keeps all others from taking a backup.
-  limit_client_silence(session, session.bounds().idle_timeout_s * 1'000 / 3);
+  limit_client_silence(session, backup_timeout_ms(session));
   auto sent = co_await send_backup(session, threads);
   limit_client_silence(session, 0);
   if (sent)
@@ -112,11 +148,13 @@ task<> handle_backup(http_session& session) {
     ended = co_await threads.run(place, end);
   }
   if (sent)
-    co_await session.end_stream();
-  else if (session.status() == 0)
-    co_await session.fail_as_node(sent.error());
-  else
-    session.cut_answer();
+    co_return co_await session.end_stream();
+  if (session.status() == 0)
+    co_return co_await session.fail_as_node(sent.error());
+  session.cut_answer();
+  // The audit log has the 200 with which the answer began.
+  session.caller()->note_change(session.action(), session.status(),
+                                sent.error().detail);
 }
 
 } // namespace eventd::runtime
