@@ -227,14 +227,20 @@ publish_stats::of(const std::string& channel) {
   if (auto found = channels_.find(channel); found != channels_.end())
     if (auto counts = found->second.lock())
       return counts;
-  std::erase_if(channels_, [](const auto& x) { return x.second.expired(); });
+  if (has_expired_->exchange(false))
+    std::erase_if(channels_, [](const auto& x) { return x.second.expired(); });
   std::string other{other_label};
   auto full
     = channels_.size() - channels_.count(other) >= limits::metric_channels_max;
   auto& known = channels_[full ? other : channel];
   auto counts = known.lock();
-  if (!counts)
-    known = counts = std::make_shared<channel_publishes>();
+  if (counts)
+    return counts;
+  counts.reset(new channel_publishes, [flag = has_expired_](auto* x) {
+    delete x;
+    *flag = true;
+  });
+  known = counts;
   return counts;
 }
 

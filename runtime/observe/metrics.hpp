@@ -71,6 +71,9 @@ public:
 private:
   mutable std::mutex mutex_;
   std::unordered_map<std::string, std::weak_ptr<channel_publishes>> channels_;
+  /// Whether an entry has expired. The counts may outlive this object.
+  std::shared_ptr<std::atomic<bool>> has_expired_
+    = std::make_shared<std::atomic<bool>>();
 };
 
 /// All requests that publish nothing, by route, verb and status. The server's
