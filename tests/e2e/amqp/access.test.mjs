@@ -8,7 +8,7 @@ import test from 'node:test';
 
 import amqp from 'amqplib';
 
-import { launch } from '../support/fixture.mjs';
+import { launch, soakOnly } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { bindingOf, launchSecured } from '../support/secured.mjs';
 
@@ -101,7 +101,7 @@ it('view only looks at queues, and edit uses them, each in its own namespace', a
   }
 });
 
-it('a reply needs no right', async (at, ch) => {
+it('a reply needs no right on its queue', async (at, ch) => {
   await ch.assertQueue('q');
   await (await at.client(await at.account('server', [consumeQ]))).serve('q');
   const caller = await at.client(await at.account('caller', ['create queues/events q']));
@@ -110,6 +110,107 @@ it('a reply needs no right', async (at, ch) => {
     await caller.fill('q', ['a'], { replyTo });
     has(await replies.next(), { text: 'A' });
   }
+});
+
+/** Returns a new user with the role `view`. */
+async function viewerOf(at) {
+  const user = await at.account('viewer');
+  await at.create('RoleBinding', 'viewer', bindingOf('ClusterRole', 'view', user.subject));
+  await at.settle();
+  return user;
+}
+
+it('a reader cannot write to a name that the server has chosen', async (at, ch) => {
+  const { queue } = await ch.assertQueue('', { exclusive: true });
+  await ch.inbox('amq.rabbitmq.reply-to', { noAck: true });
+  await ch.fill(queue, ['a'], { replyTo: 'amq.rabbitmq.reply-to' });
+  const { replyTo } = await ch.one(queue, { noAck: true });
+  const viewer = await viewerOf(at);
+  for (const user of [viewer, await at.account('nobody')])
+    for (const name of [queue, replyTo])
+      has(await at.codeOf((other) => other.post('', name), user), 403);
+  has(await at.codeOf(async (other) => other.post('',
+    (await other.assertQueue('', { exclusive: true })).queue, '', { BCC: [queue] }), viewer), 403);
+  has(await ch.empty(queue), []);
+});
+
+it('the queue of a reader gets copies, and changes nothing for publishers', async (at, ch) => {
+  await ch.assertExchange('c', 'fanout');
+  await ch.assertExchange('d', 'fanout', { alternateExchange: 'amq.fanout', autoDelete: true });
+  await ch.bound('rest', 'amq.fanout');
+  const viewer = await at.client(await viewerOf(at));
+  const rejecting = { exclusive: true, maxLength: 1, overflow: 'reject-publish' };
+  const tap = await viewer.bound('', 'c', '', rejecting);
+  for (const text of ['a', 'b']) {
+    has(await ch.post('c', '', text, { mandatory: true }), true);
+    await ch.news.next({ op: 'return', text });
+  }
+  has(await viewer.empty(tap), [{ text: 'a' }]);
+  await ch.deleteExchange('c', { ifUnused: true });
+
+  await viewer.bindQueue(tap, 'd', '');
+  await ch.post('d', 'c');
+  has([await viewer.empty(tap), await ch.empty('rest')], [[{ text: 'c' }], [{ text: 'c' }]]);
+  await viewer.unbindQueue(tap, 'd', '');
+  await ch.bound('', 'd', '', rejecting);
+  has([await ch.post('d', 'a'), await ch.post('d', 'b')], [true, false]);
+});
+
+it('full queues of a reader take no memory from others', async (at, ch) => {
+  await ch.assertExchange('c', 'fanout', { durable: false });
+  const viewer = await at.client(await viewerOf(at));
+  const tap = await viewer.bound('', 'c', '', { exclusive: true });
+  const own = await ch.bound('', 'c', '', { exclusive: true });
+  for (let i = 0; i < 300; ++i)
+    has([await ch.post('c', '', Buffer.alloc(1e6)), await ch.purgeQueue(own)], [true, { messageCount: 1 }]);
+  has(await viewer.checkQueue(tap), { messageCount: (n) => n > 0 && n < 300 });
+}, soakOnly);
+
+it('a reader does not keep a queue from expiring', async (at, ch) => {
+  const viewer = await viewerOf(at);
+  await ch.assertQueue('q', { expires: 2000 });
+  await until(() => at.codeOf((other) => other.checkQueue('q'), viewer), 404);
+});
+
+for (const [right, kept, options] of [
+  [readC, [writeC], {}],
+  [consumeQ, [readC], {}],
+  ['create channels/events d', [readC, writeC], { deadLetterExchange: 'd' }],
+  ['create queues/events q', [readC, writeC], deadTo('q')],
+]) {
+  it(`an exclusive queue without a consumer ends with the right to ${right}`, async (at, ch) => {
+    await ch.assertExchange('c', 'fanout');
+    const user = await at.account('u', kept);
+    await at.grant('more', user.subject, [right]);
+    const owner = await at.client(user);
+    const queue = await owner.bound('', 'c', '', { exclusive: true, ...options });
+    await at.remove('RoleBinding', 'more');
+    await owner.news.next({ op: 'closed', scope: 'connection', code: 403 });
+    await at.lacks(queue);
+  });
+}
+
+it('a commit needs the rights for its publishes again', async (at, ch) => {
+  await ch.assertExchange('c', 'fanout');
+  await ch.bound('q', 'c');
+  const user = await at.account('u', [writeC, 'create queues/events q']);
+  // amqplib has no functions for tx.select and tx.commit.
+  const tx = (client, method) => client.rpc((90 << 16) + method, {}, (90 << 16) + method + 1);
+  const clients = [];
+  for (const exchange of ['c', '']) {
+    const client = await at.client({ ...user, confirms: false });
+    await tx(client, 10);
+    client.publish(exchange, 'q', Buffer.from('early'));
+    await tx(client, 20);
+    client.publish(exchange, 'q', Buffer.from('late'));
+    await client.prefetch(0);
+    clients.push(client);
+  }
+  await at.remove('RoleBinding', 'u');
+  await at.settle();
+  for (const client of clients)
+    has(await client.refusal(() => tx(client, 20)), { code: 403 });
+  has(await ch.empty('q'), [{ text: 'early' }, { text: 'early' }]);
 });
 
 it('user_id must be the identity of the token', async (at) => {

@@ -12,12 +12,13 @@ import {
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { startNodes } from '../../../tools/bench/launcher.mjs';
 
 import { eventctl, run, startClient } from '../support/client_tools.mjs';
 import { settled, startCluster } from '../support/cluster.mjs';
-import { binDir, inTime, launch, patienceMs, startSink } from '../support/fixture.mjs';
+import { bearer, binDir, inTime, launch, patienceMs, soakOnly, startSink } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 import { Scene, channelRef, event, events } from '../support/scene.mjs';
 import { User, bindingOf, launchSecured, newFolder } from '../support/secured.mjs';
@@ -324,6 +325,30 @@ test('a node makes one backup at a time, and cleans up however it ends', async (
   await until(() => /stopped reading/.test(impatient.log) && !hasCheckpoint(node));
   await until(async () => String(await at.get('/metrics')), /backup.*code="500"} 1/);
   await kill(impatient);
+});
+
+test('a backup ends if it is slow and another is asked for, or if its right ends', soakOnly, async (t) => {
+  const admin = new User(t, await launchSecured(t, ['--idle-timeout', '18', '--log-level', 'warn']));
+  await admin.createChannel();
+  for (const n of range(32))
+    await admin.publish([event(n, { data: 'x'.repeat(900_000) })]);
+  const user = await admin.account('user');
+  await admin.create('ClusterRoleBinding', 'all', bindingOf('ClusterRole', 'cluster-admin', user.subject));
+  await admin.settle();
+  const readSlowly = async () => {
+    const answer = await fetch(user.url('/v1/backup'), { method: 'POST', headers: bearer(user.token) });
+    has(answer.status, 200);
+    const write = (piece) => sleep(piece.length / 100);
+    answer.body.pipeTo(new WritableStream({ write }), { signal: t.signal }).catch(() => {});
+  };
+  await readSlowly();
+  has(await admin.http('POST', '/v1/backup'), { status: 409 });
+  await until(async () => (await admin.http('POST', '/v1/backup')).status, 200);
+  await admin.audited({ resource: 'backups', status: 500, reason: /too slowly/ }, 'changes');
+  await readSlowly();
+  await admin.remove('ClusterRoleBinding', 'all');
+  await admin.audited({ resource: 'backups', user: user.name, reason: /cannot/ });
+  await until(async () => String(await admin.get('/metrics')), /backup.*code="500"} 2/);
 });
 
 test('only an administrator gets a backup, and tokens and certificates outlast it', async (t) => {

@@ -161,3 +161,25 @@ test('a subscription that fails is named among more than are shown', async (t) =
     'eventd_objects{group="messaging.knative.dev",kind="Subscription"}': 1011,
   });
 });
+
+test('deleted objects leave no series behind', async (t) => {
+  const at = new Scene(t, await launch(t), 'shortlived');
+  const left = async () => Object.keys(await scrape(at)).filter((x) => x.includes(at.namespace));
+  const subscriber = { ref: channelRef('d') };
+  const objects = [
+    ['Channel', 'c'], ['Channel', 'd'], ['Broker', 'b'], ['Queue', 'q'],
+    ['Subscription', 's', { spec: { channel: channelRef('c'), subscriber } }],
+    ['Trigger', 't', { spec: { broker: 'b', subscriber } }],
+    ['PingSource', 'p', { spec: { schedule: '* * * * *', sink: subscriber } }],
+    ['ResourceQuota', 'r', { spec: { hard: { secrets: '1' } } }],
+  ];
+  for (const object of objects)
+    await at.create(...object);
+  for (const path of ['c', 'brokers/b', 'queues/q'])
+    await at.publish([event(1)], path);
+  await until(left, (all) => ['publish', 'channel', 'subscription', 'source', 'queue', 'quota']
+    .every((what) => all.some((x) => x.startsWith(`eventd_${what}`))));
+  for (const [kind, name] of objects.reverse())
+    await at.remove(kind, name);
+  await until(left, []);
+});

@@ -8,7 +8,8 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { launch } from '../support/fixture.mjs';
-import { range, until } from '../support/inbox.mjs';
+import { has, range, until } from '../support/inbox.mjs';
+import { publishLater } from '../support/later.mjs';
 import { Scene, event } from '../support/scene.mjs';
 
 /** Opens connections that send these bytes, and read nothing. */
@@ -60,11 +61,23 @@ test('slow crowds', { concurrency: 4 }, async (all) => {
       const page = () => at.http('GET', 'channels/c/events?to=4');
       const sockets = crowd(at, 20,
         'GET /v1/namespaces/npm/channels/c/events?from=4 HTTP/1.1\r\nHost: localhost\r\n\r\n');
+      await until(page, { headers: { 'eventd-next-offset': '1' } });
+      for (const path of ['/readyz', '/metrics', '/openapi/v2', at.pathOf('Channel')])
+        await at.get(path);
       await someAreClosed();
       await until(page, { body: [{ id: '0' }], headers: { 'eventd-next-offset': '1' } });
       await until(() => at.http('GET', 'channels/c/events?from=4'), { status: 200 });
       sockets.forEach((x) => x.destroy());
       await until(page, { headers: { 'eventd-next-offset': '4' } });
+    }),
+
+    it('a long list goes in pieces, and a short one has a length', [], async (at) => {
+      const ids = range(1500).map((n) => String(n).padEnd(100, 'x'));
+      for (const part of [ids.slice(0, 750), ids.slice(750)])
+        await publishLater(at, part.map((id) => event(id)), 'P1D');
+      has(await at.http('GET', 'channels/c/scheduled?limit=2000'),
+        { headers: { 'transfer-encoding': 'chunked' }, body: { total: 1500, items: ids.map((id) => ({ id })) } });
+      has(await at.http('GET', 'channels/c/scheduled'), { headers: { 'content-length': Boolean } });
     }),
 
     it('WebSockets that do not read make way for others', large, async (at, someAreClosed) => {
