@@ -36,7 +36,7 @@ public:
       // CAF tries the handlers in order, and most messages are of this kind.
       [this](atom::append, joined_append& what) { return append_joined(what); },
       [this](atom::append, event_batch& batch) {
-        return append(batch, quota::strict);
+        return append(batch, work_kind::publish);
       },
       [this](atom::read, const read_request& x) {
         return reads_.when_leading<read_result>(
@@ -64,9 +64,16 @@ public:
       [this](atom::release, const std::string& uid, uint64_t token) {
         claims_.release(uid, token);
       },
-      [this](atom::retain, log_offset end) { trimmer_.note_consumed(end); },
-      [this](atom::dead_letter, event_batch& batch) {
-        return append(batch, quota::may_overdraw);
+      [this](atom::retain, log_offset end) { note_consumed(end); },
+      [this](atom::pass_on, event_batch& batch) {
+        return append(batch, work_kind::move);
+      },
+      [this](atom::deliver, const std::string& space, event_batch& batch) {
+        auto is_own = space == host_.info().namespace_name;
+        return append(batch, is_own ? work_kind::delivery : work_kind::import);
+      },
+      [this](atom::copy, bool is_accepted, event_batch& batch) {
+        return append_if_read(batch, is_accepted);
       },
       [this](atom::schedule, event_batch& events, schedule_request& what) {
         return later_.pass_on(std::move(events), std::move(what));
@@ -80,14 +87,20 @@ public:
 
 private:
   using append_results = std::vector<append_result>;
-  enum class quota { strict, may_overdraw };
 
   // -- the way of an event ----------------------------------------------------
 
-  caf::result<append_result> append(event_batch& batch, quota rule) {
+  caf::result<append_result> append(event_batch& batch, work_kind kind) {
     if (batch.empty())
       return append_result{appends_.next_offset(), 0, 0};
-    return accept<append_result>(pending_append{std::move(batch)}, rule);
+    return accept<append_result>(pending_append{std::move(batch)}, kind);
+  }
+
+  caf::result<append_result> append_if_read(event_batch& batch,
+                                            bool is_accepted) {
+    if (trimmer_.keeps_nothing())
+      return append_result{log_.end(), 0, 0};
+    return append(batch, is_accepted ? work_kind::move : work_kind::publish);
   }
 
   caf::result<append_results> append_joined(joined_append& what) {
@@ -104,8 +117,9 @@ private:
   }
 
   template <class Answer>
-  caf::result<Answer> accept(pending_append&& x, quota rule = quota::strict) {
-    if (auto ok = admit(x, rule); !ok)
+  caf::result<Answer> accept(pending_append&& x,
+                             work_kind kind = work_kind::publish) {
+    if (auto ok = admit(x, kind); !ok)
       return to_caf(ok.error());
     x.reply.bind<Answer>(host_.self());
     if (parked_.empty() && can_place(x)) {
@@ -117,7 +131,7 @@ private:
     return caf::delegated<Answer>{};
   }
 
-  result<void> admit(const pending_append& x, quota rule) {
+  result<void> admit(const pending_append& x, work_kind kind) {
     const auto& info = host_.info();
     auto name = [&] { return info.namespace_name + "/" + info.name; };
     if (log_.in_memory()) {
@@ -128,21 +142,38 @@ private:
         return failure{ec::overloaded,
                        "the exchange " + name()
                          + " is full of events that are not routed"};
-    } else if (host_.is_disk_full()) {
-      return failure{ec::no_space, "the disk is nearly full"};
-    } else if (!x.batch.empty()) {
-      auto ok = host_.stats().storage.admit(info.namespace_name,
-                                            appends_.waiting_bytes());
-      if (!ok
-          && (rule == quota::strict
-              || overdraft_bytes_ >= limits::overdraft_bytes_max))
+    } else if (!host_.room().disks_have_room()
+               || host_.stats().storage.has_limits()) {
+      if (auto ok = find_room(x, kind); !ok)
         return ok;
-      overdraft_bytes_ = ok ? 0 : overdraft_bytes_ + x.bytes();
+    } else {
+      least_bytes_ = UINT64_MAX;
     }
     if (!appends_.has_room_for(x))
       return failure{ec::overloaded,
                      "channel " + name() + " has too many requests waiting"};
     return {};
+  }
+
+  result<void> find_room(const pending_append& x, work_kind kind) {
+    auto pending = appends_.waiting_bytes();
+    auto admit_with = [&](overdraft allowed) {
+      if (x.batch.empty())
+        allowed.quota = UINT64_MAX;
+      return host_.room().admit(host_.info().namespace_name, allowed, x.bytes(),
+                                pending);
+    };
+    auto ok = admit_with({});
+    auto bytes = log_.bytes() + pending;
+    least_bytes_ = ok ? UINT64_MAX : std::min(least_bytes_, bytes);
+    if (ok || kind == work_kind::publish)
+      return ok;
+    auto allowed
+      = overdraft_for(kind, bytes - least_bytes_ >= room_portion_bytes);
+    ok = admit_with(allowed);
+    if (ok)
+      overdraft_bytes_ = std::max(overdraft_bytes_, allowed.disk);
+    return ok;
   }
 
   /// The claim of a source has no events, and so needs no dedup window.
@@ -183,7 +214,10 @@ private:
       header.logged_at = host_.log_time_at(now_ms);
       header.stored_at = log_.stamp(first, now_ms);
       shared_bytes entry{
-        std::make_shared<const std::string>(appends_.next_entry(header))};
+        std::make_shared<const std::string>(appends_.next_entry(header)),
+        overdraft_bytes_};
+      if (overdraft_bytes_ != 0 && appends_.waiting_bytes() == 0)
+        overdraft_bytes_ = 0;
       auto end = appends_.proposed_end();
       log_.count_bytes(entry.data->size());
       host_.ask(host_.shard(), atom::propose_v, std::move(entry))
@@ -251,10 +285,10 @@ private:
 
   caf::result<append_result> append_due(event_batch& events,
                                         shared_bytes& command) {
-    // The shard would refuse the entry, and all entries behind it.
-    if (!log_.in_memory() && host_.is_disk_full())
-      return to_caf(failure{ec::no_space, "the disk is nearly full"});
     pending_append x{std::move(events)};
+    if (!log_.in_memory())
+      if (auto ok = find_room(x, work_kind::due); !ok)
+        return to_caf(ok.error());
     x.command = std::move(command.data);
     return accept_first<append_result>(std::move(x));
   }
@@ -320,7 +354,7 @@ private:
       return lost_claim();
     pending_append x{std::move(batch)};
     x.has_position = true;
-    if (auto ok = admit(x, quota::strict); !ok)
+    if (auto ok = admit(x, work_kind::publish); !ok)
       return to_caf(ok.error());
     if (log_.in_memory() && !x.batch.empty()) {
       auto field
@@ -411,6 +445,12 @@ private:
     host_.tick_in();
   }
 
+  void note_consumed(log_offset end) {
+    trimmer_.note_consumed(end);
+    if (is_ready_ && !log_.in_memory())
+      trimmer_.trim_disk_if_giving_way();
+  }
+
   void tick() {
     dedup_.read_if_permitted();
     auto now_ms = host_.now_ms();
@@ -473,8 +513,10 @@ private:
   log_followers followers_{host_, log_};
   log_trimmer trimmer_{host_, log_, dedup_, followers_};
 
-  bool is_ready_ = false;        ///< The next offset is known.
-  uint64_t overdraft_bytes_ = 0; ///< Dead letters since the quota became full.
+  bool is_ready_ = false; ///< The next offset is known.
+  /// The smallest size of the log since its disk or quota has become full.
+  uint64_t least_bytes_ = UINT64_MAX;
+  uint64_t overdraft_bytes_ = 0; ///< For the entries of the appends that wait.
   int64_t chores_due_ms_ = 0;
 };
 

@@ -24,9 +24,6 @@ namespace eventd::limits {
 /// events. Past it, a channel unloads its window after each publish.
 inline constexpr uint64_t dedup_bytes_max = uint64_t{512} << 20;
 
-/// The dead letters that one channel takes while its quota is full.
-inline constexpr uint64_t overdraft_bytes_max = uint64_t{16} << 20;
-
 } // namespace eventd::limits
 
 namespace eventd::actors {
@@ -36,9 +33,14 @@ using channel_whole_actor
   = channel_self_actor::extend_with<source_sink_actor, schedule_actor>::extend<
     // From its QUEUE or EXCHANGE: retention may remove what is below this.
     caf::reacts_to<atom::retain, log_offset>,
-    // An append of dead letters. They free room elsewhere once they are stored,
-    // so they may exceed a quota by `limits::overdraft_bytes_max`.
-    caf::replies_to<atom::dead_letter, event_batch>::with<append_result>,
+    // An append of messages that come from a queue or an exchange.
+    caf::replies_to<atom::pass_on, event_batch>::with<append_result>,
+    // An append of what a Subscription in this namespace delivers.
+    caf::replies_to<atom::deliver, std::string,
+                    event_batch>::with<append_result>,
+    // From an EXCHANGE that keeps no copies: an append only if the channel has
+    // a Subscription. With true, the messages are passed on, and not new.
+    caf::replies_to<atom::copy, bool, event_batch>::with<append_result>,
     // From its SCHEDULE: for each event, whether the dedup window has it.
     caf::replies_to<atom::dedup, event_batch>::with<std::vector<append_result>>,
     // From its SCHEDULE: an append of events that were counted when they began
@@ -59,6 +61,8 @@ struct channel_wiring {
   schedule_actor (*spawn_schedule)(const caf::actor& log, const channel_info&,
                                    const channel_wiring&)
     = nullptr;
+  /// Returns the first offset that the owner of a stored cursor still needs.
+  log_offset (*first_needed)(std::string_view cursor, incarnation) = nullptr;
 };
 
 /// CAF makes an actor's state without arguments, and the parts need theirs.

@@ -6,6 +6,7 @@
 #include <caf/typed_response_promise.hpp>
 
 #include "actors/channel/channel.hpp"
+#include "actors/cluster/room_gauge.hpp"
 #include "actors/protocol/actor_time.hpp"
 #include "storage/log/log_clock.hpp"
 #include "storage/model/assert.hpp"
@@ -36,9 +37,7 @@ public:
   const shard_actor& shard() const { return wiring_.shard; }
   const reader_actor& reader() const { return wiring_.reader; }
   node_stats& stats() const { return *wiring_.stats; }
-  bool is_disk_full() const {
-    return wiring_.reserve && wiring_.reserve->low();
-  }
+  room_gauge room() const { return room_gauge::of(wiring_); }
 
   void configure(const channel_settings& settings) { settings_ = settings; }
   void set_epoch(incarnation epoch) { info_.epoch = epoch; }

@@ -29,7 +29,8 @@ public:
   // -- changes ----------------------------------------------------------------
 
   void continue_at(const channel_place& place) {
-    start_ = place.start;
+    if (std::exchange(start_, place.start) != place.start)
+      start_time_ = {};
     end_ = place.end;
     bytes_below_ = place.bytes_below;
     bytes_end_ = place.bytes_end;
@@ -43,6 +44,8 @@ public:
   log_time stamp(log_offset first, int64_t now_ms) {
     if (stamps_.advance(first, host_.wiring().wall_ms(), now_ms) && !memory_)
       store_clock_steps();
+    if (first == start_)
+      start_time_ = stamps_.last();
     return stamps_.last();
   }
 
@@ -67,6 +70,7 @@ public:
   void trim(log_offset start, uint64_t bytes_below) {
     host_.stats().events_trimmed += start - start_;
     start_ = start;
+    start_time_ = {};
     bytes_below_ = bytes_below;
     is_reported_ = false;
   }
@@ -87,9 +91,21 @@ public:
     report_soon();
   }
 
+  bool knows_start_time() const { return start_time_.value != 0; }
+  void note_time(log_offset at, log_time stored_at) {
+    if (at != start_ || knows_start_time())
+      return;
+    start_time_ = stored_at;
+    report_soon();
+  }
+
   channel_status status() const {
-    return {host_.info(), start_,      end_,           bytes(),
-            published_,   duplicates_, corrupt_offset_};
+    channel_status status{host_.info(), start_,      end_,           bytes(),
+                          published_,   duplicates_, corrupt_offset_};
+    if (!empty())
+      status.earliest_ms
+        = (memory_ ? memory_->start_time() : start_time_).value;
+    return status;
   }
 
   void report() {
@@ -219,6 +235,7 @@ private:
   std::optional<memory_log> memory_;
   wall_stamps stamps_;
   log_offset start_;
+  log_time start_time_; ///< When the first event was stored; 0: unknown.
   log_offset end_;
   uint64_t bytes_below_ = 0;
   uint64_t bytes_end_ = 0; ///< Includes the entries in flight.

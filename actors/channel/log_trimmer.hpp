@@ -22,40 +22,42 @@ public:
   void configure() { due_ms_ = 0; }
   void note_consumed(log_offset end) { consumed_ = end; }
 
+  /// Whether it is an exchange without copies and without Subscriptions.
+  bool keeps_nothing() const {
+    const auto& rules = host_.settings();
+    return rules.copies == copy_policy::none && rules.subscriptions.empty();
+  }
+
   void trim_memory() {
     const auto& rules = host_.settings();
     auto bytes = rules.retention_bytes;
+    auto age_ms = keeps_nothing() ? tail_ms : rules.retention_age_ms;
     log_.trim_memory({bytes != 0 ? bytes : limits::memory_channel_bytes_default,
-                      rules.retention_events,
-                      static_cast<uint64_t>(rules.retention_age_ms),
+                      rules.retention_events, static_cast<uint64_t>(age_ms),
                       rules.keep_from ? consumed_ : log_.end()});
   }
 
   void trim_disk_if_due(int64_t now_ms) {
     if (is_busy_ || now_ms < due_ms_)
       return;
-    auto rules = host_.settings();
-    auto by_size = rules.retention_bytes != 0 || rules.retention_events != 0;
-    if (!by_size && rules.retention_age_ms == 0) {
-      due_ms_ = now_ms + interval_ms_max;
-      return;
-    }
-    auto interval_ms = by_size ? 0 : rules.retention_age_ms / 10;
+    const auto& rules = host_.settings();
+    auto by_size = rules.retention_bytes != 0 || rules.retention_events != 0
+                   || rules.copies != copy_policy::retained;
+    auto has_limit = by_size || rules.retention_age_ms != 0;
+    auto interval_ms = by_size     ? 0
+                       : has_limit ? rules.retention_age_ms / 10
+                                   : interval_ms_max;
     due_ms_
       = now_ms + std::clamp(interval_ms, interval_ms_min, interval_ms_max);
-    if (log_.empty() || (rules.keep_from && consumed_ <= log_.start()))
-      return;
-    if (rules.keep_from) {
-      rules.keep_from = consumed_;
-      if (is_queue_without_room())
-        rules.retention_age_ms = 1;
-    }
-    is_busy_ = true;
-    host_
-      .ask(host_.reader(), atom::plan_trim_v, host_.info(), rules,
-           host_.log_now())
-      .then([this](const trim_plan& plan) { propose(plan); },
-            [this](const caf::error&) { is_busy_ = false; });
+    if (!log_.empty()
+        && ((has_limit && may_trim()) || !log_.knows_start_time()))
+      trim_disk();
+  }
+
+  /// Publishers could fill the rest of the room before the next trim is due.
+  void trim_disk_if_giving_way() {
+    if (!is_busy_ && gives_way())
+      trim_disk();
   }
 
   /// Continues a trim that has waited for the dedup window.
@@ -68,20 +70,73 @@ private:
   static constexpr int64_t interval_ms_min = 1'000;
   static constexpr int64_t interval_ms_max = 60'000;
 
-  /// Consumed messages must not keep new ones out. But the Subscriptions of an
-  /// exchange may still need its events.
-  bool is_queue_without_room() const {
+  /// Copies that give way leave this much for readers who follow the log live.
+  static constexpr int64_t tail_ms = 1'000;
+  static constexpr uint64_t tail_bytes = uint64_t{256} << 10;
+
+  bool may_trim() const {
+    return !host_.settings().keep_from || consumed_ > log_.start();
+  }
+
+  bool gives_way() const {
+    auto copies = host_.settings().copies;
+    return copies != copy_policy::retained && may_trim()
+           && (copies == copy_policy::none
+               || host_.room().is_short(host_.info().namespace_name));
+  }
+
+  void ask_for_plan(const channel_settings& rules,
+                    const std::function<void(const trim_plan&)>& then) {
+    host_
+      .ask(host_.reader(), atom::plan_trim_v, host_.info(), rules,
+           host_.log_now())
+      .then([then](const trim_plan& x) { then(x); },
+            [this](const caf::error&) { is_busy_ = false; });
+  }
+
+  void trim_disk() {
+    is_busy_ = true;
+    auto rules = host_.settings();
+    if (rules.keep_from)
+      rules.keep_from = consumed_;
+    ask_for_plan(rules, [this](const trim_plan& by_retention) {
+      gives_way() ? give_way(by_retention) : propose(by_retention);
+    });
+  }
+
+  /// Also removes the copies that all Subscriptions have passed.
+  void give_way(const trim_plan& by_retention) {
+    auto asked = host_.settings().subscriptions;
+    auto choose = [this, by_retention, asked](const trim_plan& x) {
+      auto holds = gives_way() && asked == host_.settings().subscriptions;
+      propose(holds && x.start > by_retention.start ? x : by_retention);
+    };
+    host_.ask(host_.shard(), atom::cursor_v, asked)
+      .then(
+        [this, choose](const std::vector<std::string>& cursors) {
+          ask_for_plan(rules_without_copies(cursors), choose);
+        },
+        [this](const caf::error&) { is_busy_ = false; });
+  }
+
+  channel_settings
+  rules_without_copies(const std::vector<std::string>& cursors) const {
     const auto& info = host_.info();
-    return info.name.starts_with("queues/")
-           && (host_.is_disk_full()
-               || !host_.stats().storage.admit(info.namespace_name, 0));
+    auto needed = consumed_;
+    for (const auto& cursor : cursors)
+      needed
+        = std::min(needed, host_.wiring().first_needed(cursor, info.epoch));
+    auto is_full = !host_.room().admit(info.namespace_name, {}, 0);
+    return {.retention_age_ms = is_full ? 1 : tail_ms,
+            .retention_bytes = tail_bytes,
+            .keep_from = needed};
   }
 
   void propose(const trim_plan& plan) {
     EVENTD_ASSERT(is_busy_ && !held_);
     if (plan.start <= log_.start()) {
       is_busy_ = false;
-      return;
+      return log_.note_time(plan.start, plan.stored_at);
     }
     // The window can be longer than the retention.
     if (dedup_.lacks_below(std::min(plan.start, log_.end()))) {
@@ -95,6 +150,7 @@ private:
         [this, plan](const proposed&) {
           is_busy_ = false;
           log_.trim(plan.start, plan.bytes_below);
+          log_.note_time(plan.start, plan.stored_at);
           followers_.wake_for_retention();
           log_.report();
         },

@@ -39,6 +39,8 @@ public:
   log_offset locate(log_time when, log_offset first, log_offset end) const;
 
   log_offset start() const { return start_; }
+  /// @pre it has events
+  log_time start_time() const { return items_.front().batch.stored_at; }
   log_offset end() const { return end_; }
   uint64_t bytes() const { return bytes_; }
 

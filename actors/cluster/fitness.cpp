@@ -210,6 +210,26 @@ bool lacks_room(const shard_status& shard, const cluster_fitness& fitness) {
   return full > 0 && 2 * with_room <= voters.size();
 }
 
+voters_room room_of_voters(const shard_status& shard,
+                           const cluster_fitness& fitness) {
+  auto voters = voting_nodes(shard);
+  std::vector<uint64_t> free;
+  for (auto node : voters) {
+    if (!fitness.reaches(node))
+      continue;
+    auto guess = fitness.has(node, fault_kind::full_disk) ? 0 : UINT64_MAX;
+    auto report = fitness.reports.find(node);
+    free.push_back(report == fitness.reports.end()
+                     ? guess
+                     : report->second.free_bytes.value_or(guess));
+  }
+  if (free.empty())
+    return {};
+  std::ranges::sort(free, std::greater{});
+  auto needed = voters.size() / 2;
+  return {free.back(), needed < free.size() ? free[needed] : 0};
+}
+
 bool is_isolated(const shard_status& first, const cluster_fitness& fitness) {
   auto own = fitness.reports.at(fitness.self).shards_with_leader;
   auto voters = voting_nodes(first);

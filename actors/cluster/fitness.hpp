@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -62,6 +63,7 @@ struct node_report {
   std::vector<node_fault> faults = {};
   bool is_starting = false; ///< It does not serve clients yet.
   bool is_stopping = false; ///< It still serves them, for the balancer's sake.
+  std::optional<uint64_t> free_bytes = {}; ///< Older versions do not tell.
 };
 
 void each_field(auto& f, node_fault& x) {
@@ -81,6 +83,7 @@ void each_field(auto& f, node_report& x) {
   f("fault", x.faults);
   f("starting", x.is_starting);
   f("stopping", x.is_stopping);
+  f("free", x.free_bytes);
 }
 
 /// All that one node knows about the fitness of the cluster's nodes.
@@ -113,6 +116,15 @@ leader_choice wanted_leader(const shard_status& shard,
 
 /// Whether full disks keep the reachable voters from storing more events.
 bool lacks_room(const shard_status& shard, const cluster_fitness& fitness);
+
+/// The free bytes on the disks of the reachable voters.
+struct voters_room {
+  uint64_t least = UINT64_MAX;
+  uint64_t majority = 0; ///< A majority of all voters has at least this much.
+};
+
+voters_room room_of_voters(const shard_status& shard,
+                           const cluster_fitness& fitness);
 
 /// Whether this node lacks a majority, or another node reaches all the
 /// leaders that this one does, and more.

@@ -245,7 +245,8 @@ void membership_state::check_fitness(const std::vector<shard_status>& shards) {
   facts.wall_ms = wiring_.wall_ms();
   facts.steady_ms = clock_ms(self_);
   facts.nodes = wiring_.nodes();
-  facts.is_disk_full = wiring_.is_disk_full();
+  facts.is_disk_full = wiring_.reserve->low();
+  facts.free_bytes = wiring_.reserve->last_free();
   facts.is_serving = !map.unserved() && !map.is_catching_up();
   facts.is_stopping = is_stopping_;
   facts.is_cordoned = is_cordoned(
@@ -272,6 +273,8 @@ void membership_state::check_fitness(const std::vector<shard_status>& shards) {
   auto fitness
     = std::make_shared<const cluster_fitness>(self_check_.fitness(facts.nodes));
   map.set_fitness(fitness);
+  auto room = room_of_voters(shards[0], *fitness);
+  wiring_.reserve->note_cluster(room.least, room.majority);
   map.set_lacks_room(lacks_room(shards[0], *fitness));
   map.note_cut_off(!map.why_unavailable().empty()
                    || is_isolated(shards[0], *fitness));

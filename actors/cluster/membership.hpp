@@ -25,6 +25,7 @@
 #include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/cluster_view.hpp"
 #include "actors/protocol/interfaces.hpp"
+#include "storage/rocks/disk_reserve.hpp"
 
 namespace eventd::actors {
 
@@ -55,7 +56,7 @@ struct membership_wiring {
   std::function<void(const std::string&)> note; ///< A line for the log.
   std::function<void(const std::string&)> warn;
   std::function<int64_t()> wall_ms;
-  std::function<bool()> is_disk_full;
+  std::shared_ptr<storage::disk_reserve> reserve;
   /// Why this node does not take events at the moment; empty: it does.
   std::function<std::string()> waits_for = {};
 };

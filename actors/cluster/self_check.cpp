@@ -62,6 +62,7 @@ const node_report& self_check::check(const node_facts& facts) {
   has_served_ = has_served_ || (facts.is_serving && !own.links.empty());
   own.is_starting = !has_served_;
   own.is_stopping = facts.is_stopping;
+  own.free_bytes = facts.free_bytes;
   for (auto& seen : find_faults(facts))
     own.faults.push_back(follow(std::move(seen)));
   own.faults.push_back(probation());

@@ -23,6 +23,7 @@ struct node_facts {
   std::vector<uint64_t> copied;  ///< By shard: how far a snapshot has come.
   uint64_t shards_with_leader = 0;
   uint64_t damaged_shards = 0;
+  uint64_t free_bytes = UINT64_MAX;
   bool is_disk_full = false;
   bool is_cordoned = false;
   bool is_serving = true;

@@ -106,8 +106,10 @@ private:
     event_batch event;
     size_t bytes = 0;
     time_point began = {};
-    time_point asked = {}; ///< When it last sent a request.
+    std::string space = {}; ///< Of the Subscription.
+    time_point asked = {};  ///< When it last sent a request.
     bool asks_directory = false;
+    caf::error no_room = {}; ///< Why it was refused as a plain append.
   };
 
   /// A delivery that waits to hear whether its Broker is in this cluster.
@@ -226,10 +228,10 @@ private:
     ++to.attempts;
     to.bytes += bytes;
     bytes_ += bytes;
-    try_channel(
-      open_.emplace_hint(open_.end(), ++last_id_,
-                         attempt{std::move(promise), &to, std::move(*event),
-                                 bytes, clock().now()}));
+    try_channel(open_.emplace_hint(
+      open_.end(), ++last_id_,
+      attempt{std::move(promise), &to, std::move(*event), bytes, clock().now(),
+              std::move(x.namespace_name)}));
     tick_soon();
   }
 
@@ -244,7 +246,11 @@ private:
 
   void append(attempt_ref x, const channel_actor& channel) {
     x->second.asks_directory = false;
-    ask(x, channel, atom::append_v, x->second.event);
+    // Older nodes know only the plain append, so that goes first.
+    if (x->second.no_room)
+      ask(x, channel, atom::deliver_v, x->second.space, x->second.event);
+    else
+      ask(x, channel, atom::append_v, x->second.event);
   }
 
   /// CAF keeps the handlers of `request` in a vector, which is slow with
@@ -269,8 +275,15 @@ private:
     auto why = from_caf(error.category() == caf::atom("exit")
                           ? caf::make_error(caf::sec::request_receiver_down)
                           : error);
+    auto earlier = std::exchange(x->second.no_room, caf::error{});
+    if (!earlier && waits_for_room(why)) {
+      x->second.no_room = error;
+      return try_channel(x);
+    }
+    if (earlier && why == ec::peer_too_old)
+      why = from_caf(earlier);
     // These do not count as attempts, so the event is never given up for them.
-    if (why == ec::shutting_down || is_over_quota(why)
+    if (why == ec::shutting_down || waits_for_room(why)
         || why.reason == awaits_engine)
       return finish(x, why);
     if (why == ec::not_found && x->second.asks_directory)

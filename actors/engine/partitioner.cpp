@@ -45,6 +45,9 @@ public:
       [this](atom::append, joined_append& x) {
         append(std::move(x.events), std::move(x.sizes));
       },
+      [this](atom::deliver, const std::string&, event_batch& x) {
+        append(std::move(x), {});
+      },
       [this](atom::read, const read_request& x) { pass(atom::read_v, x); },
       [this](atom::await, const await_request& x) { pass(atom::await_v, x); },
       [this](atom::locate, log_time x) { pass(atom::locate_v, x); },

@@ -118,6 +118,8 @@ void add_figures(json::object& status, const channel_status& report) {
   auto& own = ensure_object(status["eventd"]);
   own.emplace("engine", report.info.in_memory ? "memory" : "eventd");
   own["earliestOffset"] = report.earliest.value;
+  if (report.earliest_ms != 0)
+    own["earliestTime"] = to_rfc3339(static_cast<int64_t>(report.earliest_ms));
   own["endOffset"] = report.end.value;
   own["bytes"] = report.bytes;
   own["published"] = report.published;

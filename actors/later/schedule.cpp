@@ -204,6 +204,7 @@ void schedule_impl::refuse_round(failure why) {
 void schedule_impl::serve() {
   using enum schedule_verb;
   auto verb = queue_.front().job.request.verb;
+  auto is_accepted = queue_.front().job.request.is_accepted;
   auto has_events = verb == publish || verb == check;
   auto jobs_max = has_events ? SIZE_MAX : verb == list ? 1 : round_cancels_max;
   schedule_query what{has_events ? schedule_query::kind::by_hash
@@ -211,8 +212,8 @@ void schedule_impl::serve() {
   size_t bytes = 0;
   std::erase_if(queue_, [&](queued& x) {
     auto& [events, request, hashes, answer] = x.job;
-    if (request.verb != verb || jobs_.size() >= jobs_max
-        || bytes >= limits::entry_bytes_max)
+    if (request.verb != verb || request.is_accepted != is_accepted
+        || jobs_.size() >= jobs_max || bytes >= limits::entry_bytes_max)
       return false;
     queue_bytes_ -= events.records().size();
     if (verb == publish && answer_at_once(x))
@@ -283,7 +284,9 @@ void schedule_impl::add(std::vector<scheduled_event> events) {
     bytes += scheduled_bytes(x.record.size());
     first_ms = std::min(first_ms, x.key.due_ms);
   }
-  if (auto ok = store_->admit(bytes); !ok) {
+  auto kind
+    = jobs_.front().request.is_accepted ? work_kind::move : work_kind::publish;
+  if (auto ok = store_->admit(bytes, kind); !ok) {
     is_synced_ = false; // Other channels may make room.
     return fail_round(ok.error());
   }

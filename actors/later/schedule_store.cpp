@@ -9,6 +9,7 @@
 #include <map>
 #include <utility>
 
+#include "actors/cluster/room_gauge.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/state/schedule_rows.hpp"
 
@@ -54,7 +55,8 @@ public:
     };
     ask_for<proposed>(
       self_, note, wiring_.shard, atom::propose_v,
-      shared_bytes{std::make_shared<const std::string>(storage::encode(x))});
+      shared_bytes{std::make_shared<const std::string>(storage::encode(x)),
+                   allowed_.disk});
   }
 
   void confirm(handler<raft_index> then) override {
@@ -73,14 +75,14 @@ public:
     ask_for<raft_index>(self_, check, wiring_.shard, atom::confirm_v);
   }
 
-  result<void> admit(uint64_t bytes) const override {
-    if (wiring_.reserve && wiring_.reserve->low())
-      return failure{ec::no_space, "the disk is nearly full"};
+  result<void> admit(uint64_t bytes, work_kind kind) override {
     if (shard_bytes_ + bytes > limits::scheduled_bytes_max)
       return schedule_is_full("in the channels of shard "
                                 + std::to_string(wiring_.info.shard.value),
                               limits::scheduled_bytes_max);
-    return wiring_.stats->storage.admit(wiring_.info.namespace_name, 0);
+    allowed_ = overdraft_for(kind, true);
+    return room_gauge::of(wiring_).admit(wiring_.info.namespace_name, allowed_,
+                                         bytes);
   }
 
 private:
@@ -88,6 +90,7 @@ private:
   const schedule_wiring& wiring_;
   raft_term term_;
   uint64_t shard_bytes_ = 0;
+  overdraft allowed_;
 };
 
 class memory_store final : public schedule_store {
@@ -131,7 +134,7 @@ public:
 
   void confirm(handler<raft_index> then) override { then(index_); }
 
-  result<void> admit(uint64_t bytes) const override {
+  result<void> admit(uint64_t bytes, work_kind /*kind*/) override {
     if (totals_.bytes + bytes > limits::memory_channel_bytes_default)
       return schedule_is_full("for a channel in memory",
                               limits::memory_channel_bytes_default);

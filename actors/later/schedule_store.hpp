@@ -30,8 +30,8 @@ public:
   virtual void change(storage::command x, handler<raft_index> then) = 0;
   /// Makes sure that no other node has changed what was read since `sync`.
   virtual void confirm(handler<raft_index> then) = 0;
-  /// Checks that there is room for more events.
-  virtual result<void> admit(uint64_t bytes) const = 0;
+  /// Checks that there is room for the events of the next change.
+  virtual result<void> admit(uint64_t bytes, work_kind kind) = 0;
 };
 
 /// Both arguments must outlive the store.

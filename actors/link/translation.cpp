@@ -10,6 +10,7 @@
 
 #include "actors/link/older_nodes.hpp"
 #include "actors/link/wire_verbs.hpp"
+#include "actors/protocol/admission.hpp"
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/named_fields.hpp"
 #include "actors/protocol/node_interfaces.hpp"
@@ -44,6 +45,7 @@ void each_field(auto& f, report_query& x) {
 
 void each_field(auto& f, channel_status& x) {
   f("scheduled", x.scheduled);
+  f("earliest", x.earliest_ms);
 }
 
 void each_field(auto& f, subscription_status& x) {
@@ -245,6 +247,7 @@ constexpr auto call_forms = std::to_array<call_form>({
    1,
    as_member_words,
    as_text<cluster_view>},
+  {{call_target::channel, atom::deliver::value}, room_protocol},
   {{call_target::channel, atom::produce::value}, 4, {}, as_text<append_report>},
   {{call_target::channel, atom::schedule::value},
    schedule_protocol,

@@ -168,6 +168,9 @@ using shard_actor = replica_actor::extend<
   // The same for its SCHEDULE, whose rows are then written, too. Admits one
   // change of them.
   caf::replies_to<atom::admit, channel_id>::with<channel_place>,
+  // The committed cursors of these subscriptions; empty if one has none.
+  caf::replies_to<atom::cursor,
+                  std::vector<std::string>>::with<std::vector<std::string>>,
   // All channel ids below it are used up, as applied now. Shard 0 only.
   caf::replies_to<atom::next_id>::with<uint64_t>,
   // Writes what waits (cursors) and proposes nothing more.

@@ -37,6 +37,13 @@ struct channel_info {
   bool in_memory = false; ///< Annotation `eventd.dev/durability: memory`.
 };
 
+/// How long a queue or an exchange keeps events that no reader waits for.
+enum class copy_policy : uint8_t {
+  retained, ///< As its retention says.
+  if_room,  ///< The same, but only until room is short.
+  none,
+};
+
 /// What a channel's owner can change at any time. Zero means: no limit, or off.
 struct channel_settings {
   int64_t retention_age_ms = 7 * 24 * 3'600'000LL;
@@ -48,6 +55,9 @@ struct channel_settings {
   /// Set for a queue or an exchange: retention keeps the events from here on,
   /// until they are consumed or routed. Never sent either.
   std::optional<log_offset> keep_from = {};
+  copy_policy copies = copy_policy::retained; ///< Never sent either.
+  /// The uids of its Subscriptions, unless copies are `retained`. Never sent.
+  std::vector<std::string> subscriptions = {};
 
   bool operator==(const channel_settings&) const = default;
 };
@@ -107,6 +117,7 @@ struct channel_status {
   uint64_t duplicates = 0; ///< Events refused as duplicates since then.
   std::optional<uint64_t> corrupt_offset; ///< First damaged offset met.
   schedule_report scheduled = {};
+  uint64_t earliest_ms = 0; ///< When the first event was stored; 0: unknown.
 };
 
 /// Waits until the channel's end is beyond `seen`, or `wait_ms` have passed.
@@ -195,6 +206,8 @@ struct state_chunk {
 /// Bytes that many actors share and nobody changes.
 struct shared_bytes {
   std::shared_ptr<const std::string> data;
+  /// In a proposal: how much of the disk's reserve its events may use.
+  uint64_t overdraft_bytes = 0;
 };
 
 /// A proposal that is durable and applied.
@@ -223,6 +236,7 @@ struct channel_place {
 struct trim_plan {
   log_offset start;         ///< First offset of an entry, or the end.
   uint64_t bytes_below = 0; ///< Payload bytes of all entries below it.
+  log_time stored_at = {};  ///< Of the entry at `start`, if there is one.
 };
 
 /// A subscription's cursor on its way to the log. Only the newest counts.

@@ -68,7 +68,7 @@ struct queue_request {
   bool if_unused = false;
   bool if_empty = false;
   uint64_t offset = 0;
-  bool has_dead_letters = false;
+  bool is_accepted = false; ///< The events come from a queue or an exchange.
 };
 
 struct queue_delivery {
@@ -144,7 +144,7 @@ void each_field(auto& f, queue_request& x) {
   f("sync", x.sync);
   f("unused", x.if_unused);
   f("empty", x.if_empty);
-  f("dead", x.has_dead_letters);
+  f("dead", x.is_accepted);
   f("offset", x.offset);
 }
 

@@ -54,6 +54,8 @@ struct schedule_request {
   uint64_t limit = 0;
   std::string source = {};
   std::string id = {};
+  /// The events come from a queue or an exchange. Never sent to another node.
+  bool is_accepted = false;
 };
 
 /// What users see of an event that waits.

@@ -3,6 +3,7 @@
 
 #include "actors/protocol/storage_meter.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/text/quantity.hpp"
@@ -13,7 +14,12 @@ void storage_meter::set(channel_id channel, const std::string& space,
                         uint64_t bytes) {
   std::lock_guard guard{mutex_};
   auto& sum = used_[space];
-  sum += bytes - std::exchange(channels_[channel], bytes);
+  auto before = std::exchange(channels_[channel], bytes);
+  sum += bytes - before;
+  total_ += bytes - before;
+  if (bytes < before)
+    if (auto own = limits_.find(space); own != limits_.end())
+      own->second.least_bytes = std::min(own->second.least_bytes, sum);
   if (bytes == 0)
     channels_.erase(channel);
   if (sum == 0)
@@ -23,35 +29,56 @@ void storage_meter::set(channel_id channel, const std::string& space,
 void storage_meter::limit(const std::string& space,
                           std::optional<storage_limit> most) {
   std::lock_guard guard{mutex_};
-  if (most)
-    limits_[space] = std::move(*most);
-  else
-    limits_.erase(space);
+  auto old = limits_.extract(space);
+  if (most) {
+    auto is_same = old && old.mapped().most.bytes == most->bytes;
+    limits_[space]
+      = {std::move(*most), is_same ? old.mapped().least_bytes : sum_of(space)};
+  }
   has_limits_ = !limits_.empty();
 }
 
 uint64_t storage_meter::used(std::string_view space) const {
   std::lock_guard guard{mutex_};
+  return sum_of(space);
+}
+
+uint64_t storage_meter::sum_of(std::string_view space) const {
   auto found = used_.find(space);
   return found == used_.end() ? 0 : found->second;
 }
 
-result<void> storage_meter::admit(const std::string& space,
-                                  uint64_t pending) const {
-  if (!has_limits_)
-    return {};
+fill_level storage_meter::level(const std::string& space,
+                                uint64_t pending) const {
   std::lock_guard guard{mutex_};
-  auto most = limits_.find(space);
-  if (most == limits_.end())
+  auto own = limits_.find(space);
+  if (own == limits_.end())
     return {};
-  auto stored = used_.find(space);
-  auto bytes = pending + (stored == used_.end() ? 0 : stored->second);
-  if (bytes < most->second.bytes)
-    return {};
+  const auto& [most, least_bytes] = own->second;
+  auto bytes = pending + sum_of(space);
+  return {bytes >= most.bytes,
+          bytes - std::min(bytes, std::max(most.bytes, least_bytes))};
+}
+
+bool storage_meter::is_short(const std::string& space) const {
+  std::lock_guard guard{mutex_};
+  auto own = limits_.find(space);
+  if (own == limits_.end())
+    return false;
+  auto bytes = sum_of(space);
+  return is_room_short(std::max(own->second.most.bytes, bytes) - bytes, bytes);
+}
+
+failure storage_meter::refusal(const std::string& space,
+                               uint64_t pending) const {
+  std::lock_guard guard{mutex_};
+  auto own = limits_.find(space); // It may have gone since `level`.
+  auto most = own == limits_.end() ? storage_limit{} : own->second.most;
+  auto bytes = pending + sum_of(space);
   return failure{ec::no_space,
-                 "exceeded quota: " + most->second.quota + ", used: "
-                   + storage_key + '=' + quantity_of(bytes) + ", limited: "
-                   + storage_key + '=' + quantity_of(most->second.bytes)
+                 "exceeded quota: " + most.quota + ", used: " + storage_key
+                   + '=' + quantity_of(bytes) + ", limited: " + storage_key
+                   + '=' + quantity_of(most.bytes)
                    + "; lower the retention of a channel in the namespace "
                    + space + ", delete one, or ask for a higher quota",
                  because{storage_key}};

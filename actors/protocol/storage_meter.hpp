@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "actors/protocol/admission.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/units.hpp"
 
@@ -22,6 +23,15 @@ inline constexpr const char* storage_key = "requests.storage";
 
 inline bool is_over_quota(const failure& x) {
   return x == ec::no_space && x.reason == storage_key;
+}
+
+/// The `reason` of the failure that refuses an event because of a disk.
+inline constexpr const char* full_disk_reason = "DiskFull";
+
+/// Whether a disk or a quota of eventd has refused an event, and not an engine.
+inline bool waits_for_room(const failure& x) {
+  return is_over_quota(x)
+         || (x == ec::no_space && x.reason == full_disk_reason);
 }
 
 /// The lowest limit on the stored bytes of a namespace.
@@ -41,18 +51,35 @@ public:
   void limit(const std::string& space, std::optional<storage_limit> most);
 
   uint64_t used(std::string_view space) const;
+  /// Returns the sum of all namespaces.
+  uint64_t total() const { return total_; }
 
-  /// Checks that a namespace has room left. It takes no lock while no namespace
-  /// has a limit.
+  /// Whether any namespace has a limit. It takes no lock.
+  bool has_limits() const { return has_limits_; }
+
   /// @param pending bytes that the channel has accepted, but not stored yet
-  /// @errors `ec::no_space`, for which `is_over_quota` is true
-  result<void> admit(const std::string& space, uint64_t pending) const;
+  fill_level level(const std::string& space, uint64_t pending) const;
+  /// See `is_room_short`.
+  bool is_short(const std::string& space) const;
+  /// Returns an `ec::no_space` for which `is_over_quota` is true.
+  failure refusal(const std::string& space, uint64_t pending) const;
 
 private:
+  struct account {
+    storage_limit most;
+    /// The least that was used under this limit. If a limit is set too low, the
+    /// overdraft counts from here, so that the namespace can still drain.
+    uint64_t least_bytes = 0;
+  };
+
+  /// @pre the mutex is held
+  uint64_t sum_of(std::string_view space) const;
+
   mutable std::mutex mutex_;
   std::map<channel_id, uint64_t> channels_;           ///< None is 0.
   std::map<std::string, uint64_t, std::less<>> used_; ///< None is 0.
-  std::map<std::string, storage_limit> limits_;
+  std::map<std::string, account> limits_;
+  std::atomic<uint64_t> total_{0};
   std::atomic<bool> has_limits_{false};
 };
 

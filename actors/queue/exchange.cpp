@@ -15,6 +15,9 @@ namespace {
 /// so that progress is stored seldom.
 constexpr int64_t skip_store_ms = 2'000;
 
+/// After so many bytes, the CHANNEL hears at once how far it may trim.
+constexpr uint64_t exchange_release_bytes = uint64_t{256} << 10;
+
 constexpr int64_t exchange_retry_ms = 500;
 
 /// The status tells of a wait for memory after this long.
@@ -68,10 +71,11 @@ private:
       auto delay_ms = delay_in(event[0]);
       if (delay_ms > 0) {
         ++*open;
-        ask<schedule_answer>(
-          caf::actor_cast<schedule_actor>(log_), end_part, atom::schedule_v,
-          mark_delayed(event[0], target_->uid),
-          schedule_request{schedule_verb::publish, {delay_ms, true}});
+        ask<schedule_answer>(caf::actor_cast<schedule_actor>(log_), end_part,
+                             atom::schedule_v,
+                             mark_delayed(event[0], target_->uid),
+                             schedule_request{.when = {delay_ms, true},
+                                              .is_accepted = x.is_accepted});
       }
       return delay_ms > 0;
     });
@@ -80,13 +84,15 @@ private:
     ++*open;
     auto stored = [this, end_part](const result<append_result>& done) {
       end_part(done);
-      if (!done)
+      if (!done || done->stored == 0)
         return;
       grow(done->first.value + done->stored);
       if (!is_busy_ && next_ == done->first)
         advance(next_ + done->stored, skip_store_ms);
     };
-    append(joined(x.events), x.has_dead_letters, stored);
+    auto batch = joined(x.events);
+    unreleased_bytes_ += batch.records().size();
+    append(std::move(batch), x.is_accepted, stored);
   }
 
   /// Returns for how long this exchange holds a message back.
@@ -122,9 +128,11 @@ private:
     is_busy_ = false;
     next_ = next;
     grow(next.value);
-    // A log in memory ends with its node, so its cursor need not be durable.
-    if (is_in_memory_)
+    // The queues have their copies, so a trim need not wait for the cursor.
+    if (is_in_memory_ || unreleased_bytes_ >= exchange_release_bytes) {
+      unreleased_bytes_ = 0;
       release(next);
+    }
     store_later(store_ms);
   }
 
@@ -204,6 +212,7 @@ private:
   log_offset end_;
   log_time next_stored_at_;
   std::optional<int64_t> waits_since_ms_; ///< For a permit to read.
+  uint64_t unreleased_bytes_ = 0;
   bool is_busy_ = false;
   bool is_in_memory_ = false;
   std::string read_problem_;

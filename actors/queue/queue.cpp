@@ -191,7 +191,7 @@ private:
     if (batch.empty())
       finish(append_result{log_offset{known_end()}});
     else
-      append(std::move(batch), x.has_dead_letters, std::move(finish));
+      append(std::move(batch), x.is_accepted, std::move(finish));
   }
 
   // -- receivers --------------------------------------------------------------

@@ -277,7 +277,7 @@ void target_actor::forward(parcels all, std::function<void(uint64_t)> then) {
   open_parcels_ = all.by_uid.size();
   after_parcels_ = std::move(then);
   for (auto& [uid, x] : all.by_uid) {
-    x.has_dead_letters = target_->queue.has_value();
+    x.is_accepted = true;
     queue_parcel(std::move(x), 0, false);
   }
 }

@@ -97,7 +97,7 @@ protected:
 
   /// Calls `then` with the `result<append_result>`.
   template <class F>
-  void append(event_batch events, bool has_dead_letters, F then) {
+  void append(event_batch events, bool is_accepted, F then) {
     auto note = [this, f = std::move(then)](const auto& x) mutable {
       if (!x && x.error() == ec::no_space) {
         why_full_ = x.error().detail;
@@ -105,9 +105,12 @@ protected:
       }
       f(x);
     };
-    ask<append_result>(caf::actor_cast<caf::actor>(log_), std::move(note),
-                       has_dead_letters ? atom::dead_letter::value
-                                        : atom::append::value,
+    auto log = caf::actor_cast<caf::actor>(log_);
+    if (target_->exchange && target_->exchange->keeps_no_copies)
+      return ask<append_result>(log, std::move(note), atom::copy_v, is_accepted,
+                                std::move(events));
+    ask<append_result>(log, std::move(note),
+                       is_accepted ? atom::pass_on::value : atom::append::value,
                        std::move(events));
   }
 
@@ -118,7 +121,8 @@ protected:
 
   /// Retention may remove what is below this offset.
   void release(log_offset end) {
-    send(caf::actor_cast<caf::actor>(log_), atom::retain_v, end);
+    released_ = std::max(released_, end);
+    send(caf::actor_cast<caf::actor>(log_), atom::retain_v, released_);
   }
 
   /// Stores the position soon.
@@ -150,6 +154,7 @@ private:
 
   bool has_begun_ = false;
   incarnation epoch_;
+  log_offset released_;
   std::map<ticket, caf::response_promise> promises_;
   ticket tickets_ = 0;
   std::multimap<int64_t, std::function<void()>> timers_;

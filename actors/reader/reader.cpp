@@ -78,7 +78,7 @@ result<trim_plan> reader_state::retain(const channel_info& channel,
   auto point = from.retain(keep, now);
   if (!point)
     return point.error();
-  return trim_plan{point->start, point->bytes_below};
+  return trim_plan{point->start, point->bytes_below, point->stored_at};
 }
 
 template <class T>

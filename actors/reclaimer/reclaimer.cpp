@@ -29,8 +29,10 @@ constexpr int64_t retry_ms = 5'000;
 /// written at any time.
 constexpr uint64_t left_free_bytes = uint64_t{32} << 20;
 
-/// On a full disk the write-ahead log is given back if it has this much.
+/// On a tight disk the write-ahead log is given back if it has this much. Less
+/// is enough when even accepted work may have to wait.
 constexpr uint64_t write_ahead_bytes_min = uint64_t{16} << 20;
+constexpr uint64_t spent_write_ahead_bytes_min = uint64_t{1} << 20;
 
 /// `idx` is rewritten as a whole, so it waits until this share of all logs was
 /// given back, and at least so much.
@@ -116,17 +118,19 @@ void reclaimer_state::show_progress() {
 }
 
 /// Brings what is hidden into files, because only these can be given back. On a
-/// full disk that frees the write-ahead log, too.
+/// tight disk that frees the write-ahead log, too.
 void reclaimer_state::write_memory() {
   auto& database = *wiring_.database;
   result<void> done;
-  if (is_full()) {
-    if (auto before = database.write_ahead_bytes();
-        before >= write_ahead_bytes_min) {
-      done = database.flush();
-      given_back_ += before - std::min(before, database.write_ahead_bytes());
-    }
-  } else {
+  auto is_low = is_full();
+  auto before = database.write_ahead_bytes();
+  if (const auto& reserve = wiring_.reserve;
+      reserve && reserve->is_tight()
+      && before >= (reserve->spent() ? spent_write_ahead_bytes_min
+                                     : write_ahead_bytes_min)) {
+    done = database.flush();
+    given_back_ += before - std::min(before, database.write_ahead_bytes());
+  } else if (!is_low) {
     for (auto shard : wanted_)
       if (done)
         done = database.flush(storage::log_family(shard));

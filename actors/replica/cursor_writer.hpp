@@ -13,6 +13,14 @@
 
 namespace eventd::actors {
 
+inline std::vector<std::string>
+committed_cursors(std::vector<std::string> uids,
+                  const storage::shard_state& state) {
+  for (auto& uid : uids)
+    uid = state.cursor_of(uid);
+  return uids;
+}
+
 /// Collects the cursors of a shard's subscriptions, and proposes them together
 /// once an interval. It proposes nothing until the leader `is_ready`.
 class cursor_writer {

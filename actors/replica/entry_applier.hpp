@@ -96,7 +96,8 @@ public:
     auto start = driver_.start().index;
     auto is_full = host_.is_disk_full();
     auto x = start_.next(start, std::min(state_.applied(), driver_.visible()),
-                         is_full);
+                         is_full,
+                         start_.has_garbage() && host_.room().is_disk_short());
     if (x)
       x->to = members.held_back(x->to, is_full);
     if (!x || x->to <= start)

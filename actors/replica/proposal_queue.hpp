@@ -21,6 +21,7 @@ public:
 
   bool empty() const { return queue_.empty(); }
   size_t size() const { return queue_.size(); }
+  size_t bytes() const { return bytes_; }
 
   /// The channel's next entry must begin here.
   void expect(channel_id id, log_offset first) { expected_[id] = first; }
@@ -34,13 +35,10 @@ public:
   void block_schedule(channel_id id) { schedules_.erase(id); }
 
   /// Call `push` if it succeeds.
-  result<void> admit(std::string_view payload, bool is_disk_full) {
+  result<void> admit(std::string_view payload) {
     if (bytes_ + payload.size() > limits::shard_queue_bytes_max)
       return failure{ec::overloaded,
                      "too many writes are waiting for the disk"};
-    // Commands may use the reserve: trims and cursors free what is short.
-    if (is_disk_full && storage::needs_room(payload))
-      return failure{ec::no_space, "the disk is nearly full"};
     if (!storage::holds_events(payload))
       return admit_change(payload);
     auto header = storage::decode_events_header(payload);

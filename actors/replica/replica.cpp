@@ -31,12 +31,20 @@ caf::result<proposed> replica_state::propose(shared_bytes payload) {
     return to_caf(failure{ec::shutting_down, "the node stops"});
   if (!ready_)
     return to_caf(failure{ec::not_leader, "the shard has no leader yet"});
-  // Events that cannot be committed would hold up the commands that make room.
-  if (wiring_.map && wiring_.map->lacks_room()
-      && storage::needs_room(*payload.data))
-    return to_caf(failure{ec::no_space, std::string{why_no_room}});
-  if (auto ok = queue_.admit(*payload.data, host_.is_disk_full()); !ok)
+  auto bytes = payload.data->size();
+  // Commands always pass, because trims and cursors make room.
+  if (!host_.room().disks_have_room() && storage::needs_room(*payload.data)) {
+    // A slow disk does not show what waits for it, here and in other shards.
+    auto shards = wiring_.map ? wiring_.map->shards() : 1;
+    auto pending = shards * (queue_.bytes() + log_.inflight_bytes());
+    if (auto ok
+        = host_.room().admit({}, {payload.overdraft_bytes}, bytes, pending);
+        !ok)
+      return to_caf(ok.error());
+  }
+  if (auto ok = queue_.admit(*payload.data); !ok)
     return to_caf(ok.error());
+  host_.use_room(bytes);
   auto promise = self_->make_response_promise<proposed>();
   queue_.push(std::move(payload), promise);
   // Proposals that wait in the mailbox share one write, and one message to each
@@ -326,6 +334,9 @@ shard_actor::behavior_type replica_state::make_behavior() {
       return cursors_.find(uid, state_);
     },
     [this](atom::place, channel_id channel) { return place(channel, false); },
+    [this](atom::cursor, const std::vector<std::string>& uids) {
+      return committed_cursors(uids, state_);
+    },
     [this](atom::next_id) { return state_.channel_ids_end(); },
     [this](atom::stop) { return stop(); },
     [this](atom::await, raft_index index) { return await(index); },

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include "actors/cluster/room_gauge.hpp"
 #include "actors/replica/replica.hpp"
 
 namespace eventd::actors {
@@ -19,6 +20,7 @@ public:
   /// Whether the actor is about to end.
   bool has_failed() const { return failed_; }
   bool is_stalled() const { return wiring_.stats->disk.is_stalled(now_ms()); }
+  room_gauge room() const { return room_gauge::of(wiring_); }
   bool is_disk_full() const {
     return wiring_.reserve && wiring_.reserve->low();
   }
@@ -78,6 +80,9 @@ public:
 private:
   /// The memtables and one step of the RECLAIMER need this much free disk.
   static constexpr uint64_t reclaim_room_bytes = uint64_t{80} << 20;
+  static_assert(reclaim_room_bytes + overdraft_for(work_kind::move, false).disk
+                  < limits::disk_reserve_bytes,
+                "followers must take all that a leader admits");
   static constexpr uint64_t vote_room_bytes = uint64_t{16} << 20;
 
   bool is_needed() const { return wiring_.map && wiring_.map->lacks_room(); }

@@ -42,14 +42,19 @@ public:
     live_bytes_ -= std::min(live_bytes_, hidden_bytes);
   }
 
+  /// Whether `is_short` can make a difference to `next`.
+  bool has_garbage() const { return garbage_bytes_ >= short_reclaim_bytes; }
+
   /// Returns where the start should go, if it is far behind. Only what lies
   /// below it can be given back, and on a full disk all of that counts.
-  std::optional<move> next(raft_index start, raft_index applied, bool is_full) {
+  std::optional<move> next(raft_index start, raft_index applied, bool is_full,
+                           bool is_short = false) {
     if (applied <= start)
       return {};
-    auto worth = is_full ? 1
-                         : std::max(reclaim_bytes_min,
-                                    live_bytes_ / reclaim_live_divisor);
+    auto worth = is_full    ? 1
+                 : is_short ? short_reclaim_bytes
+                            : std::max(reclaim_bytes_min,
+                                       live_bytes_ / reclaim_live_divisor);
     if (garbage_bytes_ >= worth
         || (is_full && applied - start >= limits::shard_inflight_entries_max))
       return move{applied, true};
@@ -77,6 +82,9 @@ private:
   /// of what is freed.
   static constexpr uint64_t reclaim_bytes_min = uint64_t{16} << 20;
   static constexpr uint64_t reclaim_live_divisor = 4;
+
+  /// While room is short, this many are enough.
+  static constexpr uint64_t short_reclaim_bytes = uint64_t{4} << 20;
 
   /// The Raft start moves in steps of this share of its distance, so that its
   /// synced row is not written for every entry. On a full disk it follows the

@@ -70,6 +70,8 @@ void log_runner::let_go(shard_id shard) {
 void log_runner::changed(const stored_object& x, const table_row& before) {
   if (x.kind == &config_map_kind || x.kind == &secret_kind)
     config_changed(x.key);
+  if (x.kind->role == kind_role::subscription)
+    subscription_changed(x, before);
   if (!runs(x.kind))
     return;
   topics_.read(x.key);
@@ -95,6 +97,35 @@ void log_runner::changed(const stored_object& x, const table_row& before) {
   topics_.is_checking(x.key);
 }
 
+void log_runner::subscription_changed(const stored_object& x,
+                                      const table_row& before) {
+  uids_.erase(x.key);
+  const auto* row = core.table.find(x.key);
+  const auto* log
+    = core.table.find_log(x.namespace_name(), (row ? *row : before).follows);
+  if (log && log->settings.copies != copy_policy::retained)
+    open(*log);
+}
+
+/// They come from the table, because one that does not run needs its events
+/// too.
+std::vector<std::string> log_runner::subscriptions_of(const log_part& log) {
+  std::vector<std::string> found;
+  for (const auto& own :
+       keys_of(kind_role::log, log.info.namespace_name, log.info.name))
+    for (const auto& key : core.table.users_of(own)) {
+      const auto* user = core.table.find_live(key);
+      if (!user || user->follows != log.info.name
+          || user->object->namespace_name() != log.info.namespace_name)
+        continue;
+      auto& uid = uids_[key];
+      if (uid.empty())
+        uid = uid_in(*user->object);
+      found.push_back(uid);
+    }
+  return found;
+}
+
 void log_runner::config_changed(const std::string& key) {
   for (const auto& user : topics_.users_of(key)) {
     // While the table is reloaded, it may have lost the object already.
@@ -114,6 +145,8 @@ void log_runner::open(const log_part& log) {
     auto settings = log.settings;
     if (stage_of(info.shard) == lead_stage::behind)
       settings = {0, 0, 0, settings.dedup_window_ms};
+    if (settings.copies != copy_policy::retained)
+      settings.subscriptions = subscriptions_of(log);
     if (log.engine)
       settings.topic = topics_.plan_of(log.engine->key);
     auto [known, fresh] = open_.try_emplace(info.id, info.shard, settings);

@@ -60,6 +60,8 @@ private:
   void shut(const channel_info& x);
   void route(std::string_view namespace_name, const std::string& name);
   channel_actor make_partitioner(const log_part* log, const engine_route& x);
+  void subscription_changed(const stored_object& x, const table_row& before);
+  std::vector<std::string> subscriptions_of(const log_part& log);
   void config_changed(const std::string& key);
 
   result<const table_row*> twin_of(const resource_kind& kind,
@@ -76,6 +78,8 @@ private:
   /// What runs here: on which shard, and how.
   std::map<channel_id, std::pair<shard_id, channel_settings>> open_;
   std::map<std::string, engine_route> routes_; ///< By "namespace/name".
+  /// The uids of the Subscriptions that `subscriptions_of` has met, by key.
+  std::map<std::string, std::string> uids_;
   /// Stored objects that are getting a log, which the table does not show yet.
   std::set<std::string> binding_;
 };

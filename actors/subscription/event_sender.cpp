@@ -291,7 +291,7 @@ void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
     watch_.on_error(lost.detail);
   // These last until somebody acts, so the subscription must not look well.
   auto is_broken = lost.reason == workload_is_broken;
-  if ((is_broken || is_over_quota(lost)) && window_.is_current(sent.step)) {
+  if ((is_broken || waits_for_room(lost)) && window_.is_current(sent.step)) {
     ++history_.failures_in_row;
     history_.last_status = is_broken ? 503 : 507;
   }

@@ -17,6 +17,7 @@
 #include "actors/later/schedule.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
+#include "actors/subscription/cursor.hpp"
 #include "actors/subscription/subscription.hpp"
 
 namespace eventd::actors {
@@ -401,6 +402,7 @@ caf::actor supervisor_state::spawn_log(const channel_child& x) {
   wiring.wall_ms = wiring_.wall_ms;
   wiring.reserve = wiring_.reserve;
   wiring.map = wiring_.map;
+  wiring.first_needed = first_needed_by;
   if (!partition_in(x.info.name))
     wiring.spawn_schedule = spawn_schedule_beside;
   return caf::actor_cast<caf::actor>(

@@ -20,10 +20,26 @@ using actors::channel_kind, actors::ensure_object, actors::target_ptr;
 
 namespace {
 
-/// Users of RabbitMQ expect consumed messages to free their room, so the
-/// Channel of a declared exchange keeps only so much.
-constexpr uint64_t durable_exchange_bytes = uint64_t{1} << 30;
-constexpr uint64_t transient_exchange_bytes = uint64_t{16} << 20;
+/// Adds the annotations that say what a new exchange keeps.
+void add_retention(json::object& notes, const actors::exchange_spec& wanted,
+                   const session& client) {
+  auto matches = [&](std::string_view pattern) {
+    return pattern.ends_with('*')
+             ? wanted.name.starts_with(pattern.substr(0, pattern.size() - 1))
+             : wanted.name == pattern;
+  };
+  auto key = actors::exchange_key("copies");
+  if (client.hub().members.all_speak(actors::room_protocol)) {
+    if (std::ranges::any_of(client.node.without_copies, matches))
+      notes[key] = "none";
+    else if (wanted.is_durable)
+      notes[key] = "if-room";
+  }
+  if (!wanted.is_durable || !notes.contains(key))
+    notes["eventd.dev/retention-bytes"]
+      = std::to_string(wanted.is_durable ? actors::durable_exchange_bytes
+                                         : actors::transient_exchange_bytes);
+}
 
 refusal default_exchange() {
   return {reply_code::access_refused,
@@ -243,8 +259,7 @@ declarations::plan_exchange(actors::exchange_spec wanted,
     if (!value.is_null())
       notes[key] = value;
   notes["eventd.dev/durability"] = wanted.is_durable ? "fsync" : "memory";
-  notes["eventd.dev/retention-bytes"] = std::to_string(
-    wanted.is_durable ? durable_exchange_bytes : transient_exchange_bytes);
+  add_retention(notes, wanted, client_);
   // The default of the namespace may be an engine.
   ensure_object(document["spec"])["channelTemplate"] = actors::plain_template();
   auto made = creation(channel_kind, wanted.name, std::move(document));

@@ -334,6 +334,10 @@ private:
 
 class protocol final : public wire_protocol {
 public:
+  explicit protocol(std::vector<std::string> without_copies) {
+    node_.without_copies = std::move(without_copies);
+  }
+
   std::shared_ptr<client_connection> adopt(accepted_socket x) override {
     return std::make_shared<connection>(std::move(x), node_);
   }
@@ -352,8 +356,9 @@ private:
 
 } // namespace
 
-std::shared_ptr<wire_protocol> make_protocol() {
-  return std::make_shared<protocol>();
+std::shared_ptr<wire_protocol>
+make_protocol(std::vector<std::string> without_copies) {
+  return std::make_shared<protocol>(std::move(without_copies));
 }
 
 } // namespace eventd::runtime::amqp

@@ -10,6 +10,8 @@
 namespace eventd::runtime::amqp {
 
 /// Returns AMQP 0-9-1 as RabbitMQ speaks it, for one node.
-std::shared_ptr<wire_protocol> make_protocol();
+/// @param without_copies the values of --amqp-no-copies
+std::shared_ptr<wire_protocol>
+make_protocol(std::vector<std::string> without_copies = {});
 
 } // namespace eventd::runtime::amqp

@@ -34,6 +34,7 @@ class receiver;
 
 /// What the connections of a node share. Threads: any.
 struct node_state {
+  std::vector<std::string> without_copies; ///< From --amqp-no-copies.
   std::atomic<size_t> receivers{0};
   /// When the node last knew all bindings of the cluster, by `bus::now_ms`.
   std::atomic<int64_t> current_at_ms{0};

@@ -46,6 +46,9 @@ void add_options(CLI::App& app, config& x) {
               "HOST:PORT on loopback for plain HTTP, beside TLS");
   add_setting(app, "--amqp-listen", x.amqp_listen,
               "HOST:PORT for clients of RabbitMQ; with TLS if --listen has it");
+  add_list_setting(app, "--amqp-no-copies", x.amqp_no_copies,
+                   "NAME or PREFIX* of new exchanges that keep no copies for a "
+                   "replay; may be repeated");
   add_setting(app, "--data-dir", x.data_dir, "Where the log is kept");
   add_setting(app, "--log-level", x.log_level,
               "trace, debug, info, warn, error, off")
@@ -171,6 +174,11 @@ result<bool> read_listen(const std::string& flag, const std::string& text,
 }
 
 result<void> check_amqp_listen(config& x) {
+  for (const auto& name : x.amqp_no_copies)
+    if (name.empty() || name.find('*') < name.size() - 1)
+      return bad_option("amqp-no-copies",
+                        "'" + name
+                          + "' must be a name, with * only at its end");
   auto is_local
     = read_listen("amqp-listen", x.amqp_listen, x.amqp_host, x.amqp_port);
   if (!is_local)

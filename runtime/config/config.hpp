@@ -26,6 +26,7 @@ struct config {
   std::string listen = "127.0.0.1:8080";
   std::string plain_listen; ///< Beside a `listen` with TLS.
   std::string amqp_listen;  ///< Empty: no AMQP.
+  std::vector<std::string> amqp_no_copies;
   std::string data_dir = "./eventd-data";
   std::string log_level = "info";  ///< trace debug info warn error
   std::string log_format = "text"; ///< text json

@@ -22,18 +22,20 @@ namespace {
 /// Targets that are known. Past it: only those with an attempt on the wire.
 constexpr size_t targets_max = 1'024;
 
-/// The URL of a channel may lead to another node. Its quota must not use up the
-/// retries either, so its refusal becomes the error that a local channel gives.
-/// A member of a group is no channel, even if it passes such a refusal on.
+/// The URL of a channel may lead to another node. Its lack of room must not use
+/// up the retries either, so its refusal becomes the error that a local channel
+/// gives. A member of a group is no channel, even if it passes such a refusal
+/// on.
 result<actors::delivery_outcome>
-unless_over_quota(const actors::delivery_request& request,
-                  actors::delivery_outcome x) {
+unless_out_of_room(const actors::delivery_request& request,
+                   actors::delivery_outcome x) {
   if (x.status == 507 && request.origin.subscription.empty())
-    if (auto problem = actors::parse_document(x.body);
-        problem && actors::string_at(*problem, "field") == actors::storage_key)
-      return failure{ec::no_space,
-                     std::string{actors::string_at(*problem, "detail")},
-                     because{actors::storage_key}};
+    if (auto problem = actors::parse_document(x.body))
+      for (const auto* reason : {actors::storage_key, actors::full_disk_reason})
+        if (actors::string_at(*problem, "field") == reason)
+          return failure{ec::no_space,
+                         std::string{actors::string_at(*problem, "detail")},
+                         because{reason}};
   return x;
 }
 
@@ -184,7 +186,8 @@ result<actors::delivery_outcome>
 dispatcher::judge(const actors::delivery_request& request,
                   result<std::unique_ptr<client_answer>> answer) const {
   if (answer)
-    return unless_over_quota(request, outcome_of(**answer, options_.wall_ms()));
+    return unless_out_of_room(request,
+                              outcome_of(**answer, options_.wall_ms()));
   // Cut by ourselves: the event is delivered by the next start, and this
   // attempt must not count against its subscriber.
   if (is_closed_)

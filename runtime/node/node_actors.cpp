@@ -329,7 +329,7 @@ void node::spawn_membership() {
   members.warn = [](const std::string& line) { spdlog::warn("{}", line); };
   members.peers = cluster_.get();
   members.wall_ms = wall_ms;
-  members.is_disk_full = [reserve = reserve_] { return reserve->low(); };
+  members.reserve = reserve_;
   members.waits_for = [this] {
     auto ready = has_its_shards();
     return ready ? std::string{} : ready.error().detail;

@@ -52,7 +52,7 @@ std::vector<listener_spec> node::listeners() const {
     rows.push_back({x.sources.sink_host, x.sources.sink_port, containers, web});
   if (!x.amqp_listen.empty())
     rows.push_back({x.amqp_host, x.amqp_port, x.access.tls ? tls : plain,
-                    amqp::make_protocol()});
+                    amqp::make_protocol(x.amqp_no_copies)});
   return rows;
 }
 

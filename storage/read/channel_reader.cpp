@@ -299,7 +299,7 @@ result<trim_point> channel_reader::retain(const retention_limits& limits,
   found = find(std::min(low, last.first), place);
   if (!found)
     return found.error();
-  return trim_point{place.first, place.row.bytes_below};
+  return trim_point{place.first, place.row.bytes_below, place.row.stored_at};
 }
 
 } // namespace eventd::storage

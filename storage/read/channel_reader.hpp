@@ -29,6 +29,7 @@ struct retention_limits {
 struct trim_point {
   log_offset start;         ///< First offset of an entry, or the end.
   uint64_t bytes_below = 0; ///< Payload bytes of all entries below it.
+  log_time stored_at = {};  ///< Of the entry at `start`, if there is one.
 };
 
 /// Reads one channel from the disk, through `idx`. Its rows there are dense

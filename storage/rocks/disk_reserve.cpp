@@ -24,11 +24,29 @@ uint64_t disk_reserve::free_bytes(const std::string& path) {
 
 disk_reserve::disk_reserve(std::string path, uint64_t bytes,
                            free_bytes_function free)
-  : path_(std::move(path)), bytes_(bytes), free_(std::move(free)),
-    free_bytes_(free_(path_)) {}
+  : path_(std::move(path)), bytes_(bytes),
+    spent_below_(bytes - std::min(bytes, limits::disk_in_flight_bytes)),
+    free_(std::move(free)), free_bytes_(free_(path_)) {}
 
-bool disk_reserve::spent() const {
-  return is_below(bytes_ - std::min(bytes_, limits::disk_in_flight_bytes));
+uint64_t disk_reserve::overdrawn() const {
+  auto needed = bytes_ + unseen();
+  return needed - std::min<uint64_t>(needed, free_bytes_);
+}
+
+void disk_reserve::note_cluster(uint64_t least_free, uint64_t majority_free) {
+  least_free_ = least_free;
+  majority_end_ = taken_at_notes_[0] + std::min(majority_free, UINT64_MAX / 2);
+  taken_at_notes_ = {taken_at_notes_[1], taken_bytes_.load()};
+}
+
+uint64_t disk_reserve::majority_overdrawn() const {
+  auto needed = bytes_ + taken_bytes_;
+  return needed - std::min<uint64_t>(needed, majority_end_);
+}
+
+uint64_t disk_reserve::least_room() const {
+  auto free = std::min(free_bytes_.load(), least_free_.load());
+  return free - std::min(free, bytes_);
 }
 
 bool disk_reserve::has_plenty() {

@@ -159,6 +159,17 @@ TEST_CASE("a queue loses nothing and keeps the order, whatever happens",
   run_full_seeds({1, 12}, {make_queue_workload});
 }
 
+TEST_CASE("a full disk or quota drains, whatever happens",
+          "[simulation][full][slow]") {
+  run_full_seeds({1, 4}, {make_full_disk_workload});
+  run_full_seeds({1, 4}, {make_full_quota_workload});
+}
+
+TEST_CASE("fresh seeds of full disks and quotas drain", "[simulation][.soak]") {
+  for (auto make : {make_full_disk_workload, make_full_quota_workload})
+    run_full_seeds(fresh_seeds(usual_or_long(20, 300)), {make});
+}
+
 TEST_CASE("an event for later enters once and in time, whatever happens",
           "[simulation][full][slow]") {
   run_full_seeds({1, 12}, {make_later_workload});

@@ -312,7 +312,7 @@ void full_node::spawn_membership() {
   wiring.place = [this](belonging x) { map_->set_place(x); };
   wiring.note = wiring.warn = around_.note;
   wiring.wall_ms = [this] { return wall_ms(); };
-  wiring.is_disk_full = [this] { return reserve_->low(); };
+  wiring.reserve = reserve_;
   membership_ = world_.system.spawn(actors::membership, std::move(wiring));
   forwarding_.locals->set_membership(membership());
 }
@@ -326,6 +326,11 @@ std::vector<node_view> full_node::nodes() {
                    disk_health::state_of(outlet_->disk_delay_ms(id),
                                          replica_wiring{}.election_ms)});
   return all;
+}
+
+uint64_t full_node::measure_disk(uint64_t size) {
+  free_bytes_ = size - std::min(size, stats_->storage.total());
+  return reserve_->free_now();
 }
 
 void full_node::set_disk_full(bool is_full) {

@@ -75,6 +75,9 @@ public:
   bool is_writing() const { return write_began_ms_.has_value(); }
 
   void set_disk_full(bool is_full);
+  /// Measures a disk of this size that holds only the readable events.
+  /// @returns its free bytes
+  uint64_t measure_disk(uint64_t size);
   void set_clock_ahead(int64_t ms) { clock_ahead_ms_ = ms; }
   /// Only marks the copy. The tests of MENDER damage real files.
   void set_damaged(uint32_t shard, bool is_damaged) {

@@ -78,6 +78,11 @@ std::unique_ptr<workload> make_backlog_workload(full_cluster& cluster);
 /// removes only what was consumed.
 std::unique_ptr<workload> make_queue_workload(full_cluster& cluster);
 
+/// The same, but the consumers come only when all disks, or a quota, are full.
+/// They empty all queues, publishers are let in again, and no disk runs out.
+std::unique_ptr<workload> make_full_disk_workload(full_cluster& cluster);
+std::unique_ptr<workload> make_full_quota_workload(full_cluster& cluster);
+
 /// Publishes events for later without a dedup window, repeats some and cancels
 /// some. Each enters once and never early, unless a cancel has said otherwise.
 std::unique_ptr<workload> make_later_workload(full_cluster& cluster);

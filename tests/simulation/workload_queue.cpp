@@ -145,7 +145,10 @@ private:
 /// A message has its number as its id.
 class queue_workload final : public workload {
 public:
-  using workload::workload;
+  enum class limit : uint8_t { none, disk, quota };
+
+  queue_workload(full_cluster& cluster, limit room)
+    : workload(cluster), limit_(room) {}
 
   void begin() override {
     has_single_consumer_ = cluster_.roll(2) == 0;
@@ -154,8 +157,7 @@ public:
               {{"x-dead-letter-exchange", "bin"},
                {"x-single-active-consumer", has_single_consumer_}},
               [this] {
-                for (auto* x : {&inbox_, &inbox_, &rejects_})
-                  consume(*x);
+                limit_ == limit::none ? start_consumers() : limit_room();
                 look(inbox_);
                 look(rejects_);
                 add_publisher();
@@ -166,6 +168,8 @@ public:
   }
 
   std::string debt() const override {
+    if (limit_ != limit::none && !is_let_in_again_)
+      return has_consumers_ ? "publishers stay out" : "there was always room";
     if (open_publishes_ > 0)
       return "a publish is not confirmed";
     for (auto id : confirmed_)
@@ -194,9 +198,14 @@ private:
                const std::function<void()>& then) {
     json::object spec{{"arguments", arguments}};
     spec["bindings"] = bindings_to_json({{exchange, "#"}});
-    auto made = manifest("Queue", queue.name,
-                         {{"eventd.dev/retention-events", "5"}}, spec);
-    apply(manifest("Channel", exchange, {{exchange_key("type"), "topic"}}),
+    json::object of_queue;
+    json::object of_exchange{{exchange_key("type"), "topic"}};
+    if (limit_ == limit::none)
+      of_queue["eventd.dev/retention-events"] = "5";
+    else
+      of_exchange[exchange_key("copies")] = "if-room";
+    auto made = manifest("Queue", queue.name, of_queue, spec);
+    apply(manifest("Channel", exchange, of_exchange),
           [this, made, then] { apply(made, then); });
   }
 
@@ -208,6 +217,32 @@ private:
         && !cluster_.map_of(node).is_cut_off())
       return then({cluster_, node, x->run});
     cluster_.after(100, [this, then] { connect(then); });
+  }
+
+  // -- room
+
+  void limit_room() {
+    auto some_bytes = [this] { return 1'000 + cluster_.roll(4'000); };
+    if (limit_ == limit::quota) {
+      json::object hard{{storage_key, std::to_string(some_bytes())}};
+      return apply(manifest("ResourceQuota", "room", {}, {{"hard", hard}}),
+                   [] {});
+    }
+    other_file_bytes_ = cluster_.roll(46) << 20;
+    for (size_t i = 0; i < full_nodes; ++i)
+      measure_disk(i, limits::disk_reserve_bytes + some_bytes());
+  }
+
+  /// Another program's file takes a part of the reserve, from the first refusal
+  /// until the queues are empty.
+  void measure_disk(size_t node, uint64_t size) {
+    if (!inbox_.seen.empty() && inbox_.debt.empty() && rejects_.debt.empty())
+      other_file_bytes_ = 0;
+    auto own_bytes = size - (has_consumers_ ? other_file_bytes_ : 0);
+    if (cluster_.is_alive(node)
+        && cluster_.node(node).measure_disk(own_bytes) < (uint64_t{88} << 20))
+      cluster_.fail("too much of the reserve is used");
+    cluster_.after(200, [this, node, size] { measure_disk(node, size); });
   }
 
   // -- publishers
@@ -237,7 +272,7 @@ private:
   }
 
   void publish_batch(const queue_client& client, size_t publisher) {
-    if (is_winding_down_)
+    if (is_winding_down_ && (limit_ == limit::none || is_let_in_again_))
       return;
     if (!client.hub())
       return add_publisher();
@@ -273,6 +308,10 @@ private:
     if (!client.hub())
       return then();
     cluster_.ask_queue(client.node, what, [=, this](const auto& x) {
+      if (!x && x.error() == ec::no_space)
+        start_consumers();
+      if (x && other_file_bytes_ == 0 && !rejects_.seen.empty())
+        is_let_in_again_ = true;
       if (x || !client.hub() || !client.hub()->routes.newest(*what.to))
         return then();
       if (!is_retryable(x.error()))
@@ -283,6 +322,12 @@ private:
   }
 
   // -- consumers
+
+  void start_consumers() {
+    if (!std::exchange(has_consumers_, true))
+      for (auto* x : {&inbox_, &inbox_, &rejects_})
+        consume(*x);
+  }
 
   void consume(account& queue) {
     connect([this, &queue](const queue_client& client) {
@@ -352,6 +397,10 @@ private:
         cluster_.fail("the message " + std::to_string(id) + " has overtaken");
   }
 
+  const limit limit_;
+  uint64_t other_file_bytes_ = 0;
+  bool has_consumers_ = false;
+  bool is_let_in_again_ = false;
   account inbox_{"inbox"};
   account rejects_{"rejects"};
   std::list<model_receiver> receivers_;
@@ -366,7 +415,16 @@ private:
 } // namespace
 
 std::unique_ptr<workload> make_queue_workload(full_cluster& cluster) {
-  return std::make_unique<queue_workload>(cluster);
+  return std::make_unique<queue_workload>(cluster, queue_workload::limit::none);
+}
+
+std::unique_ptr<workload> make_full_disk_workload(full_cluster& cluster) {
+  return std::make_unique<queue_workload>(cluster, queue_workload::limit::disk);
+}
+
+std::unique_ptr<workload> make_full_quota_workload(full_cluster& cluster) {
+  return std::make_unique<queue_workload>(cluster,
+                                          queue_workload::limit::quota);
 }
 
 } // namespace eventd::tests

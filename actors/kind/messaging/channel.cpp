@@ -108,9 +108,9 @@ result<channel_manifest> read_channel(const json::object& document) {
   made.delivery.ordering = knative_ordering(document);
   annotation_reader own{object_at(document, "metadata.annotations"), problem};
   made.settings = read_settings(own);
-  if (!annotation_of(document, exchange_key("type")).empty())
-    made.settings.keep_from = log_offset{0};
   made.in_memory = own.choice("durability", {"fsync", "memory"}) == size_t{1};
+  if (!annotation_of(document, exchange_key("type")).empty())
+    add_exchange_retention(document, made);
   if (!made.in_memory)
     made.engine = preferred_engine(document);
   own.number("partitions", 1, partitions_max);

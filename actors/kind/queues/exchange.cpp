@@ -41,6 +41,10 @@ exchange_spec exchange_in(strict_reader& own, std::string_view object_name) {
   made.auto_deletes = flag("auto-delete", "false");
   made.is_internal = flag("internal", "false");
   made.owns_channel = flag("owns-channel", "false");
+  auto copies = own.string(exchange_key("copies")).value_or("if-room");
+  made.keeps_no_copies = copies == "none";
+  if (!made.keeps_no_copies && copies != "if-room")
+    own.refuse(exchange_key("copies"), "must be if-room or none");
   made.alternate = read_short_string(own, exchange_key("alternate-exchange"));
   auto key = exchange_key("bindings");
   auto list = parse_json(own.string(key).value_or("[]"));
@@ -64,6 +68,32 @@ exchange_spec exchange_in(strict_reader& own, std::string_view object_name) {
 
 std::string exchange_key(std::string_view name) {
   return std::string{exchange_prefix}.append(name);
+}
+
+size_t count_retention_limits(const json::object& document) {
+  return std::ranges::count_if(
+    object_at(document, "metadata.annotations"),
+    [](const auto& x) { return x.key().starts_with("eventd.dev/retention-"); });
+}
+
+void add_exchange_retention(const json::object& document,
+                            channel_manifest& log) {
+  auto& settings = log.settings;
+  settings.keep_from = log_offset{0};
+  auto copies = annotation_of(document, exchange_key("copies"));
+  auto is_declared
+    = annotation_of(document, exchange_key("owns-channel")) == "true";
+  auto limits = count_retention_limits(document);
+  // Before 0.7.0, a declare wrote the default as an annotation.
+  auto has_old_default = is_declared && limits == 1
+                         && settings.retention_bytes == durable_exchange_bytes;
+  if (copies == "none")
+    settings.copies = copy_policy::none;
+  else if (copies.empty() ? has_old_default : limits == 0)
+    settings.copies = copy_policy::if_room;
+  if (is_declared && !copies.empty() && !log.in_memory
+      && annotation_of(document, "eventd.dev/retention-bytes").empty())
+    settings.retention_bytes = durable_exchange_bytes;
 }
 
 bool may_be_exchange(const stored_object& x) {
@@ -111,6 +141,8 @@ json::object exchange_annotations(const exchange_spec* given) {
   put("auto-delete", x.auto_deletes, "true");
   put("internal", x.is_internal, "true");
   put("owns-channel", x.owns_channel, "true");
+  if (!given) // Otherwise it stays as it is.
+    made[exchange_key("copies")] = nullptr;
   put("alternate-exchange", x.alternate.has_value(),
       to_stored(x.alternate.value_or("")));
   put("bindings", !x.bindings.empty(),

@@ -94,6 +94,8 @@ result<channel_manifest> read_log(const json::object& document) {
     made->settings.retention_age_ms = consumed_age_ms;
   if (annotation_of(document, "eventd.dev/retention-bytes").empty())
     made->settings.retention_bytes = consumed_bytes;
+  if (count_retention_limits(document) == 0)
+    made->settings.copies = copy_policy::if_room;
   made->settings.keep_from = log_offset{0};
   return made;
 }

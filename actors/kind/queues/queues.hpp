@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/kind/kind.hpp"
+#include "actors/kind/manifests.hpp"
 #include "actors/object/stored_object.hpp"
 
 namespace eventd::limits {
@@ -122,8 +123,21 @@ struct exchange_spec : amqp_spec {
   bool is_delayed = false; ///< It holds a message back for its x-delay.
   bool is_internal = false;
   bool owns_channel = false; ///< Deleting the exchange deletes the Channel.
+  bool keeps_no_copies = false;
   std::optional<std::string> alternate;
 };
+
+/// Users of RabbitMQ expect consumed messages to free their room, so the
+/// Channel of a declared exchange keeps only so much.
+inline constexpr uint64_t durable_exchange_bytes = uint64_t{1} << 30;
+inline constexpr uint64_t transient_exchange_bytes = uint64_t{16} << 20;
+
+/// Returns how many annotations for retention the object has.
+size_t count_retention_limits(const json::object& document);
+
+/// Completes the settings of a Channel that is an exchange.
+void add_exchange_retention(const json::object& document,
+                            channel_manifest& log);
 
 /// Returns the key of an annotation: "amqp.eventd.dev/type" for "type".
 std::string exchange_key(std::string_view name);

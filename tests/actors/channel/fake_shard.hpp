@@ -122,6 +122,9 @@ run_fake_shard(actors::shard_actor::pointer self,
       return promise;
     },
     [](atom::admit, channel_id) { return channel_place{}; },
+    [](atom::cursor, const std::vector<std::string>& uids) {
+      return std::vector<std::string>(uids.size());
+    },
     [](atom::next_id) { return uint64_t{1}; },
     [](atom::stop) { return caf::unit; },
     [](atom::term, raft_index) { return uint64_t{0}; },

@@ -283,3 +283,18 @@ TEST_CASE_METHOD(reporting_nodes,
 }
 
 } // namespace eventd::actors
+
+TEST_CASE_METHOD(
+  reporting_nodes,
+  "the room of a majority counts only the nodes that can be reached",
+  "[actors][cluster][fitness]") {
+  for (uint64_t id : ids)
+    facts[id].free_bytes = 10 * id;
+  pass(1);
+  CHECK(room_of_voters(shard(0), seen_by(3)).least == 10);
+  CHECK(room_of_voters(shard(0), seen_by(3)).majority == 20);
+  cut(2, 3);
+  CHECK(room_of_voters(shard(0), seen_by(3)).majority == 10);
+  cut(1, 3);
+  CHECK(room_of_voters(shard(0), seen_by(3)).majority == 0);
+}

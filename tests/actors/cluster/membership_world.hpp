@@ -203,7 +203,8 @@ public:
     wiring.warn = wiring.note;
     wiring.peers = &peers_;
     wiring.wall_ms = [] { return int64_t{0}; };
-    wiring.is_disk_full = [] { return false; };
+    wiring.reserve = std::make_shared<storage::disk_reserve>(
+      "", 0, [](const std::string&) { return UINT64_MAX; });
     wiring.waits_for = [x = cluster] { return x->waits_for; };
     membership = system.spawn(actors::membership, std::move(wiring));
     // It has looked once.

@@ -162,6 +162,9 @@ inline caf::behavior fake_shard(caf::event_based_actor* self, world_ptr world,
       }
       self->send(watcher, atom::lead_v, shard_id{shard}, uint64_t{1});
     },
+    [](atom::cursor, const std::vector<std::string>& uids) {
+      return std::vector<std::string>(uids.size());
+    },
     [world](atom::next_id) { return world->channel_ids_end; },
     [](atom::await, raft_index index) { return index; },
     [world](atom::commit, const cursor_commit& x) {

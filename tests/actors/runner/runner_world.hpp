@@ -65,6 +65,9 @@ inline caf::behavior run_runner_shard(caf::event_based_actor* self,
     [log](atom::watch, const shard_watcher_actor&) {
       log->steps.push_back("watch");
     },
+    [](atom::cursor, const std::vector<std::string>& uids) {
+      return std::vector<std::string>(uids.size());
+    },
     [](atom::next_id) { return uint64_t{1}; },
     [](atom::confirm) { return raft_index{11}; },
     [log](atom::cursor, const std::string&) { return log->fence; },

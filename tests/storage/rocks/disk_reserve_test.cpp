@@ -82,3 +82,16 @@ TEST_CASE("entries of other nodes count until the disk is asked again",
   reserve.free_now();
   CHECK_FALSE(reserve.is_below(100));
 }
+
+TEST_CASE("an entry counts for other nodes until their reports must show it",
+          "[storage][disk_reserve]") {
+  disk_reserve reserve{"/", 100, [](const std::string&) { return 1'000; }};
+  reserve.note_cluster(80, 90);
+  CHECK(reserve.least_room() == 0);
+  reserve.take(5);
+  for (uint64_t overdrawn : {15, 15, 15, 10}) {
+    CHECK(reserve.majority_overdrawn() == overdrawn);
+    reserve.note_cluster(80, 90);
+  }
+  CHECK(reserve.overdrawn() == 0);
+}

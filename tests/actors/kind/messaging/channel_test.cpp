@@ -162,3 +162,30 @@ TEST_CASE("a Channel's spec and durability cannot change, its settings can",
 }
 
 } // namespace eventd::actors
+
+TEST_CASE(
+  "the copies of an exchange give way unless a user has set a retention",
+  "[resource][channel]") {
+  using enum copy_policy;
+  const std::string declared = R"(, "amqp.eventd.dev/owns-channel": "true")";
+  const std::string usual
+    = declared + R"(, "amqp.eventd.dev/copies": "if-room")";
+  const std::string gib = R"(, "eventd.dev/retention-bytes": "1073741824")";
+  const std::string day = R"(, "eventd.dev/retention-age": "P1D")";
+  const std::vector<std::pair<std::string, copy_policy>> cases{
+    {usual, if_room},
+    {usual + gib, retained},
+    {usual + day, retained},
+    {declared + gib, if_room},
+    {declared + gib + day, retained},
+    {gib, retained},
+    {gib + R"(, "amqp.eventd.dev/copies": "none")", none}};
+  for (const auto& [more, copies] : cases) {
+    INFO(more);
+    auto read = read_channel(
+      channel("{}", R"({"amqp.eventd.dev/type": "topic")" + more + "}"));
+    REQUIRE(read.has_value());
+    CHECK(read->settings.copies == copies);
+    CHECK(read->settings.retention_bytes == uint64_t{1} << 30);
+  }
+}
