@@ -162,6 +162,9 @@ node_fault self_check::find_lag(const node_facts& facts) {
   fault.message = "it is behind by " + std::to_string(lacking)
                   + (lacking == 1 ? " log entry in " : " log entries in ")
                   + list_of_shards(fault.shards);
+  if (lacking == 0)
+    fault.message
+      = "it is behind, and copies the state of " + list_of_shards(fault.shards);
   // Without the objects, it could not run any shard.
   if ((fault.shards & bit_of(shard_id{0})) != 0)
     fault.shards = all_shards;

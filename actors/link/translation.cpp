@@ -77,6 +77,18 @@ void each_field(auto& f, delivery_outcome& x) {
   f("busy", x.hints.busy_member);
 }
 
+// -- the fields of calls to a READER ------------------------------------------
+
+void each_field(auto& f, state_request& x) {
+  f("shard", x.shard.value);
+  f("token", x.token);
+  f("offset", x.offset);
+  f("part", x.part);
+  f("applied", x.applied_min.value);
+  f("from", x.from);
+  f("bytes", x.bytes_max);
+}
+
 // -- the fields of calls to a WORKLOAD ----------------------------------------
 
 void each_field(auto& f, http_header& x) {
@@ -200,13 +212,18 @@ constexpr text_codec as_member_words{
     return {};
   }};
 
-/// A `state_request` is sent as its three fields.
+/// A request for a whole state is sent as three fields, and any other as text.
 constexpr text_codec as_state_fields{
   [](caf::message& x) {
-    if (const auto* y = payload_if<state_request>(x))
+    if (const auto* y = payload_if<state_request>(x);
+        y != nullptr && y->part == state_part::whole)
       x = caf::make_message(atom::fetch_v, y->shard, y->token, y->offset);
+    else
+      write_as_text<state_request>(x);
   },
   [](caf::message& x) -> result<void> {
+    if (x.match_elements<atom::fetch, std::string>())
+      return read_from_text<state_request>(x);
     if (x.match_elements<atom::fetch, shard_id, uint64_t, uint64_t>())
       x = caf::make_message(atom::fetch_v,
                             state_request{x.get_as<shard_id>(1),
@@ -343,6 +360,8 @@ std::string to_wire(call_name call, call_part part, caf::message& x,
                                           : caf::make_message(call.verb);
   if (const auto* verb = wire_verb_of(call); verb && part == call_part::request)
     x.get_mutable_as<caf::atom_value>(0) = verb->sent;
+  if (version < state_parts_protocol && payload_if<state_request>(x))
+    x.get_mutable_as<state_request>(x.size() - 1).part = state_part::whole;
   std::string tail;
   each_with_tail(x, [&](auto& payload) {
     if (version >= tails_protocol)

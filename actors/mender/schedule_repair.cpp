@@ -7,16 +7,15 @@
 #include <utility>
 
 #include "actors/protocol/actor_time.hpp"
+#include "actors/replica/state_fetch.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/rocks/on_disk.hpp"
+#include "storage/state/schedule_rows.hpp"
 
 namespace eventd::actors {
 
 namespace {
-
-/// Another node reads its whole state before it sends the first piece.
-constexpr std::chrono::seconds state_piece_timeout{60};
 
 /// The rows may use half of the reserve, because only the end of the repair
 /// frees the old files. RocksDB writes each row twice.
@@ -29,6 +28,17 @@ bool fits_on_disk(const storage::schedule_rewrite::rows& rows,
   for (const auto& [key, value] : rows)
     bytes += 2 * (key.size() + value.size());
   return !reserve.is_below(bytes);
+}
+
+/// An older node sends its whole state, which counts as the last page.
+result<storage::waiting_page>
+page_or_state(shard_id shard, const std::string& from, std::string_view bytes) {
+  if (storage::is_page(bytes))
+    return storage::open_page(shard, from, bytes);
+  auto rows = storage::rows_of_state(shard, bytes);
+  if (!rows)
+    return rows.error();
+  return storage::waiting_page{std::move(*rows), std::nullopt};
 }
 
 } // namespace
@@ -94,11 +104,12 @@ void schedule_repair::go_on(stage next, int64_t after_ms) {
 }
 
 void schedule_repair::retry(stage next, const std::string& why) {
-  problem_ = why;
-  if (is_late() && std::exchange(logged_problem_, why) != why)
+  // Any page may have to wait for a moment.
+  auto is_stuck = !std::exchange(problem_, why).empty() && is_late();
+  if (is_stuck && std::exchange(logged_problem_, why) != why)
     say_("damage: the repair of the waiting events waits: " + why);
   refuse_if_late();
-  go_on(next, is_late() ? limits::mend_patience_ms : limits::mend_retry_ms);
+  go_on(next, is_stuck ? limits::mend_patience_ms : limits::mend_retry_ms);
 }
 
 result<raft_index> schedule_repair::applied() const {
@@ -111,19 +122,23 @@ void schedule_repair::begin() {
   if (auto done = rewrite_->begin(); !done)
     return retry(&schedule_repair::begin, done.error().detail);
   shard_ = {};
+  page_key_ = storage::first_page_key(shard_);
   go_on(&schedule_repair::read_own);
 }
 
 void schedule_repair::read_own() {
   rewrite_->watch();
-  auto from = applied();
+  auto from = storage::load_ahead(*wiring_.database, shard_);
   if (!from)
     return retry(&schedule_repair::read_own, from.error().detail);
   watched_from_ = *from;
-  auto own = storage::read_state(*wiring_.database, shard_);
-  auto taken = own ? take_state(*own) : own.error();
+  auto own = storage::read_page(*wiring_.database, shard_, page_key_,
+                                watched_from_, limits::copy_chunk_bytes);
+  auto taken = own ? take_page(*own) : own.error();
   if (taken)
     return go_on(&schedule_repair::write);
+  if (taken.error() == ec::conflict)
+    return retry(&schedule_repair::read_own, "this node is copying a snapshot");
   if (storage::tells_of_damage(taken.error()))
     start(shard_);
   peers_ = wiring_.peers();
@@ -134,40 +149,24 @@ void schedule_repair::read_own() {
 }
 
 void schedule_repair::ask_peer() {
-  call_address to{.node = peers_.back(),
-                  .kind = call_target::reader,
-                  .shard = shard_,
-                  .repeatable = true};
-  state_request what{shard_, fetched_.token, fetched_.bytes.size()};
-  self_
-    ->request(wiring_.link, state_piece_timeout, atom::call_v, to,
-              caf::make_message(atom::fetch_v, what))
-    .then([this](const state_chunk& piece) { take_piece(piece); },
-          [this](const caf::error& why) { next_peer(from_caf(why).detail); });
-}
-
-void schedule_repair::take_piece(const state_chunk& piece) {
-  if (fetched_.bytes.empty())
-    fetched_ = {piece.token, piece.applied, piece.total, {}};
-  if (fetched_.applied < watched_from_)
-    return next_peer("it is behind this node");
-  if (piece.bytes.empty() || fetched_.total > limits::copied_state_bytes_max)
-    return next_peer("its state has a wrong size");
-  // Pieces of different states fail the checksum of the whole.
-  fetched_.bytes += piece.bytes;
-  if (fetched_.bytes.size() < fetched_.total)
-    return ask_peer();
-  auto whole = std::exchange(fetched_, {});
-  if (auto taken = take_state({whole.applied, std::move(whole.bytes)}); !taken)
-    return next_peer(taken.error().detail);
-  fetched_rows_ += rows_.size();
-  go_on(&schedule_repair::write);
+  state_request what{.shard = shard_,
+                     .part = state_part::waiting,
+                     .applied_min = watched_from_,
+                     .from = page_key_,
+                     .bytes_max = limits::copy_chunk_bytes};
+  fetch_state(self_, wiring_.link, peers_.back(), state_pieces{std::move(what)},
+              [this](const result<storage::copied_state>& page) {
+                auto taken = page ? take_page(*page) : page.error();
+                if (!taken)
+                  return next_peer(taken.error().detail);
+                fetched_rows_ += rows_.size();
+                go_on(&schedule_repair::write);
+              });
 }
 
 void schedule_repair::next_peer(const std::string& why) {
   auto node = peers_.back();
   peers_.pop_back();
-  fetched_ = {};
   if (!peers_.empty())
     return ask_peer();
   retry(&schedule_repair::read_own,
@@ -176,16 +175,31 @@ void schedule_repair::next_peer(const std::string& why) {
           + ": " + why);
 }
 
-result<void> schedule_repair::take_state(const storage::copied_state& state) {
-  auto all = storage::rows_of_state(shard_, state.bytes);
-  if (!all)
-    return all.error();
+/// Makes the hashes from the events, so that their damage needs no other node.
+result<void> schedule_repair::take_page(const storage::copied_state& copy) {
+  auto page = page_or_state(shard_, page_key_, copy.bytes);
+  if (!page)
+    return page.error();
+  auto prefix = state_key(storage::state_row::by_time, shard_);
   rows_.clear();
-  rows_applied_ = state.applied;
-  for (auto& row : *all)
-    if (row.where.which == storage::family::kind::schedule
-        && row.what == storage::row_change::kind::put)
-      rows_.emplace_back(std::move(row.key), std::move(row.value));
+  for (auto& row : page->rows) {
+    if (row.where.which != storage::family::kind::schedule
+        || row.what != storage::row_change::kind::put
+        || !row.key.starts_with(prefix))
+      continue;
+    auto event
+      = storage::decode_scheduled(row.key, std::exchange(row.value, {}));
+    if (!event)
+      return event.error();
+    std::vector<storage::row_change> both;
+    storage::schedule_rows{shard_, storage::channel_of_key(row.key), both}.put(
+      *event);
+    for (auto& x : both)
+      rows_.emplace_back(std::move(x.key), std::move(x.value));
+  }
+  rows_applied_ = copy.applied;
+  next_page_key_
+    = page->next && page->next->starts_with(prefix) ? page->next : std::nullopt;
   return {};
 }
 
@@ -204,7 +218,9 @@ void schedule_repair::write() {
   if (!rows_.empty())
     return go_on(&schedule_repair::write);
   rows_.shrink_to_fit();
-  ++shard_;
+  if (!next_page_key_)
+    ++shard_;
+  page_key_ = next_page_key_.value_or(storage::first_page_key(shard_));
   go_on(shard_.value < wiring_.database->shards() ? &schedule_repair::read_own
                                                   : &schedule_repair::finish);
 }

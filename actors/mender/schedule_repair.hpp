@@ -14,13 +14,13 @@
 
 #include "actors/mender/mender_wiring.hpp"
 #include "storage/rocks/schedule_rewrite.hpp"
-#include "storage/state/copy.hpp"
+#include "storage/state/waiting_copy.hpp"
 
 namespace eventd::actors {
 
 /// The part of the MENDER that repairs waiting events. All shards share their
-/// table files, so it rewrites one shard after the other: from this node's
-/// state if that is readable, or else from another node's. It never gives up.
+/// table files, so it rewrites one shard after the other: each page from this
+/// node if it is readable here, or else from another. It never gives up.
 ///
 /// The REPLICA goes on applying entries meanwhile. A copy is used only if this
 /// node passes the copy's applied index while the rewrite watches. Then each
@@ -54,9 +54,8 @@ private:
   void finish();
 
   void start();
-  void take_piece(const state_chunk& piece);
   void next_peer(const std::string& why);
-  result<void> take_state(const storage::copied_state& state);
+  result<void> take_page(const storage::copied_state& copy);
   result<raft_index> applied() const;
   void go_on(stage next, int64_t after_ms = 0);
   void retry(stage next, const std::string& why);
@@ -78,11 +77,12 @@ private:
   std::string logged_problem_;
   uint64_t fetched_rows_ = 0;
 
-  // Of the shard that is being rewritten:
+  // Of the page that is being rewritten:
   shard_id shard_;
+  std::string page_key_;
+  std::optional<std::string> next_page_key_; ///< None: it is the shard's last.
   raft_index watched_from_;
   std::vector<uint64_t> peers_; ///< Still to be asked, the last one first.
-  state_chunk fetched_;         ///< The pieces so far, joined.
   storage::schedule_rewrite::rows rows_;
   raft_index rows_applied_;
 };

@@ -100,7 +100,7 @@ using reader_actor = caf::typed_actor<
   caf::replies_to<atom::fetch, shard_id, raft_index, raft_index,
                   uint64_t>::with<log_chunk>,
   // For another node: a piece of the shard's applied state.
-  // Fails: not_found (the token is too old).
+  // Fails: not_found (the token is too old), conflict (the state is).
   caf::replies_to<atom::fetch, state_request>::with<state_chunk>,
   // For another node that mends it: the record, or rows of `idx` from the one
   // on that holds the offset, as they are here and only if applied here.

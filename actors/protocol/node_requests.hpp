@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/model/state_part.hpp"
 #include "storage/model/units.hpp"
 
 /// Requests about the nodes of a cluster, and about what runs on one. Pure.
@@ -41,11 +42,19 @@ struct report_query {
   std::vector<std::string> chosen = {};
 };
 
+/// The first version of the protocol between nodes that has `state_part`.
+inline constexpr uint32_t state_parts_protocol = 9;
+
 /// Asks another node for a piece of a shard's applied state.
 struct state_request {
   shard_id shard;
   uint64_t token = 0;  ///< From the previous piece. 0 begins a new copy.
   uint64_t offset = 0; ///< In bytes.
+  /// An older node gets none of the following, and sends its whole state.
+  state_part part = state_part::whole;
+  raft_index applied_min = {}; ///< A state before this entry is of no use.
+  std::string from = {};       ///< The key at which a page begins.
+  uint64_t bytes_max = 0;      ///< Of a page.
 };
 
 } // namespace eventd::actors

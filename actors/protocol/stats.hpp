@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "actors/protocol/byte_semaphore.hpp"
+#include "actors/protocol/copy_traffic.hpp"
 #include "actors/protocol/disk_health.hpp"
 #include "actors/protocol/storage_meter.hpp"
 
@@ -121,6 +122,7 @@ struct node_stats {
   counter dedup_bytes{0};       ///< Memory of the CHANNELs' dedup windows.
   counter dedup_loads{0};       ///< Windows that were read from the log.
   counter flawed_messages{0};   ///< That channels have read from engines.
+  copy_traffic copies;
   disk_health disk;
   storage_meter storage;
   object_stats objects;

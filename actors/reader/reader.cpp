@@ -5,12 +5,14 @@
 
 #include <chrono>
 
+#include "actors/protocol/actor_time.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/read/channel_reader.hpp"
 #include "storage/rocks/on_disk.hpp"
 #include "storage/state/mend.hpp"
 #include "storage/state/schedule_rows.hpp"
+#include "storage/state/waiting_copy.hpp"
 
 namespace eventd::actors {
 
@@ -178,31 +180,55 @@ result<void> reader_state::make_room() {
   return {};
 }
 
-result<state_chunk> reader_state::fetch_state(shard_id shard, uint64_t token,
-                                              uint64_t offset) {
+result<storage::copied_state>
+reader_state::read_part(const state_request& what) const {
+  if (what.shard.value >= database->shards())
+    return failure{ec::invalid_request, "there is no such shard"};
+  if (what.part != state_part::waiting) {
+    auto ok = storage::check_applied(*database, what.shard, what.applied_min);
+    return ok ? storage::read_state(*database, what.shard, what.part)
+              : ok.error();
+  }
+  auto page
+    = storage::read_page(*database, what.shard, what.from, what.applied_min,
+                         std::min(what.bytes_max, limits::read_bytes_max));
+  if (page)
+    stats->copies.pin_log(what.shard, what.applied_min, clock_ms(self));
+  return page;
+}
+
+result<state_chunk> reader_state::fetch_state(const state_request& what) {
+  auto token = what.token;
   if (token == 0) {
-    if (auto done = make_room(); !done)
+    // A page is sent at once, so nothing of it is kept.
+    auto is_page = what.part == state_part::waiting;
+    if (auto done = make_room(); !done && !is_page)
       return done.error();
-    auto made = count_damage(*stats, storage::read_state(*database, shard));
+    auto made = count_damage(*stats, read_part(what));
     if (!made && mender && storage::tells_of_damage(made.error()))
-      self->send(mender, atom::report_v, shard);
+      self->send(mender, atom::report_v, what.shard);
     if (!made)
       return made.error();
-    copies.push_back({next_token++, shard, std::move(*made), {}});
+    if (auto size = made->bytes.size(); is_page)
+      return state_chunk{0, made->applied, size, std::move(made->bytes)};
+    copies.push_back({next_token++, what.shard, std::move(*made), {}});
     token = copies.back().token;
   }
   for (auto x = copies.begin(); x != copies.end(); ++x) {
-    if (x->token != token || x->shard != shard)
+    if (x->token != token || x->shard != what.shard)
       continue;
     x->read_at = self->clock().now();
     const auto& state = x->state;
-    if (offset > state.bytes.size())
+    if (what.offset > state.bytes.size())
       return failure{ec::offset_out_of_range,
                      "the offset is beyond the end of the state"};
     state_chunk part{token, state.applied, state.bytes.size(),
-                     state.bytes.substr(offset, limits::copy_chunk_bytes)};
-    if (offset + part.bytes.size() == part.total)
+                     state.bytes.substr(what.offset, limits::copy_chunk_bytes)};
+    if (what.offset + part.bytes.size() == part.total)
       copies.erase(x);
+    else // The other node may never ask again.
+      run_after(self, limits::state_copy_idle_ms + 1,
+                [this] { (void)make_room(); });
     return part;
   }
   return failure{ec::not_found, "this copy of the state is no longer kept"};
@@ -244,7 +270,7 @@ reader(reader_actor::stateful_pointer<reader_state> self,
         });
     },
     [self](atom::fetch, const state_request& x) {
-      return to_caf(self->state.fetch_state(x.shard, x.token, x.offset));
+      return to_caf(self->state.fetch_state(x));
     },
     [self](atom::fetch_row, const damaged_place& place) {
       return to_caf(self->state.give(place));

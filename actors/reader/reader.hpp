@@ -37,8 +37,7 @@ struct reader_state {
   result<read_result> read(const stored_read_request& x);
   result<log_chunk> fetch(shard_id shard, raft_index from, raft_index upto,
                           uint64_t bytes_max) const;
-  result<state_chunk> fetch_state(shard_id shard, uint64_t token,
-                                  uint64_t offset);
+  result<state_chunk> fetch_state(const state_request& what);
   result<trim_plan> retain(const channel_info& channel,
                            const channel_settings& settings,
                            log_time now) const;
@@ -67,6 +66,7 @@ struct reader_state {
   uint64_t next_token = 1;
 
 private:
+  result<storage::copied_state> read_part(const state_request& what) const;
   template <class T>
   void mend_and_repeat(std::function<result<T>()> read,
                        caf::typed_response_promise<T> promise, failure why,

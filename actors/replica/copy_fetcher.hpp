@@ -3,17 +3,21 @@
 
 #pragma once
 
+#include "actors/replica/entry_applier.hpp"
 #include "actors/replica/entry_window.hpp"
 #include "actors/replica/log_copy.hpp"
 #include "actors/replica/replica_host.hpp"
 #include "actors/replica/send_window.hpp"
+#include "actors/replica/state_fetch.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/raft/server_id.hpp"
 
 namespace eventd::actors {
 
 /// A replica whose log begins too late copies what it lacks before it takes the
-/// snapshot that its leader offers; until then it stays a voter.
+/// snapshot that its leader offers; until then it stays a voter. It fetches
+/// entries, the resident state, the entries up to that, and the waiting events.
+/// Only the resident state stays in memory until the end.
 class copy_fetcher {
 public:
   /// Gets the jobs of the driver, and the snapshot's entry if it has taken one.
@@ -21,10 +25,11 @@ public:
                                        std::optional<raft_index>)>;
 
   copy_fetcher(replica_host& host, storage::raft_driver& driver,
-               const entry_window& log, const storage::shard_state& state,
-               raft_index copied_to, installer install)
-    : host_(host), driver_(driver), log_(log), state_(state),
-      install_(std::move(install)), copied_to_(copied_to) {}
+               const entry_window& log, entry_applier& applier,
+               const storage::recovered_shard& recovered, installer install)
+    : host_(host), driver_(driver), log_(log), applier_(applier),
+      install_(std::move(install)), copied_to_(recovered.copied_to),
+      ahead_(recovered.ahead) {}
 
   void look_for_offer() {
     if (host_.has_failed() || !wiring_.link)
@@ -42,7 +47,8 @@ public:
 
   /// Our own log has moved: what was copied beyond its end counts no more.
   void forget_copy(storage::raft_driver::jobs& jobs) {
-    if (copied_to_.value == 0 && !copy_)
+    // Until the new state is loaded, `state_` does not say how far the disk is.
+    if ((copied_to_.value == 0 && !copy_) || is_installing())
       return;
     auto has_records = [](const auto& job) { return !job.records.empty(); };
     if (!std::any_of(jobs.begin(), jobs.end(), has_records))
@@ -62,26 +68,30 @@ public:
     x.catch_up(driver_.last(), copied_to_, state_.applied());
     if (wiring_.map)
       wiring_.map->set_copied(wiring_.shard, x.next());
-    if (x.next() <= x.end()) {
-      // What is left of the disk is for what lets the shard go on, as the state
-      // and the snapshot do: with them what is deleted goes.
-      auto is_full = host_.refuses_events();
-      if (is_full && !std::exchange(x.is_held_up, true))
+    auto needs_entries = x.next() <= x.end();
+    // The resident state may use the rest of the disk, because it frees space.
+    if ((needs_entries || x.next_page()) && host_.refuses_events()) {
+      if (!std::exchange(x.is_held_up, true))
         note_copy("waits for free disk space before it copies more entries");
-      return is_full ? retry_copy()
-                     : ask_source(&copy_fetcher::take_entries, wiring_.shard,
-                                  x.next(), x.end(), window_.bytes());
+      return retry_copy();
     }
-    if (!x.has_state())
-      return ask_source(
-        &copy_fetcher::take_state,
-        state_request{wiring_.shard, x.token(), x.state().size()});
-    install();
+    if (!traffic_.take_turn(wiring_.shard, host_.now_ms()))
+      return retry_copy(turn_retry_ms);
+    if (needs_entries)
+      ask_entries();
+    else if (!x.has_state())
+      ask_state(&copy_fetcher::take_state, state_part::resident);
+    else if (x.next_page())
+      ask_state(&copy_fetcher::take_page, state_part::waiting);
+    else
+      install();
   }
 
   /// The state of the snapshot is loaded, or the copy is not needed any more.
   void finish() {
     copy_.reset();
+    ++finished_;
+    traffic_.end_turn(wiring_.shard);
     window_ = send_window{wiring_.election_ms};
     wiring_.rules->set_copied(wiring_.shard, {});
   }
@@ -98,64 +108,101 @@ public:
                                  std::move(starts)});
   }
 
-  /// Calls the READER of another server.
-  template <class... Ts>
-  auto fetch_from(uint64_t server, Ts... xs) {
-    call_address to;
-    to.node = storage::node_of(server);
-    to.kind = call_target::reader;
-    to.shard = wiring_.shard;
-    to.repeatable = true;
-    return self_->request(wiring_.link, caf::infinite, atom::call_v, to,
-                          caf::make_message(atom::fetch_v, xs...));
-  }
-
 private:
+  static constexpr int64_t turn_retry_ms = 20;
+
   struct running_copy : log_copy {
     using log_copy::log_copy;
     bool asking = false; ///< An answer or a write is on its way.
     int64_t asked_ms = 0;
     bool installing = false;
     bool is_held_up = false; ///< By a full disk; said once.
+    std::string logged_problem;
   };
 
   void note_copy(const std::string& what) const {
-    host_.note(what + " of node "
-               + std::to_string(storage::node_of(copy_->offer().peer)));
+    host_.note(what + " of node " + std::to_string(source()));
   }
 
-  void retry_copy() {
-    if (copy_)
-      copy_->asking = false;
-    self_->delayed_send(self_, std::chrono::milliseconds(limits::copy_retry_ms),
+  void retry_copy(int64_t after_ms = limits::copy_retry_ms) {
+    traffic_.end_turn(wiring_.shard);
+    self_->delayed_send(self_, std::chrono::milliseconds(after_ms),
                         atom::copy_v);
   }
 
-  template <class T, class... Ts>
-  void ask_source(void (copy_fetcher::*take)(T&), Ts... xs) {
-    auto& x = *copy_;
-    x.asking = true;
-    x.asked_ms = host_.now_ms();
-    fetch_from(x.offer().peer, xs...)
-      .then(
-        [this, take, generation = x.offer().peer](T& answer) {
-          if (!copy_ || host_.has_failed() || generation != copy_->offer().peer)
-            return retry_copy();
-          copy_->asking = false;
-          (this->*take)(answer);
-        },
-        [this, generation = x.offer().peer](const caf::error& why) {
-          if (!copy_ || host_.has_failed() || generation != copy_->offer().peer)
-            return retry_copy();
-          window_ = send_window{wiring_.election_ms};
-          auto refusal = from_caf(why);
-          host_.note("the copy waits: " + refusal.detail);
-          // A given up state begins anew. So does one that is ahead of what a
-          // new leader has applied: it may need this replica to commit so much.
-          if (!copy_->has_state() || refusal == ec::conflict)
-            copy_->forget_state();
-          retry_copy();
-        });
+  void retry_after(const failure& why) {
+    window_ = send_window{wiring_.election_ms};
+    if (std::exchange(copy_->logged_problem, why.detail) != why.detail)
+      host_.note("the copy waits: " + why.detail);
+    // The state may be ahead of what a new leader has applied, and that leader
+    // may need this replica to commit so much.
+    if (why == ec::conflict)
+      copy_->forget_state();
+    retry_copy();
+  }
+
+  /// Returns the handler for the answer to a request that is sent now.
+  template <class T, class Take>
+  std::function<void(result<T>)> await_answer(Take take) {
+    copy_->asking = true;
+    copy_->asked_ms = host_.now_ms();
+    return [this, take, number = finished_,
+            peer = copy_->offer().peer](result<T> answer) {
+      if (number != finished_ || host_.has_failed())
+        return;
+      copy_->asking = false;
+      if (peer != copy_->offer().peer)
+        return retry_copy();
+      if (!answer)
+        return retry_after(answer.error());
+      (this->*take)(*answer);
+    };
+  }
+
+  uint64_t source() const { return storage::node_of(copy_->offer().peer); }
+
+  void ask_entries() {
+    auto then = await_answer<log_chunk>(&copy_fetcher::take_entries);
+    self_
+      ->request(wiring_.link, caf::infinite, atom::call_v,
+                reader_at(source(), wiring_.shard),
+                caf::make_message(atom::fetch_v, wiring_.shard, copy_->next(),
+                                  copy_->end(), window_.bytes()))
+      .then([then](log_chunk& part) { then(std::move(part)); },
+            [then](const caf::error& why) { then(from_caf(why)); });
+  }
+
+  void ask_state(void (copy_fetcher::*take)(const storage::copied_state&),
+                 state_part part) {
+    state_request what{.shard = wiring_.shard,
+                       .part = part,
+                       .applied_min = std::max(copy_->end(), state_.applied()),
+                       .from = copy_->next_page().value_or(""),
+                       .bytes_max = window_.bytes()};
+    fetch_state(self_, wiring_.link, source(), state_pieces{std::move(what)},
+                await_answer<storage::copied_state>(take));
+  }
+
+  /// Counts a piece that has arrived, and returns whether the disk takes it.
+  /// Other shards may have used the room since it was asked for.
+  bool admit(uint64_t bytes) {
+    window_.on_arrival(bytes, host_.now_ms() - copy_->asked_ms);
+    if (host_.refuses_events())
+      return false;
+    host_.use_room(bytes);
+    return true;
+  }
+
+  /// The next piece is asked for when this one is written.
+  void store_piece(storage::write_job job) {
+    copy_->asking = true;
+    job.is_awaited = true;
+    host_.store(std::move(job), [this, number = finished_](uint64_t) {
+      if (number != finished_)
+        return;
+      copy_->asking = false;
+      continue_copy();
+    });
   }
 
   void take_entries(log_chunk& part) {
@@ -163,41 +210,38 @@ private:
     uint64_t bytes = 0;
     for (const auto& record : part.records)
       bytes += record.size();
-    window_.on_arrival(bytes, host_.now_ms() - x.asked_ms);
-    // Other shards may have used the room meanwhile.
-    if (host_.refuses_events())
-      return retry_copy();
-    host_.use_room(bytes);
     auto job = host_.new_job(driver_.last());
-    if (!x.take(part, job))
+    if (!admit(bytes) || !x.take(part, job))
       return retry_copy();
     if (x.next() > job.log_end + 1) {
-      copied_to_ = x.next();
+      // The state of an earlier snapshot may depend on all that was copied.
+      copied_to_ = std::max(copied_to_, x.next());
       job.rows.push_back(storage::copied_row(wiring_.shard, copied_to_));
     }
-    // One piece at a time: the next is asked for when this one is written.
-    x.asking = true;
-    host_.store(std::move(job), [this](uint64_t) {
-      if (copy_)
-        copy_->asking = false;
-      continue_copy();
-    });
+    store_piece(std::move(job));
   }
 
-  void take_state(state_chunk& part) {
-    auto taken = copy_->take(part, state_.applied());
-    if (taken == log_copy::piece::too_large)
-      note_copy("cannot take the oversized state");
-    return taken == log_copy::piece::taken ? continue_copy() : retry_copy();
+  void take_state(const storage::copied_state& state) {
+    auto done = copy_->take_state(wiring_.shard, state, state_.applied());
+    return done ? continue_copy() : retry_after(done.error());
+  }
+
+  void take_page(const storage::copied_state& page) {
+    if (!admit(page.bytes.size()))
+      return retry_copy();
+    auto job = host_.new_job(driver_.last());
+    if (auto done = copy_->take_page(page.bytes, state_.applied(), job); !done)
+      return retry_after(done.error());
+    ahead_ = std::max(ahead_, page.applied);
+    job.rows.push_back(storage::put_index(
+      state_key(storage::state_row::ahead, wiring_.shard), ahead_));
+    // Rows of older entries must not be written over the page.
+    applier_.write_held();
+    store_piece(std::move(job));
   }
 
   void install() {
     auto& x = *copy_;
-    auto rows = storage::rows_of_state(wiring_.shard, x.state());
-    if (!rows) {
-      x.forget_state();
-      return retry_copy();
-    }
     storage::raft_driver::jobs jobs;
     auto last = driver_.last();
     auto wanted = driver_.install(x.offer(), host_.now_ms(), jobs);
@@ -215,7 +259,6 @@ private:
       "takes the snapshot at entry " + std::to_string(x.offer().index.value)
       + ", with the state at entry " + std::to_string(x.state_applied().value));
     auto& job = jobs.back();
-    std::move(rows->begin(), rows->end(), std::back_inserter(job.rows));
     // The other node may have given back to its disk what stands at one of
     // these places. Then our own entry was perhaps never committed.
     for (auto index = log_.below() + 1; index <= last; ++index)
@@ -223,7 +266,7 @@ private:
                           storage::log_family(wiring_.shard),
                           storage::log_key(index),
                           {}});
-    x.move_held_into(job);
+    x.move_into(job);
     // What was copied beyond the snapshot stays, and is applied already.
     copied_to_ = x.next();
     job.rows.push_back(storage::copied_row(wiring_.shard, copied_to_));
@@ -236,11 +279,15 @@ private:
   const replica_wiring& wiring_ = host_.wiring();
   storage::raft_driver& driver_;
   const entry_window& log_;
-  const storage::shard_state& state_;
+  copy_traffic& traffic_ = wiring_.stats->copies;
+  entry_applier& applier_;
+  const storage::shard_state& state_ = applier_.state();
   installer install_;
   std::optional<running_copy> copy_;
   send_window window_{wiring_.election_ms}; ///< The size of the next piece.
-  raft_index copied_to_; ///< Beyond the log's end; 0: nothing.
+  raft_index copied_to_;  ///< Beyond the log's end; 0: nothing.
+  raft_index ahead_;      ///< The last entry that a written page may show.
+  uint64_t finished_ = 0; ///< Tells the answers for an earlier copy apart.
 };
 
 } // namespace eventd::actors

@@ -102,6 +102,8 @@ public:
       x->to = members.held_back(x->to, is_full);
     if (!x || x->to <= start)
       return;
+    if (!is_full && stats_.copies.is_pinned(shard_, x->to, host_.now_ms()))
+      return;
     // The start must not pass what is applied on the disk.
     write_held();
     storage::raft_driver::jobs jobs;

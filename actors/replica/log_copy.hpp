@@ -9,9 +9,8 @@
 #include <vector>
 
 #include "actors/protocol/messages.hpp"
-#include "storage/model/limits.hpp"
 #include "storage/raft/message.hpp"
-#include "storage/state/copy.hpp"
+#include "storage/state/waiting_copy.hpp"
 
 namespace eventd::actors {
 
@@ -19,8 +18,6 @@ namespace eventd::actors {
 /// take its leader's snapshot. A value: no clock, no actor.
 class log_copy {
 public:
-  enum class piece : uint8_t { taken, refused, too_large };
-
   log_copy(storage::raft_message offer, raft_index next)
     : offer_(std::move(offer)), next_(next) {}
 
@@ -30,19 +27,24 @@ public:
   /// The first and the last entry that are still to be fetched.
   raft_index next() const { return next_; }
   raft_index end() const { return std::max(offer_.index, state_applied_); }
-  bool has_state() const { return has_state_; }
-  const std::string& state() const { return state_; }
+  bool has_state() const { return !state_.empty(); }
   raft_index state_applied() const { return state_applied_; }
-  uint64_t token() const { return state_.empty() ? 0 : token_; }
+  /// Where the next page of waiting events begins, if the state needs one.
+  const std::optional<std::string>& next_page() const { return next_page_; }
+
+  /// Whether the state lacks what a later offer needs. It is also stale if this
+  /// replica has applied more, which may have changed the rows of its pages.
+  bool is_stale(raft_index applied) const {
+    return state_applied_ < std::max(offer_.index, applied)
+           || applied != own_applied_;
+  }
 
   /// Call it before deciding what to fetch.
   void catch_up(raft_index last, raft_index copied_to, raft_index applied) {
     // An earlier copy got so far, beyond the end of our log.
     if (next_ > last && next_ < copied_to)
       next_ = copied_to;
-    // Of before a later offer came, or more was applied here: it would lack
-    // what lies between.
-    if (has_state_ && state_applied_ < std::max(offer_.index, applied))
+    if (is_stale(applied))
       forget_state();
   }
 
@@ -52,8 +54,8 @@ public:
         || part.idx_keys.size() != part.idx_values.size() || part.next <= next_)
       return false;
     for (size_t i = 0; i < part.indexes.size(); ++i) {
-      auto rows
-        = storage::rows_of_copied(job.shard, part.indexes[i], part.records[i]);
+      auto rows = storage::rows_of_copied(job.shard, part.indexes[i],
+                                          std::exchange(part.records[i], {}));
       if (!rows)
         return false;
       // Our own tail stays untouched until all is there.
@@ -68,53 +70,57 @@ public:
     return true;
   }
 
-  /// The state must hold the snapshot, and all that is `applied` here.
-  piece take(const state_chunk& part, raft_index applied) {
-    auto is_old = part.applied < std::max(offer_.index, applied);
-    if (is_old || part.total > limits::copied_state_bytes_max
-        || state_.size() + part.bytes.size() > part.total) {
-      state_.clear();
-      return is_old ? piece::refused : piece::too_large;
-    }
-    // Another node, or another life of it, counts its states anew.
-    if (!state_.empty()
-        && (part.token != token_ || part.total != total_
-            || part.applied != pieces_applied_)) {
-      forget_state();
-      return piece::refused;
-    }
-    token_ = part.token;
-    total_ = part.total;
-    pieces_applied_ = part.applied;
-    state_ += part.bytes;
-    if (state_.size() >= part.total) {
-      has_state_ = true;
-      state_applied_ = part.applied;
-    }
-    return piece::taken;
+  /// @param applied how far this replica is
+  result<void> take_state(shard_id shard, const storage::copied_state& state,
+                          raft_index applied) {
+    auto rows = storage::rows_of_state(shard, state.bytes);
+    if (!rows)
+      return rows.error();
+    state_ = std::move(*rows);
+    state_applied_ = state.applied;
+    own_applied_ = applied;
+    if (storage::needs_pages(state_))
+      next_page_ = storage::first_page_key(shard);
+    return {};
+  }
+
+  /// Gives the page's rows to the job.
+  /// @errors `ec::conflict`: the copy needs a new state; `ec::corrupt_record`
+  result<void> take_page(std::string_view bytes, raft_index applied,
+                         storage::write_job& job) {
+    if (!next_page_ || is_stale(applied))
+      return failure{ec::conflict, "the log has moved on"};
+    if (!storage::is_page(bytes))
+      return failure{ec::conflict, "an older node leads now"};
+    auto page = storage::open_page(job.shard, *next_page_, bytes);
+    if (!page)
+      return page.error();
+    job.rows = std::move(page->rows);
+    next_page_ = std::move(page->next);
+    return {};
   }
 
   void forget_state() {
     state_.clear();
-    has_state_ = false;
     state_applied_ = {};
+    next_page_.reset();
   }
 
-  /// Adds the entries that replace our own to the snapshot's job.
-  void move_held_into(storage::write_job& job) {
-    std::ranges::move(held_, std::back_inserter(job.rows));
+  /// Adds the state, and the entries that replace our own, to the snapshot's
+  /// job.
+  void move_into(storage::write_job& job) {
+    std::ranges::move(std::exchange(state_, {}), std::back_inserter(job.rows));
+    std::ranges::move(std::exchange(held_, {}), std::back_inserter(job.rows));
   }
 
 private:
   storage::raft_message offer_;
   raft_index next_;
   std::vector<storage::row_change> held_; ///< Entries up to our log's end.
-  std::string state_;
-  uint64_t token_ = 0;        ///< Of the state whose pieces are in `state_`.
-  uint64_t total_ = 0;        ///< Its bytes.
-  raft_index pieces_applied_; ///< Up to where it is applied.
-  raft_index state_applied_;  ///< The same, once it is complete.
-  bool has_state_ = false;
+  std::vector<storage::row_change> state_;
+  raft_index state_applied_;
+  raft_index own_applied_; ///< Of this replica, when the state arrived.
+  std::optional<std::string> next_page_;
 };
 
 } // namespace eventd::actors

@@ -15,7 +15,7 @@ replica_state::replica_state(shard_actor::pointer self, replica_wiring wiring,
     log_(std::min(std::max(state_.applied(), driver_.start().index),
                   driver_.last()),
          wiring_.outlet != nullptr),
-    fetcher_(host_, driver_, log_, state_, recovered.copied_to,
+    fetcher_(host_, driver_, log_, applier_, recovered,
              std::bind_front(&replica_state::install, this)) {
   for (auto& record : recovered.unapplied)
     log_.push({std::move(record)});

@@ -10,7 +10,7 @@ namespace eventd::actors {
 
 /// Frees the disk of a follower that takes no events. The trims and deletions
 /// in its leader's log stand behind those events, so it never gets them.
-/// Instead, it asks for the leader's state, and drops what the leader has
+/// Instead, it asks for the leader's channels, and drops what the leader has
 /// dropped.
 class room_maker {
 public:
@@ -24,10 +24,16 @@ public:
       host_.note("takes no more events until the disk has room");
       next_ms_ = now + interval_ms;
     }
-    if (state_ || now < next_ms_ || !host_.wiring().link)
+    if (is_asking_ || now < next_ms_ || !host_.wiring().link)
       return;
-    state_ = std::make_unique<log_copy>(storage::raft_message{}, raft_index{});
-    fetch(leader);
+    is_asking_ = true;
+    fetch_state(host_.self(), host_.wiring().link, storage::node_of(leader),
+                state_pieces{{.shard = shard_,
+                              .part = state_part::channels,
+                              .applied_min = applier_.state().applied()}},
+                [this](const result<storage::copied_state>& state) {
+                  finish(state ? drop_hidden(*state) : state.error());
+                });
   }
 
 private:
@@ -37,26 +43,12 @@ private:
   /// A disk that is full again within this time gets no new line in the log.
   static constexpr int64_t quiet_ms = 60'000;
 
-  void fetch(uint64_t leader) {
-    fetcher_
-      .fetch_from(
-        leader, state_request{shard_, state_->token(), state_->state().size()})
-      .then(
-        [this, leader](const state_chunk& part) {
-          state_bytes_ = static_cast<int64_t>(part.total);
-          if (host_.has_failed() || fetcher_.is_installing()
-              || state_->take(part, applier_.state().applied())
-                   != log_copy::piece::taken)
-            return finish({});
-          if (!state_->has_state())
-            return fetch(leader);
-          finish(drop_hidden());
-        },
-        [this](const caf::error& why) { finish(from_caf(why)); });
-  }
-
-  result<void> drop_hidden() {
-    auto rows = storage::rows_of_state(shard_, state_->state());
+  result<void> drop_hidden(const storage::copied_state& state) {
+    state_bytes_ = static_cast<int64_t>(state.bytes.size());
+    if (host_.has_failed() || fetcher_.is_installing()
+        || state.applied < applier_.state().applied())
+      return {};
+    auto rows = storage::rows_of_state(shard_, state.bytes);
     if (!rows)
       return rows.error();
     auto prefix = storage::state_key(storage::state_row::channel, shard_);
@@ -74,7 +66,7 @@ private:
       channels.emplace(channel->id, *channel);
     }
     applier_.trim_ahead(channels);
-    fetcher_.trim_copy(state_->state_applied(), std::move(starts));
+    fetcher_.trim_copy(state.applied, std::move(starts));
     return {};
   }
 
@@ -82,14 +74,14 @@ private:
     if (!std::exchange(has_failed_, !done) && !done)
       host_.note("cannot ask the leader what to free: " + done.error().detail);
     next_ms_ = host_.now_ms() + interval_ms + state_bytes_ / state_bytes_per_ms;
-    state_.reset();
+    is_asking_ = false;
   }
 
   replica_host& host_;
   shard_id shard_ = host_.wiring().shard;
   entry_applier& applier_;
   copy_fetcher& fetcher_;
-  std::unique_ptr<log_copy> state_; ///< While its pieces arrive.
+  bool is_asking_ = false;
   int64_t state_bytes_ = 0;
   int64_t next_ms_ = 0;
   int64_t quiet_until_ms_ = 0;

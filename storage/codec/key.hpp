@@ -51,6 +51,7 @@ enum class state_row : char {
   terms = 't',         ///< First index of each term.
   cursor = 'u',        ///< One cursor; rest: the subscription's uid.
   schedule = 'w',      ///< What waits for a channel; rest: 4 bytes channel id.
+  ahead = 'W',         ///< The last entry that copied waiting events may show.
   node = 'z',          ///< The node itself; shard is 0.
   // These are in the family of the events that wait. Their rest begins with 4
   // bytes channel id.

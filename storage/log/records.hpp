@@ -45,8 +45,8 @@ result<void> each_row(const database& from, state_row kind, shard_id shard,
                       const std::function<void(std::string, byte_reader)>& take,
                       bool is_in_use = false);
 
-/// Returns the position in the log that the shard's row `applied` or `copied`
-/// holds; 0 if there is no such row.
+/// Returns the position in the log that a row such as `applied` holds;
+/// 0 if there is no such row.
 /// @errors `ec::corrupt_record`, `ec::corrupt_store`, `ec::io_error`
 result<raft_index> load_index(const database& from, state_row kind,
                               shard_id shard);

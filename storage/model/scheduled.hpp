@@ -19,9 +19,9 @@ namespace eventd::limits {
 /// How far ahead an event may be due: ten years. A later one is refused.
 inline constexpr int64_t delay_ms_max = 3'653 * 86'400'000LL;
 
-/// The events that wait in the channels of one shard. A node that lags far
-/// behind copies them as part of the state, which is held in memory. Past it,
-/// more are refused with `ec::no_space`.
+/// The events that wait in the channels of one shard. A node before
+/// protocol version 9 copies them in one piece, in memory. Past it, more are
+/// refused with `ec::no_space`.
 inline constexpr uint64_t scheduled_bytes_max = uint64_t{768} << 20;
 
 } // namespace eventd::limits

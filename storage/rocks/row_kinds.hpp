@@ -120,6 +120,8 @@ inline constexpr auto row_kinds = std::to_array<row_kind>({
    row_rebuild::never, check_with<open_row>, log_key_bytes},
   {state_row::copied, "the progress of copies", row_owner::replica,
    row_rebuild::never, check_with<open_row>, 0},
+  {state_row::ahead, "the age of copied waiting events", row_owner::replica,
+   row_rebuild::never, check_with<open_row>, 0},
   {state_row::hard_state, "Raft votes", row_owner::replica,
    row_rebuild::never, check_with<open_row>, 0},
   {state_row::log_end, "log ends", row_owner::replica,

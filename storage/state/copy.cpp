@@ -9,6 +9,7 @@
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
+#include "storage/model/assert.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/rocks/row_kinds.hpp"
 #include "storage/state/schedule_rows.hpp"
@@ -76,19 +77,6 @@ result<void> add_entry(const database& db, raft_index index,
   if (header->type != entry_type::command)
     return {};
   return add_idx_row(db, index, record.substr(record_header_bytes), out);
-}
-
-/// What is missing below the applied index was given back to the disk; what is
-/// missing beyond it, or on an empty disk, was never there.
-result<void> check_applied(const database& db, shard_id shard,
-                           raft_index upto) {
-  auto applied = load_index(db, state_row::applied, shard);
-  if (!applied)
-    return applied.error();
-  if (*applied < upto)
-    return failure{ec::conflict, "this replica has not applied entry "
-                                   + std::to_string(upto.value)};
-  return {};
 }
 
 /// Appends the idx row that says where a channel ends at `applied`. The entries
@@ -159,6 +147,17 @@ result<void> add_scheduled(const database& db, shard_id shard,
   return {};
 }
 
+bool is_in_part(const row_kind& kind, state_part part) {
+  if (part == state_part::channels)
+    return kind.letter == state_row::applied
+           || kind.letter == state_row::channel;
+  return kind.owner == row_owner::shard && kind.is_in_snapshot();
+}
+
+bool changes_schedule(const row_change& x) {
+  return x.where.which == family::kind::schedule;
+}
+
 /// Returns the changes that remove all rows of a shard's applied state.
 std::vector<row_change> removal_of_state(shard_id shard) {
   std::vector<row_change> rows;
@@ -195,9 +194,21 @@ result<void> add_copied_row(shard_id shard, std::string_view key,
 
 } // namespace
 
+result<void> check_applied(const database& db, shard_id shard,
+                           raft_index upto) {
+  auto applied = load_index(db, state_row::applied, shard);
+  if (!applied)
+    return applied.error();
+  if (*applied < upto)
+    return failure{ec::conflict, "this replica has not applied entry "
+                                   + std::to_string(upto.value)};
+  return {};
+}
+
 result<copied_entries> read_for_copy(const database& from_db, shard_id shard,
                                      raft_index from, raft_index upto,
                                      uint64_t bytes_max) {
+  // An entry that is missing below the applied index has been reclaimed.
   if (auto done = check_applied(from_db, shard, upto); !done)
     return done.error();
   copied_entries out;
@@ -257,7 +268,9 @@ result<std::vector<row_change>> rows_of_copied(shard_id shard, raft_index index,
   return std::vector<row_change>{std::move(x)};
 }
 
-result<copied_state> read_state(const database& from_db, shard_id shard) {
+result<copied_state> read_state(const database& from_db, shard_id shard,
+                                state_part part) {
+  EVENTD_ASSERT(part != state_part::waiting);
   copied_state x;
   // One walk: all of it is of one moment.
   auto walk = from_db.walk(state_family, true);
@@ -266,7 +279,7 @@ result<copied_state> read_state(const database& from_db, shard_id shard) {
   // that does not know them ignores them.
   std::string applied_body;
   for (const auto& kind : row_kinds) {
-    if (kind.owner != row_owner::shard || !kind.is_in_snapshot())
+    if (!is_in_part(kind, part))
       continue;
     auto prefix = state_key(kind.letter, shard);
     for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
@@ -280,10 +293,10 @@ result<copied_state> read_state(const database& from_db, shard_id shard) {
         continue;
       }
       result<void> done;
-      if (kind.letter == state_row::channel)
+      if (kind.letter == state_row::channel && part != state_part::channels)
         done = add_channel_end(from_db, idx, shard, walk.value(), x.applied,
                                applied_body);
-      else if (kind.letter == state_row::schedule)
+      else if (kind.letter == state_row::schedule && part == state_part::whole)
         done = add_scheduled(from_db, shard, walk, x.bytes);
       if (!done)
         return done.error();
@@ -301,23 +314,40 @@ result<copied_state> read_state(const database& from_db, shard_id shard) {
   return x;
 }
 
-result<std::vector<row_change>> rows_of_state(shard_id shard,
-                                              std::string_view bytes) {
+result<std::string_view> open_copy(std::string_view bytes) {
   constexpr size_t crc_bytes = 4;
   if (bytes.size() < crc_bytes)
     return damaged_copy("too short");
   auto body = bytes.substr(0, bytes.size() - crc_bytes);
   if (byte_reader{bytes.substr(body.size())}.fixed<uint32_t>() != crc32c(body))
     return damaged_copy("bad CRC");
+  return body;
+}
+
+result<std::vector<row_change>> rows_of_state(shard_id shard,
+                                              std::string_view bytes) {
+  auto body = open_copy(bytes);
+  if (!body)
+    return body.error();
   auto rows = removal_of_state(shard);
-  byte_reader in{body};
+  auto has_totals = false;
+  auto has_events = false;
+  byte_reader in{*body};
   while (in.ok() && !in.at_end()) {
     auto key = in.string();
     auto value = in.string();
     if (auto done = add_copied_row(shard, key, value, rows); !done)
       return done.error();
+    has_totals = has_totals || state_row{key.front()} == state_row::schedule;
+    has_events = has_events || state_row{key.front()} == state_row::by_time;
   }
+  if (has_totals && !has_events)
+    std::erase_if(rows, changes_schedule);
   return rows;
+}
+
+bool needs_pages(const std::vector<row_change>& rows) {
+  return std::ranges::none_of(rows, changes_schedule);
 }
 
 row_change copied_row(shard_id shard, raft_index next) {

@@ -11,8 +11,8 @@
 #include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/rocks/row_kinds.hpp"
-#include "storage/state/copy.hpp"
 #include "storage/state/identity.hpp"
+#include "storage/state/waiting_copy.hpp"
 
 namespace eventd::storage {
 
@@ -20,16 +20,25 @@ namespace {
 
 constexpr uint64_t lone_server = 1;
 
+/// The most removed keys, and bytes of applied entries, in one write.
+constexpr size_t lone_batch_rows = 4'096;
+constexpr uint64_t lone_batch_bytes = uint64_t{1} << 20;
+
 /// Removes the keys from `first` on that begin with `prefix`. It takes them one
-/// by one, because a walk would still see what was removed by range.
-result<void> remove_keys(const database& db, family where,
-                         std::string_view first, std::string_view prefix,
+/// by one, because a walk would still see what was removed by range. It writes
+/// `rows` whenever they are many.
+result<void> remove_keys(database& db, family where, std::string_view first,
+                         std::string_view prefix,
                          std::vector<row_change>& rows) {
   auto walk = db.walk(where);
   for (walk.seek(first); walk.valid() && walk.key().starts_with(prefix);
-       walk.next())
+       walk.next()) {
     rows.push_back(
       {row_change::kind::remove, where, std::string{walk.key()}, {}});
+    if (rows.size() >= lone_batch_rows)
+      if (auto done = write_changes(db, std::exchange(rows, {})); !done)
+        return done;
+  }
   return walk.status();
 }
 
@@ -51,6 +60,8 @@ result<lone_shard> lone_shard::take_over(database& db, shard_id shard,
   auto done = x.apply_log();
   if (done)
     done = x.drop_unapplied();
+  if (done)
+    done = drop_ahead(db, shard, x.state_.applied());
   if (!done)
     return done.error();
   x.rows_.push_back(
@@ -76,15 +87,19 @@ result<void> lone_shard::apply_log() {
   if (!state)
     return state.error();
   state_ = std::move(*state);
-  auto records
-    = read_records(*db_, shard_, state_.applied() + 1, (*raft)->last);
-  if (!records)
-    return records.error();
-  for (const auto& x : *records)
-    if (auto done
-        = state_.apply(state_.applied() + 1, x.type, *x.payload, rows_);
-        !done)
+  while (state_.applied() < (*raft)->last) {
+    auto records = read_records(*db_, shard_, state_.applied() + 1,
+                                (*raft)->last, lone_batch_bytes);
+    if (!records)
+      return records.error();
+    for (const auto& x : *records)
+      if (auto done
+          = state_.apply(state_.applied() + 1, x.type, *x.payload, rows_);
+          !done)
+        return done;
+    if (auto done = write_rows(); !done)
       return done;
+  }
   return write_rows();
 }
 

@@ -8,8 +8,8 @@
 #include "storage/log/records.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/rocks/reclaim.hpp"
-#include "storage/state/copy.hpp"
 #include "storage/state/identity.hpp"
+#include "storage/state/waiting_copy.hpp"
 
 namespace eventd::storage {
 
@@ -55,6 +55,9 @@ recover(database& db, const raft_driver::options& options, int64_t now_ms) {
   auto copied = load_copied(db, options.shard);
   if (!copied)
     return copied.error();
+  auto ahead = load_ahead(db, options.shard);
+  if (!ahead)
+    return ahead.error();
   // After a snapshot the state may be ahead of the log, which then brings
   // entries that are copied and applied already.
   if (state->applied() > std::max((*raft)->last, *copied)
@@ -70,8 +73,9 @@ recover(database& db, const raft_driver::options& options, int64_t now_ms) {
   auto driver = raft_driver::start(options, **raft, now_ms, jobs);
   if (!driver)
     return driver.error();
-  recovered_shard x{std::move(*driver), std::move(*state),
-                    std::move(*unapplied), std::move(jobs), *copied};
+  recovered_shard x{
+    std::move(*driver), std::move(*state), std::move(*unapplied),
+    std::move(jobs),    *copied,           *ahead};
   tell_rules(db.rules(), options.shard, x);
   return x;
 }

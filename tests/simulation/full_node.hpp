@@ -84,6 +84,7 @@ public:
     map_->set_damaged(shard_id{shard}, is_damaged);
   }
 
+  const storage::database& stored() const { return *database_; }
   const actors::shard_map& map() const { return *map_; }
   /// Returns the term in which it leads the shard, or 0.
   raft_term lead_term(uint32_t shard) const {

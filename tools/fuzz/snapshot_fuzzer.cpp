@@ -18,8 +18,8 @@
 #include "storage/model/bytes.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/row_kinds.hpp"
-#include "storage/state/copy.hpp"
 #include "storage/state/shard_state.hpp"
+#include "storage/state/waiting_copy.hpp"
 
 using namespace eventd;
 using namespace eventd::storage;
@@ -117,6 +117,9 @@ void take(std::string_view bytes) {
   if (states++ == 0)
     std::atexit([] { made.reset(); });
   auto& store = *made;
+  // These stand in for its pages: no event of an earlier state stays.
+  if (needs_pages(*rows))
+    store.write(rows_of_state(shard, with_crc({})).value());
   store.write(*rows);
   auto loaded = shard_state::load(*store.db, shard);
   if (!loaded)
@@ -145,6 +148,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   auto rows = well_formed(bytes);
   require(rows_of_state(shard, rows).has_value());
   take(rows);
+  std::string page{"\0P", 2};
+  put_string(page, first_page_key(shard));
+  (void)open_page(shard, first_page_key(shard), with_crc(page + bytes));
   (void)rows_of_copied(shard, raft_index{1}, bytes);
   auto record
     = encode_record_header({entry_type::command, raft_term{1}}, bytes) + bytes;

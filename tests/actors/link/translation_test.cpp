@@ -375,6 +375,24 @@ TEST_CASE_METHOD(wire_world, "a workload is asked as released nodes ask it",
   check(atom::stop_v, end_request{}, "", end_answer{}, "");
 }
 
+TEST_CASE_METHOD(wire_world, "an older node is asked for its whole state",
+                 "[actors][link][versions]") {
+  auto request = caf::make_message(
+    atom::fetch_v, state_request{shard_id{1}, 2, 3, state_part::waiting,
+                                 raft_index{4}, "key", 5});
+  call = name_call(call_target::reader, request);
+  CHECK(bytes(call_part::request, request, 8)
+        == released(atom::fetch_v, shard_id{1}, uint64_t{2}, uint64_t{3}));
+  auto got = payload<state_request>(call_part::request,
+                                    bytes(call_part::request, request, 9))
+               .value();
+  CHECK(std::vector<uint64_t>{got.shard.value, got.token, got.offset,
+                              got.applied_min.value, got.bytes_max}
+        == std::vector<uint64_t>{1, 2, 3, 4, 5});
+  CHECK(got.part == state_part::waiting);
+  CHECK(got.from == "key");
+}
+
 TEST_CASE_METHOD(wire_world, "a renamed verb keeps its name between nodes",
                  "[actors][link][versions]") {
   auto check

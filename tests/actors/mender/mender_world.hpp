@@ -105,6 +105,9 @@ struct mender_world : node_fixture {
                          stats,          {},     damage_map};
     wiring.peers = [] { return std::vector<uint64_t>{3, 2}; };
     wiring.note = [this](const std::string& line) { lines.push_back(line); };
+    wiring.reserve = std::make_shared<storage::disk_reserve>(
+      "", limits::disk_reserve_bytes,
+      [this](const std::string&) { return mender_free_bytes; });
     mender = system.spawn(actors::mender, std::move(wiring));
   }
 
@@ -171,6 +174,7 @@ struct mender_world : node_fixture {
     return record && record->has_value();
   }
 
+  uint64_t mender_free_bytes = UINT64_MAX;
   channel_info orders;
   std::shared_ptr<local_actors> locals = std::make_shared<local_actors>();
   std::shared_ptr<fake_peers> peers = std::make_shared<fake_peers>();

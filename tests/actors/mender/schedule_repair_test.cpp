@@ -106,6 +106,47 @@ TEST_CASE_METHOD(repair_world,
   CHECK(entering() == "abd");
 }
 
+TEST_CASE_METHOD(repair_world, "a repair fetches only the page that is damaged",
+                 "[actors][mender]") {
+  auto key = storage::first_page_key(later.shard);
+  peers->states[2] = read_page(*database, later.shard, key, {}, 1).value();
+  auto page = storage::open_page(later.shard, key, peers->states[2].bytes);
+  overwrite(storage::schedule_family, page->rows.back().key, "damaged");
+  auto answer = repair();
+  advance(1'000);
+  CHECK(answer.value() == 2);
+  CHECK(entering() == "abc");
+}
+
+TEST_CASE_METHOD(
+  repair_world,
+  "a repair waits for room in half of the reserve, and for a snapshot",
+  "[actors][mender]") {
+  damage_second(storage::state_row::by_hash);
+  auto waits_because = [&](const char* reason) {
+    auto answer = repair();
+    advance(2 * limits::mend_patience_ms);
+    CHECK(lines.back().ends_with(reason));
+    CHECK(is_damaged());
+  };
+  SECTION("room") {
+    mender_free_bytes = limits::disk_reserve_bytes / 2;
+    waits_because("the disk is nearly full");
+    mender_free_bytes += 4'096;
+  }
+  SECTION("a snapshot") {
+    auto row
+      = storage::put_index(state_key(storage::state_row::ahead, later.shard),
+                           load_ahead(*database, later.shard).value() + 1);
+    overwrite(row.where, row.key, row.value);
+    waits_because("this node is copying a snapshot");
+  }
+  delay("d");
+  advance(2 * limits::mend_patience_ms);
+  CHECK_FALSE(is_damaged());
+  CHECK(entering() == "abcd");
+}
+
 TEST_CASE_METHOD(repair_world,
                  "a damaged hash is repaired without another node",
                  "[actors][mender]") {

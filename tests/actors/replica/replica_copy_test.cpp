@@ -183,6 +183,29 @@ TEST_CASE_METHOD(copying_group, "a copy is never made of pieces of two states",
   check_equal(away, leader);
 }
 
+TEST_CASE_METHOD(copying_group, "a replica can start from each write of a copy",
+                 "[actors][replica][copy]") {
+  auto& leader = elect();
+  auto& away = other(leader);
+  // The second copy begins with a state that the first one has brought.
+  for (int round = 0; round < 2; ++round) {
+    crash(away);
+    put_many(leader, 40);
+    leader.disk().chunk_entries = 3;
+    away.disk().written = [&](const storage::write_job&) {
+      const auto& disk = away.disk().content();
+      auto raft = storage::load_raft(disk, shard_id{0}).value();
+      CHECK(build_state(disk));
+      CHECK(
+        (raft && applied_on(disk) <= std::max(raft->last, copied_on(disk))));
+    };
+    away.start(7);
+    advance(2'000);
+    away.disk().written = nullptr;
+    check_equal(away, leader);
+  }
+}
+
 TEST_CASE_METHOD(copying_group, "a replica votes while it copies",
                  "[actors][replica][copy]") {
   auto& leader = elect();

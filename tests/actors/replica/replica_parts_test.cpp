@@ -3,10 +3,12 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/protocol/copy_traffic.hpp"
 #include "actors/replica/held_rows.hpp"
 #include "actors/replica/log_copy.hpp"
 #include "actors/replica/raft_gate.hpp"
 #include "actors/replica/start_planner.hpp"
+#include "actors/replica/state_fetch.hpp"
 
 namespace eventd::actors {
 
@@ -58,26 +60,53 @@ TEST_CASE("on a full disk any garbage is reclaimed, once the start has moved",
 
 TEST_CASE("a copy joins only pieces of one state that is new enough",
           "[replica]") {
-  using piece = log_copy::piece;
-  storage::raft_message offer;
-  offer.index = raft_index{10};
-  log_copy copy{offer, raft_index{1}};
-  auto take = [&](uint64_t token, uint64_t applied, const char* bytes) {
-    return copy.take({token, raft_index{applied}, 4, bytes}, raft_index{});
+  state_pieces pieces{{.shard = {}, .applied_min = raft_index{10}}};
+  auto add = [&](uint64_t token, uint64_t applied, const char* bytes) {
+    return pieces.add({token, raft_index{applied}, 4, bytes});
   };
-  CHECK(take(1, 9, "ab") == piece::refused);
-  CHECK(take(1, 12, "abcde") == piece::too_large);
-  CHECK(take(1, 12, "ab") == piece::taken);
-  CHECK(take(2, 12, "cd") == piece::refused);
-  CHECK(take(2, 12, "AB") == piece::taken);
-  CHECK_FALSE(copy.has_state());
-  CHECK(take(2, 12, "CD") == piece::taken);
-  CHECK(copy.state() == "ABCD");
+  CHECK(add(1, 9, "ab").error().code == ec::conflict);
+  CHECK(add(1, 12, "abcde").error().code == ec::invalid_request);
+  CHECK(add(1, 12, "").error().code == ec::invalid_request);
+  CHECK_FALSE(add(1, 12, "ab").value());
+  CHECK(add(2, 12, "CD").error().code == ec::conflict);
+  CHECK(add(1, 13, "CD").error().code == ec::conflict);
+  CHECK(add(1, 12, "cd").value());
+  CHECK(pieces.take().bytes == "abcd");
+}
+
+TEST_CASE("a copy forgets its state once the replica has applied more",
+          "[replica]") {
+  log_copy copy{{}, raft_index{1}};
+  const std::string no_rows(sizeof(uint32_t), '\0');
+  REQUIRE(copy.take_state({}, {raft_index{12}, no_rows}, raft_index{3}));
   CHECK(copy.end() == raft_index{12});
-  copy.catch_up(raft_index{}, raft_index{}, raft_index{12});
+  copy.catch_up({}, {}, raft_index{3});
   CHECK(copy.has_state());
-  copy.catch_up(raft_index{}, raft_index{}, raft_index{13});
+  copy.catch_up({}, {}, raft_index{4});
   CHECK_FALSE(copy.has_state());
+}
+
+TEST_CASE("two shards copy at a time, and one that hangs loses its turn",
+          "[replica]") {
+  copy_traffic traffic;
+  CHECK(traffic.take_turn(shard_id{1}, 0));
+  CHECK(traffic.take_turn(shard_id{2}, 0));
+  CHECK_FALSE(traffic.take_turn(shard_id{3}, 1));
+  CHECK(traffic.take_turn(shard_id{2}, 1));
+  CHECK(traffic.take_turn(shard_id{3}, copy_traffic::idle_ms));
+  CHECK_FALSE(traffic.take_turn(shard_id{1}, copy_traffic::idle_ms));
+  traffic.end_turn(shard_id{2});
+  CHECK(traffic.take_turn(shard_id{1}, copy_traffic::idle_ms));
+  CHECK(traffic.take_turn(shard_id{0}, copy_traffic::idle_ms));
+}
+
+TEST_CASE("the oldest copy pins the log until it falls silent", "[replica]") {
+  copy_traffic traffic;
+  traffic.pin_log({}, raft_index{5}, 0);
+  traffic.pin_log({}, raft_index{9}, 1);
+  CHECK(traffic.is_pinned({}, raft_index{6}, 1));
+  CHECK_FALSE(traffic.is_pinned({}, raft_index{5}, 1));
+  CHECK_FALSE(traffic.is_pinned({}, raft_index{6}, copy_traffic::idle_ms));
 }
 
 TEST_CASE("a replica that has just started votes only for an heir",

@@ -47,7 +47,9 @@ struct every_kind : tests::copying::copy_fixture {
     REQUIRE(node->append(home, orders, {"now"}));
     REQUIRE(store_peer_boot(node->db(), 2, {1, 1, 1, "0.1.0"}));
     REQUIRE(store_identity(node->db(), load_identity(node->db()).value()));
-    write(node->db(), {copied_row(home, raft_index{1}), start_row(home, {})});
+    write(node->db(),
+          {copied_row(home, raft_index{1}), start_row(home, {}),
+           put_index(state_key(state_row::ahead, home), raft_index{1})});
     REQUIRE(node->db().flush());
     for (const auto& kind : row_kinds) {
       INFO("the fixture needs rows of " << kind.name);
