@@ -339,6 +339,8 @@ uint32_t version_for(call_name call) {
   if (const auto* form = form_of(call))
     return form->since;
   switch (call.target) {
+  case call_target::eraser:
+    return 9;
   case call_target::workload:
     return 4;
   case call_target::controller:

@@ -190,6 +190,11 @@ using shard_actor = replica_actor::extend<
   caf::replies_to<atom::term, raft_index>::with<uint64_t>,
   // Answers once this replica has applied the entry. Bounded by its askers.
   caf::replies_to<atom::await, raft_index>::with<raft_index>,
+  // Moves the start of the Raft log up to the entry, as far as that is applied;
+  // with `true` also past followers, which then need a copy. Answers the start
+  // once it is durable. Fails: not_leader (it is installing a copy), conflict
+  // (another node is copying).
+  caf::replies_to<atom::move_start, raft_index, bool>::with<raft_index>,
   // A message of another server's replica.
   caf::reacts_to<atom::raft, storage::raft_packet>,
   // A connection to or from another node is new: what went over the one before
@@ -217,8 +222,25 @@ using log_writer_actor = caf::typed_actor<
 using reclaimer_actor = caf::typed_actor<
   // Rewrites a shard's log below an index. No answer.
   caf::reacts_to<atom::reclaim, shard_id, raft_index>,
+  // Answers once all that is removed has left the database's files.
+  // Fails: no_space, conflict, corrupt_store, io_error.
+  caf::replies_to<atom::erase>::with<bool>,
+  // Notes that the erasure which began at this time is complete, and removes
+  // what was set aside; with `true` also by a salvage. Fails: conflict,
+  // io_error.
+  caf::replies_to<atom::erased, int64_t, bool>::with<bool>,
+  // To itself: the next step of the erasure.
+  caf::reacts_to<atom::erase, atom::tick>,
   // To itself: does what was asked for.
   caf::reacts_to<atom::tick>>;
+
+/// ERASER: sees to it that removed data leaves this node's files in time.
+using eraser_actor = caf::typed_actor<
+  // Asks for an erasure that begins after this request. Answers its ticket.
+  caf::replies_to<atom::erase>::with<uint64_t>,
+  // Whether the erasure with this ticket is complete. Fails as that has failed,
+  // or: not_found (the ticket is not of this start of the node).
+  caf::replies_to<atom::status, uint64_t>::with<bool>>;
 
 /// Hands one event to one URL. The gateway and tests implement it.
 using dispatcher_actor = caf::typed_actor<

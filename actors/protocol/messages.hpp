@@ -170,6 +170,7 @@ enum class call_target : uint8_t {
   group,      ///< `name` is "namespace/name".
   workload,   ///< `name` is the key of its object.
   queue,      ///< A QUEUE or an EXCHANGE. `name` is the uid of its object.
+  eraser,
 };
 
 struct call_address {

@@ -122,6 +122,8 @@ struct node_stats {
   counter dedup_bytes{0};       ///< Memory of the CHANNELs' dedup windows.
   counter dedup_loads{0};       ///< Windows that were read from the log.
   counter flawed_messages{0};   ///< That channels have read from engines.
+  counter erased_s{0};          ///< When the last complete erasure began.
+  counter erasure_due_s{0};     ///< When the next is due; 0: never.
   copy_traffic copies;
   disk_health disk;
   storage_meter storage;

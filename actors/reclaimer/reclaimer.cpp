@@ -10,6 +10,7 @@
 
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
+#include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/rocks/reclaim.hpp"
 #include "storage/rocks/row_kinds.hpp"
@@ -25,9 +26,13 @@ constexpr int64_t look_ms = 1'000;
 /// How long it waits before it tries again what failed.
 constexpr int64_t retry_ms = 5'000;
 
-/// Free space that a step leaves to RocksDB's memtables, which may have to be
-/// written at any time.
-constexpr uint64_t left_free_bytes = uint64_t{32} << 20;
+/// How often it looks for small files.
+constexpr int64_t merge_look_ms = 5'000;
+
+/// An erasure waits so long for a backup or a copy that uses old files, and
+/// looks so often. Then it fails.
+constexpr int64_t erasure_wait_ms = 60'000;
+constexpr int64_t erasure_look_ms = 250;
 
 /// On a tight disk the write-ahead log is given back if it has this much. Less
 /// is enough when even accepted work may have to wait.
@@ -43,6 +48,8 @@ constexpr uint64_t index_bytes_min = uint64_t{64} << 20;
 /// as they do, and this much more. It looks so often.
 constexpr uint64_t schedule_slack_bytes = uint64_t{16} << 20;
 constexpr int64_t schedule_look_ms = 10'000;
+/// On a full disk, it is enough that so much has stopped waiting.
+constexpr uint64_t schedule_garbage_bytes_min = uint64_t{8} << 20;
 
 } // namespace
 
@@ -80,8 +87,10 @@ void reclaimer_state::look() {
       wanted_.insert(shard_id{i});
   if (!wanted_.empty() && now >= next_try_ms_)
     give_back();
-  if (now >= next_schedule_ms_)
+  if (now >= next_schedule_ms_ || was_full_)
     shrink_schedule();
+  if (now >= next_merge_ms_ && !is_full())
+    merge_small_files();
 }
 
 /// Tells the log when the disk gets full, and when it has space again.
@@ -174,7 +183,7 @@ void reclaimer_state::give_back() {
 void reclaimer_state::carry_out(const storage::reclaim_step& x) {
   auto& database = *wiring_.database;
   if (wiring_.reserve) {
-    auto needed = x.drops ? 0 : x.needs + left_free_bytes;
+    auto needed = x.drops ? 0 : x.needs + storage::left_free_bytes;
     if (wiring_.reserve->free_now() < needed) {
       lacking_ = lacking_ == 0 ? needed : std::min(lacking_, needed);
       wanted_.insert(x.shard);
@@ -190,13 +199,29 @@ void reclaimer_state::carry_out(const storage::reclaim_step& x) {
   auto after = database.disk_bytes(log);
   given_back_ += before - std::min(before, after);
   index_overdue_ += before - std::min(before, after);
-  show_progress();
+  if (x.gains != 0)
+    show_progress();
   if (done || done.error() == ec::shutting_down)
     return;
   // A damaged file stays damaged: it waits until something else is asked for.
   if (done.error() != ec::corrupt_store)
     wanted_.insert(x.shard);
   report("giving space back failed: " + done.error().detail);
+}
+
+/// A shard that hides nothing never asks, but still gets a file at each flush.
+void reclaimer_state::merge_small_files() {
+  auto& database = *wiring_.database;
+  for (uint32_t i = 0; i < database.shards(); ++i) {
+    shard_id shard{i};
+    auto bytes = database.disk_bytes(storage::log_family(shard));
+    if (std::exchange(merged_bytes_[shard], bytes) == bytes)
+      continue;
+    for (const auto& x :
+         storage::plan_reclaim(shard, database.log_files(shard, nullptr)))
+      carry_out(x);
+  }
+  next_merge_ms_ = clock_ms(self_) + merge_look_ms;
 }
 
 /// Removes the rows of hidden events from `idx`.
@@ -218,10 +243,12 @@ void reclaimer_state::shrink_index() {
 /// others are written.
 void reclaimer_state::shrink_schedule() {
   auto& database = *wiring_.database;
-  next_schedule_ms_ = clock_ms(self_) + schedule_look_ms;
+  auto is_due = clock_ms(self_) >= next_schedule_ms_;
+  if (is_due)
+    next_schedule_ms_ = clock_ms(self_) + schedule_look_ms;
   auto where = family_of(storage::row_owner::schedule);
   auto stored = database.disk_bytes(where);
-  if (stored < schedule_slack_bytes)
+  if (stored < schedule_garbage_bytes_min)
     return;
   uint64_t live = 0;
   auto add = [&live](const std::string&, storage::byte_reader in) {
@@ -230,12 +257,63 @@ void reclaimer_state::shrink_schedule() {
   for (uint32_t i = 0; i < database.shards(); ++i)
     if (!each_row(database, storage::state_row::schedule, shard_id{i}, add))
       return;
-  if (stored < 2 * live + schedule_slack_bytes
-      || (is_full() && wiring_.reserve->free_now() < live + left_free_bytes))
+  auto is_worth_it = stored >= 2 * live + schedule_slack_bytes;
+  if (is_full()) {
+    if (wiring_.reserve->free_now()
+        < std::min(live, storage::row_compaction_bytes)
+            + storage::left_free_bytes)
+      return;
+    is_worth_it
+      = stored >= live + schedule_overhead_bytes_ + schedule_garbage_bytes_min
+        || (is_worth_it && is_due);
+  }
+  if (!is_worth_it)
     return;
   auto done = database.compact(where, "", "\xff");
+  schedule_overhead_bytes_ = std::max(database.disk_bytes(where), live) - live;
   if (!done && done.error() != ec::shutting_down)
     report("giving space back failed: " + done.error().detail);
+}
+
+caf::result<bool> reclaimer_state::erase() {
+  EVENTD_ASSERT(!erasure_);
+  erasure_.emplace(*wiring_.database);
+  erased_ = self_->make_response_promise<bool>();
+  self_->send(self_, atom::erase_v, atom::tick_v);
+  return erased_;
+}
+
+void reclaimer_state::continue_erasure() {
+  if (!erasure_)
+    return;
+  erasure_->step(wiring_.reserve ? wiring_.reserve->free_now() : UINT64_MAX);
+  auto outcome = erasure_->outcome();
+  if (!erasure_->is_done()) {
+    if (erasure_->waits_for().empty()) {
+      erasure_moved_ms_ = clock_ms(self_);
+      return self_->send(self_, atom::erase_v, atom::tick_v);
+    }
+    if (clock_ms(self_) < erasure_moved_ms_ + erasure_wait_ms)
+      return self_->delayed_send(self_,
+                                 std::chrono::milliseconds(erasure_look_ms),
+                                 atom::erase_v, atom::tick_v);
+    if (outcome)
+      outcome = failure{ec::conflict, erasure_->waits_for()};
+  }
+  erasure_.reset();
+  if (outcome)
+    erased_.deliver(true);
+  else
+    erased_.deliver(to_caf(outcome.error()));
+}
+
+caf::result<bool> reclaimer_state::complete_erasure(int64_t began_ms,
+                                                    bool with_salvaged) {
+  auto done
+    = storage::erasure::complete(*wiring_.database, began_ms, with_salvaged);
+  if (!done)
+    return to_caf(done.error());
+  return true;
 }
 
 reclaimer_actor::behavior_type reclaimer(reclaimer_state::pointer self,
@@ -246,6 +324,11 @@ reclaimer_actor::behavior_type reclaimer(reclaimer_state::pointer self,
       if (self->state.want(shard))
         self->send(self, atom::tick_v);
     },
+    [self](atom::erase) { return self->state.erase(); },
+    [self](atom::erased, int64_t began_ms, bool with_salvaged) {
+      return self->state.complete_erasure(began_ms, with_salvaged);
+    },
+    [self](atom::erase, atom::tick) { self->state.continue_erasure(); },
     [self](atom::tick) { self->state.look(); },
   };
 }

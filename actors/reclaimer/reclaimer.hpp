@@ -5,17 +5,21 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <caf/typed_response_promise.hpp>
 
 #include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
+#include "storage/rocks/erasure.hpp"
 #include "storage/rocks/reclaim_plan.hpp"
 
 namespace eventd::actors {
@@ -28,7 +32,8 @@ struct reclaimer_wiring {
 
 /// Gives the disk space of hidden events back: in one shard when its REPLICA
 /// asks, and in all shards while the disk is full. What does not fit on the
-/// disk at the moment, or fails, is tried again.
+/// disk at the moment, or fails, is tried again. It also merges small files,
+/// and rewrites files for the ERASER.
 class reclaimer_state {
 public:
   static constexpr const char* name = "eventd.reclaimer";
@@ -44,12 +49,18 @@ public:
   /// Does what is wanted. Blocks for as long as that takes.
   void look();
 
+  caf::result<bool> erase();
+  /// Does one step, so that a full disk need not wait for a whole erasure.
+  void continue_erasure();
+  caf::result<bool> complete_erasure(int64_t began_ms, bool with_salvaged);
+
 private:
   bool is_full();
   void note_fullness();
   void write_memory();
   void give_back();
   void carry_out(const storage::reclaim_step& step);
+  void merge_small_files();
   void shrink_index();
   void shrink_schedule();
   void report(std::string text);
@@ -67,6 +78,14 @@ private:
   uint64_t lacking_ = 0;       ///< Free bytes that a step waits for; 0: none.
   std::string reported_;       ///< The last trouble that the log was told.
   bool was_full_ = false;
+  int64_t next_merge_ms_ = 0;
+  std::map<shard_id, uint64_t>
+    merged_bytes_; ///< Of each log, at the last look.
+  /// What the files of waiting events took beyond them when they last shrank.
+  uint64_t schedule_overhead_bytes_ = 0;
+  std::optional<storage::erasure> erasure_;
+  caf::typed_response_promise<bool> erased_;
+  int64_t erasure_moved_ms_ = 0; ///< When it last did something.
 };
 
 /// Blocking, for long: spawn it detached.

@@ -104,15 +104,20 @@ public:
       return;
     if (!is_full && stats_.copies.is_pinned(shard_, x->to, host_.now_ms()))
       return;
+    move_start(*x);
+  }
+
+  /// @pre the entry is applied, and above the start
+  void move_start(start_planner::move move) {
     // The start must not pass what is applied on the disk.
     write_held();
     storage::raft_driver::jobs jobs;
-    if (!host_.check(driver_.move_start(x->to, host_.now_ms(), jobs)))
+    if (!host_.check(driver_.move_start(move.to, host_.now_ms(), jobs)))
       return;
-    start_.on_moved(*x);
+    start_.on_moved(move);
     // Behind the write that makes the new start durable.
     for (auto& job : jobs)
-      host_.store(std::move(job), [this, move = *x](uint64_t epoch) {
+      host_.store(std::move(job), [this, move](uint64_t epoch) {
         storage::raft_driver::jobs more;
         if (!host_.check(driver_.written(epoch, host_.now_ms(), more)))
           return;

@@ -218,6 +218,24 @@ caf::result<raft_index> replica_state::await(raft_index index) {
   return promise;
 }
 
+caf::result<raft_index> replica_state::move_start(raft_index to,
+                                                  bool passes_followers) {
+  if (host_.has_failed() || loading_ || fetcher_.is_installing())
+    return to_caf(failure{ec::not_leader, "this replica is installing a copy"});
+  to = std::min({to, state_.applied(), driver_.visible()});
+  if (!passes_followers)
+    to = members_.held_back(to, false);
+  if (wiring_.stats->copies.is_pinned(shard_, to, host_.now_ms()))
+    return to_caf(failure{ec::conflict, "another node is copying the shard"});
+  if (to > driver_.start().index)
+    applier_.move_start({to});
+  auto promise = self_->make_response_promise<raft_index>();
+  applier_.when_written([promise, start = driver_.start().index]() mutable {
+    promise.deliver(start);
+  });
+  return promise;
+}
+
 void replica_state::answer_indexes() {
   requests_.answer_indexes(state_.applied());
   if (confirms_.empty() || is_handing_over() || state_.applied() < confirming_)
@@ -340,6 +358,9 @@ shard_actor::behavior_type replica_state::make_behavior() {
     [this](atom::next_id) { return state_.channel_ids_end(); },
     [this](atom::stop) { return stop(); },
     [this](atom::await, raft_index index) { return await(index); },
+    [this](atom::move_start, raft_index to, bool passes_followers) {
+      return move_start(to, passes_followers);
+    },
     [this](atom::confirm) { return confirm(); },
     [this](atom::term, raft_index index) { return to_caf(term_of(index)); },
     [this](atom::status) { return status(); },

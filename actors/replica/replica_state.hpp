@@ -43,6 +43,7 @@ private:
   caf::result<channel_place> place(channel_id channel, bool is_for_schedule);
   caf::result<raft_index> confirm();
   caf::result<raft_index> await(raft_index index);
+  caf::result<raft_index> move_start(raft_index to, bool passes_followers);
   void answer_indexes();
   caf::result<raft_index> change(const std::string& configuration);
   caf::result<raft_index> promote(uint64_t server);

@@ -23,6 +23,7 @@
 #include "storage/model/bytes.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/rocks/erasure.hpp"
 #include "storage/rocks/frame_check.hpp"
 #include "storage/rocks/table_rows.hpp"
 #include "storage/state/lone_shard.hpp"
@@ -77,7 +78,8 @@ channels_elsewhere(const storage::database& db) {
 } // namespace
 
 backup_maker::backup_maker(backup_wiring wiring)
-  : folder_(std::filesystem::path{wiring.data_dir} / "checkpoint.partial"),
+  : folder_(std::filesystem::path{wiring.data_dir}
+            / storage::checkpoint_folder),
     wiring_(std::move(wiring)) {
   clean_up();
 }

@@ -162,7 +162,7 @@ std::error_code keep_damaged_files(const fs::path& dir, const fs::path& old) {
   auto why = move_database_files(dir, old);
   fs::path kept;
   for (int n = 1; !why && (kept.empty() || fs::exists(kept, why)); ++n)
-    kept = dir / ("before-salvage-" + std::to_string(n));
+    kept = dir / (storage::before_salvage_prefix + std::to_string(n));
   if (!why)
     fs::rename(old, kept, why);
   if (!why)
@@ -170,7 +170,8 @@ std::error_code keep_damaged_files(const fs::path& dir, const fs::path& old) {
   if (why)
     return why;
   spdlog::warn("salvage: the damaged files are kept in {}; remove it when you "
-               "no longer need them, because its space stays in use",
+               "no longer need them, or move it elsewhere, because eventctl "
+               "reclaim removes it",
                kept.string());
   return sync_directory(old.parent_path());
 }

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -72,6 +73,8 @@ struct bus_wiring {
   std::shared_ptr<const actors::shard_map> map; ///< Null on a single node.
   actors::member_versions members;
   std::shared_ptr<backup_maker> backups;
+  /// Returns the ERASERs of this node and of the other members, by node.
+  std::function<std::map<uint64_t, actors::eraser_actor>()> erasers;
   std::vector<actors::shard_actor> replicas; ///< Of this node, by shard.
   std::function<cluster_figures()> figures;
   /// Returns why the node cannot serve, if it cannot.

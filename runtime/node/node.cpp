@@ -152,6 +152,7 @@ node::start(const config& settings, const std::function<bool()>& interrupted,
   while (!self->cluster_ && self->map_->unserved()
          && std::chrono::steady_clock::now() < end)
     std::this_thread::sleep_for(1ms);
+  self->spawn_eraser();
   self->serve();
   return self;
 }
@@ -370,6 +371,7 @@ void node::serve() {
   wiring.backups = backups_ = std::make_shared<backup_maker>(
     backup_wiring{settings_.data_dir, database_.get(), system_.get(), shards_,
                   link_ ? link_.handle() : caf::actor{}, map_, reserve_});
+  wiring.erasers = [this] { return erasers(); };
   wiring.ready = [this] { return is_ready(); };
   wiring.started = [this] { return has_started(); };
   wiring.is_behind = [map = map_] { return map->is_behind(); };

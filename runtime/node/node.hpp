@@ -104,6 +104,8 @@ private:
   void spawn_services();
   void spawn_controller();
   void spawn_membership();
+  void spawn_eraser();
+  std::map<uint64_t, actors::eraser_actor> erasers() const;
   void report_disk();
   void serve();
   void hand_over();
@@ -137,6 +139,7 @@ private:
   actors::kube_access kubernetes_; ///< The API that sources watch, if any.
   actors::log_writer_actor log_writer_;
   actors::reclaimer_actor reclaimer_;
+  actors::eraser_actor eraser_;
   std::vector<actors::reader_actor> readers_; ///< For users.
   actors::reader_actor raft_reader_;          ///< For the replicas.
   actors::mender_actor mender_;               ///< Null: the node is alone.

@@ -21,6 +21,7 @@
 #include "actors/log_writer/log_writer.hpp"
 #include "actors/mender/mender.hpp"
 #include "actors/reader/reader.hpp"
+#include "actors/reclaimer/eraser.hpp"
 #include "actors/reclaimer/reclaimer.hpp"
 #include "actors/replica/replica.hpp"
 #include "actors/scrubber/scrubber.hpp"
@@ -31,6 +32,7 @@
 #include "runtime/schedule/compute_pool.hpp"
 #include "runtime/schedule/scheduler.hpp"
 #include "runtime/text/yaml.hpp"
+#include "storage/rocks/erasure.hpp"
 
 namespace eventd::runtime {
 
@@ -339,6 +341,30 @@ void node::spawn_membership() {
   watch(membership_, "the membership");
 }
 
+void node::spawn_eraser() {
+  eraser_ = system_->spawn(
+    actors::eraser,
+    actors::eraser_wiring{
+      shards_, reclaimer_, map_, link_.handle(), stats_, settings_.erasures,
+      storage::last_erasure_ms(settings_.data_dir, wall_ms()), wall_ms,
+      [](const std::string& line) { spdlog::info("{}", line); },
+      [](const std::string& line) { spdlog::warn("{}", line); }});
+  locals_->set_eraser(caf::actor_cast<caf::actor>(eraser_));
+  watch(eraser_, "the eraser");
+}
+
+std::map<uint64_t, actors::eraser_actor> node::erasers() const {
+  std::map<uint64_t, actors::eraser_actor> all{{map_->self(), eraser_}};
+  if (cluster_)
+    for (const auto& x : cluster_->nodes())
+      if (x.member && x.node != map_->self())
+        all[x.node]
+          = caf::actor_cast<actors::eraser_actor>(actors::make_forwarder(
+            *system_, {map_, locals_, link_.handle()},
+            actors::call_address{x.node, actors::call_target::eraser}));
+  return all;
+}
+
 void node::end_actors() {
   auto end = [](auto& actor) {
     if (actor)
@@ -353,6 +379,7 @@ void node::end_actors() {
   resources_ = nullptr;
   queues_ = nullptr;
   router_ = {};
+  end(eraser_);
   end(membership_);
   end(controller_);
   end(supervisor_);

@@ -114,6 +114,12 @@ void damage_figures(metrics_page& out, const actors::node_stats& x) {
     "eventd_damaged_families",
     "Parts of the database that are not compacted because they are damaged.",
     value(x.damaged_families));
+  out.one("eventd_reclaim_last_timestamp_seconds",
+          "When the last complete erasure of removed data began.",
+          value(x.erased_s));
+  out.one("eventd_reclaim_due_timestamp_seconds",
+          "When the next erasure is due; 0: only on request.",
+          value(x.erasure_due_s));
 }
 
 void health(metrics_page& out, const metrics_input& x) {

@@ -39,7 +39,7 @@ result<std::optional<std::string>>
 body_of_row(result<std::optional<std::string>> row);
 
 /// Calls `take` with the rest of the key, and the body, of each row of a kind.
-/// @param is_in_use others write, so it takes a snapshot to see one moment
+/// @param is_in_use others write, and it must see one moment
 /// @errors `ec::corrupt_store`, `ec::io_error`; also as `open_row`
 result<void> each_row(const database& from, state_row kind, shard_id shard,
                       const std::function<void(std::string, byte_reader)>& take,

@@ -23,6 +23,7 @@ class Iterator;
 namespace eventd::storage {
 
 class reclaim_rules;
+struct log_contents;
 struct log_file;
 
 /// One of the database's column families.
@@ -152,6 +153,11 @@ public:
   /// one moment; others get each row as it is when they reach it.
   cursor walk(family where, bool background = false) const;
 
+  /// Walks `state` as of this moment, without the snapshot of a background
+  /// walk. Only a row that a copy of the state has removed, and that is written
+  /// again during the walk, may be newer.
+  cursor walk_state_now() const;
+
   /// Walks `schedule_family` like `state`, up to the key before `end`.
   /// @param state null, or a background walk of `state`, whose moment it sees
   cursor walk_schedule(std::string end, const cursor* state = nullptr) const;
@@ -176,6 +182,12 @@ public:
 
   /// The files of a shard's log, and what `rules()` give up of them.
   std::vector<log_file> log_files(shard_id shard) const;
+
+  /// The same, but `judge` completes each file. It gets null if the contents
+  /// are unknown. Without a `judge`, no file is read.
+  using file_judge = std::function<void(const log_contents*, log_file&)>;
+  std::vector<log_file> log_files(shard_id shard,
+                                  const file_judge& judge) const;
 
   /// Bytes of the write-ahead log. `flush` gives most of them back.
   uint64_t write_ahead_bytes() const;
@@ -203,6 +215,7 @@ public:
 
 private:
   friend class cursor;
+  friend class erasure;
   friend class schedule_rewrite;
   friend class write_batch;
   struct impl;

@@ -39,6 +39,11 @@ public:
     all_.reset(db->NewIterator(options, where));
   }
 
+  /// Takes the values from a second iterator, which honours range deletions.
+  /// `Get` still decides about each row that this one lacks.
+  /// @pre nothing was written since the constructor
+  void freeze() { frozen_.reset(db_->NewIterator(get_options_, where_)); }
+
   const rocksdb::Snapshot* moment() const { return get_options_.snapshot; }
 
   bool Valid() const override { return all_->Valid() && found_.ok(); }
@@ -78,6 +83,11 @@ private:
   void settle(void (Iterator::*move)()) {
     for (found_ = {}; all_->Valid(); (all_.get()->*move)()) {
       value_.Reset();
+      if (frozen_) {
+        frozen_->Seek(all_->key());
+        if (frozen_->Valid() && frozen_->key() == all_->key())
+          return value_.PinSelf(frozen_->value());
+      }
       found_ = db_->Get(get_options_, where_, all_->key(), &value_);
       if (!found_.IsNotFound())
         return;
@@ -92,6 +102,7 @@ private:
   std::optional<rocksdb::ManagedSnapshot> moment_;
   rocksdb::ReadOptions get_options_;
   std::unique_ptr<rocksdb::Iterator> all_;
+  std::unique_ptr<rocksdb::Iterator> frozen_;
   rocksdb::PinnableSlice value_;
   rocksdb::Status found_;
 };
@@ -100,6 +111,16 @@ private:
 
 cursor database::walk(family where, bool background) const {
   return {*this, where, background, iterate(where, background)};
+}
+
+cursor database::walk_state_now() const {
+  rocksdb::ReadOptions options;
+  options.ignore_range_deletions = true;
+  std::lock_guard guard{impl_->write_mutex};
+  auto rows = std::make_unique<standing_rows>(
+    impl_->db.get(), impl_->handle_of(state_family), options, false);
+  rows->freeze();
+  return {*this, state_family, false, std::move(rows)};
 }
 
 cursor database::walk_schedule(std::string end, const cursor* state) const {

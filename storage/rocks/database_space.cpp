@@ -26,7 +26,7 @@ std::string read_contents_note(const std::string& path) {
   if (!table.Open(path).ok() || !table.GetTableProperties())
     return {};
   auto notes = table.GetTableProperties()->user_collected_properties;
-  return std::move(notes[log_contents_name]);
+  return notes[log_contents_name] + notes[textless_bytes_name];
 }
 
 } // namespace
@@ -92,6 +92,14 @@ result<void> database::drop_files(family where, std::string_view first,
 }
 
 std::vector<log_file> database::log_files(shard_id shard) const {
+  return log_files(shard,
+                   [this, shard](const log_contents* contents, log_file& x) {
+                     impl_->rules.judge(shard, contents, x);
+                   });
+}
+
+std::vector<log_file> database::log_files(shard_id shard,
+                                          const file_judge& judge) const {
   auto* handle = impl_->handle_of(log_family(shard));
   rocksdb::ColumnFamilyMetaData family;
   impl_->db->GetColumnFamilyMetaData(handle, &family);
@@ -108,13 +116,14 @@ std::vector<log_file> database::log_files(shard_id shard) const {
       x.level = level.level;
       x.bytes = file.size;
       auto note = std::move(known[file.file_number]);
-      if (note.empty())
+      if (note.empty() && judge)
         note = read_contents_note(file.db_path + file.name);
-      auto contents = log_contents::decode(note);
+      auto contents = judge ? log_contents::decode(note) : std::nullopt;
       kept_bytes += note.size() + note_overhead_bytes;
       if (kept_bytes <= kept_notes_bytes_max / impl_->shards)
         kept.emplace(file.file_number, std::move(note));
-      impl_->rules.judge(shard, contents ? &*contents : nullptr, x);
+      if (judge)
+        judge(contents ? &*contents : nullptr, x);
       files.push_back(x);
     }
   return files;

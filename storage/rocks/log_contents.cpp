@@ -15,6 +15,37 @@ namespace eventd::storage {
 
 namespace {
 
+/// Whether it is a cursor of actors/subscription/cursor.hpp with no event that
+/// waits or was given up. Those come with replies and error texts.
+bool is_plain_cursor(std::string_view cursor) {
+  byte_reader in{cursor};
+  if (in.fixed<uint8_t>() != 1)
+    return false;
+  constexpr int head_numbers = 5;
+  for (int i = 0; i < head_numbers; ++i)
+    in.varint();
+  for (auto ends = 2 * in.varint(); ends > 0 && in.ok(); --ends)
+    in.varint();
+  // The history stands in the place of a URL.
+  for (auto urls = in.varint(); urls > 0; --urls)
+    if (!in.string().starts_with('\0'))
+      return false;
+  auto waiting = in.varint();
+  auto given_up = in.varint();
+  return waiting == 0 && given_up == 0 && in.at_end();
+}
+
+/// Sources, groups and lists of failed events store their rows as cursors, too.
+/// They have no channel, or a '/' in their name.
+bool has_only_plain_cursors(byte_reader in) {
+  in.fixed<uint16_t>(); // The kind and the format.
+  for (auto rows = in.varint(); rows > 0; --rows)
+    if (in.string().find('/') != std::string_view::npos
+        || in.varint() == UINT32_MAX || !is_plain_cursor(in.string()))
+      return false;
+  return in.at_end();
+}
+
 class collector : public rocksdb::TablePropertiesCollector {
 public:
   const char* Name() const override { return log_contents_name; }
@@ -24,11 +55,11 @@ public:
                              const rocksdb::Slice& value, rocksdb::EntryType,
                              rocksdb::SequenceNumber, uint64_t) override {
     auto bytes = key.size() + value.size();
-    auto record = value.ToStringView();
-    auto payload = record.substr(std::min(record.size(), record_header_bytes));
-    if (!holds_events(payload)
-        || static_cast<entry_type>(record[1]) != entry_type::command) {
+    auto payload = command_of_record(value.ToStringView());
+    if (!holds_events(payload)) {
       contents_.other_bytes += bytes;
+      if (!may_hold_text(payload))
+        contents_.textless_bytes += bytes;
       return rocksdb::Status::OK();
     }
     if (auto header = decode_events_header(payload))
@@ -41,6 +72,9 @@ public:
   rocksdb::Status
   Finish(rocksdb::UserCollectedProperties* properties) override {
     (*properties)[log_contents_name] = contents_.encode();
+    std::string textless;
+    put_varint(textless, contents_.textless_bytes);
+    (*properties)[textless_bytes_name] = std::move(textless);
     return rocksdb::Status::OK();
   }
 
@@ -81,6 +115,28 @@ public:
 
 } // namespace
 
+std::string_view command_of_record(std::string_view record) {
+  if (record.size() < record_header_bytes
+      || static_cast<entry_type>(record[1]) != entry_type::command)
+    return {};
+  return record.substr(record_header_bytes);
+}
+
+bool may_hold_text(std::string_view command) {
+  if (command.empty())
+    return false;
+  switch (static_cast<payload_kind>(command[0])) {
+  case payload_kind::close_channel:
+  case payload_kind::trim_channel:
+  case payload_kind::unschedule_events:
+    return false;
+  case payload_kind::put_cursors:
+    return !has_only_plain_cursors(byte_reader{command});
+  default:
+    return true;
+  }
+}
+
 std::string log_contents::encode() const {
   std::string out;
   put_varint(out, format_version);
@@ -115,6 +171,8 @@ std::optional<log_contents> log_contents::decode(std::string_view text) {
     x.channels.push_back(y);
   }
   if (!in.at_end())
+    x.textless_bytes = in.varint();
+  if (!in.at_end() || x.textless_bytes > x.other_bytes)
     return std::nullopt;
   return x;
 }

@@ -37,15 +37,27 @@ struct log_contents {
   std::vector<channel> channels;
   uint64_t unlisted_bytes = 0; ///< Events of the channels that are not listed.
   uint64_t other_bytes = 0;    ///< Commands, barriers and changes.
+  uint64_t textless_bytes = 0; ///< Those of them without a user's text.
 
+  /// Leaves out `textless_bytes`, which older versions would not accept.
   std::string encode() const;
 
+  /// Reads both properties, one after the other. The second may be missing.
   /// Returns none if it is malformed, or from another version of eventd.
   static std::optional<log_contents> decode(std::string_view text);
 };
 
-/// The name of the table property that holds it.
+/// The names of the table properties that hold it.
 inline constexpr const char* log_contents_name = "eventd.log";
+inline constexpr const char* textless_bytes_name = "eventd.log.textless";
+
+/// Returns the payload of a record if it is a command, or else nothing. It does
+/// not check the CRC.
+std::string_view command_of_record(std::string_view record);
+
+/// Whether a command may hold anything that a user has written. Trims and plain
+/// cursors do not, so an erasure rewrites no file because of them.
+bool may_hold_text(std::string_view command);
 
 /// Returns a factory that makes RocksDB write `log_contents` into each table
 /// file of a log.

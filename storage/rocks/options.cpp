@@ -38,7 +38,6 @@ constexpr uint64_t table_step_bytes = uint64_t{1} << 20;
 /// hundred.
 constexpr uint64_t row_file_bytes = uint64_t{4} << 20;
 constexpr uint64_t row_level_bytes = uint64_t{32} << 20;
-constexpr uint64_t row_compaction_bytes = uint64_t{48} << 20;
 
 } // namespace
 

@@ -105,12 +105,13 @@ bool reclaim_rules::removable(shard_id shard, raft_index index,
   if (header->type != entry_type::command || !holds_events(payload))
     return true;
   auto events = decode_events_header(payload);
-  if (!events)
-    return false;
-  // A channel that is not known is deleted: ids are never given again.
-  auto found = x.starts.find(events->channel);
-  return found == x.starts.end()
-         || events->first + events->count <= found->second;
+  return events && x.hides(events->channel, events->first + events->count);
+}
+
+reclaim_rules::range reclaim_rules::given_up(shard_id shard) const {
+  const auto& x = shards_[shard.value];
+  std::lock_guard guard{x.mutex};
+  return x.own;
 }
 
 void reclaim_rules::judge(shard_id shard, const log_contents* contents,

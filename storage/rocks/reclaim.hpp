@@ -34,6 +34,13 @@ public:
     raft_index end;
     channel_starts starts;
 
+    /// Whether the channel's events below this offset are hidden. A channel
+    /// that is not known is deleted, because ids are never given again.
+    bool hides(channel_id channel, log_offset below) const {
+      auto found = starts.find(channel);
+      return found == starts.end() || below <= found->second;
+    }
+
     bool operator==(const range&) const = default;
   };
 
@@ -60,6 +67,9 @@ public:
   /// Says of a file what can be given up. `contents` is null for a file that
   /// an eventd made which did not note them: all of it may be hidden.
   void judge(shard_id shard, const log_contents* contents, log_file& x) const;
+
+  /// Returns what may go from the shard's own log now.
+  range given_up(shard_id shard) const;
 
   /// Grows with each change: if it is the same as before, so is the rest.
   uint64_t version() const { return version_; }

@@ -19,6 +19,11 @@ constexpr uint64_t gains_divisor = 16;
 constexpr uint64_t small_file_bytes = uint64_t{2} << 20;
 constexpr size_t joined_files_min = 8;
 
+/// A quiet shard gets a tiny file whenever a busy one fills the write-ahead
+/// log. Those cost almost nothing to merge.
+constexpr uint64_t tiny_file_bytes = uint64_t{64} << 10;
+constexpr size_t tiny_files_min = 4;
+
 /// The most that one step reads, so that none takes long.
 constexpr uint64_t read_bytes_max = 8 * rewritten_bytes_max;
 
@@ -34,8 +39,15 @@ struct run {
   size_t files = 0;
   uint64_t bytes = 0;
   uint64_t hidden_bytes = 0;
+  size_t tiny_files = 0;
+  bool has_suspect = false;
+  bool has_overlap = false;
 
   void take(const log_file& x) {
+    has_suspect = has_suspect || x.is_suspect;
+    has_overlap = has_overlap || (files != 0 && x.first <= last);
+    if (x.bytes <= tiny_file_bytes)
+      ++tiny_files;
     if (files == 0) {
       first = x.first;
       level = x.level;
@@ -46,17 +58,25 @@ struct run {
     hidden_bytes += x.hidden_bytes;
   }
 
+  /// RocksDB rewrites a file for each level that it passes, so only small files
+  /// join those of another level.
   bool has_room_for(const log_file& x) const {
     return files == 0
-           || (level == x.level && bytes + x.bytes <= read_bytes_max
+           || ((level == x.level || bytes + x.bytes <= small_file_bytes)
+               && bytes + x.bytes <= read_bytes_max
                && bytes - hidden_bytes + x.bytes - x.hidden_bytes
                     <= rewritten_bytes_max);
+  }
+
+  bool has_many_files() const {
+    return files >= joined_files_min || tiny_files >= tiny_files_min;
   }
 
   /// True if the files have too few hidden bytes, and are too few to be worth
   /// merging.
   bool is_idle() const {
-    return hidden_bytes * gains_divisor < bytes && files < joined_files_min;
+    return hidden_bytes * gains_divisor < bytes && !has_many_files()
+           && !has_suspect;
   }
 
   reclaim_step step(shard_id shard) const {
@@ -69,7 +89,9 @@ struct run {
     x.needs
       = std::max(bytes - hidden_bytes, std::min(bytes, rewritten_bytes_max));
     x.needs += x.needs / 10;
-    x.pays = hidden_bytes * pays_divisor >= bytes || files >= joined_files_min;
+    x.pays = hidden_bytes * pays_divisor >= bytes || has_many_files();
+    x.has_suspect = has_suspect;
+    x.has_overlap = has_overlap;
     return x;
   }
 };
@@ -95,7 +117,7 @@ std::vector<reclaim_step> plan_reclaim(shard_id shard,
     auto is_apart = (i == 0 || behind < x.first)
                     && (i + 1 == files.size() || x.last < files[i + 1].first);
     auto must_join = open.files != 0 && x.first <= open.last;
-    auto may_join = gains(x) || x.bytes <= small_file_bytes;
+    auto may_join = x.is_suspect || gains(x) || x.bytes <= small_file_bytes;
     behind = std::max(behind, x.last);
     if (x.is_hidden && x.level > 0 && is_apart) {
       close();
@@ -113,6 +135,19 @@ std::vector<reclaim_step> plan_reclaim(shard_id shard,
       open.take(x);
   }
   close();
+  return steps;
+}
+
+std::vector<reclaim_step> plan_erasure(shard_id shard,
+                                       std::vector<log_file> files) {
+  std::ranges::sort(files, {}, &log_file::first);
+  // An entry that a new leader has replaced stays until the two files meet.
+  for (size_t i = 1; i < files.size(); ++i)
+    if (files[i].first <= files[i - 1].last)
+      files[i - 1].is_suspect = true;
+  auto steps = plan_reclaim(shard, std::move(files));
+  std::erase_if(steps,
+                [](const auto& x) { return !x.drops && !x.has_suspect; });
   return steps;
 }
 

@@ -18,12 +18,20 @@ struct log_file {
   uint64_t bytes = 0;
   uint64_t hidden_bytes = 0; ///< An estimate.
   bool is_hidden = false;    ///< True if all of it is certainly hidden.
+  bool is_suspect = false; ///< An erasure must look at it, whatever that frees.
 };
 
 /// The most bytes that one step writes to free space, unless a single file is
 /// larger. They must fit on the disk before the old files are removed, so the
 /// disk's reserve allows for them.
 inline constexpr uint64_t rewritten_bytes_max = uint64_t{32} << 20;
+
+/// The most that RocksDB compacts at a time in the other families.
+inline constexpr uint64_t row_compaction_bytes = uint64_t{48} << 20;
+
+/// Free space that a step leaves to RocksDB's memtables, which may have to be
+/// written at any time.
+inline constexpr uint64_t left_free_bytes = uint64_t{32} << 20;
 
 /// One step that frees disk space. It either drops the files of a range of the
 /// log, or rewrites them without the hidden entries.
@@ -37,10 +45,17 @@ struct reclaim_step {
   /// False if it frees little for what it writes. Such a step is run only when
   /// the disk is full.
   bool pays = true;
+  bool has_suspect = false;
+  /// Two of its files may have versions of the same record.
+  bool has_overlap = false;
 };
 
 /// Plans the steps that free the hidden bytes in all files of one shard's log.
 std::vector<reclaim_step> plan_reclaim(shard_id shard,
+                                       std::vector<log_file> files);
+
+/// Plans only the steps for suspect files, and for files that overlap.
+std::vector<reclaim_step> plan_erasure(shard_id shard,
                                        std::vector<log_file> files);
 
 /// Puts the steps that only drop files first. Sorts the others by how much they

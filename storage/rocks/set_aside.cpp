@@ -153,4 +153,26 @@ result<std::string> set_aside(const std::string& path, const std::string& why) {
   return folder;
 }
 
+result<void> remove_set_aside(const std::string& path, bool with_salvaged) {
+  std::error_code code;
+  std::vector<fs::path> folders{fs::path{path} / folder_name};
+  for (fs::directory_iterator x{path, code}; !code && x != fs::end(x);
+       x.increment(code))
+    if (x->path().filename().string().starts_with(before_salvage_prefix))
+      folders.push_back(x->path());
+  if (code)
+    return failed(path, code);
+  for (const auto& folder : folders) {
+    if (!with_salvaged && folder.filename() != folder_name)
+      return failure{ec::conflict,
+                     folder.string()
+                       + " has the files from before a salvage; move it "
+                         "elsewhere, or let eventctl reclaim remove it"};
+    fs::remove_all(folder, code);
+    if (code)
+      return failed(folder.string(), code);
+  }
+  return sync_directory(path);
+}
+
 } // namespace eventd::storage

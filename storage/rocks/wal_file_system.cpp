@@ -238,6 +238,11 @@ wal_file_system::stored_bytes(const std::string& path) const {
   return known->second.end.frames * wal_frame_bytes;
 }
 
+uint32_t wal_file_system::newest_log() const {
+  std::lock_guard guard{mutex_};
+  return logs_.empty() ? 0 : logs_.rbegin()->first;
+}
+
 uint64_t wal_file_system::log_bytes() const {
   std::lock_guard guard{mutex_};
   uint64_t frames = 0;

@@ -53,6 +53,9 @@ public:
   /// Returns the size on the disk of all logs in frames, without the spares.
   uint64_t log_bytes() const;
 
+  /// Returns the number of the newest log; 0 if there is none.
+  uint32_t newest_log() const;
+
   /// Like `scan_wal`, but scans the log of an earlier process only once. `end`
   /// stays empty for other files.
   rocksdb::IOStatus find_end(const std::string& path,

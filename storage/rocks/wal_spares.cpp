@@ -97,6 +97,8 @@ bool wal_spares::keep(const std::string& path, uint64_t log_bytes) {
   if (!is_running() || !files_->GetFileSize(path, {}, &size, nullptr).ok()
       || !files_->NumFileLinks(path, {}, &links, nullptr).ok())
     return false;
+  if (std::lock_guard guard{mutex_}; wal_number(path) < reused_log_min_)
+    return false;
   if (!has_room(log_bytes + size) || links != 1 || size < first_spare_bytes)
     return false;
   auto spare = new_path();
@@ -106,7 +108,8 @@ bool wal_spares::keep(const std::string& path, uint64_t log_bytes) {
   }
   // After a loss of power, the old name must not return with new frames.
   auto s = sync_spare_names(*files_, wiring_.folder);
-  add(spare, size, s.ok() ? settle_old_log(*files_, spare) : s);
+  add(spare, size, s.ok() ? settle_old_log(*files_, spare) : s,
+      wal_number(path));
   return true;
 }
 
@@ -126,6 +129,14 @@ void wal_spares::yield_space() {
 
 void wal_spares::rest() {
   is_resting_ = true;
+  remove_all();
+}
+
+void wal_spares::reuse_from(uint32_t log) {
+  {
+    std::lock_guard guard{mutex_};
+    reused_log_min_ = log;
+  }
   remove_all();
 }
 
@@ -212,15 +223,16 @@ std::string wal_spares::new_path() {
   return wiring_.folder + '/' + spare_prefix + std::to_string(++next_number_);
 }
 
-/// Removes the file instead if making it has failed, or after the stop.
+/// Removes the file instead if making it has failed, if it was a log that is
+/// too old, or after the stop.
 void wal_spares::add(const std::string& path, uint64_t size,
-                     const rocksdb::IOStatus& s) {
+                     const rocksdb::IOStatus& s, uint32_t log) {
   if (!s.ok()) {
     remove(path);
     return wiring_.warn(s);
   }
   std::unique_lock lock{mutex_};
-  if (is_running_) {
+  if (is_running_ && log >= reused_log_min_) {
     spares_.emplace(size, path);
     return;
   }

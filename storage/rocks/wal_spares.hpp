@@ -78,6 +78,10 @@ public:
   /// Removes all spares, and adds none until the next write.
   void rest();
 
+  /// Removes all spares, and from now on keeps no log with a lower number. A
+  /// reused log still has its old frames behind the new ones.
+  void reuse_from(uint32_t log);
+
   void note_write() {
     quiet_looks_.store(0, std::memory_order_relaxed);
     is_resting_.store(false, std::memory_order_relaxed);
@@ -91,7 +95,8 @@ private:
   rocksdb::IOStatus fill(const std::string& path, uint64_t size) const;
   bool has_room(uint64_t more_bytes);
   std::string new_path();
-  void add(const std::string& path, uint64_t size, const rocksdb::IOStatus& s);
+  void add(const std::string& path, uint64_t size, const rocksdb::IOStatus& s,
+           uint32_t log = UINT32_MAX);
   void remove(const std::string& path) const;
   void remove_all();
   bool is_running() const;
@@ -108,6 +113,7 @@ private:
   std::multimap<uint64_t, std::string> spares_; ///< Paths by size.
   uint64_t next_number_ = 0;
   uint64_t log_bytes_ = 0;
+  uint32_t reused_log_min_ = 0;
   bool is_running_ = false;
   bool wants_spare_ = false;
   bool wants_switch_ = false;

@@ -9,6 +9,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "storage/read/channel_reader.hpp"
+#include "storage/rocks/erasure.hpp"
 #include "tests/fixtures/crash_file_system.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/soak.hpp"
@@ -236,7 +237,10 @@ public:
 
   void reclaim(shard_id shard) {
     auto end = std::string(13, '\xff');
-    REQUIRE(node->db().flush());
+    erasure work{node->db()};
+    while (!work.is_done())
+      work.step(UINT64_MAX);
+    REQUIRE(work.outcome());
     REQUIRE(node->db().compact(log_family(shard), "", end));
     REQUIRE(node->db().compact(idx_family, "", end));
   }

@@ -146,3 +146,17 @@ TEST_CASE_METHOD(full_disk_world,
   CHECK(disk() < before - 8 * big.size());
   CHECK(reserve->describe().find("lower the retention") != std::string::npos);
 }
+
+TEST_CASE_METHOD(full_disk_world,
+                 "the tiny files of a shard that hides nothing are merged",
+                 "[actors][reclaimer]") {
+  for (int i = 0; i < 8; ++i) {
+    publish(orders, {"tiny" + std::to_string(i)});
+    REQUIRE(database->flush(storage::log_family(orders.shard)));
+  }
+  CHECK(database->log_files(orders.shard).size() > 4);
+  advance(11'000);
+  CHECK(database->log_files(orders.shard).size() <= 4);
+  tail->drop(orders.id);
+  CHECK(ids(orders).size() == 18);
+}

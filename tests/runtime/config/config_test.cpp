@@ -254,3 +254,19 @@ TEST_CASE("AMQP is off, and open to others only with TLS or --insecure",
     CHECK(parse({"--amqp-listen", bad}).error().detail.find("amqp-listen")
           != std::string::npos);
 }
+
+TEST_CASE("the operator chooses when a node erases", "[runtime][config]") {
+  CHECK(parse({})->settings.erasures.interval_ms
+        == actors::erasure_times{}.interval_ms);
+  CHECK(parse({"--reclaim-interval", "0"})->settings.erasures.interval_ms == 0);
+  CHECK(parse({"--reclaim-interval", "1m30s"})->settings.erasures.interval_ms
+        == 90'000);
+  CHECK(parse({"--reclaim-at", "01:05"})->settings.erasures.time_of_day_ms
+        == 3'900'000);
+  for (const auto* wrong : {"5", "5ms", "daily"})
+    CHECK(parse({"--reclaim-interval", wrong}).error().field
+          == "reclaim-interval");
+  for (const auto* wrong : {"3", "24:00", "3:60", "3:5", "03:00:00"})
+    CHECK(parse({"--reclaim-at", wrong}).error().field == "reclaim-at");
+  CHECK_FALSE(parse({"--reclaim-at", "03:00", "--reclaim-interval", "0"}));
+}

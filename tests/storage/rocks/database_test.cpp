@@ -192,3 +192,24 @@ TEST_CASE("a full disk is no_space, and what was acknowledged stays",
   CHECK(image->get(state_family, "before")->has_value());
   CHECK_FALSE(image->get(state_family, "failed")->has_value());
 }
+
+TEST_CASE("a walk of the state can see one moment without a snapshot",
+          "[storage][database]") {
+  tests::temp_dir dir;
+  auto db = open(dir / "data");
+  for (const auto* key : {"u1", "u2", "u3"})
+    put(*db, key, key);
+  write_batch batch{*db};
+  batch.remove_range(state_family, "u2", "u3");
+  REQUIRE(db->write(batch, false));
+  auto walk = db->walk_state_now();
+  batch.put(state_family, "u1", "later");
+  batch.remove(state_family, "u3");
+  batch.put(state_family, "u4", "later");
+  REQUIRE(db->write(batch, false));
+  std::string seen;
+  for (walk.seek(""); walk.valid(); walk.next())
+    seen += walk.value();
+  CHECK(seen == "u1u3");
+  CHECK(walk.status());
+}

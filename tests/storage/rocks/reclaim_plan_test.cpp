@@ -110,3 +110,28 @@ TEST_CASE("steps that only drop come first, then those that gain most",
   CHECK(steps[1].gains == 12 * mib);
   CHECK(steps[2].gains == 4 * mib);
 }
+
+TEST_CASE("four tiny files are joined, whatever their levels",
+          "[storage][reclaim_plan]") {
+  auto tiny = files({0, 0, 0, 0});
+  for (auto& x : tiny)
+    x.bytes = 2'000;
+  tiny.back().level = 0;
+  CHECK(plan_reclaim(planned_shard, tiny).size() == 1);
+  tiny.pop_back();
+  CHECK(plan_reclaim(planned_shard, tiny).empty());
+}
+
+TEST_CASE("an erasure takes suspect and overlapping files, and no others",
+          "[storage][reclaim_plan]") {
+  auto all = files({8, 0, 0, 0, 0, 0});
+  CHECK(plan_erasure(planned_shard, all).empty());
+  all[2].is_suspect = true;
+  all[5].first = all[4].last;
+  auto steps = plan_erasure(planned_shard, all);
+  REQUIRE(steps.size() == 2);
+  CHECK((steps[0].first == all[2].first && steps[0].last == all[2].last));
+  CHECK_FALSE(steps[0].has_overlap);
+  CHECK((steps[1].first == all[4].first && steps[1].last == all[5].last));
+  CHECK(steps[1].has_overlap);
+}

@@ -1,0 +1,192 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "storage/rocks/erasure.hpp"
+
+#include <filesystem>
+#include <fstream>
+#include <set>
+#include <sstream>
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "storage/codec/key.hpp"
+#include "tests/fixtures/print.hpp"
+#include "tests/fixtures/storage_node.hpp"
+#include "tests/fixtures/temp_dir.hpp"
+
+using namespace eventd;
+using namespace eventd::storage;
+
+namespace {
+
+struct erasure_world {
+  static constexpr shard_id only{0};
+  static constexpr channel_id kept{1};
+  static constexpr channel_id doomed{2};
+
+  erasure_world() {
+    REQUIRE(node->commit(only, tests::open_payload(kept)));
+    REQUIRE(node->commit(only, tests::open_payload(doomed)));
+  }
+
+  void commit(const command& x) const {
+    REQUIRE(node->commit(only, encode(x)));
+  }
+
+  erasure begin() const {
+    commit(put_cursors{});
+    REQUIRE(node->move_start(only));
+    return erasure{db};
+  }
+
+  static result<void> finish(erasure work, uint64_t free_bytes = UINT64_MAX) {
+    while (!work.is_done())
+      work.step(free_bytes);
+    return work.outcome();
+  }
+
+  /// Repeats the word, because the write-ahead log cuts it at each frame.
+  static std::string text(const std::string& word) { return word + word; }
+
+  std::set<std::string> files_with(const std::string& word) const {
+    std::set<std::string> found;
+    for (const auto& x : std::filesystem::recursive_directory_iterator{path}) {
+      std::ostringstream bytes;
+      if (x.is_regular_file())
+        bytes << std::ifstream{x.path()}.rdbuf();
+      if (bytes.str().find(word) != std::string::npos)
+        found.insert(x.path());
+    }
+    return found;
+  }
+
+  tests::temp_dir dir;
+  std::string path = dir / "data";
+  std::unique_ptr<tests::storage_node> node
+    = tests::storage_node::open({path, 1, false, {}}).value();
+  database& db = node->db();
+  std::string large = std::string(size_t{3} << 20, 'x');
+};
+
+} // namespace
+
+TEST_CASE_METHOD(erasure_world, "an erasure leaves removed data in no file",
+                 "[storage][erasure]") {
+  REQUIRE(node->append(only, kept, {text("STAYS")}));
+  SECTION("a deleted channel") {
+    REQUIRE(node->append(only, doomed, {text("PRIVATE")}));
+    commit(close_channel{doomed});
+  }
+  SECTION("one expired event in a large file") {
+    REQUIRE(node->append(only, doomed, {text("PRIVATE")}));
+    auto bytes = node->state(only).channel(doomed)->bytes_end;
+    REQUIRE(node->append(only, doomed, {large}));
+    REQUIRE(finish(begin()));
+    commit(trim_channel{doomed, log_offset{1}, bytes});
+  }
+  SECTION("an object that was overwritten") {
+    commit(put_resource{"s", text("PRIVATE"), 3});
+    REQUIRE(finish(begin()));
+    commit(put_resource{"s", "new", 3});
+  }
+  SECTION("the position of a deleted source") {
+    commit(put_cursors{{{"uid", no_channel, text("PRIVATE")}}});
+    REQUIRE(db.flush());
+    commit(put_cursors{{{"uid", no_channel, ""}}});
+  }
+  SECTION("waiting events that were removed as a range") {
+    using kind = row_change::kind;
+    REQUIRE(
+      write_changes(db, {{kind::put, schedule_family, "T1", text("PRIVATE")}}));
+    REQUIRE(finish(begin()));
+    REQUIRE(
+      write_changes(db, {{kind::remove_range, schedule_family, "T", "U"}}));
+  }
+  SECTION("the old end of a write-ahead log that is reused") {
+    for (const auto& data : {large, large, text("PRIVATE")})
+      REQUIRE(node->append(only, doomed, {data}));
+    REQUIRE(db.flush());
+    commit(close_channel{doomed});
+    REQUIRE(db.flush());
+  }
+  CHECK_FALSE(files_with("PRIVATE").empty());
+  REQUIRE(finish(begin()));
+  CHECK(files_with("PRIVATE").empty());
+  CHECK(node->read_all(only, kept).value() == std::vector{text("STAYS")});
+}
+
+TEST_CASE_METHOD(erasure_world,
+                 "an erasure rewrites no file without removed data",
+                 "[storage][erasure]") {
+  REQUIRE(node->append(only, doomed, {text("PRIVATE")}));
+  REQUIRE(db.flush());
+  REQUIRE(node->append(only, kept, {large + text("STAYS")}));
+  commit(close_channel{doomed});
+  REQUIRE(db.flush());
+  auto before = files_with("STAYS");
+  std::erase_if(before, [](const auto& x) { return !x.ends_with(".sst"); });
+  REQUIRE(finish(begin()));
+  CHECK(files_with("STAYS") == before);
+  CHECK(files_with("PRIVATE").empty());
+}
+
+TEST_CASE_METHOD(erasure_world, "an erasure waits for those who hold old data",
+                 "[storage][erasure]") {
+  commit(put_resource{"s", text("PRIVATE"), 3});
+  REQUIRE(db.flush());
+  auto links = path + '/' + checkpoint_folder;
+  std::optional<storage::cursor> walk;
+  SECTION("a snapshot") {
+    walk.emplace(db.walk(state_family, true));
+  }
+  SECTION("a reader") {
+    walk.emplace(db.walk(log_family(only)));
+  }
+  SECTION("a backup") {
+    std::filesystem::create_directory(links);
+    REQUIRE(db.checkpoint(links));
+  }
+  commit(remove_resource{"s"});
+  auto work = begin();
+  for (int i = 0; i < 50; ++i) {
+    work.step(UINT64_MAX);
+    REQUIRE_FALSE(work.is_done());
+  }
+  CHECK_FALSE(work.waits_for().empty());
+  walk.reset();
+  std::filesystem::remove_all(links);
+  REQUIRE(finish(work));
+  CHECK(files_with("PRIVATE").empty());
+}
+
+TEST_CASE_METHOD(erasure_world,
+                 "an erasure does not write what the disk has no room for",
+                 "[storage][erasure]") {
+  commit(put_resource{"s", text("PRIVATE"), 3});
+  commit(remove_resource{"s"});
+  for (auto free_bytes : {uint64_t{0}, left_free_bytes}) {
+    CHECK(finish(begin(), free_bytes).error() == ec::no_space);
+    CHECK_FALSE(files_with("PRIVATE").empty());
+  }
+  REQUIRE(finish(begin(), 2 * left_free_bytes));
+  CHECK(files_with("PRIVATE").empty());
+}
+
+TEST_CASE_METHOD(
+  erasure_world,
+  "files from before a salvage go only on request, and count until then",
+  "[storage][erasure]") {
+  for (const auto* name : {"/damaged-1", "/before-salvage-2"}) {
+    std::filesystem::create_directory(path + name);
+    std::ofstream{path + name + "/1.sst"} << "PRIVATE";
+  }
+  CHECK(last_erasure_ms(path, 100) == 100);
+  CHECK(erasure::complete(db, 200, false).error() == ec::conflict);
+  CHECK(files_with("PRIVATE") == std::set{path + "/before-salvage-2/1.sst"});
+  CHECK(last_erasure_ms(path, 300) == 100);
+  REQUIRE(erasure::complete(db, 200, true));
+  CHECK(files_with("PRIVATE").empty());
+  CHECK(last_erasure_ms(path, 300) == 200);
+  CHECK(last_erasure_ms(path, 150) == 0);
+}
