@@ -28,6 +28,17 @@ public:
     return rules.copies == copy_policy::none && rules.subscriptions.empty();
   }
 
+  /// Whether copies would go if no open message stood before them, and the
+  /// disks have room to store that message once more.
+  bool should_shrink() const {
+    constexpr overdraft half_the_reserve{limits::disk_reserve_bytes / 2};
+    const auto& rules = host_.settings();
+    return rules.copies != copy_policy::retained
+           && (log_.bytes() > rules.retention_bytes
+               || host_.room().is_short(host_.info().namespace_name))
+           && host_.room().admit({}, half_the_reserve, 0);
+  }
+
   void trim_memory() {
     const auto& rules = host_.settings();
     auto bytes = rules.retention_bytes;

@@ -165,6 +165,8 @@ private:
   }
 
   void route(const read_result& read, const permit_ptr& permit) {
+    for (const auto& batch : read.batches)
+      unreleased_bytes_ += batch.records().size();
     auto next = read.next;
     parcels all;
     auto store_ms = skip_store_ms;

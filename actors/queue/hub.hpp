@@ -82,6 +82,7 @@ struct queue_hub {
   transient_memory transient{limits::queues_memory_max};
   transient_memory taps{limits::taps_memory_max};
   std::atomic<uint64_t> cached_bytes{0};
+  std::atomic<uint64_t> aside_bytes{0};
   byte_semaphore copies{limits::fan_out_bytes_max};
   byte_semaphore queue_reads{limits::in_transit_bytes_max};
   /// These two count by namespace, because a full quota can hold them for long.

@@ -33,6 +33,21 @@ void message_line::restore(const cursor& at, uint64_t start, uint64_t end) {
   grow(end);
 }
 
+void message_line::restore_aside(const cursor& at, uint64_t offset) {
+  auto done = std::ranges::upper_bound(
+    at.done, offset, {}, [](const auto& x) { return x.end.value; });
+  if (offset < at.low.value || offset >= end_ || unfinished_.contains(offset)
+      || (done != at.done.end() && done->first.value <= offset))
+    return;
+  ready_.add(offset, offset + 1);
+  unfinished_.add(offset, offset + 1);
+}
+
+uint64_t message_line::finished_end() const {
+  auto last = unfinished_.ranges().find(end_);
+  return last == unfinished_.ranges().end() ? end_ : last->second;
+}
+
 cursor message_line::position() const {
   cursor made;
   auto from = made.low = log_offset{unfinished_.first().value_or(end_)};

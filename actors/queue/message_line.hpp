@@ -30,10 +30,15 @@ public:
   /// Makes all from `start` to `end` ready that the cursor has not done.
   void restore(const cursor& at, uint64_t start, uint64_t end);
 
+  /// The same for one message that may lie before `start`. Call it afterwards.
+  void restore_aside(const cursor& at, uint64_t offset);
+
   /// Returns `low` and `done`.
   cursor position() const;
 
   uint64_t end() const { return end_; }
+  /// Returns the offset after the last finished message.
+  uint64_t finished_end() const;
   const offset_set& ready() const { return ready_; }
   const offset_set& unfinished() const { return unfinished_; }
 

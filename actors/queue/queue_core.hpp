@@ -49,6 +49,9 @@ public:
 
   /// Unless the cursor has a seal, all these messages count as redelivered.
   void restore(const cursor& at, uint64_t start, uint64_t end);
+  void restore_aside(const cursor& at, uint64_t offset) {
+    line_.restore_aside(at, offset);
+  }
 
   /// Takes back the deliveries that no receiver has fetched yet.
   void recall();

@@ -180,7 +180,9 @@ void target_actor::read_cursor(const channel_status& log) {
     follow();
   };
   monitor(log_);
-  ask<std::string>(wiring_.replica, go_on, atom::cursor_v, target_->uid);
+  prepare([this, go_on] {
+    ask<std::string>(wiring_.replica, go_on, atom::cursor_v, target_->uid);
+  });
 }
 
 void target_actor::follow() {
@@ -242,21 +244,30 @@ void target_actor::store_now(
   store_ms_.reset();
   auto at = position();
   at.epoch = epoch_;
+  store_row(
+    target_->uid, encode(at), then != nullptr,
+    [this, then, needed = first_needed(at)](const result<void>& stored) {
+      stored ? release(needed) : store_later(limits::cursor_interval_ms);
+      if (then)
+        then(stored);
+    });
+}
+
+void target_actor::store_row(
+  std::string name, std::string value, bool is_urgent,
+  const std::function<void(const result<void>&)>& then) {
   // CAF 0.17 needs an untyped handle for an answer without a value.
-  request(
-    caf::actor_cast<caf::actor>(wiring_.replica), caf::infinite, atom::commit_v,
-    cursor_commit{target_->uid, target_->channel, encode(at), then != nullptr})
+  request(caf::actor_cast<caf::actor>(wiring_.replica), caf::infinite,
+          atom::commit_v,
+          cursor_commit{std::move(name), target_->channel, std::move(value),
+                        is_urgent})
     .then(
-      [this, then, low = at.low] {
-        release(low);
-        if (then)
-          then({});
+      [this, then] {
+        then({});
         turn();
       },
       [this, then](const caf::error& why) {
-        if (then)
-          then(from_caf(why));
-        store_later(limits::cursor_interval_ms);
+        then(from_caf(why));
         turn();
       });
 }

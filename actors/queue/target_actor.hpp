@@ -45,6 +45,8 @@ protected:
     uint64_t bytes = 0;
   };
 
+  /// Reads what `begin` needs besides the cursor.
+  virtual void prepare(const std::function<void()>& then) { then(); }
   /// @param stored none if the actor has never run
   virtual void begin(const channel_status& log, std::optional<cursor> stored)
     = 0;
@@ -56,6 +58,8 @@ protected:
   virtual void grow(uint64_t end) = 0;
   /// Returns what to store. Its epoch is set later.
   virtual cursor position() const = 0;
+  /// Returns how far the log may be trimmed once this position is durable.
+  virtual log_offset first_needed(const cursor& at) const { return at.low; }
   /// Does what is due. It runs after each message, once the actor has begun.
   virtual void work() = 0;
 
@@ -129,6 +133,9 @@ protected:
   void store_later(int64_t wait_ms);
   /// With `then`, it does not wait for other cursors, and reports the result.
   void store_now(const std::function<void(const result<void>&)>& then = {});
+  /// Stores a row that ends with the log. An empty value removes it.
+  void store_row(std::string name, std::string value, bool is_urgent,
+                 const std::function<void(const result<void>&)>& then);
   /// Answers `number` with `x` once the position is durable.
   void store_and_answer(ticket number, const queue_answer& x = {});
   void store_urgently() { store_and_answer(0); }

@@ -14,6 +14,7 @@
 
 #include "actors/group/roster_rows.hpp"
 #include "actors/object/document.hpp"
+#include "actors/queue/aside_messages.hpp"
 #include "actors/source/source_position.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
@@ -40,7 +41,8 @@ using cursor_table = std::map<std::string, storage::put_cursors::row>;
 /// as they are. All others say how far somebody has come.
 bool goes_with_events(std::string_view row) {
   return row.starts_with("position/") || row.starts_with("clock/")
-         || row.starts_with("partition ");
+         || row.starts_with("partition ")
+         || row.starts_with(actors::aside_row_prefix);
 }
 
 class renewal {

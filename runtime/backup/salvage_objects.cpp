@@ -17,6 +17,7 @@
 #include "actors/kind/queues/queues.hpp"
 #include "actors/object/document.hpp"
 #include "actors/protocol/inquiry.hpp"
+#include "actors/queue/aside_messages.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/subscription/cursor.hpp"
 #include "runtime/backup/salvage.hpp"
@@ -31,10 +32,15 @@ namespace {
 using storage::rescued_channel;
 
 /// Lets a cursor point to the same events after the gaps are closed.
-void move_cursor(actors::cursor& x, const rescued_channel& channel) {
-  x.low = channel.moved(x.low);
+/// @param has_aside it also counts messages before the start of the log
+void move_cursor(actors::cursor& x, const rescued_channel& channel,
+                 bool has_aside) {
+  auto moved = [&](log_offset at) {
+    return has_aside && at < channel.row.start ? at : channel.moved(at);
+  };
+  x.low = moved(x.low);
   for (auto range : std::exchange(x.done, {})) {
-    range = {channel.moved(range.first), channel.moved(range.end)};
+    range = {moved(range.first), moved(range.end)};
     if (range.first == x.low)
       x.low = range.end;
     else if (!x.done.empty() && x.done.back().end == range.first)
@@ -55,11 +61,18 @@ void move_listed(std::vector<Event>& events, const rescued_channel& channel) {
 
 /// Returns the row as it must be now, or nothing if it must go.
 std::string moved_cursor_row(const storage::put_cursors::row& row,
-                             const rescued_channel& channel) {
+                             const rescued_channel& channel, bool has_aside) {
   const auto& name = row.subscription_uid;
   auto is_same = channel.moved(channel.row.end) == channel.row.end;
   if (name.starts_with("clock/"))
     return is_same ? row.cursor : "";
+  if (name.starts_with(actors::aside_row_prefix)) {
+    // The others are in the log too, where they may get new offsets.
+    actors::offset_set trimmed;
+    trimmed.add(0, channel.row.start.value);
+    auto aside = actors::aside_messages::decode(row.cursor);
+    return aside && aside->keep_only(trimmed) ? aside->encode() : row.cursor;
+  }
   if (name.starts_with("failed/")) {
     auto events = actors::decode_failed_events(row.cursor);
     if (!events)
@@ -72,7 +85,7 @@ std::string moved_cursor_row(const storage::put_cursors::row& row,
     return row.cursor;
   if (!is_same || x->low > channel.row.end)
     x->history.clear();
-  move_cursor(*x, channel);
+  move_cursor(*x, channel, has_aside);
   move_listed(x->waiting, channel);
   move_listed(x->last_given_up, channel);
   return encode(*x);
@@ -201,7 +214,9 @@ private:
       if (auto x = shard.channels.find(row.channel);
           x != shard.channels.end() && !x->second.row.in_memory
           && !in_engines_.contains(row.channel))
-        row.cursor = moved_cursor_row(row, x->second);
+        row.cursor = moved_cursor_row(
+          row, x->second,
+          shard.cursors.contains(actors::aside_row_prefix + name));
     std::erase_if(shard.cursors,
                   [](const auto& x) { return x.second.cursor.empty(); });
   }

@@ -382,7 +382,8 @@ private:
     while (queue.settled.contains(low))
       ++low;
     auto what = "offset " + std::to_string(low) + " of " + queue.name;
-    if (log.earliest.value > low)
+    // Without room, the queue sets open messages aside.
+    if (log.earliest.value > low && limit_ == limit::none)
       cluster_.fail("retention has passed " + what);
     queue.debt = low < log.end.value ? what + " still waits" : "";
     if (low > 100 && log.earliest.value == 0)

@@ -1,0 +1,95 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/queue/aside_messages.hpp"
+
+#include "storage/model/bytes.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Each message of a plan costs a read.
+constexpr size_t aside_plan_max = 256;
+
+uint64_t aside_bytes_of(const event_batch& event) {
+  return event.records().size() + 2 * sizeof event;
+}
+
+} // namespace
+
+result<aside_messages> aside_messages::decode(std::string_view row) {
+  aside_messages messages;
+  for (storage::byte_reader in{row}; !in.at_end();) {
+    log_offset offset{in.varint()};
+    log_time stored_at{in.varint()};
+    auto event = event_batch::open(
+      std::make_shared<const std::string>(in.string()), 0, 1);
+    if (!in.ok() || !event)
+      return failure{ec::corrupt_record,
+                     "the messages that were set aside cannot be read"};
+    event->first_offset = offset;
+    event->stored_at = stored_at;
+    messages.add(*event, UINT64_MAX);
+  }
+  return messages;
+}
+
+std::string aside_messages::encode() const {
+  std::string row;
+  for (const auto& [offset, event] : all_) {
+    storage::put_varint(row, offset);
+    storage::put_varint(row, event.stored_at.value);
+    storage::put_string(row, event.records());
+  }
+  return row;
+}
+
+bool aside_messages::add(const event_batch& events, uint64_t room) {
+  auto first = events.slice(0, 1);
+  if (aside_bytes_of(first) > room)
+    return false;
+  // A slice would keep its whole log entry in memory.
+  auto copy = event_batch::reopen(
+                std::make_shared<const std::string>(first.records()), 0, 1)
+                .value();
+  copy.first_offset = events.first_offset;
+  copy.stored_at = events.stored_at;
+  if (all_.emplace(events.first_offset.value, std::move(copy)).second)
+    bytes_ += aside_bytes_of(first);
+  return true;
+}
+
+bool aside_messages::keep_only(const offset_set& offsets) {
+  auto dropped = std::erase_if(
+    all_, [&](const auto& x) { return !offsets.contains(x.first); });
+  bytes_ = 0;
+  for (const auto& [offset, event] : all_)
+    bytes_ += aside_bytes_of(event);
+  return dropped > 0;
+}
+
+uint64_t aside_messages::first_in_log(const message_line& line) const {
+  auto next = line.unfinished().first();
+  while (next && all_.contains(*next))
+    next = line.unfinished().first(*next + 1);
+  return next.value_or(line.end());
+}
+
+std::vector<uint64_t> aside_messages::plan(const message_line& line,
+                                           uint64_t end) const {
+  std::vector<uint64_t> offsets;
+  size_t worth = 0;
+  auto first = first_in_log(line);
+  for (auto next = first;
+       next < std::min(end, line.end()) && offsets.size() < aside_plan_max;) {
+    offsets.push_back(next);
+    next = line.unfinished().first(next + 1).value_or(line.end());
+    if (next > offsets.back() + 1 && next - first >= 2 * offsets.size())
+      worth = offsets.size();
+  }
+  offsets.resize(worth);
+  return offsets;
+}
+
+} // namespace eventd::actors
