@@ -129,7 +129,7 @@ void controller_state::begin_reconciling() {
       [this](uint64_t channel_ids_end) {
         if (!led_.contains(shard_id{0}) || reconciler_)
           return;
-        reconciler_.emplace(core, channel_ids_end);
+        reconciler_.emplace(core, queues, channel_ids_end);
         auto self = caf::actor_cast<caf::actor>(controller_actor{core.self});
         core.wiring.forwarding.locals->set_resources(self);
         core.wiring.forwarding.locals->set_store(self);
@@ -162,6 +162,15 @@ void controller_state::reload() {
 
 void controller_state::changed(const std::string& key,
                                const shared_bytes& document, raft_index index) {
+  if (binding_rows::is_row(key)) {
+    core.table.remove(key, index.value); // Only its version changes.
+    if (!document.data)
+      queues.rows().remove(key, index.value);
+    else if (!queues.rows().put(key, *document.data, index.value))
+      core.note("the stored binding '" + key
+                + "' cannot be read: it is kept, and has no effect");
+    return;
+  }
   auto before = document.data ? core.table.put(key, document.data, index.value)
                               : core.table.remove(key, index.value);
   const auto* row = core.table.find(key);

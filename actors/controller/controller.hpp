@@ -110,6 +110,8 @@ private:
   void set_stage(shard_id shard, lead_stage stage);
   void settle(shard_id shard, uint64_t node);
   void apply(const table_row& before, const stored_object& x);
+  result<object_changes> changes_after(const object_query& what,
+                                       uint64_t version);
   void wake(const stored_object* x);
   void wake_all();
   void note_rights(uint64_t version, bool waits);

@@ -140,6 +140,9 @@ caf::result<object_list> controller_state::find(const object_query& what) {
     auto found = asked.chosen.empty()
                    ? core.table.page(asked)
                    : object_list{asked.chosen, core.table.version(), {}};
+    if (asked.chosen.empty())
+      for (auto& x : found.objects)
+        x = queues.shown(x);
     if (!asked.figures || found.objects.empty()) {
       promise.deliver(std::move(found));
       return;
@@ -168,9 +171,18 @@ caf::result<object_list> controller_state::find(const object_query& what) {
   return promise;
 }
 
+result<object_changes> controller_state::changes_after(const object_query& what,
+                                                       uint64_t version) {
+  auto found = core.table.changes_after(what, version);
+  if (found && !is_about_rights(what))
+    for (auto& x : found->changes)
+      x.after = queues.shown(x.after);
+  return found;
+}
+
 caf::result<object_changes>
 controller_state::watch(object_query what, uint64_t after, uint64_t wait_ms) {
-  auto found = core.table.changes_after(what, after);
+  auto found = changes_after(what, after);
   if (is_about_rights(what) && wait_ms != 0)
     note_rights(after, found && found->changes.empty());
   if (!found)
@@ -195,7 +207,7 @@ void controller_state::wake(const stored_object* x) {
     auto may_match = x && (matches(w.what, *x) || of_spaces);
     if (x ? !may_match : now < w.end_ms)
       return false;
-    auto found = core.table.changes_after(w.what, w.after);
+    auto found = changes_after(w.what, w.after);
     if (x && found && found->changes.empty()) {
       w.after = found->version; // So that it reads each change only once.
       return false;

@@ -79,6 +79,16 @@ constexpr uint64_t complete_list_ticks = 60 * ticks_a_second;
 /// How many dependents of one object are removed at a time.
 constexpr size_t removals_max = 64;
 
+/// So many rows of bindings are removed at a time, and share their syncs.
+constexpr size_t row_removals_max = 512;
+
+/// Whether the request is meant only for the version that its author has read.
+bool names_a_version(const object_request& request) {
+  auto body = parse_document(request.body);
+  return !request.version_wanted.empty()
+         || (body && !string_at(*body, "metadata.resourceVersion").empty());
+}
+
 /// Whether somebody else still owns an object.
 bool has_other_owner(const object_table& table, const json::object& document,
                      std::string_view uid) {
@@ -131,7 +141,9 @@ result<edit> without_owner(const stored_document& current,
 
 } // namespace
 
-reconciler::reconciler(controller_core& core, uint64_t ids_end) : core_(core) {
+reconciler::reconciler(controller_core& core, queue_runner& queues,
+                       uint64_t ids_end)
+  : core_(core), queues_(queues) {
   channel_ids_end = ids_end;
   core_.leader = this;
 }
@@ -194,7 +206,9 @@ void reconciler::change(object_request request, answer then) {
     };
     return submit(std::move(what));
   }
-  what->scope.emplace();
+  what->is_binding = binding_verb_of(what->request).has_value();
+  // Each node routes by the bindings, and no actor depends on them.
+  what->scope.emplace().everywhere = what->is_binding;
   what->plan = [this, x = what.get()](const stored_document& current) {
     default_source defaults{core_.table, core_.wiring.parse_yaml};
     // An older leader would refuse a manifest that lacks what was filled in.
@@ -256,6 +270,10 @@ void reconciler::submit_all(std::vector<step_ptr> all,
 }
 
 void reconciler::start(const step_ptr& what) {
+  what->is_binding ? edit_binding(what) : edit_object(what);
+}
+
+void reconciler::edit_object(const step_ptr& what) {
   const auto* row = core_.table.find(what->key);
   // A user can still create a namespace that exists only implicitly.
   if (row && row->implied && what->request.verb == object_verb::create)
@@ -270,7 +288,7 @@ void reconciler::start(const step_ptr& what) {
       return close(what, document.error());
     current = {&*document, row->object->version};
   }
-  auto planned = what->plan(current);
+  auto planned = plan_as_shown(*what, current);
   if (!planned)
     return refuse(what, planned.error());
   if (planned->action == edit_action::remove && what->kind == &namespace_kind
@@ -292,7 +310,7 @@ void reconciler::start(const step_ptr& what) {
     return close(what, {});
   }
   what->is_new = planned->created;
-  if (what->scope)
+  if (what->scope && !what->is_binding)
     what->scope->add(core_, what->key, !row);
   // The request may repeat a change that was stored but not yet in effect.
   if (planned->action == edit_action::none)
@@ -349,7 +367,12 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
           record_readiness(what->key, before, now);
           note_stored(*what);
           what->keeps_answer = lags;
-          conclude(what);
+          if (!what->spare_rows.empty())
+            rewrite_soon(what->key);
+          remove_rows(std::move(what->spare_rows),
+                      [this, what](const result<void>& removed) {
+                        removed ? conclude(what) : close(what, removed);
+                      });
         });
 }
 
@@ -357,9 +380,9 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
 void reconciler::note_stored(step& what) const {
   const auto* row = core_.table.find(what.key);
   what.made.gone = !row || row->implied;
-  if (what.made.gone)
+  if (what.made.gone || what.is_binding)
     return;
-  what.made.body = row->object->document();
+  what.made.body = queues_.shown(row->object)->document();
   what.made.version = row->object->version;
 }
 
@@ -369,7 +392,7 @@ void reconciler::close(const step_ptr& what, result<void> done) {
     note_stored(*what);
   const auto& request = what->request;
   auto is_written = !request.body.empty() && request.subresource.empty()
-                    && request.verb != object_verb::remove;
+                    && request.verb != object_verb::remove && !what->is_binding;
   if (done && is_written && what->kind->read_log)
     warn_of_engine(what->made);
   if (done && is_written && !request.dry_run && has_revisions(*what->kind))
@@ -518,6 +541,8 @@ void reconciler::refuse(const step_ptr& what, const failure& why) {
 
 /// Carries out the stored object, and answers once the nodes have confirmed it.
 void reconciler::conclude(const step_ptr& what) {
+  if (what->is_binding)
+    return answer_when_confirmed(what);
   complete(what->key, [this, what] {
     if (!what->scope)
       return close(what, {});
@@ -532,12 +557,16 @@ void reconciler::conclude(const step_ptr& what) {
     if (what->on_stored)
       what->on_stored();
     what->scope->add(core_, what->key, what->is_new);
-    confirm(*what, [this, what](const result<void>& done) {
-      if (done)
-        close(what, what->outcome);
-      else
-        conclude_later(what, done.error());
-    });
+    answer_when_confirmed(what);
+  });
+}
+
+void reconciler::answer_when_confirmed(const step_ptr& what) {
+  confirm(*what, [this, what](const result<void>& done) {
+    if (done)
+      close(what, what->outcome);
+    else
+      conclude_later(what, done.error());
   });
 }
 
@@ -756,6 +785,7 @@ void reconciler::tick() {
   if (slow)
     for (const auto& key : std::exchange(retry_, {}))
       mark(key);
+  sweep_rows();
   if (ticks % (60 * ticks_a_second) == 0)
     for (const auto& key : events_.outdated(core_.table, core_.now()))
       core_.propose(shard_id{0}, storage::remove_resource{key},
@@ -874,7 +904,9 @@ void reconciler::settle(const std::string& key, next_step then) {
   auto is_due = rewrite != rewrites_.end() && rewrite->second <= ticks;
   if (is_due)
     rewrites_.erase(rewrite);
-  auto repeats = is_due && own_url(*document, core_.wiring.services).empty();
+  auto repeats = is_due
+                 && (&kind != &knative_service_kind
+                     || own_url(*document, core_.wiring.services).empty());
   if (status.empty()
       || (object_at(*document, "status") == status && !repeats)) {
     then();
@@ -893,6 +925,110 @@ void reconciler::settle(const std::string& key, next_step then) {
       retry_.insert(key);
     then();
   });
+}
+
+// -- bindings -----------------------------------------------------------------
+
+void reconciler::edit_binding(const step_ptr& what) {
+  auto to = queues_.target_at(what->key);
+  if (!to)
+    return close(what, {}); // As if it had gone just after the change.
+  auto writes = queues_.rows().plan(
+    *to, what->request,
+    core_.wiring.members.all_speak(binding_rows_protocol).has_value());
+  if (!writes)
+    return close(what, writes.error());
+  if (writes->patch) {
+    what->request = std::move(*writes->patch);
+    what->spare_rows = std::move(writes->spare_rows);
+    return edit_object(what);
+  }
+  if (writes->new_row.empty() && writes->spare_rows.empty())
+    return conclude(what);
+  // Its status may name the missing exchange of a row that now goes.
+  auto is_news
+    = queues_.rows().are_shown(*to) || core_.table.find(what->key)->not_ready;
+  auto then = [this, what, to, is_news](const result<void>& done) {
+    if (is_news || queues_.rows().are_shown(*to))
+      rewrite_soon(what->key);
+    done ? conclude(what) : close(what, done);
+  };
+  if (writes->new_row.empty())
+    return remove_rows(std::move(writes->spare_rows), then);
+  core_.propose(shard_id{0},
+                storage::put_resource{writes->new_row, what->request.body, 0},
+                then);
+}
+
+/// Users edit a queue or exchange as they see it: with its rows in the list of
+/// bindings.
+result<edit> reconciler::plan_as_shown(step& what,
+                                       const stored_document& current) {
+  if (!current.document || what.is_binding
+      || what.request.verb == object_verb::remove)
+    return what.plan(current);
+  auto& rows = queues_.rows();
+  auto target = queues_.target_at(what.key);
+  if (!target || !rows.are_shown(*target)) {
+    auto planned = what.plan(current);
+    // A Channel that becomes an exchange again has the same uid.
+    if (planned
+        && rows.has_orphans(string_at(*current.document, "metadata.uid"))
+        && !annotation_of(planned->document, exchange_key("type")).empty())
+      return failure{ec::overloaded,
+                     "its old bindings are being removed; try again"};
+    return planned;
+  }
+  auto shown = parse_document(queues_.shown(target->object)->document());
+  auto planned = shown ? what.plan({&*shown, current.version}) : shown.error();
+  if (!planned || planned->action != edit_action::put || what.request.dry_run)
+    return planned;
+  auto is_queue = target->queue.has_value();
+  if (rows.are_newer_than(*target) && names_a_version(what.request)
+      && binding_list_in(*shown, is_queue)
+           != binding_list_in(planned->document, is_queue)) {
+    rewrites_[what.key] = ticks;
+    mark(what.key);
+    return failure{ec::conflict, "the bindings of '" + what.request.name
+                                   + "' have just changed; read it again"};
+  }
+  what.spare_rows = rows.take_out(*target, planned->document);
+  return planned;
+}
+
+/// It stops after a batch with a failure.
+void reconciler::remove_rows(std::vector<std::string> keys,
+                             const done_handler& then) {
+  if (keys.empty())
+    return then({});
+  auto rest = std::make_shared<std::vector<std::string>>(std::move(keys));
+  answer_counter answers{[this, rest, then](const result<void>& done) {
+    done ? remove_rows(std::move(*rest), then) : then(done);
+  }};
+  for (size_t i = 0; i < row_removals_max && !rest->empty(); ++i) {
+    core_.propose(shard_id{0}, storage::remove_resource{rest->back()},
+                  answers.expect());
+    rest->pop_back();
+  }
+  answers.close();
+}
+
+void reconciler::rewrite_soon(const std::string& key) {
+  rewrites_.try_emplace(key, ticks + ticks_a_second);
+}
+
+/// After a failure, the next tick tries again.
+void reconciler::sweep_rows() {
+  if (sweeping_ || core_.table.is_reloading())
+    return;
+  auto keys = queues_.rows().orphans(row_removals_max);
+  sweeping_ = !keys.empty();
+  if (sweeping_)
+    remove_rows(std::move(keys), [this](const result<void>& done) {
+      sweeping_ = false;
+      if (done)
+        sweep_rows();
+    });
 }
 
 // -- flows --------------------------------------------------------------------

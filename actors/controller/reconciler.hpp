@@ -17,7 +17,7 @@
 #include "actors/controller/effect_scope.hpp"
 #include "actors/controller/event_recorder.hpp"
 #include "actors/controller/workload_follower.hpp"
-#include "actors/runner/runner.hpp"
+#include "actors/runner/queue_runner.hpp"
 #include "actors/store/edit.hpp"
 
 namespace eventd::actors {
@@ -32,7 +32,7 @@ public:
   using planner = std::function<result<edit>(const stored_document&)>;
 
   /// @param ids_end all channel ids below it are used up
-  reconciler(controller_core& core, uint64_t ids_end);
+  reconciler(controller_core& core, queue_runner& queues, uint64_t ids_end);
   ~reconciler() override;
 
   reconciler(const reconciler&) = delete;
@@ -77,6 +77,9 @@ private:
     uint64_t end_tick = 0;     ///< From this tick on, a failure is answered.
     uint64_t number = 0;       ///< Its key in `open_`.
     result<void> outcome;      ///< The answer once it is in effect.
+    bool is_binding = false;   ///< A client's bind or unbind.
+    /// The rows of bindings to remove once the object is written.
+    std::vector<std::string> spare_rows;
   };
   using step_ptr = std::shared_ptr<step>;
 
@@ -96,6 +99,7 @@ private:
   void submit_all(std::vector<step_ptr> all, const done_handler& then);
   static answer unless_gone(done_handler then);
   void start(const step_ptr& what);
+  void edit_object(const step_ptr& what);
   void carry_out(const step_ptr& what, edit planned);
   result<void> prepare_new(const resource_kind& kind, json::object& document);
   void note_author(const step& what, json::object& document) const;
@@ -115,6 +119,7 @@ private:
   // -- until a change is in effect
   void refuse(const step_ptr& what, const failure& why);
   void conclude(const step_ptr& what);
+  void answer_when_confirmed(const step_ptr& what);
   void conclude_later(const step_ptr& what, const failure& why);
   void confirm(const step& what, const done_handler& then);
   void fence(shard_id shard, const done_handler& then);
@@ -122,6 +127,13 @@ private:
              const done_handler& then);
   void check_is_down(uint64_t node, uint64_t witness, const done_handler& then);
   bool removes_a_part(const std::string& key) const;
+
+  // -- bindings
+  void edit_binding(const step_ptr& what);
+  result<edit> plan_as_shown(step& what, const stored_document& current);
+  void remove_rows(std::vector<std::string> keys, const done_handler& then);
+  void rewrite_soon(const std::string& key);
+  void sweep_rows();
 
   // -- flows
   void build_flow(const std::string& key, json::object document,
@@ -157,6 +169,7 @@ private:
                         const json::object& now);
 
   controller_core& core_;
+  queue_runner& queues_;
   std::map<std::string, work, std::less<>> work_;
   std::map<uint64_t, step_ptr> open_; ///< Not answered yet; by number.
   uint64_t steps_ = 0;
@@ -165,13 +178,15 @@ private:
   std::set<std::string> creating_; ///< New objects that are being written.
   /// To be completed once no node is older.
   std::set<std::string> after_upgrade_;
-  /// Knative Services, and the tick at which each is written once more. `kn`
-  /// starts to watch after its change, and waits until it sees another write.
+  /// Objects, and the tick at which each is written once more. `kn` starts to
+  /// watch a Service after its change, and waits until it sees another write.
+  /// Watchers of a queue or exchange learn of its rows in this way.
   std::map<std::string, uint64_t> rewrites_;
   event_recorder events_;
   workload_follower workloads_{core_};
   size_t completing_ = 0;        ///< At most `limits::reconciles_inflight_max`.
   bool pumping_ = false;         ///< `pump` is on the stack already.
+  bool sweeping_ = false;        ///< Rows without an object are being removed.
   bool ended_ = false;           ///< Nothing may be written any more.
   std::vector<uint64_t> owners_; ///< The leaders at the last poll.
   std::vector<step_ptr> unconfirmed_; ///< To be concluded at the next tick.

@@ -10,6 +10,7 @@
 
 #include "actors/queue/field_table.hpp"
 #include "actors/queue/message.hpp"
+#include "storage/model/assert.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -17,17 +18,6 @@ namespace eventd::actors {
 namespace {
 
 constexpr std::string_view loss_mark = "queue.eventd.dev/lost";
-
-/// The words of a key. An empty key has none, and "." has two.
-struct key_words {
-  std::string_view rest;
-  bool has_more = !rest.empty();
-
-  std::string_view take() {
-    has_more = rest.find('.') != rest.npos;
-    return take_word(rest, '.');
-  }
-};
 
 object_request request_about(const stored_object& x, object_verb verb) {
   object_request made;
@@ -109,86 +99,121 @@ object_request removal_of(const route_target& x) {
   return made;
 }
 
-/// After a mismatch, only the last "#" has to take one more word.
-bool matches_topic(std::string_view pattern, std::string_view key) {
-  key_words wanted{pattern};
-  key_words given{key};
-  std::optional<std::pair<key_words, key_words>> after_hash;
-  while (wanted.has_more || given.has_more) {
-    if (wanted.has_more) {
-      auto word = wanted.take();
-      if (word == "#") {
-        after_hash = {wanted, given};
-        continue;
-      }
-      if (given.has_more && (given.take() == word || word == "*"))
-        continue;
-    }
-    if (!after_hash || !after_hash->second.has_more)
-      return false;
-    after_hash->second.take();
-    std::tie(wanted, given) = *after_hash;
-  }
-  return true;
-}
-
-bool matches_headers(const json::object& wanted, const json::object& headers) {
-  auto mode = string_at(wanted, "x-match");
-  auto needs_one = mode.starts_with("any");
-  for (const auto& [name, value] : wanted) {
-    if (name == "x-match" || (name.starts_with("x-") && !mode.ends_with("-x")))
-      continue;
-    const auto* given = headers.if_contains(name);
-    if ((given && (value.is_null() || *given == value)) == needs_one)
-      return needs_one;
-  }
-  return !needs_one;
-}
-
 // -- the table ----------------------------------------------------------------
 
-topology::binding_key topology::key_of(const route_target& x,
-                                       const queue_binding& one) {
-  return {{x.namespace_name, one.exchange},
-          one.key.find_first_of("*#") != std::string::npos,
-          one.key,
-          &one};
+void topology::link(route_destination& to, const binding_ptr& binding) {
+  full_name name{to.target->namespace_name, binding->exchange};
+  auto from = sources_.find(name);
+  if (from == sources_.end()) {
+    auto exchange = find_exchange(name);
+    route_index index{exchange ? exchange->exchange.value().type
+                               : exchange_type::fanout};
+    from = sources_.emplace(name, source{std::move(index)}).first;
+    abandoned_.erase(exchange);
+  }
+  from->second.index.add(*binding, &to);
+  from->second.bound.insert(&to);
+  to.bindings[binding->exchange].insert(binding);
+}
+
+void topology::unlink(route_destination& to, const binding_ptr& binding) {
+  full_name name{to.target->namespace_name, binding->exchange};
+  auto from = sources_.find(name);
+  auto own = to.bindings.find(binding->exchange);
+  EVENTD_ASSERT(from != sources_.end() && own != to.bindings.end());
+  from->second.index.remove(*binding, &to);
+  own->second.erase(binding);
+  if (!own->second.empty())
+    return;
+  to.bindings.erase(own);
+  from->second.bound.erase(&to);
+  if (!from->second.bound.empty())
+    return;
+  sources_.erase(from);
+  if (auto exchange = find_exchange(name);
+      exchange && exchange->spec().auto_deletes)
+    abandoned_.emplace(exchange, to.target->is_lost() ? rebind_wait_ms : 0);
+}
+
+/// A manifest can change the type of an exchange, or come after its bindings.
+void topology::reindex(full_name name) {
+  auto from = sources_.find(name);
+  auto exchange = find_exchange(name);
+  if (from == sources_.end() || !exchange
+      || from->second.index.type() == exchange->exchange.value().type)
+    return;
+  from->second.index = route_index{exchange->exchange.value().type};
+  for (const auto* to : from->second.bound)
+    for (const auto& binding : to->bindings.at(from->first.second))
+      from->second.index.add(*binding, to);
 }
 
 void topology::replace(const target_ptr& before, const target_ptr& after) {
   std::lock_guard guard{mutex_};
+  auto stays = before && after && after->uid == before->uid;
   if (before) {
     (before->queue ? queues_ : exchanges_)
       .erase({before->namespace_name, before->spec().name});
     if (const auto* other = alternate_of(*before))
       alternates_.erase({{before->namespace_name, *other}, before});
     if (auto old = abandoned_.extract(before);
-        old && after && after->uid == before->uid && after->spec().auto_deletes)
+        old && stays && after->spec().auto_deletes)
       abandoned_.emplace(after, old.mapped());
-    for (const auto& x : before->spec().bindings) {
-      auto key = key_of(*before, x);
-      bindings_.erase(key);
-      if (auto source = find_exchange(key.exchange);
-          source && source->spec().auto_deletes && !has_bindings(key.exchange))
-        abandoned_.emplace(source, before->is_lost() ? rebind_wait_ms : 0);
-    }
+    auto& to = by_uid_.at(before->uid);
+    for (const auto& x : before->spec().bindings)
+      unlink(to, {before, &x});
+    EVENTD_ASSERT(stays || to.bindings.empty());
+    if (!stays)
+      by_uid_.erase(before->uid);
   }
-  if (!after)
-    return;
-  (after->queue ? queues_ : exchanges_)
-    .emplace(full_name{after->namespace_name, after->spec().name}, after);
-  if (const auto* other = alternate_of(*after))
-    alternates_.insert({{after->namespace_name, *other}, after});
-  for (const auto& x : after->spec().bindings) {
-    auto key = key_of(*after, x);
-    bindings_.emplace(key, after);
-    abandoned_.erase(find_exchange(key.exchange));
+  if (after) {
+    (after->queue ? queues_ : exchanges_)
+      .emplace(full_name{after->namespace_name, after->spec().name}, after);
+    if (const auto* other = alternate_of(*after))
+      alternates_.insert({{after->namespace_name, *other}, after});
+    auto& to = by_uid_[after->uid];
+    to.target = after;
+    for (const auto& x : after->spec().bindings)
+      link(to, {after, &x});
   }
+  for (const auto& x : {before, after})
+    if (x && x->exchange)
+      reindex({x->namespace_name, x->spec().name});
 }
 
-bool topology::has_bindings(full_name exchange) const {
-  auto found = bindings_.lower_bound({exchange});
-  return found != bindings_.end() && found->first.exchange == exchange;
+bool topology::add_row(std::string_view uid, const binding_ptr& binding) {
+  std::lock_guard guard{mutex_};
+  auto to = by_uid_.find(uid);
+  if (to == by_uid_.end())
+    return false;
+  link(to->second, binding);
+  ++to->second.rows;
+  return true;
+}
+
+bool topology::remove_row(std::string_view uid, const binding_ptr& binding) {
+  std::lock_guard guard{mutex_};
+  auto to = by_uid_.find(uid);
+  if (to == by_uid_.end())
+    return false;
+  unlink(to->second, binding);
+  --to->second.rows;
+  return true;
+}
+
+size_t topology::rows_of(const route_target& x) const {
+  std::shared_lock guard{mutex_};
+  auto to = by_uid_.find(x.uid);
+  return to == by_uid_.end() ? 0 : to->second.rows;
+}
+
+std::vector<std::string> topology::sources_of(const route_target& x) const {
+  std::shared_lock guard{mutex_};
+  std::vector<std::string> names;
+  if (auto to = by_uid_.find(x.uid); to != by_uid_.end())
+    for (const auto& [name, bindings] : to->second.bindings)
+      names.push_back(name);
+  return names;
 }
 
 target_ptr topology::find_queue(full_name name) const {
@@ -252,11 +277,10 @@ std::vector<target_ptr> topology::bound_to(std::string_view space,
                                            std::string_view exchange) const {
   std::shared_lock guard{mutex_};
   std::vector<target_ptr> made;
-  full_name name{space, exchange};
-  for (auto i = bindings_.lower_bound({name});
-       i != bindings_.end() && i->first.exchange == name; ++i)
-    made.push_back(i->second);
-  drop_repeats(made);
+  if (auto from = sources_.find(full_name{space, exchange});
+      from != sources_.end())
+    for (const auto* to : from->second.bound)
+      made.push_back(to->target);
   return made;
 }
 
@@ -272,8 +296,9 @@ std::set<target_ptr> topology::upstream_of(const target_ptr& x) const {
   while (!ahead.empty()) {
     auto next = std::move(ahead.back());
     ahead.pop_back();
-    for (const auto& y : next->spec().bindings)
-      take(find_exchange({x->namespace_name, y.exchange}));
+    if (auto to = by_uid_.find(next->uid); to != by_uid_.end())
+      for (const auto& [name, bindings] : to->second.bindings)
+        take(find_exchange({x->namespace_name, name}));
     if (next->queue)
       continue;
     full_name own{x->namespace_name, next->spec().name};
@@ -305,23 +330,10 @@ void topology::pass_time(int64_t elapsed_ms) {
 struct topology::routing {
   routing_key_list keys;
   std::string_view table;
-  std::optional<json::object> headers = {}; ///< Made at the first need.
+  json::object headers = {}; ///< Made at the first need.
   std::vector<target_ptr> queues = {};
   std::map<std::string_view, target_ptr> visited = {};
   std::vector<std::string_view> ahead = {};
-
-  bool matches(exchange_type type, const queue_binding& x) {
-    if (type == exchange_type::headers) {
-      if (!headers)
-        headers = table_to_json(table);
-      return matches_headers(x.arguments, *headers);
-    }
-    return type == exchange_type::fanout
-           || std::ranges::any_of(keys, [&](std::string_view key) {
-                return type == exchange_type::topic ? matches_topic(x.key, key)
-                                                    : x.key == key;
-              });
-  }
 };
 
 void topology::visit(full_name exchange, routing& x) const {
@@ -337,29 +349,20 @@ void topology::visit(full_name exchange, routing& x) const {
   const auto& spec = found->exchange.value();
   if (spec.is_delayed && delay_of(x.table) > 0)
     return; // Its EXCHANGE routes the message when it is due.
-  auto has_matched = false;
-  auto take = [&](const target_ptr& to) {
-    has_matched = true;
-    if (to->queue)
-      x.queues.push_back(to);
-    else
-      x.ahead.push_back(to->spec().name);
-  };
-  auto is_own = [&](auto i) {
-    return i != bindings_.end() && i->first.exchange == exchange;
-  };
-  // Where keys count, only the patterns have to be tried one by one.
-  auto uses_keys
-    = spec.type == exchange_type::direct || spec.type == exchange_type::topic;
-  if (uses_keys)
-    for (auto key : x.keys)
-      for (auto i = bindings_.lower_bound({exchange, false, key});
-           is_own(i) && i->first.key == key; ++i)
-        take(i->second);
-  for (auto i = bindings_.lower_bound({exchange, uses_keys}); is_own(i); ++i)
-    if (x.matches(spec.type, *i->first.binding))
-      take(i->second);
-  if (!has_matched && spec.alternate)
+  if (spec.type == exchange_type::headers && x.headers.empty())
+    x.headers = table_to_json(x.table);
+  auto from = sources_.find(exchange);
+  auto matches
+    = from == sources_.end()
+        ? route_index::matches{}
+        : from->second.index.find({x.keys.data(), x.keys.size()}, x.headers);
+  for (const auto* path : matches.paths)
+    for (const auto& [to, count] : *path)
+      if (to->target->queue)
+        x.queues.push_back(to->target);
+      else
+        x.ahead.push_back(to->target->spec().name);
+  if (matches.paths.empty() && spec.alternate)
     x.ahead.push_back(*spec.alternate);
 }
 

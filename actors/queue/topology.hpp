@@ -14,6 +14,7 @@
 
 #include "actors/kind/queues/queues.hpp"
 #include "actors/protocol/objects.hpp"
+#include "actors/queue/route_index.hpp"
 
 namespace eventd::actors {
 
@@ -70,18 +71,34 @@ object_request removal_of(const route_target& x);
 /// Returns the request for a merge patch of exactly this version.
 object_request patch_of(const stored_object& x, const json::object& patch);
 
-/// In a pattern, "*" is one word, and "#" any number of words.
-bool matches_topic(std::string_view pattern, std::string_view key);
+using binding_ptr = std::shared_ptr<const queue_binding>;
 
-/// Whether the headers fit the arguments of a binding to a headers exchange.
-bool matches_headers(const json::object& wanted, const json::object& headers);
+/// Bindings lead here, so that a new version of the object leaves them alone.
+struct route_destination {
+  target_ptr target;
+  /// By the name of their exchange.
+  std::map<std::string, std::set<binding_ptr>> bindings;
+  size_t rows = 0; ///< How many of them are not in the object.
+};
 
 /// All queues, exchanges and bindings, as this node knows them.
 /// Threads: any. Blocking: a mutex that is held for one call.
 class topology {
 public:
   /// Either may be null.
+  /// @pre if the object ends, the bindings of its rows are removed
   void replace(const target_ptr& before, const target_ptr& after);
+
+  /// Add and remove a binding that has a row of its own: see `binding_rows`.
+  /// @returns false, and does nothing, if no queue or exchange has this uid
+  bool add_row(std::string_view uid, const binding_ptr& binding);
+  bool remove_row(std::string_view uid, const binding_ptr& binding);
+
+  /// Returns how many bindings it has beside those in its `spec()`.
+  size_t rows_of(const route_target& x) const;
+
+  /// Returns the names of the exchanges that it is bound to.
+  std::vector<std::string> sources_of(const route_target& x) const;
 
   /// These return null if there is none.
   target_ptr queue(std::string_view space, std::string_view name) const;
@@ -121,28 +138,31 @@ private:
   /// A namespace and a name. Those in maps point into their values.
   using full_name = std::pair<std::string_view, std::string_view>;
 
-  struct binding_key {
-    full_name exchange;
-    bool is_pattern = false;
-    std::string_view key = {};
-    const queue_binding* binding = nullptr;
+  struct by_name {
+    using is_transparent = void;
+    bool operator()(full_name x, full_name y) const { return x < y; }
+  };
 
-    // NOLINTNEXTLINE(modernize-use-nullptr): a false alarm of clang-tidy 14
-    auto operator<=>(const binding_key&) const = default;
+  /// An exchange that has bindings. It need not exist.
+  struct source {
+    route_index index;
+    std::set<const route_destination*> bound = {};
   };
 
   struct routing;
 
-  static binding_key key_of(const route_target& x, const queue_binding& one);
+  void link(route_destination& to, const binding_ptr& binding);
+  void unlink(route_destination& to, const binding_ptr& binding);
+  void reindex(full_name name);
   target_ptr find_queue(full_name name) const;
   target_ptr find_exchange(full_name name) const;
-  bool has_bindings(full_name exchange) const;
   void visit(full_name exchange, routing& x) const;
 
   mutable std::shared_mutex mutex_;
   std::map<full_name, target_ptr> queues_;
   std::map<full_name, target_ptr> exchanges_;
-  std::map<binding_key, target_ptr> bindings_;
+  std::map<std::string, route_destination, std::less<>> by_uid_;
+  std::map<std::pair<std::string, std::string>, source, by_name> sources_;
   /// Each exchange that has an alternate, after the name of that.
   std::set<std::pair<full_name, target_ptr>> alternates_;
   std::map<target_ptr, int64_t> abandoned_; ///< With the time left, in ms.

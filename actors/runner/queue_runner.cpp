@@ -37,7 +37,8 @@ condition log_condition(const json::object& document,
 }
 
 condition exchanges_condition(const topology& routes, std::string_view space,
-                              const queue_spec& spec) {
+                              const queue_spec& spec,
+                              const std::vector<std::string>& of_rows) {
   condition made{"ExchangesExist", condition_status::yes};
   auto need = [&](const std::string& name, const char* reason) {
     if (!name.empty() && !routes.exchange(space, name))
@@ -50,6 +51,8 @@ condition exchanges_condition(const topology& routes, std::string_view space,
        "DeadLetterExchangeNotFound");
   for (const auto& x : spec.bindings)
     need(x.exchange, "ExchangeNotFound");
+  for (const auto& name : of_rows)
+    need(name, "ExchangeNotFound");
   return made;
 }
 
@@ -60,6 +63,7 @@ struct queue_survey {
   std::map<std::string, std::set<std::string>> exchanges; ///< Of each queue.
   std::map<channel_id, target_ptr> delayed; ///< The exchanges that delay.
   object_figures delayed_logs;
+  std::map<std::string, size_t> bindings; ///< Of each queue.
 
   /// An EXCHANGE does not see a delayed message until it enters the log.
   void note_overdue() {
@@ -87,8 +91,9 @@ struct queue_survey {
                .message = "an exchange does not answer: " + x.error().detail};
         else if (!x->reason.empty())
           worst = *x;
-      figures.queues[uid]
-        = json::serialize(queue_figures(reports.at(uid), &worst, now_ms));
+      auto own = queue_figures(reports.at(uid), &worst, now_ms);
+      own["bindings"] = bindings.at(uid);
+      figures.queues[uid] = json::serialize(own);
     }
   }
 };
@@ -100,6 +105,16 @@ target_ptr queue_runner::target_at(const std::string& key) const {
   return found == targets_.end() ? nullptr : found->second;
 }
 
+object_ptr queue_runner::shown(const object_ptr& x) {
+  auto target = x ? target_at(x->key) : nullptr;
+  return target ? rows().shown(*target, x) : x;
+}
+
+void queue_runner::set_reloading(bool x) {
+  is_reloading_ = x;
+  x ? rows().begin_reload() : rows().end_reload();
+}
+
 void queue_runner::changed(const stored_object& x, const table_row&) {
   auto before = target_at(x.key);
   const auto* row = core.table.find_live(x.key);
@@ -109,7 +124,14 @@ void queue_runner::changed(const stored_object& x, const table_row&) {
   if (is_reloading_ && before && before->loss
       && (!after || after->uid != before->uid))
     *before->loss = true;
-  hub().routes.replace(before, after);
+  rows().replace(before, after);
+  // The table of objects does not know which exchanges the rows refer to.
+  if (const auto& own = after ? after : before;
+      core.leader && own->exchange && !(before && after))
+    for (const auto& to :
+         hub().routes.bound_to(own->namespace_name, own->spec().name))
+      if (hub().routes.rows_of(*to) > 0)
+        core.leader->mark(to->object->key);
   if (after && after->has_loss_mark)
     marked_.insert(x.key);
   else
@@ -257,7 +279,8 @@ std::optional<json::object> queue_runner::status(const status_frame& in,
                 {}};
   if (spec)
     made.conditions.push_back(exchanges_condition(
-      hub().routes, string_at(document, "metadata.namespace"), *spec));
+      hub().routes, string_at(document, "metadata.namespace"), *spec,
+      rows().exchanges_of(string_at(document, "metadata.uid"))));
   if (const auto& own = object_at(document, "status.eventd"); !own.empty())
     made.status["eventd"] = own;
   return status_of(in, std::move(made),
@@ -297,6 +320,8 @@ void queue_runner::reports(const object_query& what,
     if (!queue)
       continue;
     auto& sources = all->exchanges[queue->uid];
+    all->bindings[queue->uid]
+      = queue->spec().bindings.size() + hub().routes.rows_of(*queue);
     ask(queue);
     for (const auto& source : hub().routes.upstream_of(queue)) {
       sources.insert(source->uid);

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "actors/queue/binding_rows.hpp"
 #include "actors/queue/hub.hpp"
 #include "actors/runner/runner.hpp"
 
@@ -25,7 +26,15 @@ public:
   }
 
   /// A reload hides why a queue has gone, so it counts as lost.
-  void set_reloading(bool x) { is_reloading_ = x; }
+  void set_reloading(bool x);
+
+  /// Returns null unless the key is that of a live queue or exchange.
+  target_ptr target_at(const std::string& key) const;
+
+  binding_rows& rows() { return rows_ ? *rows_ : rows_.emplace(hub().routes); }
+
+  /// Returns any object as users see it: see `binding_rows::shown`.
+  object_ptr shown(const object_ptr& x);
 
   void changed(const stored_object& x, const table_row& before) override;
   void tick() override;
@@ -54,7 +63,6 @@ public:
 
 private:
   queue_hub& hub() const { return *core.wiring.queues; }
-  target_ptr target_at(const std::string& key) const;
   bool should_run(const route_target& x) const;
   void refresh(const std::string& key) override;
   spawned_child spawn(const std::string& key) override;
@@ -64,6 +72,7 @@ private:
   void remove(const target_ptr& x, bool marks_first = false);
 
   runner& logs_;
+  std::optional<binding_rows> rows_; ///< The hub is younger than this runner.
   std::map<std::string, target_ptr> targets_; ///< By key.
   /// The keys of the queues in memory, by their node and its run.
   std::map<std::pair<uint64_t, std::string>, std::set<std::string>> in_memory_;

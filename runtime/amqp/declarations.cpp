@@ -41,6 +41,9 @@ void add_retention(json::object& notes, const actors::exchange_spec& wanted,
                                          : actors::transient_exchange_bytes);
 }
 
+/// So many queues leave a deleted exchange at a time, and share their syncs.
+constexpr size_t parallel_unbinds_max = 64;
+
 refusal default_exchange() {
   return {reply_code::access_refused,
           "operation not permitted on the default exchange"};
@@ -305,6 +308,25 @@ task<outcome<>> declarations::declare_exchange(const method& x) {
   co_return co_await ensure_exchange(*wanted);
 }
 
+/// The queues and exchanges that have yet to leave an exchange.
+struct declarations::unbinding {
+  actors::binding_change edit;
+  std::vector<target_ptr> bound;
+  size_t workers = 0;
+  outcome<> done = {};
+};
+
+task<> declarations::unbind_some(std::shared_ptr<unbinding> all) {
+  while (!all->bound.empty() && all->done) {
+    auto next = std::move(all->bound.back());
+    all->bound.pop_back();
+    if (auto done = co_await edit_bindings(next, all->edit); !done)
+      all->done = done;
+  }
+  --all->workers;
+  client_.progress.notify();
+}
+
 task<outcome<>> declarations::delete_exchange(const method& x) {
   auto title = client_.title("exchange", x.exchange);
   if (x.exchange.empty())
@@ -318,36 +340,37 @@ task<outcome<>> declarations::delete_exchange(const method& x) {
   auto bound = routes().bound_to(client_.space, x.exchange);
   if (x.if_unused && !bound.empty())
     co_return refusal{reply_code::precondition_failed, title + " in use"};
-  binding_edit drop = [&](auto& all) {
-    std::erase_if(all, [&](const auto& y) { return y.exchange == x.exchange; });
-  };
-  for (const auto& each : bound)
-    if (auto done = co_await edit_bindings(each, drop); !done)
-      co_return done;
+  auto all = std::make_shared<unbinding>();
+  all->edit = {actors::binding_verb::unbind_all, {std::string{x.exchange}}};
+  all->bound = std::move(bound);
+  all->workers = std::min(all->bound.size(), parallel_unbinds_max);
+  for (auto left = all->workers; left > 0; --left)
+    spawn(client_.bus().context(), unbind_some(all),
+          client_.shared_from_this());
+  co_await client_.progress.wait_for([&] { return all->workers == 0; });
+  if (!all->done)
+    co_return all->done;
   co_return co_await remove(*found);
 }
 
 // -- bindings -----------------------------------------------------------------
 
-task<outcome<>> declarations::edit_bindings(target_ptr x, binding_edit edit) {
+task<outcome<>> declarations::edit_bindings(target_ptr x,
+                                            actors::binding_change edit) {
   return change([this, x, edit](const auto&) -> planned {
     // A built-in exchange has just got its object.
     auto now = x->object ? routes().newest(*x)
                          : routes().exchange(client_.space, x->spec().name);
     if (!now || !now->object)
       return {};
-    auto all = now->spec().bindings;
-    edit(all);
-    if (all.size() == now->spec().bindings.size())
+    if (routes().rows_of(*now) > 0)
+      return std::optional{edit.as_request(*now)};
+    if (!edit.changes_list_of(*now))
       return {};
-    json::object patch;
-    if (auto exchange = now->exchange) {
-      exchange->bindings = std::move(all);
-      patch = annotated(*exchange);
-    } else {
-      ensure_object(patch["spec"])["bindings"] = bindings_to_json(all);
-    }
-    return std::optional{patch_of(*now->object, patch)};
+    return std::optional{
+      client_.hub().members.all_speak(actors::binding_rows_protocol)
+        ? edit.as_request(*now)
+        : edit.as_patch(*now)};
   });
 }
 
@@ -374,13 +397,14 @@ task<outcome<>> declarations::bind(const method& x) {
   auto to = destination_of(x, binds);
   if (!to && to.error().code != reply_code::not_found)
     co_return to.error();
-  actors::queue_binding one{std::string{x.exchange}, std::string{x.key},
-                            actors::table_to_json(x.table)};
+  actors::binding_change edit{binds ? actors::binding_verb::bind
+                                    : actors::binding_verb::unbind,
+                              {std::string{x.exchange}, std::string{x.key},
+                               actors::table_to_json(x.table)}};
   outcome<> done;
   if (!binds) {
     if (to)
-      done
-        = co_await edit_bindings(*to, [&](auto& all) { std::erase(all, one); });
+      done = co_await edit_bindings(*to, edit);
     co_return done ? co_await remove_abandoned() : done;
   }
   for (const auto& each : {find_exchange(x.exchange), to})
@@ -388,10 +412,7 @@ task<outcome<>> declarations::bind(const method& x) {
       done = each ? co_await realize(*each) : each.error();
   if (!done)
     co_return done;
-  done = co_await edit_bindings(*to, [&](auto& all) {
-    if (std::ranges::count(all, one) == 0)
-      all.push_back(one);
-  });
+  done = co_await edit_bindings(*to, edit);
   // An auto-delete exchange may have lost its last binding just before.
   auto source = find_exchange(x.exchange);
   if (!source)

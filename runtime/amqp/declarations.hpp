@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "actors/queue/binding_change.hpp"
 #include "runtime/amqp/session.hpp"
 
 namespace eventd::runtime::amqp {
@@ -52,9 +53,10 @@ public:
   task<outcome<>> remove(actors::target_ptr x);
 
 private:
+  struct unbinding;
+
   using planned = outcome<std::optional<actors::object_request>>;
   using planner = std::function<planned(const actors::object_ptr&)>;
-  using binding_edit = std::function<void(std::vector<actors::queue_binding>&)>;
 
   actors::topology& routes() const { return client_.hub().routes; }
 
@@ -79,7 +81,9 @@ private:
   planned plan_exchange(actors::exchange_spec wanted,
                         const actors::object_ptr& channel);
   task<outcome<>> ensure_exchange(actors::exchange_spec wanted);
-  task<outcome<>> edit_bindings(actors::target_ptr x, binding_edit edit);
+  task<outcome<>> edit_bindings(actors::target_ptr x,
+                                actors::binding_change edit);
+  task<> unbind_some(std::shared_ptr<unbinding> all);
   task<outcome<>> remove_only(actors::target_ptr x);
   task<outcome<>> remove_abandoned();
 

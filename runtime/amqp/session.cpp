@@ -187,13 +187,11 @@ outcome<> session::check_consumer(const actors::route_target& queue) {
     return {};
   if (!owns(*now))
     return check(action_on(*now, "create", "consumers"));
-  std::string_view last;
-  for (const auto& x : now->spec().bindings)
-    if (std::exchange(last, x.exchange) != x.exchange)
-      if (auto ok = check(access::on_events(
-            "watch", space + '/' + actors::object_name_for(x.exchange)));
-          !ok)
-        return ok;
+  for (const auto& exchange : hub().routes.sources_of(*now))
+    if (auto ok = check(access::on_events(
+          "watch", space + '/' + actors::object_name_for(exchange)));
+        !ok)
+      return ok;
   return {};
 }
 

@@ -24,11 +24,16 @@ void try_method(const method& x) {
   auto arguments = table_to_json(x.table);
   require(is_valid_table(without_field(x.table, x.key)));
   require(from_stored(to_stored(x.queue)) == x.queue);
-  require(matches_topic(x.key, x.key));
   auto name = object_name_for(x.queue);
   require(object_name_for(name) == name);
-  matches_topic(x.key, x.exchange);
-  matches_headers(arguments, arguments);
+  for (auto type : {exchange_type::topic, exchange_type::headers}) {
+    route_index index{type};
+    for (auto key : {x.key, x.exchange, x.queue})
+      index.add({"x", std::string{key}, arguments}, nullptr);
+    std::string_view key = x.key;
+    require(!index.find({&key, 1}, arguments).paths.empty()
+            || type == exchange_type::headers);
+  }
   (void)read_queue_rules(arguments, "");
   (void)decode_login(x.type, x.secret);
 }

@@ -56,15 +56,18 @@ std::optional<std::string> read_short_string(strict_reader& from,
   return text;
 }
 
+json::object binding_to_json(const queue_binding& x) {
+  json::object made{{"exchange", to_stored(x.exchange)},
+                    {"routingKey", to_stored(x.key)}};
+  if (!x.arguments.empty())
+    made["arguments"] = x.arguments;
+  return made;
+}
+
 json::array bindings_to_json(const std::vector<queue_binding>& all) {
   json::array made;
-  for (const auto& x : all) {
-    json::object one{{"exchange", to_stored(x.exchange)},
-                     {"routingKey", to_stored(x.key)}};
-    if (!x.arguments.empty())
-      one["arguments"] = x.arguments;
-    made.push_back(std::move(one));
-  }
+  for (const auto& x : all)
+    made.push_back(binding_to_json(x));
   return made;
 }
 

@@ -14,8 +14,8 @@
 
 namespace eventd::limits {
 
-/// The bindings that lead to one queue or exchange. Each new one writes all of
-/// them again. More are refused.
+/// The bindings in the object of one queue or exchange. A manifest with more is
+/// refused. Clients can bind more: see `binding_rows`.
 inline constexpr size_t bindings_max = 4'096;
 
 /// Ten years, as in RabbitMQ.
@@ -47,6 +47,7 @@ struct queue_binding {
   bool operator==(const queue_binding&) const = default;
 };
 
+json::object binding_to_json(const queue_binding& x);
 json::array bindings_to_json(const std::vector<queue_binding>& all);
 
 /// @errors `ec::invalid_resource` with a field below `path`
@@ -90,6 +91,7 @@ struct amqp_spec {
   std::string name;
   bool is_durable = true;
   bool auto_deletes = false;
+  /// Only those in the object. The `topology` has all.
   std::vector<queue_binding> bindings = {};
 };
 

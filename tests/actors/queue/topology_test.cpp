@@ -55,43 +55,6 @@ struct topology_world {
 
 } // namespace
 
-TEST_CASE("a topic pattern matches as in RabbitMQ", "[queue]") {
-  using keys = std::vector<const char*>;
-  for (const auto& [pattern, good, bad] :
-       std::vector<std::tuple<const char*, keys, keys>>{
-         {"", {""}, {"a", "."}},
-         {"#", {"", "a", "a.b", "."}, {}},
-         {"*", {"a"}, {"", "a.b"}},
-         {"a.*", {"a.b", "a."}, {"a", "a.b.c"}},
-         {"a.#", {"a", "a.b.c"}, {"ab", "b.a"}},
-         {"#.a.b", {"a.b", "a.a.b", "a.b.a.b"}, {"a.b.a"}},
-         {"#.*.#.z", {"a.z", "z.z.z"}, {"z"}},
-         {"a*", {"a*"}, {"ab"}}})
-    for (const auto* list : {&good, &bad})
-      for (const auto* key : *list) {
-        CAPTURE(pattern, key);
-        CHECK(matches_topic(pattern, key) == (list == &good));
-      }
-}
-
-TEST_CASE("a binding matches all or any of its headers", "[queue]") {
-  auto headers = tests::document(R"({"a": 1, "b": "2", "x-c": 3})");
-  for (auto [wanted, matches] :
-       {std::pair{"{}", true},
-        {R"({"a": 1, "b": "2"})", true},
-        {R"({"a": 1, "b": 2})", false},
-        {R"({"a": null})", true},
-        {R"({"z": null})", false},
-        {R"({"x-c": 4})", true},
-        {R"({"x-match": "all-with-x", "x-c": 4})", false},
-        {R"({"x-match": "any", "z": 1, "a": 1})", true},
-        {R"({"x-match": "any", "x-c": 3})", false},
-        {R"({"x-match": "any-with-x", "x-c": 3})", true}}) {
-    CAPTURE(wanted);
-    CHECK(matches_headers(tests::document(wanted), headers) == matches);
-  }
-}
-
 TEST_CASE_METHOD(topology_world, "each type of exchange gives a queue one copy",
                  "[queue]") {
   queue("a", {{"amq.direct", "k"}, {"amq.topic", "k"}, {"amq.topic", "#"}});
@@ -122,6 +85,15 @@ TEST_CASE_METHOD(topology_world,
   CHECK(route("X", "k") == "XYa");
   CHECK(route("X", "other") == "XZb");
   CHECK(route("X", "none") == "XZ");
+}
+
+TEST_CASE_METHOD(topology_world, "bindings follow the type of their exchange",
+                 "[queue]") {
+  queue("a", {{"X", "*"}});
+  exchange({.name = "X"}, exchange_type::direct);
+  CHECK(route("X", "k") == "X");
+  exchange({.name = "X"}, exchange_type::topic);
+  CHECK(route("X", "k") == "Xa");
 }
 
 TEST_CASE_METHOD(topology_world, "a queue knows the exchanges that feed it",
