@@ -16,6 +16,7 @@
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
+#include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 
@@ -174,9 +175,19 @@ caf::result<object_list> controller_state::find(const object_query& what) {
 result<object_changes> controller_state::changes_after(const object_query& what,
                                                        uint64_t version) {
   auto found = core.table.changes_after(what, version);
-  if (found && !is_about_rights(what))
-    for (auto& x : found->changes)
-      x.after = queues.shown(x.after);
+  if (!found || is_about_rights(what))
+    return found;
+  auto& all = found->changes;
+  size_t bytes = 0;
+  for (size_t i = 0; i < all.size(); ++i) {
+    auto stored = std::exchange(all[i].after, queues.shown(all[i].after));
+    bytes += stored == all[i].after ? 0 : all[i].after->document().size();
+    // Each version with rows is a new text. The rest is for the next answer.
+    if (bytes > limits::manifest_bytes_max) {
+      found->version = all[i].version;
+      all.resize(i + 1);
+    }
+  }
   return found;
 }
 

@@ -168,16 +168,22 @@ object_ptr binding_rows::shown(const route_target& x,
   auto document = parse_document(version->document());
   if (!document || string_at(*document, "metadata.uid") != x.uid)
     return version;
+  auto is_newest = version->version == x.object->version;
   std::multimap<uint64_t, const queue_binding*> by_age;
   for (const auto& [key, each] : group.rows)
-    by_age.emplace(each.version, each.binding.get());
+    if (is_newest || each.version < version->version)
+      by_age.emplace(each.version, each.binding.get());
+  if (by_age.empty())
+    return version;
   auto list = binding_list_in(*document, x.queue.has_value());
   for (const auto& [age, binding] : by_age)
     list.push_back(binding_to_json(*binding));
   set_binding_list(*document, x.queue.has_value(), std::move(list));
   auto whole = std::make_shared<stored_object>(*version);
   whole->text = std::make_shared<const std::string>(json::serialize(*document));
-  return group.shown = whole;
+  if (is_newest)
+    group.shown = whole;
+  return whole;
 }
 
 std::vector<std::string>
@@ -191,21 +197,25 @@ binding_rows::exchanges_of(std::string_view uid) const {
 
 // -- for the leader -----------------------------------------------------------
 
-result<void> binding_rows::check_room(const std::string& space,
+result<void> binding_rows::check_room(const route_target& to,
                                       size_t weight) const {
-  auto full = [](const std::string& who, size_t most) {
+  auto check
+    = [&](const std::string& who, size_t used, size_t most) -> result<void> {
+    most /= to.is_tap() ? 2 : 1;
+    if (used + weight <= most)
+      return {};
     return failure{ec::invalid_resource,
                    who + " may have at most " + std::to_string(most)
                      + " bindings, and a large one counts as several; remove "
                        "some first"};
   };
-  if (auto used = weights_.find(space);
-      used != weights_.end()
-      && used->second + weight > limits::namespace_binding_rows_max)
-    return full("the namespace " + space, limits::namespace_binding_rows_max);
-  if (weight_ + weight > limits::binding_rows_max)
-    return full("all namespaces together", limits::binding_rows_max);
-  return {};
+  auto own = weights_.find(to.namespace_name);
+  auto ok = check("the namespace " + to.namespace_name,
+                  own == weights_.end() ? 0 : own->second,
+                  limits::namespace_binding_rows_max);
+  return ok
+           ? check("all namespaces together", weight_, limits::binding_rows_max)
+           : ok;
 }
 
 result<binding_writes> binding_rows::plan(const route_target& to,
@@ -241,7 +251,7 @@ result<binding_writes> binding_rows::plan(const route_target& to,
   if (!group && (is_short || !all_know_rows))
     return binding_writes{.patch = change.as_patch(to)};
   auto weight = weight_of_binding(change.binding, request.body.size() + 1);
-  if (auto ok = check_room(to.namespace_name, weight); !ok)
+  if (auto ok = check_room(to, weight); !ok)
     return ok.error();
   return binding_writes{.new_row = std::move(key)};
 }

@@ -20,7 +20,8 @@ inline constexpr size_t listed_bindings_max = 32;
 inline constexpr size_t listed_bindings_bytes_max = size_t{16} << 10;
 
 /// The rows of one namespace, and of all. Each takes about 1 KiB of memory on
-/// every node, and a large one counts as several. Further binds are refused.
+/// every node, and a large one counts as several. Further binds are refused,
+/// and those of a tap from half of this on, so that readers leave room.
 inline constexpr size_t namespace_binding_rows_max = 200'000;
 inline constexpr size_t binding_rows_max = 1'000'000;
 
@@ -108,12 +109,12 @@ private:
     std::map<std::string, size_t> exchanges; ///< With their numbers of rows.
     size_t bytes = 0;
     uint64_t version = 0; ///< Of the last change.
-    object_ptr shown;     ///< The last result of `shown`, or null.
+    object_ptr shown;     ///< For the newest version, or null.
   };
 
   const row_group* group_of(std::string_view uid) const;
   void count(std::string_view key, row_group& group, const row& x, int step);
-  result<void> check_room(const std::string& space, size_t weight) const;
+  result<void> check_room(const route_target& to, size_t weight) const;
 
   topology& routes_;
   std::map<std::string, row_group, std::less<>> groups_; ///< By uid.

@@ -109,8 +109,9 @@ void topology::link(route_destination& to, const binding_ptr& binding) {
     route_index index{exchange ? exchange->exchange.value().type
                                : exchange_type::fanout};
     from = sources_.emplace(name, source{std::move(index)}).first;
-    abandoned_.erase(exchange);
   }
+  if (!to.target->is_tap() && from->second.users.insert(&to).second)
+    abandoned_.erase(find_exchange(name));
   from->second.index.add(*binding, &to);
   from->second.bound.insert(&to);
   to.bindings[binding->exchange].insert(binding);
@@ -127,10 +128,11 @@ void topology::unlink(route_destination& to, const binding_ptr& binding) {
     return;
   to.bindings.erase(own);
   from->second.bound.erase(&to);
-  if (!from->second.bound.empty())
-    return;
-  sources_.erase(from);
-  if (auto exchange = find_exchange(name);
+  auto was_last
+    = from->second.users.erase(&to) > 0 && from->second.users.empty();
+  if (from->second.bound.empty())
+    sources_.erase(from);
+  if (auto exchange = was_last ? find_exchange(name) : nullptr;
       exchange && exchange->spec().auto_deletes)
     abandoned_.emplace(exchange, to.target->is_lost() ? rebind_wait_ms : 0);
 }
@@ -356,13 +358,16 @@ void topology::visit(full_name exchange, routing& x) const {
     = from == sources_.end()
         ? route_index::matches{}
         : from->second.index.find({x.keys.data(), x.keys.size()}, x.headers);
+  auto has_matched = false;
   for (const auto* path : matches.paths)
-    for (const auto& [to, count] : *path)
+    for (const auto& [to, count] : *path) {
+      has_matched = has_matched || !to->target->is_tap();
       if (to->target->queue)
         x.queues.push_back(to->target);
       else
         x.ahead.push_back(to->target->spec().name);
-  if (matches.paths.empty() && spec.alternate)
+    }
+  if (!has_matched && spec.alternate)
     x.ahead.push_back(*spec.alternate);
 }
 

@@ -147,6 +147,7 @@ private:
   struct source {
     route_index index;
     std::set<const route_destination*> bound = {};
+    std::set<const route_destination*> users = {}; ///< The same without taps.
   };
 
   struct routing;

@@ -338,7 +338,7 @@ task<outcome<>> declarations::delete_exchange(const method& x) {
   if (auto ok = check(channel_kind, x.exchange, "delete"); !ok || !found)
     co_return ok;
   auto bound = routes().bound_to(client_.space, x.exchange);
-  if (x.if_unused && !bound.empty())
+  if (x.if_unused && !std::ranges::all_of(bound, &actors::route_target::is_tap))
     co_return refusal{reply_code::precondition_failed, title + " in use"};
   auto all = std::make_shared<unbinding>();
   all->edit = {actors::binding_verb::unbind_all, {std::string{x.exchange}}};

@@ -22,8 +22,9 @@
 
 namespace amqp_client {
 
-constexpr auto usage = "amqp-client queue|exchange|call|idle|fanout HOST PORT "
-                       "COUNT OPEN BODY_BYTES";
+constexpr auto usage
+  = "amqp-client queue|exchange|call|idle|fanout|topics|binds "
+    "HOST PORT COUNT OPEN BODY_BYTES [SERVER_PID]";
 constexpr int patience_s = 30;
 constexpr int idle_ms = 2'000;
 constexpr uint16_t prefetch = 100;
@@ -35,9 +36,10 @@ constexpr size_t piece_bytes = 100'000; ///< Fits into one frame.
 struct job {
   const char* host = "";
   int port = 0;
-  size_t count = 0; ///< Of messages, calls, connections or queues.
+  size_t count = 0; ///< Of messages, calls, connections, queues or binds.
   size_t open = 0;  ///< The most publishes that wait for their confirms.
   size_t body_bytes = 0;
+  pid_t server = 0;
 
   std::string body(size_t n) const {
     auto text = std::to_string(n);
@@ -288,6 +290,59 @@ void fan_out(job x) {
   }
 }
 
+/// Reports the server's processor time for each of COUNT steps of the work,
+/// in microseconds.
+void report_cost(const job& x, auto work) {
+  auto used_us = [&] {
+    clockid_t clock{};
+    timespec used{};
+    require(x.server > 0 && clock_getcpuclockid(x.server, &clock) == 0
+              && clock_gettime(clock, &used) == 0,
+            "cannot read the processor time of SERVER_PID");
+    return used.tv_sec * 1e6 + used.tv_nsec / 1e3;
+  };
+  stopwatch watch;
+  auto before_us = used_us();
+  work();
+  watch.report("cost", (used_us() - before_us) / x.count);
+}
+
+/// Binds a transient queue once for each user. It reports the cost of a bind,
+/// or with `has_patterns` that of a message to one user.
+void bind_users(const job& x, bool has_patterns) {
+  auto name = amqp_cstring_bytes("users");
+  connection link{x};
+  amqp_exchange_declare_t fields{};
+  fields.exchange = name;
+  fields.type = amqp_cstring_bytes(has_patterns ? "topic" : "direct");
+  link.ask(AMQP_EXCHANGE_DECLARE_METHOD, fields);
+  link.declare(name, false);
+  auto bind_all = [&] {
+    for (size_t n = 0; n < x.count; ++n) {
+      auto key = "user." + std::to_string(n) + (has_patterns ? ".*.#" : "");
+      link.ask(AMQP_QUEUE_BIND_METHOD,
+               amqp_queue_bind_t{
+                 0, name, name, amqp_cstring_bytes(key.c_str()), false, {}});
+    }
+  };
+  auto publish = [&](const char* key) {
+    publish_confirmed(x, link, name, amqp_cstring_bytes(key));
+  };
+  if (has_patterns) {
+    bind_all();
+    report_cost(x, [&] { publish("user.0.web.login"); });
+  } else {
+    report_cost(x, bind_all);
+    publish("user.0");
+  }
+  link.consume(name);
+  for (size_t n = 0; n < x.count; ++n)
+    link.receive(x.body(n));
+  link.ask(AMQP_EXCHANGE_DELETE_METHOD,
+           amqp_exchange_delete_t{0, name, false, false});
+  link.remove(name);
+}
+
 /// Reports the median of a call and its reply, in microseconds.
 void call(const job& x) {
   auto calls = amqp_cstring_bytes("calls");
@@ -338,9 +393,10 @@ void idle(const job& x) {
 
 int main(int argc, char** argv) {
   namespace client = amqp_client;
-  client::require(argc == 7, client::usage);
+  client::require(argc == 7 || argc == 8, client::usage);
   auto number = [&](int i) { return std::strtoul(argv[i], nullptr, 10); };
   client::job x{argv[2], std::atoi(argv[3]), number(4), number(5), number(6)};
+  x.server = argc == 8 ? std::atoi(argv[7]) : 0;
   client::require(x.count > 0 && x.open > 0, "COUNT and OPEN must be above 0");
   client::require(x.body_bytes >= client::body_bytes_min
                     && x.body_bytes <= client::body_bytes_max,
@@ -350,6 +406,8 @@ int main(int argc, char** argv) {
     client::fill_and_drain(x, verb == "exchange");
   else if (verb == "fanout")
     client::fan_out(x);
+  else if (verb == "topics" || verb == "binds")
+    client::bind_users(x, verb == "topics");
   else if (verb == "call")
     client::call(x);
   else if (verb == "idle")
