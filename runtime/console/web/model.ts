@@ -32,7 +32,7 @@ type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'parti
   | 'shard' | 'offset' | 'lag' | 'inFlight' | 'waiting' | 'delivered' | 'attemptsFailed'
   | 'deadLettered' | 'givenUp' | 'skipped' | 'failed' | 'failedLacking' | 'failuresInRow'
   | 'filterPassed' | 'filterRejected' | 'filterErrors' | 'events' | 'corruptOffset'
-  | 'pending' | 'retrying' | 'refused' | 'messages' | 'unacknowledged' | 'consumers' | 'acknowledged'
+  | 'pending' | 'retrying' | 'refused' | 'messages' | 'unacknowledged' | 'consumers' | 'bindings' | 'acknowledged'
   | 'requeued' | 'dropped' | 'scheduled';
 type Texts = 'engine' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
   | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue';

@@ -60,7 +60,7 @@ function Delivery({ item }: { item: Item }) {
         }} />
       </Card>
     </div>
-    {bindings.length > 0 && <Card title="Bindings">
+    {bindings.length > 0 && <Card title={(x.bindings ?? 0) > bindings.length ? `Bindings (${count(bindings.length)} of ${count(x.bindings)})` : 'Bindings'}>
       <Table rows={bindings} columns={[
         { title: 'Exchange', cell: (y) => <ObjectLink ns={ns} to={amqpRef(ns, y.exchange)} /> },
         { title: 'Routing key', cell: (y) => <code>{y.routingKey}</code> },

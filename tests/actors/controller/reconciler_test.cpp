@@ -254,4 +254,17 @@ TEST_CASE_METHOD(resources_fixture, "a call that was answered is forgotten",
   CHECK(change.code() == ec::none);
 }
 
+TEST_CASE_METHOD(tests::resources_fixture,
+                 "the next leader removes the bindings of a deleted queue",
+                 "[controller]") {
+  for (int i = 0; i < 600; ++i) {
+    auto key = "bindings.eventd.dev/prod/gone." + std::to_string(i);
+    world->resources[key]
+      = {key, R"({"exchange":"x"})", raft_index{++world->index}};
+  }
+  restart();
+  advance(actors::controller_tick_ms);
+  CHECK(world->resources.empty());
+}
+
 } // namespace eventd::actors

@@ -15,7 +15,7 @@ import { fileURLToPath } from 'node:url';
 
 import { nodeIds, startEventd } from '../../../tools/bench/launcher.mjs';
 
-import { launchAmqp, stop } from '../amqp/amqp_scene.mjs';
+import { launchAmqp, numbered, stop } from '../amqp/amqp_scene.mjs';
 import { Poller } from '../groups/member_kinds.mjs';
 import { settled, startCluster } from '../support/cluster.mjs';
 import { binDir, soakOnly } from '../support/fixture.mjs';
@@ -130,8 +130,21 @@ const requests = {
   },
 };
 
+/** Binds more keys than a new cluster keeps in the Queue. Each node must route by them. */
+async function checkBindings(scenes) {
+  const clients = await Promise.all(scenes.map((at) => at.client()));
+  const keys = numbered(36);
+  for (const [i, key] of keys.entries())
+    await clients[i % clients.length].bound('many', 'amq.direct', key);
+  for (const client of clients)
+    await Promise.all(keys.map((key) => client.post('amq.direct', key)));
+  has(await clients[0].deleteQueue('many'), { messageCount: keys.length * clients.length });
+  await Promise.all(clients.map((client) => client.link.close()));
+}
+
 async function checkThroughEachNode(traffic, nodes) {
   await underTraffic(traffic, nodes, () => Promise.all(nodes.map(settled)));
+  await checkBindings(nodes.map((node) => traffic[0].through(node)));
   await underTraffic(traffic, nodes, () => Promise.all(traffic.map(async (own) => {
     const { count } = own;
     for (const node of nodes) {
