@@ -159,6 +159,7 @@ export const table = [
   ['GET /apis/apiextensions.k8s.io/v1/customresourcedefinitions/groups.eventd.dev', 200, 'known'],
 
   ['POST /v1/backup?wrong', 400, 'right', 'create backups'],
+  ['POST /v1/reclaim?wrong', 400, 'right', 'create reclaims'],
   // The node is not part of a cluster.
   ['GET /v1/cluster', 404, 'right', 'get cluster'],
   ['POST /v1/cluster/nodes', 404, 'right', 'create nodes', {}],

@@ -97,6 +97,14 @@ groups:
       summary: >-
         The disk of {{ $labels.instance }} has returned wrong data. Read the log
         of eventd, and replace the disk.
+  - alert: EventdReclaimOverdue
+    expr: time() - (eventd_reclaim_due_timestamp_seconds > 0) > 6 * 3600
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        Deleted data should have left the files of {{ $labels.instance }} hours
+        ago. The log of eventd tells why it has not.
   - alert: EventdCertificateExpires
     expr: eventd_certificate_expiry_timestamp_seconds - time() < 14 * 86400
     for: 5m

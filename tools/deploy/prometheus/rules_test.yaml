@@ -157,6 +157,20 @@ tests:
           replace the disk.
 - interval: 1m
   input_series:
+  - {series: 'eventd_reclaim_due_timestamp_seconds{job="eventd",instance="a"}', values: 60x400}
+  - {series: 'eventd_reclaim_due_timestamp_seconds{job="eventd",instance="b"}', values: 7200x400}
+  - {series: 'eventd_reclaim_due_timestamp_seconds{job="eventd",instance="c"}', values: 0x400}
+  alert_rule_test:
+  - alertname: EventdReclaimOverdue
+    eval_time: 390m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, instance: a}
+      exp_annotations:
+        summary: >-
+          Deleted data should have left the files of a hours ago. The log of
+          eventd tells why it has not.
+- interval: 1m
+  input_series:
   - {series: 'eventd_certificate_expiry_timestamp_seconds{job="eventd",instance="a",certificate="server"}', values: 864000x40}
   - {series: 'eventd_certificate_expiry_timestamp_seconds{job="eventd",instance="a",certificate="cluster"}', values: 8640000x40}
   alert_rule_test:
