@@ -245,6 +245,9 @@ TEST_CASE("a cluster's numbers out of range are refused by their flag",
 TEST_CASE("AMQP is off, and open to others only with TLS or --insecure",
           "[runtime][config][amqp]") {
   CHECK(parse({}).value().settings.amqp_listen.empty());
+  const auto* listen = "--amqp-listen=127.0.0.1:5673";
+  CHECK(parse({listen, "--amqp-no-copies", "a*"}).has_value());
+  CHECK_FALSE(parse({listen, "--amqp-no-copies", "*a"}).has_value());
   auto x = parse({"--amqp-listen", "127.0.0.1:5673"}).value().settings;
   CHECK(x.amqp_host == "127.0.0.1");
   CHECK(x.amqp_port == 5673);

@@ -1,0 +1,150 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Copies give way, and accepted work moves on, in a quota and on small disks.
+
+import { randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+
+import { eventctl } from '../support/client_tools.mjs';
+import { startCluster } from '../support/cluster.mjs';
+import { soakOnly } from '../support/fixture.mjs';
+import { has, range, until } from '../support/inbox.mjs';
+import { channelRef, event } from '../support/scene.mjs';
+import { newFolder } from '../support/secured.mjs';
+import { asRoot, smallDisk } from '../support/small_disk.mjs';
+
+import { AmqpScene, asExchange, deadTo, launchAmqp, numbered, stop, texts, withAmqp } from './amqp_scene.mjs';
+
+const it = withAmqp('room', ['--amqp-no-copies', 'celery_*']);
+
+const limit = (at, size) => at.create('ResourceQuota', 'r', { spec: { hard: { 'requests.storage': size } } });
+const logShows = (at, name, figures) => until(() => at.get(at.pathOf('Channel', name)), { status: { eventd: figures } });
+/** The Subscription waits until the Channel `to` exists. */
+const passOn = (at, from, to) => at.create('Subscription', to,
+  { spec: { channel: channelRef(from), subscriber: { ref: channelRef(to) } } }, { start: 'earliest' });
+
+it('an exchange without copies stores only what a Subscription needs', async (at, ch) => {
+  await ch.assertExchange('celery_0', 'fanout');
+  await ch.bound('q', 'celery_0');
+  const [{ metadata: { name } }] = (await at.get(at.pathOf('Channel'))).items;
+  await ch.post('celery_0', 'a');
+  await passOn(at, name, 'to');
+  await ch.post('celery_0', 'b');
+  await at.createChannel('to');
+  await at.holds('to', [{ type: 'b' }]);
+  await logShows(at, name, { earliestOffset: 1, endOffset: 1, earliestTime: undefined });
+  await at.shows('q', { messages: 2, earliestTime: /^20/ });
+  has(await at.post('Channel', 'wrong', asExchange('topic', { copies: 'no' })),
+    { status: 422, body: { detail: /must be if-room or none/ } });
+});
+
+it('in a full quota, a Subscription that has waited gets its events, and then they give way', async (at, ch) => {
+  for (const name of ['c', 'unread']) {
+    await ch.assertExchange(name, 'fanout');
+    await ch.post(name, 'a');
+  }
+  await passOn(at, 'c', 'to');
+  await limit(at, 0);
+  await logShows(at, 'unread', { earliestOffset: 1 });
+  await at.createChannel('to');
+  await at.holds('to', [{ type: 'a' }]);
+  await logShows(at, 'c', { earliestOffset: 1 });
+});
+
+it('in a full quota, a dead letter passes a delayed exchange and a queue in which it expires', async (at, ch) => {
+  await ch.assertExchange('later', 'x-delayed-message', { arguments: { 'x-delayed-type': 'fanout' } });
+  await ch.assertQueue('dead');
+  await ch.bound('wait', 'later', '', { messageTtl: 1, ...deadTo('dead') });
+  await ch.assertQueue('q', { deadLetterExchange: 'later' });
+  await ch.fill('q', ['a'], { headers: { 'x-delay': 100 } });
+  await limit(at, 0);
+  ch.reject(await ch.one('q'), false);
+  has(await ch.one('dead'), { text: 'a' });
+});
+
+/** Leaves two messages open, and waits until they have left the log. */
+async function setAside(t) {
+  const at = new AmqpScene(t, await launchAmqp(t));
+  const ch = await at.client();
+  await ch.assertQueue('q');
+  await ch.fill('q', numbered(9));
+  (await (await ch.inbox('q')).take(9)).filter((x) => !'14'.includes(x.text)).forEach((x) => ch.ack(x));
+  await limit(at, 1);
+  await at.shows('q', { unacknowledged: 2, earliestOffset: 9, bytes: 0 });
+  return at;
+}
+
+const hasBoth = async (at) => has(texts(await (await at.client()).empty('q')), ['1', '4']);
+
+test('open messages do not pin a log, and survive a kill and a restore', async (t) => {
+  const at = await setAside(t);
+  const file = join(newFolder(t), 'backup');
+  await eventctl(at.node, 'backup', file);
+  await stop(at.node);
+  await at.node.start();
+  await hasBoth(at);
+  await stop(at.node, 'SIGTERM');
+  await at.node.start();
+  await at.shows('q', { messages: 0 });
+  await hasBoth(new AmqpScene(t, await launchAmqp(t, ['--restore', file])));
+});
+
+test('messages that were set aside survive a salvage', async (t) => {
+  const { node } = await setAside(t);
+  await stop(node, 'SIGTERM');
+  rmSync(join(node.dir, 'CURRENT'));
+  const salvaged = await launchAmqp(t, ['--data-dir', node.dir, '--salvage']);
+  await hasBoth(new AmqpScene(t, salvaged));
+  await stop(salvaged);
+});
+
+const launchSmall = async (t, flags = []) =>
+  launchAmqp(t, [...flags, '--data-dir', join(await smallDisk(t, '300m'), 'data')]);
+const onDisks = { ...soakOnly, skip: soakOnly.skip || asRoot.skip };
+const body = () => randomBytes(200_000);
+
+for (const [where, start] of [
+  ['one node', launchSmall],
+  ['three nodes', async (t) => (await startCluster(t, ['--log-level', 'error'], launchSmall)).follower],
+]) {
+  test(`on ${where}, more than the disk holds passes an open message, and nobody is blocked`, onDisks, async (t) => {
+    const ch = await new AmqpScene(t, await start(t)).client();
+    await ch.assertExchange('c', 'fanout');
+    const inbox = await ch.inbox(await ch.bound('q', 'c'));
+    for (const n of range(1200)) {
+      await ch.post('c', 'k', body());
+      const message = await inbox.next();
+      if (n > 0)
+        ch.ack(message);
+    }
+    has(ch.news.all(), []);
+  });
+
+  test(`on ${where}, a queue that has filled the disk moves into its dead letter queue`, onDisks, async (t) => {
+    const at = new AmqpScene(t, await start(t));
+    const [ch, worker] = [await at.client(), await at.client()];
+    await ch.assertQueue('dead');
+    await ch.assertQueue('q', deadTo('dead'));
+    await at.createChannel();
+    await at.publish([event(1)]);
+    const blocked = new Promise((resolve) => ch.link.once('blocked', () => resolve(false)));
+    let confirmed = 0;
+    while (await Promise.race([ch.post('', 'q', body()), blocked]))
+      ++confirmed;
+    ch.cut();
+    for (const name of ['d0', 'd1', 'd2']) {
+      await at.createChannel(name);
+      await passOn(at, 'c', name);
+      await at.holds(name, [{}]);
+    }
+    await worker.prefetch(20);
+    await worker.consume('q', (x) => worker.reject(x, false));
+    await at.shows('dead', { messages: (n) => n >= confirmed });
+    await worker.consume('dead', (x) => worker.ack(x));
+    await at.shows('dead', { messages: 0 });
+    has(await (await at.client()).post('', 'q'), true);
+  });
+}
