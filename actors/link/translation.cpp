@@ -10,12 +10,12 @@
 
 #include "actors/link/older_nodes.hpp"
 #include "actors/link/wire_verbs.hpp"
+#include "actors/link/workload_fields.hpp"
 #include "actors/protocol/admission.hpp"
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/named_fields.hpp"
 #include "actors/protocol/node_interfaces.hpp"
 #include "actors/protocol/queues.hpp"
-#include "actors/protocol/workload_interfaces.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
@@ -88,46 +88,6 @@ void each_field(auto& f, state_request& x) {
   f("from", x.from);
   f("bytes", x.bytes_max);
 }
-
-// -- the fields of calls to a WORKLOAD ----------------------------------------
-
-void each_field(auto& f, http_header& x) {
-  f("name", x.name);
-  f("value", x.value);
-}
-
-void each_field(auto& f, proxied_request& x) {
-  f("method", x.method);
-  f("target", x.target);
-  f("header", x.headers);
-  f("body", x.body);
-}
-
-void each_field(auto& f, proxied_answer& x) {
-  f("status", x.status);
-  f("header", x.headers);
-  f("body", x.body);
-}
-
-void each_field(auto& f, log_request& x) {
-  f("pod", x.pod);
-  f("previous", x.previous);
-  f("from", x.from);
-  f("tails", x.has_tail);
-  f("tail", x.tail);
-  f("since", x.since_ms);
-  f("timestamps", x.timestamps);
-  f("wait", x.wait_ms);
-}
-
-void each_field(auto& f, log_answer& x) {
-  f("text", x.text);
-  f("next", x.next);
-  f("ended", x.is_ended);
-}
-
-void each_field(auto&, end_request&) {}
-void each_field(auto&, end_answer&) {}
 
 namespace {
 

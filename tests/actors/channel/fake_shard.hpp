@@ -45,6 +45,26 @@ struct fake_shard {
   std::deque<question> questions;
   uint64_t index = 0;
 
+  caf::result<actors::proposed> propose(actors::shard_actor::pointer self,
+                                        const actors::shared_bytes& payload) {
+    auto header = storage::decode_events_header(*payload.data);
+    if (refusal) {
+      ++refused;
+      return to_caf(*std::exchange(refusal, {}));
+    }
+    if (expected != header->first) {
+      ++refused;
+      return to_caf(failure{ec::conflict, "an earlier one was refused"});
+    }
+    expected = header->first + header->count;
+    accepted.push_back(*header);
+    auto promise = self->make_response_promise<actors::proposed>();
+    waiting.push_back({payload, promise});
+    if (!holds)
+      release();
+    return promise;
+  }
+
   void commit(held& x) {
     auto batch = storage::open_events(x.payload.data, 0);
     auto header = storage::decode_events_header(*x.payload.data);
@@ -86,24 +106,8 @@ run_fake_shard(actors::shard_actor::pointer self,
                std::shared_ptr<fake_shard> shard) {
   using namespace actors;
   return {
-    [self, shard](atom::propose,
-                  const shared_bytes& payload) -> caf::result<proposed> {
-      auto header = storage::decode_events_header(*payload.data);
-      if (shard->refusal) {
-        ++shard->refused;
-        return to_caf(*std::exchange(shard->refusal, {}));
-      }
-      if (shard->expected != header->first) {
-        ++shard->refused;
-        return to_caf(failure{ec::conflict, "an earlier one was refused"});
-      }
-      shard->expected = header->first + header->count;
-      shard->accepted.push_back(*header);
-      auto promise = self->make_response_promise<proposed>();
-      shard->waiting.push_back({payload, promise});
-      if (!shard->holds)
-        shard->release();
-      return promise;
+    [self, shard](atom::propose, const shared_bytes& payload) {
+      return shard->propose(self, payload);
     },
     [](atom::commit, const cursor_commit&) { return caf::unit; },
     [](atom::cursor, const std::string&) { return std::string{}; },
