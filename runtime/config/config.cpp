@@ -17,7 +17,6 @@
 #include <boost/asio/ip/address.hpp>
 #include <yaml-cpp/yaml.h>
 
-#include "actors/object/duration.hpp"
 #include "runtime/config/cores.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/config/options.hpp"
@@ -44,12 +43,7 @@ void add_options(CLI::App& app, config& x) {
                    "NAME or PREFIX* of new exchanges that keep no copies for a "
                    "replay; may be repeated");
   add_setting(app, "--data-dir", x.data_dir, "Where the log is kept");
-  add_setting(
-    app, "--reclaim-interval", x.reclaim_interval,
-    "How often removed data is erased from the files; 0: only on request");
-  add_setting(
-    app, "--reclaim-at", x.reclaim_at,
-    "Erase at this time of day, HH:MM in UTC, and at most once a day");
+  add_reclaim_options(app, x.reclaim);
   add_setting(app, "--log-level", x.log_level,
               "trace, debug, info, warn, error, off")
     ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}));
@@ -285,35 +279,8 @@ result<command_line> check_actions(command_line x) {
   return x;
 }
 
-result<void> check_erasure_times(config& x) {
-  constexpr int64_t second_ns = 1'000'000'000;
-  auto ns = x.reclaim_interval == "0"
-              ? 0
-              : actors::parse_go_duration(x.reclaim_interval).value_or(-1);
-  if (ns != 0 && ns < second_ns)
-    return bad_option(
-      "reclaim-interval",
-      "'" + x.reclaim_interval
-        + "' must be 0, or a duration of at least 1s, such as 30m or 12h");
-  x.erasures.interval_ms = ns / 1'000'000;
-  if (x.reclaim_at.empty())
-    return {};
-  std::string_view rest = x.reclaim_at;
-  auto hour = parse_number(take_word(rest, ':'));
-  auto minute = parse_number(rest);
-  if (!hour || !minute || *hour > 23 || *minute > 59 || rest.size() != 2)
-    return bad_option("reclaim-at",
-                      "'" + x.reclaim_at
-                        + "' is not a time of day, such as 03:30");
-  if (ns == 0)
-    return bad_option("reclaim-at", "has no effect with --reclaim-interval 0");
-  x.erasures.time_of_day_ms
-    = static_cast<int64_t>(*hour * 60 + *minute) * 60'000;
-  return {};
-}
-
 result<void> check_config_parts(config& x) {
-  if (auto done = check_erasure_times(x); !done)
+  if (auto done = check_reclaim(x.reclaim); !done)
     return done.error();
   if (auto done = check_listen(x); !done)
     return done.error();

@@ -7,12 +7,12 @@
 #include <optional>
 #include <string>
 
-#include "actors/reclaimer/erasure_times.hpp"
 #include "runtime/config/access_config.hpp"
 #include "runtime/config/cluster_config.hpp"
 #include "runtime/config/engine_config.hpp"
 #include "runtime/config/gateway_limits.hpp"
 #include "runtime/config/proxy_config.hpp"
+#include "runtime/config/reclaim_config.hpp"
 #include "runtime/config/service_config.hpp"
 #include "runtime/config/source_config.hpp"
 #include "runtime/config/trusted_proxies.hpp"
@@ -33,9 +33,7 @@ struct config {
   std::string log_format = "text"; ///< text json
   bool insecure = false;           ///< Lets everybody in, from anywhere.
   std::optional<uint32_t> shards;  ///< Fixed when the data is made.
-  std::string reclaim_interval = "12h";
-  std::string reclaim_at;         ///< Empty: at any time of day.
-  actors::erasure_times erasures; ///< From these two.
+  reclaim_config reclaim;
   gateway_limits bounds;
   web_config web;
   trusted_proxies balancers;

@@ -345,7 +345,8 @@ void node::spawn_eraser() {
   eraser_ = system_->spawn(
     actors::eraser,
     actors::eraser_wiring{
-      shards_, reclaimer_, map_, link_.handle(), stats_, settings_.erasures,
+      shards_, reclaimer_, map_, link_.handle(), stats_,
+      settings_.reclaim.times,
       storage::last_erasure_ms(settings_.data_dir, wall_ms()), wall_ms,
       [](const std::string& line) { spdlog::info("{}", line); },
       [](const std::string& line) { spdlog::warn("{}", line); }});

@@ -259,12 +259,14 @@ TEST_CASE("AMQP is off, and open to others only with TLS or --insecure",
 }
 
 TEST_CASE("the operator chooses when a node erases", "[runtime][config]") {
-  CHECK(parse({})->settings.erasures.interval_ms
+  CHECK(parse({})->settings.reclaim.times.interval_ms
         == actors::erasure_times{}.interval_ms);
-  CHECK(parse({"--reclaim-interval", "0"})->settings.erasures.interval_ms == 0);
-  CHECK(parse({"--reclaim-interval", "1m30s"})->settings.erasures.interval_ms
-        == 90'000);
-  CHECK(parse({"--reclaim-at", "01:05"})->settings.erasures.time_of_day_ms
+  CHECK(parse({"--reclaim-interval", "0"})->settings.reclaim.times.interval_ms
+        == 0);
+  CHECK(
+    parse({"--reclaim-interval", "1m30s"})->settings.reclaim.times.interval_ms
+    == 90'000);
+  CHECK(parse({"--reclaim-at", "01:05"})->settings.reclaim.times.time_of_day_ms
         == 3'900'000);
   for (const auto* wrong : {"5", "5ms", "daily"})
     CHECK(parse({"--reclaim-interval", wrong}).error().field
