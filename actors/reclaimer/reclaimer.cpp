@@ -15,6 +15,7 @@
 #include "storage/rocks/reclaim.hpp"
 #include "storage/rocks/row_kinds.hpp"
 #include "storage/state/schedule_rows.hpp"
+#include "storage/state/waiting_copy.hpp"
 
 namespace eventd::actors {
 
@@ -257,7 +258,8 @@ void reclaimer_state::shrink_schedule() {
   for (uint32_t i = 0; i < database.shards(); ++i)
     if (!each_row(database, storage::state_row::schedule, shard_id{i}, add))
       return;
-  auto is_worth_it = stored >= 2 * live + schedule_slack_bytes;
+  auto is_copying = storage::has_pages_ahead(database);
+  auto is_worth_it = !is_copying && stored >= 2 * live + schedule_slack_bytes;
   if (is_full()) {
     if (wiring_.reserve->free_now()
         < std::min(live, storage::row_compaction_bytes)

@@ -172,6 +172,14 @@ result<raft_index> load_ahead(const database& db, shard_id shard) {
   return std::max(*applied, *ahead);
 }
 
+bool has_pages_ahead(const database& db) {
+  for (shard_id shard; shard.value < db.shards(); ++shard)
+    if (auto ahead = load_ahead(db, shard);
+        ahead && !check_applied(db, shard, *ahead))
+      return true;
+  return false;
+}
+
 result<void> drop_ahead(database& db, shard_id shard, raft_index applied) {
   auto ahead = load_index(db, state_row::ahead, shard);
   if (!ahead)

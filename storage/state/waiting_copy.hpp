@@ -46,6 +46,9 @@ result<waiting_page> open_page(shard_id shard, const std::string& from,
 /// exact if it is the applied one. Blocking.
 result<raft_index> load_ahead(const database& db, shard_id shard);
 
+/// Whether any shard has pages that its totals do not count yet. Blocking.
+bool has_pages_ahead(const database& db);
+
 /// For a shard that will never get the entries after `applied`: drops the
 /// events that they have brought, and makes hashes and totals match the rest.
 /// Nothing else may use the database. Blocking.
