@@ -31,12 +31,14 @@ public:
   /// Whether copies would go if no open message stood before them, and the
   /// disks have room to store that message once more.
   bool should_shrink() const {
-    constexpr overdraft half_the_reserve{limits::disk_reserve_bytes / 2};
+    // The rest is for RocksDB's memtables, cursors and votes.
+    constexpr overdraft allowed{limits::disk_reserve_bytes
+                                - (uint64_t{40} << 20)};
     const auto& rules = host_.settings();
     return rules.copies != copy_policy::retained
            && (log_.bytes() > rules.retention_bytes
                || host_.room().is_short(host_.info().namespace_name))
-           && host_.room().admit({}, half_the_reserve, 0);
+           && host_.room().admit({}, allowed, 0);
   }
 
   void trim_memory() {

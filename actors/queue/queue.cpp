@@ -5,8 +5,7 @@
 
 #include <algorithm>
 
-#include "actors/protocol/admission.hpp"
-#include "actors/queue/aside_messages.hpp"
+#include "actors/queue/aside_keeper.hpp"
 #include "actors/queue/intake.hpp"
 #include "actors/queue/seal.hpp"
 #include "actors/queue/target_actor.hpp"
@@ -43,13 +42,6 @@ constexpr int64_t shed_after_ms = 5'000;
 /// The shortest read, for a queue that finds no room in the node's cache.
 constexpr uint32_t uncached_read_events = 8;
 
-/// A message is set aside if it has kept the log from shrinking for this long.
-constexpr int64_t aside_after_ms = 500;
-
-/// The pause after a message did not fit aside, and between two writes that
-/// only drop finished ones.
-constexpr int64_t aside_pause_ms = 10'000;
-
 class queue_impl final : public target_actor {
 public:
   using target_actor::target_actor;
@@ -58,8 +50,7 @@ public:
 
   void on_exit() override {
     hub().cached_bytes -= cached_bytes_;
-    aside_ = next_aside_ = {};
-    count_aside();
+    aside_.clear();
     read_permit_ = letters_permit_ = nullptr;
     leases_.clear();
     core_.forget_bodies();
@@ -82,14 +73,16 @@ private:
   const queue_spec& spec() const { return target_->queue.value(); }
   uint64_t ready() const { return core_.line().ready().size(); }
 
+  void prepare(const std::function<void()>& then) override {
+    aside_.load(then);
+  }
+
   void begin(const channel_status& log, std::optional<cursor> stored) override {
     auto at = stored.value_or(cursor{});
     core_.restore(at, log.earliest.value, log.end.value);
     for (const auto& [offset, event] : aside_.all())
       core_.restore_aside(at, offset);
-    // The row may not be durable yet either, so it is written again.
-    is_aside_durable_ = aside_.all().empty();
-    watch_pins();
+    aside_.watch();
     // Even a cursor without a seal may still be on its way to the disk.
     seal_ = stored ? seal_state::sealed : seal_state::none;
     if (!hub().wiring.link)
@@ -115,6 +108,10 @@ private:
     if (seal_ == seal_state::sealed && hub().members.all_speak(seal_protocol))
       at.history = encode_seal(core_.seen(), epoch());
     return at;
+  }
+
+  log_offset first_needed(const cursor& at) const override {
+    return aside_.first_needed(at);
   }
 
   void begin_rest() override {
@@ -187,9 +184,9 @@ private:
       say("Unavailable", "it cannot store its position: " + seal_problem_);
     else if (!forward_problem_.empty())
       say("DeadLetterFails", forward_problem_);
-    if (stuck_offset_ && core_.line().unfinished().contains(*stuck_offset_))
+    if (auto stuck = aside_.stuck_offset())
       made.message += "; the log keeps all from offset "
-                      + std::to_string(*stuck_offset_)
+                      + std::to_string(*stuck)
                       + " on, because that message cannot be set aside";
     return with_publishers(std::move(made));
   }
@@ -336,7 +333,7 @@ private:
     read_missing(delivers);
     if (core_.take_change()) {
       store_later(ack_store_ms);
-      watch_pins();
+      aside_.watch();
     }
   }
 
@@ -452,115 +449,6 @@ private:
       });
   }
 
-  // -- open messages that pin the log (decision 45) ---------------------------
-
-  std::string aside_row() const { return aside_row_prefix + target_->uid; }
-
-  void prepare(const std::function<void()>& then) override {
-    auto take = [this, then](const result<std::string>& row) {
-      auto stored = row ? aside_messages::decode(*row) : row.error();
-      if (!stored)
-        return quit(to_caf(stored.error()));
-      aside_ = next_aside_ = *stored;
-      count_aside();
-      then();
-    };
-    ask<std::string>(wiring_.replica, take, atom::cursor_v, aside_row());
-  }
-
-  log_offset first_needed(const cursor& at) const override {
-    return is_aside_durable_ ? log_offset{aside_.first_in_log(core_.line())}
-                             : at.low;
-  }
-
-  void count_aside() {
-    hub().aside_bytes
-      += next_aside_.bytes() - std::exchange(aside_bytes_, next_aside_.bytes());
-  }
-
-  void watch_pins() {
-    if (is_watching_pins_ || !has_log())
-      return;
-    auto first = aside_.first_in_log(core_.line());
-    auto end = core_.line().finished_end();
-    is_watching_pins_
-      = first < end || !aside_.all().empty() || !is_aside_durable_;
-    if (is_watching_pins_)
-      after(aside_after_ms, [this, first, end] { check_pins(first, end); });
-  }
-
-  void check_pins(uint64_t first, uint64_t end) {
-    if (first >= end || first != aside_.first_in_log(core_.line())
-        || (first == stuck_offset_ && now_ms() < stuck_ms_ + aside_pause_ms))
-      return store_aside();
-    auto go_on = [this, end](const result<bool>& should_shrink) {
-      stuck_offset_.reset();
-      if (should_shrink && *should_shrink
-          && hub().members.all_speak(room_protocol)) {
-        drop_finished_aside();
-        aside_plan_ = next_aside_.plan(core_.line(), end);
-      }
-      read_aside();
-    };
-    ask<bool>(caf::actor_cast<caf::actor>(log_), go_on, atom::retain_v);
-  }
-
-  void read_aside() {
-    if (aside_plan_.empty())
-      return store_aside();
-    auto read = [this](const permit_ptr& permit) {
-      ask<read_result>(
-        log_, [this, permit](const auto& x) { add_aside(x); }, atom::read_v,
-        read_request{log_offset{aside_plan_.front()}, 1, 1});
-    };
-    acquire(hub().queue_reads, {limits::entry_bytes_max, ""}, read);
-  }
-
-  void add_aside(const result<read_result>& read) {
-    auto left = [](uint64_t most, uint64_t used) {
-      return most - std::min(most, used);
-    };
-    auto room
-      = std::min(left(limits::queue_aside_bytes_max, aside_bytes_),
-                 left(limits::queues_aside_bytes_max, hub().aside_bytes));
-    if (read && !read->batches.empty()
-        && next_aside_.add(read->batches.front(), room)) {
-      has_aside_changed_ = true;
-      count_aside();
-      aside_plan_.erase(aside_plan_.begin());
-    } else {
-      stuck_offset_ = std::exchange(aside_plan_, {}).front();
-      stuck_ms_ = now_ms();
-    }
-    read_aside();
-  }
-
-  void drop_finished_aside() {
-    if (next_aside_.keep_only(core_.line().unfinished()))
-      has_aside_changed_ = true;
-    count_aside();
-  }
-
-  /// Ends each check, and begins the next.
-  void store_aside() {
-    if (now_ms() >= aside_stored_ms_ + aside_pause_ms)
-      drop_finished_aside();
-    if (is_aside_durable_ && !has_aside_changed_) {
-      is_watching_pins_ = false;
-      return watch_pins();
-    }
-    has_aside_changed_ = false;
-    aside_stored_ms_ = now_ms();
-    store_row(aside_row(), next_aside_.encode(), true,
-              [this](const result<void>& stored) {
-                is_aside_durable_ = stored.has_value();
-                aside_ = next_aside_;
-                store_later(0);
-                is_watching_pins_ = false;
-                watch_pins();
-              });
-  }
-
   // -- dead letters -----------------------------------------------------------
 
   void send_dead_letters(int64_t wall_ms) {
@@ -599,6 +487,7 @@ private:
                     .account_of(target_->namespace_name);
   queue_core core_{spec().rules, has_log(), account_.get()};
   intake intake_{core_};
+  aside_keeper aside_{*this, core_.line()};
   std::map<uint64_t, lease> leases_; ///< By receiver.
   int64_t leases_due_ms_ = INT64_MAX;
   int64_t used_ms_ = now_ms();
@@ -610,20 +499,10 @@ private:
   uint64_t cached_bytes_ = 0; ///< Its part of `queue_hub::cached_bytes`.
   uint32_t read_events_ = limits::read_ahead_events_max;
   std::optional<failure> read_problem_;
-  aside_messages aside_;      ///< As last written.
-  aside_messages next_aside_; ///< For the next write.
-  std::vector<uint64_t> aside_plan_;
-  uint64_t aside_bytes_ = 0; ///< Its part of `queue_hub::aside_bytes`.
-  int64_t aside_stored_ms_ = 0;
-  std::optional<uint64_t> stuck_offset_; ///< It could not be set aside.
-  int64_t stuck_ms_ = 0;
   std::string seal_problem_;
   uint64_t rests_ = 0;
   seal_state seal_ = seal_state::none;
   bool is_deserted_ = false; ///< It has lost its last consumer once.
-  bool has_aside_changed_ = false;
-  bool is_aside_durable_ = true;
-  bool is_watching_pins_ = false;
   bool is_in_grace_ = false;
   bool is_reading_ = false;
   bool is_retired_ = false;

@@ -31,6 +31,8 @@ public:
   void on_exit() override;
 
 protected:
+  friend class aside_keeper;
+
   /// Stands for a request that is not answered yet. 0 stands for none.
   using ticket = uint64_t;
 

@@ -37,7 +37,8 @@ public:
   std::function<void(size_t node, const caf::message&, answer_with)> serve;
   std::function<void(const std::string&)> trace; ///< May be empty.
   bool tells_of_disks = true;                    ///< Older nodes do not.
-  size_t snapshots = 0; ///< How often a node has caught up by one.
+  size_t snapshots = 0;        ///< How often a node has caught up by one.
+  size_t aside_deliveries = 0; ///< Of messages that had left their log.
 
   // -- chance and time
 

@@ -107,11 +107,13 @@ private:
   }
 };
 
-void run_full_seeds(seeds which, const workload_makers& makers) {
+/// @returns the sum of `full_cluster::aside_deliveries`
+size_t run_full_seeds(seeds which, const workload_makers& makers) {
   if (auto wanted = wanted_seed())
     which = {*wanted, 1};
   std::vector<size_t> steps(makers.size());
   size_t snapshots = 0;
+  size_t aside_deliveries = 0;
   for (auto seed = which.first; seed < which.first + which.n; ++seed) {
     INFO("EVENTD_SEED=" << seed << " plays it again");
     full_run run{seed, makers};
@@ -119,12 +121,14 @@ void run_full_seeds(seeds which, const workload_makers& makers) {
     for (size_t i = 0; i < steps.size(); ++i)
       steps[i] += run.users[i]->steps();
     snapshots += run.cluster.snapshots;
+    aside_deliveries += run.cluster.aside_deliveries;
   }
   // A seed in which nothing happens would prove nothing.
   if (!wanted_seed()) {
     CHECK(std::ranges::min(steps) > 5 * which.n);
     CHECK(snapshots > 0);
   }
+  return aside_deliveries;
 }
 
 } // namespace
@@ -161,8 +165,10 @@ TEST_CASE("a queue loses nothing and keeps the order, whatever happens",
 
 TEST_CASE("a full disk or quota drains, whatever happens",
           "[simulation][full][slow]") {
-  run_full_seeds({1, 4}, {make_full_disk_workload});
-  run_full_seeds({1, 4}, {make_full_quota_workload});
+  for (auto make : {make_full_disk_workload, make_full_quota_workload}) {
+    auto aside_deliveries = run_full_seeds({1, 4}, {make});
+    CHECK((aside_deliveries > 0 || wanted_seed()));
+  }
 }
 
 TEST_CASE("fresh seeds of full disks and quotas drain", "[simulation][.soak]") {

@@ -189,6 +189,7 @@ private:
     std::set<uint64_t> fresh = {};   ///< Offsets that came as not redelivered.
     std::set<uint64_t> settled = {}; ///< Offsets.
     std::string debt = "a queue has no status";
+    uint64_t earliest = 0;
   };
 
   static bool is_bad(uint64_t id) { return id % 5 == 0; }
@@ -358,7 +359,11 @@ private:
     auto how = cluster_.roll(10) == 0            ? &receiver_sync::requeued
                : &queue == &inbox_ && is_bad(id) ? &receiver_sync::rejected
                                                  : &receiver_sync::acked;
-    cluster_.after(cluster_.roll_ms(1, cluster_.roll(40) == 0 ? 4'000 : 20),
+    cluster_.aside_deliveries += x.offset < queue.earliest ? 1 : 0;
+    auto is_slow
+      = cluster_.roll(40) == 0
+        || (limit_ != limit::none && how == &receiver_sync::requeued);
+    cluster_.after(cluster_.roll_ms(1, is_slow ? 4'000 : 20),
                    [&queue, &receiver, how, offset = x.offset] {
                      if (how != &receiver_sync::requeued)
                        queue.settled.insert(offset);
@@ -378,6 +383,7 @@ private:
   }
 
   void judge(account& queue, const channel_status& log) {
+    queue.earliest = log.earliest.value;
     uint64_t low = 0;
     while (queue.settled.contains(low))
       ++low;

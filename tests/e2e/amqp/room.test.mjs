@@ -101,6 +101,15 @@ test('messages that were set aside survive a salvage', async (t) => {
   await stop(salvaged);
 });
 
+test('a purge removes messages that were set aside', async (t) => {
+  const at = await setAside(t);
+  for (const messageCount of [2, 0]) {
+    await stop(at.node);
+    await at.node.start();
+    has(await (await at.client()).purgeQueue('q'), { messageCount });
+  }
+});
+
 const launchSmall = async (t, flags = []) =>
   launchAmqp(t, [...flags, '--data-dir', join(await smallDisk(t, '300m'), 'data')]);
 const onDisks = { ...soakOnly, skip: soakOnly.skip || asRoot.skip };
