@@ -492,9 +492,8 @@ result<void> reconciler::fit_members(const resource_kind& kind,
   if (&kind == &knative_service_kind)
     if (auto ok = workloads_.check_traffic(document); !ok)
       return ok;
-  if (!annotation_of(document, exchange_key("copies")).empty())
-    return core_.wiring.members.all_speak(room_protocol,
-                                          exchange_key("copies"));
+  if (!annotation_of(document, copies_key).empty())
+    return core_.wiring.members.all_speak(room_protocol, copies_key);
   if (annotation_of(document, exchange_key("type")) == delayed_exchange_type)
     return core_.wiring.members.all_speak(schedule_protocol,
                                           "delayed exchanges");

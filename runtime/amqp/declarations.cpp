@@ -28,7 +28,7 @@ void add_retention(json::object& notes, const actors::exchange_spec& wanted,
              ? wanted.name.starts_with(pattern.substr(0, pattern.size() - 1))
              : wanted.name == pattern;
   };
-  auto key = actors::exchange_key("copies");
+  const auto* key = actors::copies_key;
   if (client.hub().members.all_speak(actors::room_protocol)) {
     if (std::ranges::any_of(client.node.without_copies, matches))
       notes[key] = "none";

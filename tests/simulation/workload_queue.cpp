@@ -204,7 +204,7 @@ private:
     if (limit_ == limit::none)
       of_queue["eventd.dev/retention-events"] = "5";
     else
-      of_exchange[exchange_key("copies")] = "if-room";
+      of_exchange[copies_key] = "if-room";
     auto made = manifest("Queue", queue.name, of_queue, spec);
     apply(manifest("Channel", exchange, of_exchange),
           [this, made, then] { apply(made, then); });

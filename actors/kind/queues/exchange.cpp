@@ -41,10 +41,10 @@ exchange_spec exchange_in(strict_reader& own, std::string_view object_name) {
   made.auto_deletes = flag("auto-delete", "false");
   made.is_internal = flag("internal", "false");
   made.owns_channel = flag("owns-channel", "false");
-  auto copies = own.string(exchange_key("copies")).value_or("if-room");
+  auto copies = own.string(copies_key).value_or("if-room");
   made.keeps_no_copies = copies == "none";
   if (!made.keeps_no_copies && copies != "if-room")
-    own.refuse(exchange_key("copies"), "must be if-room or none");
+    own.refuse(copies_key, "must be if-room or none");
   made.alternate = read_short_string(own, exchange_key("alternate-exchange"));
   auto key = exchange_key("bindings");
   auto list = parse_json(own.string(key).value_or("[]"));
@@ -80,7 +80,7 @@ void add_exchange_retention(const json::object& document,
                             channel_manifest& log) {
   auto& settings = log.settings;
   settings.keep_from = log_offset{0};
-  auto copies = annotation_of(document, exchange_key("copies"));
+  auto copies = annotation_of(document, copies_key);
   auto is_declared
     = annotation_of(document, exchange_key("owns-channel")) == "true";
   auto limits = count_retention_limits(document);
@@ -109,6 +109,8 @@ read_exchange(const json::object& document) {
       annotations[key] = x;
   if (annotations.empty())
     return std::nullopt;
+  if (auto copies = annotation_of(document, copies_key); !copies.empty())
+    annotations[copies_key] = copies;
   std::optional<failure> problem;
   strict_reader own{annotations, "metadata.annotations", problem};
   auto log = read_channel(document);
@@ -142,7 +144,7 @@ json::object exchange_annotations(const exchange_spec* given) {
   put("internal", x.is_internal, "true");
   put("owns-channel", x.owns_channel, "true");
   if (!given) // Otherwise it stays as it is.
-    made[exchange_key("copies")] = nullptr;
+    made[copies_key] = nullptr;
   put("alternate-exchange", x.alternate.has_value(),
       to_stored(x.alternate.value_or("")));
   put("bindings", !x.bindings.empty(),

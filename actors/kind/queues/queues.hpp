@@ -134,6 +134,10 @@ struct exchange_spec : amqp_spec {
 inline constexpr uint64_t durable_exchange_bytes = uint64_t{1} << 30;
 inline constexpr uint64_t transient_exchange_bytes = uint64_t{16} << 20;
 
+/// It has a prefix of its own, because older versions lose an exchange that has
+/// an unknown annotation with the usual one.
+inline constexpr const char* copies_key = "exchange.eventd.dev/copies";
+
 /// Returns how many annotations for retention the object has.
 size_t count_retention_limits(const json::object& document);
 

@@ -16,7 +16,7 @@ import { channelRef, event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
 import { asRoot, smallDisk } from '../support/small_disk.mjs';
 
-import { AmqpScene, asExchange, deadTo, launchAmqp, numbered, stop, texts, withAmqp } from './amqp_scene.mjs';
+import { AmqpScene, deadTo, launchAmqp, numbered, stop, texts, withAmqp } from './amqp_scene.mjs';
 
 const it = withAmqp('room', ['--amqp-no-copies', 'celery_*']);
 
@@ -37,7 +37,7 @@ it('an exchange without copies stores only what a Subscription needs', async (at
   await at.holds('to', [{ type: 'b' }]);
   await logShows(at, name, { earliestOffset: 1, endOffset: 1, earliestTime: undefined });
   await at.shows('q', { messages: 2, earliestTime: /^20/ });
-  has(await at.post('Channel', 'wrong', asExchange('topic', { copies: 'no' })),
+  has(await at.patch('Channel', name, { metadata: { annotations: { 'exchange.eventd.dev/copies': 'no' } } }),
     { status: 422, body: { detail: /must be if-room or none/ } });
 });
 

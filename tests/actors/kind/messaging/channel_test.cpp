@@ -169,7 +169,7 @@ TEST_CASE(
   using enum copy_policy;
   const std::string declared = R"(, "amqp.eventd.dev/owns-channel": "true")";
   const std::string usual
-    = declared + R"(, "amqp.eventd.dev/copies": "if-room")";
+    = declared + R"(, "exchange.eventd.dev/copies": "if-room")";
   const std::string gib = R"(, "eventd.dev/retention-bytes": "1073741824")";
   const std::string day = R"(, "eventd.dev/retention-age": "P1D")";
   const std::vector<std::pair<std::string, copy_policy>> cases{
@@ -179,7 +179,7 @@ TEST_CASE(
     {declared + gib, if_room},
     {declared + gib + day, retained},
     {gib, retained},
-    {gib + R"(, "amqp.eventd.dev/copies": "none")", none}};
+    {gib + R"(, "exchange.eventd.dev/copies": "none")", none}};
   for (const auto& [more, copies] : cases) {
     INFO(more);
     auto read = read_channel(
