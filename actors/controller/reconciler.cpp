@@ -705,6 +705,9 @@ void reconciler::begin() {
         && (row->deleting || row->not_ready || (row->log && !row->log->opened)
             || concerns_workloads(*kind) || kind->refers_to))
       dirty_.insert(row->object->key);
+    if (auto x = queues_.target_at(row->object->key);
+        x && queues_.rows().are_newer_than(*x))
+      rewrite_soon(row->object->key);
   }
   pump();
 }
@@ -948,7 +951,10 @@ void reconciler::edit_binding(const step_ptr& what) {
   auto is_news
     = queues_.rows().are_shown(*to) || core_.table.find(what->key)->not_ready;
   auto then = [this, what, to, is_news](const result<void>& done) {
-    if (is_news || queues_.rows().are_shown(*to))
+    // Without rows, only a new version makes an older list conflict.
+    if (queues_.rows().count_of(*to) == 0)
+      rewrite_now(what->key);
+    else if (is_news || queues_.rows().are_shown(*to))
       rewrite_soon(what->key);
     done ? conclude(what) : close(what, done);
   };
@@ -976,6 +982,11 @@ result<edit> reconciler::plan_as_shown(step& what,
         && !annotation_of(planned->document, exchange_key("type")).empty())
       return failure{ec::overloaded,
                      "its old bindings are being removed; try again"};
+    if (auto hidden = target ? rows.count_of(*target) : 0;
+        planned && hidden > 0)
+      planned->warnings.push_back(
+        "clients have made " + std::to_string(hidden)
+        + " more bindings, which are too many to show; they stay");
     return planned;
   }
   auto shown = parse_document(queues_.shown(target->object)->document());
@@ -986,8 +997,7 @@ result<edit> reconciler::plan_as_shown(step& what,
   if (rows.are_newer_than(*target) && names_a_version(what.request)
       && binding_list_in(*shown, is_queue)
            != binding_list_in(planned->document, is_queue)) {
-    rewrites_[what.key] = ticks;
-    mark(what.key);
+    rewrite_now(what.key);
     return failure{ec::conflict, "the bindings of '" + what.request.name
                                    + "' have just changed; read it again"};
   }
@@ -1010,6 +1020,11 @@ void reconciler::remove_rows(std::vector<std::string> keys,
     rest->pop_back();
   }
   answers.close();
+}
+
+void reconciler::rewrite_now(const std::string& key) {
+  rewrites_[key] = ticks;
+  mark(key);
 }
 
 void reconciler::rewrite_soon(const std::string& key) {

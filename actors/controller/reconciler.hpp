@@ -132,6 +132,7 @@ private:
   void edit_binding(const step_ptr& what);
   result<edit> plan_as_shown(step& what, const stored_document& current);
   void remove_rows(std::vector<std::string> keys, const done_handler& then);
+  void rewrite_now(const std::string& key);
   void rewrite_soon(const std::string& key);
   void sweep_rows();
 

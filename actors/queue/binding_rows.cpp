@@ -201,7 +201,7 @@ result<void> binding_rows::check_room(const route_target& to,
                                       size_t weight) const {
   auto check
     = [&](const std::string& who, size_t used, size_t most) -> result<void> {
-    most /= to.is_tap() ? 2 : 1;
+    most -= to.is_tap() ? limits::binding_rows_reserve : 0;
     if (used + weight <= most)
       return {};
     return failure{ec::invalid_resource,

@@ -20,10 +20,12 @@ inline constexpr size_t listed_bindings_max = 32;
 inline constexpr size_t listed_bindings_bytes_max = size_t{16} << 10;
 
 /// The rows of one namespace, and of all. Each takes about 1 KiB of memory on
-/// every node, and a large one counts as several. Further binds are refused,
-/// and those of a tap from half of this on, so that readers leave room.
-inline constexpr size_t namespace_binding_rows_max = 200'000;
-inline constexpr size_t binding_rows_max = 1'000'000;
+/// every node, and a large one counts as several. Further binds are refused.
+inline constexpr size_t namespace_binding_rows_max = 150'000;
+inline constexpr size_t binding_rows_max = 300'000;
+
+/// Taps leave so many of both to others.
+inline constexpr size_t binding_rows_reserve = 100'000;
 
 } // namespace eventd::limits
 
@@ -60,6 +62,8 @@ public:
   void end_reload();
 
   // -- for readers ------------------------------------------------------------
+
+  size_t count_of(const route_target& x) const { return routes_.rows_of(x); }
 
   /// Whether it has rows, and a manifest could hold all its bindings.
   bool are_shown(const route_target& x) const;

@@ -101,6 +101,10 @@ object_request removal_of(const route_target& x) {
 
 // -- the table ----------------------------------------------------------------
 
+size_t route_destination::by_value::operator()(const binding_ptr& x) const {
+  return std::hash<std::string>{}(x->key + canonical_json(x->arguments));
+}
+
 void topology::link(route_destination& to, const binding_ptr& binding) {
   full_name name{to.target->namespace_name, binding->exchange};
   auto from = sources_.find(name);
@@ -123,7 +127,7 @@ void topology::unlink(route_destination& to, const binding_ptr& binding) {
   auto own = to.bindings.find(binding->exchange);
   EVENTD_ASSERT(from != sources_.end() && own != to.bindings.end());
   from->second.index.remove(*binding, &to);
-  own->second.erase(binding);
+  own->second.erase(own->second.find(binding));
   if (!own->second.empty())
     return;
   to.bindings.erase(own);
@@ -201,6 +205,17 @@ bool topology::remove_row(std::string_view uid, const binding_ptr& binding) {
   unlink(to->second, binding);
   --to->second.rows;
   return true;
+}
+
+bool topology::has_binding(const route_target& x,
+                           const queue_binding& binding) const {
+  std::shared_lock guard{mutex_};
+  auto to = by_uid_.find(x.uid);
+  if (to == by_uid_.end())
+    return false;
+  auto own = to->second.bindings.find(binding.exchange);
+  return own != to->second.bindings.end()
+         && own->second.contains(std::make_shared<queue_binding>(binding));
 }
 
 size_t topology::rows_of(const route_target& x) const {

@@ -10,6 +10,7 @@
 #include <set>
 #include <shared_mutex>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "actors/kind/queues/queues.hpp"
@@ -75,9 +76,17 @@ using binding_ptr = std::shared_ptr<const queue_binding>;
 
 /// Bindings lead here, so that a new version of the object leaves them alone.
 struct route_destination {
+  struct by_value {
+    size_t operator()(const binding_ptr& x) const;
+    bool operator()(const binding_ptr& x, const binding_ptr& y) const {
+      return *x == *y;
+    }
+  };
+  using binding_set = std::unordered_multiset<binding_ptr, by_value, by_value>;
+
   target_ptr target;
   /// By the name of their exchange.
-  std::map<std::string, std::set<binding_ptr>> bindings;
+  std::map<std::string, binding_set> bindings;
   size_t rows = 0; ///< How many of them are not in the object.
 };
 
@@ -93,6 +102,8 @@ public:
   /// @returns false, and does nothing, if no queue or exchange has this uid
   bool add_row(std::string_view uid, const binding_ptr& binding);
   bool remove_row(std::string_view uid, const binding_ptr& binding);
+
+  bool has_binding(const route_target& x, const queue_binding& binding) const;
 
   /// Returns how many bindings it has beside those in its `spec()`.
   size_t rows_of(const route_target& x) const;

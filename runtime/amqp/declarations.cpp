@@ -363,6 +363,9 @@ task<outcome<>> declarations::edit_bindings(target_ptr x,
                          : routes().exchange(client_.space, x->spec().name);
     if (!now || !now->object)
       return {};
+    if (edit.verb == actors::binding_verb::bind
+        && routes().has_binding(*now, edit.binding))
+      return {};
     if (routes().rows_of(*now) > 0)
       return std::optional{edit.as_request(*now)};
     if (!edit.changes_list_of(*now))

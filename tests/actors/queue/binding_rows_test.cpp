@@ -68,6 +68,8 @@ TEST_CASE_METHOD(rows_world, "a bind writes a short list, or one row",
         == "bindings.eventd.dev/shop/u."
            "c072ffd8-179572f844fdc9307963cf254e554fa6");
   CHECK(reaches("k"));
+  CHECK(routes.has_binding(*queue, {"amq.topic", "k"}));
+  CHECK(!routes.has_binding(*queue, {"amq.topic", "k", {{"a", 1}}}));
   CHECK(add("k") == "");
   CHECK(add("listed") == "");
   CHECK(change(unbind, {"amq.topic", "listed"})->patch);
