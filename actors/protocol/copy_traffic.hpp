@@ -18,6 +18,8 @@ public:
   static constexpr size_t turns_max = 2;
   /// A copy that has made no step for this long holds up nothing any more.
   static constexpr int64_t idle_ms = 10'000;
+  /// How long copies may keep a full disk from freeing its log.
+  static constexpr int64_t full_pin_ms = 60'000;
 
   /// Returns whether the shard may ask for its next piece. Shard 0 always may,
   /// because a node without its objects serves no client.
@@ -37,25 +39,24 @@ public:
     turn_ends_ms_.erase(shard);
   }
 
-  /// Notes that another node copies the state at `index`. If the Raft log
-  /// dropped the entries after it, that node would have to begin again.
-  void pin_log(shard_id shard, raft_index index, int64_t now_ms) {
+  /// Notes that another node copies pages. If the start of the Raft log moved
+  /// now, that node might have to begin again.
+  void pin_log(shard_id shard, int64_t now_ms) {
     std::lock_guard guard{mutex_};
-    if (auto& old = pins_[shard]; index <= old.index || old.end_ms <= now_ms)
-      old = {index, now_ms + idle_ms};
+    auto& old = pins_[shard];
+    old = {old.end_ms <= now_ms ? now_ms : old.began_ms, now_ms + idle_ms};
   }
 
-  /// Whether a copy needs entries that the log would drop with this start.
-  bool is_pinned(shard_id shard, raft_index start, int64_t now_ms) const {
+  bool is_pinned(shard_id shard, int64_t now_ms, bool is_disk_full) const {
     std::lock_guard guard{mutex_};
     auto found = pins_.find(shard);
-    return found != pins_.end() && found->second.index < start
-           && now_ms < found->second.end_ms;
+    return found != pins_.end() && now_ms < found->second.end_ms
+           && (!is_disk_full || now_ms < found->second.began_ms + full_pin_ms);
   }
 
 private:
   struct pin {
-    raft_index index;
+    int64_t began_ms = 0;
     int64_t end_ms = 0;
   };
 

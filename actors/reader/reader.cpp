@@ -193,7 +193,7 @@ reader_state::read_part(const state_request& what) const {
     = storage::read_page(*database, what.shard, what.from, what.applied_min,
                          std::min(what.bytes_max, limits::read_bytes_max));
   if (page)
-    stats->copies.pin_log(what.shard, what.applied_min, clock_ms(self));
+    stats->copies.pin_log(what.shard, clock_ms(self));
   return page;
 }
 

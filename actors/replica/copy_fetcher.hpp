@@ -70,7 +70,7 @@ public:
       wiring_.map->set_copied(wiring_.shard, x.next());
     auto needs_entries = x.next() <= x.end();
     // The resident state may use the rest of the disk, because it frees space.
-    if ((needs_entries || x.next_page()) && host_.refuses_events()) {
+    if ((needs_entries || x.next_page()) && lacks_room()) {
       if (!std::exchange(x.is_held_up, true))
         note_copy("waits for free disk space before it copies more entries");
       return retry_copy();
@@ -183,11 +183,17 @@ private:
                 await_answer<storage::copied_state>(take));
   }
 
+  /// Pages may use more of the reserve if they replace waiting events.
+  bool lacks_room() const {
+    return host_.refuses_events(copy_->next() > copy_->end()
+                                && state_.scheduled_bytes() > 0);
+  }
+
   /// Counts a piece that has arrived, and returns whether the disk takes it.
   /// Other shards may have used the room since it was asked for.
   bool admit(uint64_t bytes) {
     window_.on_arrival(bytes, host_.now_ms() - copy_->asked_ms);
-    if (host_.refuses_events())
+    if (lacks_room())
       return false;
     host_.use_room(bytes);
     return true;

@@ -102,7 +102,7 @@ public:
       x->to = members.held_back(x->to, is_full);
     if (!x || x->to <= start)
       return;
-    if (!is_full && stats_.copies.is_pinned(shard_, x->to, host_.now_ms()))
+    if (stats_.copies.is_pinned(shard_, host_.now_ms(), is_full))
       return;
     move_start(*x);
   }

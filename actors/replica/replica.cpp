@@ -225,7 +225,8 @@ caf::result<raft_index> replica_state::move_start(raft_index to,
   to = std::min({to, state_.applied(), driver_.visible()});
   if (!passes_followers)
     to = members_.held_back(to, false);
-  if (wiring_.stats->copies.is_pinned(shard_, to, host_.now_ms()))
+  if (to > driver_.start().index
+      && wiring_.stats->copies.is_pinned(shard_, host_.now_ms(), false))
     return to_caf(failure{ec::conflict, "another node is copying the shard"});
   if (to > driver_.start().index)
     applier_.move_start({to});

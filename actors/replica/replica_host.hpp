@@ -27,11 +27,12 @@ public:
   /// Whether this follower takes no events. Shard 0 may use more of the
   /// reserve, because a node that lacks its objects serves no client. All may
   /// if the majority needs this node, because deletions wait behind the events.
-  bool refuses_events() const {
+  /// @param frees_room the write replaces rows, so it may use as much
+  bool refuses_events(bool frees_room = false) const {
     if (!wiring_.reserve || !wiring_.reserve->spent())
       return false;
     return wiring_.reserve->is_below(reclaim_room_bytes)
-           || (wiring_.shard != shard_id{0} && !is_needed());
+           || (wiring_.shard != shard_id{0} && !is_needed() && !frees_room);
   }
   /// Whether it takes no entry at all, because the next write may fail.
   bool refuses_commands() const {

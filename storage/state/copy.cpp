@@ -272,8 +272,10 @@ result<copied_state> read_state(const database& from_db, shard_id shard,
                                 state_part part) {
   EVENTD_ASSERT(part != state_part::waiting);
   copied_state x;
-  // One walk: all of it is of one moment.
-  auto walk = from_db.walk(state_family, true);
+  // All rows are of one moment. A full follower asks for the channels often,
+  // and each snapshot would make RocksDB rewrite tables.
+  auto walk = part == state_part::channels ? from_db.walk_state_now()
+                                           : from_db.walk(state_family, true);
   auto idx = from_db.walk(idx_family);
   // The ends of the channels follow the index in the applied row, where a node
   // that does not know them ignores them.

@@ -100,13 +100,19 @@ TEST_CASE("two shards copy at a time, and one that hangs loses its turn",
   CHECK(traffic.take_turn(shard_id{0}, copy_traffic::idle_ms));
 }
 
-TEST_CASE("the oldest copy pins the log until it falls silent", "[replica]") {
+TEST_CASE("copies pin the log until they fall silent, but a full disk only for "
+          "a minute",
+          "[replica]") {
   copy_traffic traffic;
-  traffic.pin_log({}, raft_index{5}, 0);
-  traffic.pin_log({}, raft_index{9}, 1);
-  CHECK(traffic.is_pinned({}, raft_index{6}, 1));
-  CHECK_FALSE(traffic.is_pinned({}, raft_index{5}, 1));
-  CHECK_FALSE(traffic.is_pinned({}, raft_index{6}, copy_traffic::idle_ms));
+  int64_t now_ms = 0;
+  for (; now_ms < copy_traffic::full_pin_ms; now_ms += 5'000) {
+    traffic.pin_log({}, now_ms);
+    CHECK(traffic.is_pinned({}, now_ms, true));
+  }
+  CHECK(traffic.is_pinned({}, now_ms, false));
+  CHECK_FALSE(traffic.is_pinned({}, now_ms, true));
+  CHECK_FALSE(traffic.is_pinned(shard_id{1}, now_ms, false));
+  CHECK_FALSE(traffic.is_pinned({}, now_ms + copy_traffic::idle_ms, false));
 }
 
 TEST_CASE("a replica that has just started votes only for an heir",
