@@ -31,13 +31,17 @@ public:
   /// Whether copies would go if no open message stood before them, and the
   /// disks have room to store that message once more.
   bool should_shrink() const {
-    // The rest is for RocksDB's memtables, cursors and votes.
+    // The rest is enough even if all queues do so at the same time.
     constexpr overdraft allowed{limits::disk_reserve_bytes
-                                - (uint64_t{40} << 20)};
+                                - (uint64_t{56} << 20)};
     const auto& rules = host_.settings();
-    return rules.copies != copy_policy::retained
-           && (log_.bytes() > rules.retention_bytes
-               || host_.room().is_short(host_.info().namespace_name))
+    auto first_ms = static_cast<int64_t>(log_.status().earliest_ms);
+    auto is_old = first_ms != 0 && rules.retention_age_ms != 0
+                  && host_.wiring().wall_ms() - first_ms
+                       > std::max(rules.retention_age_ms, interval_ms_max);
+    auto is_large = rules.retention_bytes != 0
+                    && log_.bytes() > rules.retention_bytes + tail_bytes;
+    return (is_old || is_large || drops_copies())
            && host_.room().admit({}, allowed, 0);
   }
 
@@ -69,7 +73,7 @@ public:
 
   /// Publishers could fill the rest of the room before the next trim is due.
   void trim_disk_if_giving_way() {
-    if (!is_busy_ && gives_way())
+    if (!is_busy_ && log_.bytes() > 2 * tail_bytes && gives_way())
       trim_disk();
   }
 
@@ -91,9 +95,11 @@ private:
     return !host_.settings().keep_from || consumed_ > log_.start();
   }
 
-  bool gives_way() const {
+  bool gives_way() const { return may_trim() && drops_copies(); }
+
+  bool drops_copies() const {
     auto copies = host_.settings().copies;
-    return copies != copy_policy::retained && may_trim()
+    return copies != copy_policy::retained
            && (copies == copy_policy::none
                || host_.room().is_short(host_.info().namespace_name));
   }

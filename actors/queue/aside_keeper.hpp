@@ -106,9 +106,13 @@ private:
     auto left = [](uint64_t most, uint64_t used) {
       return most - std::min(most, used);
     };
-    auto room = std::min(
-      left(limits::queue_aside_bytes_max, counted_bytes_),
-      left(limits::queues_aside_bytes_max, queue_.hub().aside_bytes));
+    const auto& meter = queue_.hub().aside_bytes;
+    auto room = std::min(left(limits::queues_aside_bytes_max, meter.total()),
+                         left(limits::namespace_aside_bytes_max,
+                              meter.used(queue_.target_->namespace_name)));
+    if (counted_bytes_ > 0)
+      room
+        = std::min(room, left(limits::queue_aside_bytes_max, counted_bytes_));
     if (found && !found->batches.empty()
         && next_.add(found->batches.front(), room)) {
       has_changed_ = true;
@@ -148,8 +152,10 @@ private:
   }
 
   void count_bytes() {
-    auto before = std::exchange(counted_bytes_, next_.bytes());
-    queue_.hub().aside_bytes += counted_bytes_ - before;
+    const auto& own = *queue_.target_;
+    if (std::exchange(counted_bytes_, next_.bytes()) != next_.bytes())
+      queue_.hub().aside_bytes.set(own.channel, own.namespace_name,
+                                   counted_bytes_);
   }
 
   target_actor& queue_;

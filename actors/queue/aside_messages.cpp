@@ -78,17 +78,23 @@ uint64_t aside_messages::first_in_log(const message_line& line) const {
 
 std::vector<uint64_t> aside_messages::plan(const message_line& line,
                                            uint64_t end) const {
-  std::vector<uint64_t> offsets;
-  size_t worth = 0;
+  const auto& ranges = line.unfinished().ranges();
   auto first = first_in_log(line);
-  for (auto next = first;
-       next < std::min(end, line.end()) && offsets.size() < aside_plan_max;) {
-    offsets.push_back(next);
-    next = line.unfinished().first(next + 1).value_or(line.end());
-    if (next > offsets.back() + 1 && next - first >= 2 * offsets.size())
-      worth = offsets.size();
+  uint64_t count = 0;
+  uint64_t worth = 0;
+  for (auto i = ranges.upper_bound(first);
+       i != ranges.end() && i->first < end && worth < aside_plan_max; ++i) {
+    auto [range_end, range_first] = *i;
+    count += range_end - std::max(range_first, first);
+    auto next = line.unfinished().first(range_end).value_or(line.end());
+    if (next > range_end && next - first >= 2 * count)
+      worth = count;
   }
-  offsets.resize(worth);
+  std::vector<uint64_t> offsets(std::min<uint64_t>(worth, aside_plan_max));
+  for (auto& offset : offsets) {
+    offset = line.unfinished().first(first).value();
+    first = offset + 1;
+  }
   return offsets;
 }
 

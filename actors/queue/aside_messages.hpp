@@ -11,10 +11,12 @@
 
 namespace eventd::limits {
 
-/// The messages that one queue sets aside, and all that one node leads. Every
-/// node has them in memory. Further ones keep the log from being trimmed.
+/// The messages that one queue sets aside, unless it has only one; those of a
+/// namespace; and all that one node leads. Every node has them in memory.
+/// Further ones keep the log from being trimmed.
 inline constexpr uint64_t queue_aside_bytes_max = uint64_t{2} << 20;
-inline constexpr uint64_t queues_aside_bytes_max = uint64_t{16} << 20;
+inline constexpr uint64_t namespace_aside_bytes_max = uint64_t{8} << 20;
+inline constexpr uint64_t queues_aside_bytes_max = uint64_t{24} << 20;
 
 } // namespace eventd::limits
 

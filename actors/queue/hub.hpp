@@ -11,6 +11,7 @@
 #include "actors/cluster/member_versions.hpp"
 #include "actors/protocol/byte_semaphore.hpp"
 #include "actors/protocol/queues.hpp"
+#include "actors/protocol/storage_meter.hpp"
 #include "actors/queue/topology.hpp"
 #include "actors/queue/transient_memory.hpp"
 
@@ -82,7 +83,7 @@ struct queue_hub {
   transient_memory transient{limits::queues_memory_max};
   transient_memory taps{limits::taps_memory_max};
   std::atomic<uint64_t> cached_bytes{0};
-  std::atomic<uint64_t> aside_bytes{0};
+  storage_meter aside_bytes;
   byte_semaphore copies{limits::fan_out_bytes_max};
   byte_semaphore queue_reads{limits::in_transit_bytes_max};
   /// These two count by namespace, because a full quota can hold them for long.

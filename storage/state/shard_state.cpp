@@ -88,11 +88,13 @@ struct shard_state::command_applier {
     auto& row = found->second;
     if (x.start <= row.start || x.start > row.end)
       return;
+    // Ranges that overlap would cost RocksDB quadratic memory.
+    auto old_start = row.start;
     row.start = x.start;
     row.bytes_below = x.bytes_below;
     rows.push_back(state.row_of(row));
     rows.push_back({row_change::kind::remove_range, idx_family,
-                    idx_key(x.id, log_offset{0}), idx_key(x.id, x.start)});
+                    idx_key(x.id, old_start), idx_key(x.id, x.start)});
   }
 
   void remove_failures(std::string_view uid) {

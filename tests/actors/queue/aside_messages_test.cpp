@@ -34,6 +34,8 @@ TEST_CASE("messages are set aside only if that frees as many others",
   CHECK(none.plan(line_like("ooo..o"), 9).empty());
   CHECK(none.plan(line_like(".oo.o...o"), 9) == list{1, 2, 4});
   CHECK(none.plan(line_like("o...o..."), 4) == list{0});
+  auto many = line_like(std::string(300, 'o') + std::string(300, '.'));
+  CHECK(none.plan(many, 600).size() == 256);
 }
 
 TEST_CASE(
