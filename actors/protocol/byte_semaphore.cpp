@@ -69,6 +69,12 @@ byte_semaphore::permit::~permit() {
     from_->accounts[demand_.key].waiting.erase(place_);
 }
 
+bool byte_semaphore::permit::is_contended() const {
+  const std::lock_guard guard{from_->mutex};
+  auto own = from_->accounts.find(demand_.key);
+  return own != from_->accounts.end() && !own->second.waiting.empty();
+}
+
 void byte_semaphore::permit::resize(uint64_t bytes) {
   EVENTD_ASSERT(is_granted());
   const std::lock_guard guard{from_->mutex};

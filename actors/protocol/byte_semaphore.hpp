@@ -54,6 +54,9 @@ public:
 
   bool is_granted() const { return is_granted_; }
 
+  /// Whether permits with the same key wait.
+  bool is_contended() const;
+
   /// Corrects an estimate, even beyond the capacity. @pre `is_granted()`
   void resize(uint64_t bytes);
 

@@ -20,9 +20,6 @@ constexpr uint64_t exchange_release_bytes = uint64_t{256} << 10;
 
 constexpr int64_t exchange_retry_ms = 500;
 
-/// The status tells of a wait for memory after this long.
-constexpr int64_t long_memory_wait_ms = 5'000;
-
 class exchange_impl final : public target_actor {
 public:
   using target_actor::target_actor;
@@ -113,7 +110,8 @@ private:
   queue_report report() {
     queue_report made;
     auto why = read_problem_.empty() ? forward_problem_ : read_problem_;
-    if (waits_since_ms_ && now_ms() - *waits_since_ms_ >= long_memory_wait_ms)
+    if (why.empty() && waits_since_ms_
+        && now_ms() - *waits_since_ms_ >= long_memory_wait_ms)
       why = "other exchanges of the namespace hold all memory for routing";
     if (!why.empty()) {
       made.reason = "RoutingFails";
@@ -140,8 +138,7 @@ private:
     if (next_ >= end_ || is_resting() || std::exchange(is_busy_, true))
       return;
     waits_since_ms_ = now_ms();
-    acquire(hub().exchange_reads,
-            {limits::entry_bytes_max, target_->namespace_name},
+    acquire(hub().exchange_reads, demand_for_parcels(),
             [this](const permit_ptr& permit) { read_next(permit); });
   }
 
@@ -168,26 +165,26 @@ private:
     for (const auto& batch : read.batches)
       unreleased_bytes_ += batch.records().size();
     auto next = read.next;
-    parcels all;
     auto store_ms = skip_store_ms;
     for (const auto& batch : read.batches)
-      for (size_t i = 0; i < batch.size() && !all.is_full(); ++i)
+      for (size_t i = 0; i < batch.size() && !parcels_.is_full(); ++i)
         if (auto event = batch[i]; !envelope::of(event) || was_delayed(event)) {
-          route(event, batch.first_offset + i, all);
+          route(event, batch.first_offset + i);
           store_ms = limits::owner_retry_ms;
-          if (all.is_full())
+          if (parcels_.is_full())
             next = batch.first_offset + i + 1;
         }
-    if (all.by_uid.empty())
+    if (parcels_.bytes() == 0)
       return advance(next, store_ms);
-    permit->resize(all.bytes);
     next_stored_at_ = read.batches.front().stored_at;
-    forward(std::move(all), [this, next, store_ms, permit](uint64_t) {
-      advance(next, store_ms);
+    forward(permit, [this, next, store_ms](std::optional<uint64_t> done) {
+      is_busy_ = false;
+      if (done)
+        advance(next, store_ms);
     });
   }
 
-  void route(const event_view& event, log_offset at, parcels& all) {
+  void route(const event_view& event, log_offset at) {
     std::string memory;
     auto x = envelope::of(event, memory);
     const auto& own = target_->spec().name;
@@ -202,11 +199,11 @@ private:
       = hub().routes.route(target_->namespace_name, own, x.key, headers);
     std::erase_if(targets,
                   [&](const auto& y) { return y->uid == target_->uid; });
-    if (targets.empty())
+    if (targets.empty() && !parcels_.has_postponed())
       return;
     auto copy = with_envelope(event, x, body_of(event), token_for(at),
                               deaths_of(event));
-    all.add(targets, copy);
+    parcels_.add(at, std::move(targets), std::move(copy));
   }
 
   const log_time born_at_{static_cast<uint64_t>(hub().wall_ms())};

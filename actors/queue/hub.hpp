@@ -86,7 +86,7 @@ struct queue_hub {
   storage_meter aside_bytes;
   byte_semaphore copies{limits::fan_out_bytes_max};
   byte_semaphore queue_reads{limits::in_transit_bytes_max};
-  /// These two count by namespace, because a full quota can hold them for long.
+  /// These two count by namespace, because a large fan-out holds them long.
   byte_semaphore dead_letters{limits::in_transit_bytes_max};
   byte_semaphore exchange_reads{limits::in_transit_bytes_max};
 

@@ -184,6 +184,10 @@ private:
       say("Unavailable", "it cannot store its position: " + seal_problem_);
     else if (!forward_problem_.empty())
       say("DeadLetterFails", forward_problem_);
+    else if (letters_permit_ && !letters_permit_->is_granted()
+             && now_ms() - letters_asked_ms_ >= long_memory_wait_ms)
+      say("DeadLetterFails",
+          "other queues of the namespace hold all memory for dead letters");
     if (auto stuck = aside_.stuck_offset())
       made.message += "; the log keeps all from offset "
                       + std::to_string(*stuck)
@@ -239,6 +243,7 @@ private:
     }
     if (!ok)
       return answer(number, ok.error());
+    last_heard_node_ = x.node;
     auto& own = leases_[x.id] = {x.node, number};
     set_end(own, times_of(own).poll_ms);
     if (x.wish == receiver_wish::one)
@@ -343,7 +348,8 @@ private:
       wake_at(now + *due_ms - wall_ms);
     for (auto id : core_.take_due())
       if (auto x = leases_.find(id); x != leases_.end()) {
-        if (auto permit = last_read_.lock())
+        if (auto permit = last_read_.lock();
+            permit && x->second.node == reads_for_node_)
           x->second.reads.push_back(std::move(permit));
         end_wait(id, x->second);
       }
@@ -368,12 +374,14 @@ private:
     }
     if (!from || is_reading_)
       return;
-    // After a start, queues with consumers go before the idle ones.
-    if (!read_permit_)
+    // Each node with consumers counts apart, because one may hang. So do the
+    // idle queues, which all read after a start.
+    if (!read_permit_) {
+      reads_for_node_ = leases_.empty() ? 0 : last_heard_node_;
       read_permit_
         = acquire(hub().queue_reads,
-                  {limits::entry_bytes_max, "",
-                   leases_.empty() ? limits::in_transit_bytes_max : 0});
+                  {limits::entry_bytes_max, std::to_string(reads_for_node_)});
+    }
     if (!read_permit_->is_granted())
       return;
     // A read of damage waits for a repair, which must not stop other queues.
@@ -454,31 +462,31 @@ private:
   void send_dead_letters(int64_t wall_ms) {
     if (!core_.has_dead())
       return;
-    if (!letters_permit_)
-      letters_permit_ = acquire(
-        hub().dead_letters, {limits::entry_bytes_max, target_->namespace_name});
+    if (!letters_permit_) {
+      letters_permit_ = acquire(hub().dead_letters, demand_for_parcels());
+      letters_asked_ms_ = now_ms();
+    }
     if (!letters_permit_->is_granted())
       return;
     auto dead = core_.take_dead();
     if (dead.empty())
       return;
-    parcels all;
     size_t count = 0;
     size_t unrouted = 0;
-    while (count < dead.size() && !all.is_full()) {
+    while (count < dead.size() && !parcels_.is_full()) {
       const auto& x = dead[count++];
       auto letter = dead_letter_of(x.event[0], spec(), x.why, wall_ms,
                                    token_for(x.event.first_offset));
       auto targets = hub().routes.route_dead_letter(*target_, letter[0]);
-      all.add(targets, letter);
       auto keeps = [](const auto& to) { return to->queue && !to->is_tap(); };
       unrouted += std::ranges::none_of(targets, keeps) ? 1 : 0;
+      parcels_.add(x.event.first_offset, std::move(targets), std::move(letter));
     }
     core_.limit_dead(count);
-    letters_permit_->resize(all.bytes);
-    forward(std::move(all),
-            [this, unrouted, held = std::exchange(letters_permit_, nullptr)](
-              uint64_t refused) { core_.buried(unrouted + refused); });
+    forward(std::exchange(letters_permit_, nullptr),
+            [this, unrouted](std::optional<uint64_t> refused) {
+              refused ? core_.buried(unrouted + *refused) : core_.limit_dead(0);
+            });
   }
 
   const std::shared_ptr<transient_memory::account> account_
@@ -493,6 +501,9 @@ private:
   int64_t used_ms_ = now_ms();
   permit_ptr read_permit_;    ///< For the next read.
   permit_ptr letters_permit_; ///< For the next dead letters.
+  int64_t letters_asked_ms_ = 0;
+  uint64_t last_heard_node_ = 0; ///< Of a receiver.
+  uint64_t reads_for_node_ = 0;  ///< The key of the last permit to read.
   /// The permit of the read that has ended in this turn.
   std::weak_ptr<byte_semaphore::permit> last_read_;
   uint64_t read_bytes_ = 0;   ///< The entries that the last read keeps alive.

@@ -23,6 +23,9 @@ constexpr int64_t target_sleep_ms_max = 30'000;
 /// If the shard has not moved after this long, the actor goes on.
 constexpr int64_t target_rest_ms = 1'500;
 
+/// About a second. Each postponement costs another read of the messages.
+constexpr uint64_t tries_before_postponing = 7;
+
 failure target_is_moving() {
   return {ec::not_leader, "it is starting, or moving to another node"};
 }
@@ -73,6 +76,7 @@ void target_actor::on_exit() {
   timers_.clear();
   after_permits_.clear();
   after_parcels_ = nullptr;
+  parcels_memory_ = nullptr;
   wiring_ = {};
   if (log_)
     demonitor(log_.address());
@@ -274,20 +278,21 @@ void target_actor::store_row(
 
 // -- other targets ------------------------------------------------------------
 
-void target_actor::parcels::add(const std::vector<target_ptr>& targets,
-                                const event_batch& event) {
-  bytes += event.records().size() + targets.size() * sizeof event;
-  for (const auto& to : targets)
-    by_uid.try_emplace(to->uid, queue_request{to, queue_verb::publish})
-      .first->second.events.push_back(event);
+byte_semaphore::demand target_actor::demand_for_parcels() const {
+  return {limits::entry_bytes_max, target_->namespace_name,
+          parcels_.has_postponed() ? limits::in_transit_bytes_max : 0};
 }
 
-void target_actor::forward(parcels all, std::function<void(uint64_t)> then) {
-  if (all.by_uid.empty())
-    return after(0, [then] { then(0); });
-  open_parcels_ = all.by_uid.size();
+void target_actor::forward(permit_ptr memory,
+                           std::function<void(std::optional<uint64_t>)> then) {
+  parcels_memory_ = std::move(memory);
+  parcels_memory_->resize(parcels_.bytes());
   after_parcels_ = std::move(then);
-  for (auto& [uid, x] : all.by_uid) {
+  auto all = parcels_.take();
+  open_parcels_ = all.size();
+  if (all.empty())
+    return after(0, [this] { end_forward(); });
+  for (auto& [uid, x] : all) {
     x.is_accepted = true;
     queue_parcel(std::move(x), 0, false);
   }
@@ -315,19 +320,29 @@ void target_actor::send_parcel(queue_request x, uint64_t tries,
     if (!done && hub().routes.newest(*x.to)) {
       forward_problem_
         = x.to->log_key + " takes no messages: " + done.error().detail;
-      return after(backoff<int64_t>(10, 500, tries),
-                   [this, x, tries, is_urgent = done.error() != ec::no_space] {
-                     queue_parcel(x, tries + 1, is_urgent);
-                   });
+      auto is_full = done.error() == ec::no_space;
+      if (!is_full || tries < tries_before_postponing
+          || (parcels_.is_complete() && !parcels_memory_->is_contended()))
+        return after(
+          backoff<int64_t>(10, 500, tries),
+          [this, x, tries, is_full] { queue_parcel(x, tries + 1, !is_full); });
+      parcels_.postpone(x);
     }
     refused_copies_ += done ? done->refused.size() : 0;
-    if (--open_parcels_ > 0)
-      return;
-    forward_problem_.clear();
-    std::exchange(after_parcels_, nullptr)(std::exchange(refused_copies_, 0));
+    if (--open_parcels_ == 0)
+      end_forward();
   };
   ask<queue_answer>(hub().forwarder, std::move(go_on), atom::call_v,
                     std::move(x));
+}
+
+void target_actor::end_forward() {
+  parcels_memory_ = nullptr;
+  auto then = std::exchange(after_parcels_, nullptr);
+  if (!parcels_.finish())
+    return then(std::nullopt);
+  forward_problem_.clear();
+  then(std::exchange(refused_copies_, 0));
 }
 
 } // namespace eventd::actors

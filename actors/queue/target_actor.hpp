@@ -11,9 +11,9 @@
 
 #include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/error.hpp"
+#include "actors/queue/parcels.hpp"
 #include "actors/queue/queue.hpp"
 #include "actors/subscription/cursor.hpp"
-#include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 
@@ -36,16 +36,8 @@ protected:
   /// Stands for a request that is not answered yet. 0 stands for none.
   using ticket = uint64_t;
 
-  /// Messages for other targets.
-  struct parcels {
-    void add(const std::vector<target_ptr>& targets, const event_batch& event);
-
-    /// Even a shared message takes some memory for each of its targets.
-    bool is_full() const { return bytes >= 2 * limits::entry_bytes_max; }
-
-    std::map<std::string, queue_request> by_uid;
-    uint64_t bytes = 0;
-  };
+  /// The status tells of a wait for memory after this long.
+  static constexpr int64_t long_memory_wait_ms = 5'000;
 
   /// Reads what `begin` needs besides the cursor.
   virtual void prepare(const std::function<void()>& then) { then(); }
@@ -142,13 +134,19 @@ protected:
   void store_and_answer(ticket number, const queue_answer& x = {});
   void store_urgently() { store_and_answer(0); }
 
-  /// Publishes in portions, until each target has its messages or is gone.
-  /// @param then gets the number of copies that full queues have refused
-  void forward(parcels all, std::function<void(uint64_t)> then);
+  /// Publishes `parcels_` until each target has its messages, or is gone. If a
+  /// target has no room and others wait for the memory, it postpones them.
+  /// @param then gets the number of copies that full queues have refused, or
+  ///   none if the messages must be added again
+  void forward(permit_ptr memory,
+               std::function<void(std::optional<uint64_t>)> then);
+  /// Returns what the next `parcels_` need. Postponed ones let others go first.
+  byte_semaphore::demand demand_for_parcels() const;
 
   queue_wiring wiring_;
   target_ptr target_;
   channel_actor log_;
+  parcels parcels_;
   std::string forward_problem_; ///< Why `forward` waits, if it does.
 
 private:
@@ -160,6 +158,7 @@ private:
   void run_timers();
   void queue_parcel(queue_request x, uint64_t tries, bool is_urgent);
   void send_parcel(queue_request x, uint64_t tries, permit_ptr permit);
+  void end_forward();
 
   bool has_begun_ = false;
   incarnation epoch_;
@@ -176,7 +175,8 @@ private:
   uint64_t queued_bytes_ = 0; ///< Of the parcels that wait for permits.
   size_t open_parcels_ = 0;
   uint64_t refused_copies_ = 0;
-  std::function<void(uint64_t)> after_parcels_;
+  permit_ptr parcels_memory_;
+  std::function<void(std::optional<uint64_t>)> after_parcels_;
   std::string why_full_;
   int64_t full_ms_ = 0;
 };

@@ -53,11 +53,12 @@ std::string with_delivery_count(const actors::envelope& x, uint64_t count) {
 constexpr size_t header_frame_overhead = 20;
 
 /// AMQP cannot split a header. Clients that ask for small frames still send and
-/// expect large headers, which RabbitMQ lets pass. So only a CloudEvent has to
-/// fit into the client's frame, and any other message into the largest one.
-std::string fit_into_frame(const actors::envelope& x, size_t frame_bytes_max) {
-  auto is_event = actors::find_field(x.parsed().get(actors::property::headers),
-                                     "ce-specversion");
+/// expect large headers, which RabbitMQ lets pass. So only the properties that
+/// eventd has made for an event must fit into the client's frame, and all
+/// others into the largest one.
+std::string fit_into_frame(const actors::envelope& x, const event_view& event,
+                           size_t frame_bytes_max) {
+  auto is_event = x.parsed().get(actors::property::message_id) == event.id();
   auto most = (is_event ? frame_bytes_max : limits::amqp_frame_bytes_max)
               - header_frame_overhead;
   return x.properties.size() > most ? actors::properties_within(x, most)
@@ -285,7 +286,7 @@ bool consumers::deliver(receiver& x, const actors::queue_delivery& what,
   if (message.properties.size() + header_frame_overhead
       > client_.frame_bytes_max)
     message.properties = memory
-      = fit_into_frame(message, client_.frame_bytes_max);
+      = fit_into_frame(message, event, client_.frame_bytes_max);
   x.has_got = is_got;
   if (is_got)
     client_.send(channel_, method_id::basic_get_ok, ++tags_,

@@ -46,7 +46,7 @@ std::string& session::output() {
 void session::write() {
   writing_ = std::exchange(output_, {});
   is_writing_ = !writing_.empty();
-  output_charge_.set(unsent());
+  charge_output();
   if (!is_writing_)
     return writing_.shrink_to_fit();
   sent_s_ = bus().now_s();
@@ -61,12 +61,17 @@ void session::write() {
                    });
 }
 
+void session::charge_output() {
+  output_charge_.set(unsent() + resumed_bytes_);
+  node_output_charge_.set(output_charge_.bytes());
+}
+
 bool session::is_memory_short() const {
   return shared().session_bytes.used() > session_bytes_max / 2;
 }
 
 bool session::wants_deliveries() {
-  output_charge_.set(unsent());
+  charge_output();
   auto has_room = unsent() < unsent_bytes_wanted && takes_deliveries();
   was_full_ = was_full_ || !has_room;
   return has_room;
@@ -79,8 +84,8 @@ bool session::takes_deliveries() const {
 }
 
 bool session::has_memory_for(size_t bytes) const {
-  return bytes <= limits::small_body_bytes_max
-         || bytes <= resumed_charge_.bytes()
+  return bytes <= limits::small_body_bytes_max || bytes <= resumed_bytes_
+         || node.output_bytes.used() < node.output_bytes.bytes_max()
          || shared().session_bytes.used() < session_bytes_max;
 }
 
@@ -111,10 +116,12 @@ task<> session::resume_receivers() {
       next->awaits_room = false;
       next->poke();
     }
-    resumed_charge_.set(bytes);
+    resumed_bytes_ = bytes;
+    charge_output();
     co_await sleep_ms(is_memory_short() ? crowded_resume_pause_ms
                                         : resume_pause_ms);
-    resumed_charge_.set(0);
+    resumed_bytes_ = 0;
+    charge_output();
   }
   is_resuming_ = false;
 }

@@ -36,6 +36,9 @@ class receiver;
 struct node_state {
   std::vector<std::string> without_copies; ///< From --amqp-no-copies.
   std::atomic<size_t> receivers{0};
+  /// What waits to be sent. Up to its limit, deliveries go on even if blocked
+  /// publishers hold all `session_bytes`: only consumers can make room.
+  byte_budget output_bytes{size_t{32} << 20};
   /// When the node last knew all bindings of the cluster, by `bus::now_ms`.
   std::atomic<int64_t> current_at_ms{0};
 };
@@ -196,14 +199,16 @@ protected:
 
 private:
   void write();
+  void charge_output();
   task<> resume_receivers();
   bool may_somewhere(std::string_view verb) const;
 
   std::string output_;
   std::string writing_;
   charge output_charge_;
+  charge node_output_charge_{node.output_bytes};
   std::list<std::pair<receiver*, size_t>> paused_; ///< See `await_room`.
-  charge resumed_charge_{shared().session_bytes};  ///< For expected deliveries.
+  size_t resumed_bytes_ = 0;                       ///< Of expected deliveries.
   uint64_t ids_ = 0;
   std::string last_id_ = id + '-';
   bool is_writing_ = false;

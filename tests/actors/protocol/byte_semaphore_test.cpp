@@ -19,7 +19,9 @@ TEST_CASE("a semaphore grants any size while its key has room", "[protocol]") {
   cancelled = nullptr;
   large->resize(10);
   CHECK_FALSE(next->is_granted());
+  CHECK(large->is_contended());
   large->resize(9);
+  CHECK_FALSE(large->is_contended());
   CHECK(next->is_granted());
   CHECK(wakes == 1);
 }

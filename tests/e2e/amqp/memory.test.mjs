@@ -8,10 +8,10 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 
 import { soakOnly } from '../support/fixture.mjs';
-import { has, pluck, range } from '../support/inbox.mjs';
+import { has, pluck, range, until } from '../support/inbox.mjs';
 import { event } from '../support/scene.mjs';
 
-import { AmqpScene, launchAmqp, numbered, stop, withAmqp } from './amqp_scene.mjs';
+import { AmqpScene, deadTo, launchAmqp, numbered, stop, withAmqp } from './amqp_scene.mjs';
 
 const it = withAmqp('the memory of queues');
 const large = 'x'.repeat(1e6);
@@ -82,3 +82,56 @@ for (const [way, send] of Object.entries({
     checkPeak(at.node);
   });
 }
+
+test('consumers that do not read hold up no other', soakOnly, async (t) => {
+  const at = new AmqpScene(t, await launchAmqp(t));
+  const ch = await at.client();
+  const [own, ...others] = await fanOut(ch, 21);
+  for (const key of numbered(10))
+    await ch.post('c', key, large);
+  for (const queue of others) {
+    const frozen = await at.client();
+    await frozen.inbox(queue);
+    frozen.link.connection.stream.read = () => null;
+  }
+  has(pluck(await (await ch.inbox(own)).take(10), 'routingKey'), numbered(10));
+});
+
+test('blocked publishers that hold all memory do not stop a consumer', soakOnly, async (t) => {
+  const at = new AmqpScene(t, await launchAmqp(t));
+  const ch = await at.client();
+  const [queue] = await fanOut(ch, 1);
+  await ch.post('c', 'first', large);
+  await at.create('ResourceQuota', 'r', { spec: { hard: { 'requests.storage': '1k' } } });
+  await until(() => at.http('POST', `/${at.namespace}/c`, event(1),
+    { 'content-type': 'application/cloudevents+json' }), { status: 507 });
+  for (let isFull = false; !isFull;) {
+    const publisher = await at.client({ confirms: false });
+    publisher.publish('c', 'later', Buffer.from(large));
+    isFull = (await publisher.news.next()).op === 'closed';
+  }
+  has((await ch.one(queue)).routingKey, 'first');
+});
+
+test('dead letters without room hold up no others, and arrive once', soakOnly, async (t) => {
+  const at = new AmqpScene(t, await launchAmqp(t));
+  const ch = await at.client();
+  const queues = await fanOut(ch, 40, { deadLetterExchange: 'amq.fanout' });
+  const targets = await Promise.all(range(5).map((i) => ch.bound(`d${i}`, 'amq.fanout', '', { durable: i > 0 })));
+  await ch.assertQueue('brief', { durable: false });
+  await ch.bound('other', 'c', '', deadTo('brief'));
+  await ch.post('c', '', large);
+  await at.create('ResourceQuota', 'r', { spec: { hard: { 'requests.storage': '1k' } } });
+  await until(() => at.http('POST', `/${at.namespace}/queues/other`, event(1),
+    { 'content-type': 'application/cloudevents+json' }), { status: 507 });
+  for (const queue of [...queues, 'other'])
+    ch.reject(await ch.one(queue), false);
+  await ch.counts('brief', 1);
+  await at.shows(queues.at(-1), { delivery: 'Dead letters wait' });
+
+  await at.remove('ResourceQuota', 'r');
+  for (const queue of queues)
+    await at.shows(queue, { deadLettered: 1 });
+  for (const target of targets)
+    has(await ch.checkQueue(target), { messageCount: queues.length });
+});
