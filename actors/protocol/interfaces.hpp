@@ -226,9 +226,8 @@ using reclaimer_actor = caf::typed_actor<
   // Fails: no_space, conflict, corrupt_store, io_error.
   caf::replies_to<atom::erase>::with<bool>,
   // Notes that the erasure which began at this time is complete, and removes
-  // what was set aside; with `true` also by a salvage. Fails: conflict,
-  // io_error.
-  caf::replies_to<atom::erased, int64_t, bool>::with<bool>,
+  // what was set aside. Fails: conflict, io_error.
+  caf::replies_to<atom::erased, int64_t>::with<bool>,
   // To itself: the next step of the erasure.
   caf::reacts_to<atom::erase, atom::tick>,
   // To itself: does what was asked for.

@@ -26,6 +26,11 @@ constexpr int64_t erasure_retry_ms_max = 1'800'000;
 /// It looks at the wall clock this often, because that may jump.
 constexpr int64_t erasure_clock_ms = 10'000;
 
+/// The longest that an erasure which is due waits for another node, and at most
+/// this share of its interval.
+constexpr int64_t erasure_delay_ms_max = 3'600'000;
+constexpr int64_t erasure_delay_divisor = 12;
+
 /// Stands for all that a replica has applied.
 constexpr raft_index all_applied{UINT64_MAX};
 
@@ -61,6 +66,9 @@ void eraser_state::check_time() {
   auto due_ms = wiring_.times.due_ms(wiring_.last_ms);
   if (!due_ms)
     return;
+  if (now_ms >= *due_ms && would_force_copy())
+    *due_ms += std::min(erasure_delay_ms_max,
+                        wiring_.times.interval_ms / erasure_delay_divisor);
   // A clock that was set back must not put the erasure off.
   if ((now_ms >= *due_ms || now_ms < wiring_.last_ms) && begun_ == ended_
       && clock_ms(self_) >= next_try_ms_)
@@ -68,6 +76,15 @@ void eraser_state::check_time() {
   run_after(self_,
             std::clamp<int64_t>(*due_ms - now_ms, 1'000, erasure_clock_ms),
             [this] { check_time(); });
+}
+
+/// Whether another node needs the Raft logs, because it is away or copying.
+bool eraser_state::would_force_copy() const {
+  for (size_t i = 0; i < wiring_.shards.size(); ++i)
+    if (wiring_.stats->copies.is_pinned(shard_id{i}, all_applied,
+                                        clock_ms(self_)))
+      return true;
+  return wiring_.is_member_away();
 }
 
 void eraser_state::publish_times() const {
@@ -78,7 +95,7 @@ void eraser_state::publish_times() const {
 
 void eraser_state::start_erasure() {
   EVENTD_ASSERT(begun_ == ended_ && open_shards_ == 0);
-  was_asked_ = ++begun_ == asked_;
+  ++begun_;
   began_ms_ = clock_ms(self_);
   began_wall_ms_ = wiring_.wall_ms();
   caught_up_ = {};
@@ -150,20 +167,24 @@ void eraser_state::fail_shard(shard_id shard, const std::string& why) {
 void eraser_state::end_shard() {
   if (--open_shards_ > 0)
     return;
-  auto fail = [this](const caf::error& why) { finish(from_caf(why)); };
-  auto complete = [this, fail](bool) {
+  auto fail = [this](const caf::error& why) {
+    finish(from_caf(why), why == ec::corrupt_store);
+  };
+  auto complete = [this](bool) {
     if (!caught_up_)
       return finish(caught_up_.error());
     self_
       ->request(wiring_.reclaimer, caf::infinite, atom::erased_v,
-                began_wall_ms_, was_asked_)
-      .then([this](bool) { finish({}); }, fail);
+                began_wall_ms_)
+      .then([this](bool) { finish({}); },
+            [this](const caf::error& why) { finish(from_caf(why), true); });
   };
   self_->request(wiring_.reclaimer, caf::infinite, atom::erase_v)
     .then(complete, fail);
 }
 
-void eraser_state::finish(const result<void>& outcome) {
+/// @param is_lasting only a person can help, so an early retry would be wasted
+void eraser_state::finish(const result<void>& outcome, bool is_lasting) {
   ended_ = begun_;
   auto now_ms = clock_ms(self_);
   if (outcome) {
@@ -179,6 +200,9 @@ void eraser_state::finish(const result<void>& outcome) {
     next_try_ms_
       = now_ms
         + backoff(erasure_retry_ms_min, erasure_retry_ms_max, failures_++);
+    if (auto due_ms = wiring_.times.due_ms(began_wall_ms_);
+        due_ms && is_lasting)
+      next_try_ms_ = began_ms_ + (*due_ms - began_wall_ms_);
     wiring_.warn("reclaim: removed data may still be in the files: "
                  + last_failure_.detail);
   }

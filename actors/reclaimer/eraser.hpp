@@ -29,6 +29,7 @@ struct eraser_wiring {
   std::function<int64_t()> wall_ms;
   std::function<void(const std::string&)> note; ///< Lines for the log.
   std::function<void(const std::string&)> warn;
+  std::function<bool()> is_member_away = [] { return false; };
 };
 
 /// Runs one erasure at a time, when it is due or asked for. First each REPLICA
@@ -48,13 +49,14 @@ public:
 
 private:
   void check_time();
+  bool would_force_copy() const;
   void publish_times() const;
   void start_erasure();
   void ask_leader(shard_id shard);
   void move_start(shard_id shard, raft_index to, int64_t since_ms);
   void fail_shard(shard_id shard, const std::string& why);
   void end_shard();
-  void finish(const result<void>& outcome);
+  void finish(const result<void>& outcome, bool is_lasting = false);
 
   pointer self_ = nullptr;
   eraser_wiring wiring_;
@@ -68,7 +70,6 @@ private:
   uint64_t failures_ = 0; ///< In a row.
   int64_t next_try_ms_ = 0;
   // Of the erasure that runs:
-  bool was_asked_ = false;
   int64_t began_ms_ = 0;
   int64_t began_wall_ms_ = 0;
   size_t open_shards_ = 0;

@@ -88,7 +88,7 @@ void reclaimer_state::look() {
       wanted_.insert(shard_id{i});
   if (!wanted_.empty() && now >= next_try_ms_)
     give_back();
-  if (now >= next_schedule_ms_ || was_full_)
+  if (now >= next_schedule_ms_)
     shrink_schedule();
   if (now >= next_merge_ms_ && !is_full())
     merge_small_files();
@@ -102,6 +102,8 @@ void reclaimer_state::note_fullness() {
     was_full_ = true;
     given_back_ = 0;
     seen_version_ = 0;
+    schedule_overhead_bytes_.reset();
+    next_schedule_ms_ = 0;
     wiring_.warn(wiring_.reserve->describe());
   } else if (was_full_ && wiring_.reserve->has_plenty()) {
     was_full_ = false;
@@ -244,9 +246,8 @@ void reclaimer_state::shrink_index() {
 /// others are written.
 void reclaimer_state::shrink_schedule() {
   auto& database = *wiring_.database;
-  auto is_due = clock_ms(self_) >= next_schedule_ms_;
-  if (is_due)
-    next_schedule_ms_ = clock_ms(self_) + schedule_look_ms;
+  next_schedule_ms_
+    = clock_ms(self_) + (was_full_ ? look_ms : schedule_look_ms);
   auto where = family_of(storage::row_owner::schedule);
   auto stored = database.disk_bytes(where);
   if (stored < schedule_garbage_bytes_min)
@@ -259,20 +260,25 @@ void reclaimer_state::shrink_schedule() {
     if (!each_row(database, storage::state_row::schedule, shard_id{i}, add))
       return;
   auto is_copying = storage::has_pages_ahead(database);
-  auto is_worth_it = !is_copying && stored >= 2 * live + schedule_slack_bytes;
-  if (is_full()) {
-    if (wiring_.reserve->free_now()
-        < std::min(live, storage::row_compaction_bytes)
-            + storage::left_free_bytes)
-      return;
-    is_worth_it
-      = stored >= live + schedule_overhead_bytes_ + schedule_garbage_bytes_min
-        || (is_worth_it && is_due);
-  }
-  if (!is_worth_it)
+  auto pays = !is_copying && stored >= 2 * live + schedule_slack_bytes;
+  // It may be negative, because tables store keys in less than `live` counts.
+  auto overhead = static_cast<int64_t>(stored - live);
+  auto& least = schedule_overhead_bytes_;
+  if (least)
+    least = std::min(*least, overhead);
+  auto has_garbage
+    = !least
+      || std::cmp_greater_equal(overhead - *least, schedule_garbage_bytes_min);
+  auto needed
+    = std::min(live, storage::row_compaction_bytes) + storage::left_free_bytes;
+  if ((!pays && !(has_garbage && is_full()))
+      || (is_full() && wiring_.reserve->free_now() < needed))
     return;
   auto done = database.compact(where, "", "\xff");
-  schedule_overhead_bytes_ = std::max(database.disk_bytes(where), live) - live;
+  if (done)
+    least = static_cast<int64_t>(database.disk_bytes(where) - live);
+  else
+    next_schedule_ms_ = clock_ms(self_) + schedule_look_ms;
   if (!done && done.error() != ec::shutting_down)
     report("giving space back failed: " + done.error().detail);
 }
@@ -309,10 +315,8 @@ void reclaimer_state::continue_erasure() {
     erased_.deliver(to_caf(outcome.error()));
 }
 
-caf::result<bool> reclaimer_state::complete_erasure(int64_t began_ms,
-                                                    bool with_salvaged) {
-  auto done
-    = storage::erasure::complete(*wiring_.database, began_ms, with_salvaged);
+caf::result<bool> reclaimer_state::complete_erasure(int64_t began_ms) {
+  auto done = storage::erasure::complete(*wiring_.database, began_ms);
   if (!done)
     return to_caf(done.error());
   return true;
@@ -327,8 +331,8 @@ reclaimer_actor::behavior_type reclaimer(reclaimer_state::pointer self,
         self->send(self, atom::tick_v);
     },
     [self](atom::erase) { return self->state.erase(); },
-    [self](atom::erased, int64_t began_ms, bool with_salvaged) {
-      return self->state.complete_erasure(began_ms, with_salvaged);
+    [self](atom::erased, int64_t began_ms) {
+      return self->state.complete_erasure(began_ms);
     },
     [self](atom::erase, atom::tick) { self->state.continue_erasure(); },
     [self](atom::tick) { self->state.look(); },

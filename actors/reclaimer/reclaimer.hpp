@@ -52,7 +52,7 @@ public:
   caf::result<bool> erase();
   /// Does one step, so that a full disk need not wait for a whole erasure.
   void continue_erasure();
-  caf::result<bool> complete_erasure(int64_t began_ms, bool with_salvaged);
+  caf::result<bool> complete_erasure(int64_t began_ms);
 
 private:
   bool is_full();
@@ -81,8 +81,9 @@ private:
   int64_t next_merge_ms_ = 0;
   std::map<shard_id, uint64_t>
     merged_bytes_; ///< Of each log, at the last look.
-  /// What the files of waiting events took beyond them when they last shrank.
-  uint64_t schedule_overhead_bytes_ = 0;
+  /// The least that the files of waiting events have taken beyond them since
+  /// they last shrank. None: they have not shrunk since the disk is full.
+  std::optional<int64_t> schedule_overhead_bytes_;
   std::optional<storage::erasure> erasure_;
   caf::typed_response_promise<bool> erased_;
   int64_t erasure_moved_ms_ = 0; ///< When it last did something.

@@ -170,8 +170,7 @@ std::error_code keep_damaged_files(const fs::path& dir, const fs::path& old) {
   if (why)
     return why;
   spdlog::warn("salvage: the damaged files are kept in {}; remove it when you "
-               "no longer need them, or move it elsewhere, because eventctl "
-               "reclaim removes it",
+               "no longer need them, because its space stays in use",
                kept.string());
   return sync_directory(old.parent_path());
 }

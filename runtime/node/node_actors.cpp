@@ -342,14 +342,25 @@ void node::spawn_membership() {
 }
 
 void node::spawn_eraser() {
-  eraser_ = system_->spawn(
-    actors::eraser,
-    actors::eraser_wiring{
-      shards_, reclaimer_, map_, link_.handle(), stats_,
-      settings_.reclaim.times,
-      storage::last_erasure_ms(settings_.data_dir, wall_ms()), wall_ms,
-      [](const std::string& line) { spdlog::info("{}", line); },
-      [](const std::string& line) { spdlog::warn("{}", line); }});
+  actors::eraser_wiring wiring;
+  wiring.shards = shards_;
+  wiring.reclaimer = reclaimer_;
+  wiring.map = map_;
+  wiring.link = link_.handle();
+  wiring.stats = stats_;
+  wiring.times = settings_.reclaim.times;
+  wiring.times.node = map_->self();
+  wiring.last_ms = storage::last_erasure_ms(settings_.data_dir, wall_ms());
+  wiring.wall_ms = wall_ms;
+  wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
+  wiring.warn = [](const std::string& line) { spdlog::warn("{}", line); };
+  if (cluster_)
+    wiring.is_member_away = [links = cluster_.get()] {
+      return std::ranges::any_of(links->nodes(), [links](const auto& x) {
+        return x.member && !x.connected && x.node != links->node();
+      });
+    };
+  eraser_ = system_->spawn(actors::eraser, std::move(wiring));
   locals_->set_eraser(caf::actor_cast<caf::actor>(eraser_));
   watch(eraser_, "the eraser");
 }

@@ -21,6 +21,10 @@ namespace {
 /// erasure checks the result, and tries so often.
 constexpr int erase_attempts_max = 4;
 
+/// One step rewrites about so much of `state`, or of the events that wait.
+constexpr uint64_t erased_piece_bytes = uint64_t{128} << 20;
+
+constexpr const char* last_row_key = "\xff";
 constexpr const char* erased_file = "/RECLAIMED";
 
 /// A write that is cut short leaves an earlier time, which is safe.
@@ -174,31 +178,63 @@ result<void> erasure::erase_rows(family where, stage next) {
     waits_for_ = "another node is still copying an older state from this one";
     return {};
   }
+  if (row_bounds_.empty())
+    row_bounds_ = split_rows(where);
+  auto last = std::move(row_bounds_.back());
+  row_bounds_.pop_back();
+  if (!row_bounds_.empty())
+    return may_have_removed_rows(where, row_bounds_.back(), last, true)
+             ? compact_rows(where, row_bounds_.back(), last)
+             : result<void>{};
   stage_ = next;
   for (int attempt = 0; attempt < erase_attempts_max; ++attempt) {
-    // Under steady writes, there may always be a mixed file.
-    if (!may_have_removed_rows(where, attempt < 2))
+    // Under steady writes, there may always be a new mixed file.
+    if (!may_have_removed_rows(where, "", last_row_key, false))
       return {};
-    if (auto ok
-        = check_room(std::min(db_.disk_bytes(where), row_compaction_bytes));
-        !ok)
-      return ok;
-    if (auto done = db_.compact(where, "", "\xff"); !done)
+    if (auto done = compact_rows(where, "", last_row_key); !done)
       return done;
   }
   return failure{ec::conflict,
                  "old rows stay in the database; a repair may be using them"};
 }
 
+/// Returns the keys that bound the pieces of a family, in their order.
+std::vector<std::string> erasure::split_rows(family where) const {
+  rocksdb::ColumnFamilyMetaData all;
+  db_.impl_->db->GetColumnFamilyMetaData(db_.impl_->handle_of(where), &all);
+  std::map<std::string, uint64_t> ends;
+  for (const auto& level : all.levels)
+    for (const auto& file : level.files)
+      ends[file.largestkey] += file.size;
+  std::vector<std::string> bounds{""};
+  uint64_t bytes = 0;
+  for (const auto& [key, size] : ends) {
+    bytes += size;
+    if (bytes >= bounds.size() * erased_piece_bytes)
+      bounds.push_back(key);
+  }
+  bounds.emplace_back(last_row_key);
+  return bounds;
+}
+
+result<void> erasure::compact_rows(family where, std::string_view first,
+                                   std::string_view last) {
+  auto ok = check_room(std::min(db_.disk_bytes(where), row_compaction_bytes));
+  return ok ? db_.compact(where, first, last) : ok;
+}
+
 /// When a row reaches the last level, RocksDB drops its older versions and sets
 /// its sequence number to 0. A file with 0 and other numbers is mixed: it does
 /// not tell how old those are.
-bool erasure::may_have_removed_rows(family where, bool counts_mixed) const {
+bool erasure::may_have_removed_rows(family where, std::string_view first,
+                                    std::string_view last,
+                                    bool counts_mixed) const {
   rocksdb::ColumnFamilyMetaData all;
   db_.impl_->db->GetColumnFamilyMetaData(db_.impl_->handle_of(where), &all);
   for (const auto& level : all.levels)
     for (const auto& file : level.files)
-      if (file.largest_seqno != 0 && file.smallest_seqno <= sequence_
+      if (file.smallestkey <= last && first <= file.largestkey
+          && file.largest_seqno != 0 && file.smallest_seqno <= sequence_
           && (counts_mixed || file.smallest_seqno != 0
               || file.largest_seqno <= sequence_))
         return true;
@@ -249,10 +285,9 @@ result<void> erasure::await_unlinks() {
   return {};
 }
 
-result<void> erasure::complete(database& db, int64_t began_ms,
-                               bool with_salvaged) {
+result<void> erasure::complete(database& db, int64_t began_ms) {
   const auto& path = db.impl_->db->GetName();
-  auto done = remove_set_aside(path, with_salvaged);
+  auto done = remove_set_aside(path);
   return done ? store_erasure_time(path, began_ms) : done;
 }
 

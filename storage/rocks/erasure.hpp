@@ -41,8 +41,7 @@ public:
 
   /// Removes what was set aside, and stores the time for `last_erasure_ms`.
   /// @errors as `remove_set_aside`
-  static result<void> complete(database& db, int64_t began_ms,
-                               bool with_salvaged);
+  static result<void> complete(database& db, int64_t began_ms);
 
 private:
   enum class stage : uint8_t { memory, tables, schedule, unlink, done };
@@ -54,7 +53,11 @@ private:
   result<void> erase_records(const reclaim_step& step);
   result<bool> has_removed_records(const reclaim_step& step) const;
   result<void> erase_rows(family where, stage next);
-  bool may_have_removed_rows(family where, bool counts_mixed) const;
+  std::vector<std::string> split_rows(family where) const;
+  bool may_have_removed_rows(family where, std::string_view first,
+                             std::string_view last, bool counts_mixed) const;
+  result<void> compact_rows(family where, std::string_view first,
+                            std::string_view last);
   result<std::vector<std::string>> obsolete_files() const;
   result<void> await_unlinks();
 
@@ -65,6 +68,8 @@ private:
   uint64_t sequence_ = 0;                      ///< RocksDB's, at the beginning.
   uint32_t first_new_log_ = 0;      ///< Older write-ahead logs must go.
   std::vector<reclaim_step> steps_; ///< The last one is next.
+  std::vector<std::string>
+    row_bounds_; ///< Of the pieces of a family that are left.
   std::optional<std::vector<std::string>> leftovers_;
   std::string waits_for_;
   result<void> outcome_;

@@ -153,25 +153,20 @@ result<std::string> set_aside(const std::string& path, const std::string& why) {
   return folder;
 }
 
-result<void> remove_set_aside(const std::string& path, bool with_salvaged) {
+result<void> remove_set_aside(const std::string& path) {
   std::error_code code;
-  std::vector<fs::path> folders{fs::path{path} / folder_name};
+  fs::remove_all(fs::path{path} / folder_name, code);
+  if (code)
+    return failed(path + '/' + folder_name, code);
   for (fs::directory_iterator x{path, code}; !code && x != fs::end(x);
        x.increment(code))
     if (x->path().filename().string().starts_with(before_salvage_prefix))
-      folders.push_back(x->path());
+      return failure{ec::conflict,
+                     x->path().string()
+                       + " still has the files from before a salvage; remove "
+                         "it, or move it elsewhere"};
   if (code)
     return failed(path, code);
-  for (const auto& folder : folders) {
-    if (!with_salvaged && folder.filename() != folder_name)
-      return failure{ec::conflict,
-                     folder.string()
-                       + " has the files from before a salvage; move it "
-                         "elsewhere, or let eventctl reclaim remove it"};
-    fs::remove_all(folder, code);
-    if (code)
-      return failed(folder.string(), code);
-  }
   return sync_directory(path);
 }
 

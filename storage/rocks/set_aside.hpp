@@ -40,11 +40,10 @@ result<std::string> set_aside(const std::string& path, const std::string& why);
 /// A salvage keeps the old files in a folder with this name and a number.
 inline constexpr const char* before_salvage_prefix = "before-salvage-";
 
-/// Removes the files that were set aside.
-/// @param with_salvaged also those from before a salvage, which may be the only
-///   copy of some events
+/// Removes the files that were set aside. Those from before a salvage stay,
+/// because they may be the only copy of some events.
 /// @pre the node has got its data from its cluster again
-/// @errors `ec::conflict` if files from before a salvage stay; `ec::io_error`
-result<void> remove_set_aside(const std::string& path, bool with_salvaged);
+/// @errors `ec::conflict` if there are such; `ec::io_error`
+result<void> remove_set_aside(const std::string& path);
 
 } // namespace eventd::storage

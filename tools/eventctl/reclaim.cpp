@@ -83,7 +83,6 @@ void add_reclaim(tools::command app, const globals& shared) {
     "reclaim",
     "Erase expired and deleted data from the files of all nodes now");
   command.footer(
-    "It also removes the folders damaged-1 and before-salvage-N of each node.\n"
     "Exit code 6: only some nodes are done. Example:\n  eventctl reclaim");
   command.runs([&shared] { return reclaim_all(shared); });
 }

@@ -17,13 +17,13 @@ using namespace eventd::tests;
 namespace {
 
 /// Stands in for the RECLAIMER, which waits for RocksDB's threads in real time.
-caf::behavior fake_reclaimer(caf::event_based_actor*, const bool* is_full) {
+caf::behavior fake_reclaimer(caf::event_based_actor*, const ec* fault) {
   return {
-    [is_full](atom::erase) {
-      return to_caf(*is_full ? result<bool>{failure{ec::no_space}}
-                             : result<bool>{true});
+    [fault](atom::erase) {
+      return to_caf(*fault != ec::none ? result<bool>{failure{*fault}}
+                                       : result<bool>{true});
     },
-    [](atom::erased, int64_t, bool) { return true; },
+    [](atom::erased, int64_t) { return true; },
   };
 }
 
@@ -32,8 +32,8 @@ struct eraser_world : node_fixture {
 
   eraser_world() {
     start();
-    auto files = caf::actor_cast<reclaimer_actor>(
-      system.spawn(fake_reclaimer, &is_full));
+    auto files
+      = caf::actor_cast<reclaimer_actor>(system.spawn(fake_reclaimer, &fault));
     auto log = [this](const std::string& line) { lines.push_back(line); };
     subject = system.spawn(eraser, eraser_wiring{replicas,
                                                  files,
@@ -44,7 +44,8 @@ struct eraser_world : node_fixture {
                                                  wall_ms(),
                                                  [this] { return wall_ms(); },
                                                  log,
-                                                 log});
+                                                 log,
+                                                 [this] { return is_away; }});
     run();
   }
   eraser_world(const eraser_world&) = delete;
@@ -66,7 +67,8 @@ struct eraser_world : node_fixture {
     return static_cast<int64_t>(stats->erasure_due_s) * 1'000 < wall_ms();
   }
 
-  bool is_full = false;
+  ec fault = ec::none;
+  bool is_away = false;
   std::vector<std::string> lines;
   eraser_actor subject;
 };
@@ -78,6 +80,7 @@ TEST_CASE("an erasure is due after its interval, or at its time of day",
   constexpr auto hour = eraser_world::hour_ms;
   CHECK(erasure_times{}.due_ms(5 * hour) == 17 * hour);
   CHECK_FALSE(erasure_times{0}.due_ms(5 * hour));
+  CHECK(erasure_times{100 * hour, {}, 3}.due_ms(0) == 98 * hour);
   erasure_times nightly{12 * hour, 3 * hour};
   CHECK(nightly.due_ms(2 * hour) == 3 * hour);
   CHECK(nightly.due_ms(3 * hour) == 27 * hour);
@@ -108,16 +111,32 @@ TEST_CASE_METHOD(eraser_world,
   wall_ahead_ms = 11 * hour_ms;
   advance(11'000);
   CHECK(lines.empty());
-  is_full = true;
+  fault = ec::no_space;
   wall_ahead_ms = 13 * hour_ms;
   await_erasures(1);
   CHECK(is_overdue());
   auto ticket = request();
   await_erasures(2);
   CHECK(is_done(ticket).error() == ec::no_space);
-  is_full = false;
+  fault = ec::none;
   await_erasures(3);
   CHECK_FALSE(is_overdue());
+}
+
+TEST_CASE_METHOD(
+  eraser_world,
+  "an erasure waits an hour for a member, and after damage for its next time",
+  "[actors][eraser]") {
+  is_away = true;
+  fault = ec::corrupt_store;
+  wall_ahead_ms = 12 * hour_ms;
+  advance(11'000);
+  CHECK(lines.empty());
+  wall_ahead_ms = 13 * hour_ms;
+  await_erasures(1);
+  advance(30'000);
+  CHECK(lines.size() == 1);
+  CHECK(is_overdue());
 }
 
 TEST_CASE("an erasure can tell a plain cursor from one with text",

@@ -175,17 +175,18 @@ TEST_CASE_METHOD(erasure_world,
 
 TEST_CASE_METHOD(
   erasure_world,
-  "files from before a salvage go only on request, and count until then",
+  "files from before a salvage stay, and keep an erasure incomplete",
   "[storage][erasure]") {
   for (const auto* name : {"/damaged-1", "/before-salvage-2"}) {
     std::filesystem::create_directory(path + name);
     std::ofstream{path + name + "/1.sst"} << "PRIVATE";
   }
   CHECK(last_erasure_ms(path, 100) == 100);
-  CHECK(erasure::complete(db, 200, false).error() == ec::conflict);
+  CHECK(erasure::complete(db, 200).error() == ec::conflict);
   CHECK(files_with("PRIVATE") == std::set{path + "/before-salvage-2/1.sst"});
   CHECK(last_erasure_ms(path, 300) == 100);
-  REQUIRE(erasure::complete(db, 200, true));
+  std::filesystem::remove_all(path + "/before-salvage-2");
+  REQUIRE(erasure::complete(db, 200));
   CHECK(files_with("PRIVATE").empty());
   CHECK(last_erasure_ms(path, 300) == 200);
   CHECK(last_erasure_ms(path, 150) == 0);
