@@ -65,7 +65,7 @@ public:
         claims_.release(uid, token);
       },
       [this](atom::retain, log_offset end) { note_consumed(end); },
-      [this](atom::retain) { return trimmer_.should_shrink(); },
+      [this](atom::retain) { return trimmer_.gain_per_event(); },
       [this](atom::pass_on, event_batch& batch) {
         return append(batch, work_kind::move);
       },

@@ -33,8 +33,9 @@ using channel_whole_actor
   = channel_self_actor::extend_with<source_sink_actor, schedule_actor>::extend<
     // From its QUEUE or EXCHANGE: retention may remove what is below this.
     caf::reacts_to<atom::retain, log_offset>,
-    // From its QUEUE: whether it should set old open messages aside.
-    caf::replies_to<atom::retain>::with<bool>,
+    // From its QUEUE: the mean size of an event if it should set old open
+    // messages aside, or else 0.
+    caf::replies_to<atom::retain>::with<uint64_t>,
     // An append of messages that come from a queue or an exchange.
     caf::replies_to<atom::pass_on, event_batch>::with<append_result>,
     // An append of what a Subscription in this namespace delivers.

@@ -45,6 +45,12 @@ public:
            && host_.room().admit({}, allowed, 0);
   }
 
+  uint64_t gain_per_event() const {
+    return !log_.empty() && should_shrink()
+             ? log_.bytes() / (log_.end() - log_.start())
+             : 0;
+  }
+
   void trim_memory() {
     const auto& rules = host_.settings();
     auto bytes = rules.retention_bytes;

@@ -57,13 +57,19 @@ public:
     auto first = written_.first_in_log(line_);
     auto end = line_.finished_end();
     is_in_round_ = first < end || !all().empty() || !is_durable_;
+    std::pair span{first, end};
+    auto is_idle = std::exchange(last_span_, span) == span;
+    wait_ms_ = is_idle ? std::min(2 * wait_ms_, idle_ms) : pinned_ms;
     if (is_in_round_)
-      queue_.after(pinned_ms, [this, first, end] { check(first, end); });
+      queue_.after(wait_ms_, [this, first, end] { check(first, end); });
   }
 
 private:
   /// A message is set aside if it has pinned the log for this long.
   static constexpr int64_t pinned_ms = 500;
+
+  /// While nothing changes, the time between two rounds grows to this.
+  static constexpr int64_t idle_ms = 4'000;
 
   /// The pause after a message did not fit, and before a write that only drops
   /// finished messages.
@@ -77,17 +83,20 @@ private:
     if (first >= end || first != written_.first_in_log(line_)
         || (first == stuck_ && queue_.now_ms() < stuck_ms_ + pause_ms))
       return store();
-    auto go_on = [this, end](const result<bool>& should_shrink) {
-      stuck_.reset();
-      if (should_shrink && *should_shrink
-          && queue_.hub().members.all_speak(room_protocol)) {
-        drop_finished();
-        plan_ = next_.plan(line_, end);
-      }
-      read();
-    };
-    queue_.ask<bool>(caf::actor_cast<caf::actor>(queue_.log_), go_on,
-                     atom::retain_v);
+    auto go_on
+      = [this, count = end - first, end](const result<uint64_t>& gain) {
+          stuck_.reset();
+          // Each change writes the whole row, which must cost less than it
+          // frees.
+          if (gain && *gain * count > 2 * counted_bytes_
+              && queue_.hub().members.all_speak(room_protocol)) {
+            drop_finished();
+            plan_ = next_.plan(line_, end);
+          }
+          read();
+        };
+    queue_.ask<uint64_t>(caf::actor_cast<caf::actor>(queue_.log_), go_on,
+                         atom::retain_v);
   }
 
   void read() {
@@ -164,6 +173,8 @@ private:
   aside_messages next_;        ///< For the next write.
   std::vector<uint64_t> plan_; ///< The offsets that this round still reads.
   uint64_t counted_bytes_ = 0; ///< Its part of `queue_hub::aside_bytes`.
+  std::pair<uint64_t, uint64_t> last_span_; ///< What `watch` has seen last.
+  int64_t wait_ms_ = pinned_ms;
   int64_t written_ms_ = 0;
   std::optional<uint64_t> stuck_;
   int64_t stuck_ms_ = 0;

@@ -126,8 +126,11 @@ private:
     is_busy_ = false;
     next_ = next;
     grow(next.value);
-    // The queues have their copies, so a trim need not wait for the cursor.
-    if (is_in_memory_ || unreleased_bytes_ >= exchange_release_bytes) {
+    // A log in memory ends with its node, and what the gateway has routed is
+    // only skipped. So neither has to wait for a durable cursor.
+    if (is_in_memory_
+        || (unreleased_bytes_ >= exchange_release_bytes
+            && routed_end_ <= released())) {
       unreleased_bytes_ = 0;
       release(next);
     }
@@ -176,6 +179,7 @@ private:
         }
     if (parcels_.bytes() == 0)
       return advance(next, store_ms);
+    routed_end_ = next;
     next_stored_at_ = read.batches.front().stored_at;
     forward(permit, [this, next, store_ms](std::optional<uint64_t> done) {
       is_busy_ = false;
@@ -209,6 +213,7 @@ private:
   const log_time born_at_{static_cast<uint64_t>(hub().wall_ms())};
   log_offset next_; ///< All events below it are routed.
   log_offset end_;
+  log_offset routed_end_; ///< It has passed on no event from here on.
   log_time next_stored_at_;
   std::optional<int64_t> waits_since_ms_; ///< For a permit to read.
   uint64_t unreleased_bytes_ = 0;

@@ -123,6 +123,8 @@ protected:
     send(caf::actor_cast<caf::actor>(log_), atom::retain_v, released_);
   }
 
+  log_offset released() const { return released_; }
+
   /// Stores the position soon.
   void store_later(int64_t wait_ms);
   /// With `then`, it does not wait for other cursors, and reports the result.
