@@ -25,19 +25,21 @@ bool answer_budget::is_fair(const share& x, size_t bytes) const {
              && (of_route == x.bytes || of_route + more + bytes <= left));
 }
 
-bool answer_budget::resize(share& x, size_t bytes, bool has_begun) {
-  if (bytes == x.bytes)
+bool answer_budget::resize(share& x, size_t bytes, answer_stage stage) {
+  if (bytes == 0 && x.bytes == 0)
     return true;
   std::lock_guard guard{mutex_};
-  if (bytes < x.bytes) {
+  if (bytes <= x.bytes) {
     all_.give_back(x.bytes - bytes);
   } else {
     auto most = all_.bytes_max();
     if (!is_fair(x, bytes))
-      most = has_begun ? most / 8 * 7 : 0;
+      most = stage == answer_stage::sending ? most / 8 * 7 : 0;
     if (!all_.take(bytes - x.bytes, most))
       return false;
   }
+  auto built_bytes = stage == answer_stage::planned ? 0 : bytes;
+  built_ = built_ + built_bytes - std::exchange(x.built_bytes, built_bytes);
   auto& routes = held_[x.caller];
   auto& held = routes[x.route];
   held = held + bytes - std::exchange(x.bytes, bytes);

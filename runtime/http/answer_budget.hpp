@@ -3,7 +3,9 @@
 
 #pragma once
 
+#include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <mutex>
 #include <string>
@@ -12,6 +14,14 @@
 #include "runtime/net/byte_budget.hpp"
 
 namespace eventd::runtime {
+
+enum class answer_stage : uint8_t {
+  planned, ///< Its size is an estimate.
+  built,
+  /// It can no longer be refused. So it may exceed its caller's part, but not
+  /// by taking the last eighth of the budget.
+  sending,
+};
 
 /// The memory of large answers, from before they are built until their clients
 /// have read them. One caller gets half of what the others leave for one route,
@@ -24,16 +34,18 @@ public:
     std::string caller;
     std::string_view route; ///< It must live as long as the budget.
     size_t bytes = 0;
+    size_t built_bytes = 0; ///< `bytes`, or 0 while it is planned.
   };
 
   explicit answer_budget(size_t bytes_max) : all_(bytes_max) {}
 
   /// Returns false, and changes nothing, if the share cannot grow to `bytes`.
-  /// @param has_begun the answer can no longer be refused. It may then exceed
-  ///   its caller's part, but not by taking the last eighth of the budget
-  bool resize(share& x, size_t bytes, bool has_begun = false);
+  bool resize(share& x, size_t bytes, answer_stage stage = answer_stage::built);
 
   size_t used() const { return all_.used(); }
+
+  /// The same without the answers that are only planned.
+  size_t built() const { return built_; }
 
   /// Notes that an answer was cut short for lack of room.
   void note_shortage() { all_.note_shortage(); }
@@ -47,6 +59,7 @@ private:
   bool is_fair(const share& x, size_t bytes) const;
 
   byte_budget all_;
+  std::atomic<size_t> built_{0};
   std::mutex mutex_;
   /// By caller and route. None is empty or 0.
   std::map<std::string, std::map<std::string_view, size_t>> held_;

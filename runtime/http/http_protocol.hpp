@@ -37,6 +37,7 @@ struct http_protocol final : wire_protocol {
   const service_hosts services;
   request_stats requests; ///< All but publishes.
   answer_budget unsent_answers{unsent_answers_bytes_max};
+  std::atomic<size_t> metrics_bytes{usual_answer_bytes}; ///< Of the last page.
   std::atomic<size_t> websockets{0};
   std::atomic<uint64_t> pages_silent_until_s{0}; ///< No log line before.
 };

@@ -223,7 +223,7 @@ private:
   task<> send();
   task<> send_when_audited();
   task<bool> send_piece();
-  bool hold_answer(size_t bytes, bool has_begun = false);
+  bool hold_answer(size_t bytes, answer_stage stage = answer_stage::built);
   bool holds_scarce_room() const;
   void give_back_room();
   task<result<void>> continue_if_asked();

@@ -73,7 +73,7 @@ void http_session::skip_small_body() {
 
 /// Sets what its answer counts in the node's budget. Returns false if there is
 /// no room for that.
-bool http_session::hold_answer(size_t bytes, bool has_begun) {
+bool http_session::hold_answer(size_t bytes, answer_stage stage) {
   bytes += kept_bytes_;
   if (bytes <= small_answer_bytes_max)
     bytes = 0;
@@ -82,12 +82,13 @@ bool http_session::hold_answer(size_t bytes, bool has_begun) {
     answer_.caller = who.is_anonymous() ? caller_->address() : who.user;
     answer_.route = routed_.row ? routed_.row->pattern : "";
   }
-  return protocol_.unsent_answers.resize(answer_, bytes, has_begun);
+  return protocol_.unsent_answers.resize(answer_, bytes, stage);
 }
 
 task<result<void>> http_session::reserve_answer(size_t bytes) {
   auto end_s = worker_.now_s() + answer_wait_s;
-  for (uint64_t tries = 0; !hold_answer(bytes); ++tries) {
+  for (uint64_t tries = 0; !hold_answer(bytes, answer_stage::planned);
+       ++tries) {
     if (!socket_->is_open() || shared().draining)
       co_return no_room_for_answer();
     if (worker_.now_s() > end_s) {
@@ -103,7 +104,7 @@ task<result<void>> http_session::reserve_answer(size_t bytes) {
 bool http_session::may_extend_answer(size_t bytes) {
   auto& budget = protocol_.unsent_answers;
   if (bytes <= small_answer_bytes_max
-      || (hold_answer(bytes) && budget.used() < full_pages_bytes_max))
+      || (hold_answer(bytes) && budget.built() < full_pages_bytes_max))
     return true;
   budget.note_shortage();
   return false;
@@ -137,7 +138,7 @@ task<bool> http_session::send_piece() {
 
 task<> http_session::send() {
   if (output_.size() > small_answer_bytes_max
-      && !hold_answer(output_.size(), true)) {
+      && !hold_answer(output_.size(), answer_stage::sending)) {
     worker_.note_slow_client(caller_->address());
     close();
   }

@@ -155,9 +155,12 @@ task<> handle_started(http_session& session) {
 }
 
 task<> handle_metrics(http_session& session) {
-  if (auto ok = co_await session.reserve_answer(4 * usual_answer_bytes); !ok)
+  // The figures take about as much again as their text.
+  auto& page_bytes = session.protocol().metrics_bytes;
+  if (auto ok = co_await session.reserve_answer(2 * page_bytes); !ok)
     co_return co_await session.fail_as_node(ok.error());
   auto text = co_await metrics_text(session);
+  page_bytes = text.size();
   auto sending
     = session.answer_uncached(metrics_media_type, std::exchange(text, {}));
   co_await std::move(sending);

@@ -7,17 +7,17 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-using eventd::runtime::answer_budget;
+using eventd::runtime::answer_budget, eventd::runtime::answer_stage;
 
 namespace {
 
 struct crowded_budget {
   /// Takes shares of this size until one is refused, and returns their sum.
   size_t fill(const char* caller, const char* route, size_t bytes,
-              bool has_begun = false) {
+              answer_stage stage = answer_stage::built) {
     for (size_t sum = 0;; sum += bytes) {
       shares.push_back({caller, route});
-      if (!budget.resize(shares.back(), bytes, has_begun))
+      if (!budget.resize(shares.back(), bytes, stage))
         return sum;
     }
   }
@@ -47,16 +47,17 @@ TEST_CASE_METHOD(crowded_budget,
 TEST_CASE_METHOD(crowded_budget,
                  "answers that have begun leave an eighth for other callers",
                  "[gateway][answer_budget]") {
-  CHECK(fill("a", "/x", 10, true) == 700);
+  CHECK(fill("a", "/x", 10, answer_stage::sending) == 700);
   CHECK(fill("b", "/x", 10) == 40);
 }
 
 TEST_CASE_METHOD(crowded_budget, "a caller's only answer may take all room",
                  "[gateway][answer_budget]") {
   answer_budget::share x{"a", "/x"};
-  CHECK(budget.resize(x, 10));
+  CHECK(budget.resize(x, 10, answer_stage::planned));
+  CHECK(budget.built() == 0);
   CHECK(budget.resize(x, 800));
   CHECK_FALSE(budget.is_scarce());
   CHECK_FALSE(budget.resize(x, 801));
-  CHECK(budget.used() == 800);
+  CHECK(budget.built() == 800);
 }
