@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/text/quantity.hpp"
 
@@ -77,6 +78,10 @@ uint64_t use_of(const controller_core& core, const quota_limit& x,
   for (const auto* kind : kinds())
     if (!x.kind && (kind == &event_kind || !counts_towards(x, kind)))
       count -= core.table.count(kind, space);
+  // Readers must not use up the quota of those who write.
+  if (auto taps = core.taps.find(space);
+      taps != core.taps.end() && counts_towards(x, &queue_kind))
+    count -= std::min({count, taps->second, limits::taps_max});
   return count;
 }
 

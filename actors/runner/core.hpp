@@ -135,6 +135,8 @@ struct controller_core {
   controller_wiring wiring;
   supervision_wiring supervising;
   object_table table;
+  /// The number of taps in each namespace that has any.
+  std::map<std::string, size_t, std::less<>> taps = {};
   /// The newest report of each source that runs here.
   report_table<source_report> source_reports;
   binding_index bindings;

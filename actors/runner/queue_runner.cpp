@@ -132,6 +132,10 @@ void queue_runner::changed(const stored_object& x, const table_row&) {
          hub().routes.bound_to(own->namespace_name, own->spec().name))
       if (hub().routes.rows_of(*to) > 0)
         core.leader->mark(to->object->key);
+  if (after && after->is_tap())
+    ++core.taps[after->namespace_name];
+  if (before && before->is_tap() && --core.taps[before->namespace_name] == 0)
+    core.taps.erase(before->namespace_name);
   if (after && after->has_loss_mark)
     marked_.insert(x.key);
   else
@@ -265,8 +269,15 @@ void queue_runner::remove(const target_ptr& x, bool marks_first) {
 
 result<void> queue_runner::prepare(const resource_kind& kind,
                                    json::object& document) {
-  if (core.table.rows(kind.key_prefix()).size() >= queues_max)
-    return failure{ec::too_many, "there are " + std::to_string(queues_max)
+  auto is_tap = annotation_of(document, tap_annotation) == "true";
+  if (auto taps = core.taps.find(string_at(document, "metadata.namespace"));
+      is_tap && taps != core.taps.end() && taps->second >= limits::taps_max)
+    return failure{ec::too_many, "clients that may only read have "
+                                   + std::to_string(limits::taps_max)
+                                   + " queues in this namespace already"};
+  auto most = is_tap ? queues_max / 2 : queues_max;
+  if (core.table.rows(kind.key_prefix()).size() >= most)
+    return failure{ec::too_many, "there are " + std::to_string(most)
                                    + " queues already; remove some first"};
   return logs_.prepare(kind, document);
 }

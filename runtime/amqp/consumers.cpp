@@ -71,12 +71,14 @@ std::string fit_into_frame(const actors::envelope& x, const event_view& event,
 
 outcome<consumers::receiver_ptr>
 consumers::add_receiver(actors::target_ptr queue) {
+  // Readers must leave room for the consumers that do the work.
+  auto node_max = limits::amqp_receivers_max / (client_.is_writer() ? 1 : 2);
   if (receivers_.size() >= channel_receivers_max
-      || client_.node.receivers >= limits::amqp_receivers_max)
+      || client_.node.receivers >= node_max)
     return refusal{reply_code::precondition_failed,
                    "too many consumers: a channel may have "
                      + std::to_string(channel_receivers_max) + ", and a node "
-                     + std::to_string(limits::amqp_receivers_max)};
+                     + std::to_string(node_max)};
   if (auto ok = client_.check_consumer(*queue); !ok)
     return ok.error();
   receiver_owner& owner = *this;

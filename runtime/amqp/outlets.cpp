@@ -111,6 +111,12 @@ task<> outlets::run(outlet& x) {
       co_await session::pause(tries++);
       continue;
     }
+    if (!done && x.target->is_tap()) { // No publish fails for a tap.
+      spdlog::warn("the tap {} misses messages: {}", x.target->log_key,
+                   why.detail);
+      done = actors::queue_answer{};
+      count = x.items.size();
+    }
     tries = 0;
     x.failing_since_ms.reset();
     conclude(x, done ? count : x.items.size(), done);

@@ -244,7 +244,10 @@ outcome<> publisher::finish(std::string_view body,
   }
   auto bytes = made.events.for_queue.records().size() + sizeof made
                + made.targets.size() * sizeof(event_batch);
-  if (uncommitted_charge_.bytes() + bytes > transaction_bytes_max)
+  auto taps
+    = std::ranges::count_if(made.targets, &actors::route_target::is_tap);
+  uncommitted_bytes_ += bytes - static_cast<size_t>(taps) * sizeof(event_batch);
+  if (uncommitted_bytes_ > transaction_bytes_max)
     return precondition("a transaction may have "
                         + std::to_string(transaction_bytes_max) + " bytes");
   if (!uncommitted_charge_.add(bytes))
@@ -304,6 +307,7 @@ task<outcome<>> publisher::commit() {
 void publisher::rollback() {
   uncommitted_ = decltype(uncommitted_){};
   uncommitted_charge_.set(0);
+  uncommitted_bytes_ = 0;
 }
 
 void publisher::end() {

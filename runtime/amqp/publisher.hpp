@@ -72,6 +72,7 @@ private:
   /// Each with its exchange, or null for the default one.
   std::vector<std::pair<routed, actors::target_ptr>> uncommitted_;
   charge uncommitted_charge_;
+  size_t uncommitted_bytes_ = 0; ///< Without the copies for taps.
 };
 
 } // namespace eventd::runtime::amqp

@@ -18,6 +18,9 @@ namespace eventd::limits {
 /// refused. Clients can bind more: see `binding_rows`.
 inline constexpr size_t bindings_max = 4'096;
 
+/// The taps of a namespace. Quotas do not count them. More are refused.
+inline constexpr size_t taps_max = 4'096;
+
 /// Ten years, as in RabbitMQ.
 inline constexpr uint64_t ttl_ms_max = 315'360'000'000;
 

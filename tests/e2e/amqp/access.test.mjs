@@ -166,6 +166,14 @@ it('full queues of a reader take no memory from others', async (at, ch) => {
   has(await viewer.checkQueue(tap), { messageCount: (n) => n > 0 && n < 300 });
 }, soakOnly);
 
+it('the queues of a reader use up no quota', async (at, ch) => {
+  await at.create('ResourceQuota', 'r', { spec: { hard: { 'count/queues.eventd.dev': '1' } } });
+  const viewer = await at.client(await viewerOf(at));
+  for (const client of [viewer, viewer, ch])
+    await client.assertQueue('', { exclusive: true });
+  has(await at.codeOf((other) => other.assertQueue('', { exclusive: true })), 403);
+});
+
 it('a reader does not keep a queue from expiring', async (at, ch) => {
   const viewer = await viewerOf(at);
   await ch.assertQueue('q', { expires: 2000 });
