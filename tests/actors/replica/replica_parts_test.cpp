@@ -9,6 +9,7 @@
 #include "actors/replica/raft_gate.hpp"
 #include "actors/replica/start_planner.hpp"
 #include "actors/replica/state_fetch.hpp"
+#include "tests/fixtures/print.hpp"
 
 namespace eventd::actors {
 
