@@ -1,5 +1,5 @@
-#Another file of their folder has the same names in its anonymous namespace, so
-#these are always compiled alone.
+# Another file of their folder has the same names in its anonymous namespace, so
+# these are always compiled alone.
 set_source_files_properties(
   runtime/http/bad_body_vectors.cpp
   runtime/http/bad_header_vectors.cpp
@@ -106,14 +106,14 @@ eventd_test(NAME test_tools
   LINK eventd::eventctl_tool eventd::replay_tool eventd::bench_tool eventd::client yaml-cpp
   JOIN .)
 
-#What tools / bench / compare measures beside eventd.It stands here because only
-#the tests of the tools may know RocksDB.
+# What tools/bench/compare measures beside eventd. It stands here because only
+# the tests of the tools may know RocksDB.
 add_executable(raw_rocksdb tools/raw_rocksdb.cpp)
 target_link_libraries(raw_rocksdb PRIVATE eventd_rules eventd::bench_tool
   eventd::rocksdb)
 
-#Nodes that speak other versions of the protocol between nodes. `min` and `max`
-#are expressions in hello.cpp.
+# Nodes that speak other versions of the protocol between nodes. `min` and `max`
+# are expressions in hello.cpp.
 function(eventd_of_version name min max)
   add_executable(${name} ${CMAKE_SOURCE_DIR}/runtime/cluster/hello.cpp)
   target_link_libraries(${name} PRIVATE eventd_main)
@@ -124,7 +124,7 @@ eventd_of_version(eventd_before 1 2)
 eventd_of_version(eventd_next 1 current_protocol+1)
 eventd_of_version(eventd_next_only protocol_version_max current_protocol+1)
 
-#eventd with a disk that fails as it is told.
+# eventd with a disk that fails as it is told.
 add_executable(eventd_faulty
   faulty/fault_file_system.cpp
   faulty/fault_file_system.hpp
@@ -147,19 +147,19 @@ target_compile_definitions(test_system PRIVATE
   EVENTD_SAMPLES_DIR="${CMAKE_SOURCE_DIR}/docs/examples/sources")
 eventd_precompiled(test test_system)
 eventd_unity(test_system JOIN ".*_test\\.cpp")
-#Its clients put load on a node, and need their speed.
+# Its clients put load on a node, and need their speed.
 eventd_hot_first(test_system storage actors runtime)
 add_dependencies(test_system eventd eventd_faulty eventd_before eventd_next
   eventd_next_only eventctl replay eventd-bench)
-#Each trial tells what was acknowledged and lost; the last test sums it.
+# Each trial tells what was acknowledged and lost; the last test sums it.
 set(trials ${CMAKE_BINARY_DIR}/trials.tsv)
 set(acknowledged_min 60000)
 if(EVENTD_SANITIZE)
   set(acknowledged_min 0)
   target_compile_definitions(test_system PRIVATE EVENTD_SANITIZED)
 endif()
-#A cluster under load keeps two cores busy, so it has the tag[alone].So has a
-#test that measures time.The others mostly wait, and run side by side.
+# A cluster under load keeps two cores busy, so it has the tag [alone]. So has a
+# test that measures time. The others mostly wait, and run side by side.
 set(environment FIXTURES_REQUIRED trials ENVIRONMENT EVENTD_TRIALS_FILE=${trials})
 eventd_discover(test_system 240 "[alone]~[soak]" RUN_SERIAL TRUE ${environment})
 eventd_discover(test_system 240 "~[alone]~[soak]" ${environment})
@@ -175,17 +175,17 @@ eventd_test(NAME test_tidy SOURCES tools/tidy/rules_test.cpp LINK eventd_tidy)
 
 add_subdirectory(code)
 
-#The service of the Debian package has an exposure of at most 2.0 out of 10.
+# The service of the Debian package has an exposure of at most 2.0 out of 10.
 add_test(NAME service-exposure
   COMMAND systemd-analyze security --offline=true --threshold=20 --no-pager
     ${CMAKE_SOURCE_DIR}/tools/debian/eventd.service)
 
-#When schedules come due, for tests / e2e / sources / ticks.test.mjs.
+# When schedules come due, for tests/e2e/sources/ticks.test.mjs.
 add_executable(print_ticks e2e/sources/print_ticks.cpp)
 target_link_libraries(print_ticks PRIVATE eventd_rules eventd::actors)
 eventd_precompiled(plain print_ticks raw_rocksdb eventd_faulty)
 
-#A mock cluster of Kafka, and the administration of a real one, for tests / e2e.
+# A mock cluster of Kafka, and the administration of a real one, for tests/e2e.
 add_executable(kafka_tool e2e/support/kafka_tool.cpp)
 target_link_libraries(kafka_tool PRIVATE eventd_rules PkgConfig::rdkafka)
 add_dependencies(soak_tests kafka_tool print_ticks)
@@ -195,11 +195,10 @@ if(EVENTD_SANITIZE STREQUAL "thread")
   target_sources(kafka_tool PRIVATE tsan/c11_threads.c)
 endif()
 
-#Real clients.Without a network they cannot be installed, and are skipped.
-#COST starts these long tests first, so that they do not run alone at the end.
-#Each also has a twin for tools / soak,                                        \
-  which runs the cases that are `soakOnly`.
-#With-- long it runs all cases, also of files that have none for the soak.
+# Real clients. Without a network they cannot be installed, and are skipped.
+# COST starts these long tests first, so that they do not run alone at the end.
+# Each also has a twin for tools/soak, which runs the cases that are `soakOnly`.
+# With --long it runs all cases, also of files that have none for the soak.
 function(eventd_client_test name)
   add_test(NAME ${name} COMMAND ${ARGN})
   add_test(NAME soak/${name} COMMAND ${ARGN})
