@@ -81,8 +81,7 @@ void eraser_state::check_time() {
 /// Whether another node needs the Raft logs, because it is away or copying.
 bool eraser_state::would_force_copy() const {
   for (size_t i = 0; i < wiring_.shards.size(); ++i)
-    if (wiring_.stats->copies.is_pinned(shard_id{i}, all_applied,
-                                        clock_ms(self_)))
+    if (wiring_.stats->copies.is_pinned(shard_id{i}, clock_ms(self_), false))
       return true;
   return wiring_.is_member_away();
 }
