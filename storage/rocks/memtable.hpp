@@ -24,7 +24,8 @@ std::shared_ptr<rocksdb::MemTableRepFactory> bytewise_memtables();
 /// `idx`, and for the end of each log in `state`.
 ///
 /// RocksDB 7.8 loses rows if a removed range begins at a key that has a hint
-/// (its issue 5118). A channel's ranges begin at offset 0, so that has none.
+/// (its issue 5118). A channel's ranges begin at offset 0 or between two keys,
+/// so these have none.
 bool has_insert_hint(family where, std::string_view key);
 
 /// Returns `has_insert_hint` in the form that RocksDB's options take.

@@ -88,13 +88,16 @@ struct shard_state::command_applier {
     auto& row = found->second;
     if (x.start <= row.start || x.start > row.end)
       return;
-    // Ranges that overlap would cost RocksDB quadratic memory.
-    auto old_start = row.start;
+    // Nested ranges would cost RocksDB quadratic memory. This one begins
+    // between two keys, because it must not have an insert hint.
+    auto from = row.start.value == 0
+                  ? idx_key(x.id, row.start)
+                  : idx_key(x.id, log_offset{row.start.value - 1}) + '\0';
     row.start = x.start;
     row.bytes_below = x.bytes_below;
     rows.push_back(state.row_of(row));
-    rows.push_back({row_change::kind::remove_range, idx_family,
-                    idx_key(x.id, old_start), idx_key(x.id, x.start)});
+    rows.push_back({row_change::kind::remove_range, idx_family, std::move(from),
+                    idx_key(x.id, x.start)});
   }
 
   void remove_failures(std::string_view uid) {

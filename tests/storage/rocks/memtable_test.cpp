@@ -105,6 +105,9 @@ TEST_CASE("idx loses no row when channels are trimmed between their events",
     if (dice() % 10 == 0)
       rows.remove_range(idx_key(channel, log_offset{0}), earlier);
     else if (dice() % 10 == 0)
+      rows.remove_range(earlier + '\0',
+                        idx_key(channel, log_offset{ends[channel] + 1}));
+    else if (dice() % 10 == 0)
       rows.put(earlier, "repaired");
     else
       rows.put(idx_key(channel, log_offset{ends[channel]++}), "new");
