@@ -278,10 +278,18 @@ result<void> erasure::await_unlinks() {
   std::erase_if(*leftovers_, [&found](const std::string& x) {
     return !std::ranges::binary_search(*found, x);
   });
-  if (!leftovers_->empty()) {
-    stage_ = stage::unlink;
-    waits_for_ = "a backup or a reader still uses " + leftovers_->back();
-  }
+  if (leftovers_->empty())
+    return {};
+  // RocksDB forgets a log that it has found empty at the start. These two calls
+  // make it search the whole directory.
+  auto& db = *db_.impl_->db;
+  auto s = db.DisableFileDeletions();
+  if (s.ok())
+    s = db.EnableFileDeletions(false);
+  if (!s.ok())
+    return failure_of(s, db.GetName());
+  stage_ = stage::unlink;
+  waits_for_ = "a backup or a reader still uses " + leftovers_->back();
   return {};
 }
 

@@ -73,7 +73,7 @@ test('a node that has missed its time erases when it starts', async (t) => {
   const at = new Scene(t, await launch(t));
   await store(at);
   await remove(at);
-  await stop(at.node);
+  await stop(at.node, 'SIGTERM');
   writeFileSync(join(at.node.dir, 'RECLAIMED'), String(Date.now() - 13 * 3_600_000));
   await at.node.start();
   const dueS = async () => Number(/^eventd_reclaim_due\w+ (\d+)/m.exec(await at.get('/metrics'))?.[1]);
