@@ -71,15 +71,6 @@ test('slow crowds', { concurrency: 4 }, async (all) => {
       await until(page, { headers: { 'eventd-next-offset': '4' } });
     }),
 
-    it('a long list goes in pieces, and a short one has a length', [], async (at) => {
-      const ids = range(1500).map((n) => String(n).padEnd(100, 'x'));
-      for (const part of [ids.slice(0, 750), ids.slice(750)])
-        await publishLater(at, part.map((id) => event(id)), 'P1D');
-      has(await at.http('GET', 'channels/c/scheduled?limit=2000'),
-        { headers: { 'transfer-encoding': 'chunked' }, body: { total: 1500, items: ids.map((id) => ({ id })) } });
-      has(await at.http('GET', 'channels/c/scheduled'), { headers: { 'content-length': Boolean } });
-    }),
-
     it('WebSockets that do not read make way for others', large, async (at, someAreClosed) => {
       for (const session of await Promise.all(range(17).map(() => at.subscribe())))
         session.socket.pause();
@@ -88,4 +79,15 @@ test('slow crowds', { concurrency: 4 }, async (all) => {
       await (await at.subscribe({ from: 'earliest' })).next('event');
     }),
   ]);
+});
+
+test('a long list goes in pieces, and a short one has a length', async (t) => {
+  const at = new Scene(t, await launch(t));
+  await at.createChannel();
+  const ids = range(1500).map((n) => String(n).padEnd(100, 'x'));
+  for (const part of [ids.slice(0, 750), ids.slice(750)])
+    await publishLater(at, part.map((id) => event(id)), 'P1D');
+  has(await at.http('GET', 'channels/c/scheduled?limit=2000'),
+    { headers: { 'transfer-encoding': 'chunked' }, body: { total: 1500, items: ids.map((id) => ({ id })) } });
+  has(await at.http('GET', 'channels/c/scheduled'), { headers: { 'content-length': Boolean } });
 });
