@@ -620,7 +620,9 @@ void reconciler::confirm(const step& what, const done_handler& then) {
   }
   if (what.scope->everywhere)
     for (auto node : core_.reachable()) {
-      reach(node, std::nullopt, answers.expect());
+      // This node routes by a binding as soon as it has applied it.
+      if (!what.is_binding || node != map.self())
+        reach(node, std::nullopt, answers.expect());
       for (auto other : core_.wiring.members.away())
         check_is_down(other, node, answers.expect());
     }

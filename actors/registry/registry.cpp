@@ -133,11 +133,12 @@ const resource_kind& kind_of(kind_role role) {
 result<const resource_kind*> find_kind(std::string_view group,
                                        std::string_view version,
                                        std::string_view plural) {
+  for (const auto* row : table)
+    if (row->group == group && row->plural == plural && serves(*row, version))
+      return row;
   std::string groups;
   std::string kinds;
   for (const auto* row : table) {
-    if (row->group == group && row->plural == plural && serves(*row, version))
-      return row;
     auto version_path = row->api_version();
     if (row->group == group)
       kinds += (kinds.empty() ? "" : ", ") + version_path + '/'

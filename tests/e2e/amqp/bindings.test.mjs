@@ -9,7 +9,7 @@ import test from 'node:test';
 import { eventctl } from '../support/client_tools.mjs';
 import { ledWithout } from '../support/cluster.mjs';
 import { soakOnly, usualOrLong } from '../support/fixture.mjs';
-import { has, pluck, until } from '../support/inbox.mjs';
+import { has, pluck } from '../support/inbox.mjs';
 import { newFolder } from '../support/secured.mjs';
 
 import { AmqpScene, launchAmqp, numbered, startScenes, stop, texts, withAmqp } from './amqp_scene.mjs';
@@ -47,10 +47,13 @@ it('a watch hears of a bind, and an older version cannot undo it', async (at, ch
   await bindAll(ch, keys.slice(0, -1));
   const { metadata: { resourceVersion }, spec } = await queueOf(at);
   await ch.bindQueue('q', 'x', '39');
-  const watch = await at.open(`${at.pathOf('Queue')}?watch=true&resourceVersion=${resourceVersion}`);
+  const watch = await fetch(at.url(`${at.pathOf('Queue')}?watch=true&resourceVersion=${resourceVersion}`));
   let seen = '';
-  watch.on('data', (x) => seen += x);
-  await until(() => seen, /"routingKey":"39"/).finally(() => watch.destroy());
+  for await (const text of watch.body.pipeThrough(new TextDecoderStream())) {
+    if ((seen += text).includes('"39"'))
+      break;
+  }
+  has(seen, /"routingKey":"39"/);
   const { metadata } = await queueOf(at);
   await ch.bindQueue('q', 'x', 'new');
   has(await at.patch('Queue', 'q', { metadata, spec }), { status: 409 });
