@@ -31,8 +31,8 @@ struct topology_world {
   target_ptr exchange(amqp_spec spec, exchange_type type,
                       std::optional<std::string> alternate = {}) {
     route_target x;
-    x.exchange
-      = {std::move(spec), type, false, false, false, std::move(alternate)};
+    x.exchange = {std::move(spec),     type, false, false, false, false,
+                  std::move(alternate)};
     return add(std::move(x));
   }
 

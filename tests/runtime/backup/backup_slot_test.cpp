@@ -22,7 +22,7 @@ TEST_CASE("only a client that has fallen behind loses the backup's slot",
       slot.end_write(runtime::backup_bytes_per_s_min, now_ms);
     }
   };
-  REQUIRE(claim("first"));
+  REQUIRE(claim("first").has_value());
   write(1'000, 1'000);
   write(1'000, 0);     // This earns no credit.
   now_ms += 3'600'000; // The disk is slow.
@@ -32,12 +32,12 @@ TEST_CASE("only a client that has fallen behind loses the backup's slot",
 
   slot.begin_write(now_ms++);
   CHECK(evictions == 0); // Nobody has asked since.
-  CHECK_FALSE(claim("second"));
-  CHECK_FALSE(claim("second"));
+  CHECK_FALSE(claim("second").has_value());
+  CHECK_FALSE(claim("second").has_value());
   CHECK(slot.is_free_soon());
   slot.end_write(0, now_ms);
   slot.release();
-  CHECK(claim("second"));
-  CHECK_FALSE(claim("third"));
+  CHECK(claim("second").has_value());
+  CHECK_FALSE(claim("third").has_value());
   CHECK(evictions == 1);
 }

@@ -273,5 +273,6 @@ TEST_CASE("the operator chooses when a node erases", "[runtime][config]") {
           == "reclaim-interval");
   for (const auto* wrong : {"3", "24:00", "3:60", "3:5", "03:00:00"})
     CHECK(parse({"--reclaim-at", wrong}).error().field == "reclaim-at");
-  CHECK_FALSE(parse({"--reclaim-at", "03:00", "--reclaim-interval", "0"}));
+  CHECK_FALSE(
+    parse({"--reclaim-at", "03:00", "--reclaim-interval", "0"}).has_value());
 }

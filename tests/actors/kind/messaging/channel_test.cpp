@@ -161,8 +161,6 @@ TEST_CASE("a Channel's spec and durability cannot change, its settings can",
   CHECK(admit(channel_kind, delivery, &delivery).has_value());
 }
 
-} // namespace eventd::actors
-
 TEST_CASE(
   "the copies of an exchange give way unless a user has set a retention",
   "[resource][channel]") {
@@ -189,3 +187,5 @@ TEST_CASE(
     CHECK(read->settings.retention_bytes == uint64_t{1} << 30);
   }
 }
+
+} // namespace eventd::actors
