@@ -70,16 +70,21 @@ T with_local_fields(T x) {
     x.delivery.has_own_timeout = true;
   if constexpr (requires { x.needed; })
     x.needed = log_offset{1};
-  if constexpr (requires { x.keep_from; })
+  if constexpr (requires { x.keep_from; }) {
     x.keep_from = log_offset{1};
+    x.copies = copy_policy::none;
+    x.subscriptions = {"uid"};
+  }
   if constexpr (requires { x.start_group; })
     x.start_group = "group";
   if constexpr (std::is_same_v<T, append_result>) {
     x.partition = 1;
     x.due_ms = 1;
   }
-  if constexpr (std::is_same_v<T, channel_status>)
-    x.scheduled = filled<schedule_report>(); // It goes in the tail.
+  if constexpr (std::is_same_v<T, channel_status>) {
+    x.scheduled = filled<schedule_report>(); // These go in the tail.
+    x.earliest_ms = 1;
+  }
   if constexpr (std::is_same_v<T, subscription_status>) {
     // These go in the tail: see translation_test.cpp.
     x.filter_errors = x.filter_passed = x.filter_rejected = 1;
