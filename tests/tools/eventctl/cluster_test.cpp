@@ -153,7 +153,7 @@ TEST_CASE("a command line that is not understood is told in the user's words",
         == "eventctl: 'aply' is not a command; there are apply, create, get, "
            "describe, delete, publish, read, watch, members, call, work, "
            "drain, subscription, trigger, failed, scheduled, trace, cluster, "
-           "backup, "
+           "backup, reclaim, "
            "kubeconfig");
   CHECK(refusal_of({"sub", "stop", "billing"})
         == "eventctl: 'stop' is not a command; there are pause, resume, seek");
