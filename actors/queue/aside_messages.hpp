@@ -33,6 +33,7 @@ public:
   /// @errors `ec::corrupt_record`
   static result<aside_messages> decode(std::string_view row);
   /// For each message: [offset][wall time][string: record], with varints.
+  /// Two rows, one after the other, are a row with the messages of both.
   std::string encode() const;
 
   const std::map<uint64_t, event_batch>& all() const { return all_; }

@@ -5,6 +5,8 @@
 
 #include "actors/replica/replica_state.hpp"
 
+#include "actors/replica/trim_pause.hpp"
+
 namespace eventd::actors {
 
 replica_state::replica_state(shard_actor::pointer self, replica_wiring wiring,
@@ -31,6 +33,10 @@ caf::result<proposed> replica_state::propose(shared_bytes payload) {
     return to_caf(failure{ec::shutting_down, "the node stops"});
   if (!ready_)
     return to_caf(failure{ec::not_leader, "the shard has no leader yet"});
+  if (payload.data->starts_with(
+        static_cast<char>(storage::payload_kind::trim_channel))
+      && are_trims_paused())
+    return to_caf(failure{ec::conflict, "a node is preparing a backup"});
   auto bytes = payload.data->size();
   // Commands always pass, because trims and cursors make room.
   if (!host_.room().disks_have_room() && storage::needs_room(*payload.data)) {
@@ -54,6 +60,14 @@ caf::result<proposed> replica_state::propose(shared_bytes payload) {
   else if (!std::exchange(pump_waits_, true))
     self_->send(self_, atom::tick_v);
   return promise;
+}
+
+bool replica_state::are_trims_paused() const {
+  return std::ranges::any_of(members_.servers(), [this](const auto& x) {
+    return pauses_trims(
+      state_.cursor_of(trim_pause_row(storage::node_of(x.id))),
+      wiring_.wall_ms());
+  });
 }
 
 void replica_state::pump() {

@@ -15,7 +15,9 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/object/document.hpp"
+#include "actors/protocol/admission.hpp"
 #include "actors/protocol/error.hpp"
+#include "actors/replica/trim_pause.hpp"
 #include "runtime/backup/renewal.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/net/clock.hpp"
@@ -107,29 +109,49 @@ result<std::string> backup_maker::begin(bool without_majority) {
   return out;
 }
 
-/// The shards of a node are not all equally far. A cursor could be ahead of the
-/// shard to which its subscription or source has written, and a restore would
-/// then lose those events. So the cursors are saved first, and the checkpoint
-/// waits for all that was committed until then.
 result<void> backup_maker::take_checkpoint(bool without_majority) {
   clean_up();
   if (auto why = make_directories(folder_, std::filesystem::perms::owner_all))
     return file_error(folder_, why);
-  auto done = without_majority ? result<void>{} : catch_up();
-  if (done)
-    done = save_cursors();
+  auto done = save_keys();
+  // A node that is far behind must not hold up retention.
   if (done && !without_majority)
     done = catch_up();
-  if (done)
-    done = save_keys();
   if (!done)
     return done;
-  auto files = wiring_.database->checkpoint(folder_.string());
+  done = without_majority ? save_cursors() : save_cursors_and_catch_up();
+  auto files
+    = done ? wiring_.database->checkpoint(folder_.string()) : done.error();
+  if (!without_majority && !pause_trims(""))
+    spdlog::warn("backup: not all leaders answer, so retention may wait for up "
+                 "to {} s",
+                 actors::trim_pause_ms / 1'000);
   if (!files)
     return files.error();
   files_.insert(files_.end(), files->begin(), files->end());
   return note_damage(
     storage::check_logs(folder_.string(), {files->begin(), files->end()}));
+}
+
+/// The shards of a node are not all equally far. A cursor could be ahead of the
+/// shard to which its subscription or source has written, and a restore would
+/// then lose those events. So the cursors are saved first, and the checkpoint
+/// waits for all that was committed until then. Trims pause, so that it also
+/// has all events that those cursors have not passed.
+result<void> backup_maker::save_cursors_and_catch_up() {
+  // The other half is for clocks that differ.
+  auto end_us = steady_us() + int64_t{actors::trim_pause_ms} / 2 * 1'000;
+  auto done = pause_trims(std::to_string(wall_ms()));
+  if (done)
+    done = catch_up();
+  if (done)
+    done = save_cursors();
+  if (done)
+    done = catch_up();
+  if (done && steady_us() > end_us)
+    return failure{ec::not_leader, "this node follows its leaders too slowly; "
+                                   "take the backup from another one"};
+  return done;
 }
 
 /// Damage does not end a backup, because the rest may be all that is left.
@@ -147,8 +169,9 @@ result<void> backup_maker::note_damage(const result<void>& checked) {
   return {};
 }
 
-/// Returns an index up to which the shard's log has all that is committed now.
-result<raft_index> backup_maker::confirmed(shard_id shard) {
+/// Calls `take` with the answer.
+result<void> backup_maker::ask_leader(shard_id shard, auto take,
+                                      const auto&... request) {
   constexpr std::chrono::seconds patience{2};
   auto end_us = steady_us() + int64_t{limits::owner_patience_ms} * 1'000;
   // CAF binds this thread to its logger, and the node's stop would wait for the
@@ -156,26 +179,24 @@ result<raft_index> backup_maker::confirmed(shard_id shard) {
   auto unbind = caf::detail::make_scope_guard(
     [] { caf::logger::set_current_actor_system(nullptr); });
   caf::scoped_actor self{*wiring_.system};
-  result<raft_index> answer = backup_stopped();
-  auto take = [&](raft_index x) { answer = x; };
-  auto fail = [&](const caf::error& why) { answer = from_caf(why); };
+  // CAF 0.17 needs an untyped handle for an answer without a value.
+  auto own = caf::actor_cast<caf::actor>(wiring_.shards[shard.value]);
   while (!is_closed_) {
+    auto has_failed = false;
+    auto fail = [&](const caf::error&) { has_failed = true; };
     actors::call_address to;
     to.kind = actors::call_target::replica;
     to.shard = shard;
     to.node = wiring_.map->owner(shard);
     if (to.node == 0 || to.node == wiring_.map->self())
-      self
-        ->request(wiring_.shards[shard.value], patience,
-                  actors::atom::confirm_v)
-        .receive(take, fail);
+      self->request(own, patience, request...).receive(take, fail);
     else
       self
         ->request(wiring_.link, patience, actors::atom::call_v, to,
-                  caf::make_message(actors::atom::confirm_v))
+                  caf::make_message(request...))
         .receive(take, fail);
-    if (answer)
-      return answer;
+    if (!has_failed)
+      return {};
     if (steady_us() >= end_us)
       return failure{ec::not_leader,
                      "no leader of shard " + std::to_string(shard.value)
@@ -188,15 +209,28 @@ result<raft_index> backup_maker::confirmed(shard_id shard) {
   return backup_stopped();
 }
 
+/// @param since_ms empty ends the pause
+result<void> backup_maker::pause_trims(const std::string& since_ms) {
+  // A node that is alone always stores a copy before the trim that follows it.
+  if (!wiring_.link || !wiring_.members.all_speak(actors::room_protocol))
+    return {};
+  actors::cursor_commit row{actors::trim_pause_row(wiring_.map->self()),
+                            storage::no_channel, since_ms, true};
+  auto ignore = [] {};
+  result<void> done;
+  for (uint32_t i = 0; done && i < wiring_.shards.size(); ++i)
+    done = ask_leader(shard_id{i}, ignore, actors::atom::commit_v, row);
+  return done;
+}
+
 /// Waits until the rows on this node's disk show all that is committed now.
 result<void> backup_maker::catch_up() {
   std::vector<raft_index> wanted;
-  for (uint32_t i = 0; i < wiring_.shards.size(); ++i) {
-    auto index = confirmed(shard_id{i});
-    if (!index)
-      return index.error();
-    wanted.push_back(*index);
-  }
+  auto take = [&](raft_index committed) { wanted.push_back(committed); };
+  for (uint32_t i = 0; i < wiring_.shards.size(); ++i)
+    if (auto done = ask_leader(shard_id{i}, take, actors::atom::confirm_v);
+        !done)
+      return done;
   auto end_us = steady_us() + catch_up_patience_us;
   for (uint32_t i = 0; i < wanted.size();) {
     auto applied = storage::load_index(

@@ -15,6 +15,7 @@
 
 #include <caf/actor_system.hpp>
 
+#include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "runtime/backup/backup_file.hpp"
@@ -33,6 +34,7 @@ struct backup_wiring {
   caf::actor link; ///< Null on a node that is alone.
   std::shared_ptr<const actors::shard_map> map;
   std::shared_ptr<storage::disk_reserve> reserve;
+  actors::member_versions members;
 };
 
 /// Makes the backups of a running node, one at a time. A caller that has
@@ -66,7 +68,9 @@ private:
   result<void> take_checkpoint(bool without_majority);
   result<void> note_damage(const result<void>& checked);
   result<void> catch_up();
-  result<raft_index> confirmed(shard_id shard);
+  result<void> save_cursors_and_catch_up();
+  result<void> pause_trims(const std::string& since_ms);
+  result<void> ask_leader(shard_id shard, auto take, const auto&... request);
   result<void> save_cursors();
   result<void> save_keys();
   result<std::string> describe(bool without_majority) const;

@@ -15,6 +15,7 @@
 #include "actors/group/roster_rows.hpp"
 #include "actors/object/document.hpp"
 #include "actors/queue/aside_messages.hpp"
+#include "actors/replica/trim_pause.hpp"
 #include "actors/source/source_position.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
@@ -41,8 +42,7 @@ using cursor_table = std::map<std::string, storage::put_cursors::row>;
 /// as they are. All others say how far somebody has come.
 bool goes_with_events(std::string_view row) {
   return row.starts_with("position/") || row.starts_with("clock/")
-         || row.starts_with("partition ")
-         || row.starts_with(actors::aside_row_prefix);
+         || row.starts_with("partition ");
 }
 
 class renewal {
@@ -95,7 +95,8 @@ private:
       std::string cursor{in.string()};
       if (!in.ok() || shard >= shards_.size())
         return failure{ec::corrupt_record, "its cursors cannot be read"};
-      if (!goes_with_events(name))
+      if (!goes_with_events(name)
+          && !name.starts_with(actors::trim_pause_prefix))
         earlier_[shard][name] = {name, channel, std::move(cursor)};
     }
     return {};
@@ -225,6 +226,11 @@ private:
       if (is_of_source(x) && is_covered(name, shard.state())) {
         auto changes = actors::changes_row(name);
         rows[changes] = {changes, x.channel, shard.state().cursor_of(changes)};
+        rows[name] = std::move(x);
+      } else if (name.starts_with(actors::aside_row_prefix)) {
+        // The earlier cursor may need the messages of either row.
+        if (rows[name].cursor != x.cursor)
+          x.cursor += rows[name].cursor;
         rows[name] = std::move(x);
       } else if (!goes_with_events(name)) {
         x.cursor.clear(); // It is newer than the backup.

@@ -18,9 +18,9 @@
 #include "actors/protocol/registration.hpp"
 #include "runtime/backup/backup_maker.hpp"
 #include "runtime/cluster/tls.hpp"
-#include "runtime/config/cores.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/config/node_address.hpp"
+#include "runtime/config/resources.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/net/url.hpp"
 #include "runtime/node/file_limit.hpp"
@@ -368,9 +368,9 @@ void node::serve() {
   wiring.map = cluster_ ? map_ : nullptr;
   wiring.replicas = shards_;
   wiring.figures = [this] { return figures_of(*map_, cluster_.get()); };
-  wiring.backups = backups_ = std::make_shared<backup_maker>(
-    backup_wiring{settings_.data_dir, database_.get(), system_.get(), shards_,
-                  link_ ? link_.handle() : caf::actor{}, map_, reserve_});
+  wiring.backups = backups_ = std::make_shared<backup_maker>(backup_wiring{
+    settings_.data_dir, database_.get(), system_.get(), shards_,
+    link_ ? link_.handle() : caf::actor{}, map_, reserve_, queues_->members});
   wiring.erasers = [this] { return erasers(); };
   wiring.ready = [this] { return is_ready(); };
   wiring.started = [this] { return has_started(); };

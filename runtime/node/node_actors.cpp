@@ -168,6 +168,7 @@ void node::spawn_shards() {
     wiring.stats = stats_;
     wiring.reserve = reserve_;
     wiring.server = server_;
+    wiring.wall_ms = wall_ms;
     wiring.reader = raft_reader_;
     wiring.outlet = cluster_.get();
     wiring.map = map_;

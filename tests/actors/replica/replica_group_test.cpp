@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/replica/trim_pause.hpp"
 #include "storage/model/limits.hpp"
 
 using namespace eventd;
@@ -388,4 +389,41 @@ TEST_CASE_METHOD(replica_group,
   auto now = ask<std::string>(follower, atom::cursor_v, std::string{"uid"});
   REQUIRE(now.code() == ec::none);
   CHECK(now.value() == "new");
+}
+
+TEST_CASE_METHOD(replica_group,
+                 "no leader trims while any node prepares a backup",
+                 "[actors][replica][group][cursor]") {
+  auto* leader = &elect();
+  open_channel(*leader);
+  auto pause = [&](uint64_t server, const std::string& since_ms) {
+    cursor_commit row{trim_pause_row(storage::node_of(server)),
+                      storage::no_channel, since_ms, true};
+    REQUIRE(answered_code(ask<caf::unit_t>(*leader, atom::commit_v, row))
+            == ec::none);
+  };
+  auto trim = [&] {
+    return answered_code(
+      propose(*leader, storage::trim_channel{channel, log_offset{1}, 0}));
+  };
+  auto first = leader->id();
+  auto second = other(*leader).id();
+  pause(first, "1");
+  pause(second, "1");
+  CHECK(answered_code(propose_event(*leader, 0)) == ec::none);
+  CHECK(trim() == ec::conflict);
+  crash(*leader);
+  leader = &elect();
+  pause(second, "");
+  CHECK(trim() == ec::conflict);
+  pause(first, "");
+  CHECK(trim() == ec::none);
+}
+
+TEST_CASE("a pause of trims expires", "[actors][replica]") {
+  CHECK(pauses_trims("500000", 619'999));
+  CHECK_FALSE(pauses_trims("500000", 620'000));
+  CHECK(pauses_trims("500000", 440'000));
+  CHECK_FALSE(pauses_trims("500000", 380'000));
+  CHECK_FALSE(pauses_trims("", 0));
 }

@@ -16,7 +16,7 @@ import { channelRef, event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
 import { asRoot, smallDisk } from '../support/small_disk.mjs';
 
-import { AmqpScene, deadTo, launchAmqp, numbered, stop, texts, withAmqp } from './amqp_scene.mjs';
+import { AmqpScene, deadTo, launchAmqp, numbered, startScenes, stop, texts, withAmqp } from './amqp_scene.mjs';
 
 const it = withAmqp('room', ['--amqp-no-copies', 'celery_*']);
 
@@ -63,6 +63,41 @@ it('in a full quota, a dead letter passes a delayed exchange and a queue in whic
   await limit(at, 0);
   ch.reject(await ch.one('q'), false);
   has(await ch.one('dead'), { text: 'a' });
+});
+
+it('in a full quota, a dead letter pushes another out of a full queue', async (at, ch) => {
+  await ch.assertQueue('dead');
+  await ch.assertQueue('short', { maxLength: 1, ...deadTo('dead') });
+  await ch.assertQueue('q', deadTo('short'));
+  await ch.fill('short', ['old']);
+  await ch.fill('q', ['new']);
+  await limit(at, 0);
+  ch.reject(await ch.one('q'), false);
+  has([await ch.one('dead'), await ch.one('short')], [{ text: 'old' }, { text: 'new' }]);
+});
+
+test('backups of three nodes have all messages that are moving, and retention goes on', soakOnly, async (t) => {
+  const scenes = await startScenes(t);
+  const [at] = scenes;
+  const ch = await at.client();
+  const ring = ['q0', 'q1', 'q2'];
+  for (const [i, name] of ring.entries())
+    await ch.assertQueue(name, deadTo(ring[(i + 1) % ring.length]));
+  await ch.fill('q0', numbered(20));
+  await limit(at, 0);
+  for (const name of ring)
+    await ch.consume(name, (x) => ch.reject(x, false));
+  await at.shows('q2', { earliestOffset: (n) => n > 0 });
+  const files = scenes.map(() => join(newFolder(t), 'backup'));
+  await Promise.all(scenes.map(({ node }, i) => eventctl(node, 'backup', files[i])));
+  const { endOffset } = (await at.get(at.pathOf('Queue', 'q0'))).status.eventd;
+  await at.shows('q0', { earliestOffset: (n) => n > endOffset });
+  ch.cut();
+  for (const file of files) {
+    const restored = await new AmqpScene(t, await launchAmqp(t, ['--restore', file])).client();
+    const found = await Promise.all(ring.map((x) => restored.empty(x)));
+    has(new Set(texts(found.flat())).size, 20);
+  }
 });
 
 /** Leaves two messages open, and waits until they have left the log. */
