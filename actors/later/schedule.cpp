@@ -59,6 +59,7 @@ void schedule_impl::on_exit() {
   for (auto& x : std::exchange(queue_, {}))
     x.promise.deliver(
       to_caf(failure{ec::not_leader, "the channel has stopped on this node"}));
+  permit_ = nullptr;
   store_ = nullptr;
   wiring_ = {};
 }
@@ -95,7 +96,10 @@ void schedule_impl::turn() {
 /// @returns false if there is nothing to do
 bool schedule_impl::begin_round() {
   auto may_work = clock_ms(this) >= resume_ms_;
-  auto releases = is_synced_ && may_work && is_due();
+  auto wants_permit = may_work && (is_synced_ ? is_due() : permit_ != nullptr);
+  if (!wants_permit)
+    permit_ = nullptr;
+  auto releases = is_synced_ && wants_permit && has_permit();
   if (queue_.empty() && !entered_ && !releases && (is_synced_ || !may_work))
     return false;
   is_busy_ = true;
@@ -113,6 +117,8 @@ bool schedule_impl::begin_round() {
 
 void schedule_impl::end_round() {
   is_busy_ = false;
+  if (std::exchange(is_releasing_, false))
+    permit_ = nullptr;
   turn();
 }
 
@@ -351,7 +357,18 @@ bool schedule_impl::is_due() {
   return cursor_.read_ms() <= wiring_.wall_ms();
 }
 
+/// The events of many channels may be due at once, above all after a start.
+bool schedule_impl::has_permit() {
+  if (!permit_)
+    permit_ = wiring_.stats->due_events.acquire(
+      {std::min<uint64_t>(totals_.bytes, limits::entry_bytes_max),
+       std::to_string(wiring_.info.shard.value)},
+      [self = caf::actor{this}] { caf::anon_send(self, atom::tick_v); });
+  return permit_->is_granted();
+}
+
 void schedule_impl::release() {
+  is_releasing_ = true;
   schedule_query what;
   what.from = cursor_.next();
   what.until_ms = wiring_.wall_ms();
@@ -371,8 +388,9 @@ void schedule_impl::release() {
     }
     auto events = batch_of(page.events);
     if (!events)
-      hold_back(events.error());
-    else if (has_engine_)
+      return hold_back(events.error());
+    permit_->resize(events->records().size());
+    if (has_engine_)
       append_to_engine(page, *events);
     else
       append_to_log(page, std::move(*events));
@@ -515,8 +533,8 @@ void schedule_impl::sleep() {
     return;
   auto now_ms = clock_ms(this);
   // While it waits for an answer, it wakes only to report.
-  auto wait_ms = is_busy_ || is_at_engine_ ? schedule_sleep_ms_max
-                 : now_ms < resume_ms_     ? resume_ms_ - now_ms
+  auto wait_ms = is_busy_ || is_at_engine_ || permit_ ? schedule_sleep_ms_max
+                 : now_ms < resume_ms_                ? resume_ms_ - now_ms
                                        : cursor_.read_ms() - wiring_.wall_ms();
   wait_ms = std::clamp<int64_t>(wait_ms, 1, schedule_sleep_ms_max);
   if (!wakes_.empty() && *wakes_.begin() <= now_ms + wait_ms)

@@ -58,6 +58,7 @@ private:
 
   // -- events that are due
   bool is_due();
+  bool has_permit();
   void release();
   void append_to_log(const schedule_page& page, event_batch events);
   void append_to_engine(const schedule_page& page, const event_batch& events);
@@ -83,6 +84,7 @@ private:
   bool is_synced_ = false;
   bool is_busy_ = false;
   bool is_turning_ = false;
+  bool is_releasing_ = false; ///< In this round.
   bool has_released_ = false; ///< In the last round, so requests come next.
 
   std::deque<queued> queue_;
@@ -90,6 +92,7 @@ private:
   std::vector<schedule_job> jobs_;              ///< Of this round.
   std::vector<caf::response_promise> promises_; ///< One for each of them.
 
+  permit_ptr permit_;              ///< For this release, or for the next.
   bool is_at_engine_ = false;      ///< An append is on its way there.
   std::optional<removal> entered_; ///< Their rows are still to be removed.
   int64_t tried_ms_ = 0;     ///< The engine may have what was due by then.

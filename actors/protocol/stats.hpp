@@ -130,6 +130,8 @@ struct node_stats {
   object_stats objects;
   /// For the reads that load dedup windows. Beyond it, channels take turns.
   byte_semaphore dedup_reads{uint64_t{16} << 20};
+  /// The same for events that are due, in each shard.
+  byte_semaphore due_events{uint64_t{2} << 20};
 };
 
 } // namespace eventd::actors

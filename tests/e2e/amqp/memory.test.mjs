@@ -9,6 +9,7 @@ import test from 'node:test';
 
 import { soakOnly } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
+import { inMs, publishLater } from '../support/later.mjs';
 import { event } from '../support/scene.mjs';
 
 import { AmqpScene, deadTo, launchAmqp, numbered, stop, withAmqp } from './amqp_scene.mjs';
@@ -82,6 +83,19 @@ for (const [way, send] of Object.entries({
     checkPeak(at.node);
   });
 }
+
+test('400 events of 1 MB that are due at the same time enter in little memory', soakOnly, async (t) => {
+  const at = new AmqpScene(t, await launchAmqp(t));
+  const names = range(400).map((i) => `c${i}`);
+  for (const name of names)
+    await at.createChannel(name);
+  const due = inMs(15_000);
+  for (const name of names)
+    has(await publishLater(at, [event(1, { datacontenttype: 'text/plain', data: large })], due, name), { status: 202 });
+  for (const name of names)
+    await until(() => at.get(at.pathOf('Channel', name)), { status: { eventd: { endOffset: 1 } } });
+  checkPeak(at.node);
+});
 
 test('consumers that do not read hold up no other', soakOnly, async (t) => {
   const at = new AmqpScene(t, await launchAmqp(t));
