@@ -18,7 +18,7 @@
 #include "runtime/backup/restore.hpp"
 #include "runtime/backup/salvage.hpp"
 #include "runtime/config/config.hpp"
-#include "runtime/config/cores.hpp"
+#include "runtime/config/resources.hpp"
 #include "runtime/config/systemd.hpp"
 #include "runtime/engine/driver.hpp"
 #include "runtime/node/file_limit.hpp"

@@ -17,12 +17,6 @@
 
 namespace eventd::limits {
 
-/// All queues without a log on a node. Beyond it, they refuse messages.
-inline constexpr uint64_t queues_memory_max = uint64_t{1} << 30;
-
-/// The same for taps, which must not take memory from other queues.
-inline constexpr uint64_t taps_memory_max = uint64_t{128} << 20;
-
 /// The bodies that all queues with a log keep for later. Beyond it, they read
 /// them again.
 inline constexpr uint64_t queues_cache_bytes_max = uint64_t{32} << 20;
@@ -44,8 +38,10 @@ inline constexpr int64_t lost_node_ms = 10'000;
 
 /// What all users of queues on one node share. Threads: any.
 struct queue_hub {
+  /// @param memory_bytes what the whole process may use
   queue_hub(caf::actor_system& system, forwarder_wiring forwarding,
-            member_versions cluster, std::function<int64_t()> clock);
+            member_versions cluster, std::function<int64_t()> clock,
+            uint64_t memory_bytes = UINT64_MAX);
 
   uint64_t node() const { return wiring.map->self(); }
 
@@ -80,8 +76,8 @@ struct queue_hub {
   topology routes;
 
   // The memory for messages (decision 46).
-  transient_memory transient{limits::queues_memory_max};
-  transient_memory taps{limits::taps_memory_max};
+  transient_memory transient;
+  transient_memory taps; ///< They must not take memory from other queues.
   std::atomic<uint64_t> cached_bytes{0};
   storage_meter aside_bytes;
   byte_semaphore copies{limits::fan_out_bytes_max};

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <map>
 #include <memory>
@@ -14,6 +15,11 @@ namespace eventd::actors {
 
 /// About what a queue needs for a message in memory, beside its record.
 inline constexpr uint64_t message_overhead_bytes = 256;
+
+/// Returns how much of a process's memory its queues without a log may fill.
+constexpr uint64_t transient_bytes_for(uint64_t memory_bytes) {
+  return std::min(memory_bytes / 3, uint64_t{1} << 30);
+}
 
 /// Counts the messages of a node's queues without a log, and divides the memory
 /// among the namespaces. Threads: any. Blocking: a short lock.

@@ -19,7 +19,7 @@
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/workload_interfaces.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
-#include "runtime/config/cores.hpp"
+#include "runtime/config/resources.hpp"
 #include "runtime/net/byte_budget.hpp"
 #include "runtime/net/fair_budget.hpp"
 #include "runtime/observe/metrics.hpp"

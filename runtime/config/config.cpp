@@ -17,9 +17,9 @@
 #include <boost/asio/ip/address.hpp>
 #include <yaml-cpp/yaml.h>
 
-#include "runtime/config/cores.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/config/options.hpp"
+#include "runtime/config/resources.hpp"
 #include "runtime/text/unicode.hpp"
 #include "runtime/text/yaml_brackets.hpp"
 #include "storage/model/limits.hpp"

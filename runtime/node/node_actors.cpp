@@ -27,6 +27,7 @@
 #include "actors/scrubber/scrubber.hpp"
 #include "actors/supervisor/supervisor.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
+#include "runtime/config/resources.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/schedule/compute_pool.hpp"
@@ -295,7 +296,7 @@ void node::spawn_controller() {
     wiring.members
       = actors::member_versions{[x = cluster_.get()] { return x->nodes(); }};
   wiring.queues = queues_ = std::make_shared<actors::queue_hub>(
-    *system_, forwarding, wiring.members, wall_ms);
+    *system_, forwarding, wiring.members, wall_ms, usable_memory());
   controller_ = system_->spawn(actors::controller, std::move(wiring));
   watch(controller_, "the controller");
   caf::anon_send(directory_, actors::atom::consult_v,

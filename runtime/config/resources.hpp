@@ -23,6 +23,14 @@ size_t usable_cores();
 std::optional<size_t> cgroup_cores(std::string_view membership,
                                    const std::filesystem::path& mount);
 
+/// Returns the bytes of memory that this process may use: those of the machine,
+/// or fewer if a cgroup or `ulimit -d` says so. Blocking: as `usable_cores`.
+uint64_t usable_memory();
+
+/// As `cgroup_cores`, for the bytes of memory.
+std::optional<size_t> cgroup_memory(std::string_view membership,
+                                    const std::filesystem::path& mount);
+
 /// Returns the default of --io-threads. Pure.
 uint32_t io_threads_for(size_t cores);
 

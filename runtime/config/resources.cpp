@@ -1,9 +1,11 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/config/cores.hpp"
+#include "runtime/config/resources.hpp"
 
 #include <sched.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <fstream>
@@ -43,18 +45,23 @@ size_t cores_of_affinity() {
   return static_cast<size_t>(CPU_COUNT(&allowed));
 }
 
-} // namespace
-
-size_t usable_cores() {
-  std::ostringstream membership;
-  membership << std::ifstream{"/proc/self/cgroup"}.rdbuf();
-  auto cores = cores_of_affinity();
-  auto quota = cgroup_cores(membership.str(), "/sys/fs/cgroup");
-  return std::max<size_t>(std::min(cores, quota.value_or(cores)), 1);
+std::optional<size_t> memory_of_cgroup(const std::filesystem::path& group) {
+  for (const auto* name : {"memory.max", "memory.limit_in_bytes"})
+    if (size_t bytes = 0; std::ifstream{group / name} >> bytes)
+      return bytes;
+  return std::nullopt;
 }
 
-std::optional<size_t> cgroup_cores(std::string_view membership,
-                                   const std::filesystem::path& mount) {
+std::string own_cgroups() {
+  std::ostringstream membership;
+  membership << std::ifstream{"/proc/self/cgroup"}.rdbuf();
+  return membership.str();
+}
+
+std::optional<size_t> tightest_limit(std::string_view membership,
+                                     const std::filesystem::path& mount,
+                                     const std::string& controller,
+                                     const auto& limit_of) {
   std::optional<size_t> least;
   std::istringstream lines{std::string{membership}};
   // "0::/a/b" in version 2, and "3:cpu,cpuacct:/a/b" in version 1.
@@ -62,19 +69,48 @@ std::optional<size_t> cgroup_cores(std::string_view membership,
        std::getline(lines, id, ':') && std::getline(lines, controllers, ':')
        && std::getline(lines, path);) {
     if (!controllers.empty()
-        && ("," + controllers + ",").find(",cpu,") == std::string::npos)
+        && ("," + controllers + ",").find("," + controller + ",")
+             == std::string::npos)
       continue;
-    auto root = controllers.empty() ? mount : mount / "cpu";
+    auto root = controllers.empty() ? mount : mount / controller;
     // In a container the path may not exist, and the root is its own cgroup.
     for (auto group = std::filesystem::path{path}.relative_path();;
          group = group.parent_path()) {
-      if (auto cores = quota_in_cores(root / group))
-        least = std::min(*cores, least.value_or(*cores));
+      if (auto limit = limit_of(root / group))
+        least = std::min(*limit, least.value_or(*limit));
       if (group.empty())
         break;
     }
   }
   return least;
+}
+
+} // namespace
+
+size_t usable_cores() {
+  auto cores = cores_of_affinity();
+  auto quota = cgroup_cores(own_cgroups(), "/sys/fs/cgroup");
+  return std::max<size_t>(std::min(cores, quota.value_or(cores)), 1);
+}
+
+std::optional<size_t> cgroup_cores(std::string_view membership,
+                                   const std::filesystem::path& mount) {
+  return tightest_limit(membership, mount, "cpu", quota_in_cores);
+}
+
+uint64_t usable_memory() {
+  uint64_t bytes
+    = cgroup_memory(own_cgroups(), "/sys/fs/cgroup").value_or(SIZE_MAX);
+  if (auto pages = sysconf(_SC_PHYS_PAGES); pages > 0)
+    bytes = std::min<uint64_t>(bytes, pages * sysconf(_SC_PAGESIZE));
+  if (rlimit data{}; getrlimit(RLIMIT_DATA, &data) == 0)
+    bytes = std::min<uint64_t>(bytes, data.rlim_cur);
+  return bytes;
+}
+
+std::optional<size_t> cgroup_memory(std::string_view membership,
+                                    const std::filesystem::path& mount) {
+  return tightest_limit(membership, mount, "memory", memory_of_cgroup);
 }
 
 uint32_t io_threads_for(size_t cores) {

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/config/cores.hpp"
+#include "runtime/config/resources.hpp"
 
 #include <fstream>
 
@@ -12,7 +12,7 @@
 using namespace eventd;
 using namespace eventd::runtime;
 
-TEST_CASE("the tightest cgroup above a process limits its cores",
+TEST_CASE("the tightest cgroup above a process limits its cores and memory",
           "[runtime][config]") {
   tests::temp_dir folder;
   std::filesystem::path mount{folder.path()};
@@ -38,6 +38,13 @@ TEST_CASE("the tightest cgroup above a process limits its cores",
   CHECK(cores("4:memory:/\n3:cpu,cpuacct:/old\n0::/\n") == 4);
   write("cpu.max", "200000 100000"); // As a container sees its own cgroup.
   CHECK(cores("0::/not/mounted\n") == 2);
+
+  write("pod/memory.max", "1000");
+  write("pod/wide/memory.max", "max");
+  write("memory/old/memory.limit_in_bytes", "2000");
+  CHECK_FALSE(cgroup_memory("0::/free\n", mount));
+  CHECK(cgroup_memory("0::/pod/wide\n", mount) == 1000U);
+  CHECK(cgroup_memory("4:memory:/old\n0::/\n", mount) == 2000U);
 }
 
 TEST_CASE("half of the cores serve clients, at least 1 and at most 8",
