@@ -65,6 +65,11 @@ struct database::impl {
     db->Close();
   }
 
+  /// Returns `first`, the keys that cut the range into pieces, and `last`. The
+  /// compaction of one piece fits into the disk's reserve.
+  std::vector<std::string> split_rows(family where, std::string_view first,
+                                      std::string_view last) const;
+
   rocksdb::ColumnFamilyHandle* handle_of(family where) const {
     switch (where.which) {
     case family::kind::schedule:

@@ -31,22 +31,52 @@ std::string read_contents_note(const std::string& path) {
 
 } // namespace
 
+std::vector<std::string>
+database::impl::split_rows(family where, std::string_view first,
+                           std::string_view last) const {
+  constexpr uint64_t piece_bytes = uint64_t{32} << 20;
+  rocksdb::ColumnFamilyMetaData all;
+  db->GetColumnFamilyMetaData(handle_of(where), &all);
+  std::map<std::string, uint64_t> ends;
+  for (const auto& level : all.levels)
+    for (const auto& file : level.files)
+      if (first <= file.largestkey && file.largestkey + '\0' < last)
+        ends[file.largestkey + '\0'] += file.size;
+  std::vector<std::string> bounds{std::string{first}};
+  uint64_t bytes = 0;
+  for (const auto& [key, size] : ends)
+    if (bytes += size; bytes >= piece_bytes) {
+      bounds.push_back(key);
+      bytes = 0;
+    }
+  bounds.emplace_back(last);
+  return bounds;
+}
+
 result<void> database::compact(family where, std::string_view first,
                                std::string_view end) {
-  if (where.which == family::kind::schedule) {
-    // A rewrite keeps old and new files apart, and compacts at its end.
-    std::lock_guard guard{impl_->write_mutex};
-    if (impl_->observer != nullptr)
-      return {};
-  }
   rocksdb::CompactRangeOptions options;
   options.bottommost_level_compaction
     = rocksdb::BottommostLevelCompaction::kForceOptimized;
   options.exclusive_manual_compaction = false;
-  auto begin = slice(first);
-  auto limit = slice(end);
-  auto s
-    = impl_->db->CompactRange(options, impl_->handle_of(where), &begin, &limit);
+  // In spite of `max_compaction_bytes`, RocksDB takes two files that are far
+  // apart with all that lies between them on the next level.
+  auto bounds = where.which == family::kind::log
+                  ? std::vector{std::string{first}, std::string{end}}
+                  : impl_->split_rows(where, first, end);
+  rocksdb::Status s;
+  for (size_t i = 1; s.ok() && i < bounds.size(); ++i) {
+    if (where.which == family::kind::schedule) {
+      // A rewrite keeps old and new files apart, and compacts at its end.
+      std::lock_guard guard{impl_->write_mutex};
+      if (impl_->observer != nullptr)
+        return {};
+    }
+    auto begin = slice(bounds[i - 1]);
+    auto limit = slice(bounds[i]);
+    s = impl_->db->CompactRange(options, impl_->handle_of(where), &begin,
+                                &limit);
+  }
   if (s.IsManualCompactionPaused())
     return failure{ec::shutting_down, "compactions are stopped"};
   // Once the disk has been full, RocksDB checks the free space itself.

@@ -21,9 +21,6 @@ namespace {
 /// erasure checks the result, and tries so often.
 constexpr int erase_attempts_max = 4;
 
-/// One step rewrites about so much of `state`, or of the events that wait.
-constexpr uint64_t erased_piece_bytes = uint64_t{128} << 20;
-
 constexpr const char* last_row_key = "\xff";
 constexpr const char* erased_file = "/RECLAIMED";
 
@@ -179,7 +176,7 @@ result<void> erasure::erase_rows(family where, stage next) {
     return {};
   }
   if (row_bounds_.empty())
-    row_bounds_ = split_rows(where);
+    row_bounds_ = db_.impl_->split_rows(where, "", last_row_key);
   auto last = std::move(row_bounds_.back());
   row_bounds_.pop_back();
   if (!row_bounds_.empty())
@@ -196,25 +193,6 @@ result<void> erasure::erase_rows(family where, stage next) {
   }
   return failure{ec::conflict,
                  "old rows stay in the database; a repair may be using them"};
-}
-
-/// Returns the keys that bound the pieces of a family, in their order.
-std::vector<std::string> erasure::split_rows(family where) const {
-  rocksdb::ColumnFamilyMetaData all;
-  db_.impl_->db->GetColumnFamilyMetaData(db_.impl_->handle_of(where), &all);
-  std::map<std::string, uint64_t> ends;
-  for (const auto& level : all.levels)
-    for (const auto& file : level.files)
-      ends[file.largestkey] += file.size;
-  std::vector<std::string> bounds{""};
-  uint64_t bytes = 0;
-  for (const auto& [key, size] : ends) {
-    bytes += size;
-    if (bytes >= bounds.size() * erased_piece_bytes)
-      bounds.push_back(key);
-  }
-  bounds.emplace_back(last_row_key);
-  return bounds;
 }
 
 result<void> erasure::compact_rows(family where, std::string_view first,

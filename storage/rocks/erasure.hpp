@@ -53,7 +53,6 @@ private:
   result<void> erase_records(const reclaim_step& step);
   result<bool> has_removed_records(const reclaim_step& step) const;
   result<void> erase_rows(family where, stage next);
-  std::vector<std::string> split_rows(family where) const;
   bool may_have_removed_rows(family where, std::string_view first,
                              std::string_view last, bool counts_mixed) const;
   result<void> compact_rows(family where, std::string_view first,

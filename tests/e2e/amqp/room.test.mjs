@@ -4,7 +4,7 @@
 // Copies give way, and accepted work moves on, in a quota and on small disks.
 
 import { randomBytes } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
@@ -150,18 +150,35 @@ const launchSmall = async (t, flags = []) =>
 const onDisks = { ...soakOnly, skip: soakOnly.skip || asRoot.skip };
 const body = () => randomBytes(200_000);
 
+test('on a disk full of delayed messages, rewriting them stays within the reserve', onDisks, async (t) => {
+  const disk = await smallDisk(t, '500m');
+  const at = new AmqpScene(t, await launchAmqp(t, ['--data-dir', join(disk, 'data')]));
+  let leastFree = Infinity;
+  const meter = setInterval(() => {
+    const { bavail, bsize } = statfsSync(disk);
+    leastFree = Math.min(leastFree, bavail * bsize);
+  }, 2).unref();
+  const ch = await at.client();
+  await ch.assertExchange('later', 'x-delayed-message', { arguments: { 'x-delayed-type': 'fanout' } });
+  for (let sent = 0; sent < 1500; ++sent)
+    await ch.post('later', '', body(), { headers: { 'x-delay': 3_600_000 } });
+  await eventctl(at.node, 'reclaim');
+  clearInterval(meter);
+  has(leastFree, (bytes) => bytes > 16e6);
+});
+
 for (const [where, start] of [
   ['one node', launchSmall],
   ['three nodes', async (t) => (await startCluster(t, ['--log-level', 'error'], launchSmall)).follower],
 ]) {
-  test(`on ${where}, more than the disk holds passes an open message, and nobody is blocked`, onDisks, async (t) => {
+  test(`on ${where}, more than the disk holds passes open messages, and nobody is blocked`, onDisks, async (t) => {
     const ch = await new AmqpScene(t, await start(t)).client();
     await ch.assertExchange('c', 'fanout');
     const inbox = await ch.inbox(await ch.bound('q', 'c'));
     for (const n of range(1200)) {
       await ch.post('c', 'k', body());
       const message = await inbox.next();
-      if (n > 0)
+      if (n >= 30)
         ch.ack(message);
     }
     has(ch.news.all(), []);
