@@ -9,8 +9,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// Each message of a plan costs a read.
-constexpr size_t aside_plan_max = 256;
+/// So many messages fit into the first plan. Each costs a read.
+constexpr size_t aside_plan_min = 512;
 
 uint64_t aside_bytes_of(const event_batch& event) {
   return event.records().size() + 2 * sizeof event;
@@ -78,23 +78,14 @@ uint64_t aside_messages::first_in_log(const message_line& line) const {
 
 std::vector<uint64_t> aside_messages::plan(const message_line& line,
                                            uint64_t end) const {
-  const auto& ranges = line.unfinished().ranges();
-  auto first = first_in_log(line);
-  uint64_t count = 0;
-  uint64_t worth = 0;
-  for (auto i = ranges.upper_bound(first);
-       i != ranges.end() && i->first < end && worth < aside_plan_max; ++i) {
-    auto [range_end, range_first] = *i;
-    count += range_end - std::max(range_first, first);
-    auto next = line.unfinished().first(range_end).value_or(line.end());
-    if (next > range_end && next - first >= 2 * count)
-      worth = count;
-  }
-  std::vector<uint64_t> offsets(std::min<uint64_t>(worth, aside_plan_max));
-  for (auto& offset : offsets) {
-    offset = line.unfinished().first(first).value();
-    first = offset + 1;
-  }
+  // Each round writes all messages again, so the rounds grow with them.
+  auto most = std::max(aside_plan_min, all_.size());
+  end = std::min(end, line.finished_end());
+  std::vector<uint64_t> offsets;
+  for (auto next = line.unfinished().first(first_in_log(line));
+       next && *next < end && offsets.size() < most;
+       next = line.unfinished().first(*next + 1))
+    offsets.push_back(*next);
   return offsets;
 }
 

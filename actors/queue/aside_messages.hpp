@@ -14,8 +14,8 @@ namespace eventd::limits {
 /// The messages that one queue sets aside, unless it has only one; those of a
 /// namespace; and all that one node leads. Every node has them in memory.
 /// Further ones keep the log from being trimmed.
-inline constexpr uint64_t queue_aside_bytes_max = uint64_t{2} << 20;
-inline constexpr uint64_t namespace_aside_bytes_max = uint64_t{8} << 20;
+inline constexpr uint64_t queue_aside_bytes_max = uint64_t{12} << 20;
+inline constexpr uint64_t namespace_aside_bytes_max = uint64_t{16} << 20;
 inline constexpr uint64_t queues_aside_bytes_max = uint64_t{24} << 20;
 
 } // namespace eventd::limits
@@ -49,8 +49,7 @@ public:
   /// Returns the first unfinished message that only the log has, or the end.
   uint64_t first_in_log(const message_line& line) const;
 
-  /// Returns the next messages below `end` that are worth setting aside: they
-  /// keep at least as many finished ones in the log.
+  /// Returns the next messages below `end` that keep finished ones in the log.
   std::vector<uint64_t> plan(const message_line& line, uint64_t end) const;
 
 private:

@@ -26,16 +26,16 @@ message_line line_like(std::string_view picture) {
 
 } // namespace
 
-TEST_CASE("messages are set aside only if that frees as many others",
+TEST_CASE("messages are set aside only if that frees others",
           "[actors][queue][room]") {
   using list = std::vector<uint64_t>;
   aside_messages none;
   CHECK(none.plan(line_like("..ooo"), 9).empty());
-  CHECK(none.plan(line_like("ooo..o"), 9).empty());
+  CHECK(none.plan(line_like("ooo.o"), 9) == list{0, 1, 2});
   CHECK(none.plan(line_like(".oo.o...o"), 9) == list{1, 2, 4});
   CHECK(none.plan(line_like("o...o..."), 4) == list{0});
-  auto many = line_like(std::string(300, 'o') + std::string(300, '.'));
-  CHECK(none.plan(many, 600).size() == 256);
+  auto many = line_like(std::string(600, 'o') + '.');
+  CHECK(none.plan(many, 600).size() == 512);
 }
 
 TEST_CASE(
