@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/text/quantity.hpp"
@@ -82,6 +83,12 @@ uint64_t use_of(const controller_core& core, const quota_limit& x,
   if (auto taps = core.taps.find(space);
       taps != core.taps.end() && counts_towards(x, &queue_kind))
     count -= std::min({count, taps->second, limits::taps_max});
+  // Any bind makes the Channel of a built-in exchange, also that of a tap.
+  if (counts_towards(x, &channel_kind))
+    for (const auto* name :
+         {"amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match"})
+      if (core.table.find(channel_kind.key(space, object_name_for(name))))
+        --count;
   return count;
 }
 

@@ -174,6 +174,15 @@ it('the queues of a reader use up no quota', async (at, ch) => {
   has(await at.codeOf((other) => other.assertQueue('', { exclusive: true })), 403);
 });
 
+it('nor do the built-in exchanges to which it binds them', async (at, ch) => {
+  await at.create('ResourceQuota', 'r', { spec: { hard: { 'count/channels.messaging.knative.dev': '1' } } });
+  const viewer = await at.client(await viewerOf(at));
+  for (const exchange of ['amq.topic', 'amq.match'])
+    await viewer.bound('', exchange, '', { exclusive: true });
+  await ch.assertExchange('a', 'fanout');
+  has(await at.codeOf((other) => other.assertExchange('b', 'fanout')), 403);
+});
+
 it('a reader does not keep a queue from expiring', async (at, ch) => {
   const viewer = await viewerOf(at);
   await ch.assertQueue('q', { expires: 2000 });
