@@ -12,6 +12,8 @@ import {
 import { event, events, onOneNode } from '../support/scene.mjs';
 
 const it = onOneNode('polling');
+// Beside the busy cases, a request can take longer than their timeouts.
+const onQuietNode = onOneNode('polling within a timeout');
 
 const acked = { status: 200, body: { op: 'acked' } };
 const offsets = (jobs) => sorted(pluck(jobs, 'offset'));
@@ -120,7 +122,7 @@ it('an event that is known to have arrived uses up its attempts by timeouts', as
   has(pluck(jobs.all('event'), 'attempt'), [1, 2]);
 });
 
-it('the timeout of an event starts when it is taken', async (at) => {
+onQuietNode('the timeout of an event starts when it is taken', async (at) => {
   await prepare(at, {}, retries(0, { timeout: 'PT2S' }));
   const [a, clock] = [await Poller.join(at, 'a'), await Poller.join(at, 'z', { credit: 0 })];
   await at.publish(events(1));
@@ -130,7 +132,7 @@ it('the timeout of an event starts when it is taken', async (at) => {
   await at.holds('out', []);
 });
 
-it('progress gives an event more time', async (at) => {
+onQuietNode('progress gives an event more time', async (at) => {
   await prepare(at, {}, retries(0, { timeout: 'PT3S' }));
   const a = await Poller.join(at, 'a');
   await at.publish(events(1));
