@@ -59,8 +59,9 @@ tools::exit_code reclaim_all(const globals& shared) {
   auto reclaim = [&](const std::string& node, const std::string& ticket) {
     if (auto done = reclaim_node(*server, node, ticket); !done) {
       code = tools::report(
-        {done.error().code,
-         "node/" + node + " is not reclaimed: " + done.error().detail});
+        {done.error().code, "node/" + node
+                              + " is not reclaimed: " + done.error().detail
+                              + "; run this again when that is solved"});
       return;
     }
     has_succeeded = true;
