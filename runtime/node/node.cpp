@@ -16,6 +16,7 @@
 
 #include "actors/cluster/fitness.hpp"
 #include "actors/protocol/registration.hpp"
+#include "actors/queue/hub.hpp"
 #include "runtime/backup/backup_maker.hpp"
 #include "runtime/cluster/tls.hpp"
 #include "runtime/config/directories.hpp"

@@ -12,6 +12,7 @@
 
 #include "actors/replica/trim_pause.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/raft/server_id.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;
