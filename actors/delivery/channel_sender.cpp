@@ -27,6 +27,9 @@ namespace {
 /// URLs that are kept parsed. Past it, only those with open deliveries stay.
 constexpr size_t known_channel_urls_max = 1'024;
 
+/// On its way into a log, an event is copied several times.
+constexpr size_t appended_bytes_max = limits::delivery_bytes_max / 2;
+
 delivery_outcome refused_by_channel(const failure& why) {
   delivery_outcome out;
   out.status = static_cast<int32_t>(http_status(why.code));
@@ -157,7 +160,7 @@ private:
             || to.attempts >= limits::deliveries_max / 2))
       return failure{ec::overloaded,
                      "too many deliveries to it are in progress"};
-    if (bytes_ + bytes > limits::delivery_bytes_max / 4 * (is_busy ? 3 : 4))
+    if (bytes_ + bytes > appended_bytes_max / 4 * (is_busy ? 3 : 4))
       return failure{ec::overloaded,
                      "the deliveries in progress are too large"};
     return {};

@@ -20,7 +20,8 @@ namespace eventd::actors {
 ///
 /// It waits `limits::owner_patience_ms` for a leader, and
 /// `limits::ask_timeout_s` for an answer. It fails with `ec::overloaded` past
-/// `limits::deliveries_max`, `delivery_bytes_max` and `target_bytes_max`.
+/// `limits::deliveries_max`, `target_bytes_max` and half of
+/// `delivery_bytes_max`.
 using channel_sender_actor = dispatcher_actor::extend<
   // Fails all later deliveries to channels with `ec::shutting_down`. Answers
   // when the open ones have ended. Never fails.

@@ -33,6 +33,11 @@ public:
   /// Until a seek, because the cursor is damaged.
   void stop() { damage_.stop(); }
   void drop_buffer() { buffer_.clear(); }
+  /// Thousands of subscriptions may wait, so none of them holds a large event.
+  void on_waiting() {
+    if (buffer_.has_large_event())
+      buffer_.clear();
+  }
   /// Call it after the spec has changed.
   void configure(bool is_placed, bool was_paused);
   void seek(const channel_status& channel, log_offset offset);

@@ -34,6 +34,14 @@ event_batch event_buffer::find(log_offset offset) const {
   return batch->slice(i, i + 1);
 }
 
+bool event_buffer::has_large_event() const {
+  return bytes_ > limits::read_ahead_bytes_max
+         && std::ranges::any_of(batches_, [](const event_batch& x) {
+              return x.records().size()
+                     > x.size() * limits::read_ahead_bytes_max;
+            });
+}
+
 void event_buffer::clear() {
   batches_.clear();
   bytes_ = 0;

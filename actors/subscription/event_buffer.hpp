@@ -25,6 +25,9 @@ public:
 
   void clear();
 
+  /// Whether it has an event that alone exceeds the bytes of one read.
+  bool has_large_event() const;
+
   /// Returns the lowest offset that it holds, or the highest of all if none.
   log_offset first() const {
     return batches_.empty() ? log_offset{UINT64_MAX}

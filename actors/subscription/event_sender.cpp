@@ -234,6 +234,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   if (auto member = outcome.hints.busy_member)
     return window_.park(sent.step, *member);
   auto ended_us = host_.now_us();
+  large_refusals_ = 0;
   ++wiring_.stats->deliveries;
   wiring_.stats->delivery_duration.record(
     static_cast<uint64_t>(std::max<int64_t>(ended_us - sent.began_us, 0)));
@@ -302,10 +303,20 @@ void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
                  host_.now_ms()
                    + (why == ec::no_responders ? regroup_ms : put_back_ms));
   else
-    window_.put_back(sent.step, host_.now_ms() + put_back_ms);
+    window_.put_back(sent.step, host_.now_ms() + pause_after_refusal(sent));
   reader_.skip_if_removed(sent.step.offset);
   attempts_.erase(entry);
   reports_.on_change();
+}
+
+/// Each try reads a large event again, so these tries spread out.
+int64_t event_sender::pause_after_refusal(const open_attempt& sent) {
+  constexpr uint64_t spread_ms_max = 10'000;
+  if (attempts_.size() > 1 || sent.event.empty()
+      || sent.event.records().size() <= limits::read_ahead_bytes_max)
+    return put_back_ms;
+  auto spread_ms = std::min(++large_refusals_ * put_back_ms, spread_ms_max);
+  return put_back_ms + static_cast<int64_t>(random_() % spread_ms);
 }
 
 void event_sender::note_fate(const open_attempt& sent, const std::string& token,

@@ -30,6 +30,7 @@ public:
     if (!attempts_.empty())
       host_.wake_at(attempts_.begin()->second.deadline_ms);
   }
+  bool has_attempts() const { return !attempts_.empty(); }
   result<void> give_up(log_offset offset);
   void on_new_spec() { warned_of_reply_ = false; }
 
@@ -43,6 +44,7 @@ private:
   void on_answer(uint64_t attempt_id, delivery_outcome outcome);
   void warn_of_reply();
   void on_no_answer(uint64_t attempt_id, const caf::error& why);
+  int64_t pause_after_refusal(const open_attempt& sent);
   void note_fate(const open_attempt& sent, const std::string& token,
                  event_fate fate);
 
@@ -62,6 +64,7 @@ private:
   bool warned_of_reply_ = false; ///< Since the last change of the spec.
   std::map<uint64_t, open_attempt> attempts_; ///< Bounded by the window.
   uint64_t next_attempt_id_ = 0;
+  uint64_t large_refusals_ = 0; ///< Since the last attempt that was made.
   bool asks_for_room_ = false;
   int64_t ask_again_ms_ = 0; ///< For room, after an answer that brought none.
 };

@@ -31,6 +31,8 @@ void subscription_state::pump() {
     reader_.read_on(now);
     sender_.ask_for_room(now);
   }
+  if (!sender_.has_attempts())
+    reader_.on_waiting();
   sender_.wake_at_deadline();
   keeper_.commit_changes(now);
   report_changes(now);

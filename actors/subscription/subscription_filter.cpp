@@ -22,9 +22,15 @@ namespace {
 constexpr uint32_t scan_events_max = 4'096;
 
 /// Copies an event, so that it does not keep the whole log entry in memory.
+/// But all subscriptions share one that is large, or most of its entry.
 event_batch copy_of_event(const event_batch& batch, size_t i) {
+  auto event = batch.slice(i, i + 1);
+  if (auto bytes = event.records().size();
+      bytes > limits::read_ahead_bytes_max
+      || 2 * bytes > batch.buffer()->size())
+    return event;
   auto made = event_batch::reopen(
-    std::make_shared<const std::string>(batch.slice(i, i + 1).records()), 0, 1);
+    std::make_shared<const std::string>(event.records()), 0, 1);
   EVENTD_ASSERT(made.has_value());
   made->first_offset = batch.first_offset + i;
   made->stored_at = batch.stored_at;

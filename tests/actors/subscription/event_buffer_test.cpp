@@ -69,3 +69,12 @@ TEST_CASE("a buffer that is cleared holds nothing", "[actors][event_buffer]") {
   CHECK(buffer.bytes() == 0);
   CHECK(buffer.find(log_offset{5}).empty());
 }
+
+TEST_CASE("a buffer tells one large event from many small ones",
+          "[actors][event_buffer]") {
+  event_buffer buffer;
+  buffer.add(batch_at(0, 3, 100'000), log_offset{0});
+  CHECK_FALSE(buffer.has_large_event());
+  buffer.add(batch_at(3, 1, 300'000), log_offset{0});
+  CHECK(buffer.has_large_event());
+}
