@@ -282,8 +282,6 @@ TEST_CASE_METHOD(reporting_nodes,
   CHECK(times_of_offers(false) == std::vector<int64_t>{0, 0, 2'000, 2'000});
 }
 
-} // namespace eventd::actors
-
 TEST_CASE_METHOD(
   reporting_nodes,
   "the room of a majority counts only the nodes that can be reached",
@@ -298,3 +296,5 @@ TEST_CASE_METHOD(
   cut(1, 3);
   CHECK(room_of_voters(shard(0), seen_by(3)).majority == 0);
 }
+
+} // namespace eventd::actors
