@@ -8,6 +8,7 @@
 
 #include "actors/cluster/room_gauge.hpp"
 #include "actors/subscription/cursor.hpp"
+#include "storage/model/limits.hpp"
 #include "tests/fixtures/node_fixture.hpp"
 #include "tests/fixtures/print.hpp"
 
