@@ -169,7 +169,7 @@ result<void> backup_maker::note_damage(const result<void>& checked) {
   return {};
 }
 
-/// Calls `take` with the answer.
+/// Calls `take` with the answer. It tries once even if the node stops.
 result<void> backup_maker::ask_leader(shard_id shard, auto take,
                                       const auto&... request) {
   constexpr std::chrono::seconds patience{2};
@@ -181,7 +181,7 @@ result<void> backup_maker::ask_leader(shard_id shard, auto take,
   caf::scoped_actor self{*wiring_.system};
   // CAF 0.17 needs an untyped handle for an answer without a value.
   auto own = caf::actor_cast<caf::actor>(wiring_.shards[shard.value]);
-  while (!is_closed_) {
+  do {
     auto has_failed = false;
     auto fail = [&](const caf::error&) { has_failed = true; };
     actors::call_address to;
@@ -205,11 +205,11 @@ result<void> backup_maker::ask_leader(shard_id shard, auto take,
                          "--without-majority"};
     std::this_thread::sleep_for(
       std::chrono::milliseconds{limits::owner_retry_ms});
-  }
+  } while (!is_closed_);
   return backup_stopped();
 }
 
-/// @param since_ms empty ends the pause
+/// @param since_ms empty ends the pause, in all shards that answer
 result<void> backup_maker::pause_trims(const std::string& since_ms) {
   // A node that is alone always stores a copy before the trim that follows it.
   if (!wiring_.link || !wiring_.members.all_speak(actors::room_protocol))
@@ -218,8 +218,11 @@ result<void> backup_maker::pause_trims(const std::string& since_ms) {
                             storage::no_channel, since_ms, true};
   auto ignore = [] {};
   result<void> done;
-  for (uint32_t i = 0; done && i < wiring_.shards.size(); ++i)
-    done = ask_leader(shard_id{i}, ignore, actors::atom::commit_v, row);
+  for (uint32_t i = 0; (done || since_ms.empty()) && i < wiring_.shards.size();
+       ++i)
+    if (auto ok = ask_leader(shard_id{i}, ignore, actors::atom::commit_v, row);
+        !ok)
+      done = ok;
   return done;
 }
 
