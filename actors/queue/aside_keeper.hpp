@@ -86,9 +86,10 @@ private:
     auto go_on
       = [this, count = end - first, end](const result<uint64_t>& gain) {
           stuck_.reset();
-          // Each change writes the whole row, which must cost less than it
-          // frees.
-          if (gain && *gain * count > 2 * counted_bytes_
+          // Each change writes the whole row, so a small gain has to wait.
+          if (gain && *gain > 0
+              && (*gain * count > 2 * counted_bytes_
+                  || queue_.now_ms() >= written_ms_ + pause_ms)
               && queue_.hub().members.all_speak(room_protocol)) {
             drop_finished();
             plan_ = next_.plan(line_, end);
