@@ -71,6 +71,15 @@ bool counts_towards(const quota_limit& x, const resource_kind* kind) {
              && !(kind && kind->is_derived));
 }
 
+/// No quota counts these keys, because any bind makes them, also a reader's.
+std::set<std::string> built_in_channels(std::string_view space) {
+  std::set<std::string> keys;
+  for (const auto* name :
+       {"amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match"})
+    keys.insert(channel_kind.key(space, object_name_for(name)));
+  return keys;
+}
+
 uint64_t use_of(const controller_core& core, const quota_limit& x,
                 std::string_view space) {
   if (x.key == storage_key)
@@ -83,12 +92,9 @@ uint64_t use_of(const controller_core& core, const quota_limit& x,
   if (auto taps = core.taps.find(space);
       taps != core.taps.end() && counts_towards(x, &queue_kind))
     count -= std::min({count, taps->second, limits::taps_max});
-  // Any bind makes the Channel of a built-in exchange, also that of a tap.
   if (counts_towards(x, &channel_kind))
-    for (const auto* name :
-         {"amq.direct", "amq.fanout", "amq.topic", "amq.headers", "amq.match"})
-      if (core.table.find(channel_kind.key(space, object_name_for(name))))
-        --count;
+    for (const auto& key : built_in_channels(space))
+      count -= core.table.find(key) ? 1 : 0;
   return count;
 }
 
@@ -147,6 +153,8 @@ result<void> check_quotas(const controller_core& core, const std::string& key,
                           const std::set<std::string>& pending) {
   const stored_object wanted{key, kind_of_key(key), nullptr};
   auto space = wanted.namespace_name();
+  if (wanted.kind == &channel_kind && built_in_channels(space).contains(key))
+    return {};
   auto use_soon = [&](const quota_limit& x) {
     // The Events that eventd records must not keep other objects out.
     auto is_event = !x.kind && wanted.kind == &event_kind;

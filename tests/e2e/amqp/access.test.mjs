@@ -181,6 +181,7 @@ it('nor do the built-in exchanges to which it binds them', async (at, ch) => {
     await viewer.bound('', exchange, '', { exclusive: true });
   await ch.assertExchange('a', 'fanout');
   has(await at.codeOf((other) => other.assertExchange('b', 'fanout')), 403);
+  await ch.bound('q', 'amq.fanout');
 });
 
 it('a reader does not keep a queue from expiring', async (at, ch) => {
