@@ -35,11 +35,15 @@ event_batch event_buffer::find(log_offset offset) const {
 }
 
 bool event_buffer::has_large_event() const {
-  return bytes_ > limits::read_ahead_bytes_max
-         && std::ranges::any_of(batches_, [](const event_batch& x) {
-              return x.records().size()
-                     > x.size() * limits::read_ahead_bytes_max;
-            });
+  constexpr auto most = limits::read_ahead_bytes_max;
+  if (bytes_ <= most)
+    return false;
+  for (const auto& batch : batches_)
+    if (batch.records().size() > most)
+      for (size_t i = 0; i < batch.size(); ++i)
+        if (batch[i].record().size() > most)
+          return true;
+  return false;
 }
 
 void event_buffer::clear() {

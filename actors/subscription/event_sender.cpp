@@ -312,11 +312,14 @@ void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
 /// Each try reads a large event again, so these tries spread out.
 int64_t event_sender::pause_after_refusal(const open_attempt& sent) {
   constexpr uint64_t spread_ms_max = 10'000;
-  if (attempts_.size() > 1 || sent.event.empty()
+  if (sent.event.empty()
       || sent.event.records().size() <= limits::read_ahead_bytes_max)
     return put_back_ms;
-  auto spread_ms = std::min(++large_refusals_ * put_back_ms, spread_ms_max);
-  return put_back_ms + static_cast<int64_t>(random_() % spread_ms);
+  // A subscription that has other attempts open may just be busy.
+  if (attempts_.size() == 1)
+    ++large_refusals_;
+  auto spread_ms = std::min(large_refusals_ * put_back_ms, spread_ms_max);
+  return put_back_ms + static_cast<int64_t>(random_() % (spread_ms + 1));
 }
 
 void event_sender::note_fate(const open_attempt& sent, const std::string& token,
