@@ -182,6 +182,10 @@ void run_half_broken(seeds which) {
     queues->wind_down();
     x.cluster.run_for(15'000);
     CHECK(x.chain.debt() == "");
+    // A single consumer with a prefetch of 1 may still work off its backlog.
+    while (!queues->debt().empty()
+           && std::exchange(queue_steps, queues->steps()) != queues->steps())
+      x.cluster.run_for(10'000);
     CHECK(queues->debt() == "");
     CHECK(x.terms() == terms);
 
