@@ -6,6 +6,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "tests/fixtures/node_fixture.hpp"
+#include "tests/fixtures/print.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;
