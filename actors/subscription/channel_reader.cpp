@@ -8,6 +8,7 @@
 
 #include "actors/engine/driver_call.hpp"
 #include "actors/protocol/partition.hpp"
+#include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/queue/message.hpp"
+#include "storage/model/limits.hpp"
 #include "tests/fixtures/test_events.hpp"
 #include "tests/simulation/workload.hpp"
 
