@@ -14,7 +14,7 @@ namespace eventd::actors {
 /// The copies of shards that a node receives and sends. Threads: any.
 class copy_traffic {
 public:
-  /// So many shards receive at a time, because each piece may have 16 MiB.
+  /// The most shards that receive a copy at once. Each piece may have 16 MiB.
   static constexpr size_t turns_max = 2;
   /// A copy that has made no step for this long holds up nothing any more.
   static constexpr int64_t idle_ms = 10'000;

@@ -31,7 +31,7 @@ inline constexpr size_t binding_rows_reserve = 100'000;
 
 namespace eventd::actors {
 
-/// What the leader writes for a bind or unbind. It may be nothing.
+/// The leader's writes for a bind or unbind. There may be none.
 struct binding_writes {
   std::string new_row = {}; ///< Its key. Its text is the body of the request.
   std::vector<std::string> spare_rows = {};

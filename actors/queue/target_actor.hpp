@@ -171,7 +171,7 @@ private:
   std::set<int64_t> wakes_;
   std::optional<int64_t> store_ms_;
   int64_t rest_end_ms_ = 0;
-  /// What to do when a permit is granted, by the number in its message.
+  /// Callbacks that wait for a permit, by the number in its message.
   std::map<uint64_t, std::function<void()>> after_permits_;
   uint64_t permits_ = 0;
   uint64_t queued_bytes_ = 0; ///< Of the parcels that wait for permits.

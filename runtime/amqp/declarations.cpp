@@ -41,7 +41,7 @@ void add_retention(json::object& notes, const actors::exchange_spec& wanted,
                                          : actors::transient_exchange_bytes);
 }
 
-/// So many queues leave a deleted exchange at a time, and share their syncs.
+/// The most unbinds in progress for a deleted exchange. They share their syncs.
 constexpr size_t parallel_unbinds_max = 64;
 
 refusal default_exchange() {

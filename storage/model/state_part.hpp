@@ -10,7 +10,7 @@ namespace eventd {
 /// Which rows of a shard's applied state are copied. Nodes send these numbers.
 enum class state_part : uint8_t {
   whole,    ///< Nodes before protocol version 9 know no other part.
-  resident, ///< What a replica keeps in memory: all but the waiting events.
+  resident, ///< The rows in a replica's memory: all but the waiting events.
   channels, ///< Only where each channel starts.
   waiting,  ///< One page of the waiting events.
 };

@@ -86,7 +86,7 @@ public:
   void set_progress(std::string text);
 
 private:
-  /// What was taken since the last `free_now`. RocksDB writes it twice.
+  /// Bytes admitted since the last `free_now`. RocksDB writes them twice.
   uint64_t unseen() const {
     uint64_t seen = seen_bytes_; // First, so that it is not the larger one.
     return 2 * (taken_bytes_ - seen);
