@@ -137,7 +137,13 @@ async function asOperator(browser, admin, got) {
   await tab.click('Resume');
   await tab.shows('No failed events');
   has(['/new', '/audit'].map((path) => got.filter((x) => x.startsWith(path)).length), [3, 3]);
+  // The machine's own disk may be nearly full, so the test says how much is free.
+  let freeGiB = 9;
+  await tab.page.route('**/metrics', (route) => route.fulfill({
+    body: `eventd_disk_free_bytes ${freeGiB * 2 ** 30}\neventd_disk_size_bytes ${100 * 2 ** 30}\n` }));
   await tab.go('npm/overview');
+  await tab.shows(/The disk.*Nearly full.*9 GiB of 100 GiB are free/);
+  freeGiB = 11;
   await tab.shows('Nothing needs attention');
   await tab.close();
 }

@@ -83,8 +83,12 @@ export class Tab {
 
   /** Waits until the page has each text, and checks that none of it became an element. */
   async shows(...texts) {
-    for (const hasText of texts)
-      await this.page.locator('main', { hasText }).waitFor();
+    for (const hasText of texts) {
+      await this.page.locator('main', { hasText }).waitFor().catch(async (cause) => {
+        const shown = await this.page.locator('main').allTextContents();
+        throw new Error(`the page lacks ${hasText}. It shows: ${shown.join().slice(0, 1000)}`, { cause });
+      });
+    }
     has(await this.page.locator('body script, img[src=x]').count(), 0);
   }
 
