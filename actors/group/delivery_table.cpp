@@ -125,25 +125,31 @@ void delivery_table::room(const group_verb::room& x, group_reply reply) {
   auto& waiting = rooms_[x.subscription];
   if (waiting.reply)
     waiting.reply(group_answer{});
-  waiting = {x.has_own_window, world_.now_ms() + x.wait_ms, std::move(reply)};
+  waiting = {x.has_own_window, x.is_throttled, world_.now_ms() + x.wait_ms,
+             std::move(reply)};
   world_.wake_at(waiting.until_ms);
 }
 
 void delivery_table::flush() {
-  // The other half stays for calls, and for other subscriptions.
-  if (rooms_.empty()
-      || !jobs_.check_room(limits::group_jobs_max / 2,
-                           limits::group_job_bytes_max / 2))
+  if (rooms_.empty())
     return;
+  // The other half stays for calls, and for other subscriptions.
+  auto may_grow
+    = jobs_
+        .check_room(limits::group_jobs_max / 2, limits::group_job_bytes_max / 2)
+        .has_value();
   std::erase_if(rooms_, [&](const auto& entry) {
     const auto& x = entry.second;
-    auto own = open_.find(entry.first);
-    if (own == open_.end()
-        || !jobs_.scheduler().wants_events(own->second.waiting > 0,
-                                           x.has_own_window))
+    auto own
+      = may_grow || x.is_throttled ? open_.find(entry.first) : open_.end();
+    if (own == open_.end())
+      return false;
+    auto [all, waiting] = own->second;
+    if (!(x.is_throttled && waiting == 0)
+        && !jobs_.scheduler().wants_events(waiting > 0, x.has_own_window))
       return false;
     group_answer answer;
-    answer.after = x.has_own_window ? own->second.waiting : own->second.all;
+    answer.after = x.has_own_window ? waiting : all;
     x.reply(std::move(answer));
     return true;
   });

@@ -49,6 +49,7 @@ private:
 
   struct room_request {
     bool has_own_window = false;
+    bool is_throttled = false;
     int64_t until_ms = 0;
     group_reply reply;
   };

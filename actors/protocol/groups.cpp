@@ -144,6 +144,7 @@ void each_field(auto& f, group_verb::room& x) {
   f("token", x.subscription);
   f("wait", x.wait_ms);
   f("ownwindow", x.has_own_window);
+  f("throttled", x.is_throttled);
 }
 
 void each_field(auto& f, group_verb::poll& x) {

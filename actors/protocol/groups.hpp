@@ -116,6 +116,9 @@ struct room {
   std::string subscription = {};
   int64_t wait_ms = 0;
   bool has_own_window = false;
+  /// It uses only a part of its window, to save memory. Then it also gets an
+  /// answer as soon as members have all its events. Before 0.7.0, it does not.
+  bool is_throttled = false;
 };
 
 /// Refuses new calls for a while, and waits until the open ones have ended.

@@ -124,6 +124,8 @@ struct node_stats {
   counter flawed_messages{0};   ///< That channels have read from engines.
   counter erased_s{0};          ///< When the last complete erasure began.
   counter erasure_due_s{0};     ///< When the next is due; 0: never.
+  /// Memory of the events that SUBSCRIPTIONs hold.
+  counter subscription_bytes{0};
   copy_traffic copies;
   disk_health disk;
   storage_meter storage;

@@ -180,6 +180,8 @@ backlog backlog_watch::describe(const facts& x) const {
   find_reason(x, made);
   made.block = x.window.block(x.end);
   made.message += words_for(made.block, name_of_oldest(x));
+  if (made.reason == wait_reason::in_line && x.window.is_throttled())
+    made.message += "; to save memory, the node sends fewer events at a time";
   made.since_ms = oldest ? oldest->stored_ms : 0;
   // A job may take long without anybody waiting.
   auto is_at_work = made.reason == wait_reason::in_line && made.retrying == 0

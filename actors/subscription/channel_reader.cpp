@@ -54,8 +54,8 @@ void channel_reader::seek(const channel_status& channel, log_offset offset) {
 }
 
 void channel_reader::read_on(int64_t now) {
-  // An idle subscription must not keep its last large event in memory.
-  if (buffer_.bytes() > limits::small_body_bytes_max && window_.low() >= end_)
+  // An idle subscription must not keep its last large entry in memory.
+  if (buffer_.memory() > limits::small_body_bytes_max && window_.low() >= end_)
     buffer_.clear();
   if (reading_)
     return;
@@ -77,7 +77,7 @@ void channel_reader::read_on(int64_t now) {
   }
   reading_ = true;
   auto from = plan->from;
-  auto request = filter_.request_for(*plan);
+  auto request = filter_.request_for(*plan, buffer_.portion());
   if (damage_.offset()) // Exactly up to the damage.
     request = {from, plan->events_max, request.bytes_max};
   host_.ask_channel(atom::read_v, std::move(request))
@@ -182,6 +182,7 @@ void channel_reader::on_read(const read_result& read,
 
 void channel_reader::take_read(const read_result& read,
                                const delivery_window::read_plan& plan) {
+  check_memory();
   auto errors = filter_.errors();
   if (auto job = filter_.take(plan, read, window_, buffer_))
     run_filter(std::move(*job), read);
@@ -284,7 +285,7 @@ event_batch channel_reader::on_fetched(const delivery_step& step,
     if (step.is_next_in_line && buffer_.find(step.offset).empty())
       for (const auto& batch : read.batches)
         buffer_.add(batch, window_.low());
-    return read.batches.front().slice(0, 1);
+    return without_entry(read.batches.front().slice(0, 1));
   }
   if (!has_event && is_current && read.epoch == window_.epoch()
       && read.next > step.offset) {

@@ -25,6 +25,7 @@ public:
   log_offset earliest() const { return earliest_; }
   const subscription_filter& filter() const { return filter_; }
   const known_damage& damage() const { return damage_; }
+  const event_buffer& buffer() const { return buffer_; }
   bool is_reading() const { return reading_; }
   event_batch find(log_offset offset) const { return buffer_.find(offset); }
 
@@ -32,6 +33,11 @@ public:
   void note_earliest(log_offset earliest);
   /// Until a seek, because the cursor is damaged.
   void stop() { damage_.stop(); }
+  /// Returns whether the node is short of memory, and tells the buffer.
+  bool check_memory() {
+    buffer_.save_memory(host_.memory().is_short());
+    return buffer_.saves_memory();
+  }
   void drop_buffer() { buffer_.clear(); }
   /// Thousands of subscriptions may wait, so none of them holds a large event.
   void on_waiting() {

@@ -149,6 +149,8 @@ std::optional<delivery_window::read_plan> delivery_window::wants_more() const {
                                      limits::read_ahead_events_max / 2);
   if (spec_.paused || gone_ || fresh_.size() >= enough || !may_read_on())
     return {};
+  if (throttle_ && fresh_.size() > throttle_->fresh && !may_probe())
+    return {};
   uint64_t events_max = limits::read_ahead_events_max;
   if (!probing())
     events_max -= fresh_.size();
@@ -437,6 +439,7 @@ std::optional<log_offset> delivery_window::pick(int64_t now_ms,
       if (auto offset = pick_due(index_of(leg), now_ms, wake_ms))
         return offset;
   if (rests(delivery_leg::subscriber) || gone_
+      || (throttle_ && open_to_subscriber() >= throttle_->attempts)
       || replies_held_bytes_ >= limits::replies_held_bytes_max)
     return {};
   // New events and retries take turns, so that neither can stop the other.
@@ -1058,11 +1061,23 @@ uint32_t delivery_window::in_flight_limit() const {
            : std::min(in_flight_max() + excused_, limits::in_flight_max);
 }
 
+bool delivery_window::has_unsent() const {
+  return !ready_[first_queue].empty() || !ready_[retry_queue].empty()
+         || (!fresh_.empty() && may_read_on());
+}
+
+uint32_t delivery_window::open_to_subscriber() const {
+  return queue_in_flight_[first_queue] + queue_in_flight_[retry_queue];
+}
+
+bool delivery_window::is_throttled() const {
+  return throttle_ && open_to_subscriber() >= throttle_->attempts
+         && has_unsent() && in_flight() < in_flight_limit() && !spec_.paused
+         && !gone_;
+}
+
 bool delivery_window::is_full() const {
-  auto has_more = !ready_[index_of(delivery_leg::subscriber)].empty()
-                  || !ready_[retry_queue].empty()
-                  || (!fresh_.empty() && may_read_on());
-  return has_more && spec_.ordering != delivery_ordering::ordered
+  return has_unsent() && spec_.ordering != delivery_ordering::ordered
          && !spec_.paused && !gone_ && !probing()
          && in_flight() >= in_flight_limit()
          && in_flight_limit() < limits::in_flight_max;

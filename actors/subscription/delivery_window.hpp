@@ -51,6 +51,11 @@ public:
     uint32_t events_max = 0;
   };
 
+  struct throttle_limits {
+    uint32_t attempts; ///< Open attempts to the subscriber.
+    uint64_t fresh;    ///< With more fresh events, it does not read on.
+  };
+
   struct counts {
     uint64_t delivered = 0;
     uint64_t attempts_failed = 0;
@@ -110,6 +115,15 @@ public:
   // -- sending ---------------------------------------------------------------
 
   delivery_step next(int64_t now_ms);
+
+  /// Sets lower limits to save memory. `nullopt` removes them.
+  void throttle(std::optional<throttle_limits> to) { throttle_ = to; }
+
+  /// Whether the throttle holds events back.
+  bool is_throttled() const;
+
+  /// Returns the open attempts to the subscriber.
+  uint32_t open_to_subscriber() const;
 
   /// The event of a step. @pre `sent` is of this generation, not yet answered
   const tracked_event& at(const delivery_step& sent) const;
@@ -276,6 +290,7 @@ private:
   bool may_take_fresh() const;
   bool may_probe() const;
   bool is_endless(delivery_leg leg) const;
+  bool has_unsent() const;
   bool may_wait() const;
   bool may_read_on() const;
   bool leg_is_open(delivery_leg leg) const;
@@ -358,6 +373,7 @@ private:
   std::array<int64_t, 3> rest_until_ms_{};
   uint32_t in_flight_ = 0;
   uint32_t excused_ = 0;
+  std::optional<throttle_limits> throttle_;
   uint32_t orphans_ = 0; ///< On the wire since before a `reset`.
   uint64_t generation_ = 1;
   token_bucket bucket_;

@@ -6,20 +6,54 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/subscription/memory_share.hpp"
+#include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 
+event_batch without_entry(event_batch events) {
+  if (auto bytes = events.records().size();
+      bytes > limits::read_ahead_bytes_max
+      || 2 * bytes > events.buffer()->size())
+    return events;
+  auto copy
+    = event_batch::reopen(std::make_shared<const std::string>(events.records()),
+                          0, static_cast<uint32_t>(events.size()));
+  EVENTD_ASSERT(copy.has_value());
+  copy->first_offset = events.first_offset;
+  copy->stored_at = events.stored_at;
+  copy->logged_at = events.logged_at;
+  return std::move(*copy);
+}
+
+uint64_t event_buffer::portion() const {
+  return saves_memory_ ? limits::small_portion_bytes
+                       : limits::read_ahead_bytes_max;
+}
+
 void event_buffer::add(event_batch events, log_offset low) {
   while (!batches_.empty()
-         && (batches_.front().end_offset() <= low
-             || bytes_ > 2 * limits::read_ahead_bytes_max))
+         && (batches_.front().end_offset() <= low || bytes_ > 2 * portion()))
     drop_front();
   // Offsets only grow between two `clear`s, so that `find` can halve.
   if (!batches_.empty() && events.first_offset < batches_.back().end_offset())
     clear();
-  if (events.empty())
-    return;
+  if (!events.empty())
+    push_back(std::move(events));
+}
+
+void event_buffer::release_entries() {
+  bytes_ = memory_ = 0;
+  for (auto& events : std::exchange(batches_, {}))
+    push_back(std::move(events));
+}
+
+void event_buffer::push_back(event_batch&& events) {
+  if (saves_memory_)
+    events = without_entry(std::move(events));
+  if (batches_.empty() || batches_.back().buffer() != events.buffer())
+    memory_ += events.buffer()->size();
   bytes_ += events.records().size();
   batches_.push_back(std::move(events));
 }
@@ -35,7 +69,7 @@ event_batch event_buffer::find(log_offset offset) const {
 }
 
 bool event_buffer::has_large_event() const {
-  constexpr auto most = limits::read_ahead_bytes_max;
+  auto most = portion();
   if (bytes_ <= most)
     return false;
   for (const auto& batch : batches_)
@@ -48,10 +82,13 @@ bool event_buffer::has_large_event() const {
 
 void event_buffer::clear() {
   batches_.clear();
-  bytes_ = 0;
+  bytes_ = memory_ = 0;
 }
 
 void event_buffer::drop_front() {
+  const auto& entry = batches_.front().buffer();
+  if (batches_.size() == 1 || batches_[1].buffer() != entry)
+    memory_ -= entry->size();
   bytes_ -= batches_.front().records().size();
   batches_.pop_front();
 }

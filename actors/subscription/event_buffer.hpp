@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 
 #include <boost/container/deque.hpp>
 
@@ -12,8 +13,12 @@
 
 namespace eventd::actors {
 
-/// Events read ahead for one subscriber, in offset order; past twice
-/// `limits::read_ahead_bytes_max` the oldest leave, the log has them.
+/// Copies events, so that they do not keep their whole log entry in memory.
+/// Events that are large, or fill most of their entry, stay shared.
+event_batch without_entry(event_batch events);
+
+/// Events read ahead for one subscriber, in offset order. Past two portions
+/// the oldest leave, because the log has them.
 /// Threads: one. Blocking: never.
 class event_buffer {
 public:
@@ -24,6 +29,16 @@ public:
   event_batch find(log_offset offset) const;
 
   void clear();
+
+  /// While it saves memory, its portions are small, and it keeps copies.
+  void save_memory(bool saves) {
+    if (!std::exchange(saves_memory_, saves) && saves)
+      release_entries();
+  }
+  bool saves_memory() const { return saves_memory_; }
+
+  /// Returns the byte limit of one read.
+  uint64_t portion() const;
 
   /// Whether it has an event that alone exceeds the bytes of one read.
   bool has_large_event() const;
@@ -37,11 +52,18 @@ public:
   /// Bytes of the records held.
   uint64_t bytes() const { return bytes_; }
 
+  /// Returns the bytes that the records keep in memory, with their log entries.
+  uint64_t memory() const { return memory_; }
+
 private:
+  void release_entries();
+  void push_back(event_batch&& events);
   void drop_front();
 
   boost::container::deque<event_batch> batches_;
   uint64_t bytes_ = 0;
+  uint64_t memory_ = 0;
+  bool saves_memory_ = false;
 };
 
 } // namespace eventd::actors

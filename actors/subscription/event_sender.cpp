@@ -75,11 +75,13 @@ void event_sender::make_attempt(const delivery_step& step) {
 void event_sender::fetch(const delivery_step& step) {
   // The search for probes has pushed the next events out of the buffer.
   auto count = step.is_next_in_line ? limits::read_ahead_events_max : 1;
+  ++fetches_;
   host_
     .ask_channel(atom::read_v,
-                 read_request{step.offset, count, limits::read_ahead_bytes_max})
+                 read_request{step.offset, count, reader_.buffer().portion()})
     .then(
       [this, step](const read_result& read) {
+        --fetches_;
         auto may_send = host_.now_ms() >= keeper_.rests_until_ms();
         if (auto event = reader_.on_fetched(step, read, may_send);
             !event.empty())
@@ -87,6 +89,7 @@ void event_sender::fetch(const delivery_step& step) {
         host_.pump();
       },
       [this, step](const caf::error& why) {
+        --fetches_;
         reader_.on_fetch_failed(step, why);
         host_.pump();
       });
@@ -149,13 +152,17 @@ void event_sender::dispatch(const delivery_step& step, event_batch event) {
   }
   auto id = next_attempt_id_++;
   auto began_us = host_.now_us();
-  attempts_[id]
+  const auto& sent = attempts_[id]
     = {step,
        request.target,
        began_us,
        began_us / 1'000 + patience_ms + answer_grace_ms,
        inherited_by_reply(spec_, request),
        step.leg == delivery_leg::reply ? event_batch{} : request.event};
+  if (!sent.event.empty()) {
+    last_bytes_ = sent.event.records().size();
+    attempt_bytes_ += last_bytes_;
+  }
   if (request.target.empty()) {
     // The leg's URL was taken away while the event was on it.
     delivery_outcome none;
@@ -187,26 +194,65 @@ void event_sender::tell_group_about(const delivery_step& step,
                   spec_.max_in_flight, window_.backlog_for(step)};
 }
 
+open_attempt event_sender::close(attempt_map::iterator attempt) {
+  auto sent = std::move(attempt->second);
+  attempts_.erase(attempt);
+  attempt_bytes_ -= sent.event.records().size();
+  return sent;
+}
+
+/// A group lets events wait instead of refusing them, so it is asked for room.
+/// During a fetch, the target has not seen all attempts yet.
+bool event_sender::grows_with_time() const {
+  return window_.is_throttled()
+         && (window_.open_to_subscriber() == 0
+             || (fetches_ == 0 && !group_target_of(spec_.subscriber_uri)));
+}
+
+void event_sender::throttle(bool is_memory_short, int64_t now) {
+  if (!is_memory_short) {
+    throttle_.reset();
+    return window_.throttle({});
+  }
+  auto open = window_.open_to_subscriber();
+  // After an idle time, the target may no longer take as much as before.
+  if (!throttle_ || window_.low() >= reader_.end())
+    throttle_.emplace(open);
+  auto fresh = limits::small_portion_bytes / 2 / last_bytes_;
+  window_.throttle({{throttle_->limit(), fresh}});
+  if (now >= throttle_->next_step_ms() && grows_with_time()) {
+    throttle_->grow(open, now);
+    window_.throttle({{throttle_->limit(), fresh}});
+  }
+}
+
 /// The events of one member can fill the window while another has none.
 void event_sender::ask_for_room(int64_t now) {
-  if (asks_for_room_ || !wiring_.groups || !window_.is_full())
+  if (throttle_ && grows_with_time())
+    return host_.wake_at(throttle_->next_step_ms());
+  auto is_throttled = throttle_ && fetches_ == 0 && window_.is_throttled();
+  if (asks_for_room_ || !wiring_.groups || !(is_throttled || window_.is_full()))
     return;
   auto to = group_target_of(spec_.subscriber_uri);
-  if (!to || to->mode == group_mode::exclusive)
+  if (!to || (to->mode == group_mode::exclusive && !is_throttled))
     return;
   if (now < ask_again_ms_)
     return host_.wake_at(ask_again_ms_);
-  auto has_own_window = spec_.max_in_flight != window_of_members;
+  auto has_own_window
+    = spec_.max_in_flight != window_of_members && !is_throttled;
   group_request x{std::string{to->group},
                   group_verb::room{name_in_group(spec_, spec_.subscriber_uri),
-                                   room_wait_ms, has_own_window}};
+                                   room_wait_ms, has_own_window, is_throttled}};
   asks_for_room_ = true;
   host_.ask(wiring_.groups, atom::call_v, std::move(x))
     .then(
-      [this](const group_answer& answer) {
+      [this, is_throttled](const group_answer& answer) {
         asks_for_room_ = false;
-        window_.excuse(answer.after);
-        if (window_.is_full())
+        if (throttle_ && answer.after > 0)
+          throttle_->grow(window_.open_to_subscriber(), host_.now_ms());
+        if (!is_throttled)
+          window_.excuse(answer.after);
+        if (is_throttled ? answer.after == 0 : window_.is_full())
           ask_again_ms_ = host_.now_ms() + room_pause_ms;
         host_.pump();
       },
@@ -222,8 +268,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   auto entry = attempts_.find(attempt_id);
   if (entry == attempts_.end())
     return; // It was not waited for any more.
-  auto sent = std::move(entry->second);
-  attempts_.erase(entry);
+  auto sent = close(entry);
   // An answer that a poller may never have got is no reason to give up.
   if (outcome.hints.is_unconfirmed
       && window_.spare(sent.step, host_.now_ms())) {
@@ -298,14 +343,19 @@ void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
   }
   auto is_to_group = group_target_of(sent.url).has_value();
   watch_.on_obstacle(sent.step.leg, lost, is_to_group, host_.now_ms());
+  auto group_pause_ms = why == ec::no_responders ? regroup_ms : put_back_ms;
+  auto again_ms = host_.now_ms()
+                  + (is_to_group ? group_pause_ms : pause_after_refusal(sent));
   if (is_to_group)
-    window_.hold(sent.step,
-                 host_.now_ms()
-                   + (why == ec::no_responders ? regroup_ms : put_back_ms));
-  else
-    window_.put_back(sent.step, host_.now_ms() + pause_after_refusal(sent));
+    window_.hold(sent.step, again_ms);
+  else // With a throttle, other events get the first turn after the pause.
+    window_.put_back(sent.step, again_ms + (throttle_ ? put_back_ms : 0));
+  if (throttle_ && sent.step.leg == delivery_leg::subscriber) {
+    throttle_->on_refusal(window_.open_to_subscriber(), again_ms);
+    ask_again_ms_ = again_ms;
+  }
   reader_.skip_if_removed(sent.step.offset);
-  attempts_.erase(entry);
+  close(entry);
   reports_.on_change();
 }
 
@@ -313,7 +363,7 @@ void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
 int64_t event_sender::pause_after_refusal(const open_attempt& sent) {
   constexpr uint64_t spread_ms_max = 10'000;
   if (sent.event.empty()
-      || sent.event.records().size() <= limits::read_ahead_bytes_max)
+      || sent.event.records().size() <= reader_.buffer().portion())
     return put_back_ms;
   // A subscription that has other attempts open may just be busy.
   if (attempts_.size() == 1)
@@ -352,7 +402,7 @@ result<void> event_sender::give_up(log_offset offset) {
     if (open == attempts_.end())
       return failure{ec::not_leader, "the event is being read for an attempt"};
     window_.put_back(open->second.step, host_.now_ms());
-    attempts_.erase(open);
+    close(open);
   }
   const auto& cause = failures_.trouble_of(offset, event).cause;
   delivery_outcome last;

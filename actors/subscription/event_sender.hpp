@@ -24,6 +24,8 @@ public:
       keeper_(keeper) {}
 
   void make_attempt(const delivery_step& step);
+  /// Call it before the window is asked for its next steps.
+  void throttle(bool is_memory_short, int64_t now);
   void ask_for_room(int64_t now);
   void give_up_waiting(int64_t now);
   void wake_at_deadline() {
@@ -31,10 +33,20 @@ public:
       host_.wake_at(attempts_.begin()->second.deadline_ms);
   }
   bool has_attempts() const { return !attempts_.empty(); }
+  /// Returns the bytes of the events in its attempts. It assumes that those
+  /// which are being read are as large as the last one.
+  uint64_t memory() const { return attempt_bytes_ + fetches_ * last_bytes_; }
   result<void> give_up(log_offset offset);
-  void on_new_spec() { warned_of_reply_ = false; }
+  void on_new_spec() {
+    warned_of_reply_ = false;
+    throttle_.reset();
+  }
 
 private:
+  using attempt_map = std::map<uint64_t, open_attempt>;
+
+  open_attempt close(attempt_map::iterator attempt);
+  bool grows_with_time() const;
   void fetch(const delivery_step& step);
   delivery_request request_for(const delivery_step& step,
                                event_batch event) const;
@@ -62,7 +74,11 @@ private:
   std::minstd_rand random_{static_cast<uint32_t>(wiring_.seed)};
   reply_marker replies_;
   bool warned_of_reply_ = false; ///< Since the last change of the spec.
-  std::map<uint64_t, open_attempt> attempts_; ///< Bounded by the window.
+  attempt_map attempts_;         ///< Bounded by the window.
+  uint64_t attempt_bytes_ = 0;
+  uint64_t fetches_ = 0; ///< Attempts whose events are being read.
+  uint64_t last_bytes_ = limits::small_portion_bytes;
+  std::optional<attempt_throttle> throttle_; ///< While memory is short.
   uint64_t next_attempt_id_ = 0;
   uint64_t large_refusals_ = 0; ///< Since the last attempt that was made.
   bool asks_for_room_ = false;

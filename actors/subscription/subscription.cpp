@@ -19,6 +19,7 @@ void subscription_state::pump() {
     return;
   }
   sender_.give_up_waiting(now);
+  sender_.throttle(reader_.check_memory(), now);
   if (now < keeper_.rests_until_ms()) {
     host_.wake_at(keeper_.rests_until_ms());
   } else if (keeper_.is_ready() && spec_.is_complete) {
@@ -33,6 +34,8 @@ void subscription_state::pump() {
   }
   if (!sender_.has_attempts())
     reader_.on_waiting();
+  // The events of the attempts are usually in the buffer, too.
+  host_.memory().hold(std::max(reader_.buffer().memory(), sender_.memory()));
   sender_.wake_at_deadline();
   keeper_.commit_changes(now);
   report_changes(now);

@@ -10,7 +10,6 @@
 
 #include "actors/channel/event_index.hpp"
 #include "actors/channel/lineage.hpp"
-#include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -21,20 +20,20 @@ namespace {
 /// limited because other actors wait for the thread.
 constexpr uint32_t scan_events_max = 4'096;
 
-/// Copies an event, so that it does not keep the whole log entry in memory.
-/// But all subscriptions share one that is large, or most of its entry.
-event_batch copy_of_event(const event_batch& batch, size_t i) {
-  auto event = batch.slice(i, i + 1);
-  if (auto bytes = event.records().size();
-      bytes > limits::read_ahead_bytes_max
-      || 2 * bytes > batch.buffer()->size())
-    return event;
-  auto made = event_batch::reopen(
-    std::make_shared<const std::string>(event.records()), 0, 1);
-  EVENTD_ASSERT(made.has_value());
-  made->first_offset = batch.first_offset + i;
-  made->stored_at = batch.stored_at;
-  return std::move(*made);
+/// Returns the start of a read: the events that fill so many bytes.
+read_result first_bytes_of(read_result read, uint64_t bytes_max) {
+  uint64_t bytes = 0;
+  for (auto batch = read.batches.begin(); batch != read.batches.end(); ++batch)
+    for (size_t i = 0; i < batch->size(); ++i) {
+      bytes += (*batch)[i].record().size();
+      if (bytes < bytes_max)
+        continue;
+      *batch = batch->slice(0, i + 1);
+      read.next = batch->end_offset();
+      read.batches.erase(batch + 1, read.batches.end());
+      return read;
+    }
+  return read;
 }
 
 /// It passes the holes before, between and after the batches.
@@ -73,10 +72,10 @@ bool subscription_filter::configure(
 }
 
 read_request
-subscription_filter::request_for(const delivery_window::read_plan& plan) const {
+subscription_filter::request_for(const delivery_window::read_plan& plan,
+                                 uint64_t portion) const {
   return {plan.from, plan.events_max + std::min(2 * missed_, scan_events_max),
-          missed_ > 0 ? limits::entry_bytes_max : limits::read_ahead_bytes_max,
-          interest_};
+          missed_ > 0 ? limits::entry_bytes_max : portion, interest_};
 }
 
 void subscription_filter::add_figures(subscription_status& x) const {
@@ -113,7 +112,12 @@ subscription_filter::take(const delivery_window::read_plan& plan,
                           const read_result& read, delivery_window& window,
                           event_buffer& buffer) {
   if (!filter_) {
-    take_every_event(plan.from, read, window, buffer);
+    // Memory may have become short since the read began.
+    if (buffer.saves_memory())
+      take_every_event(plan.from, first_bytes_of(read, buffer.portion()),
+                       window, buffer);
+    else
+      take_every_event(plan.from, read, window, buffer);
     return std::nullopt;
   }
   paced_.begin_turn();
@@ -140,10 +144,10 @@ subscription_filter::take(const delivery_window::read_plan& plan,
         continue;
       }
       if (window.offer_after(unwanted_from, offset, window.key_of(event)))
-        buffer.add(copy_of_event(batch, i), window.low());
+        buffer.add(without_entry(batch.slice(i, i + 1)), window.low());
       unwanted_from = offset + 1;
       bytes += event.record().size();
-      if (++taken >= plan.events_max || bytes >= limits::read_ahead_bytes_max)
+      if (++taken >= plan.events_max || bytes >= buffer.portion())
         return std::nullopt;
     }
   }

@@ -32,7 +32,8 @@ public:
   }
 
   /// Returns the read request for a plan. It reads more if few events match.
-  read_request request_for(const delivery_window::read_plan& plan) const;
+  read_request request_for(const delivery_window::read_plan& plan,
+                           uint64_t portion) const;
 
   /// Gives the window and the buffer as many matching events as the plan asks
   /// for, and moves the window past the others.

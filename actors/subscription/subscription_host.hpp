@@ -8,6 +8,7 @@
 #include <set>
 
 #include "actors/protocol/error.hpp"
+#include "actors/subscription/memory_share.hpp"
 #include "actors/subscription/subscription.hpp"
 
 namespace eventd::actors {
@@ -22,6 +23,7 @@ public:
 
   subscription_self_actor::pointer self() const { return self_; }
   const subscription_wiring& wiring() const { return wiring_; }
+  memory_share& memory() { return memory_; }
   /// Begins the next round. A part calls it when it has taken an answer.
   void pump() const { pump_(); }
 
@@ -73,6 +75,7 @@ private:
 
   subscription_self_actor::pointer self_;
   subscription_wiring wiring_;
+  memory_share memory_{wiring_.stats->subscription_bytes};
   std::function<void()> pump_;
   std::set<int64_t> ticks_; ///< When the timers fire.
 };

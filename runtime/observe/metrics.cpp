@@ -94,6 +94,9 @@ void node_figures(metrics_page& out, const actors::node_stats& x) {
           value(x.dedup_bytes));
   out.one("eventd_dedup_window_loads_total",
           "Dedup windows that were read from the log.", value(x.dedup_loads));
+  out.one("eventd_delivery_memory_bytes",
+          "Memory of the events that subscriptions hold.",
+          value(x.subscription_bytes));
   out.one("eventd_engine_flawed_messages_total",
           "Flawed messages that channels have read from engines.",
           value(x.flawed_messages));

@@ -96,6 +96,23 @@ TEST_CASE_METHOD(group_stage,
   CHECK(answer->value().after == 1);
 }
 
+TEST_CASE_METHOD(
+  group_stage, "a throttled sender gets room when members have all its events",
+  "[group]") {
+  auto room = of<group_verb::room>("", "s");
+  room.is_throttled = true;
+  auto offered = deliver(0);
+  auto answer = ask(room);
+  CHECK(answer->error() == ec::none);
+  join(session_named("a", 1));
+  // When its members change, a group gives the waiting events back.
+  CHECK(offered->error() == ec::no_responders);
+  deliver(0);
+  CHECK(answer->value().after == 1);
+  deliver(1);
+  CHECK(ask(room)->error() == ec::none);
+}
+
 TEST_CASE_METHOD(group_stage, "progress extends the deadline of an event",
                  "[group]") {
   join(session_named("a"));

@@ -56,6 +56,7 @@ std::vector<std::pair<group_verb::any, std::string>> requests_as_bytes() {
     {verb::miss{who, 2}, head("14") + member + "\007timeout\0012"},
     {verb::room{"s", 2, true},
      head("15") + "\005token\001s\004wait\0012\011ownwindow\0011"},
+    {verb::room{"", 0, false, true}, head("15") + "\011throttled\0011"},
     {verb::rest{}, head("16")},
     {verb::poll{who, "p", 2, 3, 4, true, "x", 5, 6, true},
      head("17") + member + "\005token\001p\003max\0012\004wait\0013"

@@ -78,3 +78,19 @@ TEST_CASE("a buffer tells one large event from many small ones",
   buffer.add(batch_at(3, 1, 300'000), log_offset{0});
   CHECK(buffer.has_large_event());
 }
+
+TEST_CASE("a buffer counts a log entry once, and frees it to save memory",
+          "[actors][event_buffer]") {
+  auto entry = batch_at(0, 100, 1'000);
+  event_buffer buffer;
+  buffer.add(entry.slice(0, 2), log_offset{0});
+  buffer.add(entry.slice(2, 4), log_offset{0});
+  buffer.add(entry.slice(4, 6), log_offset{2});
+  CHECK(buffer.memory() == entry.buffer()->size());
+  buffer.save_memory(true);
+  buffer.add(entry.slice(6, 8), log_offset{2});
+  CHECK(entry.buffer().use_count() == 1);
+  CHECK(buffer.memory() == buffer.bytes());
+  for (uint64_t offset = 2; offset < 8; ++offset)
+    CHECK(buffer.find(log_offset{offset})[0].id() == std::to_string(offset));
+}
