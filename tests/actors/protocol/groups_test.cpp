@@ -54,9 +54,9 @@ std::vector<std::pair<group_verb::any, std::string>> requests_as_bytes() {
     {verb::forget{}, head("12")},
     {verb::end{}, head("13")},
     {verb::miss{who, 2}, head("14") + member + "\007timeout\0012"},
-    {verb::room{"s", 2, true},
-     head("15") + "\005token\001s\004wait\0012\011ownwindow\0011"},
-    {verb::room{"", 0, false, true}, head("15") + "\011throttled\0011"},
+    {verb::room{"s", 2, true, true},
+     head("15")
+       + "\005token\001s\004wait\0012\011ownwindow\0011\011throttled\0011"},
     {verb::rest{}, head("16")},
     {verb::poll{who, "p", 2, 3, 4, true, "x", 5, 6, true},
      head("17") + member + "\005token\001p\003max\0012\004wait\0013"
