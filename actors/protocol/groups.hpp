@@ -117,7 +117,8 @@ struct room {
   int64_t wait_ms = 0;
   bool has_own_window = false;
   /// It uses only a part of its window, to save memory. Then it also gets an
-  /// answer as soon as members have all its events. Before 0.7.0, it does not.
+  /// answer as soon as members have all its events. Nodes older than 0.7.0
+  /// ignore this field.
   bool is_throttled = false;
 };
 

@@ -77,7 +77,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: eventd}
       containers:
         - name: eventd
-          image: localhost/eventd:0.7.0
+          image: localhost/eventd:0.8.0
           # A node that knows its peers by name must not be in its own list.
           command:
             - sh
