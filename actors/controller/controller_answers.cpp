@@ -63,7 +63,7 @@ object_ptr with_subscribers(const controller_core& core, object_ptr x) {
   std::set<std::string> seen;
   std::vector<std::string> users;
   for (const auto* kind : kinds())
-    if (kind->read_subscription)
+    if (kind->read_subscription && !kind->is_derived)
       for (auto& key : core.users_of(*x, kind->key(x->namespace_name(), ""),
                                      subscribers_shown_max))
         users.push_back(std::move(key));

@@ -17,6 +17,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/messaging/replay.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/status.hpp"
@@ -108,6 +109,16 @@ bool has_other_owner(const object_table& table, const json::object& document,
   return false;
 }
 
+/// A Replay goes with its Subscription, and with the events of its channel.
+bool is_stray_replay(const object_table& table, const resource_kind& kind,
+                     const json::object& document) {
+  if (&kind != &replay_kind)
+    return false;
+  auto manifest = kind.read_subscription(document);
+  return !has_other_owner(table, document, "")
+         || (manifest && !table.find_live(manifest->channel));
+}
+
 /// Without this check, a right in one namespace could delete objects in
 /// another. Nothing can own a namespace, because anybody who may create
 /// namespaces can write the object of one that is in use. Nothing that a quota
@@ -185,6 +196,10 @@ void reconciler::change(object_request request, answer then) {
     then(ok.error());
     return;
   }
+  auto starts_replay
+    = *kind == &replay_kind && request.subresource == replay_start;
+  if (starts_replay)
+    request.subresource.clear();
   auto what = std::make_shared<step>();
   what->kind = *kind;
   what->uid = core_.wiring.new_uid();
@@ -196,7 +211,8 @@ void reconciler::change(object_request request, answer then) {
   what->request = std::move(*wanted);
   what->key = (*kind)->key(what->request.namespace_name, what->request.name);
   what->then = std::move(then);
-  if ((*kind)->is_derived && what->request.verb != object_verb::remove) {
+  if ((*kind)->is_derived && !starts_replay
+      && what->request.verb != object_verb::remove) {
     if (*kind != &pod_kind || what->request.subresource != pod_by_node)
       return what->then(is_not_written(**kind));
     // It has no scope, because no node acts on it.
@@ -828,6 +844,7 @@ void reconciler::complete(const std::string& key, next_step then) {
   auto is_live = document && !row->deleting;
   if (is_live
       && (is_stray_type(core_.table, kind, *document)
+          || is_stray_replay(core_.table, kind, *document)
           || is_stray(core_.table, kind, *document)))
     remove_for(key, {key}); // It begins when this step has ended.
   if (row->deleting && document && !has_finalizers(*document))

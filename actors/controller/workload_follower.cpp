@@ -290,7 +290,7 @@ bool concerns_workloads(const resource_kind& kind) {
 
 bool is_stray(const object_table& table, const resource_kind& kind,
               const json::object& document) {
-  if (!kind.is_derived)
+  if (!kind.is_derived || kind.role == kind_role::subscription)
     return false;
   const auto* owner = table.find_live(workload_of(document));
   if (!owner

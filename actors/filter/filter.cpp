@@ -96,6 +96,11 @@ std::string problem_after(const cesql::evaluation& run) {
   return "the filter needs too many steps or too much text";
 }
 
+bool mentions_data(const cesql::node& x) {
+  return x.what == cesql::node::kind::data
+         || std::ranges::any_of(x.operands, mentions_data);
+}
+
 } // namespace
 
 result<event_filter> event_filter::parse(std::string_view text) {
@@ -158,6 +163,10 @@ event_filter::explain(const event_view& event) const {
 
 std::string_view event_filter::text() const {
   return takes_all() ? "TRUE" : std::string_view{compiled_->text};
+}
+
+bool event_filter::reads_data() const {
+  return !takes_all() && mentions_data(compiled_->root);
 }
 
 std::vector<required_attribute> event_filter::required_attributes() const {

@@ -77,6 +77,9 @@ public:
   /// reads them. An index can use them. An event that has them need not match.
   std::vector<required_attribute> required_attributes() const;
 
+  /// Whether it looks at the data of events, and not only at attributes.
+  bool reads_data() const;
+
   bool operator==(const event_filter& x) const { return text() == x.text(); }
 
 private:

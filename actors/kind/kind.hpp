@@ -108,8 +108,8 @@ struct resource_kind {
   bool is_namespaced = true;
   name_form names = name_form::subdomain;
   uint32_t since = objects_protocol; ///< The first protocol with this kind.
-  /// Its objects show a workload. Only eventd writes them, and no quota counts
-  /// them.
+  /// Its objects belong to another one. Only eventd writes them, and no quota
+  /// counts them.
   bool is_derived = false;
 
   /// An object's fields beside apiVersion, kind and metadata.

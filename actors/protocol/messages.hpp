@@ -256,6 +256,18 @@ struct delivery_secrets {
   bool empty() const { return token.empty() && signing.empty(); }
 };
 
+/// The offsets of one log that a replay sends.
+struct replay_range {
+  incarnation epoch;
+  log_offset from;
+  log_offset end; ///< Not one of them.
+};
+
+/// Makes a SUBSCRIPTION a replay.
+struct replay_spec : replay_range {
+  std::string through; ///< The name of the SUBSCRIPTION that it stands in for.
+};
+
 /// Everything SUBSCRIPTION needs to know; made of a valid manifest.
 struct subscription_spec {
   std::string uid; ///< metadata.uid: a new Subscription is a new cursor.
@@ -279,6 +291,7 @@ struct subscription_spec {
   std::string start_group = {}; ///< For `start_kind::group`.
   /// False: it comes from another node, and nothing is delivered by it.
   bool is_complete = true;
+  std::optional<replay_spec> replay = {};
 };
 
 /// Who an attempt is made for.
@@ -295,7 +308,9 @@ using header_list = std::vector<std::pair<std::string, std::string>>;
 
 /// What the member of a group is told about an event, and chosen by.
 struct delivery_origin {
-  std::string subscription; ///< Its name; empty: the event is from a source.
+  /// Its name; empty: the event is from a source. A replay adds '#' and its own
+  /// name, so that a GROUP can tell the two apart.
+  std::string subscription;
   incarnation epoch;
   log_offset offset;
   uint32_t attempt = 0;
@@ -362,7 +377,7 @@ struct subscription_status {
   log_offset end;            ///< The channel's end when this was written.
   uint32_t in_flight = 0;
   uint32_t waiting = 0;         ///< Events that wait for another attempt.
-  uint64_t delivered = 0;       ///< Since the actor started.
+  uint64_t delivered = 0;       ///< Since the actor or the replay started.
   uint64_t attempts_failed = 0; ///< Since the actor started.
   uint64_t dead_lettered = 0;   ///< Since the actor started.
   uint64_t given_up = 0;        ///< For good: kept in the cursor.

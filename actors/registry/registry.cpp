@@ -12,6 +12,7 @@
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/messaging/replay.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/rbac/rbac.hpp"
@@ -73,6 +74,7 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &file_source_kind,
   &group_kind,
   &queue_kind,
+  &replay_kind,
   &rabbitmq_sink_kind,
   &github_source_kind,
   &old_github_source_kind,

@@ -13,6 +13,7 @@
 
 #include "actors/filter/filter.hpp"
 #include "actors/kind/eventing/eventing.hpp"
+#include "actors/kind/messaging/replay.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
@@ -75,12 +76,21 @@ std::string engine_problem_of(const controller_core& core,
              : ""};
 }
 
+result<subscription_manifest> manifest_to_run(const object_table& table,
+                                              const resource_kind& kind,
+                                              const json::object& document) {
+  if (&kind != &replay_kind)
+    return kind.read_subscription(document);
+  auto through = document_in(table.find_live(through_of(document)));
+  return through ? manifest_of_replay(document, *through) : through.error();
+}
+
 } // namespace
 
 result<resolved_subscription> resolve(const controller_core& core,
                                       const resource_kind& kind,
                                       const json::object& document) {
-  auto manifest = kind.read_subscription(document);
+  auto manifest = manifest_to_run(core.table, kind, document);
   if (!manifest)
     return manifest.error();
   const auto& to = manifest->channel;
@@ -188,23 +198,35 @@ std::vector<subscription_runner::part>
 subscription_runner::parts_of(const subscription_spec& spec,
                               const log_part& log,
                               const json::object& document) const {
-  if (!log.engine)
-    return {{spec, log.info.shard}};
   auto all = log.partitions(core.replicas.size());
+  auto ranges = ranges_of(document);
+  auto senders = ranges.empty() ? all.size() : ranges.size();
   auto first = number_at(document, "status.eventd.firstPartitions");
   std::vector<part> made;
   for (uint32_t i = 0; i < all.size(); ++i) {
     auto& x = made.emplace_back(part{spec, all[i].shard}).spec;
+    // The range of a partition that the Replay does not name is empty.
+    if (auto& replay = x.replay)
+      replay
+        = replay_spec{ranges[i], log.engine ? partition_name(replay->through, i)
+                                            : replay->through};
+    if (!log.engine)
+      break;
     x.uid = partition_name(spec.uid, i);
     x.name = partition_name(spec.name, i);
     x.channel = all[i].name;
     if (spec.rate > 0)
-      x.rate = std::max<uint32_t>(spec.rate / all.size(), 1);
+      x.rate = std::max<uint32_t>(spec.rate / senders, 1);
     // All events of a partition that was added are newer than the object.
     if (first > 0 && i >= first && x.start != start_kind::time)
       x.start = start_kind::earliest;
   }
   return made;
+}
+
+std::vector<std::string>
+subscription_runner::replays_of(const stored_object& x) const {
+  return core.table.users_of(x.key, replay_kind.key(x.namespace_name(), ""));
 }
 
 void subscription_runner::refresh(const std::string& key) {
@@ -215,9 +237,16 @@ void subscription_runner::refresh(const std::string& key) {
   auto document = document_in(row && runs(row->object->kind) ? row : nullptr);
   if (!row || !document)
     return;
+  for (const auto& replay : replays_of(*row->object))
+    refresh(replay);
   auto found = resolve(core, *row->object->kind, *document);
-  if (!found)
+  if (!found) {
+    // A Replay must not go on with settings that its owner no longer has.
+    for (const auto& uid : sent_for(uid_in(*row->object)))
+      if (std::exchange(sent_[uid].mark, held) != held)
+        core.self->send(core.wiring.supervisor, atom::pause_v, uid);
     return;
+  }
   const auto& spec = found->spec;
   const auto* log = core.table.find_log(spec.namespace_name, spec.channel);
   std::vector<part> parts;
@@ -357,6 +386,20 @@ std::string subscription_runner::key_of(const std::string& namespace_name,
     if (core.table.find(key))
       return key;
   return keys.empty() ? "" : keys.front();
+}
+
+result<void> subscription_runner::prepare(const resource_kind& kind,
+                                          json::object& document) {
+  if (&kind != &replay_kind)
+    return {};
+  auto through = through_of(document);
+  const auto* row = core.table.find_live(through);
+  if (!row || replays_of(*row->object).size() < replays_max)
+    return {};
+  return failure{
+    ec::conflict,
+    through.kind + " '" + through.name + "' has " + std::to_string(replays_max)
+      + " replays that are running or have failed events; cancel one first"};
 }
 
 placement subscription_runner::where(const stored_object& x) const {

@@ -39,6 +39,8 @@ public:
   void changed(const stored_object& x, const table_row& before) override;
   void rest(shard_id shard, answer_counter& pending) override;
   void reports(const object_query& what, const figures_handler& then) override;
+  result<void> prepare(const resource_kind& kind,
+                       json::object& document) override;
   placement where(const stored_object& x) const override;
   std::vector<std::string> awaited_uids(const std::string& key,
                                         shard_id shard) const override;
@@ -78,6 +80,7 @@ private:
   };
 
   void refresh(const std::string& key) override;
+  std::vector<std::string> replays_of(const stored_object& x) const;
   void take_over(const table_row& row) override;
   void start_some();
   void start_if_due(const std::string& key);

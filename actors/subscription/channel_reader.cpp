@@ -8,6 +8,7 @@
 
 #include "actors/engine/driver_call.hpp"
 #include "actors/protocol/partition.hpp"
+#include "actors/subscription/replay.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -50,10 +51,12 @@ void channel_reader::seek(const channel_status& channel, log_offset offset) {
   filter_.count_again();
   buffer_.clear();
   read_elsewhere();
-  end_ = channel.end;
+  note_end(channel.end);
 }
 
 void channel_reader::read_on(int64_t now) {
+  if (is_finished())
+    return buffer_.clear();
   // An idle subscription must not keep its last large entry in memory.
   if (buffer_.memory() > limits::small_body_bytes_max && window_.low() >= end_)
     buffer_.clear();
@@ -62,6 +65,8 @@ void channel_reader::read_on(int64_t now) {
   if (now < read_backoff_.not_before_ms)
     return host_.wake_at(read_backoff_.not_before_ms);
   auto plan = window_.wants_more();
+  if (plan && spec_.replay && plan->from >= end_)
+    plan.reset();
   if (plan && !damage_.admit(plan->from, plan->events_max, now)) {
     if (damage_.stop())
       reports_.on_change();
@@ -80,11 +85,15 @@ void channel_reader::read_on(int64_t now) {
   auto request = filter_.request_for(*plan, buffer_.portion());
   if (damage_.offset()) // Exactly up to the damage.
     request = {from, plan->events_max, request.bytes_max};
+  if (spec_.replay)
+    request.events_max = std::min<uint64_t>(request.events_max, end_ - from);
   host_.ask_channel(atom::read_v, std::move(request))
     .then(
       [this, asked = *plan, turn = read_turn_](const read_result& read) {
         reading_ = false;
-        if (turn == read_turn_)
+        if (turn == read_turn_ && spec_.replay)
+          on_read(up_to(read, end_), asked);
+        else if (turn == read_turn_)
           on_read(read, asked);
         host_.pump();
       },
@@ -118,7 +127,7 @@ void channel_reader::change_filter(bool was_paused) {
                                : read.batches.front().first_offset);
           history_.filter_from = window_.touched().value;
         }
-        end_ = read.end;
+        note_end(read.end);
         host_.pump();
       },
       [this](const caf::error&) {
@@ -141,7 +150,8 @@ void channel_reader::await_end(bool wants_events) {
   host_.ask_channel(atom::await_v, std::move(wait))
     .then(
       [this, heard, wants_events](log_offset now_end) {
-        auto has_grown = std::exchange(end_, now_end) != now_end;
+        auto has_grown
+          = !spec_.replay && std::exchange(end_, now_end) != now_end;
         if (has_grown)
           reports_.on_change();
         auto go_on = [this, heard] {
@@ -164,7 +174,7 @@ void channel_reader::on_read(const read_result& read,
                              const delivery_window::read_plan& plan) {
   auto from = plan.from;
   reports_.on_change();
-  end_ = read.end;
+  note_end(read.end);
   if (read.epoch != window_.epoch())
     return begin_epoch(read.epoch);
   if (std::exchange(earliest_, read.earliest) != read.earliest)
@@ -244,9 +254,12 @@ void channel_reader::clear_damage() {
 }
 
 void channel_reader::begin_epoch(incarnation epoch) {
-  auto lost = window_.waiting();
+  auto lost = spec_.replay ? window_.pending(end_) : window_.waiting();
   window_.count_skipped(lost);
-  window_.reset(epoch, log_offset{0});
+  if (spec_.replay)
+    window_.reset(window_.epoch(), end_);
+  else
+    window_.reset(epoch, log_offset{0});
   buffer_.clear();
   read_elsewhere();
   filter_.count_again();
@@ -259,7 +272,7 @@ void channel_reader::forget_epoch() {
   failures_.forget_list();
   failures_.forget_troubles();
   watch_.oldest.reset();
-  history_ = {};
+  history_.delivered = std::exchange(history_, {}).delivered;
   history_.filter_mark = filter_.mark();
   earliest_ = {};
 }
@@ -361,6 +374,8 @@ void channel_reader::skip_if_removed(log_offset offset) {
 /// Counts the unfinished events below this offset as lost. Those in the buffer
 /// are still delivered, unless they would have to wait there.
 void channel_reader::skip_removed(log_offset up_to) {
+  if (spec_.replay)
+    up_to = std::min(up_to, end_);
   if (window_.low() >= up_to)
     return;
   if (spec_.paused || window_.gone() || window_.probing()

@@ -20,16 +20,21 @@ public:
                  failure_tracker& failures, backlog_watch& watch,
                  report_schedule& reports);
 
-  /// The channel's, as last heard.
+  /// The channel's, as last heard, or else that of the replay.
   log_offset end() const { return end_; }
   log_offset earliest() const { return earliest_; }
   const subscription_filter& filter() const { return filter_; }
   const known_damage& damage() const { return damage_; }
   const event_buffer& buffer() const { return buffer_; }
+  bool is_finished() const {
+    return spec_.replay && window_.low() >= spec_.replay->end;
+  }
   bool is_reading() const { return reading_; }
   event_batch find(log_offset offset) const { return buffer_.find(offset); }
 
-  void note_end(log_offset end) { end_ = end; }
+  void note_end(log_offset end) {
+    end_ = spec_.replay ? spec_.replay->end : end;
+  }
   void note_earliest(log_offset earliest);
   /// Until a seek, because the cursor is damaged.
   void stop() { damage_.stop(); }
@@ -47,6 +52,8 @@ public:
   /// Call it after the spec has changed.
   void configure(bool is_placed, bool was_paused);
   void seek(const channel_status& channel, log_offset offset);
+  /// The log has begun again. A replay ends, because its events are gone.
+  void begin_epoch(incarnation epoch);
   void forget_epoch();
   void note_loss(uint64_t events, std::string_view cause);
   void skip_if_removed(log_offset offset);
@@ -69,7 +76,6 @@ private:
   void on_read_failed(const caf::error& why, log_offset from);
   void clear_damage();
   void read_elsewhere();
-  void begin_epoch(incarnation epoch);
   void ask_for_earliest(std::function<void()> then);
   void skip_removed(log_offset up_to);
 

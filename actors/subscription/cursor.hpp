@@ -79,10 +79,4 @@ std::string encode(const cursor& x);
 /// @errors `ec::corrupt_record`, `ec::format_too_new`
 result<cursor> decode_cursor(std::string_view bytes);
 
-/// Returns `low`, or 0 if the bytes are no cursor of this incarnation.
-inline log_offset first_needed_by(std::string_view bytes, incarnation epoch) {
-  auto stored = decode_cursor(bytes);
-  return stored && stored->epoch == epoch ? stored->low : log_offset{};
-}
-
 } // namespace eventd::actors

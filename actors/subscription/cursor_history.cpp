@@ -79,8 +79,11 @@ std::string encode(const cursor_history& x) {
   for (const auto& y : x.spans)
     for (auto number : {y.first, y.end, static_cast<uint64_t>(y.state)})
       storage::put_varint(out, number);
-  if (x.lost_ms > 0)
+  if (x.lost_ms > 0 || x.replay_end)
     storage::put_varint(out, static_cast<uint64_t>(x.lost_ms));
+  if (x.replay_end)
+    for (auto number : {x.replay_end->value, x.delivered})
+      storage::put_varint(out, number);
   return out;
 }
 
@@ -97,6 +100,10 @@ std::optional<cursor_history> decode_history(std::string_view text) {
       {in.varint(), in.varint(), static_cast<event_state>(in.varint())});
   if (!in.rest().empty())
     x.lost_ms = static_cast<int64_t>(in.varint());
+  if (!in.rest().empty()) {
+    x.replay_end = log_offset{in.varint()};
+    x.delivered = in.varint();
+  }
   if (!in.ok())
     return {};
   return x;

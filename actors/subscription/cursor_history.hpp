@@ -38,6 +38,8 @@ struct cursor_history {
   uint64_t replied_end = 0;     ///< No event from here on has had a reply.
   int32_t last_status = 0;
   int64_t lost_ms = 0; ///< As in `backlog`.
+  std::optional<log_offset> replay_end;
+  uint64_t delivered = 0; ///< Stored only for a replay.
 
   /// Says what has become of these offsets. `delivered` needs no span.
   void mark(uint64_t first, uint64_t end, event_state state);

@@ -82,6 +82,8 @@ public:
       return;
     auto here = window_.to_cursor(now);
     history_.listed = failures_.size();
+    if (spec_.replay)
+      history_.replay_end = spec_.replay->end;
     here.history = encode(history_);
     cursor_commit x{spec_.uid, whole_id(wiring_.info.id), encode(here), urgent};
     commits_.on_sent(urgent, version, x.cursor.size(), now);

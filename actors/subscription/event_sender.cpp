@@ -12,6 +12,7 @@
 #include "actors/protocol/storage_meter.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
+#include "actors/subscription/replay.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -55,9 +56,10 @@ header_list inherited_by_reply(const subscription_spec& spec,
 /// A GROUP tells its senders apart by this name.
 std::string name_in_group(const subscription_spec& spec, std::string_view uri) {
   auto to = group_target_of(uri);
-  return to && !to->is_in(spec.namespace_name)
-           ? spec.namespace_name + ':' + spec.name
-           : spec.name;
+  auto name = spec.replay ? spec.replay->through + '#' + spec.name : spec.name;
+  if (to && !to->is_in(spec.namespace_name))
+    name.insert(0, spec.namespace_name + ':');
+  return name;
 }
 
 } // namespace
@@ -113,6 +115,8 @@ delivery_request event_sender::request_for(const delivery_step& step,
   request.leg = step.leg;
   request.format = spec_.delivery.format;
   request.event = std::move(event);
+  if (spec_.replay && step.leg != delivery_leg::reply)
+    request.event = marked_as_replayed(request.event, replay_name_of(spec_));
   request.target = step.leg == delivery_leg::subscriber ? spec_.subscriber_uri
                    : step.leg == delivery_leg::reply    ? spec_.reply_uri
                                                         : spec_.dead_letter_uri;

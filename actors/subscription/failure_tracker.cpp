@@ -79,6 +79,7 @@ bool failure_tracker::note_fate(const open_attempt& sent, event_fate fate,
   auto offset = sent.step.offset.value;
   auto trouble = troubles_.extract(sent.step.offset);
   if (fate == event_fate::delivered) {
+    ++history_.delivered;
     history_.failures_in_row = 0;
     if (sent.step.leg == delivery_leg::reply)
       history_.replied_end = std::max(history_.replied_end, offset + 1);

@@ -3,6 +3,7 @@
 
 // How SUBSCRIPTION finds its place in the channel, and goes on from there.
 
+#include "actors/subscription/replay.hpp"
 #include "actors/subscription/subscription_state.hpp"
 
 namespace eventd::actors {
@@ -88,6 +89,9 @@ void subscription_state::start_again(const caf::error& why) {
 
 void subscription_state::on_cursor(const std::string& bytes,
                                    const channel_status& channel) {
+  // Another node has sent the spec, without the range.
+  if (!spec_.replay && !replay_name_of(spec_).empty())
+    return start_again(to_caf(failure{ec::not_leader, "it is starting"}));
   reader_.note_end(channel.end);
   if (bytes.empty()) {
     reader_.forget_epoch();
@@ -107,6 +111,8 @@ void subscription_state::on_cursor(const std::string& bytes,
     history_.filter_mark = reader_.filter().mark();
     return pump();
   }
+  if (spec_.replay)
+    return begin_replay(*from, true, channel);
   if (from->epoch == channel.info.epoch && from->low <= channel.end)
     return begin(*from, true);
   // An in-memory channel begins again at 0 in each of its lives, and so does a
@@ -131,6 +137,11 @@ void subscription_state::on_cursor(const std::string& bytes,
 
 void subscription_state::resolve_start(const channel_status& channel) {
   cursor first;
+  if (spec_.replay) {
+    first.epoch = spec_.replay->epoch;
+    first.low = spec_.replay->from;
+    return begin_replay(first, false, channel);
+  }
   first.epoch = channel.info.epoch;
   first.low = channel.end;
   auto value = static_cast<uint64_t>(std::max<int64_t>(spec_.start_value, 0));
@@ -172,6 +183,20 @@ void subscription_state::resolve_start(const channel_status& channel) {
 }
 
 void subscription_state::begin(const cursor& from, bool is_durable) {
+  place(from, is_durable);
+  pump();
+}
+
+/// The epoch of the cursor counts, because a restore gives it the new one.
+void subscription_state::begin_replay(const cursor& from, bool is_durable,
+                                      const channel_status& channel) {
+  place(from, is_durable);
+  if (from.epoch != channel.info.epoch || channel.end < reader_.end())
+    reader_.begin_epoch(channel.info.epoch);
+  pump();
+}
+
+void subscription_state::place(const cursor& from, bool is_durable) {
   window_ = delivery_window{spec_, from, host_.now_ms()};
   auto known = decode_history(from.history);
   history_ = known.value_or(cursor_history{});
@@ -188,7 +213,6 @@ void subscription_state::begin(const cursor& from, bool is_durable) {
   keeper_.begin(is_durable);
   reports_.on_change();
   start_backoff_.on_success();
-  pump();
 }
 
 /// A spec from another node has no filter, and nothing is delivered by it.
@@ -251,6 +275,12 @@ void subscription_state::seek_in(const channel_status& channel,
   if (offset > channel.end)
     return refuse(ec::offset_out_of_range, " is beyond the channel's end ",
                   channel.end);
+  if (const auto& range = spec_.replay;
+      range
+      && (offset < range->from || offset > range->end
+          || window_.epoch() != channel.info.epoch))
+    return refuse(ec::offset_out_of_range,
+                  " is no part of the replay, which ends at ", range->end);
   reader_.seek(channel, offset);
   placed_ = true;
   keeper_.answer_when_durable(promise, offset);

@@ -26,6 +26,9 @@ private:
   void on_cursor(const std::string& bytes, const channel_status& channel);
   void resolve_start(const channel_status& channel);
   void begin(const cursor& from, bool is_durable);
+  void begin_replay(const cursor& from, bool is_durable,
+                    const channel_status& channel);
+  void place(const cursor& from, bool is_durable);
   void start_again(const caf::error& why);
   void note_filter();
   void pump();

@@ -9,7 +9,7 @@ namespace eventd::actors {
 
 /// Returns a literal, which is empty if the subscription is not paused.
 std::string_view subscription_state::paused_reason() const {
-  if (spec_.paused)
+  if (spec_.paused && !reader_.is_finished())
     return "Requested";
   if (window_.gone())
     return "Gone";
@@ -29,7 +29,7 @@ subscription_status subscription_state::status() const {
   x.end = reader_.end();
   x.in_flight = window_.in_flight();
   x.waiting = static_cast<uint32_t>(window_.waiting());
-  x.delivered = window_.totals().delivered;
+  x.delivered = spec_.replay ? history_.delivered : window_.totals().delivered;
   x.attempts_failed = window_.totals().attempts_failed;
   x.dead_lettered = window_.totals().dead_lettered;
   x.given_up = window_.given_up();

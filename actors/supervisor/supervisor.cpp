@@ -17,7 +17,7 @@
 #include "actors/later/schedule.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
-#include "actors/subscription/cursor.hpp"
+#include "actors/subscription/replay.hpp"
 #include "actors/subscription/subscription.hpp"
 
 namespace eventd::actors {

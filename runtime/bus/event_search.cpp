@@ -38,28 +38,12 @@ found_event keep_found(const found_log& in, const event_batch& batch,
           in.status.info.epoch, std::move(*event)};
 }
 
-task<result<std::vector<found_log>>>
-logs_to_search(bus& on, const std::string& channel,
-               std::optional<uint32_t> partition) {
-  auto one = co_await on.find_log(channel, partition);
-  std::vector<found_log> all;
-  if (one)
-    all.push_back(std::move(*one));
-  else if (partition || one.error().partitions == 0)
-    co_return one.error();
-  for (uint32_t i = 0; !one && i < one.error().partitions; ++i) {
-    auto part = co_await on.find_log(channel, i);
-    if (!part)
-      co_return part.error();
-    all.push_back(std::move(*part));
-  }
-  co_return all;
-}
-
 /// Shows `visit` the events from `from` up to `end` that are still there.
+/// If it evaluates a costly `filter`, it runs on another thread.
 task<result<void>> visit_events(const event_search& search, const found_log& in,
                                 log_offset from, log_offset end,
-                                const event_visitor& visit) {
+                                const event_visitor& visit,
+                                const actors::event_filter* filter = nullptr) {
   while (from < end) {
     if (search.is_over())
       co_return failure{ec::timeout, "the search has taken too long"};
@@ -77,15 +61,39 @@ task<result<void>> visit_events(const event_search& search, const found_log& in,
       co_return read.error();
     if (read->epoch != in.status.info.epoch)
       co_return failure{ec::conflict, "the channel was replaced meanwhile"};
-    for (const auto& batch : read->batches)
-      for (size_t i = 0; i < batch.size() && batch.first_offset + i < end; ++i)
-        visit(batch, i);
+    std::function<void()> work = [&] {
+      for (const auto& batch : read->batches)
+        for (size_t i = 0; i < batch.size() && batch.first_offset + i < end;
+             ++i)
+          visit(batch, i);
+    };
+    auto steps
+      = filter ? actors::filter_job{*filter, read->batches, from}.steps() : 0;
+    co_await search.on.compute(steps, work);
     from = read->next;
   }
   co_return result<void>{};
 }
 
 } // namespace
+
+task<result<std::vector<found_log>>>
+logs_to_search(bus& on, const std::string& channel,
+               std::optional<uint32_t> partition) {
+  auto one = co_await on.find_log(channel, partition);
+  std::vector<found_log> all;
+  if (one)
+    all.push_back(std::move(*one));
+  else if (partition || one.error().partitions == 0)
+    co_return one.error();
+  for (uint32_t i = 0; !one && i < one.error().partitions; ++i) {
+    auto part = co_await on.find_log(channel, i);
+    if (!part)
+      co_return part.error();
+    all.push_back(std::move(*part));
+  }
+  co_return all;
+}
 
 task<result<found_event>>
 event_search::at(std::string channel, uint64_t offset,
@@ -146,6 +154,32 @@ event_search::by_id(std::string channel, std::string id, std::string source,
     channel + " has no event with the id \"" + id + '"'
       + (source.empty() ? "" : " from \"" + source + '"')
       + (is_trimmed ? "; retention has removed older events" : "")};
+}
+
+task<result<matching_events>>
+event_search::last_matching(const found_log& in, log_offset from,
+                            log_offset end, const actors::event_filter* filter,
+                            uint64_t most) const {
+  // Only the log of an engine can have holes.
+  if (auto count = std::min(most, end - from); !filter && !in.partition)
+    co_return matching_events{count, log_offset{end.value - count}};
+  matching_events found{0, end};
+  for (auto step = first_step_events; from < end && found.count < most;
+       step = std::min(2 * step, step_events_max)) {
+    log_offset begin{end.value - std::min(step, end - from)};
+    std::vector<log_offset> offsets;
+    event_visitor look = [&](const event_batch& x, size_t i) {
+      if (!filter || filter->matches(x[i]))
+        offsets.push_back(x.first_offset + i);
+    };
+    if (auto ok = co_await visit_events(*this, in, begin, end, look, filter);
+        !ok)
+      co_return ok.error();
+    if (auto taken = std::min(most - found.count, offsets.size()); taken > 0)
+      found = {found.count + taken, offsets[offsets.size() - taken]};
+    end = begin;
+  }
+  co_return found;
 }
 
 task<caused_events> event_search::caused_by(std::string channel,

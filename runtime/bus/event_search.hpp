@@ -27,6 +27,17 @@ struct caused_events {
   std::string doubt; ///< Why there may be more; empty: there are none.
 };
 
+struct matching_events {
+  uint64_t count = 0;
+  log_offset first; ///< The end of the range if there is none.
+};
+
+/// Returns the log of the named partition, or else all logs of the channel.
+/// @errors those of `bus::find_log`
+task<result<std::vector<found_log>>>
+logs_to_search(bus& on, const std::string& channel,
+               std::optional<uint32_t> partition);
+
 struct event_search {
   bus& on;
   /// Once it returns true, a search fails with `ec::timeout`.
@@ -42,6 +53,13 @@ struct event_search {
   task<result<found_event>> by_id(std::string channel, std::string id,
                                   std::string source,
                                   std::optional<uint32_t> partition) const;
+
+  /// Counts the events that match, from `end` back to `from`, and stops at
+  /// `most`. A null filter takes all.
+  /// @pre the log has this range
+  task<result<matching_events>>
+  last_matching(const found_log& in, log_offset from, log_offset end,
+                const actors::event_filter* filter, uint64_t most) const;
 
   /// Returns at most `limit` events that subscriptions have put into the
   /// channel because of `cause`. It reads on from the time when that was

@@ -4,9 +4,30 @@
 #include "runtime/bus/inquiries.hpp"
 
 #include "actors/protocol/partition.hpp"
+#include "actors/registry/registry.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::runtime {
+
+task<result<actors::object_list>> find_subscription(bus& on, std::string key,
+                                                    bool with_figures) {
+  constexpr auto role = actors::kind_role::subscription;
+  auto named = actors::named_by(role, key);
+  actors::object_query query{named.kind, std::string{named.namespace_name},
+                             std::string{named.name}};
+  query.figures = with_figures;
+  for (const auto& x : actors::keys_of(role, named.namespace_name,
+                                       named.kind->run_name(named.name))) {
+    query.kind = actors::kind_of_key(x);
+    auto found = co_await on.find_objects(query);
+    if (!found || !found->objects.empty())
+      co_return found;
+  }
+  co_return failure{ec::not_found, "there is no "
+                                     + std::string{named.kind->name} + " '"
+                                     + query.name + "' in the namespace '"
+                                     + query.namespace_name + "'"};
+}
 
 task<result<std::vector<subscription_part>>> find_parts(bus& on,
                                                         std::string key) {

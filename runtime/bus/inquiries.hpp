@@ -20,6 +20,12 @@ struct subscription_part {
   std::string log; ///< The key of the channel or partition that it follows.
 };
 
+/// Returns a list with the one object that has the key "namespace/name", in
+/// whichever API group.
+/// @errors `ec::not_found`; those of `bus::find_objects`
+task<result<actors::object_list>> find_subscription(bus& on, std::string key,
+                                                    bool with_figures);
+
 /// Returns one part for each partition, in their order.
 /// @errors `ec::not_found` if "namespace/name" does not exist;
 ///   `ec::not_leader` while it starts; `ec::unreachable` if it cannot start

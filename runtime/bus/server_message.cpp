@@ -8,6 +8,7 @@
 #include "runtime/bus/problem.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/net/status.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -25,8 +26,8 @@ std::string delivery_message(const message_tag& tag,
   out.string("delivery", x.token)
     .number("timeoutMs", std::max<int64_t>(x.timeout_ms, 0));
   const auto& from = x.origin;
-  if (!from.subscription.empty())
-    out.string("subscription", from.subscription)
+  if (std::string_view sender = from.subscription; !sender.empty())
+    out.string("subscription", take_word(sender, '#'))
       .string("epoch", std::to_string(from.epoch.value))
       .number("offset", from.offset.value)
       .number("attempt", from.attempt)

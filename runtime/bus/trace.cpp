@@ -20,6 +20,7 @@
 #include "runtime/bus/inquiries.hpp"
 #include "runtime/bus/later.hpp"
 #include "runtime/bus/queue_trace.hpp"
+#include "runtime/bus/traced_followers.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::runtime {
@@ -63,15 +64,6 @@ boost::json::object traced_event(const found_event& x) {
   }
   return made;
 }
-
-/// A Subscription or a Trigger of the channel.
-struct traced_follower {
-  actors::object_ptr object;
-  actors::subscription_spec spec;
-  std::string key = {}; ///< Of the SUBSCRIPTION for the event's partition.
-  result<actors::inquiry_answer> answer
-    = failure{ec::timeout, "the trace has taken too long"};
-};
 
 /// One trace. It goes through the tree depth first.
 class tracer {
@@ -121,38 +113,9 @@ private:
 
   bool is_over() { return bus_.now_ms() >= deadline_ms_ || reader_.has_left(); }
 
-  task<result<std::vector<traced_follower>>>
-  followers_of(const std::string& log) {
-    auto named = actors::named_by(actors::kind_role::log, log);
-    auto channel = log.substr(log.find('/') + 1);
-    auto quoted = '"' + std::string{named.name} + '"';
-    std::vector<traced_follower> all;
-    for (const auto* kind : actors::kinds()) {
-      if (kind->role != actors::kind_role::subscription)
-        continue;
-      actors::object_query query{kind, std::string{named.namespace_name}, ""};
-      auto found = co_await bus_.find_objects(query);
-      if (!found)
-        co_return found.error();
-      for (const auto& x : found->objects) {
-        if (x->document().find(quoted) == std::string::npos)
-          continue;
-        // The other clients of this thread need not wait for thousands.
-        co_await net::post(co_await net::this_coro::executor, use_task);
-        auto document = actors::parse_document(x->document());
-        if (!document)
-          continue;
-        if (auto manifest = kind->read_subscription(*document);
-            manifest && manifest->spec.channel == channel)
-          all.push_back({x, std::move(manifest->spec)});
-      }
-    }
-    co_return all;
-  }
-
   task<result<boost::json::object>> scheduled_node(std::string key,
                                                    actors::listed_event x) {
-    auto followers = co_await followers_of(key);
+    auto followers = co_await followers_of(bus_, key);
     if (!followers)
       co_return followers.error();
     auto made = scheduled_trace(key, x);
@@ -164,9 +127,11 @@ private:
   task<result<boost::json::object>> node_of(const found_event& x,
                                             size_t depth) {
     ++events_;
-    auto followers = co_await followers_of(x.log);
+    auto followers = co_await followers_of(bus_, x.log);
     if (!followers)
       co_return followers.error();
+    if (auto ok = co_await add_replays(bus_, *followers, x); !ok)
+      co_return ok.error();
     fates_ += followers->size();
     // First the states, because the searches may use up the time.
     for (auto& follower : *followers)
@@ -233,6 +198,8 @@ private:
     boost::json::object made;
     made["name"] = x.object->name();
     made["kind"] = x.object->kind->name;
+    if (x.spec.replay)
+      made["through"] = x.spec.replay->through;
     made["state"] = word_of(answer ? answer->state : event_state::unknown);
     if (!answer) {
       made["detail"] = answer.error().detail;

@@ -20,6 +20,7 @@ task<> handle_pause(http_session& session);
 task<> handle_resume(http_session& session);
 task<> handle_seek(http_session& session);
 task<> handle_failed(http_session& session);
+task<> handle_replays(http_session& session);
 task<> handle_trace(http_session& session);
 task<> handle_scheduled(http_session& session);
 task<> handle_members(http_session& session);
@@ -71,6 +72,12 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
                           route_kinds::subscriptions, "seek"}),
   {"/v1/namespaces/{namespace}/{resource}/{name}/failed/retry", "POST",
    handle_failed, route_kinds::subscriptions, "seek"},
+  for_identified_readers(
+    {"/v1/namespaces/{namespace}/{resource}/{name}/replays", "GET, POST",
+     handle_replays, route_kinds::subscriptions, "seek"}),
+  for_identified_readers(
+    {"/v1/namespaces/{namespace}/{resource}/{name}/replays/{item}",
+     "GET, DELETE", handle_replays, route_kinds::subscriptions, "seek"}),
   {"/v1/namespaces/{namespace}/{resource}/{name}/trace", "GET", handle_trace,
    route_kinds::logs, "events"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/scheduled", "GET, DELETE",

@@ -16,29 +16,6 @@ namespace eventd::runtime {
 
 namespace {
 
-/// Returns the object as it is now. The path "subscriptions" stands for the
-/// Subscriptions of all API groups.
-task<result<std::string>> current_text(http_session& session) {
-  const auto& request = session.request();
-  actors::object_query query{request.kind, std::string{request.namespace_name},
-                             std::string{request.name}};
-  query.figures = true;
-  auto keys
-    = actors::keys_of(actors::kind_role::subscription, request.namespace_name,
-                      request.kind->run_name(request.name));
-  for (const auto& key : keys) {
-    query.kind = actors::kind_of_key(key);
-    auto found = co_await session.bus().find_objects(query);
-    if (!found)
-      co_return found.error();
-    if (!found->objects.empty())
-      co_return boost::json::serialize(
-        shown(*found->objects[0], session.base_url(), found->figures.get()));
-  }
-  co_return failure{ec::not_found,
-                    "'" + query.name + "' has just been deleted"};
-}
-
 /// Sets or removes the annotation `paused`.
 task<> set_paused(http_session& session, bool paused) {
   const auto& request = session.request();
@@ -55,7 +32,12 @@ task<> set_paused(http_session& session, bool paused) {
     co_return co_await session.fail(changed.error());
   spdlog::info("subscription {} {}", request.key,
                paused ? "paused" : "resumed");
-  auto text = co_await current_text(session);
+  auto found
+    = co_await find_subscription(session.bus(), std::string{request.key}, true);
+  if (!found)
+    co_return co_await session.fail(found.error());
+  auto text = boost::json::serialize(
+    shown(*found->objects[0], session.base_url(), found->figures.get()));
   co_await session.answer_json(text);
 }
 

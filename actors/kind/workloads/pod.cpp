@@ -217,6 +217,11 @@ const resource_kind pod_kind{
 };
 
 failure is_not_written(const resource_kind& kind) {
+  if (kind.role == kind_role::subscription)
+    return {
+      ec::method_not_allowed,
+      "a Replay cannot be written; start one with replay --through, or with a "
+      "POST to /v1/namespaces/NAMESPACE/subscriptions/NAME/replays"};
   return {ec::method_not_allowed, "only eventd creates and changes "
                                     + std::string{kind.name}
                                     + "s; to run a program, create a "

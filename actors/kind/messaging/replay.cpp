@@ -1,0 +1,160 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/kind/messaging/replay.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "actors/filter/filter.hpp"
+#include "actors/kind/messaging/subscription.hpp"
+#include "actors/kind/shapes.hpp"
+#include "actors/object/metadata.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace replay_parts {
+
+constexpr schema number{value_type::integer, {}, nullptr, "int64"};
+
+constexpr object_schema range({
+  {"partition", &schemas::integer,
+   "The partition, if an engine has the events."},
+  {"epoch", &number, "The epoch that the offsets belong to."},
+  {"from", &number, "The offset of the first event."},
+  {"to", &number, "The offset after the last event."},
+});
+
+constexpr schema ranges{value_type::list, {}, &range};
+
+constexpr object_schema spec({
+  {"through", &shapes::reference,
+   "The Subscription or Trigger whose settings apply.", 0, true},
+  {"channel", &shapes::reference, "The Channel or Broker that has the events.",
+   0, true},
+  {"ranges", &ranges, "The events to send."},
+  {"filter", &schemas::text,
+   "CloudEvents SQL that an event must match, besides the filter of the "
+   "Subscription or Trigger."},
+  {"parallel", &schemas::integer, "The most deliveries at a time."},
+  {"rate", &schemas::integer, "The most requests a second."},
+  {"request", &schemas::text,
+   "A hash by which eventd recognises a repeated request."},
+  {"requestedAt", &schemas::time, "When the request came, to the millisecond."},
+});
+
+constexpr shapes::spec_and_status whole(spec, "Which events to send again.",
+                                        shapes::followed);
+
+std::string delivery(const json::object& document) {
+  const auto& figures = object_at(document, "status.eventd");
+  auto is_done = figures.contains("lag") && number_at(figures, "lag") == 0;
+  return is_done ? "Done" : std::string{string_at(figures, "delivery")};
+}
+
+constexpr auto columns = std::to_array<column>({
+  name_column,
+  {"Through", "spec.through.name", "The Subscription or Trigger."},
+  age_column,
+  {"Delivered", "status.eventd.delivered", "The events that have arrived."},
+  failed_column,
+  {"Lost", "status.eventd.skipped",
+   "The events that the channel removed before they were sent."},
+  pending_column,
+  {"Delivery", "status.eventd.delivery",
+   "Done, OK, or why events fail or wait.", false, false, delivery},
+});
+
+reference reference_at(const json::object& document, std::string_view path) {
+  const auto& to = object_at(document, path);
+  return {std::string{string_at(to, "apiVersion")},
+          std::string{string_at(to, "kind")},
+          std::string{string_at(document, "metadata.namespace")},
+          std::string{string_at(to, "name")}};
+}
+
+/// Returns only the part that the Replay itself decides.
+result<subscription_manifest> read(const json::object& document) {
+  std::optional<failure> problem;
+  subscription_manifest own;
+  own.channel = reference_at(document, "spec.channel");
+  own.dependency = through_of(document);
+  read_options(document, problem, own);
+  own.spec.name = replay_kind.run_name(own.spec.name);
+  if (problem)
+    return *problem;
+  return own;
+}
+
+} // namespace replay_parts
+
+} // namespace
+
+reference through_of(const json::object& replay) {
+  return replay_parts::reference_at(replay, "spec.through");
+}
+
+std::map<uint32_t, replay_range> ranges_of(const json::object& replay) {
+  std::map<uint32_t, replay_range> found;
+  for (const auto* x : objects_at(replay, "spec.ranges"))
+    found[number_at(*x, "partition")]
+      = {incarnation{number_at(*x, "epoch")}, log_offset{number_at(*x, "from")},
+         log_offset{number_at(*x, "to")}};
+  return found;
+}
+
+result<subscription_manifest> manifest_of_replay(const json::object& replay,
+                                                 const json::object& through) {
+  auto owner = through_of(replay);
+  const auto* kind = kind_of_manifest(owner.api_version, owner.kind);
+  if (!kind || !kind->read_subscription
+      || string_at(through, "metadata.uid")
+           != string_at(controller_of(replay), "uid"))
+    return failure{ec::not_found,
+                   owner.kind + " '" + owner.name + "' was deleted"};
+  auto own = replay_parts::read(replay);
+  auto manifest = own ? kind->read_subscription(through) : own;
+  if (!manifest)
+    return manifest;
+  auto& spec = manifest->spec;
+  spec.replay = replay_spec{{}, std::exchange(spec.name, own->spec.name)};
+  spec.uid = own->spec.uid;
+  spec.paused = spec.paused || own->spec.paused;
+  // A Replay cannot lift a limit that protects the subscriber.
+  if (uint32_t rate = number_at(replay, "spec.rate"); rate > 0)
+    spec.rate = spec.rate > 0 ? std::min(rate, spec.rate) : rate;
+  if (uint32_t parallel = number_at(replay, "spec.parallel"); parallel > 0)
+    spec.max_in_flight
+      = annotation_of(through, "eventd.dev/max-in-flight").empty()
+          ? parallel
+          : std::min(parallel, spec.max_in_flight);
+  if (auto text = string_at(replay, "spec.filter"); !text.empty()) {
+    auto filter = event_filter::parse(text);
+    if (filter && spec.filter)
+      filter = event_filter::both(*spec.filter, *filter);
+    if (!filter)
+      return filter.error();
+    spec.filter = std::make_shared<const event_filter>(std::move(*filter));
+  }
+  return manifest;
+}
+
+const resource_kind replay_kind{
+  .group = "eventd.dev",
+  .version = "v1",
+  .name = "Replay",
+  .plural = "replays",
+  .about
+  = "Sends stored events to the subscriber of a Subscription or Trigger again.",
+  .since = replays_protocol,
+  .is_derived = true,
+  .fields = &replay_parts::whole,
+  .columns = replay_parts::columns,
+  .role = kind_role::subscription,
+  .has_own_names = true,
+  .read_subscription = replay_parts::read,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,184 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/rest/replay_plan.hpp"
+
+#include <atomic>
+
+#include "actors/kind/messaging/replay.hpp"
+#include "actors/protocol/partition.hpp"
+#include "runtime/bus/event_search.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// A count may read a whole log, so a node plans few replays at a time. Past
+/// it: `ec::overloaded`.
+constexpr size_t replay_plans_max = 16;
+constexpr int64_t replay_count_ms_max = 300'000;
+
+/// Returns a Replay without its ranges.
+boost::json::object replay_document(const actors::stored_object& through,
+                                    const actors::subscription_manifest& its,
+                                    const replay_query& query) {
+  boost::json::object owner{{"apiVersion", through.kind->api_version()},
+                            {"kind", through.kind->name},
+                            {"name", through.name()}};
+  boost::json::object spec{{"through", owner},
+                           {"channel",
+                            {{"apiVersion", its.channel.api_version},
+                             {"kind", its.channel.kind},
+                             {"name", its.channel.name}}}};
+  if (!query.filter.empty())
+    spec["filter"] = query.filter;
+  if (query.parallel)
+    spec["parallel"] = *query.parallel;
+  if (query.rate)
+    spec["rate"] = *query.rate;
+  owner["uid"] = its.spec.uid;
+  owner["controller"] = true;
+  boost::json::object metadata{{"name", query.name},
+                               {"namespace", through.namespace_name()}};
+  metadata["ownerReferences"].emplace_array().push_back(owner);
+  return {{"apiVersion", actors::replay_kind.api_version()},
+          {"kind", actors::replay_kind.name},
+          {"metadata", metadata},
+          {"spec", spec}};
+}
+
+class replay_planner {
+public:
+  replay_planner(const event_search& search, const replay_query& query)
+    : search_(search), query_(query) {}
+  ~replay_planner() { --running; }
+  replay_planner(const replay_planner&) = delete;
+  replay_planner& operator=(const replay_planner&) = delete;
+
+  task<result<replay_plan>> run(const actors::stored_object& through) {
+    if (!has_room_)
+      co_return failure{ec::overloaded,
+                        "too many replays are being counted on this node"};
+    if (auto ok = read(through); !ok)
+      co_return ok.error();
+    auto key = spec_.namespace_name + '/' + spec_.channel;
+    auto logs = co_await logs_to_search(search_.on, key, query_.partition);
+    if (!logs)
+      co_return logs.error();
+    if (logs->size() > 1 && query_.needs_one_log())
+      co_return actors::needs_partition(logs->size());
+    for (const auto& log : *logs)
+      if (auto ok = co_await add_range(log); !ok)
+        co_return ok.error();
+    plan_.document["spec"].get_object()["ranges"] = std::move(ranges_);
+    co_return std::move(plan_);
+  }
+
+private:
+  result<void> read(const actors::stored_object& through) {
+    auto document = actors::parse_document(through.document()).value();
+    auto manifest = through.kind->read_subscription(document);
+    if (!manifest)
+      return manifest.error();
+    auto title = std::string{through.kind->name} + " '"
+                 + std::string{through.name()} + "'";
+    const auto& channel = manifest->channel;
+    if (const auto& named = query_.channel;
+        !named.empty() && named != channel.name && named != channel.run_name())
+      return failure{ec::invalid_request,
+                     title + " gets the events of the " + channel.kind + " '"
+                       + channel.name + "', not those of '" + named + "'",
+                     "channel"};
+    plan_.document = replay_document(through, *manifest, query_);
+    auto merged = actors::manifest_of_replay(plan_.document, document);
+    if (!merged)
+      return merged.error();
+    spec_ = merged->spec;
+    if (spec_.paused)
+      warn(title + " is paused, and the replay waits until it is resumed");
+    if (query_.parallel > spec_.max_in_flight)
+      warn(title + " allows only " + std::to_string(spec_.max_in_flight)
+           + " deliveries at a time");
+    if (query_.parallel > 1U
+        && merged->delivery.ordering == actors::delivery_ordering::ordered)
+      warn(title + " is ordered, so the replay sends one event at a time");
+    if (query_.rate > spec_.rate)
+      warn(title + " allows only " + std::to_string(spec_.rate)
+           + " requests a second");
+    return {};
+  }
+
+  task<result<void>> add_range(const found_log& log) {
+    auto from
+      = co_await search_.on.find_offset(log.key, log.status, query_.from);
+    auto to = co_await search_.on.find_offset(log.key, log.status, query_.to);
+    if (!from || !to)
+      co_return from ? to.error() : from.error();
+    auto range = range_in(log.status, query_, *from, *to);
+    if (!range)
+      co_return range.error();
+    if (query_.last || query_.is_dry_run) {
+      auto found = co_await search_.last_matching(
+        log, range->from, range->end, spec_.filter.get(),
+        query_.last.value_or(UINT64_MAX));
+      if (!found)
+        co_return found.error();
+      plan_.matching += found->count;
+      if (query_.last)
+        range->from = found->first;
+    }
+    warn_of_missing_events(log.status, *range);
+    boost::json::object item{{"epoch", range->epoch.value},
+                             {"from", range->from.value},
+                             {"to", range->end.value}};
+    if (log.partition)
+      item["partition"] = *log.partition;
+    ranges_.push_back(std::move(item));
+    co_return result<void>{};
+  }
+
+  void warn_of_missing_events(const actors::channel_status& log,
+                              const actors::replay_range& range) {
+    if (query_.from.what == position::kind::time && log.earliest.value > 0
+        && range.from == log.earliest)
+      warn("retention may have removed events of that time; the replay begins "
+           "with the earliest one that is left");
+    if (log.scheduled.count > 0)
+      warn("the replay leaves out the events that still wait for their time");
+  }
+
+  /// Several partitions may have the same to say.
+  void warn(std::string_view text) {
+    auto& all = plan_.warnings;
+    if (std::find(all.begin(), all.end(), boost::json::value(text))
+        == all.end())
+      all.emplace_back(text);
+  }
+
+  static inline std::atomic<size_t> running{0};
+
+  const event_search& search_;
+  const replay_query& query_;
+  const bool has_room_ = running++ < replay_plans_max;
+  actors::subscription_spec spec_;
+  boost::json::array ranges_;
+  replay_plan plan_;
+};
+
+} // namespace
+
+task<result<replay_plan>> plan_replay(bus& on, actors::object_ptr through,
+                                      replay_query query,
+                                      std::function<bool()> has_left) {
+  auto end_ms = on.now_ms() + replay_count_ms_max;
+  event_search search{on, [&] { return on.now_ms() >= end_ms || has_left(); }};
+  replay_planner planner{search, query};
+  auto plan = co_await planner.run(*through);
+  if (!plan && on.now_ms() >= end_ms)
+    co_return failure{
+      ec::invalid_request,
+      "counting the events has taken too long; choose a smaller range"};
+  co_return plan;
+}
+
+} // namespace eventd::runtime
