@@ -144,6 +144,27 @@ std::string advice_for(std::string_view given) {
   return {};
 }
 
+struct typed_unit {
+  int64_t ms;
+  std::string_view names; ///< Each has a space before and after it.
+};
+
+constexpr auto typed_units
+  = std::to_array<typed_unit>({{7 * day_ms, " w week weeks "},
+                               {day_ms, " d day days "},
+                               {hour_ms, " h hr hrs hour hours "},
+                               {minute_ms, " m min mins minute minutes "},
+                               {second_ms, " s sec secs second seconds "},
+                               {1, " ms millisecond milliseconds "}});
+
+/// Takes the leading characters that are in `set`, and the spaces after them.
+std::string_view take_run(std::string_view& rest, const char* set) {
+  auto run = rest.substr(0, rest.find_first_not_of(set));
+  rest.remove_prefix(
+    std::min(rest.find_first_not_of(' ', run.size()), rest.size()));
+  return run;
+}
+
 } // namespace
 
 result<int64_t> parse_duration(std::string_view text) {
@@ -152,6 +173,40 @@ result<int64_t> parse_duration(std::string_view text) {
   if (text.size() < 2 || text.front() != 'P')
     return refused(text, "it must begin with P" + advice_for(text));
   return parse_iso(text);
+}
+
+result<int64_t> parse_typed_duration(std::string_view text) {
+  if (text == "0")
+    return int64_t{0};
+  if (text.starts_with('P')) {
+    auto ms = parse_duration(text);
+    return ms ? ms : failure{ec::invalid_request, ms.error().detail};
+  }
+  auto refuse = [text](const char* why) {
+    return failure{ec::invalid_request, "'" + std::string{text} + "' " + why};
+  };
+  int64_t total = 0;
+  auto rest = text;
+  // Each unit comes at most once, so the sum cannot overflow.
+  auto unit = typed_units.begin();
+  do {
+    auto fraction = take_run(rest, "0123456789.");
+    auto whole = parse_number(take_word(fraction, '.'));
+    auto name
+      = ' ' + std::string{take_run(rest, "abcdefghijklmnopqrstuvwxyz")} + ' ';
+    unit = std::find_if(unit, typed_units.end(), [&name](const auto& x) {
+      return x.names.find(name) != std::string_view::npos;
+    });
+    if (!whole || unit == typed_units.end()
+        || fraction.find('.') != fraction.npos)
+      return refuse("is not a duration such as 500ms, 30s, 1h30m or 7d");
+    if (std::cmp_greater(*whole, duration_max_ms / unit->ms))
+      return refuse("is longer than 36500 days");
+    total += static_cast<int64_t>(*whole) * unit->ms
+             + fraction_of(fraction, unit->ms);
+    ++unit;
+  } while (!rest.empty());
+  return total;
 }
 
 std::optional<int64_t> parse_go_duration(std::string_view text) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/object/duration.hpp"
 #include "runtime/net/url.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
@@ -122,6 +123,28 @@ result<position> parse_position(std::string_view text) {
                    "'" + std::string{text}
                      + "' is before 1970: write earliest for the first event, "
                        "or a time such as 2026-01-31T12:00:00Z"};
+  return position{position::kind::time, static_cast<uint64_t>(*ms)};
+}
+
+result<position> parse_since(std::string_view text, int64_t now_ms) {
+  auto length = text.substr(text.starts_with('-') ? 1 : 0);
+  if (length.ends_with(" ago"))
+    length.remove_suffix(4);
+  if (parse_number(length))
+    return failure{ec::invalid_request,
+                   "'" + std::string{text}
+                     + "' has no unit: write a duration such as 30s, 10m or "
+                       "1h, or a time such as 2026-01-31T12:00:00Z"};
+  if (auto ms = actors::parse_typed_duration(length))
+    return position{position::kind::time,
+                    static_cast<uint64_t>(std::max<int64_t>(now_ms - *ms, 0))};
+  auto ms = parse_time(text);
+  if (!ms)
+    return failure{ms.error().code,
+                   ms.error().detail + "; a duration such as 1h works too"};
+  if (*ms < 0)
+    return failure{ec::invalid_request,
+                   "'" + std::string{text} + "' is before 1970"};
   return position{position::kind::time, static_cast<uint64_t>(*ms)};
 }
 

@@ -43,6 +43,11 @@ struct position {
 ///   write
 result<position> parse_position(std::string_view text);
 
+/// Reads a time, or a duration before `now_ms`: "1h", "-1h" or "1h ago". The
+/// result is always a time.
+/// @errors `ec::invalid_request`, also for a number without a unit
+result<position> parse_since(std::string_view text, int64_t now_ms);
+
 /// The same place as every version of eventd reads it: a time as RFC 3339.
 std::string to_string(const position& x);
 

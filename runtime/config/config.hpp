@@ -74,6 +74,9 @@ result<command_line> parse_command_line(int argc, const char* const* argv);
 
 /// Versions of eventd and of what it is built on, as `--version` prints them.
 std::string version_text();
+
+/// The version of eventd alone, such as "1.2.3".
+std::string version_number();
 /// The same as a JSON object, for `/version`.
 std::string version_json();
 

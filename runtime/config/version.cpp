@@ -34,6 +34,10 @@ std::string rocksdb_version() {
 
 } // namespace
 
+std::string version_number() {
+  return EVENTD_VERSION;
+}
+
 std::string version_text() {
   std::ostringstream out;
   out << "eventd " << EVENTD_VERSION << "\nBoost.Beast " << BOOST_BEAST_VERSION

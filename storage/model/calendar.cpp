@@ -81,6 +81,7 @@ public:
   /// empty text if the date is incomplete.
   std::string text() const;
 
+  bool has_day() const { return day_ >= 0; }
   bool has_clock() const { return hour_ >= 0; }
   bool has_zone() const { return !zone_.empty(); }
 
@@ -296,15 +297,25 @@ result<int64_t> parse_time(std::string_view text) {
   if (text.starts_with('@'))
     return parse_seconds(text);
   typed_time typed;
-  // JavaScript ends with the name of the zone in brackets.
-  auto rest = text.substr(0, text.find('('));
+  // JavaScript and Java end with the name of the zone in brackets.
+  auto rest = text.substr(0, text.find_first_of("(["));
+  std::string_view word;
   bool ok = true;
   while (ok && !rest.empty()) {
-    auto word = take_word(rest);
+    word = take_word(rest);
     ok = typed.take(word.substr(0, word.find_last_not_of(',') + 1));
   }
   auto whole = typed.text();
   auto ms = parse_rfc3339(whole);
+  if (typed.has_clock() && !typed.has_day())
+    return refuse(text, "is a time of day without a date: write the date and "
+                        "the zone too, such as 2026-01-31T12:00:00Z");
+  if (!ok && typed.has_clock() && word.size() > 2 && word.front() >= 'A'
+      && word.front() <= 'Z')
+    return refuse(text, "has the name of a time zone: write its offset, such "
+                        "as +01:00, in place of "
+                          + std::string{word}
+                          + ", or a time in UTC, such as 2026-01-31T12:00:00Z");
   if (!ok || !ms)
     return refuse(text, "is not a time, or is ambiguous: write it as RFC 3339, "
                         "such as 2026-01-31T12:00:00Z");

@@ -18,6 +18,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "runtime/config/config.hpp"
 #include "runtime/text/unicode.hpp"
 #include "tools/client/problem.hpp"
 
@@ -59,6 +60,23 @@ std::string explain(const CLI::App& app, const CLI::ParseError& wrong) {
   for (auto& word : unknown)
     text += " " + word;
   return text;
+}
+
+/// Returns the arguments in reverse, as CLI11 takes them. "--to=" becomes two,
+/// because CLI11 would take the next word as its value.
+std::vector<std::string> arguments_of(int argc, const char* const* argv) {
+  std::vector<std::string> out;
+  auto has_flags = true;
+  for (int i = 1; i < argc; ++i) {
+    auto& word = out.emplace_back(argv[i]);
+    has_flags = has_flags && word != "--";
+    if (has_flags && word.starts_with("--")
+        && word.find('=') == word.size() - 1) {
+      word.pop_back();
+      out.emplace_back();
+    }
+  }
+  return {out.rbegin(), out.rend()};
 }
 
 } // namespace
@@ -120,7 +138,10 @@ option option::not_empty(const char* why) const {
 option command::add_option(const std::string& name, variable value,
                            const std::string& about) const {
   auto add = [&](auto* x) { return parser_->add_option(name, *x, about); };
-  return option{std::visit(add, value)};
+  option added{std::visit(add, value)};
+  auto is_text = std::holds_alternative<std::string*>(value)
+                 || std::holds_alternative<std::vector<std::string>*>(value);
+  return is_text ? added : added.not_empty();
 }
 
 option command::add_flag(const std::string& name, bool& value,
@@ -181,12 +202,14 @@ int run_program(const std::string& name, const std::string& about, int argc,
                 const char* const* argv,
                 const std::function<void(command)>& define) {
   CLI::App app{about, name};
+  app.set_version_flag("--version", name + ' ' + runtime::version_number(),
+                       "Print the version and exit");
   action chosen;
   define({&app, &chosen});
   // A reader of our stdout that goes away is an error of write, not a death.
   std::signal(SIGPIPE, SIG_IGN);
   try {
-    app.parse(argc, argv);
+    app.parse(arguments_of(argc, argv));
   } catch (const CLI::Success& asked) {
     return app.exit(asked);
   } catch (const CLI::ParseError& wrong) {

@@ -45,8 +45,9 @@ public:
   option unsigned_between(uint64_t least, uint64_t most) const;
   option positive() const;
   option not_negative() const;
-  /// Refuses an empty value with the message `why`.
-  option not_empty(const char* why) const;
+  /// Refuses an empty value, so that an unset shell variable does not select
+  /// the default. A number is never empty.
+  option not_empty(const char* why = "needs a value, but is empty") const;
 
 private:
   CLI::Option* parser_;
@@ -104,8 +105,8 @@ private:
 [[noreturn]] void refuse_usage(const std::string& why);
 
 /// Lets `define` add options and subcommands, parses the command line, and runs
-/// the command that it names. `--help` prints and ends with 0; what cannot be
-/// understood is one line on stderr and exit code 2.
+/// the command that it names. `--help` and `--version` end with 0; what cannot
+/// be understood is one line on stderr and exit code 2.
 /// Threads: main. Blocking: as long as the command runs.
 int run_program(const std::string& name, const std::string& about, int argc,
                 const char* const* argv,

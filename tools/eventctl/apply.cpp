@@ -85,7 +85,8 @@ exit_code apply_all(const globals& shared, const apply_options& x) {
   discovery kinds{*server};
   tally outcome;
   for (auto& each : *manifests) {
-    auto done = apply_one(*server, kinds, each, shared.ns, validation_of(x));
+    auto done
+      = apply_one(*server, kinds, each, shared.scope.ns(), validation_of(x));
     if (done) {
       outcome.succeeded();
       std::cout << each.qualified() << ' ' << word_of(done->what) << std::endl;

@@ -27,14 +27,12 @@ void add_commands(tools::command app, globals& shared) {
   app.fallthrough();
   app.require_subcommand();
   tools::add_server_flags(app, shared.flags);
-  app.when_parsed([app, &shared] {
+  app.when_parsed([&shared] {
     shared.server = tools::choose_server(shared.flags);
-    shared.has_ns_flag = app.has("-n");
-    if (shared.server && !shared.server->ns.empty() && !shared.has_ns_flag)
-      shared.ns = shared.server->ns;
+    if (shared.server)
+      shared.scope.context = shared.server->ns;
   });
-  app.add_option("-n,--namespace", &shared.ns, "Namespace of the objects")
-    .show_default();
+  tools::add_namespace_flag(app, shared.scope);
   app
     .add_option("-o,--output", &shared.output,
                 "Output format: table (the default on a terminal), json (the "

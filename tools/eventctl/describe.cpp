@@ -57,8 +57,8 @@ exit_code describe(const globals& shared,
   tally outcome;
   auto separator = "";
   for (auto& x : *targets) {
-    auto found
-      = fetch_all(*server, {.kind = x.kind, .ns = shared.ns, .name = x.name});
+    auto found = fetch_all(
+      *server, {.kind = x.kind, .ns = shared.scope.ns(), .name = x.name});
     if (!found) {
       if (!outcome.failed(tools::report(found.error())))
         break;

@@ -54,7 +54,7 @@ struct list_owner {
 
 result<list_owner> parse_owner(const globals& shared,
                                const std::vector<std::string>& words) {
-  list_owner x{"", shared.ns, words.back()};
+  list_owner x{"", shared.scope.ns(), words.back()};
   if (auto slash = x.name.find('/'); slash != x.name.npos) {
     x.ns = x.name.substr(0, slash);
     x.name.erase(0, slash + 1);

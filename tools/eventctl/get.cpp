@@ -56,8 +56,8 @@ listings_of(discovery& kinds, const globals& shared, const get_options& x) {
   // The first kinds keep the columns that they have always had: the oldest
   // servers have no Tables, and LAG is in none.
   for (auto& each : *targets)
-    out.push_back({each.kind, x.all_namespaces ? "" : shared.ns, each.name,
-                   x.labels, x.fields,
+    out.push_back({each.kind, x.all_namespaces ? "" : shared.scope.ns(),
+                   each.name, x.labels, x.fields,
                    *has_tables && for_person && !is_first_kind(each.kind),
                    *has_tables});
   return out;
@@ -119,7 +119,7 @@ void print_tables(const globals& shared, const std::vector<answered>& all) {
   std::cerr << "no " << missing << " found"
             << (first.ns.empty() || !first.kind.is_namespaced
                   ? ""
-                  : " in namespace " + shared.ns
+                  : " in namespace " + shared.scope.ns()
                       + "; -A shows those of all namespaces")
             << '\n';
 }

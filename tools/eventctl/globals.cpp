@@ -21,10 +21,10 @@ result<tools::http_client> client_of(const globals& x,
 result<object_name> split_name(const globals& x, const std::string& text) {
   auto slash = text.find('/');
   if (slash == text.npos)
-    return object_name{x.ns, text};
-  if (x.has_ns_flag && text.substr(0, slash) != x.ns)
+    return object_name{x.scope.ns(), text};
+  if (!x.scope.flag.empty() && text.substr(0, slash) != x.scope.ns())
     return failure{ec::invalid_config,
-                   "'" + text + "' and -n " + x.ns
+                   "'" + text + "' and -n " + x.scope.ns()
                      + " name different namespaces; leave out one of them"};
   return object_name{text.substr(0, slash), text.substr(slash + 1)};
 }

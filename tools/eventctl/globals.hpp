@@ -9,6 +9,7 @@
 
 #include "storage/model/error.hpp"
 #include "tools/client/http_client.hpp"
+#include "tools/client/names.hpp"
 #include "tools/client/server_flags.hpp"
 
 namespace eventd::eventctl {
@@ -23,8 +24,7 @@ constexpr bool is_table(output_format x) {
 struct globals {
   tools::server_flags flags = {};
   result<tools::chosen_server> server = {}; ///< What `flags` stand for.
-  std::string ns = "default";
-  bool has_ns_flag = false;
+  tools::name_scope scope = {};
   std::string output = {}; ///< As typed: an `output_format` or empty.
   bool no_color = false;
   /// The words after "--" as they were typed. CLI11 would split "[a,b]".

@@ -129,7 +129,7 @@ exit_code print_kubeconfig(const globals& shared, const kubeconfig_options& x) {
   }
   if (!token.empty())
     make_stdout_private();
-  auto config = kubeconfig_of(*server, shared.ns, token);
+  auto config = kubeconfig_of(*server, shared.scope.ns(), token);
   std::cout << (shared.output == "json" ? to_pretty_json(config)
                                         : to_yaml(config))
             << std::flush;

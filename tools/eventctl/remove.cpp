@@ -70,7 +70,7 @@ exit_code remove_all(const globals& shared, const delete_options& x) {
     return tools::report(manifests.error());
   tally outcome;
   for (auto& each : *manifests) {
-    auto done = remove_one(*server, kinds, each, shared.ns);
+    auto done = remove_one(*server, kinds, each, shared.scope.ns());
     if (done) {
       outcome.succeeded();
       std::cout << each.qualified() << " deleted" << std::endl;

@@ -1,0 +1,182 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/client/names.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "actors/kind/queues/queues.hpp"
+#include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
+#include "tools/client/problem.hpp"
+
+namespace eventd::tools {
+
+namespace {
+
+/// The kinds of channels share their names, so each of them finds all.
+constexpr auto kind_aliases
+  = std::to_array<std::pair<std::string_view, std::string_view>>(
+    {{"ch", "channel"},
+     {"imc", "channel"},
+     {"inmemorychannel", "channel"},
+     {"kafkachannel", "channel"},
+     {"natsjetstreamchannel", "channel"},
+     {"exchange", "channel"},
+     {"sub", "subscription"}});
+
+failure bad_name(std::string_view text, const std::string& why) {
+  return {ec::invalid_config, "'" + std::string{text} + "' " + why};
+}
+
+failure malformed_name(std::string_view text, const name_kinds& kinds) {
+  std::string words;
+  for (const auto* some : {&kinds.implied, &kinds.others})
+    for (const auto& x : *some)
+      words += (words.empty() ? "" : ", ") + x.substr(0, x.size() - 1);
+  return bad_name(text, "is not a name: write NAME, NAMESPACE/NAME, KIND/NAME "
+                        "or NAMESPACE/KIND/NAME with lower-case letters, "
+                        "digits and '-'; KIND can be "
+                          + words);
+}
+
+/// Adds `x` if an object of its kind can have its name.
+void add_candidate(object_ref x, std::vector<object_ref>& out) {
+  auto is_amqp = x.plural == "queues" || x.plural == "channels";
+  if (is_amqp && !x.name.empty() && !is_label(x.name))
+    x.amqp_name = std::exchange(x.name, actors::object_name_for(x.name));
+  if (is_subdomain(x.name))
+    out.push_back(std::move(x));
+}
+
+/// Adds the meanings of NAME or KIND/NAME.
+void add_candidates(const std::string& ns, std::string_view text,
+                    const name_kinds& kinds, std::vector<object_ref>& out) {
+  if (text.find('/') != text.npos) {
+    if (auto plural = plural_of(take_word(text, '/'), kinds); !plural.empty())
+      add_candidate({ns, plural, std::string{text}, "", true}, out);
+    return;
+  }
+  auto plurals = kinds.implied;
+  // Celery declares an exchange with the name of each queue.
+  if (!is_label(text))
+    std::ranges::stable_partition(plurals,
+                                  [](const auto& x) { return x == "queues"; });
+  for (const auto& plural : plurals)
+    add_candidate({ns, plural, std::string{text}}, out);
+}
+
+/// Returns the first candidate that answers a GET of `probe` below its path.
+result<object_ref> find_by_probe(http_client& server,
+                                 const result<std::vector<object_ref>>& all,
+                                 const char* probe) {
+  if (!all)
+    return all.error();
+  if (all->size() == 1)
+    return all->front();
+  auto found = first_found(*all, [&](const object_ref& x) -> result<void> {
+    auto answer = server.send({.target = x.path() + probe});
+    if (!answer)
+      return answer.error();
+    if (answer->status == 403 || answer->status == 404)
+      return failure_of(answer->status, answer->body);
+    return {};
+  });
+  auto is_unseen = !found
+                   && (found.error() == ec::forbidden
+                       || (found.error() == ec::not_found
+                           && all->front().amqp_name.empty()));
+  return is_unseen ? all->front() : found;
+}
+
+} // namespace
+
+result<void> name_scope::check(std::string_view given,
+                               std::string_view text) const {
+  if (!is_label(given))
+    return bad_name(text, "is not a name: its namespace '" + std::string{given}
+                            + "' " + std::string{label_rule});
+  if (!flag.empty() && given != flag)
+    return bad_name(text,
+                    "and -n " + flag
+                      + " name different namespaces; leave out one of them");
+  return {};
+}
+
+void add_namespace_flag(command to, name_scope& out) {
+  to.add_option("-n,--namespace", &out.flag,
+                "Namespace of the names that have none; default: that of the "
+                "kubeconfig, or default")
+    .not_empty();
+}
+
+std::string plural_of(std::string_view word, const name_kinds& kinds) {
+  auto name = ascii::lower(take_word(word, '.'));
+  if (name.ends_with('s'))
+    name.pop_back();
+  for (auto [alias, kind] : kind_aliases)
+    if (name == alias)
+      name = kind;
+  name += 's';
+  auto count = std::ranges::count(kinds.implied, name)
+               + std::ranges::count(kinds.others, name);
+  return count > 0 ? name : "";
+}
+
+result<std::vector<object_ref>> parse_name(std::string_view text,
+                                           const name_scope& scope,
+                                           const name_kinds& kinds) {
+  if (auto ok = scope.check(scope.ns(), text); !ok)
+    return ok.error();
+  std::vector<object_ref> out;
+  result<void> namespace_fits;
+  if (auto slash = text.find('/'); slash != text.npos) {
+    std::string ns{text.substr(0, slash)};
+    namespace_fits = scope.check(ns, text);
+    if (namespace_fits)
+      add_candidates(ns, text.substr(slash + 1), kinds, out);
+  }
+  add_candidates(scope.ns(), text, kinds, out);
+  if (!out.empty())
+    return out;
+  return namespace_fits ? malformed_name(text, kinds) : namespace_fits.error();
+}
+
+result<object_ref>
+first_found(const std::vector<object_ref>& candidates,
+            const std::function<result<void>(const object_ref&)>& attempt) {
+  failure refusal;
+  for (const auto& x : candidates) {
+    auto done = attempt(x);
+    if (done)
+      return x;
+    auto why = done.error();
+    if (why != ec::not_found && why != ec::forbidden)
+      return why;
+    if (!x.amqp_name.empty())
+      why.detail += "; '" + x.amqp_name
+                    + "' was read as an AMQP name, because any other name "
+                    + std::string{label_rule};
+    if (&x == &candidates.front() || x.has_kind)
+      refusal = why;
+  }
+  return refusal;
+}
+
+result<channel_name> find_channel(http_client& server, std::string_view text,
+                                  const name_scope& scope) {
+  auto found = find_by_probe(server, parse_name(text, scope, log_kinds),
+                             "/events?from=latest&limit=1");
+  if (!found)
+    return found.error();
+  return found->channel();
+}
+
+result<object_ref> find_group(http_client& server, std::string_view text,
+                              const name_scope& scope) {
+  return find_by_probe(server, parse_name(text, scope, {{"groups"}}),
+                       "/members");
+}
+
+} // namespace eventd::tools

@@ -1,0 +1,36 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "storage/model/error.hpp"
+
+/// Reads the flags that select events. Pure; any thread.
+namespace eventd::tools {
+
+struct start_place {
+  std::string epoch = {}; ///< Empty unless the user wrote EPOCH:OFFSET.
+  std::string from = {};
+};
+
+/// Reads --from: EPOCH:OFFSET, or a place as `parse_place` does.
+/// @errors `ec::invalid_request`, also if it could be a time of day, as 4:30
+result<start_place> parse_start(std::string_view text);
+
+/// Returns a value of --from that `parse_start` accepts: "4:030" for 4 and 30.
+std::string start_text(const start_place& x);
+
+/// Returns the CloudEvents SQL for --filter, which is SQL or KEY=VALUE.
+/// @errors as `check_exact`
+result<std::string> filter_sql(const std::string& text);
+
+/// Refuses a VALUE with a star, which KEY=VALUE would compare as it is.
+/// @param sql_flag the flag that takes SQL, for the advice
+/// @errors `ec::invalid_config`
+result<void> check_exact(const std::string& key, std::string value,
+                         const std::string& sql_flag);
+
+} // namespace eventd::tools
