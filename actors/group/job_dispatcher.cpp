@@ -365,8 +365,10 @@ void job_dispatcher::judge(const job& x, job_news& news) {
   if (!x.order.event || (!is_late && news.what != job_news::kind::answered))
     return;
   auto status = news.outcome.status;
+  auto postpones = news.outcome.retry_after_ms && !asks_for_pause(status);
   auto has_failed
-    = status == 0 || status == 404 || status == 429 || status >= 500;
+    = (status == 0 || status == 404 || status == 429 || status >= 500)
+      && !postpones;
   auto has_others = scheduler_.judge(x.lease, has_failed);
   if (has_failed && pauses_end_ms_ == 0)
     world_.wake_at(pauses_end_ms_ = world_.now_ms() + member_pause_ms);

@@ -29,11 +29,11 @@ std::string delivery_in_a_word(const subscription_status& x) {
     return std::string{summary};
   if (x.failures_in_row > 0)
     return "Failing: " + answer_in_a_word(x.last_status);
-  if (oldest.retrying > 0)
+  if (oldest.retrying > oldest.postponed)
     return "Retrying: " + answer_in_a_word(oldest.retry_status);
   // A node of an older version reports no failures in a row.
   if (x.attempts_failed > 0 && x.delivered == 0 && x.failed == 0
-      && oldest.lost_ms == 0)
+      && oldest.lost_ms == 0 && oldest.postponed == 0)
     return "Failing";
   if (oldest.is_losing)
     return "Losing events";
@@ -46,6 +46,8 @@ void add_backlog(json::object& own, const subscription_status& report) {
   const auto& x = report.oldest;
   own["pending"] = x.pending;
   own["retrying"] = x.retrying;
+  if (x.postponed > 0)
+    own["postponed"] = x.postponed;
   if (x.lost_ms > 0)
     own["lastLoss"] = json::object{
       {"at", format_time(x.lost_ms)},

@@ -60,7 +60,8 @@ inline constexpr object_schema delivery({
    "of a Knative Service that eventd runs."},
   {"retryAfterMax", &schemas::duration,
    "The longest pause that a subscriber may ask for with Retry-After. The "
-   "default is PT1H."},
+   "default is PT1H. If set, it also limits how long a member of a group may "
+   "postpone an event."},
   {"format", &delivery_format,
    "How events are sent: binary for binary mode, json for structured mode. By "
    "default, each is sent as it was published."},

@@ -37,6 +37,7 @@ void each_field(auto& f, backlog& x) {
   f("at", x.lost_ms);
   f("losing", x.is_losing);
   f("filter", x.filter_fails);
+  f("postponed", x.postponed);
 }
 
 void each_field(auto& f, report_query& x) {

@@ -3,7 +3,6 @@
 
 #include "actors/protocol/backlog.hpp"
 
-#include <algorithm>
 #include <array>
 
 namespace eventd::actors {
@@ -25,8 +24,10 @@ wait_words words_of(wait_reason x) {
     {"Paused", "Paused"},
     {"Damaged", "Waiting: damaged event"},
     {"Unavailable", ""},
+    {"Postponed", ""},
   });
-  return all[std::min(static_cast<size_t>(x), all.size() - 1)];
+  auto is_known = static_cast<size_t>(x) < all.size();
+  return all[static_cast<size_t>(is_known ? x : wait_reason::unavailable)];
 }
 
 } // namespace eventd::actors

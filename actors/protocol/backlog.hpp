@@ -27,6 +27,7 @@ enum class wait_reason : uint8_t {
   paused,
   damaged,
   unavailable, ///< A part of eventd is away or overloaded.
+  postponed,   ///< A member has asked to get it again later.
 };
 
 /// What keeps newer events behind the oldest one. Nodes send the numbers.
@@ -45,7 +46,8 @@ wait_words words_of(wait_reason x);
 struct backlog {
   uint64_t pending = 0;     ///< Events that are not finished.
   uint64_t retrying = 0;    ///< Those of them that have failed an attempt.
-  int32_t retry_status = 0; ///< Of the oldest of these; 0: no answer.
+  uint64_t postponed = 0;   ///< Those of these that a member has postponed.
+  int32_t retry_status = 0; ///< Of the oldest of the rest; 0: no answer.
 
   // Of the oldest event:
   wait_reason reason = wait_reason::none;

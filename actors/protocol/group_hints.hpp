@@ -42,6 +42,12 @@ struct outcome_hints {
   std::optional<uint64_t> busy_member = {};
 };
 
+/// Whether a delay that comes with this status is meant for all events. With
+/// any other, a member postpones only the one event.
+constexpr bool asks_for_pause(int32_t status) {
+  return status == 429 || status == 503;
+}
+
 /// Returns the error for an event whose member has died or was cut off.
 inline failure member_was_lost(const std::string& id) {
   return {ec::no_responders,

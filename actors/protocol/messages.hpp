@@ -346,7 +346,7 @@ struct delivery_request {
 struct delivery_outcome {
   int32_t status = 0;                    ///< HTTP status; 0: no answer was had.
   std::string error;                     ///< Why there was none, in words.
-  std::optional<int64_t> retry_after_ms; ///< `Retry-After` of 429 or 503.
+  std::optional<int64_t> retry_after_ms; ///< See `asks_for_pause`.
   std::string body;    ///< First bytes, `limits::error_data_bytes_max`.
   event_batch reply;   ///< One event where the answer held one (never of 202).
   header_list headers; ///< Of the answer, those that go on with a reply.

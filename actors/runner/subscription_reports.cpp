@@ -22,7 +22,9 @@ void subscription_reports::tell_of_backlog(const subscription_status& now,
   if (!std::exchange(x.filter_fails, oldest.filter_fails) && x.filter_fails)
     made.add("its filter fails, and passes events over: " + now.filter_error,
              true, "FilterFailed");
-  if (!oldest.is_late && oldest.reason <= wait_reason::in_line)
+  if (!oldest.is_late
+      && (oldest.reason <= wait_reason::in_line
+          || oldest.reason == wait_reason::postponed))
     x.told.clear();
   if (oldest.is_late && oldest.reason > wait_reason::in_line
       && x.told.emplace(oldest.reason, oldest.block).second)

@@ -153,7 +153,7 @@ source_outbox::on_outcome(const delivery_step& step,
     return {};
   if (outcome.hints.is_broken)
     window_.suspect(step, false);
-  if (window_.is_failure(step.leg, outcome)) {
+  if (window_.is_failure(step.leg, outcome) && !window_.postpones(outcome)) {
     ++failures_in_row_;
     last_status_ = outcome.status;
     if (step.offset == events_.begin()->first)

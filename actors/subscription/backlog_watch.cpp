@@ -8,6 +8,7 @@
 #include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/storage_meter.hpp"
 #include "actors/protocol/workloads.hpp"
+#include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -65,6 +66,13 @@ std::string words_for_line(delivery_leg leg, bool is_held,
     return "the dead letter sink has not answered yet";
   return is_held ? "the events wait for their turn"
                  : who + " has not answered yet";
+}
+
+std::string words_for_due(const tracked_event& event,
+                          const backlog_watch::facts& x) {
+  auto left_ms = event.due_ms - x.now_ms;
+  return left_ms > 0 ? " is postponed until " + format_time(x.wall_ms + left_ms)
+                     : " was postponed, and is due";
 }
 
 } // namespace
@@ -142,7 +150,10 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
   if (fails && target.is_unreachable())
     return because(wait_reason::subscriber_down,
                    with_detail(who + " cannot be reached", detail));
-  if (attempts > 0)
+  auto is_postponed = event && event->is_postponed;
+  if (is_postponed && !met)
+    return because(wait_reason::postponed, name + words_for_due(*event, x));
+  if (attempts > 0 && !is_postponed)
     return because(wait_reason::retrying,
                    with_detail(name + " has failed " + std::to_string(attempts)
                                  + (attempts == 1 ? " attempt" : " attempts"),
@@ -175,8 +186,12 @@ backlog backlog_watch::describe(const facts& x) const {
     return made;
   const auto& retrying = x.window.retrying();
   made.retrying = retrying.size();
-  if (!retrying.empty())
-    made.retry_status = x.window.tracked().at(*retrying.begin()).last_status;
+  for (auto offset = retrying.rbegin(); offset != retrying.rend(); ++offset) {
+    if (const auto* event = x.window.find(*offset); event->is_postponed)
+      ++made.postponed;
+    else
+      made.retry_status = event->last_status;
+  }
   find_reason(x, made);
   made.block = x.window.block(x.end);
   made.message += words_for(made.block, name_of_oldest(x));
@@ -187,7 +202,9 @@ backlog backlog_watch::describe(const facts& x) const {
   auto is_at_work = made.reason == wait_reason::in_line && made.retrying == 0
                     && made.pending <= x.window.in_flight()
                     && !obstacle_of(delivery_leg::subscriber, x.now_ms);
-  made.is_late = made.since_ms > 0 && !is_at_work
+  auto is_planned
+    = made.reason == wait_reason::postponed && made.block == wait_block::none;
+  made.is_late = made.since_ms > 0 && !is_at_work && !is_planned
                  && x.wall_ms >= made.since_ms + late_event_ms;
   return made;
 }

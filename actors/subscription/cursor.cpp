@@ -26,6 +26,8 @@ constexpr uint8_t flag_gone = 1;
 constexpr size_t listed_events_max = 2'024;
 /// Begins the URL that holds the others.
 constexpr char more_mark = 1;
+/// Begins the URL that says which events are postponed.
+constexpr char postponed_mark = 2;
 
 constexpr uint64_t zigzag(int64_t x) {
   return static_cast<uint64_t>(x) << 1 ^ static_cast<uint64_t>(x >> 63);
@@ -111,6 +113,22 @@ void put_events(std::string& out, std::span<const waiting_event> events,
   }
 }
 
+/// Returns "" if no event is postponed.
+std::string encode_postponed(const cursor& x) {
+  std::string out;
+  size_t previous = 0;
+  for (size_t i = 0; i < x.waiting.size(); ++i) {
+    if (!x.waiting[i].is_postponed)
+      continue;
+    if (out.empty()) {
+      out.push_back(postponed_mark);
+      put_varint(out, static_cast<uint64_t>(x.written_ms));
+    }
+    put_varint(out, i - std::exchange(previous, i));
+  }
+  return out;
+}
+
 void put_waiting(std::string& out, const cursor& x) {
   payload_budget budget;
   auto urls = urls_of(x);
@@ -118,6 +136,9 @@ void put_waiting(std::string& out, const cursor& x) {
   auto listed = all.first(std::min(all.size(), listed_events_max));
   std::string list;
   put_events(list, listed, x.low, urls, budget);
+  auto postponed = encode_postponed(x);
+  if (!postponed.empty())
+    urls.emplace_back(postponed);
   std::string more{more_mark};
   if (listed.size() < all.size()) {
     put_events(more, all.subspan(listed.size()), listed.back().offset, urls,
@@ -197,6 +218,20 @@ result<void> read_waiting_list(byte_reader& in, size_t max,
   return {};
 }
 
+result<void> read_postponed(std::string_view text, cursor& x) {
+  if (text.empty())
+    return {};
+  byte_reader in{text};
+  x.written_ms = static_cast<int64_t>(in.varint());
+  for (uint64_t index = 0; !in.at_end();) {
+    index += in.varint();
+    if (!in.ok() || index >= x.waiting.size())
+      return damaged("a postponed event does not wait");
+    x.waiting[index].is_postponed = true;
+  }
+  return {};
+}
+
 result<void> read_events(byte_reader& in, cursor& x) {
   std::vector<std::string> urls;
   for (auto n = read_count(in, limits::waiting_events_max * 4); n > 0; --n)
@@ -211,6 +246,7 @@ result<void> read_events(byte_reader& in, cursor& x) {
   };
   x.history = take_last('\0');
   auto more = take_last(more_mark);
+  auto postponed = take_last(postponed_mark);
   if (auto ok = read_waiting_list(in, listed_events_max, urls, x); !ok)
     return ok;
   if (byte_reader rest{more}; !more.empty()) {
@@ -228,10 +264,19 @@ result<void> read_events(byte_reader& in, cursor& x) {
     event.reason = in.string();
     x.last_given_up.push_back(std::move(event));
   }
-  return {};
+  return read_postponed(postponed, x);
 }
 
 } // namespace
+
+void cursor::advance_to(int64_t wall_ms) {
+  if (written_ms <= 0 || wall_ms <= written_ms)
+    return;
+  for (auto& event : waiting)
+    if (event.is_postponed)
+      event.due_in_ms -= std::min(event.due_in_ms, wall_ms - written_ms);
+  written_ms = wall_ms;
+}
 
 std::string encode(const cursor& x) {
   std::string out;

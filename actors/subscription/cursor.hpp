@@ -36,6 +36,7 @@ struct waiting_event {
   event_batch reply;
   header_list reply_headers;
   error_extensions error; ///< Dead letter leg.
+  bool is_postponed = false;
 };
 
 /// A subscription's place in its channel. Everything below `low`, and in
@@ -52,6 +53,11 @@ struct cursor {
   std::vector<undelivered> last_given_up; ///< The newest last.
   bool gone = false;                      ///< The subscriber answered 410.
   std::string history = {}; ///< A `cursor_history`; empty: there is none.
+  int64_t written_ms = 0;   ///< Wall clock. Stored only with postponed events.
+
+  /// Takes the time since `written_ms` off the waits of postponed events.
+  /// Otherwise each restart would begin a wait of hours anew.
+  void advance_to(int64_t wall_ms);
 };
 
 /// Writes the cursor. Times are relative, so that a restart waits at most what
@@ -74,6 +80,10 @@ struct cursor {
 /// The list has at most 2 024 waiting events. The others, [n][n x waiting],
 /// follow a byte 1 in a URL before the history. An older version tries those
 /// as if they were new.
+///
+/// If events are postponed, a URL before those has a byte 2, [written ms], and
+/// for each [its index among the waiting - the previous index]. An older
+/// version takes them for ordinary retries.
 std::string encode(const cursor& x);
 
 /// @errors `ec::corrupt_record`, `ec::format_too_new`

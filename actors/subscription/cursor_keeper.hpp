@@ -81,6 +81,8 @@ public:
     if (!commits_.may_send(urgent))
       return;
     auto here = window_.to_cursor(now);
+    if (!here.waiting.empty())
+      here.written_ms = wiring_.wall_ms();
     history_.listed = failures_.size();
     if (spec_.replay)
       history_.replay_end = spec_.replay->end;

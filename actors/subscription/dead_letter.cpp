@@ -115,7 +115,9 @@ failed_event failure_in_cursor(log_offset offset, const tracked_event& event) {
     made.cause.attempts = event.attempts;
     made.cause.runs.push_back(
       {event.attempts, event.last_status,
-       "the reason was lost in a restart or a change of leader"});
+       event.is_postponed
+         ? std::string{postponed_error}
+         : "the reason was lost in a restart or a change of leader"});
   }
   return made;
 }
@@ -136,7 +138,7 @@ std::string describe(std::string_view url, const delivery_outcome& outcome) {
   text += url;
   if (outcome.error.starts_with(transform_error))
     text = outcome.error;
-  else if (ends_loop(outcome))
+  else if (ends_loop(outcome) || outcome.error.starts_with(postponed_error))
     text += ": " + outcome.error;
   if (text.size() > limits::given_up_reason_bytes_max)
     text.resize(limits::given_up_reason_bytes_max);

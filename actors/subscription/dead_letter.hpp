@@ -14,6 +14,9 @@
 /// Says why an event is dead-lettered. Pure; any thread; never blocks.
 namespace eventd::actors {
 
+/// Begins the error of an attempt that a member has postponed.
+inline constexpr std::string_view postponed_error = "postponed";
+
 /// Stands for the status of an answer whose reply cannot be taken. "Bad
 /// gateway", as Knative's broker has it: a 2xx would not tell that anything
 /// failed.

@@ -48,6 +48,7 @@ struct tracked_event {
   bool is_suspect = false;   ///< It may kill members, so each gets it alone.
   bool is_abandoned = false; ///< It is done when its attempt has ended.
   bool is_queued = false;    ///< Counts towards `limits::queued_events_max`.
+  bool is_postponed = false; ///< A member has chosen `due_ms`.
   uint8_t spared = 0;    ///< How often `spare` has given it an attempt back.
   uint32_t attempts = 0; ///< That failed, on this leg.
   int64_t due_ms = 0;

@@ -76,6 +76,7 @@ delivery_window::delivery_window(subscription_spec spec, const cursor& from,
     event.attempts = x.attempts;
     event.due_ms = now_ms + x.due_in_ms;
     event.last_status = x.last_status;
+    event.is_postponed = x.is_postponed;
     event.key = ordering == delivery_ordering::ordered ? 0 : x.key;
     event.reply = x.reply;
     event.reply_headers = x.reply_headers;
@@ -360,6 +361,7 @@ cursor delivery_window::to_cursor(int64_t now_ms) const {
     y.due_in_ms
       = event.in_flight ? 0 : std::max<int64_t>(event.due_ms - now_ms, 0);
     y.last_status = event.last_status;
+    y.is_postponed = event.is_postponed;
     y.key = event.key;
     y.reply = event.reply;
     y.reply_headers = event.reply_headers;
@@ -737,7 +739,7 @@ void delivery_window::judge_target(const delivery_step& sent, bool was_probe,
                                                  outcome.retry_after_ms));
   auto& target = health_[index_of(sent.leg)];
   auto judged = classify(outcome.status);
-  if (judged != verdict::retriable)
+  if (judged != verdict::retriable || postpones(outcome))
     return target.on_answer(in_flight_max(),
                             judged == verdict::delivered && sent.attempt == 1);
   target.on_failure(now_ms, outcome.hints.is_unreachable);
@@ -762,6 +764,7 @@ event_fate delivery_window::on_delivered(tracked_map::iterator event,
       retrying_.erase(event->first);
     }
     x.leg = delivery_leg::reply;
+    x.is_postponed = false;
     x.due_ms = now_ms;
     hold_reply(x, outcome);
     make_ready(event->first, x);
@@ -804,6 +807,8 @@ event_fate delivery_window::on_failed(tracked_map::iterator event,
   if (move.what != next_move::kind::retry || sink_is_closed)
     return end_leg(event, leg, outcome, now_ms);
   x.due_ms = now_ms + move.delay_ms;
+  x.is_postponed = leg == delivery_leg::subscriber && postpones(outcome);
+  totals_.attempts_failed -= x.is_postponed ? 1 : 0;
   if (!is_endless(leg)) {
     must_commit(event->first, x);
     return event_fate::goes_on;
@@ -830,6 +835,7 @@ event_fate delivery_window::end_leg(tracked_map::iterator event,
   auto& x = event->second;
   release_reply(x);
   x.leg = delivery_leg::dead_letter;
+  x.is_postponed = false;
   retrying_.insert(event->first);
   x.attempts = 0;
   x.error = make_error_extensions(url_of(leg), outcome);
@@ -964,6 +970,11 @@ bool delivery_window::is_failure(delivery_leg leg,
                                  const delivery_outcome& outcome) const {
   return classify(outcome.status) != verdict::delivered
          || has_bad_reply(leg, outcome);
+}
+
+bool delivery_window::postpones(const delivery_outcome& outcome) const {
+  return postponement_ms(spec_.delivery, outcome.status, outcome.retry_after_ms)
+         > 0;
 }
 
 bool delivery_window::is_done(log_offset offset) const {

@@ -261,6 +261,8 @@ public:
 
   /// Whether `on_outcome` would count this as a failed attempt.
   bool is_failure(delivery_leg leg, const delivery_outcome& outcome) const;
+  /// Whether a member asks to get the event again later.
+  bool postpones(const delivery_outcome& outcome) const;
   const std::vector<undelivered>& last_given_up() const {
     return last_given_up_;
   }

@@ -13,6 +13,7 @@
 #include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/replay.hpp"
+#include "actors/subscription/retry_policy.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -60,6 +61,16 @@ std::string name_in_group(const subscription_spec& spec, std::string_view uri) {
   if (to && !to->is_in(spec.namespace_name))
     name.insert(0, spec.namespace_name + ':');
   return name;
+}
+
+std::string describe_postponement(const subscription_spec& spec,
+                                  const delivery_step& step, int32_t status) {
+  auto move = after_failure(spec.delivery, !spec.dead_letter_uri.empty(),
+                            {step.leg, step.attempt, status, {}, 0});
+  std::string text{postponed_error};
+  if (move.what != next_move::kind::retry)
+    text += ", but spec.delivery.retry allows no more attempts";
+  return text;
 }
 
 } // namespace
@@ -293,13 +304,18 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
     window_.suspect(sent.step, false);
   auto has_failed = window_.is_current(sent.step)
                     && window_.is_failure(sent.step.leg, outcome);
+  if (has_failed && window_.postpones(outcome))
+    outcome.error = describe_postponement(spec_, sent.step, outcome.status);
   if (has_failed)
     failures_.note_failure(sent, outcome, wiring_.wall_ms());
   watch_.on_outcome(sent.step.leg);
   auto fate = window_.on_outcome(sent.step, outcome, ended_us / 1'000,
                                  static_cast<uint32_t>(random_() % 1'001));
   note_fate(sent, outcome.receipt, fate);
-  if (has_failed) {
+  const auto* waiting = has_failed ? window_.find(sent.step.offset) : nullptr;
+  if (waiting && waiting->is_postponed) {
+    history_.failures_in_row = 0;
+  } else if (has_failed) {
     ++wiring_.stats->deliveries_failed;
     watch_.on_error(describe(sent.url, outcome));
     if (sent.step.leg == delivery_leg::subscriber

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/protocol/group_hints.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/backoff.hpp"
 #include "storage/model/limits.hpp"
@@ -33,6 +34,8 @@ int64_t pause_ms(const delivery_policy& policy, const failed_attempt& attempt) {
 
 next_move retry_in(int64_t delay_ms, const delivery_policy& policy,
                    const failed_attempt& attempt) {
+  if (auto ms = postponement_ms(policy, attempt.status, attempt.retry_after_ms))
+    return {next_move::kind::retry, ms};
   auto asked = asked_pause_ms(policy, attempt.status, attempt.retry_after_ms);
   return {next_move::kind::retry, std::max(delay_ms, asked)};
 }
@@ -84,11 +87,21 @@ int64_t backoff_delay_ms(const delivery_policy& policy, uint64_t n) {
 
 int64_t asked_pause_ms(const delivery_policy& policy, int32_t status,
                        std::optional<int64_t> retry_after_ms) {
-  if (status != 429 && status != 503)
+  if (!asks_for_pause(status))
     return 0;
   auto cap = policy.retry_after_max_ms.value_or(limits::retry_after_ms_max);
   return std::clamp<int64_t>(retry_after_ms.value_or(0), 0,
                              std::max<int64_t>(cap, 0));
+}
+
+int64_t postponement_ms(const delivery_policy& policy, int32_t status,
+                        std::optional<int64_t> retry_after_ms) {
+  if (!retry_after_ms || asks_for_pause(status)
+      || classify(status) != verdict::retriable)
+    return 0;
+  auto cap = policy.retry_after_max_ms.value_or(limits::backoff_ms_max);
+  return std::clamp<int64_t>(std::min(*retry_after_ms, cap), 0,
+                             limits::backoff_ms_max);
 }
 
 next_move after_failure(const delivery_policy& policy, bool has_sink,

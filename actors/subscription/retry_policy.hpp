@@ -43,12 +43,17 @@ int64_t backoff_delay_ms(const delivery_policy& policy, uint64_t n);
 int64_t asked_pause_ms(const delivery_policy& policy, int32_t status,
                        std::optional<int64_t> retry_after_ms);
 
+/// Returns how long a member has postponed one event, as far as the policy
+/// allows, or 0. No other event waits for it, so it may be longer than a pause.
+int64_t postponement_ms(const delivery_policy& policy, int32_t status,
+                        std::optional<int64_t> retry_after_ms);
+
 /// One attempt that did not deliver.
 struct failed_attempt {
   delivery_leg leg = delivery_leg::subscriber;
   uint32_t attempts = 1; ///< Made on this leg, with this one; from 1.
   int32_t status = 0;    ///< 0: no answer was had.
-  std::optional<int64_t> retry_after_ms; ///< As the answer's header said.
+  std::optional<int64_t> retry_after_ms; ///< As the answer said.
   /// 0 to 1000, drawn by the caller; moves the default schedule by at most
   /// 10 % either way (500: not at all), so that subscriptions do not march
   /// in step.
@@ -78,6 +83,7 @@ constexpr next_move last_resort(bool has_sink) {
 ///   event leaves retention; any other is given up;
 /// - a sink and no `retry`: one attempt, then the sink;
 /// - `retry` N: N + 1 attempts with pauses, then the sink, or given up.
+/// A postponement replaces the pause, and counts as an attempt.
 /// The reply leg follows the same rules. The dead letter leg is never given
 /// up: `retry` times with the policy's backoff, then on our own schedule.
 /// @pre `attempt.status` is not a 2xx

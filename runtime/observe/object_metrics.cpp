@@ -154,7 +154,12 @@ void backlog_metrics(metric_rows<actors::subscription_status>& rows,
   rows.write(
     "eventd_subscription_oldest_waiting_seconds",
     "Age of the oldest event that is not finished; 0 if there is none.",
-    [wall_ms](const auto& x) { return waited_s(x.oldest.since_ms, wall_ms); });
+    [wall_ms](const auto& x) {
+      const auto& own = x.oldest;
+      auto is_planned = own.reason == actors::wait_reason::postponed
+                        && !own.is_late && own.postponed == own.retrying;
+      return waited_s(is_planned ? 0 : own.since_ms, wall_ms);
+    });
   rows.write_label(
     "eventd_subscription_waiting_reason", "Why that event waits.", "reason",
     [](const auto& x) { return words_of(x.oldest.reason).name; });

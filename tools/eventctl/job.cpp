@@ -3,12 +3,15 @@
 
 #include "tools/eventctl/job.hpp"
 
+#include <algorithm>
+
 #include "runtime/cloudevents/json_reader.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
 #include "runtime/cloudevents/media_type.hpp"
 #include "runtime/text/unicode.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/words.hpp"
 #include "tools/eventctl/verbatim.hpp"
 
 namespace eventd::eventctl {
@@ -31,6 +34,16 @@ ce::json_object_writer begin_job_message(std::string& text, const job& x) {
   out.string("op", x.is_call ? "answer" : "ack");
   out.string(x.is_call ? "call" : "delivery", x.token);
   return out;
+}
+
+/// Returns N if the last line is "Retry-After: N", and else 0.
+uint64_t seconds_asked_in(std::string_view errors) {
+  constexpr std::string_view label = "Retry-After: ";
+  auto line = errors.substr(errors.rfind('\n') + 1);
+  if (!line.starts_with(label))
+    return 0;
+  return std::min<uint64_t>(parse_number(line.substr(label.size())).value_or(0),
+                            limits::backoff_ms_max / 1'000);
 }
 
 } // namespace
@@ -89,6 +102,8 @@ std::string failure_message(const job& x, std::string_view code,
     data.close();
   } else {
     out.string("message", std::string{code} + ": " + std::string{text});
+    if (auto seconds = seconds_asked_in(text))
+      out.number("retryAfterMs", static_cast<int64_t>(seconds) * 1'000);
   }
   out.close();
   return made;

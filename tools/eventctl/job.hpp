@@ -28,7 +28,8 @@ job job_of(std::string_view message);
 /// Returns the message that asks for more time.
 std::string progress_message(const job& x);
 
-/// Returns the `ack` or `answer` that says that the job has failed.
+/// Returns the `ack` or `answer` that says that the job has failed. If the
+/// last line of `text` is "Retry-After: SECONDS", an event is postponed.
 std::string failure_message(const job& x, std::string_view code,
                             std::string_view text);
 

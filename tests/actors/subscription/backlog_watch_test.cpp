@@ -57,6 +57,23 @@ TEST_CASE("an event that failed shows, however many are delivered after it",
   CHECK(told.message == "the event at offset 0 has failed 1 attempt: boom");
 }
 
+TEST_CASE("a postponed event is late only if others wait for it",
+          "[actors][backlog]") {
+  watched_world x{2};
+  x.answer(x.send(), postponed_by(3'600'000));
+  x.answer(x.send(), answered(502));
+  x.now = 60'000;
+  auto told = x.told();
+  CHECK(told.reason == wait_reason::postponed);
+  CHECK(told.message.find("until 1970-01-01T01:00:00") != std::string::npos);
+  CHECK(told.postponed == 1);
+  CHECK(told.retry_status == 502);
+  CHECK_FALSE(told.is_late);
+  x.spec.ordering = delivery_ordering::ordered;
+  x.window.configure(x.spec, x.now);
+  CHECK(x.told().is_late);
+}
+
 TEST_CASE("an obstacle shows until an attempt is made, or it is met no more",
           "[actors][backlog]") {
   watched_world x{1};

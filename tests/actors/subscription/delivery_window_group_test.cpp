@@ -105,6 +105,40 @@ TEST_CASE("the failures of one member do not slow the others down",
   CHECK(x.send_all().size() == 8);
 }
 
+TEST_CASE("postponed events hold up no other, and keep their time in a restart",
+          "[actors][delivery_window]") {
+  constexpr int64_t day_ms = 86'400'000;
+  constexpr size_t events = 2'100; // More than the first list of a cursor has.
+  window_world x{plain(8), events};
+  x.answer(x.send(), answered(500));
+  for (size_t i = 1; i < events; ++i)
+    x.answer(x.send(), postponed_by(day_ms));
+  CHECK(x.window.totals().attempts_failed == 1);
+  auto written = x.window.to_cursor(0);
+  written.written_ms = day_ms;
+  auto read = decode_cursor(encode(written));
+  REQUIRE(read.has_value());
+  auto passed_ms = GENERATE(as<int64_t>{}, -5, 80'000'000, 90'000'000);
+  read->advance_to(day_ms + passed_ms);
+  window_world y{plain(8), events, *read};
+  CHECK(y.window.find(log_offset{0})->due_ms == 500);
+  CHECK_FALSE(y.window.find(log_offset{0})->is_postponed);
+  const auto* last = y.window.find(log_offset{events - 1});
+  CHECK(last->is_postponed);
+  CHECK(last->due_ms == std::clamp<int64_t>(day_ms - passed_ms, 0, day_ms));
+}
+
+TEST_CASE("a postponement uses up an attempt", "[actors][delivery_window]") {
+  auto spec = plain();
+  spec.delivery.retry = 1;
+  window_world x{spec, 1};
+  CHECK(x.answer(x.send(), postponed_by(70)) == event_fate::goes_on);
+  x.commit();
+  x.now = x.next().until_ms;
+  CHECK(x.now == 70);
+  CHECK(x.answer(x.send(), postponed_by(70)) == event_fate::given_up);
+}
+
 TEST_CASE("the third loss counts, or the second with retry and a sink",
           "[actors][delivery_window]") {
   for (auto has_retry : {false, true}) {

@@ -238,12 +238,19 @@ TEST_CASE("Retry-After of 429 and 503 makes the wait longer, never shorter",
   CHECK(delay(-5) == 2'000);
 }
 
-TEST_CASE("Retry-After of any other status is ignored",
+TEST_CASE("a delay with any other status replaces the backoff",
           "[actors][retry_policy]") {
   auto policy = with_backoff(backoff_policy::linear, 2'000, 3);
-  auto status = GENERATE(0, 404, 500, 502);
-  CHECK(after_failure(policy, no_sink, asked_to_wait(status, 10'000)).delay_ms
-        == 2'000);
+  auto status = GENERATE(404, 500, 502);
+  auto delay = [&](int64_t ms) {
+    return after_failure(policy, no_sink, asked_to_wait(status, ms)).delay_ms;
+  };
+  CHECK(delay(10) == 10);
+  CHECK(delay(INT64_MAX) == limits::backoff_ms_max);
+  policy.retry_after_max_ms = 5'000;
+  CHECK(delay(10'000) == 5'000);
+  policy.retry_after_max_ms = 0;
+  CHECK(delay(10'000) == 2'000);
 }
 
 TEST_CASE("Retry-After without a maximum is honoured up to an hour",

@@ -41,6 +41,12 @@ inline delivery_outcome answered(int32_t status) {
   return x;
 }
 
+inline delivery_outcome postponed_by(int64_t delay_ms) {
+  auto x = answered(500);
+  x.retry_after_ms = delay_ms;
+  return x;
+}
+
 inline delivery_outcome refused() {
   delivery_outcome x;
   x.hints.is_unreachable = true;

@@ -197,6 +197,8 @@ groups:
       (eventd_subscription_lag_events{subscription!="other"}) > 1000
       and sum by (job, subscription)
       (deriv(eventd_subscription_lag_events[10m])) >= 0
+      unless sum by (job, subscription)
+      (eventd_subscription_pending_events) <= 1000
     for: 15m
     labels: {severity: warning}
     annotations:
