@@ -316,7 +316,7 @@ void reconciler::edit_object(const step_ptr& what) {
     if (auto ok = workloads_.check_removal(*what->kind, *document); !ok)
       return close(what, ok);
   if (planned->created)
-    if (auto ok = check_quotas(core_, what->key, creating_); !ok)
+    if (auto ok = check_quotas(core_, what->key, creating); !ok)
       return close(what, ok);
   what->made.warnings = planned->warnings;
   what->made.created = planned->created;
@@ -370,11 +370,11 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
   }
   auto now = object_at(document, "status");
   if (planned.created)
-    creating_.insert(what->key);
+    creating.insert(what->key);
   write(what->key, document,
         [this, what, lags, before = std::move(before),
          now = std::move(now)](result<void> done) {
-          creating_.erase(what->key);
+          creating.erase(what->key);
           if (!done) {
             if (done.error() == ec::timeout)
               retry_.insert(what->key); // It may have been written.

@@ -174,9 +174,8 @@ private:
   std::map<std::string, work, std::less<>> work_;
   std::map<uint64_t, step_ptr> open_; ///< Not answered yet; by number.
   uint64_t steps_ = 0;
-  std::set<std::string> dirty_;    ///< To be completed soon.
-  std::set<std::string> retry_;    ///< To be completed at the next second.
-  std::set<std::string> creating_; ///< New objects that are being written.
+  std::set<std::string> dirty_; ///< To be completed soon.
+  std::set<std::string> retry_; ///< To be completed at the next second.
   /// To be completed once no node is older.
   std::set<std::string> after_upgrade_;
   /// Objects, and the tick at which each is written once more. `kn` starts to

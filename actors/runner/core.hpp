@@ -120,6 +120,7 @@ public:
   /// The keys of the objects that are starting, and for how many more ticks
   /// their status is held back.
   std::map<std::string, int> starting;
+  std::set<std::string> creating; ///< New objects that are being written.
 };
 
 /// Where an object runs. Nowhere if neither member is set.

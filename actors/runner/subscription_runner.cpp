@@ -394,8 +394,20 @@ result<void> subscription_runner::prepare(const resource_kind& kind,
     return {};
   auto through = through_of(document);
   const auto* row = core.table.find_live(through);
-  if (!row || replays_of(*row->object).size() < replays_max)
+  if (!row)
+    return failure{ec::not_found,
+                   through.kind + " '" + through.name + "' was deleted"};
+  std::erase_if(new_replays_, [this](const auto& x) {
+    return !core.leader->creating.contains(x.second)
+           || core.table.find(x.second);
+  });
+  const auto& owner = *row->object;
+  if (replays_of(owner).size() + new_replays_.count(owner.key) < replays_max) {
+    new_replays_.emplace(
+      owner.key,
+      kind.key(through.namespace_name, string_at(document, "metadata.name")));
     return {};
+  }
   return failure{
     ec::conflict,
     through.kind + " '" + through.name + "' has " + std::to_string(replays_max)

@@ -103,6 +103,8 @@ private:
   std::set<std::string> due_; ///< The keys of those that wait for their start.
   bool is_starting_ = false;  ///< `start_some` will be called again.
   subscription_reports reports_;
+  /// The keys of Replays that are not in the table yet, by that of their owner.
+  std::multimap<std::string, std::string> new_replays_;
 };
 
 } // namespace eventd::actors

@@ -78,6 +78,16 @@ it('an event is read as it was published, in each mode', async (at, { kind }) =>
   ].map((x) => ({ ...x, eventdoffset: x.id, eventdtime: /^20/, eventdpartition: kind && '0' })));
 });
 
+it('a replay through a Subscription ends with its range', async (at) => {
+  const sink = await at.follow();
+  await fill(at, 6);
+  await sink.take(6);
+  has(await at.http('POST', 'subscriptions/s/replays?last=2&to=4&name=r'), { status: 201 });
+  await until(() => at.get('subscriptions/s/replays/r'), { state: 'done', delivered: 2 });
+  has(idsOf(await sink.take(2)).sort(), ids(2, 2));
+  await sink.none();
+});
+
 it('events of old versions are read as 1.0, and delivered in their own', async (at) => {
   const sink = await at.follow();
   const data = { n: 1 };

@@ -194,6 +194,22 @@ it('status, pause, seek and replay cover all partitions', async (at) => {
   has(idsOf(await at.replay('--partition', '1', '--from', '1')), second.slice(1));
 });
 
+it('a replay through a Subscription covers all partitions, or the one that it names', async (at) => {
+  await at.channelIn('c', { numPartitions: 3 });
+  const sink = await at.follow();
+  await at.publish(keyed(30));
+  await sink.take(30);
+  const replay = (query) => at.http('POST', `subscriptions/s/replays?${query}`);
+  has(await replay('from=earliest&name=all'), { status: 201, body: { events: 30 } });
+  has(numbers(await sink.take(30)), range(30));
+  has(await replay('last=1'), { status: 400, body: { field: 'partition' } });
+  has(await replay('last=1&partition=1'), { status: 201 });
+  has(await sink.next(), { id: (await at.read({ partition: 1 })).body.at(-1).id });
+  await until(() => at.get('subscriptions/s/replays'),
+    { items: [30, 1].map((delivered) => ({ state: 'done', delivered, lost: 0 })) });
+  await sink.none();
+});
+
 it('a time finds its place in each partition', async (at) => {
   await at.channelIn('c', { numPartitions: 3 });
   await at.publish(keyed(12));
