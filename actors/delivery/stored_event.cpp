@@ -9,7 +9,7 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/kind/eventing/eventing.hpp"
-#include "actors/queue/message.hpp"
+#include "actors/queue/carried_message.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/inheritance.hpp"
@@ -23,16 +23,14 @@ namespace {
 
 /// Returns the headers that a reply was given, or else those of the publisher.
 /// The lineage and the cause are those from the subscription. The dead letter
-/// of a source has none, and keeps its own lineage. An AMQP message loses its
-/// envelope, so that the next exchange routes it anew.
+/// of a source has none, and keeps its own lineage.
 header_list headers_to_store(const delivery_request& request) {
   if (request.leg == delivery_leg::reply)
     return request.headers;
   header_list out;
   for (const auto& x : request.event[0].headers())
-    if (x.name == lineage_header
-          ? header_value(request.headers, x.name).empty()
-          : x.name != cause_header && !x.name.starts_with(envelope_header))
+    if (x.name == lineage_header ? header_value(request.headers, x.name).empty()
+                                 : x.name != cause_header)
       out.emplace_back(x.name, x.value);
   out.insert(out.end(), request.headers.begin(), request.headers.end());
   return out;
@@ -109,8 +107,15 @@ result<event_batch> event_to_store(const delivery_request& request,
   for (const auto& [name, value] : extra)
     attributes.push_back({name, value, attribute_type::string, {}});
   for (const auto& [name, value] : headers)
-    if (name != hops_header && name != storage::position_header)
+    if (name != hops_header && name != storage::position_header
+        && !name.starts_with(envelope_header))
       attributes.push_back({name, value, attribute_type::header, {}});
+  // Without its envelope, a message is routed anew by the next exchange.
+  std::string carried;
+  if (auto message = carried_message::of(event)) {
+    carried = message->encode();
+    attributes.push_back({carried_header, carried, attribute_type::header, {}});
+  }
   attributes.push_back({hops_header, hops_text, attribute_type::header, {}});
   auto bytes = std::make_shared<std::string>();
   event_writer writer{*bytes, event.version(), event.kind(), attributes.size()};

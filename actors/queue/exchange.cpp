@@ -193,19 +193,21 @@ private:
     auto x = envelope::of(event, memory);
     const auto& own = target_->spec().name;
     auto headers = headers_to_match(event, x);
-    if (was_delayed(event)) {
+    // A carried message is not held back again.
+    if (was_delayed(event)
+        || (target_->exchange.value().is_delayed && delay_of(headers) > 0)) {
       x.properties = memory = properties_after_delay(x);
       headers = without_field(headers, "x-delay");
-    } else {
-      x.exchange = own;
     }
+    if (!was_delayed(event))
+      x.exchange = own;
     auto targets
       = hub().routes.route(target_->namespace_name, own, x.key, headers);
     std::erase_if(targets,
                   [&](const auto& y) { return y->uid == target_->uid; });
     if (targets.empty() && !parcels_.has_postponed())
       return;
-    auto copy = with_envelope(event, x, body_of(event), token_for(at),
+    auto copy = with_envelope(event, x, body_of(event, x), token_for(at),
                               deaths_of(event));
     parcels_.add(at, std::move(targets), std::move(copy));
   }

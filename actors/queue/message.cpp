@@ -8,7 +8,9 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/kind/queues/queues.hpp"
+#include "actors/queue/carried_message.hpp"
 #include "actors/queue/field_table.hpp"
+#include "actors/text/utf8.hpp"
 #include "storage/model/scheduled.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/source_rows.hpp"
@@ -85,6 +87,38 @@ event_batch with_headers(const event_view& event,
   return lone_event(std::move(record));
 }
 
+/// Whether eventd has set an extension anew on the way, as for a dead letter.
+/// An attribute that it has only repaired stays as it was published.
+bool is_overridden(const table_field& header, std::string_view value) {
+  constexpr auto repaired
+    = std::to_array<std::string_view>({"ce-specversion", "ce-id", "ce-source",
+                                       "ce-type", "ce-time", "ce-dataschema"});
+  return header.name.starts_with("ce-") && header.type == 'S'
+         && header.value != value && is_utf8(header.value)
+         && is_clean_string(header.value)
+         && std::ranges::count(repaired, header.name) == 0;
+}
+
+/// Returns the properties of a carried message, with those headers of its event
+/// that it lacks, as far as they fit into the largest frame.
+std::string with_event_headers(const envelope& x, std::string_view added) {
+  constexpr size_t bytes_max = 131'000;
+  auto properties = x.parsed();
+  std::string headers{properties.get(property::headers)};
+  if (x.properties.size() + added.size() > bytes_max)
+    return std::string{x.properties};
+  for (const auto& each : fields_of(added)) {
+    auto own = find_field(headers, each.name);
+    if (own && !is_overridden(*own, each.value))
+      continue;
+    if (own)
+      headers = without_field(headers, each.name);
+    add_field(headers, each);
+  }
+  properties[property::headers] = headers;
+  return properties.encode();
+}
+
 } // namespace
 
 std::optional<message_properties>
@@ -149,20 +183,18 @@ envelope envelope::of(const event_view& event, std::string& memory) {
   std::string headers;
   add_field(headers, {"ce-specversion", 'S', "1.0"});
   for (const auto& x : event.attributes())
-    if (x.name == "datacontenttype")
-      made[property::content_type] = x.value;
-    else
+    if (x.name != "datacontenttype")
       add_field(headers, {"ce-" + std::string{x.name}, 'S', x.value});
   for (const auto& x : event.headers())
     if (!x.name.starts_with("eventd-"))
       add_field(headers, {x.name, 'S', x.value});
+  if (auto carried = carried_envelope(event)) {
+    carried->properties = memory = with_event_headers(*carried, headers);
+    return *carried;
+  }
   made[property::headers] = headers;
   made[property::message_id] = event.id();
-  // So a message that is replayed over HTTP can still be read and answered.
-  for (auto [name, to] : {std::pair{"messageid", property::message_id},
-                          {"correlationid", property::correlation_id},
-                          {"replyto", property::reply_to},
-                          {"contentencoding", property::content_encoding}})
+  for (auto [name, to] : attributes_for_properties)
     if (auto x = event.find(name))
       made[to] = x->value;
   made[property::delivery_mode] = "\2";
@@ -184,7 +216,15 @@ std::string headers_to_match(const event_view& event, const envelope& x) {
   std::string made{x.parsed().get(property::headers)};
   if (envelope::of(event))
     return made;
-  for (const auto& each : event.attributes())
+  if (x.key != event.type()) {
+    std::string keys;
+    add_item(keys, 'S', event.type().substr(0, UINT8_MAX));
+    add_field(made, {"BCC", 'A', keys});
+  }
+  auto own = x.parsed().get(property::headers);
+  for (const auto& each : event.attributes()) {
+    if (find_field(own, each.name))
+      continue;
     if (each.type == attribute_type::integer)
       add_number(made, each.name,
                  std::strtoll(std::string{each.value}.c_str(), nullptr, 10));
@@ -192,6 +232,7 @@ std::string headers_to_match(const event_view& event, const envelope& x) {
       add_field(made, {each.name, 't', {each.value == "true" ? "\1" : "", 1}});
     else
       add_field(made, {each.name, 'S', each.value});
+  }
   return made;
 }
 
@@ -320,7 +361,7 @@ event_batch dead_letter_of(const event_view& event, const queue_spec& queue,
     {queue.rules.dead_letter_exchange.value_or(""),
      queue.rules.dead_letter_key.value_or(std::string{old.key}),
      properties.encode()},
-    body_of(event), token, deaths_of(event) + 1);
+    body_of(event, old), token, deaths_of(event) + 1);
 }
 
 bool closes_cycle(std::string_view headers, std::string_view queue,

@@ -50,6 +50,15 @@ enum class property : uint8_t {
   cluster_id,
 };
 
+/// These attributes of an event become properties of its message.
+inline constexpr auto attributes_for_properties
+  = std::to_array<std::pair<std::string_view, property>>(
+    {{"datacontenttype", property::content_type},
+     {"contentencoding", property::content_encoding},
+     {"messageid", property::message_id},
+     {"correlationid", property::correlation_id},
+     {"replyto", property::reply_to}});
+
 /// The bytes of each property, without their length.
 class message_properties {
 public:
@@ -76,6 +85,8 @@ struct envelope {
   std::string_view exchange;
   std::string_view key;
   std::string_view properties; ///< Encoded, as they came.
+  /// Only a carried message has it. See `body_of`.
+  std::optional<std::string_view> body = {};
 
   /// [exchange][key], each after a byte with its length, and the properties.
   std::string encode() const;
@@ -83,14 +94,19 @@ struct envelope {
   /// Returns none if the event has not come as a message.
   static std::optional<envelope> of(const event_view& event);
 
-  /// The same, but any other event gets its type as the key, and its attributes
-  /// as "ce-" headers. The result may point into `memory`.
+  /// The same, but any other event gets its attributes as "ce-" headers, and
+  /// unless it carries a message, its type as the key. The result may point
+  /// into `memory`.
   static envelope of(const event_view& event, std::string& memory);
 
   message_properties parsed() const {
     return message_properties::parse(properties).value_or(message_properties{});
   }
 };
+
+inline std::string_view body_of(const event_view& event, const envelope& x) {
+  return x.body ? *x.body : body_of(event);
+}
 
 using routing_key_list = boost::container::small_vector<std::string_view, 1>;
 
@@ -117,7 +133,8 @@ std::string properties_after_delay(const envelope& x);
 std::string properties_within(const envelope& x, size_t bytes_max);
 
 /// Returns what a headers exchange sees. An event that has not come as a
-/// message has its attributes there with and without "ce-".
+/// message has its attributes there with and without "ce-". Its type is one
+/// more routing key.
 std::string headers_to_match(const event_view& event, const envelope& x);
 
 /// Returns one event that `event_writer` has written.

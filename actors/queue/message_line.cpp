@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "actors/queue/message.hpp"
+#include "actors/queue/carried_message.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -94,7 +94,10 @@ void message_line::load(event_batch event, bool is_new) {
     return;
   memory_ += memory_of(event);
   body made{std::move(event), view.data().size()};
-  if (auto x = envelope::of(view))
+  auto x = envelope::of(view);
+  if (!x)
+    x = carried_envelope(view);
+  if (x)
     made.expiration_ms = parse_number(x->parsed().get(property::expiration));
   if (account_)
     account_->add(made.event);

@@ -30,6 +30,16 @@ bool is_same_token(std::string_view x, std::string_view y) {
          && x == y;
 }
 
+action impersonation_of(std::string_view user) {
+  if (!user.starts_with(account_prefix))
+    return {"impersonate", "", "users", "", "", user};
+  user.remove_prefix(account_prefix.size());
+  auto colon = user.find(':');
+  return {"impersonate",         "",
+          "serviceaccounts",     "",
+          user.substr(0, colon), user.substr(colon + 1)};
+}
+
 } // namespace
 
 caller::caller(authority& node, std::string from, std::string counted_as,
@@ -104,14 +114,7 @@ result<void> caller::confirm() {
 }
 
 result<void> caller::check_impersonation() const {
-  std::vector<action> needed{{"impersonate", "", "users", "", "", as_->user}};
-  if (std::string_view rest{as_->user}; rest.starts_with(account_prefix)) {
-    rest.remove_prefix(account_prefix.size());
-    auto colon = rest.find(':');
-    needed[0] = {"impersonate",         "",
-                 "serviceaccounts",     "",
-                 rest.substr(0, colon), rest.substr(colon + 1)};
-  }
+  std::vector<action> needed{impersonation_of(as_->user)};
   for (const auto& group : as_groups_)
     needed.push_back({"impersonate", "", "groups", "", "", group});
   for (const auto& what : needed)
@@ -127,6 +130,10 @@ const policy& caller::rights() const {
 
 bool caller::may(const action& what) const {
   return !is_checked() || rights().allows(who(), what);
+}
+
+bool caller::may_act_as(std::string_view user) const {
+  return may(impersonation_of(user)) || who().user == user;
 }
 
 result<void> caller::check(const action& what) {

@@ -9,6 +9,7 @@
 
 #include "runtime/access/authority.hpp"
 #include "runtime/access/credentials.hpp"
+#include "runtime/cloudevents/cloudevents.hpp"
 
 namespace eventd::runtime::access {
 
@@ -16,7 +17,7 @@ namespace eventd::runtime::access {
 /// may do. On a node that checks nobody, it may do everything. Every refusal
 /// goes to the audit log.
 /// Threads: the I/O thread.
-class caller {
+class caller final : public cloudevents::sender {
 public:
   /// @param from the client's address
   /// @param counted_as the name under which the rate limit counts it if it is
@@ -47,6 +48,8 @@ public:
   result<void> identify(const result<credentials>& shown);
 
   bool may(const action& what) const;
+  /// Whether it is that user, or may impersonate it.
+  bool may_act_as(std::string_view user) const override;
   /// Returns the policy that `may` uses.
   const policy& rights() const;
 

@@ -297,7 +297,8 @@ bool consumers::deliver(receiver& x, const actors::queue_delivery& what,
   else
     client_.send(channel_, method_id::basic_deliver, x.tag, ++tags_,
                  what.is_redelivered, message.exchange, message.key);
-  client_.send_content(channel_, message.properties, actors::body_of(event));
+  client_.send_content(channel_, message.properties,
+                       actors::body_of(event, message));
   if (x.no_ack) {
     x.settle(what.offset, verdict::ack);
     return true;

@@ -4,7 +4,7 @@
 #include "runtime/amqp/publisher.hpp"
 
 #include "actors/kind/messaging/channel.hpp"
-#include "storage/model/words.hpp"
+#include "actors/queue/carried_message.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -13,9 +13,6 @@ using actors::property;
 namespace {
 
 constexpr size_t transaction_bytes_max = size_t{64} << 20;
-
-/// The size of the headers CC and BCC. Each key is tried with each pattern.
-constexpr size_t extra_keys_bytes_max = 2'048;
 
 /// A channel keeps so much of a message without charging the node for it.
 constexpr size_t free_message_bytes = 1'024;
@@ -148,19 +145,9 @@ outcome<> publisher::check(actors::message_properties& x) const {
     return precondition("user_id property set to '" + std::string{*user}
                         + "' but authenticated user was '" + client_.user
                         + "'");
-  if (auto text = x[property::expiration];
-      text && parse_number(*text).value_or(UINT64_MAX) > limits::ttl_ms_max)
-    return precondition("invalid expiration '" + std::string{*text}
-                        + "': must be a whole number of milliseconds");
-  auto headers = x.get(property::headers);
-  for (const auto* name : {"CC", "BCC"})
-    if (auto keys = actors::find_field(headers, name);
-        keys
-        && (keys->type != 'A' || keys->value.size() > extra_keys_bytes_max))
-      return precondition(std::string{"invalid message: "} + name
-                          + " must be an array of at most "
-                          + std::to_string(extra_keys_bytes_max) + " bytes");
-  return exchange_ ? outcome<>{} : check_queues(headers);
+  if (auto problem = actors::problem_with_properties(x); !problem.empty())
+    return precondition(std::move(problem));
+  return exchange_ ? outcome<>{} : check_queues(x.get(property::headers));
 }
 
 outcome<> publisher::check_queues(std::string_view headers) const {

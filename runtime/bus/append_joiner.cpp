@@ -112,8 +112,10 @@ void append_joiner::append(std::string_view key,
                            std::span<const cloudevents::field> fields,
                            std::string_view body, size_t bytes,
                            publish_handler done,
-                           const std::optional<actors::delivery_time>& when) {
-  const auto& bounds = bus_.shared().event_bounds;
+                           const std::optional<actors::delivery_time>& when,
+                           const cloudevents::sender* from) {
+  auto bounds = bus_.shared().event_bounds;
+  bounds.from = from;
   auto whole = [&] { return cloudevents::parse_request(fields, body, bounds); };
   auto into = [&](std::string& records) {
     return cloudevents::append_request(records, fields, body, bounds);

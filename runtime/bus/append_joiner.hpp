@@ -35,7 +35,8 @@ public:
   /// Does the work of `bus::publish_then`.
   void append(std::string_view key, std::span<const cloudevents::field> fields,
               std::string_view body, size_t bytes, publish_handler done,
-              const std::optional<actors::delivery_time>& when);
+              const std::optional<actors::delivery_time>& when,
+              const cloudevents::sender* from);
   void append(std::string_view key, event_batch events, publish_handler done);
 
 private:

@@ -128,11 +128,13 @@ public:
   /// @param bytes what to take from `bus_shared::bodies` meanwhile, if the
   ///   caller has not done so
   /// @param when if it is set, the events wait until then
+  /// @param from may vouch for the user_id of AMQP messages
   /// @errors those of the parser and of the channel; `ec::overloaded`
   task<result<actors::append_result>>
   publish(std::string_view channel, std::span<const cloudevents::field> fields,
           std::string_view body, size_t bytes = 0,
-          std::optional<actors::delivery_time> when = {});
+          std::optional<actors::delivery_time> when = {},
+          const cloudevents::sender* from = nullptr);
 
   /// The same for one event in JSON, or a list of them.
   task<result<actors::append_result>> publish(std::string_view channel,
@@ -149,8 +151,9 @@ public:
   void publish_then(std::string_view channel,
                     std::span<const cloudevents::field> fields,
                     std::string_view body, size_t bytes, publish_handler done,
-                    const std::optional<actors::delivery_time>& when = {}) {
-    appends_.append(channel, fields, body, bytes, std::move(done), when);
+                    const std::optional<actors::delivery_time>& when = {},
+                    const cloudevents::sender* from = nullptr) {
+    appends_.append(channel, fields, body, bytes, std::move(done), when, from);
   }
 
   void publish_then(std::string_view channel, std::string_view json,

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "runtime/cloudevents/cloudevents.hpp"
+#include "runtime/cloudevents/amqp_extension.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::runtime {
@@ -22,7 +22,7 @@ inline void join_lines(std::string& out, size_t begin) {
 
 /// Writes stored events as all protocols show them: as CloudEvents in JSON with
 /// the extensions `eventdoffset` and `eventdtime`, and `eventdpartition` if
-/// they are from an engine.
+/// they are from an engine. An AMQP message also has `eventdamqp`.
 class event_json {
 public:
   /// @pre `events` outlives it
@@ -36,8 +36,14 @@ public:
 
   /// Appends event `i`. Its data keeps the white space that it came with.
   void append(std::string& out, size_t i) {
-    extra_[0].second = std::to_string((events_.first_offset + i).value);
-    cloudevents::append_json(out, events_[i], extra_);
+    auto event = events_[i];
+    auto offset = (events_.first_offset + i).value;
+    auto marks = extra_.size();
+    extra_[0].second = std::to_string(offset);
+    cloudevents::add_amqp_extension(extra_, event, true,
+                                    (events_.stored_at.value << 20U) + offset);
+    cloudevents::append_json(out, event, extra_);
+    extra_.resize(marks);
   }
 
   /// The same without any line end.

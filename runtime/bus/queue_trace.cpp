@@ -22,7 +22,8 @@ constexpr uint64_t queue_trace_patience_s = 2;
 /// again and again, and only this tells its copies apart.
 struct message_deaths {
   explicit message_deaths(const event_view& event) {
-    auto x = actors::envelope::of(event).value_or(actors::envelope{});
+    std::string memory;
+    auto x = actors::envelope::of(event, memory);
     auto headers
       = actors::table_to_json(x.parsed().get(actors::property::headers));
     auto all = actors::objects_at(headers, "x-death");

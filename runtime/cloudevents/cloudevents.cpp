@@ -36,9 +36,10 @@ result<void> note_header(const field& x, origin from, envelope& out) {
     = [&](std::string_view lowered) { return ascii::iequals(x.name, lowered); };
   auto first = ascii::lower(x.name.front());
   if (first == 'e' || first == 'c') {
-    auto is_server = starts_with_lowered(x.name, "eventd")
-                     || starts_with_lowered(x.name, "ce-eventd")
-                     || starts_with_lowered(x.name, "ce-x-eventd");
+    auto is_server
+      = starts_with_lowered(x.name, "eventd")
+        || (starts_with_lowered(x.name, "ce-eventd") && !is("ce-eventdamqp"))
+        || starts_with_lowered(x.name, "ce-x-eventd");
     // These two are about the publish, and no part of its events.
     if (is_server && from == origin::publisher && !is("eventd-delay")
         && !is("eventd-deliver-at"))
@@ -161,7 +162,7 @@ result<uint32_t> read_message(const envelope& in, mode how,
                               const parse_limits& limits, origin from,
                               std::string& out) {
   arena memory;
-  draft event{from};
+  draft event{from, limits.from};
   std::vector<attribute_view> headers;
   if (from == origin::publisher)
     headers = headers_going_on(in, how, memory);

@@ -22,10 +22,20 @@ struct field {
   std::string_view value;
 };
 
+/// The publisher of a request.
+class sender {
+public:
+  virtual ~sender() = default;
+
+  /// Whether it may publish an AMQP message with this user_id.
+  virtual bool may_act_as(std::string_view user) const = 0;
+};
+
 /// What one parse may take at most.
 struct parse_limits {
   size_t batch_events_max;
   size_t json_depth_max; ///< Of one event; the array of a batch comes on top.
+  const sender* from = nullptr; ///< Null: it may act as no user.
 };
 
 /// True for a field that goes on unchanged from a publisher to a subscriber,

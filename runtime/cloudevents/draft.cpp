@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "runtime/cloudevents/amqp_extension.hpp"
 #include "runtime/cloudevents/validate.hpp"
 #include "runtime/cloudevents/version_map.hpp"
 #include "storage/model/limits.hpp"
@@ -44,6 +45,7 @@ failure attribute_failure(std::string_view name, std::string_view problem) {
 
 void draft::begin(spec_version version) {
   version_ = version;
+  amqp_ = {};
   id_ = {};
   source_ = {};
   type_ = {};
@@ -66,14 +68,23 @@ const attribute_view* draft::find(std::string_view name) const {
   return at == others_.end() ? nullptr : &*at;
 }
 
-result<void> draft::add(const attribute_view& x, std::string_view shown) {
-  if (is_reserved(x.name)) {
-    if (from_ == origin::reply)
-      return {};
+[[gnu::cold, gnu::noinline]] result<void>
+draft::add_reserved(const attribute_view& x, std::string_view shown) {
+  if (from_ == origin::reply)
+    return {};
+  if (x.name != amqp_extension || x.value.empty())
     return attribute_failure(shown,
                              "begins with 'eventd' if '-' and '_' are ignored: "
                              "only the server sets such attributes");
-  }
+  if (!amqp_.empty())
+    return attribute_failure(shown, "appears twice");
+  amqp_ = x.value;
+  return {};
+}
+
+result<void> draft::add(const attribute_view& x, std::string_view shown) {
+  if (is_reserved(x.name))
+    return add_reserved(x, shown);
   if (const auto* problem = name_problem(version_, x.name))
     return attribute_failure(shown, problem);
   if (const auto* problem = value_problem(version_, x))
@@ -109,6 +120,21 @@ result<void> draft::write(std::string& out) const {
     auto name = x == &id_ ? "id" : x == &source_ ? "source" : "type";
     return attribute_failure(to_json_name(version_, name), "is missing");
   }
+  if (!amqp_.empty())
+    return write_message(out);
+  write_record(out);
+  return {};
+}
+
+[[gnu::cold, gnu::noinline]] result<void>
+draft::write_message(std::string& out) const {
+  std::string plain;
+  write_record(plain);
+  auto record = std::string_view{plain}.substr(sizeof(uint32_t));
+  return write_with_message(out, event_view::trusted(record), amqp_, sender_);
+}
+
+void draft::write_record(std::string& out) const {
   event_writer writer{out, version_, kind_,
                       3 + others_.size() + headers_.size()};
   writer.attribute(id_);
@@ -119,7 +145,6 @@ result<void> draft::write(std::string& out) const {
   for (const auto& x : headers_)
     writer.attribute(x);
   writer.data(data_);
-  return {};
 }
 
 } // namespace eventd::runtime::cloudevents

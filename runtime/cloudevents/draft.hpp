@@ -15,6 +15,8 @@
 
 namespace eventd::runtime::cloudevents {
 
+class sender;
+
 /// Who sent an event: a publisher that sets a name of the server's is refused,
 /// in a subscriber's reply such a name is dropped.
 enum class origin { publisher, reply };
@@ -24,7 +26,8 @@ enum class origin { publisher, reply };
 /// that a batch allocates once.
 class draft {
 public:
-  explicit draft(origin from) : from_(from) {}
+  explicit draft(origin from, const sender* who = nullptr)
+    : from_(from), sender_(who) {}
 
   /// Forgets the event before.
   void begin(spec_version version);
@@ -46,13 +49,19 @@ public:
   void set_headers(std::span<const attribute_view> xs) { headers_ = xs; }
 
   /// Checks that nothing is missing and appends the record.
-  /// @errors `ec::invalid_event`: id, source or type is missing.
+  /// @errors `ec::invalid_event`: id, source or type is missing, or the AMQP
+  ///   message is not valid.
   result<void> write(std::string& out) const;
 
 private:
   attribute_view* required(std::string_view name);
+  result<void> add_reserved(const attribute_view& x, std::string_view shown);
+  void write_record(std::string& out) const;
+  result<void> write_message(std::string& out) const;
 
   origin from_;
+  const sender* sender_;
+  std::string_view amqp_; ///< The value of `amqp_extension`.
   spec_version version_ = spec_version::v1_0;
   attribute_view id_;
   attribute_view source_;

@@ -7,6 +7,7 @@
 #include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/inheritance.hpp"
+#include "runtime/cloudevents/amqp_extension.hpp"
 #include "runtime/cloudevents/media_type.hpp"
 #include "runtime/net/framing_guard.hpp"
 #include "runtime/net/request_head.hpp"
@@ -73,6 +74,9 @@ std::string build_delivery(const delivery_request& request, const http_url& url,
                            const delivery_proof& proof) {
   auto event = request.event[0];
   auto extra = actors::extra_attributes_of(request);
+  // Other subscribers may not expect it, and an older eventd refuses it.
+  if (url.target.ends_with(cloudevents::keep_amqp_query))
+    cloudevents::add_amqp_extension(extra, event, true);
   // A signature covers only the body.
   auto in_body = request.format == delivery_format::structured
                  || (proof.keys && request.format == delivery_format::unchanged)

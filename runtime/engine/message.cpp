@@ -6,12 +6,26 @@
 #include "runtime/engine/message.hpp"
 
 #include "actors/channel/lineage.hpp"
+#include "actors/queue/carried_message.hpp"
 #include "runtime/cloudevents/header_codec.hpp"
 #include "runtime/cloudevents/media_type.hpp"
+#include "storage/model/base64.hpp"
 
 namespace eventd::runtime::engine {
 
 using actors::engine_kind;
+
+namespace {
+
+/// An attribute of Pub/Sub has at most 1 KiB, and all headers of JetStream
+/// together 64 KiB. An event goes there without a larger message.
+size_t carried_bytes_max(engine_kind kind) {
+  return kind == engine_kind::pubsub      ? 768
+         : kind == engine_kind::jetstream ? size_t{32} << 10
+                                          : SIZE_MAX;
+}
+
+} // namespace
 
 bool ends_loops(std::string_view name) {
   return name == actors::hops_header || name == actors::rounds_header
@@ -75,6 +89,9 @@ void message_writer::write(const event_view& event) {
   for (const auto& x : event.headers())
     if (goes_on(x.name) || (!is_sink_ && ends_loops(x.name)))
       headers.push_back({x.name, x.value});
+    else if (!is_sink_ && x.name == actors::carried_header
+             && x.value.size() <= carried_bytes_max(kind_))
+      headers.push_back({x.name, carried_ = to_base64(x.value)});
 }
 
 } // namespace eventd::runtime::engine

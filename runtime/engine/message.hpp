@@ -34,7 +34,8 @@ bool goes_on(std::string_view name);
 /// Writes events in binary mode, unless the plan asks for structured mode or
 /// the event is older than CloudEvents 1.0.
 ///
-/// A channel's messages also get the headers that end loops. A sink's do not.
+/// A channel's messages also get the headers that end loops, and the AMQP
+/// message that the event carries. A sink's do not.
 class message_writer {
 public:
   explicit message_writer(const actors::topic_plan& plan);
@@ -57,6 +58,7 @@ private:
   bool is_structured_;
   std::string text_; ///< Names and encoded values. It must not grow meanwhile.
   std::string json_;
+  std::string carried_;
 };
 
 /// A message as a driver has got it.
@@ -76,6 +78,7 @@ struct message_view {
   /// If not 0, it tells the message from others that get the same id.
   uint64_t digest = 0;
   std::string_view content_encoding = {}; ///< Of a message of RabbitMQ.
+  std::string_view carried = {}; ///< The same, as an `actors::carried_message`.
 };
 
 struct claimed_event;
@@ -119,6 +122,7 @@ private:
   bool add_alike(const message_view& x);
   void learn(const message_view& x, size_t begin);
   void keep_headers(const message_view& x);
+  void keep_message(const message_view& x);
   bool add_binary(const message_view& x, std::string_view content_type);
   bool add_structured(const message_view& x, std::string_view content_type);
   bool add_claimed(const message_view& x, claimed_event& event);
@@ -135,6 +139,7 @@ private:
   uint32_t count_ = 0;
   std::vector<run> runs_;
   std::string lineage_; ///< `headers_` may point into it.
+  std::string carried_; ///< The same.
   std::string flaw_;    ///< Of the message that is being added.
   std::vector<log_offset> flawed_;
   std::string warning_; ///< About the last of them.

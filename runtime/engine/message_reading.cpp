@@ -6,6 +6,7 @@
 
 #include "actors/channel/fingerprint.hpp"
 #include "actors/channel/lineage.hpp"
+#include "actors/queue/carried_message.hpp"
 #include "actors/text/utf8.hpp"
 #include "runtime/cloudevents/media_type.hpp"
 #include "runtime/cloudevents/validate.hpp"
@@ -115,9 +116,9 @@ page_builder::page_builder(engine_kind kind, bool is_channel)
 
 void page_builder::add(const message_view& x) {
   if (!add_alike(x)) {
+    flaw_.clear();
     keep_headers(x);
     auto content_type = content_type_of(x);
-    flaw_.clear();
     auto is_event
       = cloudevents::names_mode(content_type)
           ? add_structured(x, content_type) || add_binary(x, {})
@@ -141,7 +142,8 @@ void page_builder::add(const message_view& x) {
 /// Only those have to be checked, which makes a replay much faster.
 bool page_builder::add_alike(const message_view& x) {
   if (known_.empty() || x.headers.size() != known_.size()
-      || !x.content_type.empty() || !x.content_encoding.empty())
+      || !x.content_type.empty() || !x.content_encoding.empty()
+      || !x.carried.empty())
     return false;
   for (size_t i = 0; i < known_.size(); ++i) {
     const auto& [name, value] = x.headers[i];
@@ -206,7 +208,31 @@ void page_builder::keep_headers(const message_view& x) {
         && cloudevents::token_chars.has_all(name)
         && cloudevents::is_field_value(value))
       headers_.push_back({name, value, attribute_type::header, {}});
+  keep_message(x);
   draft_.set_headers(headers_);
+}
+
+void page_builder::keep_message(const message_view& x) {
+  carried_ = x.carried;
+  for (const auto& [name, value] : x.headers)
+    if (is_channel_ && name == actors::carried_header)
+      carried_ = from_base64(value).value_or("");
+  if (carried_.empty())
+    return;
+  auto message = actors::carried_message::parse(carried_);
+  if (!message) {
+    flaw_ = message.error().detail + ", so its AMQP properties were dropped";
+    return;
+  }
+  message->demote_user_id();
+  // In structured mode, the data of the event is only a part of the body.
+  if (!is_channel_
+      && (cloudevents::names_mode(content_type_of(x))
+          || mentions_version(x.body)))
+    message->body = x.body;
+  carried_ = message->encode();
+  headers_.push_back(
+    {actors::carried_header, carried_, attribute_type::header, {}});
 }
 
 bool page_builder::add_binary(const message_view& x,

@@ -66,7 +66,8 @@ task<> store_events(http_session& session) {
     co_await session.fail(when.error());
     count_refusal(session);
   } else if (body) {
-    auto stored = co_await on.publish(key, session.fields(), *body, 0, *when);
+    auto stored = co_await on.publish(key, session.fields(), *body, 0, *when,
+                                      session.caller().get());
     if (stored)
       co_await answer_stored(session, *stored);
     else

@@ -23,6 +23,7 @@ task<> handle_failed(http_session& session);
 task<> handle_replays(http_session& session);
 task<> handle_trace(http_session& session);
 task<> handle_scheduled(http_session& session);
+task<> handle_purge(http_session& session);
 task<> handle_members(http_session& session);
 task<> handle_member(http_session& session);
 task<> handle_drain(http_session& session);
@@ -78,6 +79,8 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
   for_identified_readers(
     {"/v1/namespaces/{namespace}/{resource}/{name}/replays/{item}",
      "GET, DELETE", handle_replays, route_kinds::subscriptions, "seek"}),
+  {"/v1/namespaces/{namespace}/queues/{name}/purge", "POST", handle_purge,
+   route_kinds::logs, "consumers", "queues"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/trace", "GET", handle_trace,
    route_kinds::logs, "events"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/scheduled", "GET, DELETE",

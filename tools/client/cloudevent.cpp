@@ -3,10 +3,11 @@
 
 #include "tools/client/cloudevent.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <random>
 
-#include "runtime/cloudevents/cloudevents.hpp"
+#include "runtime/cloudevents/amqp_extension.hpp"
 #include "runtime/cloudevents/json_reader.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
 #include "runtime/cloudevents/media_type.hpp"
@@ -22,6 +23,36 @@ namespace ce = runtime::cloudevents;
 
 /// Inside an event inside a batch, so that what is sent can be taken.
 constexpr size_t data_depth_max = limits::json_depth_max - 2;
+
+/// Many servers and proxies take only 8 KiB of headers. eventd takes 16.
+constexpr size_t usual_header_bytes = size_t{7} << 10;
+
+/// A tool passes each user_id on, for the server to judge.
+class any_sender final : public ce::sender {
+  bool may_act_as(std::string_view /*user*/) const override { return true; }
+};
+
+/// Whether eventd could take events at this path, maybe behind a proxy.
+bool wants_amqp(std::string_view target) {
+  if (target.ends_with(ce::keep_amqp_query))
+    return true;
+  target = target.substr(0, target.find('?'));
+  if (target.ends_with('/'))
+    target.remove_suffix(1);
+  auto resource = target.substr(0, target.rfind('/'));
+  for (const auto* x : {"/queues", "channels", "/brokers", "/rabbitmqsinks",
+                        "/sequences", "/parallels"})
+    if (resource.ends_with(x))
+      return true;
+  return std::ranges::count(target, '/') == 2;
+}
+
+size_t header_bytes_of(const ce::message& x) {
+  size_t bytes = 0;
+  for (const auto& [name, value] : x.headers)
+    bytes += name.size() + value.size() + 4;
+  return bytes;
+}
 
 } // namespace
 
@@ -71,14 +102,23 @@ http_request structured_request(std::string target, std::string event_json) {
 result<http_request> binary_request(std::string target,
                                     std::string_view event_json) {
   const ce::field type{"Content-Type", "application/cloudevents+json"};
-  auto events
-    = ce::parse_request({&type, 1}, event_json, {1, limits::json_depth_max});
+  const any_sender anybody;
+  auto events = ce::parse_request({&type, 1}, event_json,
+                                  {1, limits::json_depth_max, &anybody});
   if (!events)
     return events.error();
   auto event_type = (*events)[0].find("datacontenttype");
   if (event_type && ce::names_mode(event_type->value))
     return structured_request(std::move(target), std::string{event_json});
-  auto message = ce::to_binary((*events)[0]);
+  ce::extra_attributes extra;
+  if (wants_amqp(target))
+    ce::add_amqp_extension(extra, (*events)[0], false);
+  auto message = ce::to_binary((*events)[0], extra);
+  auto room = event_json.size() > limits::body_bytes_default
+                ? 2 * usual_header_bytes
+                : usual_header_bytes;
+  if (!extra.empty() && header_bytes_of(message) > room)
+    return structured_request(std::move(target), std::string{event_json});
   return http_request{"POST", std::move(target), std::move(message.headers),
                       std::move(message.body)};
 }

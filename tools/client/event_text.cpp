@@ -5,13 +5,18 @@
 
 #include <cstring>
 
+#include "runtime/cloudevents/amqp_extension.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::tools {
 
 namespace {
 
-constexpr std::string_view mark_prefix = "eventd";
+/// A publisher may send the AMQP message back, so that is no mark.
+bool is_mark(std::string_view name) {
+  return name.starts_with("eventd")
+         && name != runtime::cloudevents::amqp_extension;
+}
 
 bool is_space(char c) {
   return c == ' ' || c == '\t' || c == '\n' || c == '\r';
@@ -123,7 +128,8 @@ std::optional<marks_span> find_marks(std::string_view line, server_marks& out) {
   while (line.substr(span.end, begin_of_mark.size()) == begin_of_mark) {
     auto key = span.end + 2;
     auto key_end = line.find('"', key);
-    if (key_end == std::string_view::npos || line.substr(key_end, 3) != "\":\"")
+    if (key_end == std::string_view::npos || line.substr(key_end, 3) != "\":\""
+        || !is_mark(line.substr(key, key_end - key)))
       return std::nullopt;
     auto value = key_end + 3;
     auto value_end = line.find('"', value);
@@ -188,7 +194,7 @@ result<server_marks> append_unmarked(std::string& out, std::string_view line) {
     return members.error();
   auto separator = '{';
   for (auto& x : *members) {
-    if (x.key.substr(0, mark_prefix.size()) == mark_prefix) {
+    if (is_mark(x.key)) {
       note(marks, x.key, unquoted(x.value));
       continue;
     }

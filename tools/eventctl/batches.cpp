@@ -62,6 +62,13 @@ result<std::vector<event_group>> groups_of(std::string_view text) {
   }
 }
 
+tools::http_request request_for(const std::string& path, const event_group& x) {
+  if (x.lines.size() == 1 && x.joined.size() + 2 > limits::body_bytes_default)
+    if (auto binary = tools::binary_request(path, x.joined))
+      return std::move(*binary);
+  return tools::batch_request(path, x.joined);
+}
+
 failure in_file(failure why, const event_group& of) {
   // "[2]" or "[2].id"
   auto end = why.field.find(']');

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "storage/model/error.hpp"
+#include "tools/client/cloudevent.hpp"
 
 namespace eventd::eventctl {
 
@@ -28,5 +29,8 @@ result<std::vector<event_group>> groups_of(std::string_view text);
 /// Turns the server's refusal of a group, which counts events, into one of the
 /// file, which has lines: "event [2] of the batch: no id" is "line 7: no id".
 failure in_file(failure why, const event_group& of);
+
+/// Returns a batch. An event that is too large as JSON may fit in binary mode.
+tools::http_request request_for(const std::string& path, const event_group& x);
 
 } // namespace eventd::eventctl

@@ -65,6 +65,9 @@ void add_cluster(tools::command app, const globals& shared);
 /// Adds `backup`, which saves the data of a running node in a file.
 void add_backup(tools::command app, const globals& shared);
 
+/// Adds `purge`, which drops the messages that wait in a queue.
+void add_purge(tools::command app, const globals& shared);
+
 /// Adds `reclaim`, which erases removed data from the files of all nodes.
 void add_reclaim(tools::command app, const globals& shared);
 

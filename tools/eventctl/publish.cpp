@@ -145,8 +145,7 @@ exit_code publish_lines(tools::http_client& server, const std::string& path,
       {groups.error().code, name + ": " + groups.error().detail});
   bool some = false;
   for (auto& group : *groups) {
-    auto answer
-      = send_events(server, tools::batch_request(path, group.joined), when);
+    auto answer = send_events(server, request_for(path, group), when);
     if (!answer) {
       auto why = in_file(answer.error(), group);
       // An engine may have stored a part of the batch before it went away.

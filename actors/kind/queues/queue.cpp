@@ -119,6 +119,13 @@ std::vector<std::string> warn(const json::object& document) {
     if (std::string_view key = x.key();
         std::ranges::count(queue_arguments, key) == 0 && key != "x-queue-type")
       made.push_back(path_to("spec.arguments", key) + " has no effect");
+  auto all = objects_at(document, "spec.bindings");
+  for (size_t i = 0; i < all.size(); ++i)
+    if (const auto* key = all[i]->if_contains("routingKey");
+        key && key->is_null())
+      made.push_back("spec.bindings[" + std::to_string(i)
+                     + "].routingKey has no value, so the key is empty. In "
+                       "YAML, # begins a comment: write \"#\" in quotes");
   return made;
 }
 

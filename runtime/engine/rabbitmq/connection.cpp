@@ -296,6 +296,7 @@ result<incoming> connection::read() {
     } else if (frame.frame_type == AMQP_FRAME_HEADER && missing_ == 1
                && frame.payload.properties.class_id == AMQP_BASIC_CLASS) {
       missing_ = partial_.body_bytes = frame.payload.properties.body_size;
+      partial_.original.properties = text_of(frame.payload.properties.raw);
       take_properties(*static_cast<amqp_basic_properties_t*>(
                         frame.payload.properties.decoded),
                       partial_);
@@ -344,6 +345,7 @@ result<void> connection::take_method(const amqp_method_t& x) {
   if (x.id == AMQP_BASIC_DELIVER_METHOD) {
     const auto* said = static_cast<amqp_basic_deliver_t*>(x.decoded);
     partial_.tag = said->delivery_tag;
+    partial_.original.key = text_of(said->routing_key);
     partial_.is_redelivered = said->redelivered != 0;
     partial_.rest_hash = actors::lineage_hash(
       0, {text_of(said->exchange), text_of(said->routing_key)});

@@ -13,6 +13,7 @@
 
 #include <amqp.h>
 
+#include "actors/queue/carried_message.hpp"
 #include "runtime/engine/driver.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
@@ -48,6 +49,7 @@ struct incoming {
   std::string id;
   std::string content_type;
   std::string content_encoding;
+  actors::carried_message original; ///< The key and properties, as they came.
   int64_t time_ms = 0;
   uint64_t body_bytes = 0;
   std::string body; ///< Empty if it is beyond `body_bytes_max`.

@@ -23,7 +23,7 @@ constexpr size_t read_ahead_bytes_max = size_t{16} << 20;
 constexpr std::chrono::seconds empty_page_wait{2};
 
 size_t held_bytes_of(const incoming& x) {
-  auto bytes = x.body.size();
+  auto bytes = x.body.size() + x.original.properties.size();
   for (const auto& header : x.headers)
     bytes += sizeof(header) + header.first.size() + header.second.size();
   return bytes;
@@ -199,7 +199,8 @@ private:
                    .source = plan_.source,
                    .id = x.id,
                    .digest = message.digest,
-                   .content_encoding = x.content_encoding});
+                   .content_encoding = x.content_encoding,
+                   .carried = x.original.encode()});
       page_.messages.push_back(message);
     }
     events_.move_to(page_);

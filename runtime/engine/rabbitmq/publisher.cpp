@@ -5,7 +5,7 @@
 #include <deque>
 #include <map>
 
-#include "runtime/engine/message.hpp"
+#include "runtime/engine/rabbitmq/outgoing_message.hpp"
 #include "runtime/engine/rabbitmq/worker.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
@@ -63,7 +63,7 @@ public:
   confirming_publisher(const actors::topic_plan& plan,
                        const actors::engine_access& access,
                        const driver_wiring& wiring)
-    : publisher(access, wiring), plan_(plan), writer_(plan) {}
+    : publisher(access, wiring), plan_(plan), message_(plan) {}
 
   void append(event_batch events,
               std::function<void(actors::append_report)> then) override {
@@ -201,8 +201,8 @@ private:
 
   result<bool> send_next(const std::shared_ptr<open_append>& x) {
     auto event = x->events[x->sent];
-    writer_.write(event);
-    auto bytes = writer_.body.size();
+    auto written = message_.write(event, link_.frame_bytes());
+    auto bytes = message_.body.size();
     // The server closes the channel if a message is too large, and we would
     // never learn what became of the others. So a message goes alone unless one
     // of its size has been confirmed.
@@ -212,52 +212,21 @@ private:
             || unconfirmed_bytes_ >= unconfirmed_bytes_max))
       return false;
     auto index = x->sent++;
-    auto properties = properties_of(event);
-    if (!properties) {
-      x->settle(index, ec::payload_too_large,
-                "the attributes of the event are too large for RabbitMQ");
+    if (!written) {
+      x->settle(index, written.error().code, written.error().detail);
       return true;
     }
-    auto source = std::ranges::find(writer_.headers, "ce-source", &field::name);
     x->report.events[index].code = ec::timeout;
     unconfirmed_bytes_ += bytes;
     unconfirmed_[++last_tag_]
       = {x, index, bytes,
-         fingerprint_of(text_of(properties->message_id),
-                        source == writer_.headers.end() ? "" : source->value,
-                        writer_.body),
+         fingerprint_of(text_of(message_.properties.message_id),
+                        message_.source(), message_.body),
          clock::now() + patience};
-    if (auto done = link_.publish(plan_, *properties, writer_.body); !done)
+    if (auto done = link_.publish(plan_, message_.properties, message_.body);
+        !done)
       return done.error();
     return true;
-  }
-
-  /// Returns nothing if they do not fit into one frame.
-  std::optional<amqp_basic_properties_t>
-  properties_of(const event_view& event) {
-    amqp_basic_properties_t made{};
-    made._flags = AMQP_BASIC_DELIVERY_MODE_FLAG | AMQP_BASIC_HEADERS_FLAG;
-    made.delivery_mode = AMQP_DELIVERY_PERSISTENT;
-    if (event.id().size() <= name_bytes_max) {
-      made._flags |= AMQP_BASIC_MESSAGE_ID_FLAG;
-      made.message_id = bytes_of(event.id());
-    }
-    if (writer_.content_type.size() > name_bytes_max) {
-      writer_.headers.push_back({"ce-datacontenttype", writer_.content_type});
-    } else if (!writer_.content_type.empty()) {
-      made._flags |= AMQP_BASIC_CONTENT_TYPE_FLAG;
-      made.content_type = bytes_of(writer_.content_type);
-    }
-    size_t bytes = 1'024; // For all but the headers.
-    entries_.clear();
-    for (const auto& x : writer_.headers) {
-      bytes += x.name.size() + x.value.size() + 6;
-      if (x.name.size() > name_bytes_max || bytes > link_.frame_bytes())
-        return {};
-      entries_.push_back(text_entry(x.name, x.value));
-    }
-    made.headers = {static_cast<int>(entries_.size()), entries_.data()};
-    return made;
   }
 
   /// The server returns a message first, and then confirms it.
@@ -324,8 +293,7 @@ private:
   }
 
   const actors::topic_plan plan_;
-  message_writer writer_;
-  std::vector<amqp_table_entry_t> entries_;
+  outgoing_message message_;
 
   std::deque<std::shared_ptr<open_append>> appends_;
   size_t sent_appends_ = 0; ///< So many of them have nothing left to send.

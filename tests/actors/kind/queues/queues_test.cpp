@@ -65,6 +65,14 @@ TEST_CASE("a bad or unsupported argument of a queue is named",
   }
 }
 
+TEST_CASE("a routing key without a value gets a warning", "[kind][queue]") {
+  auto warnings = queue_kind.warn(parse_document(R"({"spec": {"bindings":
+    [{}, {"routingKey": ""}, {"routingKey": null}]}})")
+                                    .value());
+  REQUIRE(warnings.size() == 1);
+  CHECK(warnings[0].starts_with("spec.bindings[2].routingKey has no value"));
+}
+
 TEST_CASE("these annotations make a Channel an exchange", "[kind][queue]") {
   auto good = tests::channel("{}", R"({
     "amqp.eventd.dev/type": "x-delayed-message",

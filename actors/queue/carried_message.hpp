@@ -1,0 +1,54 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "actors/queue/message.hpp"
+
+/// An event that has left its queue or exchange carries its message in a
+/// private header (decision 52). Unlike an envelope, that header does not mean
+/// that the event is routed already. Older nodes ignore it. Pure.
+namespace eventd::actors {
+
+inline constexpr std::string_view carried_header = "eventd-amqp-carried";
+
+struct carried_message {
+  std::string key;
+  std::string properties;
+  std::optional<std::string> body = {}; ///< If it is not the event's data.
+
+  /// Returns the message of an event that has an envelope, or carries one.
+  static std::optional<carried_message> of(const event_view& event);
+
+  /// Reads bytes from outside. The caller must still judge the user_id.
+  /// @errors `ec::invalid_event`: AMQP would refuse such a message
+  static result<carried_message> parse(std::string_view bytes);
+
+  /// [short key][long properties], and maybe [long body].
+  std::string encode() const;
+
+  /// The result points into this object.
+  message_properties parsed() const {
+    return envelope{{}, key, properties}.parsed();
+  }
+
+  /// Consumers trust the user_id. This moves one that nobody vouches for to
+  /// the header x-eventd-user-id.
+  void demote_user_id();
+
+  /// @param to empty: removes the header
+  void rename_header(std::string_view from, std::string_view to);
+};
+
+/// Returns views of the message that the event carries.
+std::optional<envelope> carried_envelope(const event_view& event);
+
+/// Returns why a publisher may not send these properties, or an empty text.
+/// @pre the table of headers is valid
+std::string problem_with_properties(message_properties& x);
+
+} // namespace eventd::actors
