@@ -21,6 +21,7 @@
 #include "runtime/config/options.hpp"
 #include "runtime/config/resources.hpp"
 #include "runtime/text/unicode.hpp"
+#include "runtime/text/yaml.hpp"
 #include "runtime/text/yaml_brackets.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
@@ -46,9 +47,10 @@ void add_options(CLI::App& app, config& x) {
   add_reclaim_options(app, x.reclaim);
   add_setting(app, "--log-level", x.log_level,
               "trace, debug, info, warn, error, off")
-    ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}));
+    ->transform(CLI::IsMember(
+      {"trace", "debug", "info", "warn", "error", "off"}, CLI::ignore_case));
   add_setting(app, "--log-format", x.log_format, "text or json, on stderr")
-    ->check(CLI::IsMember({"text", "json"}));
+    ->transform(CLI::IsMember({"text", "json"}, CLI::ignore_case));
   app
     .add_flag("--insecure", x.insecure,
               "Let everybody do everything, even beyond loopback")
@@ -74,15 +76,9 @@ void warn_of_ignored(const std::string& what) {
 
 /// Returns the first document of the file; null: it has none.
 /// @throws YAML::Exception
-result<YAML::Node> load_settings(const std::string& path) {
-  std::string bytes;
-  if (auto why = read_whole_file(path, bytes))
-    return bad_option("config", "cannot read " + path + ": " + why.message());
-  auto text = decoded_lines(bytes);
-  if (auto ok = text ? check_brackets(*text) : text.error(); !ok)
-    return bad_setting(path + ": " + ok.error().detail, path);
+YAML::Node first_document(const std::string& text, const std::string& path) {
   std::vector<YAML::Node> documents;
-  for (const auto& x : YAML::LoadAll(*text))
+  for (const auto& x : YAML::LoadAll(text))
     if (!x.IsNull())
       documents.push_back(x);
   if (documents.size() > 1)
@@ -91,53 +87,67 @@ result<YAML::Node> load_settings(const std::string& path) {
 }
 
 /// Takes the file's values for all that neither flag nor environment set.
-result<void> read_file(CLI::App& app, const std::string& path) {
-  try {
-    auto loaded = load_settings(path);
-    if (!loaded)
-      return loaded.error();
-    const auto& root = *loaded;
-    if (root.IsNull())
-      return {};
-    if (!root.IsMap())
-      return bad_setting(path + ": must be a mapping of option names to values",
-                         path);
-    for (const auto& entry : root) {
-      auto key = entry.first.as<std::string>();
-      auto mark = entry.first.Mark();
-      auto where = path + ":" + std::to_string(mark.line + 1) + ":"
-                   + std::to_string(mark.column + 1);
-      auto* option = key == "config" || key == "help" || key == "version"
-                         || key == "restore" || key == "salvage"
-                       ? nullptr
-                       : app.get_option_no_throw("--" + key);
-      if (option == nullptr)
-        return bad_setting(where + ": unknown option '" + key + "'", key);
-      if (YAML::Dump(root[key]) != YAML::Dump(entry.second))
-        warn_of_ignored(where + ": '" + key
-                        + "' is ignored, because an earlier line sets it");
-      auto is_list
-        = entry.second.IsSequence() && option->get_items_expected_max() > 1;
-      if (!is_list && !entry.second.IsScalar())
-        return bad_setting(where + ": '" + key + "' must be a single value",
-                           key);
-      auto values = is_list ? entry.second.as<std::vector<std::string>>()
-                            : std::vector{entry.second.as<std::string>()};
-      if (option->count() > 0 || values.empty())
-        continue;
-      try {
-        option->add_result(std::move(values));
-        option->run_callback();
-      } catch (const CLI::Error& e) {
-        return bad_setting(where + ": " + e.what(), key);
-      }
-    }
-  } catch (const YAML::Exception& e) {
-    return bad_setting(path + ":" + std::to_string(e.mark.line + 1) + ":"
-                         + std::to_string(e.mark.column + 1) + ": " + e.msg,
+/// @throws YAML::Exception
+result<void> take_settings(CLI::App& app, const std::string& text,
+                           const std::string& path) {
+  const auto root = first_document(text, path);
+  if (root.IsNull())
+    return {};
+  if (!root.IsMap())
+    return bad_setting(path + ": must be a mapping of option names to values"
+                         + yaml_hint(text, root.Mark().line),
                        path);
+  for (const auto& entry : root) {
+    auto key = entry.first.as<std::string>();
+    auto mark = entry.first.Mark();
+    auto where = path + ":" + std::to_string(mark.line + 1) + ":"
+                 + std::to_string(mark.column + 1);
+    auto refuse = [&](const std::string& why) {
+      return bad_setting(where + ": " + why + yaml_hint(text, mark.line), key);
+    };
+    auto* option = key == "config" || key == "help" || key == "version"
+                       || key == "restore" || key == "salvage"
+                     ? nullptr
+                     : app.get_option_no_throw("--" + key);
+    if (option == nullptr)
+      return refuse("unknown option '" + key + "'");
+    auto takes_list = option->get_items_expected_max() > 1;
+    if (YAML::Dump(root[key]) != YAML::Dump(entry.second))
+      warn_of_ignored(
+        where + ": '" + key + "' is ignored, because an earlier line sets it"
+        + (takes_list ? "; write one list, as in " + key + ": [A, B]" : ""));
+    auto is_list = entry.second.IsSequence() && takes_list;
+    if (!is_list && !entry.second.IsScalar())
+      return refuse("'" + key + "' must be a single value");
+    auto values = is_list ? entry.second.as<std::vector<std::string>>()
+                          : std::vector{entry.second.as<std::string>()};
+    if (option->count() > 0 || values.empty())
+      continue;
+    try {
+      option->add_result(std::move(values));
+      option->run_callback();
+    } catch (const CLI::Error& e) {
+      return refuse(e.what());
+    }
   }
   return {};
+}
+
+result<void> read_file(CLI::App& app, const std::string& path) {
+  std::string bytes;
+  if (auto why = read_whole_file(path, bytes))
+    return bad_option("config", "cannot read " + path + ": " + why.message());
+  auto text = decoded_lines(bytes);
+  if (auto ok = text ? check_brackets(*text) : text.error(); !ok)
+    return bad_setting(path + ": " + ok.error().detail, path);
+  try {
+    return take_settings(app, *text, path);
+  } catch (const YAML::Exception& e) {
+    return bad_setting(path + ":" + std::to_string(e.mark.line + 1) + ":"
+                         + std::to_string(e.mark.column + 1) + ": " + e.msg
+                         + yaml_hint(*text, e.mark.line),
+                       path);
+  }
 }
 
 /// Splits "HOST:PORT" or "[IPv6]:PORT".

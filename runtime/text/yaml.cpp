@@ -286,23 +286,6 @@ result<void> check_characters(std::string_view text) {
   return {};
 }
 
-/// What the parser trips over and can not name: characters that look like the
-/// spaces that YAML wants, from an editor or a web page. It may only notice in
-/// the line that follows.
-std::string look_alike(std::string_view text, int line) {
-  for (; line > 1; --line)
-    text.remove_prefix(std::min(text.find('\n') + 1, text.size()));
-  auto end = std::min(text.find('\n') + 1, text.size());
-  text = text.substr(0, text.find('\n', end));
-  if (text.find("\xc2\xa0") != text.npos)
-    return "; there is a no-break space here, but YAML takes only plain spaces";
-  if (text.find('\t') != text.npos)
-    return "; there is a tab here, but YAML is indented only with spaces";
-  if (text.find(": *") != text.npos)
-    return "; put a value that begins with * in quotes";
-  return {};
-}
-
 result<std::vector<json::value>> parse_yaml(std::string_view text) {
   if (auto ok = check_characters(text); !ok)
     return ok.error();
@@ -317,7 +300,7 @@ result<std::vector<json::value>> parse_yaml(std::string_view text) {
   } catch (const YAML::Exception& error) {
     if (!made.problem)
       made.problem
-        = at(error.mark, error.msg + look_alike(text, error.mark.line));
+        = at(error.mark, error.msg + yaml_hint(text, error.mark.line));
   }
   if (made.problem)
     return std::move(*made.problem);
@@ -325,6 +308,22 @@ result<std::vector<json::value>> parse_yaml(std::string_view text) {
 }
 
 } // namespace
+
+std::string yaml_hint(std::string_view text, int line) {
+  for (; line > 1; --line)
+    text.remove_prefix(std::min(text.find('\n') + 1, text.size()));
+  auto end = std::min(text.find('\n') + 1, text.size());
+  text = text.substr(0, text.find('\n', end));
+  if (text.find("```") != text.npos)
+    return "; remove the lines with ```, which are Markdown and not YAML";
+  if (text.find("\xc2\xa0") != text.npos)
+    return "; there is a no-break space here, but YAML takes only plain spaces";
+  if (text.find('\t') != text.npos)
+    return "; there is a tab here, but YAML is indented only with spaces";
+  if (text.find(": *") != text.npos)
+    return "; put a value that begins with * in quotes";
+  return {};
+}
 
 result<std::vector<json::value>> parse_manifests(std::string_view bytes,
                                                  manifest_format format) {

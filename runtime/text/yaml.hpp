@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -39,5 +40,10 @@ enum class manifest_format : uint8_t {
 result<std::vector<boost::json::value>>
 parse_manifests(std::string_view bytes,
                 manifest_format format = manifest_format::guess);
+
+/// Returns "; " and the likely cause of an error in `line`, which counts from
+/// 0, or else "". It looks for traces of an editor or a web page, also in the
+/// line before, because the parser may notice them late.
+std::string yaml_hint(std::string_view text, int line);
 
 } // namespace eventd::runtime

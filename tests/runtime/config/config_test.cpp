@@ -94,6 +94,35 @@ TEST_CASE("any line end will do, and the first value counts",
   CHECK(parse({"--config", std::string{dir.path()}.c_str()}).has_error());
 }
 
+TEST_CASE("the log's level and format may be in capitals",
+          "[runtime][config]") {
+  tests::temp_dir dir;
+  auto path = write_file(dir, "log-level: WARN\n");
+  auto x = parse({"--config", path.c_str(), "--log-format", "JSON"});
+  REQUIRE(x.has_value());
+  CHECK(x->settings.log_level == "warn");
+  CHECK(x->settings.log_format == "json");
+}
+
+TEST_CASE("the error of a file from a web page names the cause",
+          "[runtime][config]") {
+  tests::temp_dir dir;
+  for (auto [text, cause] : std::vector<std::pair<const char*, const char*>>{
+         {"```yaml\nshards: 4\n```\n", "Markdown"},
+         {"shards: 4\n```\n", "Markdown"},
+         {"log-level:\u00a0warn\nshards: 4\n", "no-break space"},
+         {"shards: 4\nlog-level:\u00a0warn\n", "no-break space"},
+         {"log-level:\u00a0warn\n", "no-break space"},
+         {"log-level: warn\u00a0\n", "no-break space"},
+         {"\u00a0shards: 4\n", "no-break space"},
+       }) {
+    INFO(text);
+    auto x = parse({"--config", write_file(dir, text).c_str()});
+    REQUIRE(x.has_error());
+    CHECK(x.error().detail.find(cause) != std::string::npos);
+  }
+}
+
 TEST_CASE("an unknown key of the file is refused with its line and column",
           "[runtime][config]") {
   tests::temp_dir dir;

@@ -120,6 +120,7 @@ TEST_CASE("a YAML text that can mean two things is refused with its place",
          {"a: 1\nb:\n\tc: 1\n", "3:3", "there is a tab here"},
          {"a: 1\nb: */5 * * *\n", "2:4", "in quotes"},
          {"a:\xc2\xa0x\nb: 2\n", "2:2", "there is a no-break space here"},
+         {"```yaml\na: 1\n```\n", "1:1", "Markdown"},
        }) {
     INFO(yaml);
     auto why = refused(yaml);
