@@ -138,7 +138,8 @@ std::string describe(std::string_view url, const delivery_outcome& outcome) {
   text += url;
   if (outcome.error.starts_with(transform_error))
     text = outcome.error;
-  else if (ends_loop(outcome) || outcome.error.starts_with(postponed_error))
+  else if (ends_loop(outcome) || outcome.error.starts_with(postponed_error)
+           || outcome.error.starts_with(redirect_error))
     text += ": " + outcome.error;
   if (text.size() > limits::given_up_reason_bytes_max)
     text.resize(limits::given_up_reason_bytes_max);

@@ -22,6 +22,9 @@ inline constexpr std::string_view postponed_error = "postponed";
 /// failed.
 inline constexpr int32_t bad_reply_code = 502;
 
+/// Begins the error of an answer that has a 3xx status and a Location.
+inline constexpr std::string_view redirect_error = "it redirects to ";
+
 /// The `knativeerror…` extensions of an event whose last attempt went to `url`
 /// and ended with `outcome`. No answer counts as 500 and a reply that cannot be
 /// taken as 502; their data is the dispatcher's own words.

@@ -3,6 +3,8 @@
 
 #include "runtime/delivery/outgoing.hpp"
 
+#include <algorithm>
+
 #include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
@@ -147,6 +149,18 @@ actors::header_list headers_of_answer(client_answer& answer) {
   return out;
 }
 
+/// Leaves out the query, which may have a credential, because a status shows
+/// it.
+std::string redirect_to(std::string_view location) {
+  constexpr size_t shown_bytes_max = 120;
+  std::string to{location.substr(
+    0, std::min(location.find_first_of("?#"), shown_bytes_max))};
+  std::ranges::replace_if(
+    to, [](unsigned char c) { return c < ' ' || c > '~'; }, '_');
+  return std::string{actors::redirect_error} + to
+         + "; eventd follows no redirect, so correct the URL";
+}
+
 } // namespace
 
 delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
@@ -164,6 +178,9 @@ delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
     else
       out.reply_error = reply.error().detail;
     out.headers = headers_of_answer(answer);
+  } else if (auto to = find_field(fields, "location");
+             answer.status / 100 == 3 && !to.empty()) {
+    out.error = redirect_to(to);
   } else {
     out.error = "HTTP status " + std::to_string(answer.status);
   }

@@ -7,6 +7,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/delivery/stored_event.hpp"
+#include "actors/subscription/dead_letter.hpp"
 #include "runtime/net/framing_guard.hpp"
 #include "tests/runtime/node/gateway_fixture.hpp"
 
@@ -208,6 +209,21 @@ TEST_CASE("Retry-After counts for 429 and 503 only", "[gateway][outgoing]") {
   CHECK(wait("503") == 5'000);
   CHECK_FALSE(wait("500").has_value());
   CHECK_FALSE(wait("200").has_value());
+}
+
+TEST_CASE("the error of a redirect names its Location, without the query",
+          "[gateway][outgoing]") {
+  auto error = [](const std::string& status, const std::string& to) {
+    auto answer = answer_of("HTTP/1.1 " + status + " X\r\nLocation: " + to
+                            + "\r\nContent-Length: 0\r\n\r\n");
+    return actors::describe("http://a/in", outcome_of(answer, 0));
+  };
+  CHECK(error("307", "http://a/in/?key=1")
+        == "status 307 from http://a/in: it redirects to http://a/in/; eventd "
+           "follows no redirect, so correct the URL");
+  CHECK(error("301", std::string(500, '\xff'))
+          .ends_with("__; eventd follows no redirect, so correct the URL"));
+  CHECK(error("400", "/else") == "status 400 from http://a/in");
 }
 
 TEST_CASE("a reply is taken from a 200 and never from a 202",
