@@ -18,6 +18,8 @@ constexpr object_schema status({
    "Whether the Group is ready, and if not, why."},
   {"observedGeneration", &schemas::integer,
    "The newest metadata.generation that eventd has handled."},
+  {"eventd", &schemas::open_object,
+   "The numbers of its members, and of the objects that send events to it."},
 });
 
 constexpr shapes::spec_and_status
@@ -25,8 +27,14 @@ constexpr shapes::spec_and_status
         status);
 
 constexpr auto categories = std::to_array<std::string_view>({"all"});
-constexpr auto columns
-  = std::to_array<column>({name_column, age_column, ready_column});
+constexpr auto columns = std::to_array<column>({
+  name_column,
+  age_column,
+  ready_column,
+  {"Members", "status.eventd.members", "How many members it has."},
+  {"Senders", "status.eventd.senders",
+   "How many Subscriptions, Triggers and other objects send events to it."},
+});
 
 standing judge(const json::object&, const service_map&) {
   return {{{"Joinable", condition_status::yes, {}, {}}}, {}};

@@ -153,6 +153,7 @@ struct object_figures {
   std::map<std::string, subscription_status> subscriptions; ///< By uid.
   std::map<std::string, std::string> sources; ///< By uid; each as JSON.
   std::map<std::string, std::string> queues;  ///< The same.
+  std::map<std::string, std::string> groups;  ///< The same.
 };
 
 struct object_list {

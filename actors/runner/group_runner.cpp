@@ -4,6 +4,9 @@
 #include "actors/runner/group_runner.hpp"
 
 #include <chrono>
+#include <memory>
+
+#include <boost/json/serialize.hpp>
 
 #include "actors/group/group.hpp"
 
@@ -18,9 +21,15 @@ std::string group_named_by(const std::string& key) {
 
 } // namespace
 
-void group_runner::changed(const stored_object& x, const table_row&) {
-  if (runs(x.kind))
-    refresh(x.key);
+void group_runner::changed(const stored_object& x, const table_row& before) {
+  if (!runs(x.kind))
+    return;
+  refresh(x.key);
+  // The first member creates its group, also if it has mistyped the name.
+  if (!before.object && !core.table.is_reloading() && groups_.contains(x.key)
+      && core.users_of(x).empty())
+    core.note("group " + group_named_by(x.key)
+              + " is new, and no Subscription or Trigger sends events to it");
 }
 
 /// A GROUP also runs while it is being deleted: it removes its members itself.
@@ -82,6 +91,32 @@ void group_runner::rest(shard_id shard, answer_counter& pending) {
       .then([done](const group_answer&) { done({}); },
             [done](const caf::error&) { done({}); });
   }
+}
+
+/// A group that does not answer in time is shown without a count of members.
+void group_runner::reports(const object_query& what,
+                           const figures_handler& then) {
+  constexpr std::chrono::seconds timeout{1};
+  auto figures = std::make_shared<object_figures>();
+  answer_counter answers{
+    [figures, then](const result<void>&) { then(figures); }};
+  for (const auto& x : what.chosen) {
+    auto take = [figures, uid = uid_in(*x), senders = core.users_of(*x).size(),
+                 done = answers.expect()](json::object own) {
+      own["senders"] = senders;
+      figures->groups[uid] = json::serialize(own);
+      done({});
+    };
+    core.self
+      ->request(core.wiring.groups, timeout, atom::call_v,
+                group_request{group_named_by(x->key), group_verb::members{}})
+      .then(
+        [take](const group_answer& group) {
+          take({{"members", group.members.size()}});
+        },
+        [take](const caf::error&) { take({}); });
+  }
+  answers.close();
 }
 
 /// The GROUP removes its members itself, so that it stores none afterwards.

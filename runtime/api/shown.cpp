@@ -88,9 +88,11 @@ void add_figures(json::object& document, kind_role role,
       actors::add_figures(ensure_object(document["status"]), found->second);
     else
       add_partitions_of_subscription(document, uid, figures);
-  } else if (role == kind_role::source) {
+  } else if (role == kind_role::source || role == kind_role::group) {
+    const auto& all
+      = role == kind_role::group ? figures.groups : figures.sources;
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
-    if (auto found = figures.sources.find(uid); found != figures.sources.end())
+    if (auto found = all.find(uid); found != all.end())
       if (auto own = actors::parse_document(found->second))
         ensure_object(document["status"])["eventd"] = std::move(*own);
   }

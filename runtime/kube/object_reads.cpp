@@ -250,15 +250,13 @@ actors::object_query query_of(const api_request& request,
   x.namespace_name = request.namespace_name;
   x.name = request.name.empty() ? options.select.name() : request.name;
   x.fresh = options.fresh;
-  auto runs = x.kind->role == actors::kind_role::log
-              || x.kind->role == actors::kind_role::subscription
-              || x.kind->role == actors::kind_role::source;
-  // Only the columns of subscriptions and queues show figures.
-  x.figures
-    = !options.watch
-      && (options.is_table ? x.kind->role == actors::kind_role::subscription
-                               || x.kind == &actors::queue_kind
-                           : runs);
+  using actors::kind_role;
+  auto role = x.kind->role;
+  auto in_columns = role == kind_role::subscription || role == kind_role::group
+                    || x.kind == &actors::queue_kind;
+  auto in_status
+    = in_columns || role == kind_role::log || role == kind_role::source;
+  x.figures = !options.watch && (options.is_table ? in_columns : in_status);
   return x;
 }
 
