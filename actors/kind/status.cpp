@@ -190,6 +190,9 @@ std::optional<condition> delivering(const subscription_facts& facts) {
   auto reason = facts.report && facts.report->paused
                   ? facts.report->paused_reason
                   : std::string{"Requested"};
+  // Nobody has asked: it waits for a reference, or has just been resumed.
+  if (!asked && reason == "Requested")
+    return {};
   std::string message = "delivery is paused; resume it to continue";
   if (reason == "Gone")
     message
@@ -197,7 +200,7 @@ std::optional<condition> delivering(const subscription_facts& facts) {
   else if (reason == "CorruptRecord")
     message = "the next event is damaged; seek past it to continue";
   auto made = no(type, reason.empty() ? "Paused" : reason, std::move(message));
-  made.info = asked || reason == "Requested";
+  made.info = asked;
   return made;
 }
 

@@ -46,6 +46,9 @@ uint64_t mark_of(const subscription_spec& x) {
 /// The mark of a subscription that waits for an object that it refers to.
 constexpr uint64_t held = 0;
 
+/// From this version on, such a subscription starts, and so takes its place.
+constexpr uint32_t held_start_protocol = 10;
+
 /// A condition such as "BrokerReady", which repeats `Ready` of another object.
 /// It leaves out the message, which would grow if objects wait for each other.
 condition readiness_of(const controller_core& core, const std::string& what,
@@ -265,14 +268,17 @@ void subscription_runner::refresh(const std::string& key) {
 void subscription_runner::send(const part& x, bool is_resolved) {
   auto mark = is_resolved ? mark_of(x.spec) : held;
   auto known = sent_.find(x.spec.uid);
-  if (known != sent_.end() ? known->second.mark == mark : mark == held)
+  auto is_running = known != sent_.end();
+  if (is_running && known->second.mark == mark)
     return;
   sent_[x.spec.uid] = {mark, x.shard};
   const auto& supervisor = core.wiring.supervisor;
   // It only pauses, because ending it would remove its cursor.
-  if (mark == held)
+  if (mark == held && is_running)
     return core.self->send(supervisor, atom::pause_v, x.spec.uid);
-  core.self->request(supervisor, caf::infinite, atom::follow_v, x.spec)
+  auto spec = x.spec;
+  spec.paused = spec.paused || mark == held;
+  core.self->request(supervisor, caf::infinite, atom::follow_v, std::move(spec))
     .then([](const subscription_actor&) {}, [](const caf::error&) {});
 }
 
@@ -308,9 +314,9 @@ std::string subscription_runner::why_not_started(const table_row& row) const {
     return "its spec cannot be carried out";
   if (!log || !found->channel_exists)
     return "its channel or Broker does not exist, or has no log";
-  if (!found->subscriber.ok())
-    return "its subscriber has no address";
-  return found->ok() ? "" : "its reply or dead letter sink has no address";
+  if (found->ok() || core.wiring.members.all_speak(held_start_protocol))
+    return {};
+  return "its subscriber, reply or dead letter sink has no address";
 }
 
 bool subscription_runner::lookup(const std::string& name,
@@ -419,7 +425,7 @@ placement subscription_runner::where(const stored_object& x) const {
   return log ? core.place_of(*log) : placement{};
 }
 
-/// Returns none while it waits for an object that it refers to.
+/// The parts are paused while it waits for an object that it refers to.
 std::vector<subscription_runner::part>
 subscription_runner::running_parts(const std::string& key) const {
   const auto* row = core.table.find_live(key);
@@ -427,8 +433,10 @@ subscription_runner::running_parts(const std::string& key) const {
   if (!row || !document)
     return {};
   auto found = resolve(core, *row->object->kind, *document);
-  if (!found || !found->ok() || !found->channel_exists)
+  if (!found || !found->channel_exists
+      || !(found->ok() || core.wiring.members.all_speak(held_start_protocol)))
     return {};
+  found->spec.paused = found->spec.paused || !found->ok();
   const auto* log = log_of(*row->object);
   if (!log || !log->opened)
     return {};

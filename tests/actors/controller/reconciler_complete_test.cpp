@@ -104,7 +104,8 @@ TEST_CASE_METHOD(resources_fixture,
     "apiVersion": "messaging.knative.dev/v1", "name": "answers"}})";
   auto answer = made(audit(reply));
   CHECK(condition_of(answer, "ReferencesResolved") == "False/RefNotFound");
-  CHECK(world->followed.empty());
+  REQUIRE(world->followed.size() == 1);
+  CHECK(world->followed.begin()->second.paused);
   auto answers = tests::channel();
   answers["metadata"].get_object()["name"] = "answers";
   made(answers);
