@@ -65,7 +65,13 @@ subscription_reports::take(const subscription_status& now) {
   auto fails = now.waiting > 0 && !now.last_error.empty();
   if (!x.stuck && fails && !delivers) {
     x.stuck = true;
-    made.add("cannot deliver: " + now.last_error, true, "DeliveryFailed");
+    // An answer may quote its event, which not all readers of this may see.
+    const auto* hint
+      = now.last_status == 0
+          ? ""
+          : "; eventctl failed list --waiting -o wide shows the answer";
+    made.add("cannot deliver: " + now.last_error + hint, true,
+             "DeliveryFailed");
   } else if (x.stuck && !fails && delivers) {
     x.stuck = false;
     made.add("delivers again", false, "DeliveryResumed");

@@ -79,8 +79,12 @@ std::string encode(const cursor_history& x) {
   for (const auto& y : x.spans)
     for (auto number : {y.first, y.end, static_cast<uint64_t>(y.state)})
       storage::put_varint(out, number);
-  if (x.lost_ms > 0 || x.replay_end)
+  // An older version ignores the fields at the end that it does not know.
+  auto has_more = !x.reasons.empty() || x.replay_end;
+  if (x.lost_ms > 0 || has_more)
     storage::put_varint(out, static_cast<uint64_t>(x.lost_ms));
+  if (has_more)
+    storage::put_string(out, x.reasons);
   if (x.replay_end)
     for (auto number : {x.replay_end->value, x.delivered})
       storage::put_varint(out, number);
@@ -100,6 +104,8 @@ std::optional<cursor_history> decode_history(std::string_view text) {
       {in.varint(), in.varint(), static_cast<event_state>(in.varint())});
   if (!in.rest().empty())
     x.lost_ms = static_cast<int64_t>(in.varint());
+  if (!in.rest().empty())
+    x.reasons = in.string();
   if (!in.rest().empty()) {
     x.replay_end = log_offset{in.varint()};
     x.delivered = in.varint();

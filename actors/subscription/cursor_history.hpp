@@ -40,6 +40,7 @@ struct cursor_history {
   int64_t lost_ms = 0; ///< As in `backlog`.
   std::optional<log_offset> replay_end;
   uint64_t delivered = 0; ///< Stored only for a replay.
+  std::string reasons;    ///< See `failure_tracker::save_reasons`.
 
   /// Says what has become of these offsets. `delivered` needs no span.
   void mark(uint64_t first, uint64_t end, event_state state);

@@ -84,6 +84,7 @@ public:
     if (!here.waiting.empty())
       here.written_ms = wiring_.wall_ms();
     history_.listed = failures_.size();
+    failures_.save_reasons();
     if (spec_.replay)
       history_.replay_end = spec_.replay->end;
     here.history = encode(history_);

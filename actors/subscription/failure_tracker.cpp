@@ -4,8 +4,10 @@
 #include "actors/subscription/failure_tracker.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/subscription/dead_letter.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
 
@@ -13,6 +15,11 @@ namespace {
 
 /// So many failed events are in the window at a time. The others follow them.
 constexpr size_t resent_at_once = 256;
+
+/// Each commit writes the reasons again. Past these limits, an event has no
+/// reason after a restart until its next attempt.
+constexpr size_t saved_reasons_max = 100;
+constexpr size_t saved_reason_bytes_max = 2'048;
 
 struct finding {
   event_state state = event_state::unknown;
@@ -116,6 +123,48 @@ failure_tracker::error_of(log_offset offset) const {
       || trouble == troubles_.end() || trouble->second.cause.runs.empty())
     return {};
   return trouble->second.cause.runs.back().error;
+}
+
+/// Each event has its offset, time, error and answer. An empty error stands for
+/// the error and answer of the event before.
+void failure_tracker::save_reasons() {
+  auto& out = history_.reasons;
+  out.clear();
+  std::pair<std::string_view, std::string_view> before;
+  size_t count = 0;
+  for (auto offset : window_.retrying()) {
+    if (++count > saved_reasons_max || out.size() >= saved_reason_bytes_max)
+      return;
+    auto error = error_of(offset);
+    if (!error)
+      continue;
+    const auto& x = troubles_.at(offset);
+    decltype(before) texts{*error, x.cause.answer};
+    if (std::exchange(before, texts) == texts)
+      texts = {};
+    storage::put_varint(out, offset.value);
+    storage::put_varint(out, static_cast<uint64_t>(x.at_ms));
+    storage::put_string(out, texts.first);
+    storage::put_string(out, texts.second);
+  }
+}
+
+void failure_tracker::restore_reasons() {
+  storage::byte_reader in{history_.reasons};
+  std::pair<std::string_view, std::string_view> texts;
+  while (in.ok() && !in.rest().empty()) {
+    log_offset offset{in.varint()};
+    auto at_ms = static_cast<int64_t>(in.varint());
+    if (std::pair own{in.string(), in.string()}; !own.first.empty())
+      texts = own;
+    const auto* event = window_.find(offset);
+    if (!in.ok() || !event || event->attempts == 0)
+      continue;
+    auto& x = trouble_of(offset, *event);
+    x.at_ms = at_ms;
+    x.cause.runs.back().error = texts.first;
+    x.cause.answer = texts.second;
+  }
 }
 
 /// Without an event that fails, nothing would ever end the row of failures.

@@ -43,6 +43,10 @@ public:
   void name(log_offset offset, const event_view& event);
   /// Returns why an event in the window has failed last.
   std::optional<std::string_view> error_of(log_offset offset) const;
+  /// Writes into the history why the oldest waiting events have failed last.
+  void save_reasons();
+  /// Reads that back, once the window and the history come from a cursor.
+  void restore_reasons();
   void forget_ended();
   void forget_troubles() { troubles_.clear(); }
   void forget_list() { remove(0, UINT64_MAX); }

@@ -208,6 +208,9 @@ void subscription_state::place(const cursor& from, bool is_durable) {
     auto state = is_durable ? event_state::unknown : event_state::before_start;
     history_.mark(0, window_.touched().value, state);
   }
+  failures_.restore_reasons();
+  if (watch_.last_error().empty())
+    watch_.on_error(std::string{failures_.error_of(from.low).value_or("")});
   starting_ = false;
   placed_ = true;
   note_filter();

@@ -14,6 +14,7 @@
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/description.hpp"
 #include "tools/eventctl/discovery.hpp"
+#include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/listing.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/tally.hpp"
@@ -45,6 +46,34 @@ result<json::value> events_of(discovery& kinds, tools::http_client& server,
   return fetch_all(server, {.kind = *event, .ns = ns, .fields = fields});
 }
 
+/// Returns a table of the first failures of a Subscription, Trigger or Replay.
+/// Its status lacks the subscriber's answers, because they may quote events.
+std::string failures_of(tools::http_client& server, const kind& of,
+                        const json::value& object) {
+  auto path = "/v1/namespaces/" + text_at(object, {"metadata", "namespace"})
+              + '/' + of.plural + '/' + text_at(object, {"metadata", "name"})
+              + "/failed?limit=3";
+  if (!find_at(object, {"status", "eventd", "failedLacking"}))
+    return {};
+  std::vector<table_row> rows{{"  OFFSET", "ID", "STATE", "ERROR", "ANSWER"}};
+  for (auto [state, query] :
+       {std::pair{"retrying", "&state=waiting"}, std::pair{"failed", ""}}) {
+    auto count = text_at(object, {"status", "eventd", state});
+    if (count.empty() || count == "0")
+      continue;
+    auto list = fetch(server, path + query);
+    if (!list) {
+      std::cerr << "warning: its failures cannot be read: "
+                << tools::one_line(list.error()) << '\n';
+      break;
+    }
+    for (const auto& x : array_at(*list, {"items"}))
+      rows.push_back({"  " + text_at(x, {"offset"}), text_at(x, {"id"}), state,
+                      text_at(x, {"error"}), text_at(x, {"answer"})});
+  }
+  return rows.size() == 1 ? "" : "Oldest failures:\n" + to_text(rows, false);
+}
+
 exit_code describe(const globals& shared,
                    const std::vector<std::string>& words) {
   auto server = client_of(shared);
@@ -69,10 +98,11 @@ exit_code describe(const globals& shared,
     if (!events)
       std::cerr << "warning: its Events cannot be read: "
                 << tools::one_line(events.error()) << '\n';
+    auto failures = failures_of(*server, x.kind, *found);
     std::cout << std::exchange(separator, "\n")
               << description_of(*found, events ? *events : nullptr,
                                 runtime::wall_ms(), colors_of(shared))
-              << std::flush;
+              << failures << std::flush;
   }
   return outcome.code();
 }

@@ -33,6 +33,9 @@ TEST_CASE("the first report is news only if it is bad",
   CHECK(news.text == "cannot deliver: 503 from http://sink/");
   CHECK(news.reason == "DeliveryFailed");
   CHECK(news.is_bad);
+  bad.uid = "u-3";
+  bad.last_status = 503;
+  CHECK(reports.take(bad).text.ends_with("--waiting -o wide shows the answer"));
 }
 
 TEST_CASE("a report is told once, and what ends it, too",
