@@ -36,6 +36,8 @@ class any_sender final : public ce::sender {
 bool wants_amqp(std::string_view target) {
   if (target.ends_with(ce::keep_amqp_query))
     return true;
+  if (target.ends_with("?amqp=drop"))
+    return false;
   target = target.substr(0, target.find('?'));
   if (target.ends_with('/'))
     target.remove_suffix(1);

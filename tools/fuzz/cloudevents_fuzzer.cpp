@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/queue/carried_message.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/cloudevents/json_reader.hpp"
 #include "runtime/cloudevents/text.hpp"
@@ -143,6 +144,8 @@ void check_event(const event_view& event) {
     require(value_problem(event.version(), x) == nullptr);
   }
   for (const auto& x : event.headers()) {
+    if (x.name.starts_with("eventd-") && actors::carried_envelope(event))
+      continue;
     require(is_forwarded_header(x.name) || ascii::iequals(x.name, "traceparent")
             || ascii::iequals(x.name, "tracestate"));
     require(is_safe_value(x.value));

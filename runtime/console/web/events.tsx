@@ -56,7 +56,8 @@ function EventPanel({ log, offset, partition }: { log: Item; offset: string; par
         <a class="button primary" href={linkTo(log, { tab: 'trace', offset, partition })}>Trace this event</a>
         <Copy label="Copy as JSON" text={indented(x)} />
       </div>
-      <Facts rows={Object.fromEntries(Object.entries(attributes).map(([name, y]) => [name, <code>{String(y)}</code>]))} />
+      <Facts rows={Object.fromEntries(Object.entries(attributes).filter(([name]) => name !== 'eventdamqp')
+        .map(([name, y]) => [name, <code>{String(y)}</code>]))} />
       <h3>{base64 ? 'Data, in base64' : data === undefined ? 'No data' : 'Data'}</h3>
       {textOf(x) && <Code text={textOf(x, indented)} />}
     </>;

@@ -31,6 +31,21 @@ it('a login needs TLS, and a token as its password', async (at) => {
   has(await new Wire(at.t, at.node.amqpPort).send(greeting, '\r\n\r\n').next(), { op: 'end' });
 });
 
+it('over HTTP, only its user or an impersonator can pass a user_id on', async (at, ch) => {
+  const [ann, bob] = await Promise.all(['ann', 'bob'].map((x) => at.account(x, ['create queues/events'])));
+  await ch.assertQueue('q');
+  await (await at.client(ann)).post('', 'q', '', { userId: ann.name });
+  const [{ specversion, id, source, type, eventdamqp }] = await at.get('queues/q/events');
+  const kept = { userId: ann.name };
+  for (const [name, user, copy] of [
+    ['a', at, kept], ['b', ann, kept], ['c', bob, { userId: undefined, headers: { 'x-eventd-user-id': ann.name } }],
+  ]) {
+    await ch.assertQueue(name);
+    await user.publish([{ specversion, id, source, type, eventdamqp }], `queues/${name}`);
+    has(await ch.one(name), copy);
+  }
+});
+
 const overAmqp = (act) => (at, user) => at.codeOf(act, user);
 const byManifest = (kind, fields) => async (at, user) => (await user.post(kind, 'new', fields)).status;
 const [readC, writeC] = ['watch channels/events c', 'create channels/events c'];

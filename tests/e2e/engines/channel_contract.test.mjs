@@ -56,6 +56,12 @@ async function fillAround(at) {
   return between;
 }
 
+it('an event keeps the AMQP message that it carries', async (at) => {
+  const message = '\x01a\0\0\0\x07\x28\0\0\0\0\0\x03'; // The key "a", no headers, and priority 3.
+  await at.publish([event(0, { eventdamqp: btoa(`\x01${'\0'.repeat(28)}${message}`) })]);
+  await at.holds('c', [{ eventdamqp: (x) => atob(x).endsWith(message) }]);
+});
+
 it('an event is read as it was published, in each mode', async (at, { kind }) => {
   const rich = event(0, {
     subject: 'café "50%"', time: '2026-03-01T09:00:00Z', zone: 'north', partitionkey: 'k',

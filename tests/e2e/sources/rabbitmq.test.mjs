@@ -55,6 +55,21 @@ it('a source makes its queue, and reads plain messages and CloudEvents', async (
   ]);
 });
 
+it('a message keeps its properties from a source to a sink', async (at, client, name) => {
+  const out = `${name}-out`;
+  await client.assertExchange(out, 'fanout');
+  await client.assertQueue(out);
+  await client.bindQueue(out, out, '');
+  await at.make('RabbitmqSink', 'k', sinkSpec(out));
+  await at.make('RabbitmqSource', 's', sourceSpec(name, refTo('RabbitmqSink', 'k')));
+  const sent = { priority: 3, appId: 'a', messageId: undefined, headers: { root_id: [1.5, { deep: null }] } };
+  client.publish(name, '', Buffer.from(' 1\n'), { ...sent, CC: ['other'] });
+  has(await until(() => client.get(out)), {
+    content: (x) => String(x) === ' 1\n',
+    properties: { ...sent, headers: { ...sent.headers, 'CC': undefined, 'x-eventd-cc': ['other'] } },
+  });
+});
+
 it('a source makes a queue of the type that it names', async (at, client, name) => {
   await at.createChannel();
   await at.make('RabbitmqSource', 's', sourceSpec(name, { ref: channelRef('c') },
