@@ -174,6 +174,17 @@ failure beyond_the_end(log_offset at, log_offset end) {
   return {ec::offset_out_of_range, text, end.value};
 }
 
+result<void> check_end(log_offset to, log_offset end) {
+  auto is_second = [](uint64_t x) {
+    return x > 1'500'000'000 && x < INT32_MAX && x != 2'000'000'000;
+  };
+  auto is_day = to.value > 20'170'000 && to.value < 21'000'000;
+  if ((is_day || is_second(to.value) || is_second(to.value / 1'000))
+      && to.value / 2 > end.value)
+    return beyond_the_end(to, end);
+  return {};
+}
+
 result<read_query> parse_read_query(std::string_view query) {
   auto parameters = split_query(query);
   if (!parameters)

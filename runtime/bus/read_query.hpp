@@ -55,6 +55,10 @@ std::string to_string(const position& x);
 /// as digits learns how a time is written.
 failure beyond_the_end(log_offset at, log_offset end);
 
+/// A read may end beyond the log. Refuses an end far beyond it that reads as a
+/// date, or as seconds or milliseconds since 1970: it would select all events.
+result<void> check_end(log_offset to, log_offset end);
+
 /// The parameters of `GET …/channels/{name}/events`.
 struct read_query {
   position from;

@@ -43,7 +43,7 @@ struct failed_step {
 };
 
 result<void> take_failed_parameter(const query_parameter& x, inquiry_verb verb,
-                                   failed_query& made) {
+                                   int64_t now_ms, failed_query& made) {
   if (x.name == "state") {
     made.is_about_waiting = x.value == "waiting";
     if (!made.is_about_waiting && x.value != "failed")
@@ -52,12 +52,12 @@ result<void> take_failed_parameter(const query_parameter& x, inquiry_verb verb,
     return {};
   }
   if (verb == inquiry_verb::retry && (x.name == "since" || x.name == "until")) {
-    auto ms = parse_time(x.value);
-    if (!ms)
+    auto at = parse_since(x.value, now_ms);
+    if (!at)
       return failure{ec::invalid_request,
-                     "parameter " + x.name + ": " + ms.error().detail, x.name};
+                     "parameter " + x.name + ": " + at.error().detail, x.name};
     (x.name == "since" ? made.since_ms : made.until_ms)
-      = std::max<int64_t>(*ms, 0);
+      = static_cast<int64_t>(at->value);
     return {};
   }
   auto is_list = verb == inquiry_verb::list;
@@ -76,13 +76,13 @@ result<void> take_failed_parameter(const query_parameter& x, inquiry_verb verb,
 }
 
 result<failed_query> parse_failed_query(std::string_view query,
-                                        inquiry_verb verb) {
+                                        inquiry_verb verb, int64_t now_ms) {
   auto parameters = split_query(query);
   if (!parameters)
     return parameters.error();
   failed_query made;
   for (const auto& x : *parameters)
-    if (auto ok = take_failed_parameter(x, verb, made); !ok)
+    if (auto ok = take_failed_parameter(x, verb, now_ms, made); !ok)
       return ok.error();
   if (made.is_about_waiting && verb != inquiry_verb::list && !made.offset)
     return failure{ec::invalid_request,
@@ -291,7 +291,8 @@ task<> handle_failed(http_session& session) {
   auto verb = session.method() == "GET"    ? inquiry_verb::list
               : session.method() == "POST" ? inquiry_verb::retry
                                            : inquiry_verb::drop;
-  auto query = parse_failed_query(session.request().query, verb);
+  auto query = parse_failed_query(session.request().query, verb,
+                                  session.shared().options.wall_ms());
   if (!query)
     co_return co_await session.fail(query.error());
   auto steps = co_await plan_steps(session, verb, *query);

@@ -129,6 +129,8 @@ task<result<void>> read_job::resolve() {
     auto to = co_await bus_.find_offset(channel_, status, *query_.to);
     if (!to)
       co_return to.error();
+    if (auto ok = check_end(*to, end_); !ok)
+      co_return ok.error();
     stop_ = *to;
   }
   if (query_.limit)

@@ -67,32 +67,12 @@ result<channel_name> parse_channel(std::string_view text) {
   return x;
 }
 
-result<std::string> publish_path_of(std::string_view text) {
-  for (std::string_view kind : {"/sequences/", "/parallels/", "/jobsinks/",
-                                "/kafkasinks/", "/rabbitmqsinks/"})
-    if (auto at = text.find(kind); at != text.npos
-                                   && is_label(text.substr(0, at))
-                                   && is_label(text.substr(at + kind.size())))
-      return '/' + std::string{text};
-  auto channel = parse_channel(text);
-  if (!channel)
-    return channel.error();
-  return channel->publish_path();
-}
-
-result<std::string> group_path(std::string_view text) {
-  auto slash = text.find('/');
-  std::string ns{text.substr(0, slash)};
-  std::string name{slash == text.npos ? "" : text.substr(slash + 1)};
-  if (!is_label(ns) || !is_subdomain(name))
-    return failure{ec::invalid_config,
-                   "'" + std::string{text}
-                     + "' is not a group: write NAMESPACE/NAME with lower-case "
-                       "letters, digits and '-', as in default/agents"};
-  return "/v1/namespaces/" + ns + "/groups/" + name;
-}
-
 result<std::string> parse_place(std::string_view flag, std::string_view text) {
+  if (text.size() == 4 && text.starts_with('0') && parse_number(text))
+    return failure{ec::invalid_request,
+                   std::string{flag} + ": '" + std::string{text}
+                     + "' could be an offset or a time of day: leave out the "
+                       "0, or write a time such as 2026-01-31T12:00:00Z"};
   auto at = runtime::parse_position(text);
   if (!at)
     return failure{at.error().code,

@@ -67,15 +67,6 @@ struct channel_name {
 /// @errors `ec::invalid_config`: not two DNS labels with a slash between.
 result<channel_name> parse_channel(std::string_view text);
 
-/// Where a channel takes events, or a flow or a sink, such as
-/// NAMESPACE/sequences/NAME.
-/// @errors as `parse_channel`
-result<std::string> publish_path_of(std::string_view text);
-
-/// The path in the HTTP API of the group NAMESPACE/NAME.
-/// @errors `ec::invalid_config`: no group can have this name.
-result<std::string> group_path(std::string_view text);
-
 /// Takes a place in a channel's log that `flag` gives: earliest, latest, an
 /// offset or a time as people write it.
 /// @returns it as a server of every version reads it

@@ -10,7 +10,6 @@
 #include <cstring>
 #include <fstream>
 #include <iostream>
-#include <map>
 #include <sstream>
 #include <utility>
 
@@ -18,8 +17,10 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "actors/object/duration.hpp"
 #include "runtime/config/config.hpp"
 #include "runtime/text/unicode.hpp"
+#include "storage/model/ascii.hpp"
 #include "tools/client/problem.hpp"
 
 namespace eventd::tools {
@@ -106,8 +107,10 @@ option option::joined() const {
 }
 
 option option::in_seconds() const {
-  return option{parser_->transform(CLI::AsNumberWithUnit(
-    std::map<std::string, int64_t>{{"s", 1}, {"m", 60}}))};
+  return option{parser_->transform([](const std::string& text) {
+    auto ms = actors::parse_typed_duration(ascii::lower(text));
+    return ms && *ms % 1'000 == 0 ? std::to_string(*ms / 1'000) : text;
+  })};
 }
 
 option option::one_of(const std::vector<std::string>& words) const {
@@ -138,10 +141,17 @@ option option::not_empty(const char* why) const {
 option command::add_option(const std::string& name, variable value,
                            const std::string& about) const {
   auto add = [&](auto* x) { return parser_->add_option(name, *x, about); };
-  option added{std::visit(add, value)};
+  auto* added = std::visit(add, value);
   auto is_text = std::holds_alternative<std::string*>(value)
                  || std::holds_alternative<std::vector<std::string>*>(value);
-  return is_text ? added : added.not_empty();
+  if (is_text)
+    return option{added};
+  // CLI11 would read 010 as 8.
+  added->check([](const std::string& x) {
+    auto is_padded = x.size() > 1 && x[0] == '0' && ascii::is_digit(x[1]);
+    return is_padded ? "write the number without a leading 0" : "";
+  });
+  return option{added}.not_empty();
 }
 
 option command::add_flag(const std::string& name, bool& value,

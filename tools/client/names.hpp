@@ -38,6 +38,11 @@ struct name_kinds {
 
 inline const name_kinds log_kinds{{"channels", "queues"}, {"brokers"}};
 
+/// The help for a name of these kinds.
+inline constexpr auto log_name_help
+  = "[NAMESPACE/]NAME of a channel or queue, or [NAMESPACE/]KIND/NAME, such as "
+    "broker/default";
+
 /// Returns the plural for "sub", "Trigger" or "queue.eventd.dev", or nothing if
 /// the word is none of these kinds.
 std::string plural_of(std::string_view word, const name_kinds& kinds);

@@ -42,9 +42,11 @@ result<start_place> parse_start(std::string_view text) {
   auto offset = parse_number(after);
   if (!epoch || !offset) {
     auto place = parse_place("--from", text);
-    if (!place)
-      return place.error();
-    return start_place{"", *place};
+    if (place)
+      return start_place{"", *place};
+    auto why = place.error();
+    why.detail += "; for the last hour, write --since 1h";
+    return why;
   }
   start_place out{std::to_string(*epoch), std::to_string(*offset)};
   if (!reads_as_clock(before, after))

@@ -48,9 +48,10 @@ A call is never repeated. Exit codes: 0 done, 3 nobody takes calls, 5 the server
 is unreachable, 6 too few members succeeded, 7 the member failed, 8 no answer:
 the call may have been carried out.)";
 
-result<tools::http_request> call_request(const call_options& x) {
-  auto path = x.has_member ? member_path(x.group, x.member, "--member")
-                           : tools::group_path(x.group);
+result<tools::http_request> call_request(const tools::object_ref& group,
+                                         const call_options& x) {
+  auto path = x.has_member ? member_path(group, x.member, "--member")
+                           : result<std::string>{group.path()};
   if (!path)
     return path.error();
   *path += x.all ? "/call-all" : x.holder ? "/holder/call" : "/call";
@@ -157,7 +158,10 @@ exit_code run_call(const globals& shared, const call_options& x) {
   auto format = format_of(shared);
   if (format == output_format::name)
     return tools::report({ec::invalid_config, "-o name works only with get"});
-  auto request = call_request(x);
+  auto group = group_named(shared, x.group);
+  if (!group)
+    return tools::report(group.error());
+  auto request = call_request(*group, x);
   if (!request)
     return tools::report(request.error());
   tools::client_options how;
@@ -182,7 +186,7 @@ void add_call(tools::command app, const globals& shared) {
   auto command = app.add_subcommand(
     "call", "Call members of a group, and print a row for each answer");
   command.footer(call_footer);
-  command.add_option("GROUP", &x->group, "NAMESPACE/NAME").required();
+  command.add_option("GROUP", &x->group, "[NAMESPACE/]NAME").required();
   command.add_option("--member", &x->member, "Call this member; default: any");
   command.add_flag("--all", x->all, "Call all members").excludes("--member");
   command.add_flag("--holder", x->holder, "Call the holder of the group")

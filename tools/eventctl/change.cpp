@@ -28,6 +28,25 @@ json::object intent_of(std::string_view text) {
   return out;
 }
 
+/// Says what follows if a Subscription or Trigger waits for one of its sinks.
+std::string advice_on(const json::value& object, const json::value& ready) {
+  auto kind = text_at(object, {"kind"});
+  auto message = text_at(ready, {"message"});
+  if ((kind != "Subscription" && kind != "Trigger")
+      || !message.starts_with("spec."))
+    return {};
+  std::string out;
+  if (message.starts_with("spec.subscriber")
+      && text_at(object, {"spec", "subscriber", "ref", "apiVersion"}) == "v1")
+    out = "; a Knative Service is ksvc:NAME, or has the apiVersion "
+          "serving.knative.dev/v1";
+  auto start = text_at(object, {"metadata", "annotations", "eventd.dev/start"});
+  if (start.empty() || start == "latest")
+    out += "; a new " + kind
+           + " skips the events that are published before it is ready";
+  return out;
+}
+
 } // namespace
 
 change change_of(std::string_view before, unsigned status,
@@ -44,7 +63,7 @@ std::string warning_of(std::string_view resource) {
     return {};
   for (auto& x : array_at(*whole, {"status", "conditions"}))
     if (text_at(x, {"type"}) == "Ready" && text_at(x, {"status"}) == "False")
-      return text_at(x, {"message"});
+      return text_at(x, {"message"}) + advice_on(*whole, x);
   return {};
 }
 

@@ -11,8 +11,8 @@ constexpr auto footer = R"(Examples:
   eventctl create channel orders
   eventctl apply -f channel.yaml
   eventctl get channels -A
-  eventctl publish default/orders --data '{"n":1}'
-  eventctl watch default/orders
+  eventctl publish orders --data '{"n":1}'
+  eventctl watch shop/orders
   eventctl call default/agents --all --data @rules.json
 
 Exit codes: 0 done, 1 error, 2 usage, 3 not found, 4 refused, 5 unreachable,

@@ -8,6 +8,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/object/duration.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/problem.hpp"
@@ -15,6 +16,7 @@
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/kind.hpp"
 #include "tools/eventctl/manifest_flags.hpp"
+#include "tools/eventctl/references.hpp"
 #include "tools/eventctl/shorthand.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/yaml_text.hpp"
@@ -41,6 +43,7 @@ struct creation {
   std::string name;
   std::string ns; ///< Set before the flags are read.
   std::string dry_run = "none";
+  std::optional<tools::http_client> server; ///< None in a client's dry run.
   /// Changes the manifest after the flags have filled it.
   std::function<result<void>(json::object&)> finish;
 };
@@ -54,8 +57,10 @@ field_value duration_field(const std::string& text) {
   return as_field(iso_duration(text));
 }
 
-field_value sink_field(const std::string& text) {
-  return as_field(parse_sink(text));
+manifest_flags::reader sink_reader(creation& x) {
+  return [&x](const std::string& text) {
+    return as_field(find_sink(x.server ? &*x.server : nullptr, text, x.ns));
+  };
 }
 
 field_value count_field(const std::string& text) {
@@ -72,27 +77,30 @@ field_value size_field(const std::string& text) {
                  "'" + text + "' is not a size such as 500M or 10Gi"};
 }
 
-/// Reads NAME, or NAMESPACE/NAME with the namespace of the new object.
-result<std::string> name_beside(const creation& x, const std::string& text) {
+/// Reads the Channel or Broker to follow. `word` is the kind of a bare name.
+result<json::object> log_beside(const creation& x, const std::string& word,
+                                const std::string& text) {
   auto name
     = text.starts_with(x.ns + '/') ? text.substr(x.ns.size() + 1) : text;
-  if (is_subdomain(name))
-    return name;
-  return failure{ec::invalid_config,
-                 "'" + text + "' is not NAME or " + x.ns
-                   + "/NAME, in lower-case letters, digits and '-'; it must be "
-                     "in the namespace of the "
-                   + x.what.name};
+  auto is_bare = name.find_first_of(":/") == name.npos;
+  auto ref = parse_reference(is_bare ? word + ':' + name : name, x.ns);
+  auto ns = ref ? text_at(*ref, {"namespace"}) : "";
+  if (!ref || (!ns.empty() && ns != x.ns))
+    return failure{
+      ec::invalid_config,
+      "'" + text + "' is not NAME or " + x.ns
+        + "/NAME, in lower-case letters, digits and '-'; it must be "
+          "in the namespace of the "
+        + x.what.name};
+  ref->erase("namespace");
+  return ref;
 }
 
-field_value channel_field(const creation& x, const std::string& text) {
-  if (auto ref = parse_reference(text))
-    return json::value(*ref);
-  auto is_imc = text.starts_with("imc:");
-  auto name = name_beside(x, is_imc ? text.substr(4) : text);
-  if (!name)
-    return name.error();
-  return as_field(parse_reference((is_imc ? "imc:" : "channel:") + *name));
+field_value broker_field(const creation& x, const std::string& text) {
+  auto ref = log_beside(x, "broker", text);
+  if (ref && ref->at("kind") != "Broker")
+    return failure{ec::invalid_config, "'" + text + "' is not a Broker"};
+  return ref ? field_value{ref->at("name")} : ref.error();
 }
 
 manifest_flags::path setting(const std::string& name) {
@@ -100,43 +108,45 @@ manifest_flags::path setting(const std::string& name) {
 }
 
 result<json::object> manifest_of(const globals& shared, creation& x) {
-  auto parts = split_name(shared, x.name);
-  if (!parts)
-    return parts.error();
-  const auto& [ns, name] = *parts;
-  x.ns = ns;
-  if (!is_label(ns) || !is_subdomain(name))
+  auto names = tools::parse_name(x.name, shared.scope, {{x.what.plural}});
+  if (!names)
+    return names.error();
+  const auto& own = names->front();
+  if (!own.amqp_name.empty())
     return failure{ec::invalid_config,
-                   "'" + ns + '/' + name
+                   "'" + x.name
                      + "' is not a name: write NAME or NAMESPACE/NAME with "
                        "lower-case letters, digits and '-'"};
+  x.ns = own.ns;
   json::object out{{"apiVersion", x.what.api_version}, {"kind", x.what.name}};
-  out["metadata"] = json::object{{"name", name}, {"namespace", ns}};
+  out["metadata"] = json::object{{"name", own.name}, {"namespace", own.ns}};
   auto done = x.flags.fill(out);
+  if (done)
+    done = check_filter(out);
   if (done && x.finish)
     done = x.finish(out);
   return done ? result<json::object>{std::move(out)} : done.error();
 }
 
-result<json::value> post_object(const globals& shared, const creation& x,
-                                const json::value& manifest) {
-  auto server = client_of(shared);
-  if (!server)
-    return server.error();
+result<json::value> post_object(creation& x, const json::value& manifest) {
   auto is_token = x.what.name == "TokenRequest";
   auto path = x.what.path(text_at(manifest, {"metadata", "namespace"}));
   if (is_token)
     path += '/' + text_at(manifest, {"metadata", "name"}) + "/token";
   auto is_dry = x.dry_run == "server";
-  auto answer = server->call({.method = "POST",
-                              .target = path + (is_dry ? "?dryRun=All" : ""),
-                              .headers = {{"Content-Type", "application/json"}},
-                              .body = json::serialize(manifest),
-                              .is_repeatable = is_token || is_dry});
+  auto answer
+    = x.server->call({.method = "POST",
+                      .target = path + (is_dry ? "?dryRun=All" : ""),
+                      .headers = {{"Content-Type", "application/json"}},
+                      .body = json::serialize(manifest),
+                      .is_repeatable = is_token || is_dry});
   if (!answer) {
     auto why = answer.error();
     if (auto flag = x.flags.flag_of(why.field); !flag.empty())
       why.field = flag;
+    if (why == ec::already_exists)
+      why.detail
+        += "; to create or replace it, add: --dry-run | eventctl apply -f -";
     return why;
   }
   auto warnings = warnings_in(answer->headers);
@@ -148,11 +158,17 @@ result<json::value> post_object(const globals& shared, const creation& x,
 }
 
 exit_code create_object(const globals& shared, creation& x) {
+  if (x.dry_run != "client") {
+    auto server = client_of(shared);
+    if (!server)
+      return tools::report(server.error());
+    x.server.emplace(std::move(*server));
+  }
   auto manifest = manifest_of(shared, x);
   if (!manifest)
     return tools::report(manifest.error());
   auto made = x.dry_run == "client" ? field_value{json::value(*manifest)}
-                                    : post_object(shared, x, *manifest);
+                                    : post_object(x, *manifest);
   if (!made)
     return tools::report(made.error());
   auto is_dry = x.dry_run != "none";
@@ -174,7 +190,7 @@ std::shared_ptr<creation> add_creation(tools::command command,
                                        const std::string& examples) {
   auto x = std::make_shared<creation>(command, std::move(what));
   command.footer("Examples:\n" + examples);
-  command.add_option("NAME", &x->name, "NAME, or NAMESPACE/NAME").required();
+  command.add_option("NAME", &x->name, "[NAMESPACE/]NAME").required();
   command.runs([&shared, x] { return create_object(shared, *x); });
   return x;
 }
@@ -198,10 +214,11 @@ void add_kind(tools::command parent, const globals& shared,
     .one_of({"client", "server", "none"});
 }
 
-void add_delivery_flags(manifest_flags& flags) {
+void add_delivery_flags(creation& x) {
+  auto& flags = x.flags;
   flags.add("--sink-dead-letter,--dl-sink",
             {"spec", "delivery", "deadLetterSink"},
-            "Sink for the events that cannot be delivered", sink_field);
+            "Sink for the events that cannot be delivered", sink_reader(x));
   flags.add("--retry", {"spec", "delivery", "retry"},
             "How many attempts follow the first; default: no limit, or 0 with "
             "--sink-dead-letter",
@@ -232,7 +249,7 @@ void add_log_flags(creation& x) {
     .add("--durability", setting("durability"),
          "memory loses the events when the node ends; default: fsync")
     .one_of({"fsync", "memory"});
-  add_delivery_flags(x.flags);
+  add_delivery_flags(x);
 }
 
 void add_broker_flags(creation& x) {
@@ -246,8 +263,9 @@ void add_follower_flags(creation& x) {
   x.flags
     .add("-s,--sink", {"spec", "subscriber"},
          "Who gets the events: a URL, channel:NAME, broker:NAME, group:NAME, "
-         "sequence:NAME, parallel:NAME or service:NAME",
-         sink_field)
+         "queue:NAME, sequence:NAME, parallel:NAME, service:NAME, ksvc:NAME "
+         "for a Knative Service, or the NAME of one that exists",
+         sink_reader(x))
     .required();
   x.flags.add_pairs("--filter", {"spec", "filter", "attributes"},
                     "deliver only events with this attribute");
@@ -260,58 +278,28 @@ void add_follower_flags(creation& x) {
     .add("--ordering", setting("ordering"),
          "Order of the deliveries; default: unordered")
     .one_of({"unordered", "ordered", "by-key"});
-  add_delivery_flags(x.flags);
-}
-
-/// Only a Trigger has `spec.filter`, so a Subscription gets it as SQL.
-result<void> move_filter_to_sql(json::object& manifest) {
-  auto& spec = manifest["spec"].as_object();
-  if (!spec.contains("filter"))
-    return {};
-  std::string sql;
-  for (const auto& x : spec["filter"].at("attributes").as_object()) {
-    std::string name{x.key()};
-    auto value = text_of(x.value());
-    if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789")
-          != name.npos
-        || value.find('\\') != value.npos)
-      return failure{ec::invalid_config,
-                     "needs the name of an attribute, and a value without a "
-                     "backslash; use --filter-sql for more",
-                     "--filter"};
-    sql += (sql.empty() ? "" : " AND ") + name + " = '";
-    for (auto c : value)
-      sql.append(c == '\'' ? 2 : 1, c);
-    sql += '\'';
-  }
-  spec.stable_erase("filter");
-  auto& filter = manifest["metadata"]
-                   .as_object()
-                   .emplace("annotations", json::object{})
-                   .first->value()
-                   .as_object()["eventd.dev/filter"];
-  filter = filter.is_null() ? sql : sql + " AND (" + text_of(filter) + ')';
-  return {};
+  add_delivery_flags(x);
 }
 
 void add_subscription_flags(creation& x) {
   x.flags
     .add("--channel", {"spec", "channel"},
          "Channel to follow, in the same namespace: NAME, or imc:NAME",
-         [&x](const std::string& text) { return channel_field(x, text); })
+         [&x](const std::string& text) {
+           return as_field(log_beside(x, "channel", text));
+         })
     .required();
   add_follower_flags(x);
   x.flags.add("--sink-reply", {"spec", "reply"},
-              "Sink for the subscriber's replies", sink_field);
+              "Sink for the subscriber's replies", sink_reader(x));
   x.finish = move_filter_to_sql;
   x.command.alias("sub");
 }
 
 void add_trigger_flags(creation& x) {
-  x.flags.add(
-    "--broker", {"spec", "broker"},
-    "Broker to follow, in the same namespace; default: default",
-    [&x](const std::string& text) { return as_field(name_beside(x, text)); });
+  x.flags.add("--broker", {"spec", "broker"},
+              "Broker to follow, in the same namespace; default: default",
+              [&x](const std::string& text) { return broker_field(x, text); });
   add_follower_flags(x);
   x.finish = [](json::object& manifest) {
     manifest["spec"].as_object().emplace("broker", "default");
@@ -328,9 +316,9 @@ void add_token(tools::command parent, const globals& shared) {
   x->flags.add("--duration", {"spec", "expirationSeconds"},
                "How long the token lasts, such as 10m or 30d; default: 1h",
                [](const std::string& text) -> field_value {
-                 auto ms = parse_short_duration(text);
+                 auto ms = actors::parse_typed_duration(text);
                  if (!ms)
-                   return ms.error();
+                   return failure{ec::invalid_config, ms.error().detail};
                  return json::value((*ms + 999) / 1'000);
                });
   x->flags.add("--audience", {"spec", "audiences"},

@@ -80,14 +80,14 @@ exit_code describe(const globals& shared,
   if (!server)
     return tools::report(server.error());
   discovery kinds{*server};
-  auto targets = kinds.targets(words);
+  auto targets = kinds.targets(words, shared.scope);
   if (!targets)
     return tools::report(targets.error());
   tally outcome;
   auto separator = "";
   for (auto& x : *targets) {
-    auto found = fetch_all(
-      *server, {.kind = x.kind, .ns = shared.scope.ns(), .name = x.name});
+    auto found
+      = fetch_all(*server, {.kind = x.kind, .ns = x.ns, .name = x.name});
     if (!found) {
       if (!outcome.failed(tools::report(found.error())))
         break;
@@ -116,7 +116,9 @@ void add_describe(tools::command app, const globals& shared) {
   command.footer("Examples:\n"
                  "  eventctl describe subscription billing -n shop\n"
                  "  eventctl describe secret/github service/web");
-  command.add_option("KIND", words.get(), "KIND NAME..., or KIND/NAME...")
+  command
+    .add_option("KIND", words.get(),
+                "KIND [NAMESPACE/]NAME..., or [NAMESPACE/]KIND/NAME...")
     .required();
   command.when_parsed([words] {
     if (!name_objects(*words))

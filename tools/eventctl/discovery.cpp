@@ -5,7 +5,9 @@
 
 #include <algorithm>
 
+#include "actors/kind/queues/queues.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -43,6 +45,24 @@ std::string joined(const std::vector<std::string>& words) {
 /// Whether the words are KIND/NAME.
 bool are_pairs(const std::vector<std::string>& words) {
   return !words.empty() && words.front().find('/') != std::string::npos;
+}
+
+/// Returns the name of the object for NAME, KIND/NAME or an AMQP name.
+result<std::string> stored_name(const kind& of, std::string_view text,
+                                bool has_ns) {
+  if (auto slash = text.find('/');
+      slash != text.npos && of.is_called(text.substr(0, slash)))
+    text.remove_prefix(slash + 1);
+  // The path without a name would stand for all objects of the kind.
+  if (text.empty())
+    return failure{ec::invalid_config,
+                   "the name of the " + of.name + " is empty"};
+  if (has_ns && !of.is_namespaced)
+    return failure{ec::invalid_config,
+                   of.plural + " are in no namespace: write only the NAME"};
+  return of.name == "Queue" || of.name == "Channel"
+           ? actors::object_name_for(text)
+           : std::string{text};
 }
 
 } // namespace
@@ -138,35 +158,30 @@ result<std::vector<kind>> discovery::find(std::string_view words) {
 }
 
 result<std::vector<target>>
-discovery::targets(const std::vector<std::string>& words) {
+discovery::targets(const std::vector<std::string>& words,
+                   const tools::name_scope& scope) {
   std::vector<target> out;
-  auto add = [&](std::string_view kinds, const std::string& name) {
-    auto found = find(kinds);
-    if (!found)
-      return result<void>{found.error()};
-    for (auto& x : *found)
-      out.push_back({std::move(x), name});
-    return result<void>{};
-  };
   auto in_one_word = are_pairs(words);
-  if (!name_objects(words))
-    if (auto ok = add(words.front(), ""); !ok)
-      return ok.error();
-  for (size_t i = in_one_word ? 0 : 1; i < words.size(); ++i) {
-    auto slash = words[i].find('/');
-    if (in_one_word != (slash != std::string::npos))
+  auto has_names = name_objects(words);
+  for (size_t i = has_names && !in_one_word ? 1 : 0; i < words.size(); ++i) {
+    auto slashes = std::ranges::count(words[i], '/');
+    if (in_one_word && slashes == 0)
       return failure{ec::invalid_config,
-                     "write either KIND NAME… or KIND/NAME…, not both"
-                       + (in_one_word
-                            ? ""
-                            : "; for a namespace, write " + words.front() + ' '
-                                + words[i].substr(slash + 1) + " -n "
-                                + words[i].substr(0, slash))};
-    auto ok = in_one_word
-                ? add(words[i].substr(0, slash), words[i].substr(slash + 1))
-                : add(words.front(), words[i]);
-    if (!ok)
+                     "write either KIND NAME… or KIND/NAME…, not both"};
+    std::string_view rest = words[i];
+    auto has_ns = slashes > (in_one_word ? 1 : 0);
+    auto ns = has_ns ? std::string{take_word(rest, '/')} : scope.ns();
+    if (auto ok = scope.check(ns, words[i]); has_ns && !ok)
       return ok.error();
+    auto found = find(in_one_word ? take_word(rest, '/') : words.front());
+    if (!found)
+      return found.error();
+    for (const auto& x : *found) {
+      auto name = has_names ? stored_name(x, rest, has_ns) : std::string{};
+      if (!name)
+        return name.error();
+      out.push_back({x, ns, *name});
+    }
   }
   return out;
 }

@@ -10,6 +10,7 @@
 
 #include "storage/model/error.hpp"
 #include "tools/client/http_client.hpp"
+#include "tools/client/names.hpp"
 #include "tools/eventctl/kind.hpp"
 
 namespace eventd::eventctl {
@@ -17,6 +18,7 @@ namespace eventd::eventctl {
 /// Objects that the command line names.
 struct target {
   eventctl::kind kind;
+  std::string ns;
   std::string name = {}; ///< Empty for all objects of the kind.
 };
 
@@ -37,10 +39,11 @@ public:
   ///   ones; otherwise the error of the request
   result<std::vector<kind>> find(std::string_view words);
 
-  /// Resolves the positional words of a command: KINDS, KIND NAME…, or
-  /// KIND/NAME….
+  /// Resolves the positional words of a command: KINDS, KIND [NAMESPACE/]NAME…,
+  /// or [NAMESPACE/]KIND/NAME….
   /// @errors as `find`
-  result<std::vector<target>> targets(const std::vector<std::string>& words);
+  result<std::vector<target>> targets(const std::vector<std::string>& words,
+                                      const tools::name_scope& scope);
 
   /// Returns the kind that a manifest names.
   /// @errors `ec::not_found`, with `field` "apiVersion" or "kind"

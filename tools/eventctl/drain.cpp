@@ -31,8 +31,9 @@ that it has. Exit codes: 0 it is gone, 6 it still drains after the timeout.)";
 
 /// eventd answers the same for a mistyped id as for a member that has left, so
 /// this looks at the list. It returns false if the caller may not see that.
-bool is_no_member(tools::http_client& server, const drain_options& x) {
-  auto list = server.call({.target = *tools::group_path(x.group) + "/members"});
+bool is_no_member(tools::http_client& server, const tools::object_ref& group,
+                  const drain_options& x) {
+  auto list = server.call({.target = group.path() + "/members"});
   return list
          && std::ranges::none_of(
            elements_at(list->body, "members"),
@@ -40,7 +41,10 @@ bool is_no_member(tools::http_client& server, const drain_options& x) {
 }
 
 tools::exit_code run_drain(const globals& shared, const drain_options& x) {
-  auto path = member_path(x.group, x.member, "MEMBER");
+  auto group = group_named(shared, x.group);
+  if (!group)
+    return tools::report(group.error());
+  auto path = member_path(*group, x.member, "MEMBER");
   if (!path)
     return tools::report(path.error());
   tools::client_options how;
@@ -48,7 +52,7 @@ tools::exit_code run_drain(const globals& shared, const drain_options& x) {
   auto server = client_of(shared, how);
   if (!server)
     return tools::report(server.error());
-  auto was_gone = is_no_member(*server, x);
+  auto was_gone = is_no_member(*server, *group, x);
   auto answer = server->call(
     {.method = "POST",
      .target = *path + "/drain?wait=" + std::to_string(x.timeout_s),
@@ -65,7 +69,7 @@ tools::exit_code run_drain(const globals& shared, const drain_options& x) {
     return tools::exit_code::partial;
   }
   std::cout << x.member << (was_gone ? " is not a member of " : " has left ")
-            << x.group << '\n';
+            << group->text() << '\n';
   return tools::exit_code::ok;
 }
 
@@ -76,7 +80,7 @@ void add_drain(tools::command app, const globals& shared) {
   auto command = app.add_subcommand(
     "drain", "Let a member finish its work, and wait until it has left");
   command.footer(drain_footer);
-  command.add_option("GROUP", &x->group, "NAMESPACE/NAME").required();
+  command.add_option("GROUP", &x->group, "[NAMESPACE/]NAME").required();
   command.add_option("MEMBER", &x->member, "The id of the member").required();
   command.add_option("--timeout", &x->timeout_s, "Seconds to wait")
     .in_seconds()

@@ -40,60 +40,64 @@ struct failed_options {
   }
 };
 
-/// The Subscription or Trigger whose list is meant.
+/// The Subscription, Trigger or Replay whose list is meant.
 struct list_owner {
-  std::string kind; ///< "subscription" or "trigger"; empty if it is not known.
-  std::string ns;
-  std::string name;
+  tools::object_ref object;
+  json::value start = {}; ///< Of its list; null if the caller may not read it.
 
-  std::string text() const { return kind + ' ' + ns + '/' + name; }
-  std::string path() const {
-    return "/v1/namespaces/" + ns + '/' + kind + "s/" + name + "/failed";
-  }
+  std::string text() const { return object.singular() + ' ' + object.text(); }
+  std::string path() const { return object.path() + "/failed"; }
 };
 
-result<list_owner> parse_owner(const globals& shared,
-                               const std::vector<std::string>& words) {
-  list_owner x{"", shared.scope.ns(), words.back()};
-  if (auto slash = x.name.find('/'); slash != x.name.npos) {
-    x.ns = x.name.substr(0, slash);
-    x.name.erase(0, slash + 1);
-  }
+result<std::vector<tools::object_ref>>
+parse_owner(const globals& shared, const std::vector<std::string>& words) {
+  tools::name_kinds kinds{{"subscriptions", "triggers", "replays"}};
   if (words.size() == 2)
-    x.kind = words.front() == "sub" ? "subscription" : words.front();
-  if (words.size() > 2 || !is_label(x.ns) || !is_subdomain(x.name)
-      || !(words.size() == 1 || x.kind == "subscription"
-           || x.kind == "trigger"))
-    return failure{ec::invalid_config,
-                   "write [subscription|trigger] [NAMESPACE/]NAME, as in "
-                   "shop/billing or trigger shop/paid"};
-  return x;
+    kinds.implied = {tools::plural_of(words.front(), kinds)};
+  if (words.size() > 2 || kinds.implied.front().empty())
+    return failure{
+      ec::invalid_config,
+      "write [subscription|trigger|replay] [NAMESPACE/]NAME, as in "
+      "shop/billing or trigger shop/paid"};
+  return tools::parse_name(words.back(), shared.scope, kinds);
 }
 
-/// Returns the start of the list. If the user has named no kind, this takes a
-/// Subscription, or else a Trigger.
-result<json::value> peek_at_list(tools::http_client& server, list_owner& x,
-                                 std::optional<int64_t> partition) {
+result<list_owner> find_list_owner(const globals& shared,
+                                   tools::http_client& server,
+                                   const failed_options& x) {
+  auto candidates = parse_owner(shared, x.words);
+  if (!candidates)
+    return candidates.error();
   auto query = tools::query_of(
     {{"limit", "1"},
-     {"partition", partition ? std::to_string(*partition) : ""}});
-  if (!x.kind.empty())
-    return fetch(server, x.path() + query);
-  std::optional<failure> refusal;
-  for (auto kind : {"subscription", "trigger"}) {
-    x.kind = kind;
-    auto found = fetch(server, x.path() + query);
-    if (!found && found.error() == ec::forbidden)
-      refusal = refusal.value_or(found.error());
-    else if (found || found.error() != ec::not_found)
-      return found;
-  }
-  if (refusal) {
-    x.kind = "subscription";
-    return *refusal;
-  }
-  return failure{ec::not_found,
-                 "there is no Subscription or Trigger " + x.ns + '/' + x.name};
+     {"partition", x.partition ? std::to_string(*x.partition) : ""}});
+  result<json::value> start = json::value{};
+  auto found
+    = tools::first_found(*candidates, [&](const tools::object_ref& each) {
+        start = fetch(server, list_owner{each}.path() + query);
+        return start ? result<void>{} : start.error();
+      });
+  if (found)
+    return list_owner{*found, *start};
+  // Somebody who may not read the events may still retry or drop them.
+  if (found.error() == ec::forbidden)
+    return list_owner{candidates->front()};
+  if (found.error() != ec::not_found || x.words.size() == 2
+      || candidates->back().has_kind)
+    return found.error();
+  return failure{ec::not_found, "there is no Subscription or Trigger "
+                                  + candidates->front().text()};
+}
+
+/// An event fails only after its last attempt, so the list can be empty while a
+/// subscriber refuses everything.
+void mention_waiting(tools::http_client& server, const list_owner& owner) {
+  auto list = fetch(server, owner.path() + "?state=waiting&limit=1");
+  if (list && !array_at(*list, {"items"}).empty())
+    std::cerr
+      << "note: events wait for another attempt; see why with 'eventctl "
+         "failed list "
+      << owner.text() << " --waiting -o wide'\n";
 }
 
 /// Tells of the events that failed while the list was full, if there are any.
@@ -197,6 +201,8 @@ exit_code list_failed(const globals& shared, tools::http_client& server,
   else
     std::cout << failed_table(items, format == output_format::wide,
                               x.is_about_waiting);
+  if (items.empty() && !x.is_about_waiting)
+    mention_waiting(server, owner);
   warn_of_lacking(*list);
   return exit_code::ok;
 }
@@ -241,21 +247,17 @@ exit_code run_failed(const globals& shared, const std::string& verb,
                      const failed_options& x) {
   if (shared.output == "name")
     return tools::report({ec::invalid_config, "-o name works only with get"});
-  auto owner = parse_owner(shared, x.words);
-  if (!owner)
-    return tools::report(owner.error());
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
-  // Somebody who may not read the events may still retry or drop them.
-  auto start = peek_at_list(*server, *owner, x.partition);
-  if (!start && start.error() != ec::forbidden)
-    return tools::report(start.error());
+  auto owner = find_list_owner(shared, *server, x);
+  if (!owner)
+    return tools::report(owner.error());
   if (verb == "list")
     return list_failed(shared, *server, *owner, x);
   auto code = change_failed(shared, *server, *owner, x, verb == "retry");
   auto is_incomplete
-    = verb == "retry" && !x.offset && start && warn_of_lacking(*start);
+    = verb == "retry" && !x.offset && warn_of_lacking(owner->start);
   return is_incomplete && code == exit_code::ok ? exit_code::partial : code;
 }
 
@@ -264,9 +266,10 @@ void add_failed_verb(tools::command parent, const globals& shared,
   auto x = std::make_shared<failed_options>();
   auto command = parent.add_subcommand(verb, about);
   command
-    .add_option("NAME", &x->words,
-                "NAME or NAMESPACE/NAME of a Subscription or Trigger. If both "
-                "have this name, write 'trigger NAME' for the Trigger")
+    .add_option(
+      "NAME", &x->words,
+      "[NAMESPACE/]NAME of a Subscription, Trigger or Replay. If several "
+      "have this name, write trigger/NAME or replay/NAME")
     .required();
   command
     .add_option("--offset", &x->offset,
@@ -276,10 +279,15 @@ void add_failed_verb(tools::command parent, const globals& shared,
   command.add_flag("--waiting", x->is_about_waiting,
                    "Only events that wait for another attempt");
   if (verb == "retry") {
-    command.add_option("--since", &x->since,
-                       "Only events that failed at this time or later");
-    command.add_option("--until", &x->until,
-                       "Only events that failed at this time or earlier");
+    command
+      .add_option(
+        "--since", &x->since,
+        "Only events that failed at this time or later; 1h is an hour ago")
+      .not_empty();
+    command
+      .add_option("--until", &x->until,
+                  "Only events that failed at this time or earlier")
+      .not_empty();
   }
   tools::add_partition_flag(
     command, x->partition,

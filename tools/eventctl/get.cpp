@@ -45,7 +45,7 @@ struct answered {
 /// The listings that the command line means.
 result<std::vector<listing>>
 listings_of(discovery& kinds, const globals& shared, const get_options& x) {
-  auto targets = kinds.targets(x.words);
+  auto targets = kinds.targets(x.words, shared.scope);
   if (!targets)
     return targets.error();
   auto has_tables = kinds.has_tables();
@@ -56,8 +56,8 @@ listings_of(discovery& kinds, const globals& shared, const get_options& x) {
   // The first kinds keep the columns that they have always had: the oldest
   // servers have no Tables, and LAG is in none.
   for (auto& each : *targets)
-    out.push_back({each.kind, x.all_namespaces ? "" : shared.scope.ns(),
-                   each.name, x.labels, x.fields,
+    out.push_back({each.kind, x.all_namespaces ? "" : each.ns, each.name,
+                   x.labels, x.fields,
                    *has_tables && for_person && !is_first_kind(each.kind),
                    *has_tables});
   return out;

@@ -18,25 +18,17 @@ result<tools::http_client> client_of(const globals& x,
   return tools::http_client{x.server->address, how};
 }
 
-result<object_name> split_name(const globals& x, const std::string& text) {
-  auto slash = text.find('/');
-  if (slash == text.npos)
-    return object_name{x.scope.ns(), text};
-  if (!x.scope.flag.empty() && text.substr(0, slash) != x.scope.ns())
-    return failure{ec::invalid_config,
-                   "'" + text + "' and -n " + x.scope.ns()
-                     + " name different namespaces; leave out one of them"};
-  return object_name{text.substr(0, slash), text.substr(slash + 1)};
+result<tools::object_ref> group_named(const globals& x,
+                                      const std::string& text) {
+  auto server = client_of(x);
+  return server ? tools::find_group(*server, text, x.scope) : server.error();
 }
 
-result<std::string> member_path(const std::string& group, const std::string& id,
-                                const char* flag) {
-  auto path = tools::group_path(group);
-  if (!path)
-    return path;
+result<std::string> member_path(const tools::object_ref& group,
+                                const std::string& id, const char* flag) {
   if (auto ok = runtime::check_member_id(id); !ok)
     return failure{ec::invalid_config, ok.error().detail, flag};
-  return *path + "/members/" + tools::percent_encoded(id);
+  return group.path() + "/members/" + tools::percent_encoded(id);
 }
 
 output_format format_of(const globals& x) {

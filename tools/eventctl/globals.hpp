@@ -36,19 +36,14 @@ struct globals {
 result<tools::http_client> client_of(const globals& x,
                                      tools::client_options how = {});
 
-struct object_name {
-  std::string ns = {};
-  std::string name = {};
-};
+/// As `tools::find_group`, with the server and the namespace of the flags.
+result<tools::object_ref> group_named(const globals& x,
+                                      const std::string& text);
 
-/// Takes NAME or NAMESPACE/NAME apart. It does not check their characters.
-/// @errors `ec::invalid_config`: `-n` names another namespace
-result<object_name> split_name(const globals& x, const std::string& text);
-
-/// Returns the path of a member of the group NAMESPACE/NAME in the HTTP API.
+/// Returns the path of a member in the HTTP API.
 /// @errors `ec::invalid_config`; for a wrong id it names `flag`
-result<std::string> member_path(const std::string& group, const std::string& id,
-                                const char* flag);
+result<std::string> member_path(const tools::object_ref& group,
+                                const std::string& id, const char* flag);
 
 /// What `-o` says; without it a table on a terminal, else JSON.
 output_format format_of(const globals& x);

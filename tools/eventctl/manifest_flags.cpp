@@ -22,7 +22,7 @@ tools::option manifest_flags::add(const std::string& names, path field,
                                   const std::string& about, reader read) {
   auto& x = add_flag(names, std::move(field));
   x.read = std::move(read);
-  return command_.add_option(names, &x.value, about).not_empty("needs a value");
+  return command_.add_option(names, &x.value, about).not_empty();
 }
 
 void manifest_flags::add_pairs(const std::string& names, path field,
@@ -60,7 +60,7 @@ result<void> manifest_flags::fill(json::object& manifest) const {
   for (const auto& x : flags_)
     if (!x.value.empty() || !x.pairs.empty())
       if (auto done = set(x, manifest); !done)
-        return failure{ec::invalid_config, done.error().detail, x.name};
+        return failure{done.error().code, done.error().detail, x.name};
   return {};
 }
 

@@ -144,13 +144,13 @@ tools::exit_code run_members(const globals& shared, const members_options& x) {
   auto format = format_of(shared);
   if (format == output_format::name)
     return tools::report({ec::invalid_config, "-o name works only with get"});
-  auto group = tools::group_path(x.group);
+  auto group = group_named(shared, x.group);
   if (!group)
     return tools::report(group.error());
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
-  auto path = *group + "/members";
+  auto path = group->path() + "/members";
   auto done = x.watch ? watch_members(std::move(*server), path, format)
                       : show_members(*server, path, format);
   return done ? tools::exit_code::ok : tools::report(done.error());
@@ -164,7 +164,7 @@ void add_members(tools::command app, const globals& shared) {
   command.footer("Examples:\n"
                  "  eventctl members default/agents\n"
                  "  eventctl members default/agents --watch -o json");
-  command.add_option("GROUP", &x->group, "NAMESPACE/NAME").required();
+  command.add_option("GROUP", &x->group, "[NAMESPACE/]NAME").required();
   command.add_flag("-w,--watch", x->watch,
                    "Keep running, and print each change");
   command.runs([&shared, x] { return run_members(shared, *x); });

@@ -23,6 +23,7 @@ namespace eventd::eventctl {
 namespace {
 
 using tools::exit_code;
+using receivers = std::vector<tools::object_ref>;
 
 struct publish_options {
   std::string channel;
@@ -87,15 +88,25 @@ void print_offsets(const tools::http_answer& answer) {
   std::cout.flush();
 }
 
-/// A channel drops an event that it has stored a moment ago. A sink does not.
+/// Sends to the first candidate that exists, and forgets the others. A
+/// publisher may lack the right to look for it beforehand.
 result<tools::http_answer> send_events(tools::http_client& server,
-                                       tools::http_request what,
+                                       receivers& to, tools::http_request what,
                                        const time_wish& when) {
-  auto resource = what.target.substr(what.target.find('/', 1));
-  what.is_repeatable = resource.find("sinks/") == std::string::npos;
   what.headers.insert(what.headers.end(), when.headers.begin(),
                       when.headers.end());
-  return server.call(what);
+  result<tools::http_answer> answer = tools::http_answer{};
+  auto found = tools::first_found(to, [&](const tools::object_ref& x) {
+    what.target = x.channel().publish_path();
+    // A channel drops an event that it has just stored. A sink does not.
+    what.is_repeatable = !x.plural.ends_with("sinks");
+    answer = server.call(what);
+    return answer ? result<void>{} : answer.error();
+  });
+  if (!found)
+    return found.error();
+  to = {*found};
+  return answer;
 }
 
 /// An older eventd ignores the time.
@@ -107,7 +118,7 @@ bool was_sent_early(const tools::http_answer& answer, const time_wish& when) {
   return true;
 }
 
-exit_code publish_one(tools::http_client& server, const std::string& path,
+exit_code publish_one(tools::http_client& server, receivers& to,
                       const publish_options& x, const time_wish& when) {
   auto event = x.event;
   auto data = data_of(x.data, event.content_type);
@@ -119,11 +130,11 @@ exit_code publish_one(tools::http_client& server, const std::string& path,
   auto text = tools::json_of(event);
   auto request
     = x.structured
-        ? result<tools::http_request>{tools::structured_request(path, text)}
-        : tools::binary_request(path, text);
+        ? result<tools::http_request>{tools::structured_request({}, text)}
+        : tools::binary_request({}, text);
   if (!request)
     return tools::report(request.error());
-  auto answer = send_events(server, std::move(*request), when);
+  auto answer = send_events(server, to, std::move(*request), when);
   if (!answer)
     return tools::report(answer.error());
   print_offsets(*answer);
@@ -133,7 +144,7 @@ exit_code publish_one(tools::http_client& server, const std::string& path,
   return was_sent_early(*answer, when) ? exit_code::error : exit_code::ok;
 }
 
-exit_code publish_lines(tools::http_client& server, const std::string& path,
+exit_code publish_lines(tools::http_client& server, receivers& to,
                         const std::string& file, const time_wish& when) {
   auto name = tools::shown_path(file);
   auto text = tools::read_text(file);
@@ -145,7 +156,7 @@ exit_code publish_lines(tools::http_client& server, const std::string& path,
       {groups.error().code, name + ": " + groups.error().detail});
   bool some = false;
   for (auto& group : *groups) {
-    auto answer = send_events(server, request_for(path, group), when);
+    auto answer = send_events(server, to, request_for({}, group), when);
     if (!answer) {
       auto why = in_file(answer.error(), group);
       // An engine may have stored a part of the batch before it went away.
@@ -165,9 +176,12 @@ exit_code publish_lines(tools::http_client& server, const std::string& path,
 }
 
 exit_code publish(const globals& shared, const publish_options& x) {
-  auto path = tools::publish_path_of(x.channel);
-  if (!path)
-    return tools::report(path.error());
+  auto to = tools::parse_name(x.channel, shared.scope,
+                              {tools::log_kinds.implied,
+                               {"brokers", "sequences", "parallels", "jobsinks",
+                                "kafkasinks", "rabbitmqsinks"}});
+  if (!to)
+    return tools::report(to.error());
   if (x.ndjson.empty()
       && runtime::cloudevents::names_mode(x.event.content_type))
     return tools::report(
@@ -180,8 +194,8 @@ exit_code publish(const globals& shared, const publish_options& x) {
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
-  return x.ndjson.empty() ? publish_one(*server, *path, x, *when)
-                          : publish_lines(*server, *path, x.ndjson, *when);
+  return x.ndjson.empty() ? publish_one(*server, *to, x, *when)
+                          : publish_lines(*server, *to, x.ndjson, *when);
 }
 
 /// The events of a file bring all of this along.
@@ -208,7 +222,7 @@ void add_publish(tools::command app, const globals& shared) {
     "--content-type image/jpeg\n"
     "  eventctl publish default/orders --id remind-7 --delay 3d\n"
     "  eventctl publish default/orders --ndjson events.ndjson");
-  command.add_option("CHANNEL", &x->channel, "NAMESPACE/NAME").required();
+  command.add_option("CHANNEL", &x->channel, tools::log_name_help).required();
   command
     .add_option("--type", &x->event.type, "Type of the event: what happened")
     .show_default();
@@ -226,9 +240,11 @@ void add_publish(tools::command app, const globals& shared) {
                      "Media type of the data; default: guessed from the data");
   command.add_flag("--structured", x->structured,
                    "Send the event as one JSON object");
-  command.add_option("--ndjson", &x->ndjson,
-                     "Send the events in this file, which are JSON objects, "
-                     "in batches; - for stdin");
+  command
+    .add_option("--ndjson", &x->ndjson,
+                "Send the events in this file, which are JSON objects, "
+                "in batches; - for stdin")
+    .not_empty();
   command
     .add_option("--at", &x->at,
                 "The events wait until this time, which needs a zone")

@@ -16,10 +16,11 @@
 
 #include "actors/protocol/partition.hpp"
 #include "runtime/bus/read_query.hpp"
-#include "storage/model/words.hpp"
+#include "runtime/net/clock.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/partitions.hpp"
 #include "tools/client/retry.hpp"
+#include "tools/client/selection.hpp"
 #include "tools/eventctl/follow.hpp"
 
 namespace eventd::eventctl {
@@ -31,6 +32,7 @@ using tools::exit_code;
 struct read_options {
   std::string channel;
   tools::event_range range;
+  std::string since;
   bool follow = false;
 };
 
@@ -132,8 +134,7 @@ result<void> follow_one(tools::event_stream& stream,
   if (done || range.epoch.empty() || !is_retryable(done.error()))
     return done;
   auto words = done.error().detail + "; go on with --from "
-               + (parse_number(range.from) ? range.epoch + ':' : "")
-               + range.from;
+               + tools::start_text({range.epoch, range.from});
   if (range.partition)
     words += " --partition " + std::to_string(*range.partition);
   return failure{done.error().code, words};
@@ -176,8 +177,7 @@ result<void> follow_all(tools::event_stream& stream,
                         const tools::channel_name& channel,
                         tools::event_range range) {
   auto done = follow_one(stream, channel, range);
-  auto partitions
-    = done || range.partition ? 0 : done.error().partitions;
+  auto partitions = done || range.partition ? 0 : done.error().partitions;
   if (partitions == 0)
     return done;
   std::vector<tools::event_range> ranges;
@@ -199,37 +199,43 @@ result<void> follow_all(tools::event_stream& stream,
 /// The range with its places as every server reads them.
 result<tools::event_range> range_of(const read_options& x) {
   auto range = x.range;
-  // EPOCH:OFFSET is refused if the offset has another event now.
-  std::string_view offset = x.range.from;
-  if (auto epoch = take_word(offset, ':');
-      parse_number(epoch) && parse_number(offset)) {
-    range.epoch = epoch;
-    range.from = offset;
+  if (!x.since.empty()) {
+    auto at = runtime::parse_since(x.since, runtime::wall_ms());
+    if (!at)
+      return failure{at.error().code, at.error().detail, "--since"};
+    range.from = to_string(*at);
+  } else if (!range.from.empty()) {
+    auto start = tools::parse_start(range.from);
+    if (!start)
+      return start.error();
+    range.epoch = start->epoch;
+    range.from = start->from;
   }
-  for (auto [flag, place] :
-       {std::pair{"--from", &range.from}, std::pair{"--to", &range.to}}) {
-    if (place->empty())
-      continue;
-    auto read = tools::parse_place(flag, *place);
-    if (!read)
-      return read.error();
-    *place = std::move(*read);
+  if (!range.to.empty()) {
+    auto to = tools::parse_place("--to", range.to);
+    if (!to)
+      return to.error();
+    range.to = *to;
   }
+  auto sql = tools::filter_sql(range.filter);
+  if (!sql)
+    return sql.error();
+  range.filter = *sql;
   if (auto ordered = tools::check_order(range.from, range.to); !ordered)
     return ordered.error();
   return range;
 }
 
 exit_code read(const globals& shared, const read_options& x) {
-  auto channel = tools::parse_channel(x.channel);
-  if (!channel)
-    return tools::report(channel.error());
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
   auto range = range_of(x);
   if (!range)
     return tools::report(range.error());
+  auto channel = tools::find_channel(*server, x.channel, shared.scope);
+  if (!channel)
+    return tools::report(channel.error());
   tools::catch_interrupts();
   tools::event_stream stream{std::move(*server)};
   auto done = x.follow ? follow_all(stream, *channel, std::move(*range))
@@ -239,12 +245,26 @@ exit_code read(const globals& shared, const read_options& x) {
 
 /// Adds what `read` and `watch` have in common.
 std::shared_ptr<read_options> add_reader(tools::command command,
-                                         const globals& shared) {
+                                         const globals& shared,
+                                         const std::string& start) {
   auto x = std::make_shared<read_options>();
-  command.add_option("CHANNEL", &x->channel, "NAMESPACE/NAME").required();
-  command.add_option("--filter", &x->range.filter,
-                     "Print only the events that match this CloudEvents SQL, "
-                     "such as \"type = 'x' AND subject LIKE 'y%'\"");
+  command.add_option("CHANNEL", &x->channel, tools::log_name_help).required();
+  command
+    .add_option("--from", &x->range.from,
+                "Where to start: earliest, latest, OFFSET, EPOCH:OFFSET "
+                "or a time such as 2026-01-31T12:00:00Z; default: "
+                  + start)
+    .not_empty();
+  command
+    .add_option("--since", &x->since,
+                "Start this long ago, such as 1h, or at this time")
+    .not_empty()
+    .excludes("--from");
+  command
+    .add_option("--filter", &x->range.filter,
+                "Print only the events that match KEY=VALUE, or CloudEvents "
+                "SQL such as \"type = 'x' AND subject LIKE 'y%'\"")
+    .not_empty();
   tools::add_partition_flag(command, x->range.partition,
                             "Read only this partition; default: all");
   command.runs([&shared, x] { return read(shared, *x); });
@@ -257,18 +277,18 @@ void add_read(tools::command app, const globals& shared) {
   auto command = app.add_subcommand(
     "read", "Print the events of a channel, one JSON object per line");
   command.footer("Examples:\n"
+                 "  eventctl read orders --since 1h --filter type=order.paid\n"
                  "  eventctl read default/orders --from 100 --limit 10\n"
                  "  eventctl read default/orders --from latest --follow");
-  auto x = add_reader(command, shared);
-  command.add_option("--from", &x->range.from,
-                     "Where to start: earliest (default), latest, OFFSET, "
-                     "EPOCH:OFFSET or a time such as 2026-01-31T12:00:00Z");
-  command.add_option("--to", &x->range.to, "Stop before this OFFSET or time");
+  auto x = add_reader(command, shared, "earliest");
+  command.add_option("--to", &x->range.to, "Stop before this OFFSET or time")
+    .not_empty();
   command.add_option("--limit", &x->range.limit,
                      "Print at most this many events");
-  command.add_option(
-    "--wait", &x->range.wait_s,
-    "Seconds to wait for new events at the end of the channel");
+  command
+    .add_option("--wait", &x->range.wait_s,
+                "Seconds to wait for new events at the end of the channel")
+    .in_seconds();
   command
     .add_flag("-f,--follow", x->follow, "Keep running, and print new events")
     .excludes("--limit")
@@ -282,12 +302,9 @@ void add_watch(tools::command app, const globals& shared) {
     "Examples:\n"
     "  eventctl watch default/orders\n"
     "  eventctl watch default/orders --filter \"type = 'order.placed'\"");
-  auto x = add_reader(command, shared);
+  auto x = add_reader(command, shared, "latest");
   x->follow = true;
   x->range.from = "latest";
-  command.add_option("--from", &x->range.from,
-                     "Where to start: latest (default), earliest, OFFSET, "
-                     "EPOCH:OFFSET or a time such as 2026-01-31T12:00:00Z");
 }
 
 } // namespace eventd::eventctl

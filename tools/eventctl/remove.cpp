@@ -29,8 +29,8 @@ struct delete_options {
 };
 
 /// What to delete, as manifests without a body.
-result<std::vector<manifest>> wanted(const delete_options& x,
-                                     discovery& kinds) {
+result<std::vector<manifest>>
+wanted(const globals& shared, const delete_options& x, discovery& kinds) {
   std::vector<manifest> out;
   if (x.words.empty()) {
     auto all = load_manifests(x.files);
@@ -39,11 +39,11 @@ result<std::vector<manifest>> wanted(const delete_options& x,
       std::ranges::stable_partition(*all, std::not_fn(&manifest::is_namespace));
     return all;
   }
-  auto targets = kinds.targets(x.words);
+  auto targets = kinds.targets(x.words, shared.scope);
   if (!targets)
     return targets.error();
   for (auto& each : *targets)
-    out.push_back({each.kind.api_version, each.kind.name, "", each.name});
+    out.push_back({each.kind.api_version, each.kind.name, each.ns, each.name});
   return out;
 }
 
@@ -65,7 +65,7 @@ exit_code remove_all(const globals& shared, const delete_options& x) {
   if (!server)
     return tools::report(server.error());
   discovery kinds{*server};
-  auto manifests = wanted(x, kinds);
+  auto manifests = wanted(shared, x, kinds);
   if (!manifests)
     return tools::report(manifests.error());
   tally outcome;
@@ -93,7 +93,8 @@ void add_remove(tools::command app, const globals& shared) {
   auto command = app.add_subcommand("delete", "Delete objects");
   command.footer("Examples:\n  eventctl delete channel orders -n shop\n"
                  "  eventctl delete -f orders.yaml");
-  command.add_option("KIND", &x->words, "KIND NAME..., or KIND/NAME...");
+  command.add_option("KIND", &x->words,
+                     "KIND [NAMESPACE/]NAME..., or [NAMESPACE/]KIND/NAME...");
   add_files(command, x->files,
             "Delete the objects that these files or folders describe");
   command.add_flag("--ignore-not-found", x->ignore_not_found,

@@ -24,26 +24,31 @@ struct follower_kind {
 exit_code act(const globals& shared, const follower_kind& kind,
               const std::string& text, const std::string& verb,
               const std::string& query, const std::string& done) {
-  auto x = split_name(shared, text);
-  if (!x)
-    return tools::report(x.error());
+  tools::name_kinds kinds{{kind.word + 's'}};
+  if (verb != "seek")
+    kinds.others = {"replays"};
+  auto candidates = tools::parse_name(text, shared.scope, kinds);
+  if (!candidates)
+    return tools::report(candidates.error());
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
-  auto path = "/v1/namespaces/" + tools::percent_encoded(x->ns) + "/"
-              + kind.word + "s/" + tools::percent_encoded(x->name) + "/" + verb
-              + query;
-  // A second seek would deliver events again, or skip new ones.
-  auto answer = server->call(
-    {.method = "POST", .target = path, .is_repeatable = verb != "seek"});
-  if (!answer) {
-    auto why = answer.error();
+  auto x = tools::first_found(*candidates, [&](const tools::object_ref& each) {
+    // A second seek would deliver events again, or skip new ones.
+    auto answer = server->call({.method = "POST",
+                                .target = each.path() + '/' + verb + query,
+                                .is_repeatable = verb != "seek"});
+    return answer ? result<void>{} : answer.error();
+  });
+  if (!x) {
+    auto why = x.error();
     if (why.partitions > 1)
       why.detail += ", with --partition";
     return tools::report(why);
   }
-  std::cout << kind.word + '.' + kind.group + '/' << x->name << ' ' << done
-            << std::endl;
+  std::cout << x->singular() << '.'
+            << (x->plural == "replays" ? "eventd.dev" : kind.group) << '/'
+            << x->name << ' ' << done << std::endl;
   return exit_code::ok;
 }
 
@@ -52,7 +57,10 @@ void add_verb(tools::command parent, const globals& shared,
               const std::string& done, const char* description) {
   auto name = std::make_shared<std::string>();
   auto command = parent.add_subcommand(verb, description);
-  command.add_option("NAME", name.get(), "NAME, or NAMESPACE/NAME").required();
+  command
+    .add_option("NAME", name.get(),
+                "[NAMESPACE/]NAME, or [NAMESPACE/]replay/NAME for a replay")
+    .required();
   command.runs([&shared, kind, name, verb, done] {
     return act(shared, kind, *name, verb, "", done);
   });
@@ -73,11 +81,12 @@ tools::command add_follower(tools::command app, const globals& shared,
   auto to = std::make_shared<std::string>();
   auto seek
     = parent.add_subcommand("seek", "Continue the delivery from another event");
-  seek.add_option("NAME", name.get(), "NAME, or NAMESPACE/NAME").required();
+  seek.add_option("NAME", name.get(), "[NAMESPACE/]NAME").required();
   seek
     .add_option("--to", to.get(),
                 "OFFSET, earliest, latest or a time such as "
                 "2026-01-31T12:00:00Z")
+    .not_empty()
     .required();
   auto partition = std::make_shared<std::optional<int64_t>>();
   tools::add_partition_flag(

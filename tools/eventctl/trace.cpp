@@ -135,12 +135,12 @@ void print_branch(const branch& x, const std::string& indent) {
 exit_code run_trace(const globals& shared, const trace_options& x) {
   if (shared.output == "name")
     return tools::report({ec::invalid_config, "-o name works only with get"});
-  auto channel = tools::parse_channel(x.channel);
-  if (!channel)
-    return tools::report(channel.error());
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
+  auto channel = tools::find_channel(*server, x.channel, shared.scope);
+  if (!channel)
+    return tools::report(channel.error());
   auto path = channel->events_path();
   path.replace(path.rfind('/'), path.npos, "/trace");
   auto number = [](auto n) { return n ? std::to_string(*n) : ""; };
@@ -173,16 +173,13 @@ void add_trace(tools::command app, const globals& shared) {
     "trace", "Show where one event went, and why it was not delivered");
   command.footer("Examples:\n  eventctl trace shop/orders --id 4711\n"
                  "  eventctl trace shop/brokers/default --offset 12 -o json");
-  command
-    .add_option(
-      "CHANNEL", &x->channel,
-      "NAMESPACE/NAME, NAMESPACE/brokers/NAME or NAMESPACE/queues/NAME")
-    .required();
+  command.add_option("CHANNEL", &x->channel, tools::log_name_help).required();
   command
     .add_option("--id", &x->id,
                 "Id of the event; if several have it, the newest is traced")
-    .not_empty("needs a value");
+    .not_empty();
   command.add_option("--source", &x->source, "Source of the event")
+    .not_empty()
     .needs("--id");
   command.add_option("--offset", &x->offset, "Offset of the event")
     .between(0, INT64_MAX)

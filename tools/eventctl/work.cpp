@@ -262,11 +262,12 @@ private:
 };
 
 tools::exit_code run_work(const globals& shared, const work_options& x) {
-  auto path = member_path(x.group, x.member, "--member");
+  auto group = group_named(shared, x.group);
+  if (!group)
+    return tools::report(group.error());
+  auto path = member_path(*group, x.member, "--member");
   if (!path)
     return tools::report(path.error());
-  if (!shared.server)
-    return tools::report(shared.server.error());
   // Otherwise a typing error would fail every job that the member gets.
   if (auto found = check_program(x.command[0]); !found)
     return tools::report(found.error());
@@ -285,7 +286,7 @@ void add_work(tools::command app, const globals& shared) {
   auto command = app.add_subcommand(
     "work", "Join a group, and run a command for each event or call");
   command.footer(work_footer);
-  command.add_option("GROUP", &x->group, "NAMESPACE/NAME").required();
+  command.add_option("GROUP", &x->group, "[NAMESPACE/]NAME").required();
   command
     .add_option("COMMAND", &x->command, "After --: a program and its arguments")
     .required();

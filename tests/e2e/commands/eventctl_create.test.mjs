@@ -26,7 +26,7 @@ it('makes a Subscription that filters and delivers', async (s) => {
   await create(s, 'subscription s --channel c --sink channel:out --start earliest --ordering ordered',
     "--filter subject=it's --filter type=a --filter-sql", ["id = '1' OR id = '3'"]);
   await s.holds('out', [{ id: '3' }]);
-  has(await eventctl(s, 'create channel c'), { code: 4, err: /exists already/ });
+  has(await eventctl(s, 'create channel c'), { code: 4, err: /exists already.*--dry-run \| eventctl apply/ });
 });
 
 it('makes a Trigger of the default Broker', async (s) => {
@@ -50,8 +50,6 @@ it('takes NAMESPACE/NAME, as pause, resume and seek do', async (s) => {
       has(await bare(`${word} ${verb} ${ns}/x`), { code: 0, out: /dev\/x / });
   }
   has(await bare(`trigger pause ${ns}/x -n other`), { code: 2, err: /different namespaces/ });
-  for (const verb of ['get', 'describe', 'delete'])
-    has(await bare(`${verb} channel shop/c`), { code: 2, err: /write channel c -n shop/ });
 });
 
 it('ends with 4 if a quota refuses, as publish does', async (s) => {

@@ -123,3 +123,22 @@ TEST_CASE("an event id is an epoch and an offset", "[gateway][read_query]") {
                           "3:18446744073709551615"})
     CHECK_FALSE(parse_event_id(bad).has_value());
 }
+
+TEST_CASE("since is a duration or a time, and never a bare number", "[bus]") {
+  for (auto text : {"1h", "-1h", "60 min ago", "PT1H", "@3600"})
+    CHECK(parse_since(text, 7'200'000).value()
+          == position{position::kind::time, 3'600'000});
+  CHECK(parse_since("1w", 5).value().value == 0);
+  for (auto text : {"", " ", "-", "0", "60", "-60", "09:30", "1M", "earliest",
+                    "0001-01-01T00:00:00Z"})
+    CHECK(parse_since(text, 0).has_error());
+}
+
+TEST_CASE("an end that reads as a time must be near the log", "[bus]") {
+  for (uint64_t to : {20'260'131ULL, 1'767'323'045ULL, 1'767'323'045'678ULL}) {
+    CHECK(check_end(log_offset{to}, log_offset{5}).has_error());
+    CHECK(check_end(log_offset{to}, log_offset{to - 1'000}).has_value());
+  }
+  for (uint64_t to : {100ULL, 999'999'999ULL, 2'147'483'647ULL})
+    CHECK(check_end(log_offset{to}, log_offset{5}).has_value());
+}

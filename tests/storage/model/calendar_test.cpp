@@ -47,21 +47,22 @@ TEST_CASE("a time is understood as people copy it", "[model][calendar]") {
   constexpr int64_t hour = 3'600'000;
   for (const char* text : {
          "2026-01-02T03:04:05Z", "2026-01-02t03:04:05z",
-         "2026-01-02T04:04:05+0100",                // date +%FT%T%z
-         "2026-01-02 04:04:05+01:00",               // date --rfc-3339=seconds
-         "2026-01-02 03:04:05.000000+00:00",        // Python, str
-         "2026-01-02T03:04:05,000000000+00:00",     // date -Ins
-         "2026-01-02 03:04:05 +0000 UTC",           // Go
-         "2026-01-02 03:04:05 UTC",                 // Ruby, journalctl
-         "2026-01-02 03:04:05+00",                  // PostgreSQL
-         "Fri Jan  2 03:04:05 UTC 2026",            // date
-         "Fri Jan  2 03:04:05 AM UTC 2026",         // date, in English
-         "Fri  2 Jan 2026 03:04:05 AM UTC",         // the same, older
-         "Fri, 02 Jan 2026 04:04:05 +0100",         // date -R
-         "Fri, 02 Jan 2026 03:04:05 GMT",           // toUTCString, HTTP
-         "Friday, 02-Jan-26 03:04:05 GMT",          // RFC 850
-         "Fri Jan 02 2026 04:04:05 GMT+0100 (CET)", // JavaScript, toString
-         "@1767323045",                             // date +@%s
+         "2026-01-02T04:04:05+0100",                 // date +%FT%T%z
+         "2026-01-02 04:04:05+01:00",                // date --rfc-3339=seconds
+         "2026-01-02 03:04:05.000000+00:00",         // Python, str
+         "2026-01-02T03:04:05,000000000+00:00",      // date -Ins
+         "2026-01-02 03:04:05 +0000 UTC",            // Go
+         "2026-01-02 03:04:05 UTC",                  // Ruby, journalctl
+         "2026-01-02 03:04:05+00",                   // PostgreSQL
+         "Fri Jan  2 03:04:05 UTC 2026",             // date
+         "Fri Jan  2 03:04:05 AM UTC 2026",          // date, in English
+         "Fri  2 Jan 2026 03:04:05 AM UTC",          // the same, older
+         "Fri, 02 Jan 2026 04:04:05 +0100",          // date -R
+         "Fri, 02 Jan 2026 03:04:05 GMT",            // toUTCString, HTTP
+         "Friday, 02-Jan-26 03:04:05 GMT",           // RFC 850
+         "Fri Jan 02 2026 04:04:05 GMT+0100 (CET)",  // JavaScript, toString
+         "2026-01-02T04:04:05+01:00[Europe/Berlin]", // Java
+         "@1767323045",                              // date +@%s
        }) {
     INFO(text);
     auto ms = parse_time(text);
@@ -93,6 +94,9 @@ TEST_CASE("an ambiguous time is refused, with advice on what to write",
          {"2026-01-02T03:04:05Z 2026", "such as 2026-01-31T12:00:00Z"},
          {"Fri Jan 2 13:04:05 PM UTC 2026", "such as 2026-01-31T12:00:00Z"},
          {"26-Mar-03 10:00 UTC", "such as 2026-01-31T12:00:00Z"},
+         {"09:30", "time of day without a date"},
+         {"2026-01-02 09:30 Europe/Berlin",
+          "+01:00, in place of Europe/Berlin"},
          {"1h", "such as 2026-01-31T12:00:00Z"},
          {"yesterday", "such as 2026-01-31T12:00:00Z"},
          {"", "such as 2026-01-31T12:00:00Z"},

@@ -84,11 +84,3 @@ TEST_CASE("a time in a query is percent-encoded", "[tools][client]") {
   CHECK(percent_encoded("2026-01-31T12:00:00+01:00")
         == "2026-01-31T12%3A00%3A00%2B01%3A00");
 }
-
-TEST_CASE("events can be published to a flow by its name", "[client]") {
-  for (std::string name :
-       {"a/b", "a/brokers/b", "a/sequences/b", "a/parallels/b", "a/jobsinks/b"})
-    CHECK(eventd::tools::publish_path_of(name).value() == '/' + name);
-  for (const auto* name : {"a/sequences/", "a/sequences/b?c", "a/groups/b"})
-    CHECK(eventd::tools::publish_path_of(name).has_error());
-}

@@ -117,12 +117,13 @@ TEST_CASE("objects are named in two ways, and in one at a time",
   tools::http_client client{server.address()};
   discovery kinds{client};
   auto names = [&](const std::vector<std::string>& words) {
-    auto all = kinds.targets(words);
+    auto all = kinds.targets(words, {});
     std::string out;
     if (!all)
       return "refused: " + all.error().detail;
     for (auto& x : *all)
-      out += x.kind.singular + ":" + x.name + " ";
+      out += x.kind.singular + ":" + (x.ns == "default" ? "" : x.ns + "/")
+             + x.name + " ";
     return out;
   };
   CHECK(names({"ch"}) == "channel: ");
@@ -130,5 +131,9 @@ TEST_CASE("objects are named in two ways, and in one at a time",
   CHECK(names({"ch/a", "secret/b"}) == "channel:a secret:b ");
   CHECK(names({"channel.messaging.knative.dev/a"}) == "channel:a ");
   CHECK(names({"ch/a", "b"}).starts_with("refused: write either"));
-  CHECK(names({"ch", "secret/b"}).starts_with("refused: write either"));
+  CHECK(names({"ch", "shop/a", "b"}) == "channel:shop/a channel:b ");
+  CHECK(names({"shop/ch/a"}) == "channel:shop/a ");
+  CHECK(names({"ns", "shop/a"}).starts_with("refused: namespaces are in no"));
+  for (auto empty : {"", "shop/"})
+    CHECK(names({"ch", empty}) == "refused: the name of the Channel is empty");
 }

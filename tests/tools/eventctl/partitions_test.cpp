@@ -19,7 +19,8 @@ TEST_CASE("read fixes the end of all partitions before it reads the first",
       200, "",
       "Eventd-Epoch: 3\r\nEventd-Next-Offset: 1\r\nEventd-End-Offset: 5\r\n")};
   }};
-  CHECK(tests::run_command(server, {"read", "a/b"}).code == exit_code::ok);
+  CHECK(tests::run_command(server, {"read", "a/channel/b"}).code
+        == exit_code::ok);
   auto seen = server.seen();
   REQUIRE(seen.size() == 5);
   CHECK(seen[3].ends_with("?from=earliest&to=5&epoch=3&partition=0"));

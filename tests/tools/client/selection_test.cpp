@@ -1,0 +1,29 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/client/selection.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+using namespace eventd;
+
+TEST_CASE("a start that could be a time of day is refused", "[tools][client]") {
+  for (auto text : {"09:30", "04:00", "4:15", "23:59", "0930", "09:30:00"})
+    CHECK(tools::parse_start(text).error().detail.find("time of day")
+          != std::string::npos);
+  for (auto text : {"4:5", "4:030", "4:60", "25:30", "930", "earliest"})
+    CHECK(tools::start_text(tools::parse_start(text).value()) == text);
+  CHECK(tools::parse_start("4:030").value().from == "30");
+}
+
+TEST_CASE("a filter is KEY=VALUE unless it makes sense as SQL",
+          "[tools][client]") {
+  CHECK(tools::filter_sql("type=order.paid").value() == "type = 'order.paid'");
+  CHECK(tools::filter_sql("source=/a/b").value() == "source = '/a/b'");
+  for (auto sql : {"", "a = b", "type='*'", "n=-1.5", "a=TRUE", "a!=b", "a>=b",
+                   "subject=id", "id=data.id"})
+    CHECK(tools::filter_sql(sql).value() == sql);
+  CHECK(tools::filter_sql("type=order.*")
+          .error()
+          .detail.ends_with("--filter \"type LIKE 'order.%'\""));
+}
