@@ -41,10 +41,13 @@ failure malformed_name(std::string_view text, const name_kinds& kinds) {
                           + words);
 }
 
+bool is_in_amqp(const object_ref& x) {
+  return x.plural == "queues" || x.plural == "channels";
+}
+
 /// Adds `x` if an object of its kind can have its name.
 void add_candidate(object_ref x, std::vector<object_ref>& out) {
-  auto is_amqp = x.plural == "queues" || x.plural == "channels";
-  if (is_amqp && !x.name.empty() && !is_label(x.name))
+  if (is_in_amqp(x) && !x.name.empty() && !is_label(x.name))
     x.amqp_name = std::exchange(x.name, actors::object_name_for(x.name));
   if (is_subdomain(x.name))
     out.push_back(std::move(x));
@@ -146,8 +149,11 @@ result<std::vector<object_ref>> parse_name(std::string_view text,
 result<object_ref>
 first_found(const std::vector<object_ref>& candidates,
             const std::function<result<void>(const object_ref&)>& attempt) {
-  failure refusal;
+  std::optional<failure> refusal;
   for (const auto& x : candidates) {
+    // A forbidden channel may exist, so its events must not go to a queue.
+    if (refusal && *refusal == ec::forbidden && !x.has_kind && is_in_amqp(x))
+      continue;
     auto done = attempt(x);
     if (done)
       return x;
@@ -158,10 +164,10 @@ first_found(const std::vector<object_ref>& candidates,
       why.detail += "; '" + x.amqp_name
                     + "' was read as an AMQP name, because any other name "
                     + std::string{label_rule};
-    if (&x == &candidates.front() || x.has_kind)
+    if (!refusal || x.has_kind)
       refusal = why;
   }
-  return refusal;
+  return refusal.value_or(failure{ec::not_found, "nothing is named"});
 }
 
 result<channel_name> find_channel(http_client& server, std::string_view text,

@@ -72,7 +72,8 @@ result<std::vector<object_ref>> parse_name(std::string_view text,
                                            const name_kinds& kinds);
 
 /// Calls `attempt` for each candidate, until one is neither missing nor
-/// forbidden, and returns that one.
+/// forbidden, and returns that one. A queue never stands in for a forbidden
+/// channel, or the other way round.
 /// @errors that of this attempt, or else that of the likeliest candidate
 result<object_ref>
 first_found(const std::vector<object_ref>& candidates,

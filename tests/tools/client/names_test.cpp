@@ -33,13 +33,17 @@ TEST_CASE("the first word of a name is a namespace before it is a kind",
     CHECK(meanings(wrong, {"n"}).empty());
 }
 
-TEST_CASE("only a missing or forbidden candidate is passed over",
+TEST_CASE("a queue stands in only for a channel that is missing",
           "[tools][client]") {
-  auto all = tools::parse_name("a", {}, tools::log_kinds).value();
-  for (auto code : {ec::not_found, ec::forbidden, ec::timeout}) {
-    auto found = tools::first_found(all, [code](const tools::object_ref& x) {
-      return x.plural == "queues" ? result<void>{} : failure{code, "no"};
-    });
-    CHECK(found.has_value() == (code != ec::timeout));
-  }
+  auto finds_last = [](const char* text, ec of_others) {
+    auto all = tools::parse_name(text, {}, tools::log_kinds).value();
+    auto attempt = [&](const tools::object_ref& x) {
+      return &x == &all.back() ? result<void>{} : failure{of_others, "no"};
+    };
+    return tools::first_found(all, attempt).has_value();
+  };
+  CHECK(finds_last("a", ec::not_found));
+  CHECK_FALSE(finds_last("a", ec::forbidden));
+  CHECK(finds_last("queue/a", ec::forbidden));
+  CHECK_FALSE(finds_last("queue/a", ec::timeout));
 }
