@@ -158,8 +158,8 @@ TEST_CASE_METHOD(filled, "an interrupted replay goes on where it stopped",
   };
   auto is_saved = [&] { return std::filesystem::exists(token); };
   auto first = begin();
-  // The first token is written after some seconds.
-  REQUIRE(eventually(is_saved));
+  REQUIRE(eventually(
+    [&] { return is_saved() && text_at(file_text(token), "/next") != "0"; }));
   first.signal(SIGINT);
   CHECK(first.wait() == 6);
   CHECK(first.err().find("same command goes on from") != std::string::npos);

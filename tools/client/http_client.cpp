@@ -130,7 +130,12 @@ struct http_client::connection {
       return {ec::shutting_down, "interrupted"};
     if (why == beast::error::timeout)
       return {ec::timeout, where + " did not answer in time"};
-    return {ec::unreachable, where + ": " + stream.explain(why)};
+    auto words = stream.explain(why);
+    // TLS also fails when a server ends, but this failure does not pass.
+    auto is_untrusted
+      = stream.has_tls_problem() && words.find(" certificate") != words.npos;
+    return {ec::unreachable, where + ": " + words,
+            because{is_untrusted ? "BadCertificate" : ""}};
   }
 
   /// Starts one asynchronous operation and waits for it, so that timeouts and

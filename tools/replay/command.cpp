@@ -5,23 +5,101 @@
 
 #include <memory>
 
+#include "runtime/net/clock.hpp"
 #include "tools/client/partitions.hpp"
 #include "tools/replay/options.hpp"
 #include "tools/replay/runner.hpp"
+#include "tools/replay/through.hpp"
 
 namespace eventd::replay {
 
 namespace {
 
+/// Each request at a time takes a thread and four file descriptors, of which a
+/// shell allows 1 024.
+constexpr int64_t parallel_max = 200;
+
 constexpr auto examples = R"(Examples:
-  replay --channel default/orders --output orders.ndjson --resume orders.token
-  replay --channel default/orders --from 2026-01-31T12:00:00Z --speed 10x \
-         --sink http://127.0.0.1:9000/
-  replay --channel default/orders --from 100 --to 200 --into default/copy
-  replay --data-dir ./eventd-data --channel default/orders --output -
+  replay --channel orders --since 1h --filter "type = 'order.paid'" \
+         --through billing
+  replay --through billing --list
+  replay --channel orders --last 100 --sink http://127.0.0.1:9000/ --dry-run
+  replay --channel shop/orders --output orders.ndjson --resume orders.token
+  replay --channel orders --from 100 --to 200 --into copy
+  replay --data-dir ./eventd-data --channel orders --output -
 
 Exit codes: 0 all was delivered, 1 error, 2 usage, 3 not found, 4 refused,
 5 unreachable, 6 interrupted or some events were not delivered.)";
+
+/// An unset shell variable must not widen a replay.
+void add_text(tools::command app, const char* name, std::string& value,
+              const char* about) {
+  app.add_option(name, &value, about).not_empty();
+}
+
+void add_selection_flags(tools::command app, raw_options& raw) {
+  add_text(app, "--data-dir", raw.data_dir,
+           "Read the data directory of a stopped node, instead of asking a "
+           "server");
+  add_text(app, "--channel", raw.channel,
+           "Channel, Queue or Broker to read: [NAMESPACE/][KIND/]NAME; "
+           "optional with --through");
+  add_text(app, "--since", raw.since,
+           "Begin this long ago, such as 1h, or at this time");
+  add_text(app, "--from", raw.from,
+           "First event: earliest (default, but not with --through), latest, "
+           "OFFSET, EPOCH:OFFSET or a time such as 2026-01-31T12:00:00Z");
+  add_text(app, "--to", raw.to,
+           "Stop before this OFFSET or time; default: the end of the channel "
+           "when the replay starts");
+  app.add_option("--last", &raw.last, "Replay only the last N that match")
+    .between(1, INT64_MAX);
+  tools::add_partition_flag(app, raw.partition,
+                            "Read only this partition; default: all");
+  add_text(app, "--filter", raw.filter,
+           "Replay only the events that match KEY=VALUE, or CloudEvents SQL "
+           "such as \"type = 'order.paid' AND data.total > 100\"");
+}
+
+void add_target_flags(tools::command app, raw_options& raw) {
+  add_text(app, "--through", raw.through,
+           "Let the server send the events as this Subscription or Trigger "
+           "does: [NAMESPACE/][KIND/]NAME");
+  add_text(app, "--sink", raw.sink, "POST each event to this URL");
+  add_text(app, "--into", raw.into,
+           "Publish to this channel of the same server");
+  add_text(app, "--output", raw.output,
+           "Write NDJSON to this file, - for stdout");
+  app.add_flag("--dry-run", raw.is_dry_run,
+               "Count the events, and send or write nothing");
+  add_text(app, "--speed", raw.speed,
+           "How fast to send: max (default), original, a factor (2x, 0.5x) or "
+           "a rate (1000/s)");
+  app
+    .add_option("--parallel", &raw.parallel,
+                "Requests at a time, which may arrive in any order; default: "
+                "1, or that of the Subscription")
+    .between(1, parallel_max);
+  app
+    .add_option("-H,--header", &raw.headers,
+                "Add 'NAME: VALUE', or the lines of @FILE, to each request; "
+                "repeatable")
+    .one_at_a_time()
+    .not_empty();
+  add_text(app, "--max-wait", raw.max_wait,
+           "Stop if the sink or the server is down for this long; default: "
+           "15m");
+  add_text(app, "--resume", raw.resume,
+           "Keep the progress in this file until all events have arrived. If "
+           "the file exists, continue from there");
+  app.add_flag("--detach", raw.detaches,
+               "With --through: print the replay's name, and do not wait");
+  app.add_flag("--list", raw.lists, "With --through: list its replays");
+  add_text(app, "--follow", raw.follow,
+           "With --through: show the progress of this replay until it ends");
+  add_text(app, "--cancel", raw.cancel,
+           "With --through: stop and remove this replay");
+}
 
 } // namespace
 
@@ -29,41 +107,15 @@ void add_replay(tools::command app) {
   auto raw = std::make_shared<raw_options>();
   app.footer(examples);
   tools::add_server_flags(app, raw->server);
-  app.add_option(
-    "--data-dir", &raw->data_dir,
-    "Read the data directory of a stopped node, instead of asking a server");
-  app.add_option("--channel", &raw->channel, "Channel to read: NAMESPACE/NAME")
-    .required();
-  app.add_option("--from", &raw->from,
-                 "First event: earliest (default), latest, OFFSET, "
-                 "EPOCH:OFFSET or a time such as 2026-01-31T12:00:00Z");
-  app.add_option("--to", &raw->to,
-                 "Stop before this OFFSET or time; default: the end of the "
-                 "channel when the replay starts");
-  tools::add_partition_flag(
-    app, raw->partition,
-    "Read only this partition; default: all, one after the other");
-  app.add_option("--filter", &raw->filter,
-                 "Replay only the events that match this CloudEvents SQL, such "
-                 "as \"type = 'order.paid' AND data.total > 100\"");
-  app
-    .add_option(
-      "--speed", &raw->speed,
-      "How fast to send: max, original, a factor (2x, 0.5x) or a rate (1000/s)")
-    .show_default();
-  app.add_option("--sink", &raw->sink, "POST each event to this URL");
-  app.add_option("--into", &raw->into,
-                 "Publish to this channel of the same server");
-  app.add_option("--output", &raw->output,
-                 "Write NDJSON to this file, - for stdout");
-  app.add_option("--resume", &raw->resume,
-                 "Keep the progress in this file until the replay is complete. "
-                 "If the file exists, continue from there");
+  tools::add_namespace_flag(app, raw->scope);
+  add_selection_flags(app, *raw);
+  add_target_flags(app, *raw);
   app.runs([raw] {
-    auto checked = check(*raw);
+    auto checked = check(*raw, runtime::wall_ms());
     if (!checked)
       return tools::report(checked.error());
-    return run(*checked);
+    tools::catch_interrupts();
+    return raw->through.empty() ? run(*checked) : run_through(*checked);
   });
 }
 

@@ -4,33 +4,34 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "storage/model/error.hpp"
+#include "tools/client/event_stream.hpp"
+#include "tools/client/event_text.hpp"
 #include "tools/replay/options.hpp"
 
 namespace eventd::replay {
 
-/// Where a replay begins and ends, as far as that is known at its start.
+/// The offsets that a read covers.
 struct source_span {
-  std::string epoch = {};             ///< Empty where the source has none.
-  std::optional<uint64_t> first = {}; ///< First offset, if known.
-  std::optional<uint64_t> end = {};   ///< Offset at which it ends, if known.
+  std::string epoch = {};
+  uint64_t first = 0;
+  uint64_t end = 0;
 };
 
-/// Where events come from: a server, or the files of a stopped one.
+/// The events that match the filter, from a server or from its files.
 class event_source {
 public:
   virtual ~event_source() = default;
 
-  /// Begins to read at `from` (as in `GET …/events`), up to `to`, exclusive.
-  virtual result<source_span>
-  open(const std::string& from, const std::string& to, const std::string& epoch)
-    = 0;
+  /// Ends the read before, and begins one with the `from`, `to`, `epoch` and
+  /// `partition` of the range.
+  virtual result<source_span> open(const tools::event_range& range) = 0;
 
   /// Next events as NDJSON, whole lines, each with `eventdoffset` and
   /// `eventdtime`; empty is the end. The view holds until the next call.
@@ -38,13 +39,37 @@ public:
 
   /// Sentences about damage, and what it has to skip.
   virtual std::vector<std::string> losses() const { return {}; }
+
+  /// Ends the read, and counts the events that wait for their time. Returns 0
+  /// if it cannot tell.
+  virtual uint64_t count_scheduled() { return 0; }
 };
 
 /// Reads over HTTP; a broken connection is opened again where it broke.
-std::unique_ptr<event_source> make_online_source(const options& from);
+/// @param resumes whether an earlier run has fixed the range
+std::unique_ptr<event_source> make_online_source(const options& from,
+                                                 bool resumes);
 
 /// Reads the data directory of a stopped node, read-only.
 /// @errors `ec::data_dir_in_use`: the node runs.
 result<std::unique_ptr<event_source>> make_offline_source(const options& from);
+
+struct stored_event {
+  std::string_view json; ///< Without the server's marks.
+  uint64_t offset = 0;
+  std::string_view time; ///< When it was stored, in RFC 3339.
+};
+
+/// Calls `visit` for each event of the open read, until an error or a signal.
+result<void>
+for_each_event(event_source& source,
+               const std::function<result<void>(const stored_event&)>& visit);
+
+/// Opens the range, or only its `last` events. It finds those by reading
+/// backwards, so the rest of a long log costs nothing.
+/// @errors also `ec::offset_out_of_range` if `to` seems to be a time in digits
+result<source_span> open_selection(event_source& source,
+                                   tools::event_range range,
+                                   std::optional<int64_t> last);
 
 } // namespace eventd::replay

@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "storage/model/error.hpp"
 #include "storage/model/words.hpp"
@@ -15,9 +17,6 @@
 #include "tools/replay/options.hpp"
 
 namespace eventd::replay {
-
-/// Failures that are printed one by one; the others are only counted.
-inline constexpr uint64_t printed_failures_max = 20;
 
 /// What a replay has done so far.
 struct counters {
@@ -40,59 +39,58 @@ struct counters {
   friend bool operator==(const counters&, const counters&) = default;
 };
 
-/// Where events go: a file, a URL, or another channel.
+/// Takes the events of a replay: a file, a URL, or another channel.
+/// Threads: one at a time.
 class event_target {
 public:
   virtual ~event_target() = default;
 
-  /// Whether the target can be reached and is there, before anything is read.
-  /// @errors `ec::not_found`, `ec::unreachable`
-  virtual result<void> check() { return {}; }
+  /// Begins a run of rising offsets, and forgets the `missing` ones before it.
+  /// The events of a retry have failed before, so their failures do not show
+  /// that the target is broken.
+  virtual void begin_pass(bool /*is_retry*/) {}
 
-  /// Takes one event, JSON text without the server's marks. May only keep it
-  /// until `settle`.
-  /// @errors what makes further work useless: a full disk, a dead target.
+  /// Takes one event, and may deliver it later. Blocks while there is no room.
+  /// @errors those that stop the replay. The event is then not taken.
   virtual result<void> take(std::string_view event_json, uint64_t offset) = 0;
 
-  /// Delivers what was kept: after it every event taken is counted.
-  virtual result<void> settle() = 0;
+  /// After it, each event that was taken is safe at the target, or `missing`.
+  virtual result<void> sync() { return {}; }
 
-  /// The first event that was taken and is neither delivered nor given up: a
-  /// replay that stops must go on there. None: all are settled.
-  std::optional<uint64_t> first_open() const { return first_open_; }
+  /// Waits until each event that was taken is delivered or given up.
+  virtual result<void> finish() { return sync(); }
 
-  /// Events that the target did not answer for. They are not among the
-  /// failures yet, because a replay that is resumed sends them again.
-  uint64_t unanswered() const { return unanswered_; }
+  /// Returns the first event that is neither delivered nor given up.
+  virtual std::optional<uint64_t> first_open() const { return std::nullopt; }
+
+  /// Returns the events of this pass that are on their way, and with --resume
+  /// also those that were given up.
+  virtual std::vector<uint64_t> missing() const { return {}; }
 
   /// Bytes in the output file, for the resume token; 0 where there is none.
   virtual uint64_t output_bytes() const { return 0; }
 
-  const counters& done() const { return done_; }
-
-protected:
-  explicit event_target(counters so_far) : done_(so_far) {}
-
-  counters done_;
-  std::optional<uint64_t> first_open_;
-  uint64_t unanswered_ = 0;
+  virtual counters done() const = 0;
 };
+
+/// `take` and `finish` call this ten times a second while they wait. Its error
+/// stops the target.
+using wait_hook = std::function<result<void>()>;
 
 /// Opens what the options name. With `output_bytes` an output file is cut to
 /// this length and appended to; without, it is begun anew.
 /// @errors `ec::io_error`, `ec::not_found` with the path.
 result<std::unique_ptr<event_target>>
 make_target(const options& to, const counters& so_far,
-            std::optional<uint64_t> output_bytes);
+            std::optional<uint64_t> output_bytes, wait_hook on_wait);
 
 result<std::unique_ptr<event_target>>
 make_file_target(const std::string& path, const counters& so_far,
                  std::optional<uint64_t> output_bytes);
-std::unique_ptr<event_target> make_sink_target(const tools::url& sink,
-                                               const counters& so_far,
-                                               const retry_options& how = {});
+
+/// Posts to the `sink` or the channel `into`. It stops with `ec::handler_error`
+/// if a sink is up, but takes no events.
 std::unique_ptr<event_target>
-make_channel_target(const tools::url& server, const tools::channel_name& to,
-                    const counters& so_far, const retry_options& how = {});
+make_http_target(const options& to, const counters& so_far, wait_hook on_wait);
 
 } // namespace eventd::replay

@@ -21,7 +21,7 @@ constexpr size_t piece_bytes = size_t{1} << 20;
 class file_target final : public event_target {
 public:
   file_target(std::string path, int fd, const counters& so_far, uint64_t bytes)
-    : event_target(so_far), path_(std::move(path)), fd_(fd), written_(bytes) {
+    : done_(so_far), path_(std::move(path)), fd_(fd), written_(bytes) {
     buffer_.reserve(piece_bytes + (piece_bytes >> 2));
   }
 
@@ -31,27 +31,30 @@ public:
   }
 
   result<void> take(std::string_view event_json, uint64_t offset) override {
+    if (buffer_.size() >= piece_bytes)
+      if (auto written = write_out(); !written)
+        return written;
     if (!first_open_)
       first_open_ = offset;
     buffer_.append(event_json);
     buffer_.push_back('\n');
     ++waiting_;
-    if (buffer_.size() < piece_bytes)
-      return {};
-    return write_out();
+    return {};
   }
 
-  result<void> settle() override {
+  result<void> sync() override {
     if (auto written = write_out(); !written)
       return written;
     // A resume token must never tell of bytes that the file does not have.
     if (fd_ != STDOUT_FILENO && ::fdatasync(fd_) != 0 && errno != EINVAL
         && errno != EROFS)
-      return wrong();
-    return {};
+      synced_ = wrong();
+    return synced_;
   }
 
   uint64_t output_bytes() const override { return written_; }
+  std::optional<uint64_t> first_open() const override { return first_open_; }
+  counters done() const override { return done_; }
 
 private:
   failure wrong() const {
@@ -79,6 +82,9 @@ private:
     return {};
   }
 
+  counters done_;
+  std::optional<uint64_t> first_open_;
+  result<void> synced_; ///< A failure stays: a second fdatasync would hide it.
   std::string path_;
   int fd_;
   uint64_t written_;
@@ -120,16 +126,6 @@ make_file_target(const std::string& path, const counters& so_far,
       return wrong();
   }
   return target;
-}
-
-result<std::unique_ptr<event_target>>
-make_target(const options& to, const counters& so_far,
-            std::optional<uint64_t> output_bytes) {
-  if (to.sink)
-    return make_sink_target(*to.sink, so_far, to.retry);
-  if (!to.into)
-    return make_file_target(to.output, so_far, output_bytes);
-  return make_channel_target(to.server.address, *to.into, so_far, to.retry);
 }
 
 } // namespace eventd::replay

@@ -5,6 +5,7 @@
 
 int main(int argc, char** argv) {
   return eventd::tools::run_program(
-    "replay", "Replays events of a channel to a URL, a channel or a file", argc,
+    "replay",
+    "Replays events of a channel to a subscriber, a channel or a file", argc,
     argv, eventd::replay::add_replay);
 }

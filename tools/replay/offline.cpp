@@ -22,8 +22,12 @@ public:
                  actors::event_filter filter)
     : channel_(std::move(channel)), filter_(std::move(filter)) {}
 
-  result<source_span> open(const std::string& from, const std::string& to,
-                           const std::string& epoch) override {
+  result<source_span> open(const tools::event_range& range) override {
+    const auto& from = range.from;
+    const auto& to = range.to;
+    const auto& epoch = range.epoch;
+    if (ahead_.valid())
+      std::exchange(ahead_, {}).wait();
     auto own = std::to_string(channel_->epoch().value);
     if (!epoch.empty() && epoch != own)
       return failure{ec::epoch_mismatch,
@@ -86,7 +90,7 @@ private:
         append_matches(page, x);
       next_ = batches.back().end_offset();
       if (page.empty() && tools::interrupted())
-        return failure{ec::shutting_down, "interrupted"};
+        return interruption();
     }
     return page;
   }
@@ -138,7 +142,7 @@ make_stopped_source(std::unique_ptr<stopped_channel> channel,
 }
 
 result<std::unique_ptr<event_source>> make_offline_source(const options& from) {
-  auto channel = open_stopped_channel(from.data_dir, from.channel);
+  auto channel = open_stopped_channel(from.typed.data_dir, from.channel);
   if (!channel)
     return channel.error();
   return make_stopped_source(std::move(*channel), from.filter);

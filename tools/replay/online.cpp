@@ -3,87 +3,66 @@
 
 #include <algorithm>
 #include <chrono>
-#include <thread>
 
-#include "storage/model/backoff.hpp"
+#include "actors/object/document.hpp"
+#include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/event_text.hpp"
-#include "tools/client/partitions.hpp"
 #include "tools/replay/event_source.hpp"
 
 namespace eventd::replay {
 
 namespace {
 
-/// Connections that broke one after the other without an event between.
-constexpr int attempts_max = 8;
-constexpr std::chrono::milliseconds pause_first{100};
-constexpr std::chrono::milliseconds pause_max{12'800}; ///< The eighth.
-
 class online_source final : public event_source {
 public:
-  explicit online_source(const options& from)
-    : options_(from), stream_(connect(from)) {}
+  online_source(const options& from, bool resumes)
+    : options_(from), stream_(connect(from)), waiter_("the server", from.retry),
+      resumes_(resumes) {}
 
-  result<source_span> open(const std::string& from, const std::string& to,
-                           const std::string& epoch) override {
-    range_.from = from;
-    range_.to = to;
-    range_.epoch = epoch;
-    range_.partition = options_.partition;
-    if (!options_.filter.takes_all())
-      range_.filter = options_.filter.text();
-    auto begun = begin();
-    if (!begun)
-      return begun.error();
-    range_.epoch = begun->epoch;
-    auto first = parse_number(from);
-    if (from == "earliest")
-      first = begun->earliest;
-    if (from == "latest")
-      first = begun->end;
-    auto end = begun->end;
-    if (auto asked = parse_number(to); asked && end)
-      end = std::min(*asked, *end);
-    // Without `--to` the replay ends where the log ended when it began, also
-    // when events arrive meanwhile.
-    end_ = end;
-    end_is_exact_ = to.empty() || parse_number(to);
-    next_ = first;
-    return source_span{begun->epoch, first, end};
+  result<source_span> open(const tools::event_range& range) override {
+    // At first, a server that does not answer is likely a wrong address.
+    for (outage down;;) {
+      auto span = open_once(range);
+      was_open_ = was_open_ || span;
+      if (span || !was_open_)
+        return span;
+      if (auto waited = waiter_.wait(down, span.error()); !waited)
+        return waited.error();
+    }
   }
 
   result<std::string_view> next_page() override {
-    uint64_t pauses = 0;
-    for (int attempt = 0;; ++attempt) {
-      auto page = finished() ? std::string_view{} : stream_.next();
-      if (page && page->empty() && !finished())
-        note_skipped();
-      if (page && !(page->empty() && ends_early())) {
+    for (outage down; next_ < end_;) {
+      auto page = stream_.next();
+      if (page && !page->empty()) {
         auto lines = up_to_end(*page);
         note_last(lines);
         return lines;
       }
-      auto why = page ? early_end() : page.error();
-      auto broken = why == ec::unreachable || why == ec::timeout;
-      if (!broken || attempt == attempts_max || tools::interrupted())
-        return why;
-      if (next_) {
-        range_.from = std::to_string(*next_);
-        std::this_thread::sleep_for(backoff(pause_first, pause_max, pauses++));
-      }
-      auto begun = begin();
-      // Partitions that were added meanwhile have nothing before our end.
-      if (!begun && !range_.partition
-          && begun.error().partitions > 0) {
-        range_.partition = 0;
-        begun = begin();
-      }
-      if (!begun && !(begun.error() == ec::unreachable))
-        return begun.error();
+      if (page)
+        note_skipped();
+      if (next_ < end_)
+        if (auto ok = reconnect(down, page ? early_end() : page.error()); !ok)
+          return ok.error();
     }
+    return std::string_view{};
+  }
+
+  uint64_t count_scheduled() override {
+    if (range_.epoch.empty() || options_.channel.name.starts_with("queues/"))
+      return 0;
+    auto path = options_.channel.events_path();
+    path.replace(path.rfind('/'), path.npos, "/scheduled?limit=1");
+    stream_.client().close();
+    // A mere note is not worth a long wait.
+    constexpr std::chrono::seconds timeout{2};
+    tools::http_client server{options_.server.address, {timeout, timeout}};
+    auto answer = server.call({.target = path});
+    auto list = actors::parse_document(answer ? answer->body : "");
+    return list ? actors::number_at(*list, "total") : 0;
   }
 
 private:
@@ -96,20 +75,74 @@ private:
     return tools::event_stream{tools::http_client{from.server.address, how}};
   }
 
+  result<source_span> open_once(const tools::event_range& range) {
+    range_ = range;
+    auto from = locate(range.from);
+    auto to = from ? locate(range.to) : from;
+    if (!to)
+      return to.error();
+    range_.to = *to;
+    if (!options_.filter.takes_all())
+      range_.filter = options_.filter.text();
+    auto begun = begin();
+    if (!begun)
+      return begun.error();
+    auto [epoch, earliest, end] = *begun;
+    if (!earliest || !end)
+      return failure{ec::internal, "the server's answer has no offsets"};
+    range_.epoch = epoch;
+    next_ = parse_number(*from).value_or(*from == "latest" ? *end : *earliest);
+    // Events that arrive from now on are not part of the replay.
+    end_ = std::min(
+      *end, parse_number(*to).value_or(*to == "earliest" ? *earliest : *end));
+    return source_span{epoch, next_, end_};
+  }
+
+  /// Turns a time into an offset, and returns any other place as it is.
+  result<std::string> locate(const std::string& place) {
+    if (!parse_rfc3339(place))
+      return place;
+    tools::event_range nothing{
+      .from = place, .to = "earliest", .partition = range_.partition};
+    auto& server = stream_.client();
+    auto answer = server.call(
+      {.target = options_.channel.events_path() + nothing.query()});
+    if (!answer)
+      return answer.error();
+    auto offset = server.final_field("Eventd-Next-Offset");
+    if (!parse_number(offset))
+      return failure{ec::internal, "the server found no offset for " + place};
+    return offset;
+  }
+
   result<tools::stream_position> begin() {
+    auto begun = stream_.open(options_.channel, range_);
+    auto has_started = was_open_ || resumes_;
+    // Partitions that were added since the start have nothing in our range.
+    if (begun || range_.partition || begun.error().partitions == 0
+        || !has_started)
+      return begun;
+    range_.partition = 0;
     return stream_.open(options_.channel, range_);
   }
 
-  bool finished() const { return end_ && next_ && *next_ >= *end_; }
-
-  bool ends_early() const {
-    return end_is_exact_ && end_ && next_ && *next_ < *end_;
+  result<void> reconnect(outage& down, failure why) {
+    range_.from = std::to_string(next_);
+    range_.to = std::to_string(end_);
+    for (;;) {
+      if (auto waited = waiter_.wait(down, why); !waited)
+        return waited;
+      auto begun = begin();
+      if (begun)
+        return {};
+      why = begun.error();
+    }
   }
 
   failure early_end() const {
     return {ec::unreachable, "the server ended at offset "
-                               + std::to_string(*next_) + ", before "
-                               + std::to_string(*end_)};
+                               + std::to_string(next_) + ", before "
+                               + std::to_string(end_)};
   }
 
   static std::optional<uint64_t> offset_of(std::string_view line) {
@@ -120,10 +153,10 @@ private:
 
   /// Drops lines at or beyond the end, from the back.
   std::string_view up_to_end(std::string_view lines) const {
-    while (end_ && !lines.empty()) {
+    while (!lines.empty()) {
       auto last = last_line(lines);
       auto offset = offset_of(last);
-      if (!offset || *offset < *end_)
+      if (!offset || *offset < end_)
         break;
       lines.remove_suffix(last.size() + 1);
     }
@@ -149,21 +182,24 @@ private:
     auto next
       = parse_number(stream_.client().final_field("Eventd-Next-Offset"));
     if (next)
-      next_ = next;
+      next_ = *next;
   }
 
   options options_;
   tools::event_stream stream_;
+  waiter waiter_;
+  bool resumes_;
+  bool was_open_ = false;
   tools::event_range range_;
-  std::optional<uint64_t> next_; ///< First offset that was not read yet.
-  std::optional<uint64_t> end_;
-  bool end_is_exact_ = false; ///< `end_` does not come from a time.
+  uint64_t next_ = 0; ///< First offset that was not read yet.
+  uint64_t end_ = 0;
 };
 
 } // namespace
 
-std::unique_ptr<event_source> make_online_source(const options& from) {
-  return std::make_unique<online_source>(from);
+std::unique_ptr<event_source> make_online_source(const options& from,
+                                                 bool resumes) {
+  return std::make_unique<online_source>(from, resumes);
 }
 
 } // namespace eventd::replay

@@ -3,32 +3,107 @@
 
 #include "tools/replay/options.hpp"
 
-#include <algorithm>
+#include <cmath>
 
-#include "storage/model/words.hpp"
+#include "actors/object/duration.hpp"
+#include "runtime/bus/read_query.hpp"
+#include "storage/model/ascii.hpp"
+#include "tools/client/selection.hpp"
+#include "tools/replay/headers.hpp"
 
 namespace eventd::replay {
 
 namespace {
 
-/// Reads `--from` and `--to`. A `--from EPOCH:OFFSET`, as a replay that stopped
-/// tells where to go on, begins at that very offset.
-result<void> read_places(const raw_options& raw, options& out) {
-  auto colon = std::min(raw.from.find(':'), raw.from.size());
-  auto epoch = parse_number(raw.from.substr(0, colon));
-  auto offset = colon < raw.from.size()
-                  ? parse_number(raw.from.substr(colon + 1))
-                  : std::nullopt;
-  if (epoch && offset) {
-    out.epoch = std::to_string(*epoch);
-    out.from = std::to_string(*offset);
-  } else if (!raw.from.empty()) {
-    auto from = tools::parse_place("--from", raw.from);
-    if (!from)
-      return from.error();
-    out.from = std::move(*from);
+failure misuse(std::string why) {
+  return {ec::invalid_config, std::move(why)};
+}
+
+/// Returns the message of the first rule whose condition holds.
+result<void>
+first_misuse(std::initializer_list<std::pair<bool, const char*>> rules) {
+  for (const auto& [is_broken, why] : rules)
+    if (is_broken)
+      return misuse(why);
+  return {};
+}
+
+/// Counts the flags that were given.
+int given(const auto&... flags) {
+  return (int{flags != std::remove_cvref_t<decltype(flags)>{}} + ...);
+}
+
+result<void> check_through_flags(const raw_options& x) {
+  auto actions = given(x.lists, x.follow, x.cancel);
+  auto starts = given(x.from, x.since, x.last);
+  auto settings = given(x.to, x.partition, x.filter, x.speed, x.parallel,
+                        x.is_dry_run, x.detaches, x.channel);
+  return first_misuse({
+    {given(x.data_dir), "--through needs a running server, not --data-dir"},
+    {given(x.resume), "--through needs no --resume: the server keeps the "
+                      "place, and --follow REPLAY shows it"},
+    {given(x.headers), "--through sends the headers of the Subscription, so it "
+                       "takes no --header"},
+    {actions > 1, "give only one of --list, --follow and --cancel"},
+    {actions && (starts || settings),
+     "--list, --follow and --cancel start no replay: give them only --through"},
+    {!actions && !starts,
+     "say where the replay begins, with --since, --last or --from; --from "
+     "earliest sends all events"},
+    {x.detaches && x.is_dry_run, "--dry-run starts nothing to --detach from"},
+  });
+}
+
+result<void> check_local_flags(const raw_options& x) {
+  auto is_offline = !x.data_dir.empty();
+  return first_misuse({
+    {!given(x.channel), "--channel is required"},
+    {given(x.output) && given(x.headers, x.parallel),
+     "--header and --parallel are for requests, and --output makes none"},
+    {given(x.output) && x.output == x.resume,
+     "--output and --resume need different files"},
+    {is_offline && given(x.server.url),
+     "--server and --data-dir cannot be used together"},
+    {is_offline && given(x.into),
+     "--into publishes to a running server, so it cannot be used with "
+     "--data-dir: use --sink with the channel's URL"},
+    {is_offline && x.partition.value_or(0) != 0,
+     "a channel in a data directory has only the partition 0"},
+  });
+}
+
+result<void> check_flags(const raw_options& x) {
+  auto targets = given(x.through, x.sink, x.into, x.output);
+  auto ok = first_misuse({
+    {!given(x.through) && given(x.detaches, x.lists, x.follow, x.cancel),
+     "--detach, --list, --follow and --cancel need --through SUBSCRIPTION; "
+     "'eventctl get replays' lists all replays"},
+    {targets > 1 || (targets == 0 && !x.is_dry_run),
+     "give exactly one of --through, --sink, --into and --output"},
+    {given(x.from, x.since) > 1, "give --from or --since, but not both"},
+  });
+  if (!ok)
+    return ok;
+  return given(x.through) ? check_through_flags(x) : check_local_flags(x);
+}
+
+result<void> read_bounds(const raw_options& raw, int64_t now_ms, options& out) {
+  if (given(raw.from)) {
+    auto start = tools::parse_start(raw.from);
+    if (!start && runtime::parse_since(raw.from, now_ms))
+      return misuse("--from takes no duration: write --since " + raw.from);
+    if (!start)
+      return start.error();
+    out.epoch = start->epoch;
+    out.from = start->from;
   }
-  if (raw.to.empty())
+  if (given(raw.since)) {
+    auto since = runtime::parse_since(raw.since, now_ms);
+    if (!since)
+      return misuse("--since: " + since.error().detail);
+    out.from = to_string(*since);
+  }
+  if (!given(raw.to))
     return {};
   auto to = tools::parse_place("--to", raw.to);
   if (!to)
@@ -37,71 +112,85 @@ result<void> read_places(const raw_options& raw, options& out) {
   return tools::check_order(out.from, out.to);
 }
 
+result<void> read_filter(const raw_options& raw, options& out) {
+  auto sql = tools::filter_sql(given(raw.filter) ? raw.filter : "TRUE");
+  if (!sql)
+    return sql.error();
+  auto filter = actors::event_filter::parse(*sql);
+  if (!filter)
+    return misuse("--" + filter.error().detail);
+  out.filter = *filter;
+  return {};
+}
+
+result<void> read_timing(const raw_options& raw, options& out) {
+  auto pace = parse_speed(given(raw.speed) ? raw.speed : "max");
+  if (!pace)
+    return pace.error();
+  out.speed = *pace;
+  if (given(raw.through)
+      && (pace->how == speed::kind::factor || pace->value > INT32_MAX
+          || pace->value != std::floor(pace->value)))
+    return misuse("with --through, --speed is max or a whole number of events "
+                  "a second, such as 100/s");
+  if (!given(raw.max_wait))
+    return {};
+  auto ms = actors::parse_typed_duration(raw.max_wait);
+  if (!ms)
+    return misuse("--max-wait: " + ms.error().detail);
+  out.retry.outage_max = std::chrono::milliseconds{*ms};
+  return {};
+}
+
 result<void> read_target(const raw_options& raw, options& out) {
-  auto n = int(!raw.sink.empty()) + int(!raw.into.empty())
-           + int(!raw.output.empty());
-  if (n != 1)
-    return failure{ec::invalid_config,
-                   "give exactly one of --sink, --into and --output"};
-  if (!raw.sink.empty()) {
+  if (given(raw.sink)) {
     auto url = tools::parse_url(raw.sink);
     if (!url)
       return url.error();
     out.sink = std::move(*url);
   }
-  if (!raw.into.empty()) {
-    auto channel = tools::parse_channel(raw.into);
-    if (!channel)
-      return channel.error();
-    if (channel->text() == raw.channel)
-      return failure{ec::invalid_config,
-                     "--into names the channel that is being read, so the "
-                     "replay would feed itself"};
-    out.into = std::move(*channel);
-  }
-  out.output = raw.output;
+  auto headers = read_headers(raw.headers);
+  if (!headers)
+    return headers.error();
+  out.headers = std::move(*headers);
+  for (const auto& header : out.headers)
+    if (auto name = ascii::lower(header.first);
+        given(raw.into) && (name == "authorization" || name.starts_with("ce-")))
+      return misuse("--into sends batches with your own token, so it takes no "
+                    "--header "
+                    + header.first + ": use --sink with the channel's URL");
   return {};
 }
 
-} // namespace
-
-result<options> check(const raw_options& raw) {
-  options out;
-  auto channel = tools::parse_channel(raw.channel);
-  if (!channel)
-    return channel.error();
-  out.channel = std::move(*channel);
-  auto filter = actors::event_filter::parse(raw.filter);
-  if (!filter)
-    return failure{ec::invalid_config, "--" + filter.error().detail};
-  out.filter = *filter;
-  auto speed = parse_speed(raw.speed);
-  if (!speed)
-    return speed.error();
-  out.speed = *speed;
-  if (auto target = read_target(raw, out); !target)
-    return target.error();
-  if (auto places = read_places(raw, out); !places)
-    return failure{ec::invalid_config, places.error().detail};
-  if (!raw.data_dir.empty() && !raw.server.url.empty())
-    return failure{ec::invalid_config,
-                   "--server and --data-dir cannot be used together"};
-  if (!raw.data_dir.empty() && out.into)
-    return failure{ec::invalid_config,
-                   "--into publishes to a running server, so it cannot be used "
-                   "with --data-dir: use --sink with the channel's URL"};
-  if (!raw.data_dir.empty() && raw.partition.value_or(0) != 0)
-    return failure{ec::invalid_config,
-                   "a channel in a data directory has only the partition 0"};
-  out.partition = raw.partition;
-  out.data_dir = raw.data_dir;
-  if (out.data_dir.empty()) {
+result<void> read_source(const raw_options& raw, options& out) {
+  if (!given(raw.data_dir)) {
     auto server = tools::choose_server(raw.server);
     if (!server)
       return server.error();
     out.server = std::move(*server);
   }
-  out.resume = raw.resume;
+  out.scope = {raw.scope.flag, out.server.ns};
+  if (!given(raw.channel))
+    return {};
+  auto names = tools::parse_name(raw.channel, out.scope, tools::log_kinds);
+  if (!names)
+    return names.error();
+  out.candidates = std::move(*names);
+  out.channel = out.candidates.front().channel();
+  return {};
+}
+
+} // namespace
+
+result<options> check(const raw_options& raw, int64_t now_ms) {
+  if (auto ok = check_flags(raw); !ok)
+    return ok.error();
+  options out{raw};
+  if (auto ok = read_bounds(raw, now_ms, out); !ok)
+    return misuse(ok.error().detail);
+  for (auto* read : {read_filter, read_timing, read_target, read_source})
+    if (auto ok = read(raw, out); !ok)
+      return ok.error();
   return out;
 }
 

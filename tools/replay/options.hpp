@@ -5,52 +5,68 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/filter/filter.hpp"
 #include "storage/model/error.hpp"
-#include "tools/client/address.hpp"
+#include "tools/client/names.hpp"
 #include "tools/client/server_flags.hpp"
-#include "tools/replay/retrying_client.hpp"
 #include "tools/replay/speed.hpp"
+#include "tools/replay/waiter.hpp"
 
 namespace eventd::replay {
 
-/// The command line of `replay` as it was typed.
+/// The command line of `replay` as it was typed. An empty text was not given.
 struct raw_options {
   tools::server_flags server = {};
+  tools::name_scope scope = {};
   std::string data_dir = {};
   std::string channel = {};
   std::string from = {};
+  std::string since = {};
   std::string to = {};
-  std::string filter = "TRUE";
-  std::string speed = "max";
+  std::optional<int64_t> last = {};
+  std::optional<int64_t> partition = {};
+  std::string filter = {};
+  std::string through = {};
   std::string sink = {};
   std::string into = {};
   std::string output = {};
+  std::string speed = {};
+  std::optional<int64_t> parallel = {};
+  std::vector<std::string> headers = {};
+  std::string max_wait = {};
   std::string resume = {};
-  std::optional<int64_t> partition = {};
+  bool is_dry_run = false;
+  bool detaches = false;
+  bool lists = false;
+  std::string follow = {};
+  std::string cancel = {};
 };
 
-/// The same, checked. Exactly one of `sink`, `into` and `output` is set.
+/// The same, checked and parsed.
 struct options {
-  tools::chosen_server server = {}; ///< Empty if `data_dir` is read.
-  std::string data_dir = {};        ///< Offline: directory of a stopped node.
+  raw_options typed = {};
+  tools::chosen_server server = {}; ///< Empty if a data directory is read.
+  tools::name_scope scope = {};
+  /// All that --channel can mean. The replay sets `channel` to the one it
+  /// finds, and `into` likewise.
+  std::vector<tools::object_ref> candidates = {};
   tools::channel_name channel = {};
+  std::optional<tools::channel_name> into = {};
   std::string from = "earliest";
   std::string to = {};    ///< Empty: the end of the log at the start.
   std::string epoch = {}; ///< From a `--from EPOCH:OFFSET`.
   actors::event_filter filter = {};
   replay::speed speed = {};
   std::optional<tools::url> sink = {};
-  std::optional<tools::channel_name> into = {};
-  std::string output = {};
-  std::string resume = {}; ///< File of the resume token; empty: none.
+  tools::header_list headers = {};
   retry_options retry = {};
-  std::optional<int64_t> partition = {}; ///< None: all.
 };
 
-/// Checks what was typed.
-/// @errors `ec::invalid_config`, with the flag.
-result<options> check(const raw_options& raw);
+/// Checks what was typed. It reads files, but opens no connection.
+/// @param now_ms the wall time, for --since
+/// @errors `ec::invalid_config`, with the flag
+result<options> check(const raw_options& raw, int64_t now_ms);
 
 } // namespace eventd::replay

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -21,7 +22,6 @@ struct progress_state {
   uint64_t failures = 0;
   std::optional<uint64_t> total = {}; ///< Events to come in all, if known.
   int64_t elapsed_ms = 0;
-  uint64_t unanswered = 0; ///< Failed so far, but to be sent again.
 };
 
 /// One line that tells it: with a bar and the time left where the total is
@@ -45,6 +45,29 @@ public:
 private:
   int64_t interval_ms_;
   int64_t next_ms_ = interval_ms_;
+};
+
+/// Returns "1 event" or "2 events".
+std::string events_text(uint64_t count);
+
+/// Whether stderr is a terminal.
+bool has_terminal();
+
+/// Prints a line on stderr, without control characters. Threads: any.
+void say(const std::string& line);
+
+/// Shows progress on stderr. On a terminal, each line replaces the one before.
+class progress_display {
+public:
+  int64_t elapsed_ms() const;
+  bool is_due() { return clock_.due(elapsed_ms()); }
+  void show(const std::string& line) const;
+  void clear() const;
+
+private:
+  progress_clock clock_{has_terminal()};
+  std::chrono::steady_clock::time_point start_
+    = std::chrono::steady_clock::now();
 };
 
 } // namespace eventd::replay

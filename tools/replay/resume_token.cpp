@@ -80,7 +80,68 @@ std::string partition_text(std::optional<int64_t> x) {
   return x ? std::to_string(*x) : "all";
 }
 
+void read_missing(const token_reader& in, resume_token& out) {
+  const auto* list = in.find("missing");
+  if (list == nullptr || !list->is_array()) {
+    in.bad = "missing";
+    return;
+  }
+  auto last = static_cast<uint64_t>(out.partition.value_or(0));
+  for (const auto& x : list->get_array()) {
+    token_reader place{x, in.bad};
+    auto partition = out.spans.empty() ? last : place.number_at("partition");
+    if (partition > last)
+      in.bad = "missing";
+    out.missing.emplace(partition, place.number_at("offset"));
+  }
+}
+
+const std::string& source_name(const options& x) {
+  return x.typed.data_dir.empty() ? x.server.name : x.typed.data_dir;
+}
+
+std::string target_name(const options& x) {
+  if (x.sink)
+    return "sink:" + x.sink->origin() + x.sink->target;
+  if (x.into)
+    return "channel:" + x.into->text();
+  return "file:" + x.typed.output;
+}
+
+std::string bounds_text(const raw_options& x) {
+  auto word = [](const char* flag, const std::string& value) {
+    return value.empty() ? "" : flag + value;
+  };
+  auto text = word(" --from ", x.from) + word(" --since ", x.since)
+              + word(" --to ", x.to)
+              + word(" --last ", x.last ? std::to_string(*x.last) : "");
+  return text.empty() ? "all" : text.substr(1);
+}
+
 } // namespace
+
+tools::event_range resume_token::rest() const {
+  return {.from = std::to_string(next),
+          .to = to,
+          .epoch = epoch,
+          .partition = partition};
+}
+
+tools::event_range resume_token::range_of(int64_t number) const {
+  const auto& span = spans.at(static_cast<size_t>(number));
+  return {.from = span.from(),
+          .to = std::to_string(span.end),
+          .epoch = span.epoch,
+          .partition = number};
+}
+
+void resume_token::enter(std::optional<int64_t> number,
+                         const source_span& span) {
+  partition = number;
+  epoch = span.epoch;
+  next = span.first;
+  to = std::to_string(span.end);
+}
 
 std::string to_json(const resume_token& x) {
   json::object out{{"version", x.partition ? 2 : 1},
@@ -90,6 +151,7 @@ std::string to_json(const resume_token& x) {
                    {"next", x.next},
                    {"to", x.to},
                    {"filter", x.filter},
+                   {"bounds", x.bounds},
                    {"target", x.target},
                    {"output_bytes", x.output_bytes},
                    {"events", x.done.events},
@@ -105,6 +167,16 @@ std::string to_json(const resume_token& x) {
                                    {"first", span.first},
                                    {"end", span.end}});
   }
+  if (!x.missing.empty()) {
+    out["version"] = 3;
+    auto& missing = out["missing"].emplace_array();
+    for (auto [partition, offset] : x.missing) {
+      json::object place{{"offset", offset}};
+      if (!x.spans.empty())
+        place["partition"] = partition;
+      missing.push_back(std::move(place));
+    }
+  }
   return json::serialize(out);
 }
 
@@ -116,9 +188,9 @@ result<resume_token> token_from_json(std::string_view text) {
   std::string bad;
   token_reader in{parsed, bad};
   auto version = in.number_at("version");
-  if (version != 1 && version != 2)
+  if (version < 1 || version > 3)
     return failure{ec::invalid_config,
-                   "the resume token is not of version 1 or 2"};
+                   "the resume token is not of version 1, 2 or 3"};
   resume_token x;
   x.source = in.string_at("source");
   x.channel = in.string_at("channel");
@@ -134,20 +206,24 @@ result<resume_token> token_from_json(std::string_view text) {
   x.done.failures = in.number_at("failures");
   if (in.find("duplicates"))
     x.done.duplicates = in.number_at("duplicates");
-  if (version == 2)
+  if (in.find("bounds"))
+    x.bounds = in.string_at("bounds");
+  if (version == 2 || in.find("partition"))
     read_partitions(in, x);
+  if (version == 3)
+    read_missing(in, x);
   if (!bad.empty())
     return failure{ec::invalid_config, "the resume token has no valid " + bad,
                    bad};
   return x;
 }
 
-std::string target_name(const options& x) {
-  if (x.sink)
-    return "sink:" + x.sink->origin() + x.sink->target;
-  if (x.into)
-    return "channel:" + x.into->text();
-  return "file:" + x.output;
+void name_command(resume_token& token, const options& now) {
+  token.source = source_name(now);
+  token.channel = now.channel.text();
+  token.target = target_name(now);
+  token.filter = now.filter.text();
+  token.bounds = bounds_text(now.typed);
 }
 
 result<void> check_matches(const resume_token& token, const options& now) {
@@ -157,20 +233,25 @@ result<void> check_matches(const resume_token& token, const options& now) {
                    std::string{"the resume token is for another "} + what + ": "
                      + a + ", not " + b + "; remove the file to start over"};
   };
-  auto& source = now.data_dir.empty() ? now.server.name : now.data_dir;
+  const auto& source = source_name(now);
   if (token.channel != now.channel.text())
     return differs("channel", token.channel, now.channel.text());
   if (token.filter != now.filter.text())
     return differs("filter", token.filter, std::string{now.filter.text()});
   if (auto asked = token.spans.empty() ? token.partition : std::nullopt;
-      asked != now.partition)
+      asked != now.typed.partition)
     return differs("partition", partition_text(asked),
-                   partition_text(now.partition));
+                   partition_text(now.typed.partition));
   if (token.source != source
-      && !(now.data_dir.empty() && tools::share_a_node(token.source, source)))
+      && !(now.typed.data_dir.empty()
+           && tools::share_a_node(token.source, source)))
     return differs("source", token.source, source);
   if (token.target != target_name(now))
     return differs("target", token.target, target_name(now));
+  if (auto bounds = bounds_text(now.typed);
+      !token.bounds.empty() && bounds != "all" && bounds != token.bounds)
+    return differs("range", token.bounds,
+                   bounds + "; leave out these flags to continue it");
   return {};
 }
 

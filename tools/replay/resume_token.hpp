@@ -5,33 +5,50 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "storage/model/error.hpp"
 #include "tools/client/partitions.hpp"
+#include "tools/replay/event_source.hpp"
 #include "tools/replay/event_target.hpp"
 
 namespace eventd::replay {
+
+/// A partition, or 0 if the channel has none, and an offset.
+using event_place = std::pair<int64_t, uint64_t>;
 
 /// Where a replay that was interrupted goes on. On disk it is one JSON object:
 /// {"version":1,"source":"http://…","channel":"default/orders","epoch":"3",
 ///  "next":1200,"to":"5000","target":"file:a.ndjson","output_bytes":48000,
 ///  "events":1200,"bytes":48000,"failures":0}
-/// A token that names a partition has version 2, so that older tools refuse it.
+/// A token that names a partition has version 2, and one with missing events
+/// has version 3, so that older tools refuse them.
 struct resume_token {
-  std::string source = {};   ///< Server URL or data directory.
-  std::string channel = {};  ///< NAMESPACE/NAME.
-  std::string epoch = {};    ///< Life of the channel that `next` belongs to.
-  uint64_t next = 0;         ///< First offset that was not delivered.
-  std::string to = {};       ///< As `--to`; fixed at the first start.
-  std::string target = {};   ///< Kind and name of where events go.
-  uint64_t output_bytes = 0; ///< Length of the output file that counts.
-  counters done = {};
-  std::string filter = "TRUE";           ///< Older tokens do not have it.
+  std::string source = {};     ///< Server URL or data directory.
+  std::string channel = {};    ///< NAMESPACE/NAME.
+  std::string epoch = {};      ///< Life of the channel that `next` belongs to.
+  uint64_t next = 0;           ///< First offset that was not sent.
+  std::string to = {};         ///< As `--to`; fixed at the first start.
+  std::string target = {};     ///< Kind and name of where events go.
+  uint64_t output_bytes = 0;   ///< Length of the output file that counts.
+  counters done = {};          ///< Its failures are those that `missing` lacks.
+  std::string filter = "TRUE"; ///< Older tokens do not have it.
   std::optional<int64_t> partition = {}; ///< Of `epoch`, `next` and `to`.
   /// All partitions as they were at the first start. Empty if one is read.
   std::vector<tools::partition_span> spans = {};
+  /// The events before `next` that have failed, or were on their way.
+  std::set<event_place> missing = {};
+  /// The flags that chose the range, as typed. Older tokens do not have it.
+  std::string bounds = {};
+
+  /// Returns the range from `next` on.
+  tools::event_range rest() const;
+  /// Returns the whole range in one of the `spans`.
+  tools::event_range range_of(int64_t number) const;
+  /// Moves to the start of a read.
+  void enter(std::optional<int64_t> number, const source_span& span);
 
   friend bool operator==(const resume_token&, const resume_token&) = default;
 };
@@ -41,8 +58,8 @@ std::string to_json(const resume_token& x);
 /// @errors `ec::invalid_config`: not a token of this version.
 result<resume_token> token_from_json(std::string_view text);
 
-/// What `resume_token::target` says for these options.
-std::string target_name(const options& x);
+/// Notes in the token which command line it belongs to.
+void name_command(resume_token& token, const options& now);
 
 /// Whether the token belongs to this command line.
 /// @errors `ec::invalid_config`, with what differs.

@@ -41,7 +41,7 @@ public:
 
 std::string read_all(const std::string& from, const std::string& to) {
   auto source = make_stopped_source(std::make_unique<some_channel>());
-  REQUIRE(source->open(from, to, "3").has_value());
+  REQUIRE(source->open({from, to, "3"}).has_value());
   std::string ids;
   for (;;) {
     auto page = source->next_page();
@@ -69,11 +69,29 @@ TEST_CASE("a trimmed offset, one beyond the end and another epoch are refused",
           "[replay][offline]") {
   auto open = [](const char* from, const char* epoch) {
     return make_stopped_source(std::make_unique<some_channel>())
-      ->open(from, "", epoch);
+      ->open({from, "", epoch});
   };
   CHECK(open("1", "").error().offset == 2);
   CHECK(open("1", "").error() == ec::offset_trimmed);
   CHECK(open("8", "").error() == ec::offset_out_of_range);
   CHECK(open("earliest", "4").error() == ec::epoch_mismatch);
   CHECK(open("7", "").has_value());
+}
+
+TEST_CASE("the last events are those that match, within the range",
+          "[replay][offline]") {
+  auto source = make_stopped_source(
+    std::make_unique<some_channel>(),
+    *actors::event_filter::parse("id IN ('2', '3', '5')"));
+  auto first_of = [&](const char* from, const char* to, int64_t last) {
+    return open_selection(*source, {from, to}, last).value().first;
+  };
+  CHECK(first_of("earliest", "", 1) == 5);
+  CHECK(first_of("earliest", "", 2) == 3);
+  CHECK(first_of("earliest", "", INT64_MAX) == 2);
+  CHECK(first_of("earliest", "5", 1) == 3);
+  CHECK(first_of("4", "", 2) == 4);
+  CHECK(open_selection(*source, {"earliest", "99"}, {}).has_value());
+  CHECK_FALSE(
+    open_selection(*source, {"earliest", "20260131"}, {}).has_value());
 }

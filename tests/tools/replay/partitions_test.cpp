@@ -22,13 +22,16 @@ namespace {
 /// Two partitions that end at 5, with events at the offsets 0 and 2 only.
 struct two_partitions {
   std::atomic<bool> refuses_second = false;
+  std::string attributes;
   fake_server server{[this](const auto& x) { return answer(x); }};
   std::string path = std::filesystem::temp_directory_path()
                      / ("eventd-partitions-" + std::to_string(getpid()));
-  replay::options what{.server = {server.address(), server.url()},
-                       .channel = {"default", "orders"},
-                       .output = path,
-                       .resume = path + ".token"};
+  replay::raw_options what{.server = {server.url()},
+                           .channel = "default/orders",
+                           .output = path,
+                           .resume = path + ".token"};
+
+  exit_code run() const { return replay::run(check(what, 0).value()); }
 
   ~two_partitions() {
     std::remove(what.output.c_str());
@@ -51,9 +54,9 @@ struct two_partitions {
     if (partition == "1" && refuses_second)
       return {fake_server::answer(403, "")};
     std::string lines;
-    if (has("from=earliest"))
+    if (has("from=earliest") || has("from=0"))
       for (const auto* offset : {"0", "2"})
-        lines.append(R"({"id":")")
+        lines.append("{" + attributes + R"("id":")")
           .append(partition)
           .append(offset)
           .append(R"(","eventdoffset":")")
@@ -62,6 +65,11 @@ struct two_partitions {
           .append(partition)
           .append("\"}\n");
     return {fake_server::answer(200, lines, head + "5\r\n")};
+  }
+
+  bool was_asked(const char* query) const {
+    return std::ranges::any_of(
+      server.seen(), [query](const auto& x) { return x.ends_with(query); });
   }
 
   std::string written() const {
@@ -79,22 +87,46 @@ TEST_CASE("a replay visits all partitions, and resumes between them",
           "[replay][partitions]") {
   two_partitions x;
   x.refuses_second = true;
-  CHECK(replay::run(x.what) == exit_code::refused);
+  CHECK(x.run() == exit_code::refused);
   x.refuses_second = false;
-  auto other = x.what;
-  other.partition = 0;
-  CHECK(replay::run(other) == exit_code::usage);
-  CHECK(replay::run(x.what) == exit_code::ok);
+  x.what.partition = 0;
+  CHECK(x.run() == exit_code::usage);
+  x.what.partition.reset();
+  CHECK(x.run() == exit_code::ok);
   CHECK(x.written() == R"({"id":"00"}{"id":"02"}{"id":"10"}{"id":"12"})");
-  CHECK(x.server.seen().back().ends_with("to=5&epoch=31&partition=1"));
+  CHECK(x.was_asked("to=5&epoch=31&partition=1"));
 }
 
 TEST_CASE("an offset needs a partition if there are several",
           "[replay][partitions]") {
   two_partitions x;
   x.what.to = "5";
-  CHECK(replay::run(x.what) == exit_code::refused);
+  CHECK(x.run() == exit_code::refused);
   x.what.partition = 1;
-  CHECK(replay::run(x.what) == exit_code::ok);
+  CHECK(x.run() == exit_code::ok);
   CHECK(x.written() == R"({"id":"10"}{"id":"12"})");
+}
+
+TEST_CASE("the last events need a partition if there are several",
+          "[replay][partitions]") {
+  two_partitions x;
+  x.what.last = 5;
+  CHECK(x.run() == exit_code::refused);
+  x.what.partition = 1;
+  CHECK(x.run() == exit_code::ok);
+}
+
+TEST_CASE("a resumed replay returns to the failures of earlier partitions",
+          "[replay][partitions]") {
+  two_partitions x;
+  fake_server sink{[count = 0](const auto&) mutable {
+    return fake_server::reply{fake_server::answer(count++ ? 200 : 400, "")};
+  }};
+  x.attributes = R"("specversion":"1.0","source":"s","type":"t",)";
+  x.what.output.clear();
+  x.what.sink = sink.url();
+  CHECK(x.run() == exit_code::partial);
+  CHECK(x.run() == exit_code::ok);
+  CHECK(sink.seen().size() == 5);
+  CHECK(x.was_asked("from=0&to=1&epoch=30&partition=0"));
 }

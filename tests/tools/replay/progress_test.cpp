@@ -20,12 +20,6 @@ TEST_CASE("progress without a total has no part and no time left",
   CHECK(progress_line(x, true) == "503 events  500/s  50.0 kB/s  3 failed");
 }
 
-TEST_CASE("events that nobody answered for are failures and no progress",
-          "[replay][progress]") {
-  progress_state x{0, 0, 0, 50, 1'000, 4};
-  CHECK(progress_line(x, false) == "0%  0/50 events  0/s  0B/s  4 failed");
-}
-
 TEST_CASE("durations and numbers are short", "[replay][progress]") {
   CHECK(short_duration(75'000) == "1 min 15 s");
   CHECK(short_duration(3'700'000) == "1 h 1 min");

@@ -37,11 +37,11 @@ TEST_CASE("a token of another target is refused", "[replay][resume]") {
   options now;
   now.server.name = "http://h";
   now.channel = {"a", "b"};
-  now.output = "x";
+  now.typed.output = "x";
   CHECK(check_matches(some_token(), now).has_value());
-  now.output = "y";
+  now.typed.output = "y";
   CHECK(check_matches(some_token(), now).error() == ec::invalid_config);
-  now.output = "x";
+  now.typed.output = "x";
   now.channel.name = "c";
   CHECK(check_matches(some_token(), now).error() == ec::invalid_config);
 }
@@ -58,4 +58,30 @@ TEST_CASE("a token on disk is replaced whole, and its absence is no error",
   CHECK_FALSE(std::filesystem::exists(path + ".new"));
   std::filesystem::remove(path);
   CHECK(save_token("/nowhere/x", some_token()).error() == ec::io_error);
+}
+
+TEST_CASE("older tools refuse a token with missing events",
+          "[replay][resume]") {
+  auto token = some_token();
+  CHECK(to_json(token).starts_with(R"({"version":1,)"));
+  token.missing = {{0, 7}, {0, 119}};
+  CHECK(to_json(token).starts_with(R"({"version":3,)"));
+  CHECK(token_from_json(to_json(token)).value() == token);
+  token.partition = 1;
+  token.spans = {{"2", 0, 200}, {"3", 0, 500}};
+  token.missing.emplace(1, 7);
+  CHECK(token_from_json(to_json(token)).value() == token);
+  token.missing.emplace(2, 7);
+  CHECK_FALSE(token_from_json(to_json(token)).has_value());
+}
+
+TEST_CASE("a token continues its own range only", "[replay][resume]") {
+  options now{.typed = {.since = "1h"}};
+  resume_token token;
+  name_command(token, now);
+  CHECK(check_matches(token, now).has_value());
+  now.typed.last = 1;
+  CHECK_FALSE(check_matches(token, now).has_value());
+  now.typed = {};
+  CHECK(check_matches(token, now).has_value());
 }

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <iostream>
 #include <sstream>
 
@@ -13,8 +14,8 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "tests/tools/fake_server.hpp"
+#include "tools/replay/plan.hpp"
 #include "tools/replay/resume_token.hpp"
-#include "tools/replay/retrying_client.hpp"
 
 using namespace eventd;
 using eventd::tools::exit_code;
@@ -49,11 +50,13 @@ std::string events(uint64_t from, uint64_t end) {
 constexpr auto head = "Eventd-Epoch: 3\r\nEventd-Earliest-Offset: 0\r\n"
                       "Eventd-End-Offset: 5\r\n";
 
-/// Value of `from` in a read's target; `earliest` is 0.
+/// Value of `from` in a read's target; 0 if it is no offset.
 uint64_t from_of(const fake_server::request& x) {
   std::string target{x.target()};
   auto at = target.find("from=");
-  return target[at + 5] == 'e' ? 0 : std::stoull(target.substr(at + 5));
+  return at == target.npos || target[at + 5] > '9'
+           ? 0
+           : std::stoull(target.substr(at + 5));
 }
 
 fake_server::reply whole_log(const fake_server::request& x) {
@@ -78,13 +81,55 @@ struct temp_file {
   static inline int count = 0;
 };
 
-replay::options to_file(const fake_server& server, const temp_file& file) {
-  replay::options x;
-  x.server = {server.address(), server.url()};
-  x.channel = {"default", "orders"};
-  x.output = file.path;
+replay::options reading(const fake_server& server, replay::raw_options flags) {
+  flags.server.url = server.url();
+  flags.channel = "default/orders";
+  auto x = check(flags, 0).value();
+  x.retry.attempts_max = 2;
+  x.retry.pause_first = {};
   return x;
 }
+
+replay::options to_file(const fake_server& server, const temp_file& file) {
+  return reading(server, {.output = file.path});
+}
+
+/// Replays five events to a sink that answers by a script, and then with 200.
+/// For the status 0 it closes the connection.
+struct scripted_replay {
+  explicit scripted_replay(std::vector<unsigned> x) : script(std::move(x)) {}
+
+  std::vector<unsigned> script;
+  fake_server source{whole_log};
+  fake_server sink{[this, count = size_t{0}](const auto&) mutable {
+    auto status = count < script.size() ? script[count++] : 200;
+    return fake_server::reply{status ? fake_server::answer(status, "") : "",
+                              status == 0};
+  }};
+  temp_file token;
+  replay::options what
+    = reading(source, {.sink = sink.url(), .resume = token.path});
+  std::ostringstream told;
+
+  exit_code run() {
+    auto* before = std::cerr.rdbuf(told.rdbuf());
+    auto code = replay::run(what);
+    std::cerr.rdbuf(before);
+    return code;
+  }
+
+  bool has_told(const char* text) const {
+    return told.str().find(text) != std::string::npos;
+  }
+
+  /// Returns the digit in the data of each request.
+  std::string sent() const {
+    std::string digits;
+    for (const auto& x : sink.bodies())
+      digits += x.at(6);
+    return digits;
+  }
+};
 
 } // namespace
 
@@ -107,7 +152,7 @@ TEST_CASE("a replay goes on where the connection broke, in the same epoch",
   temp_file file;
   CHECK(replay::run(to_file(server, file)) == exit_code::ok);
   CHECK(file.text() == bare(0) + bare(1) + bare(2) + bare(3) + bare(4));
-  CHECK(server.seen().back().find("from=2&epoch=3") != std::string::npos);
+  CHECK(server.seen().at(1).find("from=2&to=5&epoch=3") != std::string::npos);
 }
 
 TEST_CASE("a replay ends at the end the log had when it began",
@@ -129,7 +174,7 @@ TEST_CASE("a resumed replay cuts the file and appends what is left",
   // The file holds more than the token knows: the tool died between them.
   std::ofstream{file.path} << bare(0) << bare(1) << bare(2) << "{\"spec";
   auto what = to_file(server, file);
-  what.resume = token_file.path;
+  what.typed.resume = token_file.path;
   replay::resume_token token;
   token.source = server.url();
   token.channel = "default/orders";
@@ -154,108 +199,109 @@ TEST_CASE("a channel that is not there is exit code 3", "[replay][runner]") {
   CHECK(replay::run(to_file(server, file)) == exit_code::not_found);
 }
 
-TEST_CASE("a replay to a sink posts binary events and retries what is busy",
+TEST_CASE("a sink that is down is waited for, beyond the limit of attempts",
           "[replay][runner]") {
-  fake_server source{whole_log};
-  int posts = 0;
-  fake_server sink{[&posts](auto& x) {
-    CHECK(x["ce-eventdoffset"] == "");
-    return ++posts == 1 ? fake_server::reply{fake_server::answer(429, "")}
-                        : fake_server::reply{fake_server::answer(202, "")};
-  }};
-  auto what = replay::options{};
-  what.server = {source.address(), source.url()};
-  what.channel = {"default", "orders"};
-  what.sink = sink.address();
-  CHECK(replay::run(what) == exit_code::ok);
-  REQUIRE(sink.bodies().size() == 6);
-  CHECK(sink.bodies()[1] == "{\"n\": 0}");
-  CHECK(sink.bodies()[5] == "{\"n\": 4}");
+  for (unsigned status : {0, 429, 502, 503, 504}) {
+    scripted_replay x{{200, status, status, status, status}};
+    CHECK(x.run() == exit_code::ok);
+    CHECK(x.sent() == "011111234");
+    CHECK(x.has_told("waiting for the sink"));
+  }
 }
 
-TEST_CASE("events that a sink refuses are failures, and the exit code says so",
+TEST_CASE("a failed event is tried again when the sink has taken another",
           "[replay][runner]") {
-  fake_server source{whole_log};
-  fake_server sink{[](auto& x) {
-    return fake_server::reply{
-      fake_server::answer(x["ce-id"] == "2" ? 400 : 200, "")};
-  }};
-  auto what = replay::options{};
-  what.server = {source.address(), source.url()};
-  what.channel = {"default", "orders"};
-  what.sink = sink.address();
-  CHECK(replay::run(what) == exit_code::partial);
-  CHECK(sink.bodies().size() == 5);
+  scripted_replay x{{500, 500, 404, 404}};
+  CHECK(x.run() == exit_code::ok);
+  CHECK(x.sent() == "001120134");
 }
 
-TEST_CASE("a replay goes on at the first event that a dead sink did not get",
+TEST_CASE("a resumed replay sends only the events that have not arrived",
           "[replay][runner]") {
-  fake_server source{whole_log};
-  bool alive = false;
-  fake_server sink{[&](auto& x) {
-    auto good = alive || x["ce-id"] == "0";
-    return fake_server::reply{fake_server::answer(good ? 200 : 503, "")};
-  }};
-  temp_file file;
-  auto what = replay::options{};
-  what.server = {source.address(), source.url()};
-  what.channel = {"default", "orders"};
-  what.sink = sink.address();
-  what.resume = file.path;
-  what.retry.attempts_max = 1;
-  std::ostringstream told;
-  auto before = std::cerr.rdbuf(told.rdbuf());
-  auto code = replay::run(what);
-  std::cerr.rdbuf(before);
-  CHECK(code == exit_code::unreachable);
-  CHECK(told.str().find(" bytes, 4 failures in ") != std::string::npos);
-  auto token = replay::load_token(file.path);
-  REQUIRE(token.has_value());
-  REQUIRE(token->has_value());
-  CHECK((*token)->next == 1);
-  CHECK((*token)->done.events == 1);
-  CHECK((*token)->done.failures == 0);
-  alive = true;
-  auto sent = sink.bodies().size();
-  CHECK(replay::run(what) == exit_code::ok);
-  auto bodies = sink.bodies();
-  REQUIRE(bodies.size() == sent + 4);
-  CHECK(bodies[sent] == "{\"n\": 1}");
+  struct row {
+    std::vector<unsigned> script;
+    exit_code code;
+    const char* message;
+    const char* first;
+    const char* second;
+  };
+  constexpr auto partial = exit_code::partial;
+  for (const auto& x : std::vector<row>{
+         {{200, 400, 200, 403}, partial, "2 failures", "01234", "13"},
+         {{500, 500, 200, 500}, partial, "answered 500\n", "0010234", "0"},
+         {{200, 200, 200, 200, 500, 500}, partial, "1 failures", "012344", "4"},
+         {std::vector(10, 500U), partial, "in a row", "0011223344", "01234"},
+         {{200, 401}, partial, "--through", "01", "1234"},
+         {{200, 503}, exit_code::unreachable, "--max-wait", "01", "1234"}}) {
+    INFO(x.message);
+    scripted_replay both{x.script};
+    both.what.retry.outage_max = {};
+    CHECK(both.run() == x.code);
+    CHECK(both.has_told(x.message));
+    CHECK(both.sent() == x.first);
+    CHECK(both.run() == exit_code::ok);
+    CHECK(both.has_told("replayed 5 events"));
+    CHECK(both.sent() == std::string{x.first} + x.second);
+    CHECK_FALSE(std::filesystem::exists(both.token.path));
+  }
 }
 
-TEST_CASE("a channel that is not there is known before a replay into it begins",
+TEST_CASE("events that fail again neither stop a replay nor are forgotten",
           "[replay][runner]") {
-  fake_server server{[](auto&) {
-    return fake_server::reply{fake_server::answer(
-      404, R"({"type":"/errors/not_found","detail":"no such channel"})")};
-  }};
-  auto target
-    = replay::make_channel_target(server.address(), {"default", "copy"}, {});
-  auto there = target->check();
-  REQUIRE_FALSE(there.has_value());
-  CHECK(there.error() == ec::not_found);
-  CHECK(server.seen().size() == 1);
+  scripted_replay x{std::vector(20, 500U)};
+  CHECK(x.run() == exit_code::partial);
+  CHECK(x.run() == exit_code::partial);
+  CHECK(x.has_told("5 failures"));
+  CHECK(x.run() == exit_code::ok);
+  CHECK(x.sent().substr(20) == "01234");
 }
 
-TEST_CASE("a replay into a channel publishes one batch, and singly what a "
+TEST_CASE("a replay goes only into another channel that exists",
+          "[replay][runner]") {
+  auto plan_for = [](const char* into) {
+    fake_server server{[](const fake_server::request& x) {
+      auto is_missing = x.target().find("/none/") != std::string::npos;
+      return fake_server::reply{
+        fake_server::answer(is_missing ? 404 : 200, "", head), true};
+    }};
+    return replay::make_plan(reading(server, {.into = into}));
+  };
+  CHECK(plan_for("copy").has_value());
+  CHECK(plan_for("none").error() == ec::not_found);
+  CHECK(plan_for("channel/none").error() == ec::not_found);
+  CHECK(plan_for("orders").error() == ec::invalid_config);
+}
+
+TEST_CASE("a replay into a channel publishes batches, and singly what a "
           "refused batch held",
           "[replay][runner]") {
   for (bool refuse : {false, true}) {
-    fake_server source{whole_log};
-    fake_server target{[refuse](const fake_server::request& x) {
-      auto batch = x["Content-Type"].find("batch") != std::string::npos;
-      auto bad = refuse && (batch || x["ce-id"] == "2");
-      return fake_server::reply{fake_server::answer(bad ? 400 : 202, "")};
+    std::promise<void> is_busy;
+    std::promise<void> has_all;
+    fake_server server{[&, count = 0](const fake_server::request& x) mutable {
+      if (count++ == 0) {
+        is_busy.set_value();
+        has_all.get_future().wait();
+      }
+      auto bad = refuse && x.body().find(": 2}") != std::string::npos;
+      return fake_server::reply{fake_server::answer(count <= 3 ? 503
+                                                    : bad      ? 400
+                                                               : 202,
+                                                    "")};
     }};
-    auto target_of
-      = replay::make_channel_target(target.address(), {"default", "copy"}, {});
-    for (uint64_t n = 0; n < 5; ++n)
-      REQUIRE(target_of->take(bare(n), n).has_value());
-    REQUIRE(target_of->settle().has_value());
-    CHECK(target_of->done().events == (refuse ? 4u : 5u));
-    CHECK(target_of->done().failures == (refuse ? 1u : 0u));
-    CHECK(target.seen().size() == (refuse ? 6u : 1u));
-    CHECK(target.seen().front() == "POST /default/copy");
+    auto what = reading(server, {.into = "copy"});
+    what.into = {"default", "copy"};
+    auto target = make_http_target(what, {}, [] { return result<void>{}; });
+    CHECK(target->take(bare(0), 0).has_value());
+    is_busy.get_future().wait();
+    for (uint64_t n = 1; n < 5; ++n)
+      CHECK(target->take(bare(n), n).has_value());
+    has_all.set_value();
+    CHECK(target->finish().has_value());
+    CHECK(target->done().events == (refuse ? 4U : 5U));
+    CHECK(target->done().failures == (refuse ? 1U : 0U));
+    CHECK(server.seen().size() == (refuse ? 9U : 5U));
+    CHECK(server.seen().front() == "POST /default/copy");
   }
 }
 
@@ -266,6 +312,6 @@ TEST_CASE("pauses double, obey Retry-After and are bounded",
   CHECK(replay::pause_after(how, 0, "") == milliseconds{100});
   CHECK(replay::pause_after(how, 3, "") == milliseconds{800});
   CHECK(replay::pause_after(how, 0, "2") == milliseconds{2'000});
-  CHECK(replay::pause_after(how, 0, "99999") == how.pause_max);
+  CHECK(replay::pause_after(how, 0, "99999") == milliseconds{60'000});
   CHECK(replay::pause_after(how, 60, "x") == how.pause_max);
 }

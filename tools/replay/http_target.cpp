@@ -1,0 +1,324 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <condition_variable>
+#include <list>
+#include <mutex>
+#include <thread>
+
+#include "storage/model/limits.hpp"
+#include "tools/client/cloudevent.hpp"
+#include "tools/client/problem.hpp"
+#include "tools/replay/event_target.hpp"
+#include "tools/replay/headers.hpp"
+#include "tools/replay/progress.hpp"
+
+namespace eventd::replay {
+
+namespace {
+
+/// Leaves room in the server's default body limit.
+constexpr size_t batch_bytes_max = limits::body_bytes_default * 3 / 4;
+constexpr size_t batch_events_max = limits::batch_events_max / 2;
+/// If each sender fails on this many events in a row, the replay stops: going
+/// on would only turn the rest into failures.
+constexpr size_t failures_in_a_row_max = 5;
+/// Further failures are only counted.
+constexpr uint64_t printed_failures_max = 20;
+
+/// The events of one request: one for a sink, or a batch for a channel.
+struct delivery {
+  /// An event on which the sink fails is `set_aside`. It gets a last attempt
+  /// when the sink has taken another, because the sink may have been starting.
+  enum class stage : uint8_t { queued, sending, set_aside };
+
+  struct entry {
+    uint64_t offset;
+    size_t begin; ///< In `joined`.
+    size_t size;
+  };
+
+  stage now = stage::queued;
+  std::string joined; ///< With commas between the events.
+  std::vector<entry> entries;
+  size_t settled = 0;  ///< The first entries, which are delivered or refused.
+  std::string problem; ///< Why it was set aside, if it ever was.
+
+  bool has_room_for(std::string_view event) const {
+    return now == stage::queued && entries.size() < batch_events_max
+           && joined.size() + event.size() <= batch_bytes_max;
+  }
+
+  void add(std::string_view event, uint64_t offset) {
+    if (!joined.empty())
+      joined.push_back(',');
+    entries.push_back({offset, joined.size(), event.size()});
+    joined.append(event);
+  }
+};
+
+std::string sink_problem(const tools::http_answer& answer) {
+  constexpr size_t quoted_bytes_max = 200;
+  auto text = "the sink answered " + std::to_string(answer.status);
+  if (auto location = answer.header("Location"); !location.empty())
+    text += " with the Location " + std::string{location};
+  if (!answer.body.empty())
+    text += ": " + answer.body.substr(0, quoted_bytes_max);
+  if (tools::refuses_caller(answer.status))
+    text += "; use --through SUBSCRIPTION for its signature and token, or "
+            "--header 'Authorization: ...'";
+  return text;
+}
+
+/// Each of its threads sends one delivery at a time. One more delivery is
+/// queued, and grows while they are busy.
+class http_target final : public event_target {
+public:
+  http_target(const options& to, const counters& so_far, wait_hook on_wait)
+    : options_(to), path_(to.into ? to.into->publish_path() : to.sink->target),
+      on_wait_(std::move(on_wait)),
+      waiter_(to.into ? to.into->text() : "the sink", to.retry), done_(so_far) {
+    for (int64_t i = 0; i < to.typed.parallel.value_or(1); ++i)
+      senders_.emplace_back([this] { work(); });
+  }
+
+  ~http_target() override {
+    std::lock_guard lock{mutex_};
+    stop(interruption());
+  }
+
+  void begin_pass(bool is_retry) override {
+    std::lock_guard lock{mutex_};
+    is_retry_ = is_retry;
+    refused_.clear();
+  }
+
+  result<void> take(std::string_view event_json, uint64_t offset) override {
+    std::unique_lock lock{mutex_};
+    if (!options_.into || open_.empty()
+        || !open_.back().has_room_for(event_json)) {
+      wait_until(lock, [this] { return stop_ || count(stage::queued) == 0; });
+      if (stop_)
+        return *stop_;
+      open_.emplace_back();
+      has_work_.notify_one();
+    }
+    open_.back().add(event_json, offset);
+    return {};
+  }
+
+  result<void> finish() override {
+    std::unique_lock lock{mutex_};
+    wait_until(lock, [this] {
+      return count(stage::sending) == 0 && (stop_ || count(stage::queued) == 0);
+    });
+    if (stop_)
+      return *stop_;
+    for (auto& x : open_)
+      give_up(x, x.problem);
+    open_.clear();
+    return {};
+  }
+
+  counters done() const override {
+    std::lock_guard lock{mutex_};
+    return done_;
+  }
+
+  std::optional<uint64_t> first_open() const override {
+    std::lock_guard lock{mutex_};
+    for (const auto& x : open_)
+      if (x.settled < x.entries.size())
+        return x.entries[x.settled].offset;
+    return std::nullopt;
+  }
+
+  std::vector<uint64_t> missing() const override {
+    std::lock_guard lock{mutex_};
+    auto offsets = refused_;
+    for (const auto& x : open_)
+      for (auto i = x.settled; i < x.entries.size(); ++i)
+        offsets.push_back(x.entries[i].offset);
+    return offsets;
+  }
+
+private:
+  using stage = delivery::stage;
+
+  // The callers of the next five functions hold the lock.
+
+  size_t count(stage wanted) const {
+    return std::ranges::count(open_, wanted, &delivery::now);
+  }
+
+  void wait_until(std::unique_lock<std::mutex>& lock, const auto& condition) {
+    constexpr std::chrono::milliseconds slice{100};
+    while (!has_changed_.wait_for(lock, slice, condition)) {
+      lock.unlock();
+      auto told = on_wait_();
+      lock.lock();
+      if (!told)
+        stop(told.error());
+    }
+  }
+
+  void stop(const failure& why) {
+    stop_ = stop_.value_or(why);
+    waiter_.cancel();
+    has_work_.notify_all();
+    has_changed_.notify_one();
+  }
+
+  void give_up(delivery& x, const std::string& why) {
+    auto offset = x.entries[x.settled++].offset;
+    if (!options_.typed.resume.empty())
+      refused_.push_back(offset);
+    if (++done_.failures <= printed_failures_max)
+      say("not delivered: offset " + std::to_string(offset) + ": " + why);
+  }
+
+  /// Notes the answer for the first event that is not settled.
+  result<void> note(delivery& x, const tools::http_answer& answer) {
+    if (answer.ok()) {
+      done_.add_accepted(answer, 1, x.entries[x.settled++].size);
+      for (auto& other : open_)
+        if (other.now == stage::set_aside)
+          other.now = stage::queued;
+      return {};
+    }
+    auto why = problem_of(answer);
+    if (answer.status == 401)
+      return failure{ec::handler_error, why};
+    if (!is_retriable(answer.status) || is_retry_ || !x.problem.empty()) {
+      give_up(x, why);
+      return {};
+    }
+    x.problem = why;
+    auto in_a_row = count(stage::set_aside) + 1;
+    if (in_a_row == 1)
+      say("offset " + std::to_string(x.entries[0].offset) + ": " + why);
+    if (in_a_row < failures_in_a_row_max * options_.typed.parallel.value_or(1))
+      return {};
+    return failure{ec::handler_error,
+                   events_text(in_a_row) + " failed in a row: " + why};
+  }
+
+  std::string problem_of(const tools::http_answer& answer) const {
+    return options_.into
+             ? tools::one_line(tools::failure_of(answer.status, answer.body))
+             : sink_problem(answer);
+  }
+
+  void work() {
+    // A signal does not end a request, so that its outcome is known.
+    tools::http_client client{options_.sink.value_or(options_.server.address),
+                              {.answer_timeout = std::chrono::seconds{30}}};
+    std::unique_lock lock{mutex_};
+    for (;;) {
+      has_work_.wait(lock,
+                     [this] { return stop_ || count(stage::queued) > 0; });
+      if (tools::interrupted())
+        stop(interruption());
+      if (stop_)
+        return;
+      auto next = std::ranges::find(open_, stage::queued, &delivery::now);
+      next->now = stage::sending;
+      lock.unlock();
+      has_changed_.notify_one();
+      auto sent = deliver(client, *next);
+      lock.lock();
+      next->now = stage::set_aside;
+      if (next->settled == next->entries.size())
+        open_.erase(next);
+      if (!sent)
+        stop(sent.error());
+      has_changed_.notify_one();
+    }
+  }
+
+  result<void> deliver(tools::http_client& client, delivery& x) {
+    // An event that is too large as JSON may still fit as bytes.
+    if (options_.into && x.joined.size() <= batch_bytes_max) {
+      auto answer = send(client, tools::batch_request(path_, x.joined), x);
+      if (!answer)
+        return answer.error();
+      if (answer->ok()) {
+        std::lock_guard lock{mutex_};
+        x.settled = x.entries.size();
+        done_.add_accepted(*answer, x.settled, x.joined.size() + 1 - x.settled);
+        return {};
+      }
+    }
+    // A channel refuses a whole batch for one bad event, so find that one.
+    for (const auto& entry : x.entries) {
+      auto request = tools::binary_request(
+        path_, std::string_view{x.joined}.substr(entry.begin, entry.size));
+      auto answer
+        = request ? send(client, std::move(*request), x) : request.error();
+      std::lock_guard lock{mutex_};
+      if (!request)
+        give_up(x, tools::one_line(request.error()));
+      else if (auto noted = answer ? note(x, *answer) : answer.error(); !noted)
+        return noted;
+    }
+    return {};
+  }
+
+  /// Returns the last answer. Attempts during an outage do not count.
+  /// @errors those that stop the replay
+  result<tools::http_answer> send(tools::http_client& client,
+                                  tools::http_request request,
+                                  const delivery& x) {
+    request.is_repeatable = true;
+    request.headers
+      = with_headers(std::move(request.headers), options_.headers);
+    auto attempts_max = x.problem.empty() ? options_.retry.attempts_max : 1;
+    outage down;
+    for (int failed = 0;;) {
+      auto answer = client.send(request);
+      auto asked = answer ? answer->header("Retry-After") : "";
+      result<void> waited;
+      if (!answer || is_outage(answer->status)) {
+        auto why = answer ? failure{ec::unreachable, problem_of(*answer)}
+                          : answer.error();
+        why.detail = "offset " + std::to_string(x.entries[x.settled].offset)
+                     + ": " + why.detail;
+        waited = waiter_.wait(down, why, asked);
+      } else if (is_retriable(answer->status) && ++failed < attempts_max) {
+        waited = waiter_.pause(pause_after(options_.retry, failed - 1, asked));
+      } else if (options_.into
+                 && (is_retriable(answer->status)
+                     || tools::refuses_caller(answer->status))) {
+        return tools::failure_of(answer->status, answer->body);
+      } else {
+        return answer;
+      }
+      if (!waited)
+        return waited.error();
+    }
+  }
+
+  const options options_;
+  const std::string path_;
+  const wait_hook on_wait_;
+  waiter waiter_;
+  mutable std::mutex mutex_; ///< Guards the members below.
+  std::condition_variable has_work_;
+  std::condition_variable has_changed_;
+  std::list<delivery> open_; ///< By offset.
+  std::vector<uint64_t> refused_;
+  counters done_;
+  bool is_retry_ = false;
+  std::optional<failure> stop_;
+  std::vector<std::jthread> senders_; ///< Last, so that they end first.
+};
+
+} // namespace
+
+std::unique_ptr<event_target>
+make_http_target(const options& to, const counters& so_far, wait_hook on_wait) {
+  return std::make_unique<http_target>(to, so_far, std::move(on_wait));
+}
+
+} // namespace eventd::replay

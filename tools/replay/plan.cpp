@@ -1,0 +1,128 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/replay/plan.hpp"
+
+#include "tools/client/problem.hpp"
+#include "tools/replay/progress.hpp"
+
+namespace eventd::replay {
+
+namespace {
+
+/// Finds --into. A bare name is in the namespace of the channel that is read.
+result<void> find_into(options& what) {
+  if (what.typed.into.empty())
+    return {};
+  auto names = tools::parse_name(what.typed.into, {.context = what.channel.ns},
+                                 tools::log_kinds);
+  if (!names)
+    return names.error();
+  tools::http_client server{what.server.address};
+  waiter patient{what.typed.into, what.retry};
+  auto found = tools::first_found(*names, [&](const auto& x) -> result<void> {
+    for (outage down;;) {
+      auto answer = server.call({.target = x.path() + "/events?from=latest"});
+      if (answer || answer.error().partitions > 0)
+        return {};
+      if (auto waited = patient.wait(down, answer.error()); !waited)
+        return waited;
+    }
+  });
+  // The user may be allowed to publish there, but not to read.
+  if (!found && found.error() != ec::forbidden)
+    return found.error();
+  what.into = (found ? *found : names->front()).channel();
+  if (what.into->text() == what.channel.text())
+    return failure{ec::invalid_config,
+                   "--into names the channel that is being read, so the "
+                   "replay would feed itself"};
+  return {};
+}
+
+result<void> open_range(plan& x, const tools::event_range& range) {
+  auto source = x.what.typed.data_dir.empty()
+                  ? make_online_source(x.what, x.resumes)
+                  : make_offline_source(x.what);
+  if (!source)
+    return source.error();
+  x.source = std::move(*source);
+  auto span = open_selection(*x.source, range,
+                             x.resumes ? std::nullopt : x.what.typed.last);
+  if (!span)
+    return span.error();
+  x.span = *span;
+  x.token.enter(range.partition, x.span);
+  return {};
+}
+
+/// Fixes the range in each partition, and opens the first.
+result<void> open_new(plan& x) {
+  const auto& what = x.what;
+  tools::event_range range{what.from, what.to, what.epoch};
+  range.partition = what.typed.partition;
+  auto opened = open_range(x, range);
+  if (opened || range.partition || opened.error().partitions == 0)
+    return opened;
+  if (what.typed.last)
+    return failure{ec::invalid_request,
+                   "the partitions of " + what.channel.text()
+                     + " have no common order, so --last needs --partition"};
+  tools::http_client server{what.server.address};
+  auto spans
+    = tools::find_spans(server, what.channel, range, opened.error().partitions);
+  if (!spans)
+    return spans.error();
+  server.close();
+  x.token.spans = std::move(*spans);
+  return open_range(x, x.token.range_of(0));
+}
+
+result<void> plan_anew(plan& x) {
+  auto found = tools::first_found(x.what.candidates, [&](const auto& name) {
+    x.what.channel = name.channel();
+    return open_new(x);
+  });
+  if (!found)
+    return found.error();
+  auto ok = find_into(x.what);
+  name_command(x.token, x.what);
+  return ok;
+}
+
+result<void> plan_the_rest(plan& x) {
+  for (const auto& name : x.what.candidates)
+    if (name.channel().text() == x.token.channel)
+      x.what.channel = name.channel();
+  if (auto ok = find_into(x.what); !ok)
+    return ok;
+  if (auto ok = check_matches(x.token, x.what); !ok)
+    return ok;
+  auto text = "resumes at offset " + std::to_string(x.token.next);
+  if (x.token.partition)
+    text += " of partition " + std::to_string(*x.token.partition);
+  if (!x.token.missing.empty())
+    text += ", after " + events_text(x.token.missing.size())
+            + " that did not arrive";
+  say(text);
+  return open_range(x, x.token.rest());
+}
+
+} // namespace
+
+result<plan> make_plan(const options& what) {
+  plan made;
+  made.what = what;
+  if (!what.typed.resume.empty()) {
+    auto token = load_token(what.typed.resume);
+    if (!token)
+      return token.error();
+    made.resumes = token->has_value();
+    made.token = token->value_or(resume_token{});
+  }
+  if (auto ok = made.resumes ? plan_the_rest(made) : plan_anew(made); !ok)
+    return ok.error();
+  return made;
+}
+
+} // namespace eventd::replay
