@@ -86,14 +86,18 @@ lineage lineage_of(const event_view& event) {
 
 std::string event_cause::text() const {
   auto out = std::to_string(offset) + ' ' + std::to_string(stored_at_ms) + ' ';
-  return out += subscription;
+  out += subscription;
+  if (!through.empty())
+    out.append(1, '#').append(through);
+  return out;
 }
 
 event_cause event_cause::parse(std::string_view text) {
   event_cause made;
   made.offset = parse_number(take_word(text)).value_or(0);
   made.stored_at_ms = parse_number(take_word(text)).value_or(0);
-  made.subscription = text;
+  made.subscription = take_word(text, '#');
+  made.through = text;
   return made;
 }
 

@@ -80,8 +80,10 @@ struct event_cause {
   uint64_t stored_at_ms = 0; ///< Tells it from events of other epochs.
   /// "namespace/name", with the names that SUBSCRIPTIONs have.
   std::string_view subscription;
+  std::string_view through = {}; ///< The name of its owner, if it is a replay.
 
-  /// Returns the fields in their order, joined by spaces.
+  /// Returns the fields in their order, joined by spaces. `through` follows a
+  /// '#'.
   std::string text() const;
 
   /// The reverse of `text`. The result points into it.

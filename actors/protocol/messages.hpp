@@ -12,6 +12,7 @@
 
 #include "actors/protocol/backlog.hpp"
 #include "actors/protocol/group_hints.hpp"
+#include "actors/protocol/replay_spec.hpp"
 #include "actors/protocol/resolved_destination.hpp"
 #include "actors/protocol/resource_calls.hpp"
 #include "actors/protocol/schedule.hpp"
@@ -254,18 +255,6 @@ struct delivery_secrets {
   std::string signing;
 
   bool empty() const { return token.empty() && signing.empty(); }
-};
-
-/// The offsets of one log that a replay sends.
-struct replay_range {
-  incarnation epoch;
-  log_offset from;
-  log_offset end; ///< Not one of them.
-};
-
-/// Makes a SUBSCRIPTION a replay.
-struct replay_spec : replay_range {
-  std::string through; ///< The name of the SUBSCRIPTION that it stands in for.
 };
 
 /// Everything SUBSCRIPTION needs to know; made of a valid manifest.

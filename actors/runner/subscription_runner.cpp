@@ -203,7 +203,9 @@ subscription_runner::parts_of(const subscription_spec& spec,
                               const json::object& document) const {
   auto all = log.partitions(core.replicas.size());
   auto ranges = ranges_of(document);
-  auto senders = ranges.empty() ? all.size() : ranges.size();
+  size_t senders = std::ranges::count_if(
+    ranges, [](const auto& x) { return x.second.from < x.second.end; });
+  senders = senders > 0 ? senders : all.size();
   auto first = number_at(document, "status.eventd.firstPartitions");
   std::vector<part> made;
   for (uint32_t i = 0; i < all.size(); ++i) {
@@ -220,6 +222,8 @@ subscription_runner::parts_of(const subscription_spec& spec,
     x.channel = all[i].name;
     if (spec.rate > 0)
       x.rate = std::max<uint32_t>(spec.rate / senders, 1);
+    if (number_at(document, "spec.parallel") > 0)
+      x.max_in_flight = std::max<uint32_t>(spec.max_in_flight / senders, 1);
     // All events of a partition that was added are newer than the object.
     if (first > 0 && i >= first && x.start != start_kind::time)
       x.start = start_kind::earliest;
@@ -461,6 +465,9 @@ subscription_runner::awaited_uids(const std::string& key,
 
 void subscription_runner::follow_again(const std::string& key) {
   constexpr std::chrono::seconds patience{3};
+  if (const auto* row = core.table.find(key))
+    for (const auto& replay : replays_of(*row->object))
+      follow_again(replay);
   for (const auto& x : running_parts(key))
     core.self
       ->request(core.supervisors.at(x.shard.value), patience, atom::follow_v,

@@ -138,7 +138,8 @@ table_row object_table::put(const std::string& key,
   row.not_ready = !ready.empty() && string_at(ready, "status") != "True"
                   && string_at(ready, "reason") != "PodCompleted"
                   && string_at(ready, "reason") != "PodFailed"
-                  && !(x->kind && x->kind->is_derived && x->kind->group != "");
+                  && !(x->kind && x->kind->is_derived && x->kind->group != ""
+                       && !x->kind->read_subscription);
   row.log = log_of(*x, *parsed);
   row.object = x;
   auto targets = targets_of(x->kind, *parsed);

@@ -61,7 +61,10 @@ header_list extra_attributes_of(const delivery_request& request) {
     out.emplace_back("knativeerrordata", request.error->data);
   if (auto text = header_value(request.headers, cause_header); !text.empty()) {
     auto cause = event_cause::parse(text);
-    out.emplace_back("eventddeadsubscription", whole_name(cause.subscription));
+    std::string key{cause.subscription};
+    if (!cause.through.empty())
+      key.erase(key.find('/') + 1).append(cause.through);
+    out.emplace_back("eventddeadsubscription", whole_name(key));
     out.emplace_back("eventddeadoffset", std::to_string(cause.offset));
     if (auto partition = partition_in(cause.subscription))
       out.emplace_back("eventddeadpartition", std::to_string(*partition));

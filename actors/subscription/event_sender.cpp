@@ -139,10 +139,10 @@ delivery_request event_sender::request_for(const delivery_step& step,
   } else if (needs_lineage(request)) {
     request.headers.push_back(
       lineage_after(spec_, wiring_.info, step.offset, request.event[0]));
-    request.headers.emplace_back(
-      cause_header,
-      event_cause{step.offset.value, request.event.stored_at.value, key_}
-        .text());
+    event_cause cause{step.offset.value, request.event.stored_at.value, key_};
+    if (spec_.replay)
+      cause.through = spec_.replay->through;
+    request.headers.emplace_back(cause_header, cause.text());
   }
   if (step.leg == delivery_leg::dead_letter)
     request.error = tracked.error;

@@ -188,7 +188,7 @@ void subscription_state::begin(const cursor& from, bool is_durable) {
   pump();
 }
 
-/// The epoch of the cursor counts, because a restore gives it the new one.
+/// A topic that was replaced may have the same epoch, and fewer events.
 void subscription_state::begin_replay(const cursor& from, bool is_durable,
                                       const channel_status& channel) {
   place(from, is_durable);

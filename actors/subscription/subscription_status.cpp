@@ -80,6 +80,11 @@ void subscription_state::date_oldest() {
   auto is_same = known && known->offset == low;
   if (is_same && !known->is_guessed)
     return;
+  // The events of a replay are old, but have not waited since they were stored.
+  if (spec_.replay) {
+    known = {low, wiring_.wall_ms()};
+    return;
+  }
   auto date = [this, low](const event_batch& event) {
     auto ms = static_cast<int64_t>(event.stored_at.value);
     watch_.oldest = {low, ms > 0 ? ms : wiring_.wall_ms()};

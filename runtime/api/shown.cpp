@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/kind/kind.hpp"
+#include "actors/kind/messaging/replay.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/object/document.hpp"
 #include "actors/protocol/partition.hpp"
@@ -98,6 +99,18 @@ void add_figures(json::object& document, kind_role role,
   }
 }
 
+/// During a failover, a Replay that lacks a report must not look finished.
+bool has_all_reports(const json::object& replay,
+                     const actors::object_figures& figures) {
+  std::string uid{actors::string_at(replay, "metadata.uid")};
+  return std::ranges::all_of(actors::ranges_of(replay), [&](const auto& x) {
+    const auto& all = figures.subscriptions;
+    auto report = all.find(
+      all.contains(uid) ? uid : actors::partition_name(uid, x.first));
+    return report != all.end() && report->second.ready;
+  });
+}
+
 } // namespace
 
 json::object shown(const actors::stored_object& x, std::string_view base_url,
@@ -120,7 +133,9 @@ json::object shown(const actors::stored_object& x, std::string_view base_url,
       && actors::find_path(document, "status.address")
       && !actors::find_path(document, "status.eventd.host"))
     ensure_object(document["status"]).erase("eventd");
-  if (figures)
+  if (figures
+      && (x.kind != &actors::replay_kind
+          || has_all_reports(document, *figures)))
     add_figures(document, x.kind->role, *figures);
   return std::move(document);
 }

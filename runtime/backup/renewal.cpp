@@ -11,14 +11,17 @@
 #include <vector>
 
 #include <boost/json/serialize.hpp>
+#include <spdlog/spdlog.h>
 
 #include "actors/group/roster_rows.hpp"
+#include "actors/kind/messaging/replay.hpp"
 #include "actors/object/document.hpp"
 #include "actors/queue/aside_messages.hpp"
 #include "actors/replica/trim_pause.hpp"
 #include "actors/source/source_position.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/lone_shard.hpp"
 #include "storage/state/source_rows.hpp"
@@ -113,15 +116,19 @@ private:
     std::vector<storage::command> changes{
       storage::put_resource{"-", "{}", ids_end}, storage::remove_resource{"-"}};
     for (const auto& [key, row] : home.state().resources()) {
-      if (row.document->find(R"("eventd":)") == std::string::npos)
+      auto is_replay = key.starts_with(actors::replay_kind.key_prefix());
+      if (!is_replay && row.document->find(R"("eventd":)") == std::string::npos)
         continue;
       auto document = actors::parse_document(*row.document);
       if (!document)
         return failure{ec::corrupt_record,
                        key + ": " + document.error().detail};
-      if (actors::number_at(*document, "status.eventd.id") == 0)
+      if (is_replay)
+        end_replay(*document);
+      else if (actors::number_at(*document, "status.eventd.id") != 0)
+        renew_log(*document, key.find("sinks.") < key.find('/'));
+      else
         continue;
-      renew_log(*document, key.find("sinks.") < key.find('/'));
       changes.emplace_back(
         storage::put_resource{key, boost::json::serialize(*document), 0});
     }
@@ -129,6 +136,17 @@ private:
       if (auto done = home.apply(x); !done)
         return done;
     return {};
+  }
+
+  /// A Replay may have been cancelled since the backup. After a salvage, its
+  /// offsets may also mean other events.
+  void end_replay(boost::json::object& replay) const {
+    auto& metadata = actors::ensure_object(replay["metadata"]);
+    metadata["deletionTimestamp"] = format_time(static_cast<int64_t>(now_ms_));
+    spdlog::warn(
+      "the replay {}/{} is not restored; start it again if you still need it",
+      actors::string_at(metadata, "namespace"),
+      actors::string_at(metadata, "name"));
   }
 
   /// Changes the status of an object that has a log.

@@ -13,7 +13,7 @@ namespace eventd::runtime {
 
 namespace {
 
-/// A count may read a whole log, so a node plans few replays at a time. Past
+/// A count may read a whole log, so a node runs few at a time. Past
 /// it: `ec::overloaded`.
 constexpr size_t replay_plans_max = 16;
 constexpr int64_t replay_count_ms_max = 300'000;
@@ -56,7 +56,7 @@ public:
   replay_planner& operator=(const replay_planner&) = delete;
 
   task<result<replay_plan>> run(const actors::stored_object& through) {
-    if (!has_room_)
+    if (!has_room_ && counts())
       co_return failure{ec::overloaded,
                         "too many replays are being counted on this node"};
     if (auto ok = read(through); !ok)
@@ -70,11 +70,17 @@ public:
     for (const auto& log : *logs)
       if (auto ok = co_await add_range(log); !ok)
         co_return ok.error();
+    if (logs->size() > std::min(query_.rate.value_or(UINT64_MAX),
+                                query_.parallel.value_or(UINT64_MAX)))
+      warn(
+        "each partition sends at least one event at a time, and one a second");
     plan_.document["spec"].get_object()["ranges"] = std::move(ranges_);
     co_return std::move(plan_);
   }
 
 private:
+  bool counts() const { return query_.last || query_.is_dry_run; }
+
   result<void> read(const actors::stored_object& through) {
     auto document = actors::parse_document(through.document()).value();
     auto manifest = through.kind->read_subscription(document);
@@ -102,9 +108,11 @@ private:
     if (query_.parallel > 1U
         && merged->delivery.ordering == actors::delivery_ordering::ordered)
       warn(title + " is ordered, so the replay sends one event at a time");
-    if (query_.rate > spec_.rate)
+    if (auto rate = manifest->spec.rate;
+        rate > 0 && query_.rate.value_or(rate) >= rate)
       warn(title + " allows only " + std::to_string(spec_.rate)
-           + " requests a second");
+           + " requests a second; the replay sends as many, besides the live "
+             "events");
     return {};
   }
 
@@ -117,7 +125,7 @@ private:
     auto range = range_in(log.status, query_, *from, *to);
     if (!range)
       co_return range.error();
-    if (query_.last || query_.is_dry_run) {
+    if (counts()) {
       auto found = co_await search_.last_matching(
         log, range->from, range->end, spec_.filter.get(),
         query_.last.value_or(UINT64_MAX));

@@ -9,7 +9,6 @@
 #include "actors/channel/lineage.hpp"
 #include "actors/kind/messaging/replay.hpp"
 #include "actors/kind/status.hpp"
-#include "actors/protocol/partition.hpp"
 #include "runtime/api/shown.hpp"
 #include "runtime/bus/inquiries.hpp"
 #include "runtime/http/http_session.hpp"
@@ -34,18 +33,6 @@ uint64_t events_in_ranges(const boost::json::object& replay) {
   return sum;
 }
 
-/// During a failover, a partition without a report must not look finished.
-bool has_all_reports(const boost::json::object& replay,
-                     const actors::object_figures& figures) {
-  std::string uid{string_at(replay, "metadata.uid")};
-  return std::ranges::all_of(actors::ranges_of(replay), [&](const auto& x) {
-    const auto& all = figures.subscriptions;
-    auto report = all.find(
-      all.contains(uid) ? uid : actors::partition_name(uid, x.first));
-    return report != all.end() && report->second.ready;
-  });
-}
-
 boost::json::object replay_summary(const actors::stored_object& x,
                                    const actors::object_figures* figures,
                                    const url_view& urls) {
@@ -67,7 +54,7 @@ boost::json::object replay_summary(const actors::stored_object& x,
   auto message = string_at(ready, "status") == "False"
                    ? string_at(ready, "message")
                    : string_at(own, "oldestWaiting.message");
-  if (figures && has_all_reports(replay, *figures)) {
+  if (own.contains("pending")) {
     auto remaining = number_at(own, "pending");
     summary["state"] = remaining == 0                      ? "done"
                        : actors::is_true_at(own, "paused") ? "paused"
@@ -282,6 +269,11 @@ private:
     auto summary = co_await repeat(name);
     if (!stored && !summary)
       co_return stored.error();
+    if (!summary)
+      summary
+        = replay_summary({replay_kind.key(space_, name), &replay_kind,
+                          std::make_shared<const std::string>(stored->body)},
+                         nullptr, {});
     has_created_ = stored || stored.error() != ec::already_exists;
     if (has_created_)
       spdlog::info("subscription {}: replay {} begins, over {} events",

@@ -105,12 +105,21 @@ it('a replay follows the pause and the address of its Subscription', async (at) 
   has(idsOf(sink.all()), [8, 9]);
 });
 
+it('after a 410, a replay is resumed with its Subscription', async (at) => {
+  const sink = await subscribe(at);
+  sink.status = () => 410;
+  const replay = await reaches(at, await start(at, { last: 1 }), { state: 'paused', message: /410/ });
+  sink.status = () => 204;
+  await at.http('POST', 'subscriptions/jobs/resume');
+  await reaches(at, replay, { state: 'done', delivered: 1 });
+});
+
 it('a replay has dead letters and failed events, and stays while it has these', async (at) => {
   await at.createChannel('dead');
   const sink = await subscribe(at, {}, { delivery: { retry: 0, deadLetterSink: { ref: channelRef('dead') } } });
   sink.status = () => 400;
   const first = await reaches(at, await start(at, { last: 1 }), { state: 'done', failed: 1 });
-  await at.holds('dead', [{ id: '9', eventdreplay: first.name }]);
+  await at.holds('dead', [{ id: '9', eventdreplay: first.name, eventddeadsubscription: `${at.namespace}/jobs` }]);
   for (const i of range(16))
     await reaches(at, await start(at, { from: 'latest', name: `r${i}` }), { state: 'done' });
   has(pluck((await at.get(base)).items, 'name'), [first.name, ...range(15, 1).map((i) => `r${i}`)]);
@@ -130,7 +139,7 @@ it('a Subscription has at most 16 replays, also if they come at once', async (at
 it('a member gets a replayed event beside the live one', async (at) => {
   await at.createChannel();
   await at.share();
-  const member = await at.join('m', { maxInFlight: 2 });
+  const member = await at.join('m', { credit: 2 });
   await at.publish(orders(1));
   const live = await member.next('event');
   const replay = await start(at, { last: 1 });
@@ -165,7 +174,7 @@ it('the right to seek is enough, but not to search the data', async (at) => {
   await subscribe(at);
   await at.share({ start: 'latest' }, {}, 'other');
   const foreign = await start(at, { from: 0 }, 'subscriptions/other/replays');
-  const user = await at.USER('create subscriptions/seek jobs');
+  const user = await at.account('seeker', ['create subscriptions/seek jobs']);
   await reaches(user, await start(user, { from: 0, filter: "type = 'paid'" }), { delivered: 5 });
   has(await ask(user, { from: 0, filter: 'data.id = 1', dryRun: true }), { status: 403 });
   has(await user.http('GET', 'subscriptions/other/replays'), { status: 403 });
