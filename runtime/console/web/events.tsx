@@ -8,7 +8,8 @@ import { useMemo, useRef } from 'preact/hooks';
 import { type Query, root } from './api';
 import { count, counted, cut, indented, moment, positionOf, sum } from './format';
 import { type Item, linkTo } from './model';
-import { type Slice, type StoredEvent, pageEvents, read, readBackward, readForward, readOn, searchedText } from './reading';
+import { type CloudEvent, type Slice, type StoredEvent, pageEvents, read, readBackward, readForward, readOn, searchedText } from './reading';
+import { ReplayButton, type Search } from './replay_dialog';
 import { canCall } from './session';
 import { go, here, isAway, route, usePoll } from './state';
 import { type Column, Table } from './table';
@@ -28,7 +29,7 @@ export const PartitionField = ({ of, value, all }: { of: Item; value?: string; a
       </select>
     </Field>));
 
-const textOf = (x: StoredEvent, print: (data: unknown) => string = JSON.stringify) => x.data_base64
+const textOf = (x: CloudEvent, print: (data: unknown) => string = JSON.stringify) => x.data_base64
   ?? (typeof x.data === 'string' ? x.data : print(x.data) ?? '');
 
 const linkToEvent = (x: StoredEvent) => here({ event: x.eventdoffset, in: x.eventdpartition });
@@ -47,23 +48,24 @@ const columnsOf = (log: Item): Column<StoredEvent>[] => [
   { title: 'Data', cell: (x) => <code class="muted">{previewOf(x)}</code>, look: 'wide' },
 ];
 
+/** `trace` is the address of its trace. */
+export function EventDetails({ of: x, trace }: { of: CloudEvent; trace: string }) {
+  const { data, data_base64: base64, ...attributes } = x;
+  return <>
+    <div class="row">
+      <a class="button primary" href={trace}>Trace this event</a>
+      <Copy label="Copy as JSON" text={indented(x)} />
+    </div>
+    <Facts rows={Object.fromEntries(Object.entries(attributes).map(([name, y]) => [name, <code>{String(y)}</code>]))} />
+    <h3>{base64 ? 'Data, in base64' : data === undefined ? 'No data' : 'Data'}</h3>
+    {textOf(x) && <Code text={textOf(x, indented)} />}
+  </>;
+}
+
 function EventPanel({ log, offset, partition }: { log: Item; offset: string; partition?: string }) {
   const page = usePoll(`${offset} ${partition}`, () => read(log, { from: offset, limit: 1, partition }), 0);
-  function show(x: StoredEvent) {
-    const { data, data_base64: base64, ...attributes } = x;
-    return <>
-      <div class="row">
-        <a class="button primary" href={linkTo(log, { tab: 'trace', offset, partition })}>Trace this event</a>
-        <Copy label="Copy as JSON" text={indented(x)} />
-      </div>
-      <Facts rows={Object.fromEntries(Object.entries(attributes).filter(([name]) => name !== 'eventdamqp')
-        .map(([name, y]) => [name, <code>{String(y)}</code>]))} />
-      <h3>{base64 ? 'Data, in base64' : data === undefined ? 'No data' : 'Data'}</h3>
-      {textOf(x) && <Code text={textOf(x, indented)} />}
-    </>;
-  }
   const [found] = page.data?.events ?? [];
-  const body = useMemo(() => found?.eventdoffset === offset ? show(found)
+  const body = useMemo(() => found?.eventdoffset === offset ? <EventDetails of={found} trace={linkTo(log, { tab: 'trace', offset, partition })} />
     : <Empty icon="search" title="There is no event at this offset" />, [found]);
   return (
     <Modal title={`Event at offset ${offset}`} look="drawer" onClose={() => go(here({ event: '', in: '' }))}>
@@ -105,7 +107,14 @@ async function showNewest(log: Item, { before, filter, partition }: Values, last
   return { slices, events, follows: !before, skipped };
 }
 
-function Paging({ of: { slices, follows, skipped }, isStill }: { of: Shown; isStill: boolean }) {
+/** A search from a position covers the rest of the log. Any other covers only the offsets that it has read. */
+function searchOf(log: Item, [x, ...others]: Slice[]): Search {
+  const { from, filter: typed, partition = '0' } = route().query;
+  const bounds = from && from !== 'latest' ? { from, to: x.end } : { from: Math.max(x.from, x.earliest), to: x.to };
+  return others.length > 0 ? {} : { typed, range: { ...bounds, epoch: x.epoch, partition: partitionsOf(log) > 1 ? partition : '' } };
+}
+
+function Paging({ log, of: { slices, follows, skipped }, isStill }: { log: Item; of: Shown; isStill: boolean }) {
   const { from, before, filter } = route().query;
   const [x] = slices;
   const matches = sum(slices.map((y) => y.events.length));
@@ -128,6 +137,7 @@ function Paging({ of: { slices, follows, skipped }, isStill }: { of: Shown; isSt
           {!follows && <a key="later" class="button small" href={at({ from: x.to })}>Later</a>}
           {x.from > x.earliest && <a key="earlier" class="button small" href={at({ before: x.from })}>Earlier</a>}
         </>}
+        <ReplayButton key="replay" log={log} search={searchOf(log, slices)} />
       </div>
     </header>);
 }
@@ -153,7 +163,7 @@ function Results({ log }: { log: Item }) {
     async (last) => last && isHeld() ? last : (from ? showFrom : showNewest)(log, query, last), before ? 0 : 1000);
   const show = (shown: Shown) => (
     <Card>
-      <Paging of={shown} isStill={isHeld() || isAway() || !!loaded.error} />
+      <Paging log={log} of={shown} isStill={isHeld() || isAway() || !!loaded.error} />
       {shown.events.length === 0 ? <NoEvents log={log} /> : (
         <Table rows={shown.events} columns={columnsOf(log)} linkOf={linkToEvent}
           keyOf={(x) => `${x.eventdpartition} ${x.eventdoffset}`} />)}

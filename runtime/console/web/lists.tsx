@@ -102,6 +102,7 @@ export function Subscriptions() {
 
 export const Groups = () => (
   <RolePage title="Groups" role="group" kinds={['groups']} shown={[columns.name, columns.state,
-    { title: 'Created', cell: (x) => moment(x.object.metadata.creationTimestamp) }]}>
+    number('Members', (x) => x.figures.members), number('Senders', (x) => x.figures.senders),
+    { title: 'Created', cell: (x) => moment(x.object.metadata.creationTimestamp), look: 'number extra' }]}>
     <p>A group shares events and calls among its members. It appears when the first member joins.</p>
   </RolePage>);

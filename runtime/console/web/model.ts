@@ -33,7 +33,7 @@ type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'parti
   | 'deadLettered' | 'givenUp' | 'skipped' | 'failed' | 'failedLacking' | 'failuresInRow'
   | 'filterPassed' | 'filterRejected' | 'filterErrors' | 'events' | 'corruptOffset'
   | 'pending' | 'retrying' | 'refused' | 'messages' | 'unacknowledged' | 'consumers' | 'bindings' | 'acknowledged'
-  | 'requeued' | 'dropped' | 'scheduled';
+  | 'requeued' | 'dropped' | 'scheduled' | 'members' | 'senders';
 type Texts = 'engine' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
   | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue';
 
@@ -55,7 +55,7 @@ export interface Metadata {
 export interface Manifest {
   metadata: Metadata;
   spec?: {
-    channel?: Reference; broker?: string; brokerRef?: Reference; filter?: object; filters?: object[];
+    channel?: Reference; broker?: string; brokerRef?: Reference; through?: Reference; filter?: object; filters?: object[];
     subscriber?: Destination; sink?: Destination; reply?: Destination & { channel?: Reference };
     delivery?: { deadLetterSink?: Destination; retry?: number };
     name?: string; autoDelete?: boolean; bindings?: Binding[]; arguments?: Record<string, unknown>;

@@ -16,7 +16,7 @@ import { type Condition, type Item, type Kind, type Manifest, itemOf, linkTo, pa
 import { queueView } from './queue';
 import { canCall, canOnKind, kindById } from './session';
 import { type Action, everywhere, go, link, route, useAction, usePoll } from './state';
-import { subscriptionView } from './subscription';
+import { replayView, subscriptionView } from './subscription';
 import { Table } from './table';
 import { Ask, Await, Badge, Card, Code, Empty, Loading, Notice, Outcome, Page, PollProblem } from './ui';
 
@@ -99,8 +99,10 @@ function Delete({ item: { kind, ns, name, object } }: { item: Item }) {
 
 function Loaded({ item, above, error }: { item: Item; above: preact.ComponentChildren; error?: Error }) {
   const action = useAction();
-  const views: Record<string, View | undefined> = { log: channelView, subscription: subscriptionView, queue: queueView(item), group: groupView };
-  const { Actions, Summary, tabs: own = [] } = views[item.kind.role ?? ''] ?? {};
+  const views: Record<string, View | undefined> = {
+    log: channelView, subscription: subscriptionView, queue: queueView(item), group: groupView, replays: replayView,
+  };
+  const { Actions, Summary, tabs: own = [] } = views[item.kind.role ?? item.kind.id] ?? {};
   const tabs: View['tabs'] = [...own, ...item.object.status ? [status, manifest] : [manifest, status]];
   if (item.kind.id === 'pods' && canCall(item, 'get', 'log'))
     tabs.push({ id: 'log', label: 'Log', Body: Log });

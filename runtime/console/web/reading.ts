@@ -7,8 +7,11 @@
 import { type ApiError, type Query, parseExactly, request } from './api';
 import { type Item, callPath } from './model';
 
-export interface StoredEvent {
+export interface CloudEvent {
   id: string; source: string; type: string; subject?: string; data?: unknown; data_base64?: string;
+}
+
+export interface StoredEvent extends CloudEvent {
   eventdoffset: string; eventdtime: string; eventdpartition?: string;
 }
 
@@ -30,7 +33,7 @@ export const searchedText = (typed = '') => typed.trim().match(/^"([^"]*)"$|^'([
   ?? (operators.test(typed) ? '' : typed.trim());
 
 /** Turns what the user has typed into a filter. */
-function filterOf(typed = '') {
+export function filterOf(typed = '') {
   // eventd lowers each character by itself. A pattern cannot have a backslash everywhere, so `_` stands for it.
   const pattern = [...searchedText(typed)].map((x) => ({ '%': '\\%', '_': '\\_', '\\': '_', "'": "''" })[x] ?? x.toLowerCase()).join('');
   return pattern ? ['id', 'type', 'source', 'subject', 'data'].map((x) => `TRY(LOWER(${x}) LIKE '%${pattern}%')`).join(' OR ') : typed.trim();

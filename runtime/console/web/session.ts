@@ -100,7 +100,7 @@ async function discover() {
           apiVersion: group ? `${group}/${version}` : version,
           isNamespaced: scope === 'Namespaced', verbs, role: roleOf(plural, categories),
           // Of the core group, a Pod's owner tells of its trouble, and a Service has no conditions.
-          hasHealth: ['resourcequotas', 'eventtransforms'].includes(plural)
+          hasHealth: ['resourcequotas', 'eventtransforms', 'replays'].includes(plural)
             || (!!group && !!categories?.includes('all') && !owned.includes(plural)),
         });
       }

@@ -9,26 +9,32 @@ import { count, counted, moment, perSecond, positionOf } from './format';
 import { historyOf, rateOf } from './live';
 import { type Item, callPath, linkTo, logOf, waitingOf } from './model';
 import type { View } from './object';
+import { Replays } from './replays';
 import { canCall } from './session';
 import type { Action } from './state';
 import { Table } from './table';
 import { Ask, Button, Card, Facts, Field, ObjectLink, Target, Tile, type Values } from './ui';
 
-function Controls({ item, action }: { item: Item; action: Action<string> }) {
+function Pause({ item, action }: { item: Item; action: Action<string> }) {
   const verb = item.figures.paused ? 'resume' : 'pause';
   const toggle = () => action.run(async () => {
     await request(callPath(item, verb), { method: 'POST' });
     return verb === 'pause' ? '' : 'The delivery goes on.';
   });
+  return (
+    <Button may={canCall(item, 'create', verb)} isBusy={action.isBusy} onClick={toggle}>
+      {verb === 'pause' ? 'Pause' : 'Resume'}
+    </Button>);
+}
+
+function Controls({ item, action }: { item: Item; action: Action<string> }) {
   async function seek(values: Values) {
     const query = { ...values, to: positionOf(values.to) };
     const { offset } = await json<{ offset: number }>(callPath(item, 'seek'), { method: 'POST', query });
     return item.figures.byPartition ? 'The position has moved.' : `The delivery goes on at offset ${offset}.`;
   }
   return <>
-    <Button may={canCall(item, 'create', verb)} isBusy={action.isBusy} onClick={toggle}>
-      {verb === 'pause' ? 'Pause' : 'Resume'}
-    </Button>
+    <Pause item={item} action={action} />
     <Ask label="Seek" title={`Move ${item.name}`} verb="Move" may={canCall(item, 'create', 'seek')} action={action} work={seek}>
       <p class="muted">If you move back, the subscriber gets events again. If you move forward, it never gets those in between.</p>
       <Field label="To an offset, a time, earliest or latest"><input name="to" required list="positions" autocomplete="off" /></Field>
@@ -92,12 +98,25 @@ function Delivery({ item }: { item: Item }) {
   </>;
 }
 
+const failureTabs: View['tabs'] = [
+  { id: 'waiting', label: 'Being retried', Body: Retrying, count: (x) => x.figures.retrying },
+  { id: 'failed', label: 'Failed events', Body: Failed, count: (x) => x.figures.failed },
+];
+
 export const subscriptionView: View = {
   Actions: Controls,
   Summary,
-  tabs: [
-    { id: 'delivery', label: 'Delivery', Body: Delivery },
-    { id: 'waiting', label: 'Being retried', Body: Retrying, count: (x) => x.figures.retrying },
-    { id: 'failed', label: 'Failed events', Body: Failed, count: (x) => x.figures.failed },
-  ],
+  tabs: [{ id: 'delivery', label: 'Delivery', Body: Delivery }, ...failureTabs, { id: 'replays', label: 'Replays', Body: Replays }],
 };
+
+const ReplaySummary = ({ item, item: { ns, figures: x, object: { spec } } }: { item: Item }) => <>
+  <p>Sends events of <ObjectLink ns={ns} to={logOf(item)} /> again, through <Target ns={ns} to={spec?.through} />.</p>
+  <div class="tiles">
+    <Tile label="Remaining" value={count(x.pending)} note={x.pending === 0 ? 'the replay is done' : 'offsets of its range'} />
+    <Tile label="Delivered" value={count(x.delivered)} />
+    <Tile label="Failed events" value={count(x.failed)} note="can be sent again" tone={!!x.failed && 'bad'} />
+    <Tile label="Lost" value={count(x.skipped)} note="removed before they were sent" tone={!!x.skipped && 'bad'} />
+  </div>
+</>;
+
+export const replayView: View = { Actions: Pause, Summary: ReplaySummary, tabs: failureTabs };

@@ -5,7 +5,7 @@
 
 import { json } from './api';
 import { PartitionField } from './events';
-import { counted, moment } from './format';
+import { counted, cut, moment } from './format';
 import { type Item, type Tone, callPath, linkTo } from './model';
 import { canCall } from './session';
 import { go, link, route, usePoll } from './state';
@@ -13,14 +13,14 @@ import { Await, Badge, Button, Card, Empty, Field, Forbidden, Form, Icon } from 
 
 interface Delivery {
   name: string; kind: string; state: string; detail?: string; subscriber?: string; attempts?: number;
-  error?: string; answer?: string; at?: string; transforms?: string[]; next?: Step[];
+  error?: string; answer?: string; at?: string; transforms?: string[]; through?: string; next?: Step[];
   history?: { attempts: number; error: string }[];
 }
 
 interface Step {
   event?: {
     namespace: string; resource: string; channel: string; offset?: number; partition?: number;
-    storedAt?: string; deliverAt?: string; id: string; source: string; type: string;
+    storedAt?: string; deliverAt?: string; id: string; source: string; type: string; subject?: string;
     cause?: { namespace: string; subscription: string; offset: number };
   };
   subscriptions?: Delivery[];
@@ -51,6 +51,7 @@ function Branch({ of, ns }: { of: Delivery; ns: string }) {
               <span class="muted">{of.kind}</span> {of.name}
             </a>
             <Badge tone={tone} label={of.state.replace('-', ' ')} />
+            {of.through && <span class="muted">through {of.through.replace(/^triggers\//, '')}</span>}
             {of.subscriber && <code class="muted">{of.subscriber}</code>}
           </div>
           {of.transforms?.map((x) => x.split('/')).map(([own, name]) => (
@@ -77,7 +78,10 @@ function Stored({ step: { event: x, subscriptions = [], hiddenQueues, via = '', 
       <div class="step info stored">
         <Icon name="log" />
         <div>
-          <div class="row"><span class="tag">{x.type}</span><code>{x.id}</code><span class="muted">from</span><code>{x.source}</code></div>
+          <div class="row">
+            <span class="tag">{x.type}</span><code>{x.id}</code><span class="muted">from</span><code>{x.source}</code>
+            {x.subject && <><span class="muted">about</span><code>{cut(x.subject, 80)}</code></>}
+          </div>
           <p class="muted">
             {x.deliverAt ? `It is scheduled, and enters ${x.namespace}/${x.channel} at ${moment(x.deliverAt)}.` : <>
               {ways[via] ?? 'It is'} stored in <a href={place}>{x.namespace}/{x.channel} at offset {x.offset}

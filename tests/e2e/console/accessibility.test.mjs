@@ -21,6 +21,7 @@ async function furnish(t, admin) {
   for (const [name, delivery] of Object.entries({ failed: { retry: 0 }, stuck: { retry: 9, backoffDelay: 'PT10M' }, fine: {} }))
     await admin.create('Subscription', name, { spec: { channel: channelRef('c'), subscriber: { uri: `${url}/${name}` }, delivery } }, { start: 'earliest' });
   await admin.publish(events(2).map((x) => ({ ...x, data: { text: 'a', n: 1 } })));
+  has(await admin.http('POST', 'subscriptions/failed/replays?from=earliest&name=again'), { status: 201 });
   has(await admin.put('m', { url: `${url}/fine`, leaseMs: 3_600_000 }), { status: 200 });
   await admin.create('Queue', 'q', { spec: { bindings: [{ exchange: 'amq.topic', routingKey: '#' }] } });
   const labels = { app: 'a' };
@@ -41,6 +42,7 @@ const viewsOf = (pod) => [
   ['npm/subscriptions/failed?tab=failed', 'Send all', ['Send by time', 'Until'], ['Drop', 'It stays'], ['Drop all', 'They stay']],
   ['npm/subscriptions/failed?tab=status', 'Events about'], ['npm/subscriptions/fine?tab=failed', 'No failed events'],
   ['npm/subscriptions/fine?tab=yaml', 'subscriber object'], ['npm/objects/triggers?new=1', 'broker string', ['Dry run', 'would accept']],
+  ['npm/channels/c?from=0', 'Following', ['Replay', 'Through']], ['npm/subscriptions/failed?tab=replays', 'Done'], ['npm/replays/again', 'Remaining'],
   ['npm/queues', 'in all'], ['npm/queues/q', 'Routing key'],
   ['npm/groups', 'in all'], ['npm/groups/g', 'Holder', ['Call', '200 from m']], ['npm/objects/subscriptions', 'in all'],
   [`npm/pods/${pod}?tab=log`, 'hello'], ['-/cluster', 'Leader'], ['empty/overview', 'No events flow'], ['npm/nothing', 'no such page'],

@@ -57,7 +57,8 @@ const views = {
   'channels/c?tab=subscribers': 'billing', 'channels/c?tab=log': 'Engine',
   'subscriptions': 'Failing', 'subscriptions/billing': /Last error.*401/,
   'subscriptions/billing?tab=status': 'DeadLettered', 'subscriptions/billing?tab=yaml': '<img src=x onerror',
-  'groups': 'Ready', 'groups/g': '<img src=x onerror',
+  'subscriptions/billing?tab=replays': 'No replays',
+  'groups': /MembersSenders.*Ready10/, 'groups/g': '<img src=x onerror',
   'objects/subscriptions': 'Failing: 401', 'objects/events': 'DeadLettered',
 };
 

@@ -47,14 +47,19 @@ async function retried(browser, scene) {
 
 async function scheduled(browser, scene) {
   await scene.createChannel();
-  has(await publishLater(scene, [event('first'), event(markup)], 'P3D'), { status: 202 });
+  has(await publishLater(scene, [event('first'), event(markup, { subject: 'order 7', data: { total: 12 } })], 'P3D'), { status: 202 });
   const tab = await Tab.open(browser, scene.node.url, 'console#/later/channels/c?tab=scheduled');
-  await tab.shows('2 events for later', markup.slice(0, 30));
+  await tab.shows('2 events for later', markup.slice(0, 20), 'order 7');
   await tab.click('Cancel event');
   await tab.page.getByRole('dialog').getByRole('button', { name: 'Cancel event' }).click();
   await tab.column(2, [(x) => x !== 'first']);
   await tab.page.locator('tbody').getByRole('link', { name: 'Trace' }).click();
   await tab.shows('It is scheduled, and enters later/c at');
+  await tab.click('Scheduled', /^<img/);
+  await tab.shows(markup, '"total": 12');
+  await tab.click('Close', 'Send now', 'Send now');
+  await tab.shows('No event waits');
+  await scene.holds('c', [{ id: markup }]);
   await tab.close();
 }
 
@@ -217,7 +222,7 @@ test('in Chromium', { concurrency: 2 }, async (t) => {
     ['a stuck Subscription shows in a long list that is not read again', crowded, 'crowded'],
     ['an event that is being retried is tried now or given up, and no other', retried, 'retried'],
     ['failed events are sent again by selection and by time', chosen, 'chosen'],
-    ['an event for later is listed, cancelled and traced', scheduled, 'later'],
+    ['an event for later is listed, cancelled, traced, read and sent now', scheduled, 'later'],
     ['only OK is healthy, and old trouble ends', everyState, 'states'],
     ['the flow and the trace show an EventTransform', transformed, 'shaped'],
     ['a dry run and a write show their warnings', warnings, 'warned'],
