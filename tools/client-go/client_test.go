@@ -89,12 +89,26 @@ func TestBadInputIsRefused(t *testing.T) {
 	}
 }
 
-func TestATimeThatIsNotSetOrNegativeIsRefused(t *testing.T) {
+func TestATimeThatIsNotSetIsRefused(t *testing.T) {
 	c, _ := New(Config{URLs: []string{"127.0.0.1:1"}})
 	_, err := c.PublishAt(context.Background(), "n/c", time.Time{})
-	same(t, err, error(invalid("the time of PublishAt is not set")))
-	_, err = c.PublishAfter(context.Background(), "n/c", -time.Second)
-	same(t, err, error(invalid("the delay -1s is negative")))
+	same(t, err, error(invalid("the time is not set")))
+}
+
+type tracedError struct{}
+
+func (tracedError) Error() string { return "boom" }
+
+func (tracedError) Format(out fmt.State, _ rune) {
+	fmt.Fprint(out, "boom")
+	if out.Flag('+') {
+		fmt.Fprint(out, " at work.go:7")
+	}
+}
+
+func TestTheStackOfAWrappedErrorIsFound(t *testing.T) {
+	same(t, stackOf(fmt.Errorf("a: %w", tracedError{})), "\nboom at work.go:7")
+	same(t, stackOf(fmt.Errorf("a: %w", &Failure{Message: "b"})), "")
 }
 
 func TestAnUnfinishedBlockIsDropped(t *testing.T) {

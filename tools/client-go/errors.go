@@ -80,7 +80,8 @@ type Failure struct {
 	// Status is 400 to 599, and 500 by default. For an event it means what it
 	// does from a webhook: 400 gives the event up at once.
 	Status int `json:"-"`
-	// RetryAfter pauses the Subscription, with the status 429 or 503.
+	// RetryAfter brings an event back after that time, while the others go on.
+	// With the status 429 or 503, they may pause, too.
 	RetryAfter time.Duration `json:"-"`
 }
 
@@ -107,6 +108,17 @@ func failureOf(err error) *Failure {
 	}
 	made.Message = shortened(made.Message)
 	return &made
+}
+
+// stackOf returns the lines that an error adds to its text with %+v. Go's own
+// errors have none, but packages that record a stack print it that way.
+func stackOf(err error) string {
+	for ; err != nil; err = errors.Unwrap(err) {
+		if long := fmt.Sprintf("%+v", err); long != err.Error() {
+			return "\n" + long
+		}
+	}
+	return ""
 }
 
 func shortened(text string) string {

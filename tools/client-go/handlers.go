@@ -20,6 +20,9 @@ type Delivery struct {
 	Reply *Event
 }
 
+// Events are the handlers of a member, by the type of the event.
+type Events map[string]func(context.Context, *Delivery) error
+
 // Handler answers a call with something that becomes JSON. Its context ends at
 // the caller's deadline, when the caller leaves, with the membership, or when no
 // node has served the member for a lease. Progress moves the deadline.
@@ -113,46 +116,60 @@ func (m *member) guard(what string, run func() error) error {
 	return <-ended
 }
 
-// outcome runs a handler, and returns its failure or nil.
-func (m *member) outcome(what string, run func() error) (failure *Failure) {
+// outcome runs a handler, and returns nil, or its failure and any stack.
+func (m *member) outcome(
+	what string, run func() error,
+) (failure *Failure, stack string) {
 	// The methods of the error are the user's code, too.
 	err := m.guard(what, func() error {
 		if err := run(); err != nil {
-			failure = failureOf(err)
+			failure, stack = failureOf(err), stackOf(err)
 		}
 		return nil
 	})
 	if err != nil {
-		return failureOf(err)
+		return failureOf(err), ""
 	}
-	return failure
+	return failure, stack
+}
+
+func (m *Member) deliver(ctx context.Context, d *Delivery) error {
+	if handle := m.Events[d.Type]; handle != nil {
+		return handle(ctx, d)
+	}
+	if m.OnEvent != nil {
+		return m.OnEvent(ctx, d)
+	}
+	// eventd retries after a 404, and a newer worker may know the type.
+	return &Failure{Code: "unknown_type", Status: 404,
+		Message: fmt.Sprintf("there is no handler for the type %q", d.Type)}
 }
 
 func (ms *membership) handleEvent(
 	ctx context.Context, x *item,
-) (message, *Failure) {
+) (message, *Failure, string) {
 	ack := message{Op: "ack"}
 	d := Delivery{
 		Subscription: x.Subscription, Attempt: x.Attempt, Fence: x.Fence,
 	}
-	failure := ms.outcome("OnEvent", func() error {
+	failure, stack := ms.outcome("OnEvent", func() error {
 		err := d.UnmarshalJSON(x.Event)
 		if err == nil {
-			err = ms.OnEvent(ctx, &d)
+			err = ms.deliver(ctx, &d)
 		}
 		if err == nil && d.Reply != nil {
 			ack.Reply, err = d.Reply.outgoing()
 		}
 		return err
 	})
-	return ack, failure
+	return ack, failure, stack
 }
 
 func (ms *membership) handleCall(
 	ctx context.Context, x *item,
-) (message, *Failure) {
+) (message, *Failure, string) {
 	reply := message{Op: "answer", Call: x.Call}
-	failure := ms.outcome("method "+x.Method, func() error {
+	failure, stack := ms.outcome("method "+x.Method, func() error {
 		serve := ms.Methods[x.Method]
 		if serve == nil {
 			return &Failure{Code: "unknown_method", Status: 404,
@@ -167,5 +184,5 @@ func (ms *membership) handleCall(
 		}
 		return err
 	})
-	return reply, failure
+	return reply, failure, stack
 }

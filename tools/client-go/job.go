@@ -183,6 +183,18 @@ func (j *job) drop() {
 	}
 }
 
+// reports leaves out a caller's mistake, a postponement, and a panic, which
+// guard has reported.
+func (j *job) reports(f *Failure) bool {
+	if f.Code == "panic" {
+		return false
+	}
+	if j.Op == "call" {
+		return f.Status >= 500
+	}
+	return f.RetryAfter <= 0 || f.Status != 500
+}
+
 func (j *job) run() {
 	ms, handle := j.ms, j.ms.handleCall
 	if j.ctx.Err() != nil || isOverdue(j.ctx) {
@@ -196,7 +208,7 @@ func (j *job) run() {
 			_ = j.progress(message{Op: "progress"}) // j.ctx has the error.
 		}
 	}
-	result, failure := handle(j.ctx, j.item)
+	result, failure, stack := handle(j.ctx, j.item)
 	isOver := isOverdue(j.ctx) || ms.ctx.Err() != nil ||
 		j.Op == "call" && j.ctx.Err() != nil
 	switch {
@@ -205,12 +217,11 @@ func (j *job) run() {
 			"timeout or a cancellation", j.name()))
 	case isOver:
 		ms.client.report(fmt.Errorf("eventd: %s has failed too late, after "+
-			"its timeout or a cancellation: %w", j.name(), failure))
+			"its timeout or a cancellation: %w%s", j.name(), failure, stack))
 		j.pool.finish(j, nil) // eventd has ended it already.
 		return
-	case failure != nil && j.Op == "event" && failure.Code != "panic":
-		// Nobody else sees this failure before the event is given up.
-		ms.client.report(fmt.Errorf("eventd: %s: %w", j.name(), failure))
+	case failure != nil && j.reports(failure):
+		ms.client.report(fmt.Errorf("eventd: %s: %w%s", j.name(), failure, stack))
 	}
 	result = result.failedWith(failure)
 	j.pool.finish(j, &result)

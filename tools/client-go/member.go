@@ -25,6 +25,8 @@ type Member struct {
 	// Progress, and if eventd hands the running job out again after a restart
 	// or failover.
 	OnEvent func(context.Context, *Delivery) error
+	// Events handle their types in the same way. OnEvent gets the other types.
+	Events Events
 	// Methods answer the calls. The name "" is for calls without a method.
 	Methods Methods
 	// OnJoin runs after each join, beside the handlers. Its context ends when
@@ -75,7 +77,7 @@ func (m Member) withDefaults() (Member, error) {
 	case m.DrainTimeout < 0:
 		return m, invalid("DrainTimeout must not be negative")
 	}
-	if m.OnEvent == nil {
+	if m.OnEvent == nil && len(m.Events) == 0 {
 		m.Parallel, m.Prefetch = 0, 0
 	}
 	if len(m.Methods) == 0 {

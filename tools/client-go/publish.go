@@ -22,6 +22,7 @@ type Receipt struct {
 	Offset     int64 // Of the first event, or -1 if it waits or is not known.
 	// DeliverAt is when events for later are due.
 	DeliverAt time.Time
+	Replaced  int // The events that had waited under the same IDs.
 }
 
 // Publish stores events in a channel, in one request, and returns when they are
@@ -73,6 +74,7 @@ func (c *Client) publish(
 		made.Count = len(events) // A sink does not count.
 	}
 	made.Duplicates, _ = strconv.Atoi(a.header.Get("Eventd-Duplicates"))
+	made.Replaced, _ = strconv.Atoi(a.header.Get("Eventd-Replaced"))
 	made.Offset, err = strconv.ParseInt(a.header.Get("Eventd-Offset"), 10, 64)
 	if err != nil {
 		made.Offset = -1

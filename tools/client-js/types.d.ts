@@ -26,14 +26,26 @@ export interface Options {
 }
 
 export interface Client {
+  /**
+   * Creates the channel, and a Subscription that feeds the group. It changes
+   * nothing that exists, so each process may call it.
+   */
+  declare(channel: string, group?: string,
+    options?: DeclareOptions): Promise<void>;
   /** Resolves when the events are on disk. */
   publish(channel: string, event: NewEvent | NewEvent[],
     options?: PublishOptions): Promise<Published>;
   /** Yields the events that wait for their time, the earliest first. */
   scheduled(channel: string,
     options?: RequestOptions): AsyncIterable<Scheduled>;
+  /** Resolves with an event that waits, or else with undefined. */
+  getScheduled(channel: string, event: EventName, options?: RequestOptions,
+  ): Promise<Scheduled & { event: CloudEvent } | undefined>;
+  /** Ends the wait of an event. Resolves with false if it did not wait. */
+  sendNow(channel: string, event: EventName,
+    options?: RequestOptions): Promise<boolean>;
   /** Removes an event that waits. Resolves with false if it did not wait. */
-  cancel(channel: string, event: { id: string; source?: string },
+  cancel(channel: string, event: EventName,
     options?: RequestOptions): Promise<boolean>;
   /** Calls `onEvent` for one event at a time, in the order of each partition. */
   subscribe(channel: string,
@@ -97,6 +109,8 @@ export interface Published {
   duplicates: number;
   /** When events for later are due, in milliseconds since 1970. */
   deliverAt?: number;
+  /** With `replace`: how many events had waited under the same ids. */
+  replaced?: number;
 }
 
 export interface PublishOptions extends RequestOptions {
@@ -104,12 +118,21 @@ export interface PublishOptions extends RequestOptions {
   deliverAt?: Date | string | number;
   /** Or they wait for so long, by the clock of eventd. */
   delayMs?: number;
+  /** Each event takes the place of one that waits under its source and id. */
+  replace?: boolean;
+}
+
+/** A request rejects if the id waits only under another source. */
+export interface EventName {
+  id: string;
+  source?: string;
 }
 
 export interface Scheduled {
   id: string;
   source: string;
   type: string;
+  subject?: string;
   /** In milliseconds since 1970. */
   deliverAt: number;
 }
@@ -141,6 +164,21 @@ export interface SubscribeOptions extends StreamOptions {
 }
 
 // -- groups -------------------------------------------------------------------
+
+/** The settings of a Subscription that `declare` creates. */
+export interface DeclareOptions extends RequestOptions {
+  /** `CHANNEL-GROUP` by default. */
+  name?: string;
+  mode?: 'shared' | 'by-key' | 'exclusive';
+  /** `earliest` (the default), `latest`, an offset, or a time. */
+  start?: string;
+  /** How many attempts may follow the first. */
+  retry?: number;
+  /** The time for one attempt; 30 000 by default. */
+  jobTimeoutMs?: number;
+  /** A channel for the events that have failed. It is created, too. */
+  deadLetter?: string;
+}
 
 export interface Member {
   id: string;
@@ -177,7 +215,12 @@ export interface JoinOptions extends StreamOptions {
   /** How many events, and how many calls, it takes at a time; 64 by default. */
   credit?: number;
   calls?: number;
-  /** Return to acknowledge the event, or throw to fail the attempt. */
+  /**
+   * The handlers of events, by type. Return to acknowledge, or throw to fail
+   * the attempt. An error with `retryAfterMs` postpones the event.
+   */
+  events?: Record<string, (event: CloudEvent, delivery: Delivery) => unknown>;
+  /** The same for all other events. */
   onEvent?(event: CloudEvent, delivery: Delivery): unknown;
   /** The handlers of calls, by method. Return the answer, or throw to fail. */
   methods?: Record<string, (data: any, call: Call) => unknown>;

@@ -3,5 +3,7 @@
 
 import eventd
 
+client = eventd.Client()
+client.declare("demo/jobs")
 jobs = [eventd.Event("job", {"n": n}) for n in range(1, 21)]
-print(eventd.Client().publish("demo/jobs", jobs).count, "jobs were added")
+print(client.publish("demo/jobs", jobs).count, "jobs were added")

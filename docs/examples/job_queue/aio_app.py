@@ -25,7 +25,8 @@ async def work(job: Job) -> None:
 
 @contextlib.asynccontextmanager
 async def lifespan(app: object) -> AsyncIterator[None]:
-    worker = client.member("workers", parallel=4)
+    worker = client.member("workers", channel="jobs", parallel=4,
+                           join_in_background=True)
     worker.on_event(work)
     async with client, worker:
         yield
@@ -33,6 +34,7 @@ async def lifespan(app: object) -> AsyncIterator[None]:
 
 async def main() -> None:
     async with lifespan(None):
+        await client.declare("jobs")  # The worker may not have got so far.
         await client.publish("jobs", eventd.Event("job", Job(1)))
         print("finished job", await finished.get())
         await client.publish("jobs", eventd.Event("job", Job(2)), delay=1)

@@ -14,7 +14,7 @@ apiVersion: messaging.knative.dev/v1
 kind: Subscription
 metadata:
   namespace: demo
-  name: jobs
+  name: jobs-workers
   annotations:
     eventd.dev/mode: shared
     eventd.dev/start: earliest

@@ -9,12 +9,18 @@ import { client } from '../connect.mjs';
 
 const [name, flag] = process.argv.slice(2);
 
+await client.declare('demo/jobs', 'demo/workers');
+
 const worker = client.join('demo/workers', {
   member: name,
   credit: 1,
-  async onEvent(event, { signal }) {
+  async onEvent(event, { attempt, signal }) {
     const job = JSON.stringify(event.data);
     console.log(`${worker.id} begins ${job}`);
+    if (event.data?.wait && attempt === 1) {
+      const retryAfterMs = event.data.wait * 1000;
+      throw Object.assign(new Error('too early'), { retryAfterMs });
+    }
     await sleep(100, null, { signal }); // The work.
     if (flag === '--die')
       process.kill(process.pid, 'SIGKILL');

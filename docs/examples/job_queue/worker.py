@@ -12,7 +12,7 @@ class Job:
     n: int
 
 
-worker = eventd.Client().member("demo/workers", parallel=4)
+worker = eventd.Client().member("demo/workers", channel="demo/jobs", parallel=4)
 
 
 @worker.on_event

@@ -61,6 +61,10 @@ rules:
   resources: [groups/members, groups/calls]
   resourceNames: [workers, agents, controllers]
   verbs: [watch, create]
+# The worker's `declare` finds its queue, and may create nothing.
+- apiGroups: [messaging.knative.dev]
+  resources: [channels, subscriptions]
+  verbs: [get, list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -27,12 +27,15 @@ type command struct {
 	LeaseMs, TimeoutMs                      time.Duration
 	DelayMs                                 *time.Duration
 	DeliverAt                               *time.Time
-	Holder                                  bool
+	Holder, Replace                         bool
+	Source                                  string
+	Retry                                   *int
 }
 
 type job struct {
 	Key                     string
 	Crash, Hold, Hang, Fail bool
+	PostponeMs              time.Duration
 }
 
 type line map[string]any
@@ -81,6 +84,9 @@ func work(ctx context.Context, j job) (line, error) {
 func onEvent(ctx context.Context, d *eventd.Delivery) error {
 	var j job
 	err := d.DataAs(&j)
+	if j.PostponeMs > 0 && d.Attempt == 1 {
+		return &eventd.Failure{RetryAfter: j.PostponeMs * time.Millisecond}
+	}
 	if err == nil {
 		_, err = work(ctx, j)
 	}
@@ -97,7 +103,7 @@ func join(client *eventd.Client, c command) {
 	var once sync.Once
 	check(client.Group(c.Group).Join(ctx, eventd.Member{
 		ID: c.Member, Lease: c.LeaseMs * time.Millisecond,
-		Parallel: c.Handlers, OnEvent: onEvent,
+		Parallel: c.Handlers, Events: eventd.Events{"work": onEvent},
 		Calls: 8, Methods: eventd.Methods{"work": eventd.Method(work)},
 		OnJoin: func(context.Context) {
 			once.Do(func() { say(line{"id": c.ID}) })
@@ -126,6 +132,8 @@ func publish(
 	e := eventd.Event{ID: c.Key, Source: "/driver", Type: "work", Data: c.Data}
 	var got eventd.Receipt
 	switch {
+	case c.Replace:
+		got, err = client.ReplaceAt(ctx, c.Channel, *c.DeliverAt, e)
 	case c.DelayMs != nil:
 		got, err = client.PublishAfter(
 			ctx, c.Channel, *c.DelayMs*time.Millisecond, e)
@@ -159,7 +167,20 @@ func obey(client *eventd.Client, c command) {
 		})
 		answer["data"] = all
 	case "cancel":
-		answer["data"], err = client.Cancel(ctx, c.Channel, c.Key, "/driver")
+		answer["data"], err = client.Cancel(ctx, c.Channel, c.Key, c.Source)
+	case "send":
+		answer["data"], err = client.SendNow(ctx, c.Channel, c.Key, c.Source)
+	case "get":
+		var x *eventd.Scheduled
+		x, err = client.GetScheduled(ctx, c.Channel, c.Key, c.Source)
+		if answer["data"] = nil; x != nil {
+			data := json.RawMessage(x.Event.Data)
+			answer["data"] = []any{x.DeliverAt.UnixMilli(), data}
+		}
+	case "declare":
+		err = client.Declare(ctx, c.Channel, eventd.Subscription{
+			Group: c.Group, Retry: c.Retry, Mode: "by-key", DeadLetter: "dead",
+			JobTimeout: 90500 * time.Millisecond})
 	case "call":
 		answer["data"], err = call(client, c)
 	case "release":
@@ -187,7 +208,7 @@ func main() {
 	check(err)
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
-		c := command{Handlers: 8}
+		c := command{Handlers: 8, Source: "/driver"}
 		check(json.Unmarshal(lines.Bytes(), &c))
 		go obey(client, c)
 	}

@@ -30,7 +30,9 @@ function die(error) {
 let release;
 const released = new Promise((resolve) => { release = resolve; });
 
-async function work({ key, crash, hold, hang, fail }, job) {
+async function work({ key, crash, hold, hang, fail, postponeMs }, job) {
+  if (postponeMs && job.attempt === 1)
+    throw Object.assign(new Error('not yet'), { retryAfterMs: postponeMs });
   print({ began: key });
   if (crash)
     process.kill(process.pid, 'SIGKILL');
@@ -46,11 +48,13 @@ async function work({ key, crash, hold, hang, fail }, job) {
   return { key };
 }
 
+const nameOf = ({ channel, key, source = '/driver' }) => [fullName(channel), { id: key, source }];
+
 const commands = {
   async join({ group, member: id, leaseMs, handlers = 8 }) {
     const member = client.join(`${namespace}/${group}`, {
       member: id, leaseMs, graceMs: leaseMs, credit: handlers, calls: 8,
-      onEvent: (event, delivery) => work(event.data, delivery),
+      events: { work: (event, delivery) => work(event.data, delivery) },
       methods: { work },
       onEnd: die,
     });
@@ -61,10 +65,10 @@ const commands = {
     }, die));
     await member.ready;
   },
-  async publish({ channel, key, data, deliverAt, delayMs }) {
+  async publish({ channel, key, data, deliverAt, delayMs, replace }) {
     return (await client.publish(fullName(channel),
       { id: key, source: '/driver', type: 'work', data },
-      { timeoutMs: 3000, deliverAt, delayMs })).deliverAt;
+      { timeoutMs: 3000, deliverAt, delayMs, replace })).deliverAt;
   },
   async scheduled({ channel }) {
     const all = [];
@@ -72,8 +76,14 @@ const commands = {
       all.push([x.id, x.deliverAt]);
     return all;
   },
-  cancel: ({ channel, key }) =>
-    client.cancel(fullName(channel), { id: key, source: '/driver' }),
+  cancel: (command) => client.cancel(...nameOf(command)),
+  send: (command) => client.sendNow(...nameOf(command)),
+  async get(command) {
+    const found = await client.getScheduled(...nameOf(command));
+    return found ? [found.deliverAt, found.event.data] : null;
+  },
+  declare: ({ channel, group, retry }) => client.declare(fullName(channel), fullName(group),
+    { retry, jobTimeoutMs: 90_500, mode: 'by-key', deadLetter: fullName('dead') }),
   call: async ({ group, data, ...options }) =>
     (await client.call(`${namespace}/${group}`, data, options)).data,
   release: async () => release(),

@@ -12,8 +12,8 @@ import sys
 from typing import Any
 
 import eventd
-from driving import (Command, Work, answer_of, call_of, client_of, ms,
-                     publish_of)
+from driving import (Command, Work, about, answer_of, call_of, client_of,
+                     declare_of, ms, publish_of)
 from eventd import aio
 
 client = client_of(aio.Client)
@@ -49,8 +49,9 @@ async def join(command: Command) -> None:
                            parallel=command.get("handlers", 8),
                            lease=command["leaseMs"] / 1000)
 
-    @member.on_event
-    async def on_event(x: Work) -> None:
+    @member.on_event("work")
+    async def on_event(x: Work, context: aio.Context) -> None:
+        x.postpone(context.attempt)
         await handle(x, RuntimeError("it failed"))
 
     @member.method
@@ -69,9 +70,21 @@ async def scheduled(command: Command) -> object:
             async for x in client.scheduled(command["channel"])]
 
 
-async def cancel(command: Command) -> bool:
-    return await client.cancel(command["channel"], command["key"],
-                               source="/driver")
+async def cancel(command: Command) -> Any:
+    return await about(client.cancel, command)
+
+
+async def send(command: Command) -> Any:
+    return await about(client.send_now, command)
+
+
+async def get(command: Command) -> Any:
+    found = await about(client.get_scheduled, command)
+    return found and [ms(found.deliver_at), found.event.data]
+
+
+async def declare(command: Command) -> Any:
+    return await declare_of(client, command)
 
 
 async def call(command: Command) -> Any:

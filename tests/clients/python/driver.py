@@ -12,7 +12,8 @@ import threading
 import traceback
 
 import eventd
-from driving import Work, answer_of, call_of, client_of, ms, publish_of
+from driving import (Work, about, answer_of, call_of, client_of,
+                     declare_of, ms, publish_of)
 
 client = client_of(eventd.Client)
 output = threading.Lock()
@@ -46,8 +47,9 @@ def join(command):
                            parallel=command.get("handlers", 8),
                            lease=command["leaseMs"] / 1000)
 
-    @member.on_event
+    @member.on_event("work")
     def on_event(event, context):
+        event.data_as(Work).postpone(context.attempt)
         handle(event.data_as(Work), context, RuntimeError("it failed"))
 
     @member.method
@@ -67,7 +69,20 @@ def scheduled(command):
 
 
 def cancel(command):
-    return client.cancel(command["channel"], command["key"], source="/driver")
+    return about(client.cancel, command)
+
+
+def send(command):
+    return about(client.send_now, command)
+
+
+def get(command):
+    found = about(client.get_scheduled, command)
+    return found and [ms(found.deliver_at), found.event.data]
+
+
+def declare(command):
+    return declare_of(client, command)
 
 
 def call(command):

@@ -21,6 +21,12 @@ class Work:
     hold: bool = False
     hang: bool = False
     fail: bool = False
+    postponeMs: int = 0
+
+    def postpone(self, attempt: int) -> None:
+        if self.postponeMs and attempt == 1:
+            raise eventd.Failure("E_EARLY", "not yet",
+                                 retry_after=self.postponeMs / 1000)
 
 
 def client_of(kind: Any) -> Any:
@@ -35,7 +41,19 @@ def publish_of(client: Any, command: Command) -> Any:
                          source="/driver")
     return client.publish(command["channel"], event,
                           at=at and datetime.fromisoformat(at),
-                          delay=delay and delay / 1000)
+                          delay=delay and delay / 1000,
+                          replace=command.get("replace", False))
+
+
+def about(method: Any, command: Command) -> Any:
+    return method(command["channel"], command["key"],
+                  source=command.get("source", "/driver"))
+
+
+def declare_of(client: Any, command: Command) -> Any:
+    return client.declare(
+        command["channel"], command["group"], retry=command["retry"],
+        job_timeout=90.5, mode="by-key", dead_letter="dead")
 
 
 def call_of(client: Any, command: Command) -> Any:

@@ -78,6 +78,14 @@ class Scene(unittest.TestCase):
 
 
 class Channels(Scene):
+    def test_a_timer_can_have_a_uuid_as_its_id(self):
+        timer = Event("a", id=uuid.uuid4())
+        for replaced in 0, 1:
+            timer.data = replaced
+            got = self.client.publish("c", timer, delay=3600, replace=True)
+            self.assertEqual(got.replaced, replaced)
+        self.assertTrue(self.client.cancel("c", timer.id))
+
     def test_an_event_comes_back_as_it_was_and_can_be_passed_on(self):
         events = [
             Event("a", {"ü": "\n\u2028😀"}, subject="<b>", extensions={"n": 1},

@@ -55,7 +55,6 @@ const shows = (page, selector, texts) =>
 
 test('the job of a worker that dies is finished by another', async (t) => {
   const node = await startNode(t);
-  await eventctl(node, 'apply', '-f', 'docs/examples/job_queue/queue.yaml');
   const workers = [['w1'], ['w2'], ['w3', '--die']]
     .map((words) => startExample(t, node, 'job_queue/worker.mjs', ...words));
   await Promise.all(workers.map((x, i) => x.says(`w${i + 1} is ready`)));
@@ -69,6 +68,8 @@ test('the job of a worker that dies is finished by another', async (t) => {
   assert.match(workers[2].lines.at(-1), /^w3 begins/);
   assert.deepEqual(workers.map((x) => finished(x).length > 0),
     [true, true, false]);
+  await eventctl(node, 'publish', 'demo/jobs', '--type', 'job', '--data', '{"wait":0.05}');
+  await until(() => workers.flatMap((x) => x.lines).join(), /finished {"wait/);
   workers[0].kill('SIGINT');
   await becomes(() => workers[0].exitCode, 0);
 });

@@ -83,7 +83,6 @@ it('a time that is not clear is refused with its cause', async (at) => {
     [{ deliverAt: '2030-01-01T10:00:00' }, /with a zone/],
     [{ deliverAt: 'day 1 10:00Z' }, /valid time/],
     [{ deliverAt: new Date(NaN) }, /valid time/],
-    [{ delayMs: -1 }, /not negative/],
     [{ delayMs: NaN }, /must be a number/],
     [{ deliverAt: time, delayMs: 1 }, /not both/],
   ])

@@ -32,14 +32,14 @@ test('the package is small and typed, and runs its README', async (t) => {
   cpSync(join(root, 'tools/client-js'), join(cwd, 'source'), { recursive: true });
   writeFileSync(join(cwd, 'package.json'), '{"type": "module"}');
   const packed = (await npm('pack', './source')).trim().split('\n').pop();
-  assert.deepEqual((await here('tar', 'tf', packed)).match(/(?<=\/).+/g).sort(),
+  assert.deepEqual((await here('tar', 'tf', packed)).match(/(?<=^package\/)(?!src).+/gm).sort(),
     ['README.md', 'dist/client.js', 'dist/client.js.map', 'package.json',
       'types.d.ts']);
   await npm('install', '--no-audit', `./${packed}`);
   assert.equal(JSON.parse(installed('package.json')).dependencies, undefined);
   const bytes = Buffer.byteLength(installed('dist/client.js'));
   t.diagnostic(`${bytes} bytes`);
-  assert.ok(bytes < 27_000);
+  assert.ok(bytes < 31_000);
 
   const node = await startNode(t);
   await eventctl(node, 'apply', '-f', 'docs/examples/demo/channel.yaml');
@@ -48,8 +48,26 @@ test('the package is small and typed, and runs its README', async (t) => {
   const [, example] = installed('README.md').match(/```js\n(.*?)```/s);
   writeFileSync(join(cwd, 'use.js'), example.replace(/http:[^']*/, node.url));
   assert.equal(await here(process.execPath, 'use.js'), 'hello\n42\n');
+  writeFileSync(join(cwd, 'bundled.js'), readFileSync(join(cwd, 'use.js'), 'utf8')
+    .replace('eventd-client', './node_modules/$&/dist/client.js'));
+  assert.equal(await here(process.execPath, 'bundled.js'), 'hello\n42\n');
 
   writeFileSync(join(cwd, 'use.ts'), typedUse);
   await here('tsc', '--strict', '--noEmit', '--skipLibCheck', '--module',
     'nodenext', 'use.ts');
+});
+
+test('npm installs the client from its folder and from git, without a build', async (t) => {
+  const cwd = inFolder(t, (dir) => dir);
+  for (const path of ['package.json', 'tools/client-js'])
+    cpSync(join(root, path), join(cwd, 'clone', path), { recursive: true });
+  await run('sh', ['-ec', 'git init -q; git add .; git -c user.name=a -c user.email=a@b commit -qm a'],
+    { cwd: join(cwd, 'clone') });
+  for (const from of [`${cwd}/clone/tools/client-js`, `git+file://${cwd}/clone`]) {
+    const app = { cwd: inFolder(t, (dir) => dir), timeout: 300_000 };
+    writeFileSync(join(app.cwd, 'package.json'), '{}');
+    await run('npm', ['install', '--offline', '--no-audit', '--cache', join(cwd, 'cache'), from], app);
+    const use = 'import("eventd-client").then((x) => console.log(x.connect.name))';
+    assert.equal((await run(process.execPath, ['-e', use], app)).stdout, 'connect\n');
+  }
 });

@@ -66,6 +66,25 @@ export async function eventsWait(trial, [node]) {
   has(await broker.list(), []);
 }
 
+export async function timersChange(trial, [node]) {
+  await trial.start({ urls: [node.url] });
+  const { publish } = commandsOf(trial.caller);
+  const ask = (op, more) => trial.caller.ask(op, { channel: 'c', key: 't', ...more });
+  has(await publish('t', { delayMs: dayMs }), fine);
+  for (const op of ['cancel', 'get', 'send']) {
+    has(await ask(op, { source: '/other' }), { error: 'not_found', message: /one from "\/driver"/ });
+    has(await ask(op, { key: '' }), { error: 'invalid_request' });
+  }
+  const [due, data] = [Date.now() + 2 * dayMs, { key: 'new' }];
+  has(await publish('t', { deliverAt: new Date(due), data, replace: true }), { data: due });
+  has(await ask('get'), { data: [due, data] });
+  has(await ask('send'), { data: true });
+  await trial.worker.next({ done: 'new' });
+  has([await ask('get'), await ask('send')], [{ data: null }, { data: false }]);
+  has(await publish('overdue', { delayMs: -5 }), fine);
+  await trial.worker.next({ done: 'overdue' });
+}
+
 /** It drops the headers for later, as an older node does, and the answer to each first cancel. */
 async function startFaultyProxy(t, node) {
   const seen = new Set();

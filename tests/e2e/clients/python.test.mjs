@@ -9,7 +9,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { eventctl, root, run, startProgram, startProxy } from '../support/client_tools.mjs';
+import { root, run, startProgram, startProxy } from '../support/client_tools.mjs';
 import { EngineScene, keyed, ownPrefix } from '../support/engine_scene.mjs';
 import { binDir, inTime, launch, patienceMs } from '../support/fixture.mjs';
 import { has, pluck, range, sorted, until } from '../support/inbox.mjs';
@@ -45,9 +45,34 @@ for (const name of ['values', 'repeats', 'takes', 'node', 'aio', 'testing']) {
   });
 }
 
+it('models_test.py passes with the Pydantic of the system', async (t, node) => {
+  const { stderr } = await run('/usr/bin/python3', ['-m', 'unittest', 'tests/clients/python/models_test.py'],
+    { cwd: root, env: { ...envOf(node.url), PYTHONPATH: source } });
+  assert.match(stderr, /Ran 3 tests.*\n\nOK\n$/);
+});
+
+it('a program starts and ends without eventd, and its worker joins later', async (t, node) => {
+  const proxy = await startProxy(t, node);
+  proxy.cut();
+  const child = start(t, proxy.url, '-c', `import asyncio, eventd.aio
+async def main():
+    client = eventd.aio.Client(namespace="patient")
+    async with client.member("g", channel="c", join_in_background=True):
+        pass
+    async with client.member("g", channel="c", join_in_background=True) as worker:
+        print("started")
+        await worker.run(signals=True)
+asyncio.run(main())`);
+  await until(() => child.lines.includes('started'));
+  proxy.mend();
+  const at = new Scene(t, node, 'patient');
+  await until(() => at.members(), { members: [{}] });
+  has(await at.object('subscriptions/c-g'), { status: 200 });
+  await drain(child);
+});
+
 it('two workers of the example share the jobs, and drain', async (t, node) => {
   const at = new Scene(t, node, 'demo');
-  await eventctl(node, 'apply', '-f', `${examples}/queue.yaml`);
   const workers = range(2).map(() => start(t, node.url, `${examples}/worker.py`));
   await until(() => at.get('groups/workers/members'), { members: { length: 2 } });
   has(await finish(node.url, `${examples}/add_jobs.py`), { stdout: '20 jobs were added\n' });

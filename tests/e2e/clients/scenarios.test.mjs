@@ -12,7 +12,8 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { buildDrivers } from './drivers.mjs';
-import { answersAreLost, eventsWait } from './later.mjs';
+import { answersAreLost, eventsWait, timersChange } from './later.mjs';
+import { jobsArePostponed, queueIsDeclared } from './queues.mjs';
 import { Trial, leaseMs } from './trial.mjs';
 import { settled, startCluster } from '../support/cluster.mjs';
 import { alsoInSoak, freePort, launch, notInSoak, soakOnly } from '../support/fixture.mjs';
@@ -131,6 +132,9 @@ async function handlerThrows(trial, [node]) {
     { error: 'handler-error', code: 'unknown_method' });
   const key = await trial.publish({ fail: true });
   await trial.at.holds('dead', [{ id: key }]);
+  await until(() => trial.worker.log, new RegExp(`(${key}|OnEvent).*(driver.(py|mjs)|main.go)`, 's'));
+  await trial.at.publish([{ specversion: '1.0', id: 'odd', source: '/test', type: 'toString' }]);
+  await until(() => trial.worker.log, /no handler for the type .?toString/);
   await trial.publish();
   const last = has(await trial.call({}, { member: 'w1' }), { error: undefined });
   await trial.worker.next({ done: last.key });
@@ -264,6 +268,7 @@ async function jobKillsWorker(trial, nodes) {
 /** `eventctl work` takes part in these. */
 const jobScenarios = [
   ['a hung job costs no other job its attempt', oneNode, jobHangs],
+  ['postponed jobs hold up nothing', oneNode, jobsArePostponed],
   ['a late result is logged, and does not count', oneNode, resultIsLate],
   ['long jobs outlast a restart of eventd', fixedNode, nodesRestart('SIGKILL')],
   ['long jobs outlast restarts of three nodes', fixedNodes, nodesRestart('SIGTERM'), soakOnly],
@@ -280,6 +285,8 @@ const scenarios = [
   ['a handler throws', oneNode, handlerThrows],
   ['a busy worker drains on SIGTERM', oneNode, workerDrains],
   ['events for later wait, and are listed and cancelled', oneNode, eventsWait],
+  ['a timer is replaced, read and sent now', oneNode, timersChange],
+  ['a queue is declared again and again', oneNode, queueIsDeclared],
   ['events for later meet a lost answer and an older node', oneNode, answersAreLost],
 ];
 

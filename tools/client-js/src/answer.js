@@ -5,7 +5,7 @@
 
 /** @import { Message } from './messages.js' */
 /** @import { JoinOptions } from '../types.js' */
-import { failureOf, noGenerator } from './messages.js';
+import { failureOf, handlerError, noGenerator } from './messages.js';
 
 // eventd cancels a call at its deadline, but not if the group has moved to
 // another node meanwhile. So the member does it itself, this much later.
@@ -27,6 +27,7 @@ function handlerOf({ methods = {}, onCall }, method) {
 }
 
 /**
+ * Rejects with the error to log, unless the caller is to blame.
  * @param {import('./stream.js').Stream} stream
  * @param {JoinOptions} options
  * @param {Message} message
@@ -65,6 +66,8 @@ export async function answer(stream, options, message, stop) {
     const { status, message } = failureOf(error);
     const code = String(error?.code ?? error?.type ?? status).slice(0, 128);
     send('answer', { code, message }, status);
+    if (status >= 500 && !(signal.aborted && error?.name === 'AbortError'))
+      throw handlerError(`call ${facts.method ?? call}`, error);
   } finally {
     end();
   }

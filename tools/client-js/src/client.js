@@ -3,8 +3,11 @@
 
 // The entry point. ../types.d.ts describes it.
 
+import { declare } from './declare.js';
 import { subscribe, watch } from './follow.js';
-import { cancel, checkDelayed, scheduled, whenOf } from './later.js';
+import {
+  about, checkDelayed, checkReplaced, scheduled, whenOf,
+} from './later.js';
 import { join } from './member.js';
 import { complete } from './messages.js';
 import { Request } from './request.js';
@@ -22,17 +25,26 @@ export function connect(urls, options = {}) {
     return new Request(session.admit(), message, options).answer;
   };
   return {
+    declare: (...values) => declare(session, ...values),
     async publish(channel, given, options) {
       const event = Array.isArray(given)
         ? given.map(complete) : complete(given);
       const when = whenOf(options);
       const isAhead = when.delayMs > 0 || when.deliverAt > Date.now();
+      if (options?.replace)
+        when.replace = true;
       const message = { op: 'publish', channel, event, ...when };
       const answer = new Request(session.admit(), message, options).answer;
+      if (when.replace)
+        checkReplaced(await answer);
       return isAhead ? checkDelayed(await answer) : answer;
     },
     scheduled: (...values) => scheduled(session, ...values),
-    cancel: (...values) => cancel(session, ...values),
+    getScheduled: (...values) => about(session, 'GET', '/event', ...values),
+    sendNow: (...values) =>
+      about(session, 'POST', '/send', ...values).then(Boolean),
+    cancel: (...values) =>
+      about(session, 'DELETE', '', ...values).then(Boolean),
     subscribe: (...values) => subscribe(session.admit(), ...values),
     watch: (...values) => watch(session.admit(), ...values),
     join: (...values) => join(session.admit(), ...values),

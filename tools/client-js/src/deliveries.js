@@ -8,7 +8,9 @@
 /** @import { Message } from './messages.js' */
 import { now } from './connection.js';
 import { timeoutMsMax } from './drain.js';
-import { complete, failureOf, noGenerator, problem } from './messages.js';
+import {
+  causedBy, complete, failureOf, handlerError, noGenerator, problem,
+} from './messages.js';
 import { Request } from './request.js';
 
 // Four times the largest credit. Beyond it, the oldest success is forgotten.
@@ -144,7 +146,7 @@ export class Deliveries {
       if (counts)
         this.#fail(job, error);
       else if (error?.name !== 'AbortError')
-        this.#reportLate(job, `: ${failureOf(error).message}`);
+        this.#reportLate(job, error);
       return counts;
     }
   }
@@ -167,18 +169,24 @@ export class Deliveries {
   }
 
   /** @type {(job: Job, error: any) => void} */
-  #fail({ isOpen, message: { sid, delivery } }, error) {
+  #fail({ isOpen, message: { sid, delivery, event } }, error) {
     const ms = Math.ceil(error?.retryAfterMs);
     const retryAfterMs = ms > 0 && Number.isSafeInteger(ms) ? ms : undefined;
     if (isOpen) {
       this.#session.link.send(
         { op: 'ack', sid, delivery, ...failureOf(error), retryAfterMs });
     }
+    // To postpone an event is no error.
+    if (!retryAfterMs || failureOf(error).status !== 500) {
+      this.#session.tell(this.#session.report,
+        handlerError(`event ${event.id}`, error));
+    }
   }
 
-  /** @param {Job} job */
-  #reportLate(job, why = '') {
-    this.#member.onLate(problem(409, 'late', 'the handler of event '
-      + `${job.message.event.id} has ended too late to count${why}`));
+  /** @type {(job: Job, cause?: unknown) => void} */
+  #reportLate(job, cause) {
+    const error = problem(409, 'late', 'the handler of event '
+      + `${job.message.event.id} has ended too late to count`);
+    this.#member.onLate(cause ? causedBy(error, cause) : error);
   }
 }

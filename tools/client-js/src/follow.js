@@ -70,6 +70,8 @@ export function subscribe(session, channel, onEvent, options = {}) {
     session.report(problem(410, 'gap', `events of ${channel} are missing`));
   const { credit = 64, onGap = reportGap, onEnd, recover, ...fields } = options;
   checkHandler(onEvent);
+  if (fields.from === '')
+    throw new TypeError('from must not be empty');
   if (!Number.isInteger(credit) || credit < 1)
     throw new TypeError('credit must be a whole number above 0');
   // One for each partition: `EPOCH:OFFSET`, `earliest`, or empty for `from`.

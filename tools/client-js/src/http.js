@@ -38,17 +38,19 @@ async function resultOf({ headers, body, json }) {
 
 /** @type {(outcome: Outcome) => Message} */
 function publishedOf({ headers }) {
-  const [offset, count, duplicates, due]
-    = ['offset', 'count', 'duplicates', 'deliver-at']
+  const [offset, count, duplicates, due, replaced]
+    = ['offset', 'count', 'duplicates', 'deliver-at', 'replaced']
       .map((x) => headers?.get(`eventd-${x}`));
   return { op: 'published', ...offset && { offset: Number(offset) },
     ...due && { deliverAt: Date.parse(due) },
+    ...replaced && { replaced: Number(replaced) },
     count: Number(count), duplicates: Number(duplicates) };
 }
 
 /** @type {(message: Message) => Record<string, string>} */
-const headersOf = ({ deliverAt, delayMs }) => ({
+const headersOf = ({ deliverAt, delayMs, replace }) => ({
   'content-type': 'application/cloudevents-batch+json',
+  ...replace && { 'eventd-replace': 'true' },
   ...deliverAt !== undefined
     && { 'eventd-deliver-at': new Date(deliverAt).toISOString() },
   ...delayMs !== undefined

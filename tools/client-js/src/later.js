@@ -1,15 +1,14 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Events for later. Listing and cancelling always use plain HTTP.
+// Events for later. All but their publish uses plain HTTP.
 
 /** @import { Message } from './messages.js' */
 /** @import { Session } from './session.js' */
 /** @import { PublishOptions, RequestOptions } from '../types.js' */
-import { now, silentMs } from './connection.js';
 import { EventdError, ownSource, problem } from './messages.js';
 import { partsOf, pathOf } from './nodes.js';
-import { timeoutOf } from './request.js';
+import { repeat } from './repeat.js';
 
 /**
  * Returns the fields of a publish for its time or delay, in milliseconds.
@@ -19,9 +18,9 @@ export function whenOf({ deliverAt, delayMs } = {}) {
   if (delayMs !== undefined) {
     if (deliverAt !== undefined)
       throw new TypeError('give deliverAt or delayMs, not both');
-    if (!Number.isFinite(delayMs) || delayMs < 0)
-      throw new TypeError('delayMs must be a number that is not negative');
-    return { delayMs: Math.ceil(delayMs) };
+    if (!Number.isFinite(delayMs))
+      throw new TypeError('delayMs must be a number');
+    return { delayMs: Math.max(Math.ceil(delayMs), 0) };
   }
   if (deliverAt === undefined)
     return {};
@@ -46,59 +45,22 @@ export function checkDelayed(published) {
   return published;
 }
 
-/**
- * After a 401, the token function may have a newer token.
- * @type {(status: number, failures: number) => boolean}
- */
-const mayPass = (status, failures) =>
-  [429, 502, 503, 504].includes(status) || status === 401 && !failures;
-
-/**
- * Repeats a request until eventd answers, or the time is over.
- * `isRepeat` says that an earlier attempt may have been carried out.
- * @param {Session} session
- * @param {string} method
- * @param {string} channel
- * @param {Message} query
- * @param {RequestOptions} options
- */
-async function ask(session, method, channel, query, options = {}) {
-  const [namespace, ...rest] = partsOf(channel);
-  const path = pathOf('v1', 'namespaces', namespace,
-    ...rest.length > 1 ? [] : ['channels'], ...rest, 'scheduled')
-    + `?${new URLSearchParams(query)}`.replaceAll('+', '%20');
-  const end = now() + timeoutOf(options, 30_000);
-  const stop = new AbortController();
-  const { signal } = stop;
-  const abort = () => stop.abort(options.signal?.reason);
-  const id = session.admit().add(
-    { start() {}, take() {}, lose() {}, end: (why) => stop.abort(why) });
-  options.signal?.addEventListener('abort', abort);
-  try {
-    for (let failures = 0, isRepeat = false; ; ++failures) {
-      const { json, error, isUnsent } = await session.nodes.ask(path, {
-        method, signal, needs: method === 'GET' ? 'items' : 'cancelled',
-        silenceMs: Math.min(silentMs * (failures + 1), end - now()) });
-      signal.throwIfAborted();
-      if (!error || !mayPass(error.status, failures))
-        return { json, error, isRepeat };
-      isRepeat ||= !isUnsent && error.status !== 429;
-      const pauseMs = session.link.pauseMs(failures);
-      if (now() + pauseMs >= end) {
-        if (isRepeat && method !== 'GET')
-          throw problem(504, 'outcome-unknown', error.detail);
-        throw problem(503, 'unreachable', error.detail);
-      }
-      await new Promise((resolve) => {
-        const timer = setTimeout(resolve, pauseMs);
-        signal.onabort = () => resolve(clearTimeout(timer));
-      });
-    }
-  } finally {
-    session.remove(id);
-    options.signal?.removeEventListener('abort', abort);
-  }
+/** An older node ignores `replace` on a WebSocket. @param {any} published */
+export function checkReplaced({ replaced, duplicates }) {
+  if (replaced === undefined && duplicates)
+    throw problem(501, 'not_replaced', 'the node is too old to replace events');
 }
+
+/** @type {(channel: string, route: string, query: Message) => string} */
+function scheduledPath(channel, route, query) {
+  const [namespace, ...rest] = partsOf(channel);
+  return pathOf('v1', 'namespaces', namespace,
+    ...rest.length > 1 ? [] : ['channels'], ...rest, 'scheduled')
+    + `${route}?${new URLSearchParams(query)}`.replaceAll('+', '%20');
+}
+
+/** @param {any} item */
+const withTime = (item) => ({ ...item, deliverAt: Date.parse(item.deliverAt) });
 
 /**
  * @param {Session} session
@@ -107,34 +69,43 @@ async function ask(session, method, channel, query, options = {}) {
  */
 export async function* scheduled(session, channel, options) {
   for (let query = {}; query;) {
-    const { json, error } = await ask(session, 'GET', channel, query, options);
+    const path = scheduledPath(channel, '', query);
+    const { json, error }
+      = await repeat(session, path, { method: 'GET', needs: 'items' }, options);
     if (error)
       throw new EventdError(error);
-    for (const x of json.items)
-      yield { ...x, deliverAt: Date.parse(x.deliverAt) };
+    yield* json.items.map(withTime);
     if (JSON.stringify(json.next) === JSON.stringify(query))
       throw problem(502, 'invalid_answer', 'the next page is the same');
     query = json.next;
   }
 }
 
+/** An older node tells of another source only in words. @param {Message} x */
+const doesNotWait = (x) => x.field === 'id' && [404, 409].includes(x.status)
+  && !/, but one from "/.test(x.detail);
+
 /**
+ * Makes a request about one event. Resolves with undefined if it does not wait.
  * @param {Session} session
+ * @param {string} method
+ * @param {string} route
  * @param {string} channel
- * @param {{ id: string, source?: string }} event
+ * @param {import('../types.js').EventName} event
  * @param {RequestOptions} [options]
  */
-export async function cancel(session, channel, event, options) {
+export async function about(session, method, route, channel, event, options) {
   const { id, source = ownSource } = event;
   if (typeof id !== 'string')
-    throw new TypeError('cancel needs an object with the id of an event');
-  const { error, isRepeat }
-    = await ask(session, 'DELETE', channel, { id, source }, options);
-  if (error && !(error.field === 'id' && [404, 409].includes(error.status)))
+    throw new TypeError('name the event with an object that has its id');
+  const path = scheduledPath(channel, route, { id, source });
+  const { json, error, isRepeat }
+    = await repeat(session, path, { method, needs: 'deliverAt' }, options);
+  if (error && !doesNotWait(error))
     throw new EventdError(error);
-  if (error?.status === 404 && isRepeat) {
+  if (error?.status === 404 && isRepeat && method !== 'GET') {
     throw problem(504, 'outcome-unknown', 'no such event waits now, but an '
       + 'attempt without an answer may have removed it');
   }
-  return !error;
+  return json && withTime(json);
 }

@@ -18,23 +18,37 @@ const handlersDefault = 64;
 
 /** @param {JoinOptions} options */
 function check(options) {
-  const { onEvent, onCall, onHold, onEnd, methods, ...fields } = options;
+  const { onEvent, onCall, onHold, onEnd, methods, events, ...fields }
+    = options;
   // eventd refuses other wrong options, but JSON would drop a function.
   if ([options, ...Object.values(fields)].some((x) => typeof x === 'function'))
     throw new TypeError('join takes { onEvent, onCall, onHold, onEnd }');
-  const handlers = Object.values(methods ?? {});
-  if (methods && (!handlers.length
-      || handlers.some((x) => typeof x !== 'function')))
-    throw new TypeError('methods must be a plain object of functions');
-  [onEvent, onCall, onHold, onEnd, ...handlers].forEach(noGenerator);
+  for (const [name, table] of Object.entries({ methods, events })) {
+    const handlers = Object.values(table ?? {}).map(noGenerator);
+    if (table && (!handlers.length
+        || handlers.some((x) => typeof x !== 'function')))
+      throw new TypeError(`${name} must be a plain object of functions`);
+  }
+  [onEvent, onCall, onHold, onEnd].forEach(noGenerator);
   if (fields.will?.event)
     Object.assign(fields,
       { will: { ...fields.will, event: plain(fields.will.event) } });
   if ('poll' in fields)
     throw new TypeError('poll is an option of connect, not of join');
-  return { ...fields, ...!onEvent && { credit: 0 },
+  return { ...fields, ...!onEvent && !events && { credit: 0 },
     ...!onCall && !methods && { calls: 0 } };
 }
+
+/** @type {(options: JoinOptions) => JoinOptions['onEvent']} */
+const byType = ({ events = {}, onEvent }) => (event, delivery) => {
+  if (Object.hasOwn(events, event.type))
+    return events[event.type](event, delivery);
+  if (onEvent)
+    return onEvent(event, delivery);
+  // eventd retries after a 404, and a newer worker may know the type.
+  const error = new Error(`there is no handler for the type ${event.type}`);
+  throw Object.assign(error, { eventdStatus: 404 });
+};
 
 /**
  * Runs the handlers of a member, and knows how many are free.
@@ -45,7 +59,7 @@ function check(options) {
 function trackWork(session, options, stream) {
   let onFree = () => {};
   const events = new Deliveries(session, {
-    onEvent: options.onEvent,
+    onEvent: byType(options),
     onFree: () => onFree(),
     onLate: (error) => stream().hasEnded || session.tell(session.report, error),
   });

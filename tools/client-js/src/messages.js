@@ -37,6 +37,20 @@ export function failureOf(error) {
   };
 }
 
+/**
+ * Adds a handler's error and its stack to the report for `onError`.
+ * @type {(error: EventdError, cause: any) => EventdError}
+ */
+export function causedBy(error, cause) {
+  error.message += `: ${failureOf(cause).message}`;
+  return Object.assign(error,
+    { cause, stack: `${error}\n${cause?.stack ?? ''}` });
+}
+
+/** @type {(job: string, cause: unknown) => EventdError} */
+export const handlerError = (job, cause) => causedBy(
+  problem(502, 'handler-error', `the handler of ${job} has failed`), cause);
+
 // Node 18 has no global `crypto`, and an id only has to be unique.
 const random = () => Math.random().toString(36).slice(2);
 export const newId = () => random() + random();

@@ -10,16 +10,18 @@ import weakref
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any, Generic, Literal, Self, TypeVar
+from uuid import UUID
 
 from ._access import (File, Token, TokenFile, checked_token, read_kubeconfig,
                       read_text, trusting)
 from ._calls import Results, data_of, has_rows, results_of
 from ._cluster import Cluster
 from ._codec import encode, format_time
+from ._declare import Declaration
 from ._errors import Gap, NoResponders
 from ._event import Event
 from ._node import Request, segment
-from ._publish import Pages, Published, cancel, publish
+from ._publish import Pages, Published, Scheduled, ask_about, publish
 from ._roster import Roster, roster_of
 from ._runtime import Runtime
 from ._stream import SILENCE_SECONDS
@@ -87,6 +89,9 @@ class Client(Generic[F, M, W]):
         `start`. If events are gone, it raises `Gap`, or calls `on_gap` and
         goes on.
         """
+        if start == "":
+            raise ValueError('start is empty; give "earliest", "latest", an '
+                             "offset or a time")
         if isinstance(start, datetime):
             start = format_time(start)
         request = Request(
@@ -100,11 +105,14 @@ class Client(Generic[F, M, W]):
                credit: int | None = None, calls: int = 8, lease: float = 6,
                meta: Mapping[str, object] | None = None,
                will: tuple[str, Event] | None = None,
-               drain_timeout: float = 30) -> M:
+               drain_timeout: float = 30, channel: str | None = None,
+               join_in_background: bool = False) -> M:
         """Returns a member that has not joined yet.
 
         It handles `parallel` events and `calls` calls at a time. A `credit`
         above `parallel` fetches events ahead. `will` is a channel and an event.
+        With `channel`, it calls `declare(channel, group)` before it joins. With
+        `join_in_background`, it starts at once, and joins when eventd answers.
         """
         credit = parallel if credit is None else credit
         _check("parallel", parallel, 1, 1024)
@@ -120,28 +128,49 @@ class Client(Generic[F, M, W]):
             settings["will"] = {"channel": will[0], "event": event}
         id = secrets.token_hex(8) if id is None else id
         path = f"{self._group(group)}/members/{segment(id)}"
-        return self._own(self._new_member(self._cluster, path, id, parallel,
-                                          settings, drain_timeout))
+        declaration = (None if channel is None
+                       else self._declaration(channel, group))
+        return self._own(self._new_member(
+            self._cluster, path, id, parallel, settings, drain_timeout,
+            declaration, join_in_background))
 
     def watch(self, group: str, *, silence: float = SILENCE_SECONDS) -> W:
         """Returns an iterator over a snapshot, and then each change."""
         request = Request("GET", f"{self._group(group)}/members", {"watch": 1})
         return self._own(self._new_watcher(self._cluster, request, silence))
 
+    def _declaration(self, channel: str, group: str | None,
+                     dead_letter: str | None = None,
+                     **settings: Any) -> Declaration:
+        namespace, name = self._split(channel)
+
+        def local(other: str | None) -> str | None:
+            if other is not None and self._split(other)[0] != namespace:
+                raise ValueError(f"{other!r} must be in the channel's "
+                                 f"namespace: write {namespace}/NAME")
+            return other and self._split(other)[1]
+
+        if (seconds := settings.get("job_timeout")) is not None:
+            _check("job_timeout", seconds, 0.001, 86_400)
+        return Declaration(namespace, name, local(group), local(dead_letter),
+                           **settings)
+
     async def _publish(self, channel: str, events: Event | Iterable[Event],
                        at: datetime | None, delay: float | timedelta | None,
-                       timeout: float | None) -> Published:
+                       replace: bool, timeout: float | None) -> Published:
         if timeout is not None:
             _check("timeout", timeout, 0.001, 86_400)
         path = "/{}/{}".format(*self._split(channel, may_have_kind=True))
-        return await publish(self._cluster, path, events, at, delay, timeout)
+        return await publish(self._cluster, path, events, at, delay, replace,
+                             timeout)
 
     def _pages(self, channel: str) -> Pages:
         return Pages(self._cluster, f"{self._channel(channel)}/scheduled")
 
-    async def _cancel(self, channel: str, id: str, source: str) -> bool:
-        path = f"{self._channel(channel)}/scheduled"
-        return await cancel(self._cluster, path, id, source)
+    async def _ask_about(self, method: str, route: str, channel: str,
+                         id: str | UUID, source: str) -> Scheduled | None:
+        path = f"{self._channel(channel)}/scheduled{route}"
+        return await ask_about(self._cluster, method, path, id, source)
 
     async def _members(self, group: str) -> Roster:
         request = Request("GET", f"{self._group(group)}/members")

@@ -6,10 +6,12 @@
 from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 from typing import Any, Self, TypeVar, overload
+from uuid import UUID
 
 from . import _base
 from ._base import Require
 from ._calls import Results
+from ._declare import Mode
 from ._event import SOURCE, Event
 from ._follow import Follower
 from ._member import Member
@@ -46,15 +48,33 @@ class Client(_base.Client[Follower, Member, Watcher]):
         for node in self._cluster.nodes:
             node.close()
 
+    def declare(
+        self, channel: str, group: str | None = None, *,
+        name: str | None = None, mode: Mode | None = None,
+        start: str = "earliest", retry: int | None = None,
+        job_timeout: float | None = None, dead_letter: str | None = None,
+    ) -> None:
+        """Creates the channel, and a Subscription that feeds the group.
+
+        It changes nothing that exists, so each process may call it.
+        """
+        declaration = self._declaration(
+            channel, group, dead_letter, name=name, mode=mode, start=start,
+            retry=retry, job_timeout=job_timeout)
+        finish(declaration.apply(self._cluster))
+
     def publish(self, channel: str, events: Event | Iterable[Event], *,
                 at: datetime | None = None,
                 delay: float | timedelta | None = None,
+                replace: bool = False,
                 timeout: float | None = None) -> Published:
         """Returns when the events are stored. Repeats them until `timeout`.
 
         With `at` or `delay`, they wait, and enter the channel when it is time.
+        With `replace`, each takes the place of one that waits under its id.
         """
-        return finish(self._publish(channel, events, at, delay, timeout))
+        return finish(self._publish(channel, events, at, delay, replace,
+                                    timeout))
 
     def scheduled(self, channel: str) -> Iterator[Scheduled]:
         """Yields the events that wait for their time, the earliest first."""
@@ -62,9 +82,25 @@ class Client(_base.Client[Follower, Member, Watcher]):
         while (page := finish(pages.next())) is not None:
             yield from page
 
-    def cancel(self, channel: str, id: str, *, source: str = SOURCE) -> bool:
-        """Removes an event that waits. Returns False if it did not wait."""
-        return finish(self._cancel(channel, id, source))
+    def get_scheduled(self, channel: str, id: str | UUID, *,
+                      source: str = SOURCE) -> Scheduled | None:
+        """Returns an event that waits, with its data, or else None."""
+        return finish(self._ask_about("GET", "/event", channel, id, source))
+
+    def send_now(self, channel: str, id: str | UUID, *,
+                 source: str = SOURCE) -> bool:
+        """Ends the wait of an event. Returns False if it did not wait."""
+        found = finish(self._ask_about("POST", "/send", channel, id, source))
+        return found is not None
+
+    def cancel(self, channel: str, id: str | UUID, *,
+               source: str = SOURCE) -> bool:
+        """Removes an event that waits. Returns False if it did not wait.
+
+        Raises if an event with this id waits under another source.
+        """
+        found = finish(self._ask_about("DELETE", "", channel, id, source))
+        return found is not None
 
     def members(self, group: str) -> Roster:
         return finish(self._members(group))

@@ -26,6 +26,13 @@ def format_time(moment: datetime) -> str:
     return moment.isoformat()
 
 
+def _is_model(kind: Any) -> bool:
+    """Recognises a class of Pydantic 2 or 1, without importing Pydantic."""
+    return isinstance(kind, type) and (
+        hasattr(kind, "model_validate_json")
+        or hasattr(kind, "parse_raw") and hasattr(kind, "json"))
+
+
 def _plain(value: Any) -> Any:
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {x.name: getattr(value, x.name)
@@ -44,6 +51,9 @@ def _plain(value: Any) -> Any:
         return str(value)  # As a number, most readers would round a Decimal.
     if isinstance(value, bytes):
         return base64.b64encode(value).decode()
+    if _is_model(type(value)):
+        dump = getattr(value, "model_dump_json", None) or value.json
+        return json.loads(dump(by_alias=True))
     raise TypeError(f"a {type(value).__name__} cannot be sent as JSON")
 
 
@@ -110,7 +120,7 @@ def check_kind(kind: Any, path: str = "data",
                above: tuple[Any, ...] = ()) -> None:
     """Raises TypeError if no JSON could be read as `kind`, or a part of it."""
     for one in alternatives(kind):
-        if one in above or one is ...:
+        if one in above or one is ... or _is_model(one):
             continue
         with contextlib.suppress(ValueError):
             decode(object(), one, path)
@@ -168,7 +178,16 @@ def decode(value: Any, kind: Any, path: str = "data") -> Any:
         return _convert(_PARSERS[kind], _expect(value, str, path), path)
     if isinstance(kind, enum.EnumMeta):
         return _convert(kind, value, path)
+    if _is_model(kind):
+        return _decode_model(value, kind, path)
     raise TypeError(f"{path}: JSON cannot be read as {kind}")
+
+
+def _decode_model(value: Any, kind: Any, path: str) -> Any:
+    # A strict model takes a text as a time or UUID only if it parses the JSON.
+    parse = getattr(kind, "model_validate_json", None) or kind.parse_raw
+    return _convert(parse, value if type(value) is bytes else encode(value),
+                    path)
 
 
 def _expect(value: Any, kind: type, path: str) -> Any:

@@ -5,6 +5,7 @@
 
 import json
 import logging
+from datetime import timedelta
 from typing import Any
 
 log = logging.getLogger("eventd")
@@ -76,12 +77,15 @@ class MemberGone(Error):
 class Failure(Exception):
     """A handler raises this to fail with a code of its own.
 
-    For an event, `status` and `retry_after` (in seconds) mean the same as in
-    the answer of a webhook.
+    For an event, `status` means the same as in the answer of a webhook. With
+    `retry_after`, the event comes again after that time, and the others go on.
+    If the status is 429 or 503, they may pause, too.
     """
 
     def __init__(self, code: str, message: str, status: int = 500,
-                 retry_after: float | None = None) -> None:
+                 retry_after: float | timedelta | None = None) -> None:
+        if isinstance(retry_after, timedelta):
+            retry_after = retry_after.total_seconds()
         if not 400 <= status <= 599:
             raise ValueError(f"status must be 400 to 599, not {status}")
         if retry_after is not None and not 0 <= retry_after <= 1e9:

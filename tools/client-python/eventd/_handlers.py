@@ -107,8 +107,14 @@ def _hides_kind(function: Callable[..., Any]) -> bool:
                for x in list(own.parameters.values())[:1])
 
 
-def handle_event(handler: Handler, context: _context.Context) -> object:
+def handle_event(handlers: dict[str, Handler],
+                 context: _context.Context) -> object:
+    """Calls the handler for the event's type, or else that for ""."""
     event = context.event
+    if not (handler := handlers.get(event.type) or handlers.get("")):
+        # eventd retries after a 404, and a newer worker may know the type.
+        raise Failure("unknown_type",
+                      f"there is no handler for the type {event.type!r}", 404)
     return handler(
         event if handler.kind is Event else event.data_as(handler.kind),
         context)
@@ -151,8 +157,11 @@ def failed(context: _context.Context, error: BaseException) -> Message:
         return failure_for(item, code, str(error) or code, 500)
     message = failure_for(item, str(error.code), str(error.message),
                           error.status)
-    if "event" in item:
-        log.warning("the handler of %s has failed: %s", what, error)
-        if error.retry_after is not None:
-            message["retryAfterMs"] = round(error.retry_after * 1000)
+    if "event" in item and error.retry_after is not None:
+        message["retryAfterMs"] = round(error.retry_after * 1000)
+    if message.get("retryAfterMs") and error.status == 500:
+        log.info("%s is postponed by %s s: %s", what, error.retry_after, error)
+    elif "event" in item or error.status >= 500:
+        log.warning("the handler of %s has failed: %s", what, error,
+                    exc_info=error)
     return message

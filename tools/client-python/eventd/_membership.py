@@ -11,6 +11,7 @@ from typing import Any, TypeVar, overload
 
 from ._cluster import Cluster
 from ._context import Context
+from ._declare import Declaration
 from ._errors import Error, log
 from ._handlers import Handler, handle_call, handle_event
 from ._hold import Hold
@@ -27,14 +28,18 @@ class Member:
     _context: type[Context]
 
     def __init__(self, cluster: Cluster, path: str, id: str, parallel: int,
-                 settings: dict[str, Any], drain_timeout: float) -> None:
+                 settings: dict[str, Any], drain_timeout: float,
+                 declaration: Declaration | None,
+                 join_in_background: bool) -> None:
         self.id = id
+        self._declaration = declaration
+        self._joins_in_background = join_in_background
         self._process = 0  # The one that has started it.
         self._cluster, self._path = cluster, path
         self._parallel, self._settings = parallel, settings
         self._drain_timeout = drain_timeout
         self._is_drain_limited = False
-        self._on_event: Handler | None = None
+        self._on_event: dict[str, Handler] = {}
         self._on_hold: Callable[[int], object] | None = None
         self._methods: dict[str, Handler] = {}
         self._hold = Hold(cluster.runtime)
@@ -46,14 +51,20 @@ class Member:
         self._working = cluster.runtime.tasks()  # These run the user's code.
         self._leaving = cluster.runtime.tasks()
 
-    def on_event(self, handler: F) -> F:
-        """Decorates the handler of events. It may return a reply.
+    @overload
+    def on_event(self, handler: str) -> Callable[[F], F]: ...
+    @overload
+    def on_event(self, handler: F) -> F: ...
 
-        It gets the `Event`, or the data if it is annotated with another type.
+    def on_event(self, handler: Any) -> Any:
+        """Decorates a handler of events. It may return a reply.
+
+        `@on_event("a.type")` handles one type, and `@on_event` all others.
+        It gets the `Event`, or the data if it is annotated with another class.
         """
-        self._check_new("on_event", self._on_event)
-        self._on_event = self._handler(handler, for_events=True)
-        return handler
+        if isinstance(handler, str):
+            return functools.partial(self._add_event_handler, handler)
+        return self._add_event_handler("", handler)
 
     @overload
     def method(self, name: str, /) -> Callable[[F], F]: ...
@@ -100,9 +111,10 @@ class Member:
         poller = self._poller = Poller(
             self._cluster, self._path, self.id,
             self._settings | {"credit": credit, "calls": calls},
-            *pools, self._hold, self._polling)
+            *pools, self._hold, self._polling, self._declaration)
         try:
-            await poller.join(self._cluster.timeout)
+            if not self._joins_in_background:
+                await poller.join(self._cluster.timeout)
         except BaseException:
             self._poller = None
             raise
@@ -142,6 +154,12 @@ class Member:
             raise RuntimeError(f"{what}: the member was started or closed")
         if old:
             raise ValueError(f"{what} has a handler already")
+
+    def _add_event_handler(self, type: str, handler: F) -> F:
+        self._check_new(f"on_event({type!r})" if type else "on_event",
+                        self._on_event.get(type))
+        self._on_event[type] = self._handler(handler, for_events=True)
+        return handler
 
     def _add_method(self, name: str, handler: F) -> F:
         self._check_new(f"method {name!r}", self._methods.get(name))

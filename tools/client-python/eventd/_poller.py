@@ -9,6 +9,7 @@ from typing import Any
 
 from ._cluster import PATIENCE_SECONDS, Attempts, Cluster
 from ._codec import encode
+from ._declare import Declaration
 from ._errors import Error, MemberGone, log
 from ._hold import Hold
 from ._node import Answer, Request
@@ -25,8 +26,9 @@ class Poller:
 
     def __init__(self, cluster: Cluster, path: str, id: str,
                  settings: dict[str, Any], events: Pool, calls: Pool,
-                 hold: Hold, tasks: Tasks) -> None:
-        self._tasks = tasks
+                 hold: Hold, tasks: Tasks,
+                 declaration: Declaration | None) -> None:
+        self._tasks, self._declaration = tasks, declaration
         self._cluster, self._path, self._id = cluster, path, id
         self._settings = settings
         self._events, self._calls, self._hold = events, calls, hold
@@ -50,6 +52,9 @@ class Poller:
             try:
                 patience = attempts.patience(min(self._lease_seconds / 2,
                                                  PATIENCE_SECONDS))
+                if self._declaration:
+                    await self._declaration.apply(self._cluster, patience)
+                    self._declaration = None
                 reply = await self._cluster.exchange(request, patience)
                 answer = reply.json()
                 break
@@ -70,10 +75,13 @@ class Poller:
     async def run(self) -> None:
         """Returns when the member has left. Raises if it ends otherwise."""
         try:
+            if not self._lease:
+                await self.join()
             while await self._poll():
                 await self.join()
         except Error:
-            if not self._stop.is_set():
+            has_nothing_to_drain = self._is_draining and not self._lease
+            if not self._stop.is_set() and not has_nothing_to_drain:
                 raise
         finally:
             self._forget()

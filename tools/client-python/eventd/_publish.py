@@ -1,12 +1,14 @@
 # Copyright 2026 The eventd authors.
 # SPDX-License-Identifier: Apache-2.0
 
-"""Publishes events, and lists and cancels those that wait for their time."""
+"""Publishes events, and reads and changes those that wait for their time."""
 
 import contextlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
+from typing import Any
+from uuid import UUID
 
 from ._cluster import Cluster
 from ._codec import encode, format_time
@@ -21,6 +23,7 @@ class Published:
     count: int  # Events that were stored now.
     duplicates: int  # Events that the channel had already.
     deliver_at: datetime | None = None  # When events for later are due.
+    replaced: int = 0  # Events that had waited under the same ids.
 
 
 @dataclass(frozen=True)
@@ -31,6 +34,15 @@ class Scheduled:
     source: str
     type: str
     deliver_at: datetime
+    subject: str | None = None
+    event: Event | None = None  # Only from `get_scheduled`.
+
+
+def _scheduled_of(item: dict[str, Any]) -> Scheduled:
+    event = Event.from_dict(item["event"]) if "event" in item else None
+    return Scheduled(item["id"], item["source"], item["type"],
+                     datetime.fromisoformat(item["deliverAt"]),
+                     item.get("subject"), event)
 
 
 def _when(at: datetime | None,
@@ -54,19 +66,24 @@ def _when(at: datetime | None,
     seconds = delay.total_seconds() if isinstance(delay, timedelta) else delay
     if isinstance(seconds, bool) or not isinstance(seconds, (int, float)):
         raise TypeError(f"delay must be seconds or a timedelta, not {delay!r}")
-    if not 0 <= seconds < 1e12:
-        raise ValueError(f"delay must be 0 seconds to 10 years, not {delay}")
+    if not abs(seconds) < 1e12:
+        raise ValueError(f"delay must be at most 10 years, not {delay}")
+    seconds = max(seconds, 0)  # As a time in the past does, it means now.
     ms = -(-round(seconds * 1e6) // 1000)  # Rounds up, so it is never early.
     return {"Eventd-Delay": f"PT{ms // 1000}.{ms % 1000:03}S"}, ms > 0
 
 
 async def publish(cluster: Cluster, path: str, events: Event | Iterable[Event],
                   at: datetime | None, delay: float | timedelta | None,
-                  timeout: float | None) -> Published:
+                  replace: bool, timeout: float | None) -> Published:
     batch = list(events) if isinstance(events, Iterable) else [events]
     if not all(isinstance(x, Event) for x in batch):
         raise TypeError("publish takes an eventd.Event, or several")
     when, is_ahead = _when(at, delay)
+    if replace:
+        if not when:
+            raise ValueError("replace needs a time in `at`, or a `delay`")
+        when["Eventd-Replace"] = "true"
     answer = await cluster.ask(Request(
         "POST", path, body=encode([x.to_dict() for x in batch]),
         headers={"Content-Type": "application/cloudevents-batch+json", **when},
@@ -80,7 +97,8 @@ async def publish(cluster: Cluster, path: str, events: Event | Iterable[Event],
     return Published(int(offset) if offset else None,
                      int(header("eventd-count", len(batch))),
                      int(header("eventd-duplicates", 0)),
-                     datetime.fromisoformat(due) if due else None)
+                     datetime.fromisoformat(due) if due else None,
+                     int(header("eventd-replaced", 0)))
 
 
 class Pages:
@@ -100,24 +118,28 @@ class Pages:
         if page.get("next") == self._query:  # The list would never end.
             raise error_of(answer.status, answer.body)
         self._query = page.get("next")
-        return [Scheduled(x["id"], x["source"], x["type"],
-                          datetime.fromisoformat(x["deliverAt"]))
-                for x in page["items"]]
+        return [_scheduled_of(x) for x in page["items"]]
 
 
-def _is_about_event(answer: Answer) -> bool:
-    return (answer.status in (404, 409) and
-            error_of(answer.status, answer.body).problem.get("field") == "id")
+def _does_not_wait(answer: Answer) -> bool:
+    if answer.status not in (404, 409):
+        return False
+    error = error_of(answer.status, answer.body)
+    # An older node tells of another source only in its text.
+    return (error.problem.get("field") == "id"
+            and ', but one from "' not in error.detail)
 
 
-async def cancel(cluster: Cluster, path: str, id: str, source: str) -> bool:
-    if not (isinstance(id, str) and isinstance(source, str)):
-        raise TypeError("cancel takes the id and the source of an event, "
-                        "each as a str")
+async def ask_about(cluster: Cluster, method: str, path: str, id: str | UUID,
+                    source: str) -> Scheduled | None:
+    """Makes a request about one event. Returns None if that does not wait."""
+    if not (isinstance(id, (str, UUID)) and isinstance(source, str)):
+        raise TypeError("the id of an event must be a str or a UUID, and its "
+                        "source a str")
     answer = await cluster.ask(Request(
-        "DELETE", path, {"id": id, "source": source}, accepts=_is_about_event))
-    if answer.status == 404 and answer.is_repeat:
+        method, path, {"id": id, "source": source}, accepts=_does_not_wait))
+    if answer.status == 404 and answer.is_repeat and method != "GET":
         raise OutcomeUnknown(
             "outcome-unknown", 504, "no such event waits now, but an attempt "
             "without an answer may have removed it")
-    return answer.status < 300
+    return _scheduled_of(answer.json()) if answer.status < 300 else None

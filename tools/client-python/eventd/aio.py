@@ -10,11 +10,13 @@ from collections.abc import (AsyncIterator, Callable, Generator, Iterable,
                              Iterator)
 from datetime import datetime, timedelta
 from typing import Any, Generic, Self, TypeVar, overload
+from uuid import UUID
 
 from . import _base, _context, _membership
 from ._base import Require
 from ._calls import Results
 from ._cluster import Cluster
+from ._declare import Mode
 from ._errors import Gap, log
 from ._event import SOURCE, Event
 from ._follow import Events
@@ -218,15 +220,32 @@ class Client(_base.Client[Follower, Member, Watcher]):
             for node in self._cluster.nodes:
                 node.close()
 
+    async def declare(
+        self, channel: str, group: str | None = None, *,
+        name: str | None = None, mode: Mode | None = None,
+        start: str = "earliest", retry: int | None = None,
+        job_timeout: float | None = None, dead_letter: str | None = None,
+    ) -> None:
+        """Creates the channel, and a Subscription that feeds the group.
+
+        It changes nothing that exists, so each process may call it.
+        """
+        declaration = self._declaration(
+            channel, group, dead_letter, name=name, mode=mode, start=start,
+            retry=retry, job_timeout=job_timeout)
+        await declaration.apply(self._cluster)
+
     async def publish(self, channel: str, events: Event | Iterable[Event], *,
                       at: datetime | None = None,
                       delay: float | timedelta | None = None,
+                      replace: bool = False,
                       timeout: float | None = None) -> Published:
         """Returns when the events are stored. Repeats them until `timeout`.
 
         With `at` or `delay`, they wait, and enter the channel when it is time.
+        With `replace`, each takes the place of one that waits under its id.
         """
-        return await self._publish(channel, events, at, delay, timeout)
+        return await self._publish(channel, events, at, delay, replace, timeout)
 
     async def scheduled(self, channel: str) -> AsyncIterator[Scheduled]:
         """Yields the events that wait for their time, the earliest first."""
@@ -235,10 +254,25 @@ class Client(_base.Client[Follower, Member, Watcher]):
             for item in page:
                 yield item
 
-    async def cancel(self, channel: str, id: str, *,
+    async def get_scheduled(self, channel: str, id: str | UUID, *,
+                            source: str = SOURCE) -> Scheduled | None:
+        """Returns an event that waits, with its data, or else None."""
+        return await self._ask_about("GET", "/event", channel, id, source)
+
+    async def send_now(self, channel: str, id: str | UUID, *,
+                       source: str = SOURCE) -> bool:
+        """Ends the wait of an event. Returns False if it did not wait."""
+        found = await self._ask_about("POST", "/send", channel, id, source)
+        return found is not None
+
+    async def cancel(self, channel: str, id: str | UUID, *,
                      source: str = SOURCE) -> bool:
-        """Removes an event that waits. Returns False if it did not wait."""
-        return await self._cancel(channel, id, source)
+        """Removes an event that waits. Returns False if it did not wait.
+
+        Raises if an event with this id waits under another source.
+        """
+        found = await self._ask_about("DELETE", "", channel, id, source)
+        return found is not None
 
     async def members(self, group: str) -> Roster:
         return await self._members(group)

@@ -99,8 +99,8 @@ async def _run(runtime: Runtime, function: Callable[..., Any], item: Message,
     if runtime is not THREADS:
         handler.checked_async()
     pool = Pool(runtime, _Context if runtime is THREADS else _AsyncContext,
-                partial(handle_event, handler) if "event" in item
-                else partial(handle_call, {"": handler}), 1, 1)
+                partial(handle_event if "event" in item else handle_call,
+                        {"": handler}), 1, 1)
     recorder = _Recorder()
     pool.add([json.loads(encode(item))], cast(Outbox, recorder), inf)
     await pool.work_once()

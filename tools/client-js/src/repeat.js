@@ -1,0 +1,59 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// HTTP requests that are safe to send again.
+
+/** @import { Session } from './session.js' */
+/** @import { RequestOptions } from '../types.js' */
+import { now, silentMs } from './connection.js';
+import { problem } from './messages.js';
+import { timeoutOf } from './request.js';
+
+/**
+ * After a 401, the token function may have a newer token.
+ * @type {(status: number, failures: number) => boolean}
+ */
+const mayPass = (status, failures) =>
+  [429, 502, 503, 504].includes(status) || status === 401 && !failures;
+
+/**
+ * Repeats a request until eventd answers, or the time is over.
+ * `isRepeat` says that an earlier attempt may have been carried out.
+ * @param {Session} session
+ * @param {string} path
+ * @param {{ method: string, needs: string, body?: string }} request
+ * @param {RequestOptions} options
+ */
+export async function repeat(session, path, request, options = {}) {
+  const end = now() + timeoutOf(options, 30_000);
+  const stop = new AbortController();
+  const { signal } = stop;
+  const abort = () => stop.abort(options.signal?.reason);
+  const id = session.admit().add(
+    { start() {}, take() {}, lose() {}, end: (why) => stop.abort(why) });
+  options.signal?.addEventListener('abort', abort);
+  try {
+    for (let failures = 0, isRepeat = false; ; ++failures) {
+      const { json, error, isUnsent } = await session.nodes.ask(path, {
+        ...request, signal,
+        silenceMs: Math.min(silentMs * (failures + 1), end - now()) });
+      signal.throwIfAborted();
+      if (!error || !mayPass(error.status, failures))
+        return { json, error, isRepeat };
+      isRepeat ||= !isUnsent && error.status !== 429;
+      const pauseMs = session.link.pauseMs(failures);
+      if (now() + pauseMs >= end) {
+        if (isRepeat && request.method !== 'GET')
+          throw problem(504, 'outcome-unknown', error.detail);
+        throw problem(503, 'unreachable', error.detail);
+      }
+      await new Promise((resolve) => {
+        const timer = setTimeout(resolve, pauseMs);
+        signal.onabort = () => resolve(clearTimeout(timer));
+      });
+    }
+  } finally {
+    session.remove(id);
+    options.signal?.removeEventListener('abort', abort);
+  }
+}
