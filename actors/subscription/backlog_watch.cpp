@@ -150,10 +150,9 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
   if (fails && target.is_unreachable())
     return because(wait_reason::subscriber_down,
                    with_detail(who + " cannot be reached", detail));
-  auto is_postponed = event && event->is_postponed;
-  if (is_postponed && !met)
+  if (event && event->is_postponed && !met)
     return because(wait_reason::postponed, name + words_for_due(*event, x));
-  if (attempts > 0 && !is_postponed)
+  if (attempts > 0 && !event->is_postponed)
     return because(wait_reason::retrying,
                    with_detail(name + " has failed " + std::to_string(attempts)
                                  + (attempts == 1 ? " attempt" : " attempts"),

@@ -54,7 +54,7 @@ const call = async (s, ...more) => {
   const { out, ...rest } = await ctl(s, 'call', '--timeout 60', ...more);
   return { ...rest, ...JSON.parse(out || '{}') };
 };
-const caughtUp = (s) => until(() => s.object('subscriptions/jobs'),
+const caughtUp = (s, name = 'jobs') => until(() => s.object(`subscriptions/${name}`),
   { body: { status: { eventd: { lag: 0 } } } });
 const stopped = (pid) => until(() => {
   try {
@@ -305,7 +305,7 @@ test('both shell workers outlast a restart, and end after a drain', async (t) =>
   await launch(t, [...listen, '--data-dir', node.dir]);
   await publish(2);
   await script.prints('w1 has finished {"n":2}');
-  await caughtUp(s);
+  await caughtUp(s, 'jobs-workers');
   has(await call(s), { reply: 'pong' });
   for (const [group, worker] of [['workers', script], ['g', agent]]) {
     await eventctl(node, 'drain', `demo/${group}`, 'w1');
