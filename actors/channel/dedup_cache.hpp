@@ -38,6 +38,8 @@ public:
     EVENTD_ASSERT(is_loaded() || x.batch.empty());
     used_ms_ = host_.now_ms();
     x.place(first, window_, host_.log_time_at(used_ms_));
+    if (x.command)
+      add_due_timers(x.batch, first);
     count_bytes(window_.bytes());
   }
 
@@ -138,6 +140,13 @@ private:
   /// Near the limit, windows that are idle this long make room for others.
   static constexpr int64_t crowded_window_idle_ms = 5'000;
 
+  void add_due_timers(const event_batch& events, log_offset first) {
+    auto now = host_.log_time_at(used_ms_);
+    for (size_t i = 0; i < events.size(); ++i)
+      if (auto at = window_.find(events[i], now); at && *at >= first)
+        window_.add_unmarked(events[i], *at, now);
+  }
+
   /// @param batches what was read at `from`, if anything
   void load_more(log_offset from, std::vector<event_batch> batches) {
     if (!unloaded_) // The window was switched off meanwhile.
@@ -148,8 +157,11 @@ private:
                               static_cast<uint32_t>(log_.end() - next),
                               limits::tail_cache_bytes_max, batches);
     for (const auto& batch : batches) {
-      for (size_t i = 0; i < batch.size(); ++i)
-        window_.add(batch[i], batch.first_offset + i, batch.logged_at);
+      for (size_t i = 0; i < batch.size(); ++i) {
+        auto event = batch[i];
+        window_.add(event, batch.first_offset + i, batch.logged_at);
+        window_.add_unmarked(event, batch.first_offset + i, batch.logged_at);
+      }
       from = batch.end_offset();
     }
     count_bytes(window_.bytes());

@@ -7,6 +7,7 @@
 #include <bit>
 #include <utility>
 
+#include "actors/channel/timer_mark.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/assert.hpp"
 
@@ -134,6 +135,12 @@ std::optional<log_offset> dedup_window::find(const event_view& event,
 void dedup_window::add(const event_view& event, log_offset at, log_time now) {
   if (enabled())
     push(fingerprint_of(event), {at, now});
+}
+
+void dedup_window::add_unmarked(const event_view& event, log_offset at,
+                                log_time now) {
+  if (enabled() && has_timer_mark(event))
+    push(plain_fingerprint_of(event), {at, now});
 }
 
 std::optional<log_offset> dedup_window::find_or_add(const event_view& event,

@@ -38,6 +38,10 @@ public:
   /// Remembers an event. Where it is in the window, the new offset counts.
   void add(const event_view& event, log_offset at, log_time now);
 
+  /// Remembers a timer also without its mark, because a publish for now with
+  /// its id is a duplicate. Does nothing for other events.
+  void add_unmarked(const event_view& event, log_offset at, log_time now);
+
   /// `find`, and `add` where it finds nothing.
   std::optional<log_offset> find_or_add(const event_view& event, log_offset at,
                                         log_time now);

@@ -65,16 +65,29 @@ void add_lineage(std::string& key, const event_view& event) {
     key.append(1, '\1').append(way->value.substr(0, way->value.find(' ')));
 }
 
+[[gnu::always_inline]] inline void write_plain_key(std::string& key,
+                                                   const event_view& event) {
+  key.assign(event.source()).push_back('\0');
+  key.append(event.id());
+  if (auto failed_at = event.find("knativeerrordest"))
+    key.append(1, '\0').append(failed_at->value);
+}
+
+[[gnu::always_inline]] inline fingerprint
+fingerprint_of_key(std::string_view key) {
+  static const auto secret = draw_sip_secret();
+  auto [first, second] = sip_hash(secret, key);
+  return {static_cast<uint32_t>(second), static_cast<uint32_t>(first >> 32U),
+          static_cast<uint32_t>(first)};
+}
+
 } // namespace
 
 /// No part may hold a control character, so the join is unambiguous. Dead
 /// letters and many replies keep the id of their event, so the key also says
 /// where an event failed, and which subscriptions it came through.
 void write_dedup_key(std::string& key, const event_view& event) {
-  key.assign(event.source()).push_back('\0');
-  key.append(event.id());
-  if (auto failed_at = event.find("knativeerrordest"))
-    key.append(1, '\0').append(failed_at->value);
+  write_plain_key(key, event);
   if (event.find_header(hops_header))
     add_lineage(key, event);
 }
@@ -101,12 +114,15 @@ void write_dedup_key(std::string& key, const event_view& event) {
 }
 
 fingerprint fingerprint_of(const event_view& event) {
-  static const auto secret = draw_sip_secret();
   thread_local std::string key;
   write_dedup_key(key, event);
-  auto [first, second] = sip_hash(secret, key);
-  return {static_cast<uint32_t>(second), static_cast<uint32_t>(first >> 32U),
-          static_cast<uint32_t>(first)};
+  return fingerprint_of_key(key);
+}
+
+fingerprint plain_fingerprint_of(const event_view& event) {
+  std::string key;
+  write_plain_key(key, event);
+  return fingerprint_of_key(key);
 }
 
 } // namespace eventd::actors

@@ -34,4 +34,7 @@ struct fingerprint {
 /// Threads: any.
 fingerprint fingerprint_of(const event_view& event);
 
+/// Returns the fingerprint that the event would have without its lineage.
+fingerprint plain_fingerprint_of(const event_view& event);
+
 } // namespace eventd::actors

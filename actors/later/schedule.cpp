@@ -7,6 +7,7 @@
 #include <chrono>
 #include <utility>
 
+#include "actors/channel/timer_mark.hpp"
 #include "actors/host/engine_driver.hpp"
 #include "actors/later/schedule_impl.hpp"
 #include "actors/protocol/actor_time.hpp"
@@ -212,7 +213,9 @@ void schedule_impl::serve() {
   auto verb = queue_.front().job.request.verb;
   auto is_accepted = queue_.front().job.request.is_accepted;
   auto has_events = verb == publish || verb == check;
-  auto jobs_max = has_events ? SIZE_MAX : verb == list ? 1 : round_cancels_max;
+  auto jobs_max = has_events                     ? SIZE_MAX
+                  : verb == list || verb == send ? 1
+                                                 : round_cancels_max;
   schedule_query what{has_events ? schedule_query::kind::by_hash
                                  : schedule_query::kind::by_id};
   size_t bytes = 0;
@@ -227,8 +230,13 @@ void schedule_impl::serve() {
     bytes += events.records().size();
     for (size_t i = 0; i < events.size(); ++i)
       hashes.push_back(hash_of(events[i]));
-    if (!has_events)
+    if (answer.needs_marks)
+      events = with_timer_marks(events, request.when);
+    what.with_sizes |= request.when.replaces;
+    if (!has_events) {
       hashes = {hash_of(request.source, request.id)};
+      answer.cancelled_ms = cancels_.find(request.source, request.id);
+    }
     what.hashes.insert(what.hashes.end(), hashes.begin(), hashes.end());
     jobs_.push_back(std::move(x.job));
     promises_.push_back(std::move(x.promise));
@@ -241,6 +249,8 @@ void schedule_impl::serve() {
   read(std::move(what), [this, verb](schedule_page found) {
     if (verb == publish)
       this->publish(found);
+    else if (verb == send)
+      send_now(std::move(found));
     else if (verb != check)
       this->cancel(std::move(found));
     else if (mark_waiting(jobs_, found))
@@ -254,17 +264,27 @@ void schedule_impl::serve() {
 /// are due, because it may have the same time as those.
 bool schedule_impl::answer_at_once(queued& x) {
   auto now_ms = wiring_.wall_ms();
-  auto due_ms = due_time(x.job.request.when, now_ms);
+  auto& [events, request, hashes, answer] = x.job;
+  auto due_ms = due_time(request.when, now_ms);
   if (!due_ms) {
     x.promise.deliver(to_caf(due_ms.error()));
     return true;
   }
-  x.job.answer.due_ms = *due_ms;
+  answer.due_ms = *due_ms;
+  auto is_timer
+    = *due_ms > now_ms || request.must_wait || request.when.replaces;
+  // An engine knows a timer only with its mark, also when a late repeat comes.
+  answer.needs_marks = request.may_mark && (is_timer || has_engine_);
+  for (size_t i = 0; i < events.size() && request.seen_ms != 0; ++i)
+    answer.cancelled_ms = std::max(
+      answer.cancelled_ms,
+      cancels_.find(events[i].source(), events[i].id(), request.seen_ms));
   auto is_due = [now_ms](const auto& y) { return y.answer.due_ms <= now_ms; };
-  if (!is_due(x.job) || cursor_.next().due_ms <= now_ms
-      || std::ranges::any_of(jobs_, is_due))
+  if (answer.cancelled_ms == 0
+      && (is_timer || cursor_.next().due_ms <= now_ms
+          || std::ranges::any_of(jobs_, is_due)))
     return false;
-  x.promise.deliver(x.job.answer);
+  x.promise.deliver(answer);
   return true;
 }
 
@@ -272,50 +292,86 @@ void schedule_impl::publish(const schedule_page& waiting) {
   auto go_on = [this, waiting](const result<std::vector<append_result>>& x) {
     if (!x)
       return fail_round(x.error());
-    add(sort_out(jobs_, waiting, *x, wiring_.wall_ms()));
+    add(sort_out(jobs_, waiting, *x, wiring_.wall_ms()),
+        jobs_.front().request.is_accepted ? work_kind::move
+                                          : work_kind::publish);
   };
   // The windows of an engine's partitions see the events when they enter.
-  if (has_engine_)
+  if (has_engine_) {
+    hold_behind_engine(waiting);
     return go_on(std::vector<append_result>{});
+  }
   ask_for<std::vector<append_result>>(*this, go_on, wiring_.log, atom::dedup_v,
                                       batch_of(jobs_));
 }
 
-void schedule_impl::add(std::vector<scheduled_event> events) {
-  if (events.empty())
+/// This node, or an earlier leader, may have sent the events that are due.
+bool schedule_impl::may_be_in_engine(const due_key& key) const {
+  return has_engine_ && key.due_ms <= std::max(tried_ms_, wiring_.wall_ms())
+         && !cursor_.has_skipped(key);
+}
+
+/// A subscriber may get a timer from the engine, and set it again, before its
+/// rows are gone. That publish is no duplicate, and has to be tried again.
+void schedule_impl::hold_behind_engine(const schedule_page& waiting) {
+  std::set<event_hash> sent;
+  for (const auto& x : waiting.events)
+    if (may_be_in_engine(x.key))
+      sent.insert(x.hash);
+  for (auto& job : jobs_)
+    job.answer.is_too_late
+      = job.request.may_mark
+        && std::ranges::any_of(
+          job.hashes, [&sent](const auto& x) { return sent.contains(x); });
+}
+
+void schedule_impl::add(storage::schedule_events what, work_kind kind) {
+  if (what.events.empty())
     return confirm_and_answer();
   uint64_t bytes = 0;
   auto first_ms = INT64_MAX;
-  for (const auto& x : events) {
+  for (const auto& x : what.events) {
     bytes += scheduled_bytes(x.record.size());
     first_ms = std::min(first_ms, x.key.due_ms);
   }
-  auto kind
-    = jobs_.front().request.is_accepted ? work_kind::move : work_kind::publish;
+  for (const auto& x : what.replaced) {
+    bytes -= std::min(bytes, x.bytes);
+    cursor_.on_cancelled(x.key);
+  }
   if (auto ok = store_->admit(bytes, kind); !ok) {
     is_synced_ = false; // Other channels may make room.
     return fail_round(ok.error());
   }
-  change(storage::schedule_events{id_, totals_.version, std::move(events)},
-         [this, first_ms](raft_index at) {
-           cursor_.on_added({first_ms, at.value, 0});
-           answer_round();
-         });
+  what.id = id_;
+  what.version = totals_.version;
+  change(std::move(what), [this, first_ms](raft_index at) {
+    cursor_.on_added({first_ms, at.value, 0});
+    answer_round();
+  });
 }
 
-/// Also serves finds, which remove nothing.
+/// Replaces the event by itself, with the time now.
+void schedule_impl::send_now(schedule_page found) {
+  auto& job = jobs_.front();
+  auto event = take_found(job, found);
+  auto now_ms = wiring_.wall_ms();
+  if (!event || event->key.due_ms <= now_ms)
+    return confirm_and_answer();
+  auto old = removal_item(*event);
+  job.answer.events[0].key = event->key = {now_ms};
+  add({{}, {}, {std::move(*event)}, {old}}, work_kind::due);
+}
+
+/// Also serves `find` and `get`, which remove nothing.
 void schedule_impl::cancel(schedule_page found) {
   removal made{id_, totals_.version, cursor_.first(), {}};
   auto now_ms = wiring_.wall_ms();
-  // This node, or an earlier leader, may have sent what is due.
-  auto sent_ms = has_engine_ ? std::max(tried_ms_, now_ms) : -1;
   for (auto& job : jobs_) {
     job.answer.due_ms = now_ms;
     auto x = take_found(job, found);
     if (!x || job.request.verb != schedule_verb::cancel)
       continue;
-    job.answer.is_too_late
-      = x->key.due_ms <= sent_ms && !cursor_.has_skipped(x->key);
+    job.answer.is_too_late = may_be_in_engine(x->key);
     if (!job.answer.is_too_late)
       made.events.push_back(removal_item(*x));
   }
@@ -323,7 +379,12 @@ void schedule_impl::cancel(schedule_page found) {
     return confirm_and_answer();
   for (const auto& x : made.events)
     cursor_.on_cancelled(x.key);
-  change(std::move(made), [this](raft_index) { answer_round(); });
+  change(std::move(made), [this](raft_index) {
+    for (const auto& job : jobs_)
+      if (!job.answer.events.empty() && !job.answer.is_too_late)
+        cancels_.add(job.request.source, job.request.id, wiring_.wall_ms());
+    answer_round();
+  });
 }
 
 void schedule_impl::list() {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/later/due_cursor.hpp"
+#include "actors/later/recent_cancels.hpp"
 #include "actors/later/schedule_round.hpp"
 #include "actors/later/schedule_store.hpp"
 
@@ -46,7 +47,10 @@ private:
   void serve();
   bool answer_at_once(queued& x);
   void publish(const schedule_page& waiting);
-  void add(std::vector<scheduled_event> events);
+  void hold_behind_engine(const schedule_page& waiting);
+  void add(storage::schedule_events what, work_kind kind);
+  void send_now(schedule_page found);
+  bool may_be_in_engine(const due_key& key) const;
   void cancel(schedule_page found);
   void list();
   void read(schedule_query what, std::function<void(schedule_page)> then);
@@ -81,6 +85,7 @@ private:
   schedule_totals totals_;
   raft_term term_;
   due_cursor cursor_;
+  recent_cancels cancels_;
   bool is_synced_ = false;
   bool is_busy_ = false;
   bool is_turning_ = false;

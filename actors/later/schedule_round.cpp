@@ -19,6 +19,47 @@ namespace {
 /// It is no secret: whoever may publish can make a duplicate anyway.
 constexpr sip_words schedule_hash_key{};
 
+/// Builds the change of a round, in which each publish sees those before it.
+class publish_round {
+public:
+  explicit publish_round(const schedule_page& waiting) : waiting_(waiting) {
+    for (size_t i = 0; i < waiting.events.size(); ++i)
+      old_[waiting.events[i].hash] = i;
+  }
+
+  /// Returns when the event with this hash is due, if one waits.
+  std::optional<int64_t> time_of(const event_hash& hash) const {
+    if (auto found = added_.find(hash); found != added_.end())
+      return change_.events[found->second].key.due_ms;
+    if (auto found = old_.find(hash); found != old_.end())
+      return waiting_.events[found->second].key.due_ms;
+    return {};
+  }
+
+  /// Adds the event in place of any with its hash.
+  void put(scheduled_event event) {
+    if (auto old = old_.extract(event.hash))
+      change_.replaced.push_back({waiting_.events[old.mapped()].key, event.hash,
+                                  waiting_.sizes.at(old.mapped())});
+    if (auto added = added_.extract(event.hash))
+      change_.events[added.mapped()].record.clear();
+    added_[event.hash] = change_.events.size();
+    change_.events.push_back(std::move(event));
+  }
+
+  storage::schedule_events take_change() {
+    std::erase_if(change_.events,
+                  [](const auto& x) { return x.record.empty(); });
+    return std::move(change_);
+  }
+
+private:
+  const schedule_page& waiting_;
+  storage::schedule_events change_;
+  std::map<event_hash, size_t> old_;   ///< Places in `waiting_`.
+  std::map<event_hash, size_t> added_; ///< Places in `change_`.
+};
+
 } // namespace
 
 event_hash hash_of(std::string_view source, std::string_view id) {
@@ -55,25 +96,23 @@ result<int64_t> due_time(const delivery_time& when, int64_t now_ms) {
   return now_ms + ahead_ms + (when.is_delay ? 1 : 0);
 }
 
-std::vector<scheduled_event> sort_out(std::span<schedule_job> jobs,
-                                      const schedule_page& waiting,
-                                      std::span<const append_result> in_window,
-                                      int64_t now_ms) {
-  std::map<event_hash, int64_t> times;
-  for (const auto& x : waiting.events)
-    times[x.hash] = x.key.due_ms;
-  std::vector<scheduled_event> made;
-  size_t at = 0;
+storage::schedule_events sort_out(std::span<schedule_job> jobs,
+                                  const schedule_page& waiting,
+                                  std::span<const append_result> in_window,
+                                  int64_t now_ms) {
+  publish_round round{waiting};
+  size_t first = 0;
   for (auto& job : jobs) {
     auto& answer = job.answer;
     auto due_ms = answer.due_ms;
-    for (size_t i = 0; i < job.events.size(); ++i, ++at) {
-      const auto& hash = job.hashes[i];
+    for (size_t i = 0; i < job.events.size() && !answer.is_too_late; ++i) {
       auto is_first = answer.stored + answer.duplicates == 0;
-      if (auto known = times.find(hash); known != times.end()) {
+      auto at = first + i;
+      auto known_ms = round.time_of(job.hashes[i]);
+      if (known_ms && !job.request.when.replaces) {
         ++answer.duplicates;
         if (is_first)
-          answer.due_ms = known->second;
+          answer.due_ms = *known_ms;
       } else if (at < in_window.size() && in_window[at].duplicates > 0) {
         ++answer.duplicates;
         if (is_first) {
@@ -82,14 +121,17 @@ std::vector<scheduled_event> sort_out(std::span<schedule_job> jobs,
         }
       } else {
         ++answer.stored;
-        answer.due_ms = times[hash] = due_ms;
+        answer.replaced += known_ms ? 1 : 0;
+        answer.due_ms = due_ms;
         answer.offset.reset();
-        made.push_back(
-          {{due_ms}, hash, std::string{job.events.slice(i, i + 1).records()}});
+        round.put({{due_ms},
+                   job.hashes[i],
+                   std::string{job.events.slice(i, i + 1).records()}});
       }
     }
+    first += job.events.size();
   }
-  return made;
+  return round.take_change();
 }
 
 bool mark_waiting(std::span<schedule_job> jobs, const schedule_page& waiting) {
@@ -112,6 +154,9 @@ std::optional<scheduled_event> take_found(schedule_job& job,
     return {};
   auto event = *x;
   job.answer.events = {listed(event)};
+  if (job.request.verb == schedule_verb::get)
+    if (auto whole = batch_of({&event, 1}))
+      job.answer.events[0].whole = std::move(*whole);
   job.answer.has_more = std::ranges::any_of(found.events, [&](const auto& y) {
     return is_meant(y) && y.key != event.key;
   });
@@ -128,7 +173,8 @@ listed_event listed(const scheduled_event& x) {
   if (!event)
     return {x.key, {}, {}, {}};
   return {x.key, std::string{event->source()}, std::string{event->id()},
-          std::string{event->type()}};
+          std::string{event->type()},
+          std::string{event->find("subject").value_or(attribute_view{}).value}};
 }
 
 storage::unschedule_events::item removal_item(const scheduled_event& x) {

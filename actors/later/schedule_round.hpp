@@ -29,19 +29,21 @@ struct schedule_job {
 /// @errors `ec::invalid_request` if it is too far ahead
 result<int64_t> due_time(const delivery_time& when, int64_t now_ms);
 
-/// Answers publishes, and returns their new events.
+/// Answers publishes, and returns the change without its id and version.
+/// Skips those whose answer `is_too_late`.
 /// @pre `answer.due_ms` of each job is its `due_time`
-/// @param waiting the events with one of their hashes
+/// @param waiting the events with one of their hashes; for a replace, with
+/// sizes
 /// @param in_window what the dedup window says of each event; may be empty
-std::vector<scheduled_event> sort_out(std::span<schedule_job> jobs,
-                                      const schedule_page& waiting,
-                                      std::span<const append_result> in_window,
-                                      int64_t now_ms);
+storage::schedule_events sort_out(std::span<schedule_job> jobs,
+                                  const schedule_page& waiting,
+                                  std::span<const append_result> in_window,
+                                  int64_t now_ms);
 
 /// Answers checks, and returns whether any of their events waits.
 bool mark_waiting(std::span<schedule_job> jobs, const schedule_page& waiting);
 
-/// Answers a find or cancel with its event, and takes that out of `found`.
+/// Answers a request for one event. A cancel takes it out of `found`.
 std::optional<scheduled_event> take_found(schedule_job& job,
                                           schedule_page& found);
 

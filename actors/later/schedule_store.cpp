@@ -111,6 +111,9 @@ public:
       else if (auto found = keys_.find(hash); found != keys_.end())
         page.events.push_back({found->second, hash});
     }
+    if (what.with_sizes)
+      for (const auto& x : page.events)
+        page.sizes.push_back(scheduled_bytes(events_.at(x.key).record.size()));
     then(std::move(page));
   }
 
@@ -118,6 +121,8 @@ public:
     ++index_;
     if (auto* added = std::get_if<storage::schedule_events>(&x)) {
       storage::apply_to(totals_, *added, index_);
+      for (const auto& event : added->replaced)
+        events_.erase(event.key);
       for (auto& event : added->events) {
         auto key = keys_[event.hash] = event.key;
         events_[key] = std::move(event);

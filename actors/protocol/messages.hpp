@@ -47,6 +47,7 @@ struct append_result {
   /// One of several joined requests has failed, though others may not have.
   std::shared_ptr<const failure> refusal = nullptr;
   int64_t due_ms = 0; ///< Set by the bus if the publish has named a time.
+  std::optional<uint32_t> replaced = {}; ///< Set by the bus for a replace.
 };
 
 /// Requests that came together: each is so many of the events, in their order.

@@ -32,10 +32,14 @@ namespace eventd::actors {
 /// The version of the protocol between nodes that has brought them.
 inline constexpr uint32_t schedule_protocol = 6;
 
+/// The version that has brought timer marks, replacing, `get` and `send`.
+inline constexpr uint32_t timers_protocol = 10;
+
 /// When a publisher wants its events to enter their channel.
 struct delivery_time {
   int64_t ms = 0; ///< Since 1970, or a delay. Never negative.
   bool is_delay = false;
+  bool replaces = false; ///< They take the place of their copies that wait.
 };
 
 /// Nodes send the numbers.
@@ -45,6 +49,8 @@ enum class schedule_verb : uint8_t {
   find,    ///< Answers the event with this `source` and `id`, if it waits.
   cancel,  ///< The same, and that event never enters.
   check,   ///< From the CHANNEL: says which of the events wait already.
+  get,     ///< As `find`, with the whole event.
+  send,    ///< As `find`, and that event is due now.
 };
 
 struct schedule_request {
@@ -56,6 +62,11 @@ struct schedule_request {
   std::string id = {};
   /// The events come from a queue or an exchange. Never sent to another node.
   bool is_accepted = false;
+  bool may_mark = false; ///< Allows `with_timer_marks` for a publish.
+  bool must_wait
+    = false; ///< Its events are timers even if their time has come.
+  /// The wall time at which its client was last seen; 0 if that is not known.
+  int64_t seen_ms = 0;
 };
 
 /// What users see of an event that waits.
@@ -64,6 +75,8 @@ struct listed_event {
   std::string source;
   std::string id;
   std::string type;
+  std::string subject = {};
+  event_batch whole = {}; ///< Only for `get`.
 };
 
 struct schedule_answer {
@@ -75,11 +88,16 @@ struct schedule_answer {
   uint32_t stored = 0;
   uint32_t duplicates = 0;
   std::optional<uint64_t> offset = {}; ///< Set if that event has entered.
+  uint32_t replaced = 0;
+  bool needs_marks = false; ///< The publisher should append them as timers.
+  /// When the event was last cancelled, if that is known. A publish has it only
+  /// if that was after its `seen_ms`, and was then not carried out.
+  int64_t cancelled_ms = 0;
 
   std::vector<listed_event> events = {};
   due_key next = {};  ///< Where a list goes on. Zero at its end.
   uint64_t total = 0; ///< How many events wait, or are about to.
-  /// A cancel has not removed its event, which an engine may have already.
+  /// Nothing was done, because an engine may have the waiting event already.
   bool is_too_late = false;
   /// Another event waits with this source and id, as messages of AMQP may.
   bool has_more = false;
@@ -98,7 +116,7 @@ struct schedule_report {
 };
 
 constexpr bool is_valid(schedule_verb x) {
-  return x <= schedule_verb::cancel;
+  return x <= schedule_verb::send && x != schedule_verb::check;
 }
 
 void each_field(auto& f, schedule_request& x) {
@@ -109,6 +127,10 @@ void each_field(auto& f, schedule_request& x) {
   f("limit", x.limit);
   f("source", x.source);
   f("id", x.id);
+  f("replace", x.when.replaces);
+  f("mark", x.may_mark);
+  f("wait", x.must_wait);
+  f("seen", x.seen_ms);
 }
 
 void each_field(auto& f, listed_event& x) {
@@ -116,6 +138,8 @@ void each_field(auto& f, listed_event& x) {
   f("source", x.source);
   f("id", x.id);
   f("type", x.type);
+  f("subject", x.subject);
+  f("whole", x.whole);
 }
 
 void each_field(auto& f, schedule_answer& x) {
@@ -128,6 +152,9 @@ void each_field(auto& f, schedule_answer& x) {
   f("total", x.total);
   f("late", x.is_too_late);
   f("more", x.has_more);
+  f("replaced", x.replaced);
+  f("marks", x.needs_marks);
+  f("cancelled", x.cancelled_ms);
 }
 
 void each_field(auto& f, schedule_report& x) {

@@ -50,7 +50,7 @@ struct append_joiner::group {
   /// Grows until the group is sent. Null for a request that goes alone: a large
   /// one, or one for later.
   std::shared_ptr<std::string> records;
-  std::optional<actors::delivery_time> when;
+  std::unique_ptr<later_options> when;
   uint32_t events = 0;
   actors::joined_append message;
   std::vector<publish_handler> waiters;
@@ -67,7 +67,7 @@ append_joiner::~append_joiner() = default;
 template <class Whole, class Into>
 void append_joiner::add(std::string_view key, size_t size, size_t bytes,
                         publish_handler& done, Whole whole, Into into,
-                        const std::optional<actors::delivery_time>& when) {
+                        const later_options* when) {
   auto alone = [&] {
     auto made = std::make_unique<group>(key);
     made->add(std::move(done), bytes);
@@ -90,7 +90,8 @@ void append_joiner::add(std::string_view key, size_t size, size_t bytes,
       return answer_alone(std::vector<append_result>(1));
     groups_.push_back(alone());
     groups_.back()->message.events = std::move(*events);
-    groups_.back()->when = when;
+    if (when)
+      groups_.back()->when = std::make_unique<later_options>(*when);
     no_help for_large_batch;
     return send_all();
   }
@@ -111,8 +112,7 @@ void append_joiner::add(std::string_view key, size_t size, size_t bytes,
 void append_joiner::append(std::string_view key,
                            std::span<const cloudevents::field> fields,
                            std::string_view body, size_t bytes,
-                           publish_handler done,
-                           const std::optional<actors::delivery_time>& when,
+                           publish_handler done, const later_options* when,
                            const cloudevents::sender* from) {
   auto bounds = bus_.shared().event_bounds;
   bounds.from = from;

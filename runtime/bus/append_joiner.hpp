@@ -4,7 +4,6 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -18,6 +17,7 @@
 namespace eventd::runtime {
 
 class bus;
+struct later_options;
 
 /// Gets the outcome of one publish request, once.
 using publish_handler
@@ -35,8 +35,7 @@ public:
   /// Does the work of `bus::publish_then`.
   void append(std::string_view key, std::span<const cloudevents::field> fields,
               std::string_view body, size_t bytes, publish_handler done,
-              const std::optional<actors::delivery_time>& when,
-              const cloudevents::sender* from);
+              const later_options* when, const cloudevents::sender* from);
   void append(std::string_view key, event_batch events, publish_handler done);
 
 private:
@@ -47,7 +46,7 @@ private:
   template <class Whole, class Into>
   void add(std::string_view key, size_t size, size_t bytes,
            publish_handler& done, Whole whole, Into into,
-           const std::optional<actors::delivery_time>& when = {});
+           const later_options* when = nullptr);
   group& group_of(std::string_view key);
   void send_all();
   void send(group_ptr x);

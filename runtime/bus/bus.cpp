@@ -142,7 +142,7 @@ task<result<channel_route>> bus::look_up(std::string_view channel) {
 task<result<actors::append_result>>
 bus::publish(std::string_view channel,
              std::span<const cloudevents::field> fields, std::string_view body,
-             size_t bytes, std::optional<actors::delivery_time> when,
+             size_t bytes, const later_options* when,
              const cloudevents::sender* from) {
   return net::async_initiate<decltype(use_task),
                              void(result<actors::append_result>)>(

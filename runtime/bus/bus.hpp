@@ -133,7 +133,7 @@ public:
   task<result<actors::append_result>>
   publish(std::string_view channel, std::span<const cloudevents::field> fields,
           std::string_view body, size_t bytes = 0,
-          std::optional<actors::delivery_time> when = {},
+          const later_options* when = nullptr,
           const cloudevents::sender* from = nullptr);
 
   /// The same for one event in JSON, or a list of them.
@@ -151,14 +151,13 @@ public:
   void publish_then(std::string_view channel,
                     std::span<const cloudevents::field> fields,
                     std::string_view body, size_t bytes, publish_handler done,
-                    const std::optional<actors::delivery_time>& when = {},
+                    const later_options* when = nullptr,
                     const cloudevents::sender* from = nullptr) {
     appends_.append(channel, fields, body, bytes, std::move(done), when, from);
   }
 
   void publish_then(std::string_view channel, std::string_view json,
-                    publish_handler done,
-                    const std::optional<actors::delivery_time>& when = {}) {
+                    publish_handler done, const later_options* when = nullptr) {
     publish_then(channel, cloudevents::json_mode_of(json), json, json.size(),
                  std::move(done), when);
   }

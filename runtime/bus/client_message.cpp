@@ -86,10 +86,7 @@ void read_credit(json_fields& in, client_message& x) {
   x.credit = in.number("credit");
 }
 
-void read_publish(json_fields& in, client_message& x) {
-  x.channel = log_in(in);
-  in.need("event");
-  x.event = in.any("event").value_or(cloudevents::json_value{}).raw;
+void read_delivery_time(json_fields& in, client_message& x) {
   if (auto ms = in.number("delayMs"))
     x.when = {static_cast<int64_t>(*ms), true};
   auto at = in.any("deliverAt");
@@ -102,6 +99,17 @@ void read_publish(json_fields& in, client_message& x) {
                      parse_deliver_at(in.text("deliverAt").value_or("")));
   else
     x.when = {static_cast<int64_t>(in.number("deliverAt").value_or(0))};
+}
+
+void read_publish(json_fields& in, client_message& x) {
+  x.channel = log_in(in);
+  in.need("event");
+  x.event = in.any("event").value_or(cloudevents::json_value{}).raw;
+  read_delivery_time(in, x);
+  if (auto replaces = in.flag("replace"); x.when)
+    x.when->replaces = replaces;
+  else if (replaces)
+    in.refuse("replace", "needs deliverAt or delayMs; a delay of 0 means now");
 }
 
 void read_join(json_fields& in, client_message& x) {

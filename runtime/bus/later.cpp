@@ -4,12 +4,17 @@
 #include "runtime/bus/later.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include <boost/asio/post.hpp>
+
+#include "actors/channel/timer_mark.hpp"
 #include "actors/kind/kind.hpp"
 #include "actors/object/duration.hpp"
 #include "actors/registry/registry.hpp"
 #include "runtime/bus/event_search.hpp"
+#include "runtime/net/clock.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -29,20 +34,37 @@ constexpr size_t scheduled_name_bytes_max = 2'048;
 /// One request cancels so many messages of AMQP that have the same id.
 constexpr int cancel_copies_max = 1'000;
 
+/// The pages of the list that a miss searches for the id with another source.
+constexpr int miss_pages_max = 3;
+
+/// A search by id looks up at most this many of the sources that it has seen.
+constexpr size_t tried_sources_max = 16;
+
 task<result<schedule_answer>> ask_schedule_once(bus& on, std::string channel,
                                                 schedule_request what,
+                                                has_left_check has_left,
                                                 event_batch events = {}) {
   auto route = co_await on.look_up(channel);
   if (!route)
     co_return route.error();
-  auto known = on.shared().wiring.members.all_speak(actors::schedule_protocol,
-                                                    "events for later");
-  // While the cluster has an older node, nothing can wait.
-  if (!known && known.error() == ec::invalid_request
-      && what.verb != schedule_verb::publish)
-    co_return schedule_answer{};
+  const auto& members = on.shared().wiring.members;
+  auto known = members.all_speak(actors::timers_protocol,
+                                 "how to replace, get or send a waiting event");
+  what.may_mark = known.has_value();
+  if (!known && !what.when.replaces && what.verb < schedule_verb::get) {
+    known = members.all_speak(actors::schedule_protocol, "events for later");
+    // While the cluster has such an old node, nothing can wait.
+    if (!known && known.error() == ec::invalid_request
+        && what.verb != schedule_verb::publish)
+      co_return schedule_answer{};
+  }
   if (!known)
     co_return known.error();
+  what.seen_ms = std::max(what.seen_ms, wall_ms());
+  if (has_left && has_left())
+    co_return failure{ec::invalid_request,
+                      "the client has closed its connection; keep it open "
+                      "until a request about events for later is answered"};
   co_return co_await on.asks().ask(
     caf::actor_cast<actors::schedule_actor>(route->channel),
     actors::atom::schedule_v, std::move(events), std::move(what));
@@ -50,51 +72,171 @@ task<result<schedule_answer>> ask_schedule_once(bus& on, std::string channel,
 
 task<result<schedule_answer>> ask_schedule(bus& on, std::string channel,
                                            schedule_request what,
-                                           event_batch events = {}) {
+                                           has_left_check has_left = {}) {
   co_return co_await find_owner<schedule_answer>(
-    [&] { return ask_schedule_once(on, channel, what, events); });
+    [&] { return ask_schedule_once(on, channel, what, has_left); });
 }
 
+/// One publish for later, through all its attempts.
+struct later_publish {
+  bus& on;
+  std::string channel;
+  event_batch events;
+  schedule_request what;
+  has_left_check has_left;
+  bool was_marked = false;
+
+  task<result<actors::append_result>> run() {
+    return find_owner<actors::append_result>([this] { return attempt(); });
+  }
+
+  task<result<actors::append_result>> attempt() {
+    auto answer
+      = co_await ask_schedule_once(on, channel, what, has_left, events);
+    if (!answer)
+      co_return answer.error();
+    if (answer->cancelled_ms != 0) {
+      // The next attempt checks the client again, whatever the clocks say.
+      what.seen_ms = answer->cancelled_ms;
+      co_return failure{ec::not_ready, "a cancel has overtaken the publish"};
+    }
+    if (answer->is_too_late)
+      co_return failure{ec::not_ready,
+                        "an event with this source and id is due, and the "
+                        "engine has not confirmed it yet"};
+    result<actors::append_result> stored = actors::append_result{
+      log_offset{answer->offset.value_or(0)}, answer->stored,
+      answer->duplicates, std::nullopt, answer->offset.has_value()};
+    if (answer->stored + answer->duplicates == 0) {
+      auto batch = answer->needs_marks
+                     ? actors::with_timer_marks(events, what.when)
+                     : events;
+      stored = co_await on.ask_channel<actors::append_result>(
+        channel, actors::atom::append_v, batch);
+    }
+    was_marked = answer->needs_marks;
+    if (stored)
+      stored->due_ms = answer->due_ms;
+    if (stored && what.when.replaces)
+      stored->replaced = answer->replaced;
+    co_return stored;
+  }
+
+  /// Events whose time has passed are compared only by source and id. If a
+  /// single one was dropped, its data shows whether it was a repeat.
+  task<bool> was_no_repeat(actors::append_result x) {
+    if (was_marked || x.stored > 0 || x.duplicates != 1 || !x.has_offset)
+      co_return false;
+    actors::read_request first{x.first, 1, 1};
+    auto read = co_await on.read(channel, first);
+    co_return read && !read->batches.empty()
+      && read->batches[0][0].data() != events[0].data();
+  }
+};
+
 result<actors::delivery_time> parse_delay(std::string_view text) {
-  auto ms = actors::parse_duration(text);
+  auto is_iso = text.starts_with('P') || text.starts_with("-P");
+  auto ms = is_iso ? actors::parse_duration(text)
+                   : actors::parse_typed_duration(text);
   if (!ms)
     return ms.error();
   return actors::delivery_time{*ms, true};
 }
 
-failure too_late_to_cancel(std::string why) {
-  return {ec::conflict, "it is too late to cancel: " + std::move(why), "id"};
+failure bad_replace_header(const std::string& why) {
+  return {ec::invalid_request, "header Eventd-Replace " + why,
+          "Eventd-Replace"};
 }
 
-/// Says why an event that does not wait cannot be cancelled.
+failure too_late_to(schedule_verb verb, const std::string& why) {
+  return {ec::conflict,
+          (verb == schedule_verb::cancel ? "it is too late to cancel: "
+                                         : "it is too late: ")
+            + why,
+          "id"};
+}
+
+failure was_cancelled(const std::string& id, int64_t at_ms) {
+  return {ec::not_found,
+          "the event with the id \"" + id + "\" was cancelled at "
+            + to_rfc3339(at_ms),
+          "id"};
+}
+
+/// Says why an event does not wait.
 /// @param since_ms an event that was stored earlier is another one
 task<failure> explain_absence(bus& on, std::string channel,
-                              schedule_request what, int64_t since_ms) {
+                              schedule_request what, schedule_answer miss,
+                              int64_t since_ms) {
   event_search search{on, [&on, end_ms = on.now_ms() + cancel_search_ms] {
                         return on.now_ms() >= end_ms;
                       }};
   auto found = co_await search.by_id(channel, what.id, what.source, {});
   auto at_ms = found ? static_cast<int64_t>(found->event.stored_at.value) : 0;
-  if (found && at_ms >= since_ms)
-    co_return too_late_to_cancel(
-      "none waits, and one with this id has entered the channel at "
-      + to_rfc3339(at_ms) + ", with the offset "
-      + std::to_string(found->event.first_offset.value));
+  if (found && at_ms >= std::max(since_ms, miss.cancelled_ms))
+    co_return too_late_to(
+      what.verb, "none waits, and one with this id has entered the channel at "
+                   + to_rfc3339(at_ms) + ", with the offset "
+                   + std::to_string(found->event.first_offset.value));
   auto text = "no event with the id \"" + what.id + "\" from \"" + what.source
               + "\" waits for " + channel;
-  // Clients have different defaults for the source. One page of the list tells
-  // of most such mistakes.
-  auto other
-    = co_await find_scheduled(on, channel, "", what.id, [] { return true; });
-  if (other && *other)
+  // Clients have different defaults for the source.
+  auto pages = 0;
+  auto other = co_await find_scheduled(
+    on, channel, "", what.id, [&pages] { return ++pages == miss_pages_max; });
+  if (other && *other && (*other)->source != what.source)
     co_return failure{ec::not_found,
                       text + ", but one from \"" + (*other)->source + "\" does",
+                      "source"};
+  if (!found && found.error() != ec::not_found)
+    co_return failure{ec::not_found,
+                      text + "; it may have entered: " + found.error().detail,
                       "id"};
-  if (found || found.error() == ec::not_found)
-    co_return failure{ec::not_found, text + ", and none is in it", "id"};
-  co_return failure{ec::not_found,
-                    text + "; it may have entered: " + found.error().detail,
-                    "id"};
+  if (miss.cancelled_ms != 0)
+    co_return was_cancelled(what.id, miss.cancelled_ms);
+  co_return failure{ec::not_found, text + ", and none is in it", "id"};
+}
+
+task<result<listed_event>> cancel_scheduled(bus& on, std::string channel,
+                                            schedule_request what,
+                                            has_left_check has_left) {
+  what.verb = schedule_verb::find;
+  // An attempt whose answer is lost may have removed the event. This tells that
+  // case from one in which it never waited.
+  auto before = co_await ask_schedule(on, channel, what);
+  if (!before)
+    co_return before.error();
+  what.verb = schedule_verb::cancel;
+  if (before->events.empty())
+    co_return co_await explain_absence(on, channel, what, *before, 0);
+  auto attempts = 0;
+  result<schedule_answer> x;
+  do
+    x = co_await find_owner<schedule_answer>([&] {
+      ++attempts;
+      return ask_schedule_once(on, channel, what, has_left);
+    });
+  while (x && x->has_more && !x->is_too_late && attempts < cancel_copies_max);
+  if (x && x->has_more && !x->is_too_late)
+    co_return failure{ec::timeout, "more events wait with this source and id; "
+                                   "repeat the request"};
+  if (!x)
+    co_return x.error();
+  if (x->is_too_late)
+    co_return too_late_to(what.verb,
+                          "the event is due, and the engine may have it "
+                          "already. Otherwise it enters when it can");
+  if (!x->events.empty())
+    co_return std::move(x->events.front());
+  auto seen = std::move(before->events.front());
+  if (attempts > 1 && x->due_ms < seen.key.due_ms)
+    co_return seen; // It cannot have entered yet.
+  auto why = co_await explain_absence(on, channel, what, *x, seen.key.due_ms);
+  if (attempts > 1 && why != ec::conflict)
+    co_return failure{ec::outcome_unknown,
+                      "the event waits no more, but the channel has moved to "
+                      "another node just when it was due; it may have entered"};
+  co_return why;
 }
 
 } // namespace
@@ -113,7 +255,16 @@ result<actors::delivery_time> parse_deliver_at(std::string_view text) {
 result<std::optional<actors::delivery_time>>
 delivery_time_of(std::span<const cloudevents::field> fields) {
   std::optional<actors::delivery_time> made;
+  std::optional<bool> replaces;
   for (const auto& [name, value] : fields) {
+    if (name.empty() || ascii::lower(name.front()) != 'e')
+      continue;
+    if (ascii::iequals(name, "eventd-replace")) {
+      auto is_true = ascii::iequals(value, "true");
+      if (replaces || (!is_true && !ascii::iequals(value, "false")))
+        return bad_replace_header("must be true or false, and appear once");
+      replaces = is_true;
+    }
     auto is_delay = ascii::iequals(name, "eventd-delay");
     if (!is_delay && !ascii::iequals(name, "eventd-deliver-at"))
       continue;
@@ -129,12 +280,17 @@ delivery_time_of(std::span<const cloudevents::field> fields) {
                      "header " + shown + ": " + when.error().detail, shown};
     made = *when;
   }
+  if (made)
+    made->replaces = replaces == true;
+  else if (replaces == true)
+    return bad_replace_header(
+      "needs Eventd-Deliver-At or Eventd-Delay; a delay of 0 means now");
   return made;
 }
 
 task<result<actors::append_result>> publish_later(bus& on, std::string channel,
                                                   event_batch events,
-                                                  actors::delivery_time when) {
+                                                  later_options later) {
   for (size_t i = 0; i < events.size(); ++i)
     if (auto x = events[i];
         x.id().size() + x.source().size() > scheduled_name_bytes_max)
@@ -143,19 +299,19 @@ task<result<actors::append_result>> publish_later(bus& on, std::string channel,
                           + std::to_string(scheduled_name_bytes_max)
                           + " bytes together",
                         "id"};
-  auto x = co_await ask_schedule(on, channel, {schedule_verb::publish, when},
-                                 events);
-  if (!x)
-    co_return x.error();
-  result<actors::append_result> made
-    = actors::append_result{log_offset{x->offset.value_or(0)}, x->stored,
-                            x->duplicates, std::nullopt, x->offset.has_value()};
-  if (x->stored + x->duplicates == 0)
-    made = co_await on.ask_channel<actors::append_result>(
-      channel, actors::atom::append_v, events);
-  if (made)
-    made->due_ms = x->due_ms;
-  co_return made;
+  // A WebSocket first reads a close that has arrived together with the publish.
+  co_await net::post(on.context(), use_task);
+  later_publish publish{on,
+                        std::move(channel),
+                        std::move(events),
+                        {schedule_verb::publish, later.when},
+                        std::move(later.has_left)};
+  auto stored = co_await publish.run();
+  if (stored)
+    publish.what.must_wait = co_await publish.was_no_repeat(*stored);
+  if (publish.what.must_wait)
+    stored = co_await publish.run();
+  co_return stored;
 }
 
 task<result<schedule_answer>> list_scheduled(bus& on, std::string channel,
@@ -174,6 +330,7 @@ find_scheduled(bus& on, std::string channel, std::string source, std::string id,
                         UINT32_MAX,
                         source,
                         id};
+  std::set<std::string> tried;
   do {
     auto page = co_await ask_schedule(on, channel, what);
     if (!page)
@@ -182,58 +339,43 @@ find_scheduled(bus& on, std::string channel, std::string source, std::string id,
     if (found != page->events.end())
       co_return std::move(*found);
     what.from = page->next;
+    if (what.from == due_key{} && page->cancelled_ms != 0)
+      co_return was_cancelled(id, page->cancelled_ms);
     if (what.from == due_key{})
       co_return std::nullopt;
+    // Most channels have few sources, so this finds an event far down the list.
+    for (const auto& x : page->events) {
+      if (tried.size() == tried_sources_max || !tried.insert(x.source).second)
+        continue;
+      schedule_request guess{schedule_verb::find, {}, {}, 0, x.source, id};
+      auto one = co_await ask_schedule(on, channel, guess);
+      if (one && !one->events.empty())
+        co_return std::move(one->events.front());
+    }
   } while (!is_over());
   co_return failure{ec::timeout, "too many events wait to search them all by "
                                  "id; name the source, too"};
 }
 
-task<result<listed_event>> cancel_scheduled(bus& on, std::string channel,
-                                            std::string source,
-                                            std::string id) {
-  schedule_request what{schedule_verb::find, {}, {}, 0, source, id};
-  // An attempt whose answer is lost may have removed the event. This tells that
-  // case from one in which it never waited.
-  auto before = co_await ask_schedule(on, channel, what);
-  if (!before)
-    co_return before.error();
-  if (before->events.empty())
-    co_return co_await explain_absence(on, channel, what, 0);
-  what.verb = schedule_verb::cancel;
-  auto attempts = 0;
-  result<schedule_answer> x;
-  do
-    x = co_await find_owner<schedule_answer>([&] {
-      ++attempts;
-      return ask_schedule_once(on, channel, what);
-    });
-  while (x && x->has_more && !x->is_too_late && attempts < cancel_copies_max);
-  if (x && x->has_more && !x->is_too_late)
-    co_return failure{ec::timeout, "more events wait with this source and id; "
-                                   "repeat the request"};
-  if (!x)
-    co_return x.error();
-  if (x->is_too_late)
-    co_return too_late_to_cancel("the event is due, and the engine may have it "
-                                 "already. Otherwise it enters when it can");
-  if (!x->events.empty())
-    co_return std::move(x->events.front());
-  auto seen = std::move(before->events.front());
-  if (attempts > 1 && x->due_ms < seen.key.due_ms)
-    co_return seen; // It cannot have entered yet.
-  auto why = co_await explain_absence(on, channel, what, seen.key.due_ms);
-  if (attempts > 1 && why != ec::conflict)
-    co_return failure{ec::outcome_unknown,
-                      "the event waits no more, but the channel has moved to "
-                      "another node just when it was due; it may have entered"};
-  co_return why;
+task<result<listed_event>> act_on_scheduled(bus& on, std::string channel,
+                                            schedule_request what,
+                                            has_left_check has_left) {
+  if (what.verb == schedule_verb::cancel)
+    co_return co_await cancel_scheduled(on, channel, what, has_left);
+  auto answer = co_await ask_schedule(on, channel, what, has_left);
+  if (!answer)
+    co_return answer.error();
+  if (answer->events.empty())
+    co_return co_await explain_absence(on, channel, what, *answer, 0);
+  co_return std::move(answer->events.front());
 }
 
 void add_scheduled(boost::json::object& out, const listed_event& x) {
   out["id"] = x.id;
   out["source"] = x.source;
   out["type"] = x.type;
+  if (!x.subject.empty())
+    out["subject"] = x.subject;
   out["deliverAt"] = to_rfc3339(x.key.due_ms);
 }
 

@@ -15,8 +15,17 @@
 /// Events for later. `bus::publish_then` is where a protocol publishes them.
 namespace eventd::runtime {
 
-/// Returns what the header `Eventd-Deliver-At` or `Eventd-Delay` asks for, or
-/// none if the request has neither.
+/// Returns true once a request's client has gone. That client may have repeated
+/// the request elsewhere and then undone it, so nothing is changed for it.
+using has_left_check = std::function<bool()>;
+
+struct later_options {
+  actors::delivery_time when;
+  has_left_check has_left;
+};
+
+/// Returns what `Eventd-Deliver-At`, `Eventd-Delay` and `Eventd-Replace` ask
+/// for, or none if the request is for now.
 /// @errors `ec::invalid_request`
 result<std::optional<actors::delivery_time>>
 delivery_time_of(std::span<const cloudevents::field> fields);
@@ -27,7 +36,7 @@ result<actors::delivery_time> parse_deliver_at(std::string_view text);
 /// The result has `due_ms`, and an offset only if the first event has entered.
 task<result<actors::append_result>> publish_later(bus& on, std::string channel,
                                                   event_batch events,
-                                                  actors::delivery_time when);
+                                                  later_options later);
 
 /// Returns some of the events that wait, from `from` on.
 task<result<actors::schedule_answer>>
@@ -35,19 +44,20 @@ list_scheduled(bus& on, std::string channel, due_key from, uint64_t limit);
 
 /// Returns the event with this id if it waits. Without a `source`, it has to
 /// read the list, and gives up when `is_over` returns true.
+/// @errors `ec::not_found` if the event was cancelled lately
 task<result<std::optional<actors::listed_event>>>
 find_scheduled(bus& on, std::string channel, std::string source, std::string id,
                std::function<bool()> is_over);
 
-/// Returns the event, which will never enter.
+/// Gets, sends or cancels the event with `what.source` and `what.id`.
 /// @errors with the field "id": `ec::conflict` if it is too late,
-///   `ec::not_found` if the event neither waits nor is found in the channel
-task<result<actors::listed_event>> cancel_scheduled(bus& on,
-                                                    std::string channel,
-                                                    std::string source,
-                                                    std::string id);
+///   `ec::not_found` if the event neither waits nor is found in the channel.
+///   `ec::not_found` with the field "source" if it waits with another source
+task<result<actors::listed_event>>
+act_on_scheduled(bus& on, std::string channel, actors::schedule_request what,
+                 has_left_check has_left);
 
-/// Adds `id`, `source`, `type` and `deliverAt`.
+/// Adds `id`, `source`, `type`, `subject` and `deliverAt`.
 void add_scheduled(boost::json::object& out, const actors::listed_event& x);
 
 /// Returns the trace of an event that waits for this channel.

@@ -106,6 +106,8 @@ std::string published_message(const message_tag& tag,
     out.number("offset", x.first.value);
   if (x.due_ms != 0)
     out.number("deliverAt", static_cast<uint64_t>(x.due_ms));
+  if (x.replaced)
+    out.number("replaced", *x.replaced);
   return out.partition(x.partition)
     .number("count", x.stored)
     .number("duplicates", x.duplicates)

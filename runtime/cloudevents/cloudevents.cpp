@@ -40,9 +40,9 @@ result<void> note_header(const field& x, origin from, envelope& out) {
       = starts_with_lowered(x.name, "eventd")
         || (starts_with_lowered(x.name, "ce-eventd") && !is("ce-eventdamqp"))
         || starts_with_lowered(x.name, "ce-x-eventd");
-    // These two are about the publish, and no part of its events.
+    // These three are about the publish, and no part of its events.
     if (is_server && from == origin::publisher && !is("eventd-delay")
-        && !is("eventd-deliver-at"))
+        && !is("eventd-deliver-at") && !is("eventd-replace"))
       return header_failure(
         ec::invalid_event, x.name,
         starts_with_lowered(x.name, "eventd-del")

@@ -189,6 +189,9 @@ public:
   /// Whether the client has closed the connection. It does not wait.
   bool has_client_left() { return socket_->has_ended(); }
 
+  /// The same, but it also notices an end behind requests that are not read.
+  bool has_client_hung_up();
+
   /// Calls `then` when the client closes the connection, or its half of it. An
   /// empty function cancels this. @pre nothing is being sent
   void when_client_leaves(std::function<void()> then);

@@ -139,7 +139,7 @@ void add_page_headers(std::string& out, std::string_view origin) {
              "Eventd-Duplicates, Eventd-Epoch, Eventd-Earliest-Offset, "
              "Eventd-End-Offset, Eventd-Next-Offset, Eventd-Member, "
              "Eventd-Kept-Number, Eventd-Partition, Location, "
-             "Preference-Applied, Eventd-Deliver-At");
+             "Preference-Applied, Eventd-Deliver-At, Eventd-Replaced");
 }
 
 void add_preflight_headers(std::string& out,

@@ -306,10 +306,14 @@ void http_session::when_client_leaves(std::function<void()> then) {
                             });
 }
 
+bool http_session::has_client_hung_up() {
+  return socket_->has_hung_up() || has_client_left();
+}
+
 /// If the client has sent more, a wait on the socket would end at once. So from
 /// then on this is called each second.
 void http_session::check_client() {
-  polls_client_ = !socket_->has_hung_up() && !has_client_left();
+  polls_client_ = !has_client_hung_up();
   if (!polls_client_)
     when_left_();
 }

@@ -26,6 +26,8 @@ task<> answer_stored(http_session& session,
     add_header(out, "Eventd-Duplicates", uint64_t{stored.duplicates});
   if (stored.due_ms != 0)
     add_header(out, "Eventd-Deliver-At", to_rfc3339(stored.due_ms));
+  if (stored.replaced)
+    add_header(out, "Eventd-Replaced", uint64_t{*stored.replaced});
   return session.finish({});
 }
 
@@ -42,6 +44,20 @@ task<result<channel_route>> require_channel(http_session& session) {
 void count_refusal(http_session& session) {
   if (const auto* route = session.bus().known(session.request().key))
     route->counts->count(session.status());
+}
+
+task<result<actors::append_result>>
+store_for_later(http_session& session, std::string_view body,
+                actors::delivery_time when) {
+  auto key = session.request().key;
+  if (when.replaces)
+    if (auto ok = session.caller()->check(access::on_events("delete", key));
+        !ok)
+      co_return ok.error();
+  later_options later{when,
+                      [&session] { return session.has_client_hung_up(); }};
+  co_return co_await session.bus().publish(key, session.fields(), body, 0,
+                                           &later, session.caller().get());
 }
 
 task<> store_events(http_session& session) {
@@ -66,8 +82,10 @@ task<> store_events(http_session& session) {
     co_await session.fail(when.error());
     count_refusal(session);
   } else if (body) {
-    auto stored = co_await on.publish(key, session.fields(), *body, 0, *when,
+    auto storing = *when ? store_for_later(session, *body, **when)
+                         : on.publish(key, session.fields(), *body, 0, nullptr,
                                       session.caller().get());
+    auto stored = co_await std::move(storing);
     if (stored)
       co_await answer_stored(session, *stored);
     else

@@ -23,6 +23,7 @@ task<> handle_failed(http_session& session);
 task<> handle_replays(http_session& session);
 task<> handle_trace(http_session& session);
 task<> handle_scheduled(http_session& session);
+task<> handle_scheduled_event(http_session& session);
 task<> handle_purge(http_session& session);
 task<> handle_members(http_session& session);
 task<> handle_member(http_session& session);
@@ -85,6 +86,10 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    route_kinds::logs, "events"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/scheduled", "GET, DELETE",
    handle_scheduled, route_kinds::logs, "events"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/scheduled/event", "GET",
+   handle_scheduled_event, route_kinds::logs, "events"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/scheduled/send", "POST",
+   handle_scheduled_event, route_kinds::logs, "events"},
 
   for_streams({"/v1/namespaces/{namespace}/{resource}/{name}/members", "GET",
                handle_members, route_kinds::groups, "members"}),

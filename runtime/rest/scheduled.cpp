@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Lists the events that wait for their time, and cancels them.
+// Lists the events that wait for their time, and gets, sends or cancels one.
 
 #include <string>
 
@@ -46,22 +46,22 @@ std::optional<due_key> parse_token(std::string_view text) {
 }
 
 result<scheduled_query> parse_scheduled_query(std::string_view query,
-                                              bool cancels) {
+                                              bool names_one) {
   auto parameters = split_query(query);
   if (!parameters)
     return parameters.error();
   scheduled_query made;
   for (const auto& x : *parameters) {
-    if (cancels && (x.name == "id" || x.name == "source")) {
+    if (names_one && (x.name == "id" || x.name == "source")) {
       (x.name == "id" ? made.id : made.source) = x.value;
-    } else if (!cancels && x.name == "from") {
+    } else if (!names_one && x.name == "from") {
       auto key = parse_token(x.value);
       if (!key)
         return failure{ec::invalid_request,
                        "parameter from must be the one in next of a page",
                        x.name};
       made.from = *key;
-    } else if (!cancels && x.name == "limit") {
+    } else if (!names_one && x.name == "limit") {
       made.limit = parse_number(x.value).value_or(0);
       if (made.limit == 0 || made.limit > scheduled_page_max)
         return failure{ec::invalid_request,
@@ -71,7 +71,7 @@ result<scheduled_query> parse_scheduled_query(std::string_view query,
       return unknown_parameter(x);
     }
   }
-  if (cancels && (made.id.empty() || made.source.empty()))
+  if (names_one && (made.id.empty() || made.source.empty()))
     return failure{ec::invalid_request,
                    "name the event with the parameters id and source",
                    made.id.empty() ? "id" : "source"};
@@ -105,39 +105,62 @@ task<result<boost::json::object>> scheduled_page(bus& on, item_list& items,
   co_return made;
 }
 
-task<result<boost::json::object>> cancellation(bus& on, std::string channel,
-                                               scheduled_query what) {
-  auto event = co_await cancel_scheduled(on, channel, what.source, what.id);
-  if (!event) {
-    auto why = event.error();
-    if (why == ec::not_found && why.field == "id"
-        && (what.id + what.source).find('+') != std::string::npos)
-      why.detail += "; a + in the query is a plus, so write a space as %20";
-    co_return why;
-  }
-  boost::json::object made{{"cancelled", true}};
-  add_scheduled(made, *event);
-  co_return made;
+task<result<actors::listed_event>> act_on_named(http_session& session,
+                                                actors::schedule_verb verb) {
+  std::string key{session.request().key};
+  if (verb == actors::schedule_verb::send)
+    if (auto ok = session.caller()->check(access::on_events("delete", key));
+        !ok)
+      co_return ok.error();
+  auto query = parse_scheduled_query(session.request().query, true);
+  if (!query)
+    co_return query.error();
+  actors::schedule_request what{verb, {}, {}, 0, query->source, query->id};
+  has_left_check has_left = [&session] { return session.has_client_hung_up(); };
+  auto event = co_await act_on_scheduled(session.bus(), key, what, has_left);
+  if (event)
+    co_return event;
+  auto why = event.error();
+  if (why == ec::not_found && !why.field.empty()
+      && (what.id + what.source).find('+') != std::string::npos)
+    why.detail += "; a + in the query is a plus, so write a space as %20";
+  co_return why;
 }
 
 } // namespace
 
 task<> handle_scheduled(http_session& session) {
-  auto cancels = session.method() == "DELETE";
-  auto query = parse_scheduled_query(session.request().query, cancels);
+  if (session.method() == "DELETE")
+    co_return co_await handle_scheduled_event(session);
+  auto query = parse_scheduled_query(session.request().query, false);
   if (!query)
     co_return co_await session.fail(query.error());
   std::string key{session.request().key};
-  if (!cancels) {
-    item_list items{session};
-    auto rest = co_await scheduled_page(session.bus(), items, key, *query);
-    co_return co_await items.end(std::move(rest));
+  item_list items{session};
+  auto rest = co_await scheduled_page(session.bus(), items, key, *query);
+  co_await items.end(std::move(rest));
+}
+
+task<> handle_scheduled_event(http_session& session) {
+  using actors::schedule_verb;
+  auto verb = session.method() == "DELETE" ? schedule_verb::cancel
+              : session.method() == "POST" ? schedule_verb::send
+                                           : schedule_verb::get;
+  auto event = co_await act_on_named(session, verb);
+  if (!event)
+    co_return co_await session.fail(event.error());
+  boost::json::object item;
+  if (verb != schedule_verb::get)
+    item[verb == schedule_verb::send ? "sent" : "cancelled"] = true;
+  add_scheduled(item, *event);
+  auto text = boost::json::serialize(item);
+  // Parsing the event would change its numbers.
+  if (!event->whole.empty()) {
+    text.pop_back();
+    cloudevents::append_json(text += R"(,"event":)", event->whole[0], {});
+    text += '}';
   }
-  auto made = co_await cancellation(session.bus(), key, *query);
-  if (!made)
-    co_return co_await session.fail(made.error());
-  co_await session.answer_uncached("application/json",
-                                   boost::json::serialize(*made));
+  co_await session.answer_uncached("application/json", std::move(text));
 }
 
 } // namespace eventd::runtime

@@ -9,6 +9,7 @@
 
 #include "runtime/bus/channel_follower.hpp"
 #include "runtime/bus/group_client.hpp"
+#include "runtime/bus/later.hpp"
 #include "runtime/bus/member_watch.hpp"
 #include "runtime/bus/open_call.hpp"
 #include "runtime/bus/server_message.hpp"
@@ -345,7 +346,10 @@ void v1_session::publish(const client_message& x, size_t bytes) {
                       : error_message(tag, stored.error()));
     self->end_request(bytes);
   };
-  bus_.publish_then(x.channel, x.event, std::move(then), x.when);
+  if (!x.when)
+    return bus_.publish_then(x.channel, x.event, std::move(then));
+  later_options later{*x.when, [this] { return socket_->has_client_left(); }};
+  bus_.publish_then(x.channel, x.event, std::move(then), &later);
 }
 
 void v1_session::answer(message_tag tag, actors::group_request&& request,

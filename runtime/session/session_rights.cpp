@@ -44,6 +44,8 @@ void admit_message(access::caller& caller, client_message& x, size_t bytes) {
   auto ok = caller.count(*what, bytes);
   if (ok)
     ok = kept ? caller.hold(*what, kept) : caller.check(*what);
+  if (x.when && x.when->replaces && ok)
+    ok = caller.check(access::on_events("delete", key));
   if (const auto* join = std::get_if<actors::group_verb::join>(&x.request.verb))
     if (auto channel = channel_of_will(key, join->member);
         ok && !channel.empty())

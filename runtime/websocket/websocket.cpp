@@ -126,6 +126,9 @@ public:
   }
 
   bool is_open() const override { return !is_closing_; }
+  bool has_client_left() override {
+    return is_closing_ || socket_->has_hung_up();
+  }
   bool has_room() const override { return unsent() < unsent_bytes_room; }
 
   task<> wait_for_room() override {

@@ -41,6 +41,9 @@ public:
   virtual void send(std::string_view text) = 0;
   virtual void close(close_code code, std::string_view reason) = 0;
 
+  /// Unlike `is_open`, this also notices an end behind unread messages.
+  virtual bool has_client_left() = 0;
+
   /// Sends the message that `text_of()` returns for event `i`. Its frame is
   /// made once for all connections that name the same `form`.
   void send_shared(feed_page& page, size_t i, std::string_view form,

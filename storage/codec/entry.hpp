@@ -53,6 +53,7 @@ enum class payload_kind : uint8_t {
   remove_resource = 7,
   schedule_events = 8,
   unschedule_events = 9,
+  replace_events = 10,
 };
 
 /// Before the records of an entry of events, LE:
@@ -84,7 +85,9 @@ inline bool holds_events(std::string_view payload) {
 inline bool needs_room(std::string_view payload) {
   return holds_events(payload)
          || payload.starts_with(
-           static_cast<char>(payload_kind::schedule_events));
+           static_cast<char>(payload_kind::schedule_events))
+         || payload.starts_with(
+           static_cast<char>(payload_kind::replace_events));
 }
 
 /// Appends the header; its command and the records follow it.

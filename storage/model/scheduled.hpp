@@ -89,12 +89,14 @@ struct schedule_query {
   uint64_t total = 0;     ///< There are no more than so many events.
   shard_id shard = {};
   channel_id channel = {};
+  bool with_sizes = false; ///< For `by_hash`.
 };
 
 struct schedule_page {
   std::vector<scheduled_event> events;
-  std::optional<due_key> next; ///< Of the first event after a page.
-  uint64_t bytes = 0;          ///< Of the records in a page.
+  std::optional<due_key> next;      ///< Of the first event after a page.
+  uint64_t bytes = 0;               ///< Of the records in a page.
+  std::vector<uint64_t> sizes = {}; ///< Their `scheduled_bytes`, if asked for.
 
   /// Adds the next event to a page, or ends the page before it.
   void take(const schedule_query& what, scheduled_event x) {

@@ -16,6 +16,27 @@ std::string head(payload_kind kind) {
   return out;
 }
 
+void put_removals(std::string& out,
+                  const std::vector<unschedule_events::item>& events) {
+  put_varint(out, events.size());
+  for (const auto& event : events) {
+    put_due_key(out, event.key);
+    out.append(event.hash.data(), event.hash.size());
+    put_varint(out, event.bytes);
+  }
+}
+
+std::vector<unschedule_events::item> take_removals(byte_reader& in) {
+  std::vector<unschedule_events::item> events;
+  for (auto n = in.varint(); n > 0 && in.ok(); --n) {
+    auto& event = events.emplace_back();
+    event.key = take_due_key(in);
+    std::ranges::copy(in.take(event.hash.size()), event.hash.begin());
+    event.bytes = in.varint();
+  }
+  return events;
+}
+
 struct encoder {
   std::string operator()(const open_channel& x) const {
     auto out = head(payload_kind::open_channel);
@@ -67,7 +88,8 @@ struct encoder {
   }
 
   std::string operator()(const schedule_events& x) const {
-    auto out = head(payload_kind::schedule_events);
+    auto out = head(x.replaced.empty() ? payload_kind::schedule_events
+                                       : payload_kind::replace_events);
     put_varint(out, x.id.value);
     put_varint(out, x.version.value);
     put_varint(out, x.events.size());
@@ -76,6 +98,8 @@ struct encoder {
       out.append(event.hash.data(), event.hash.size());
       put_string(out, event.record);
     }
+    if (!x.replaced.empty())
+      put_removals(out, x.replaced);
     return out;
   }
 
@@ -84,17 +108,12 @@ struct encoder {
     put_varint(out, x.id.value);
     put_varint(out, x.version.value);
     put_due_key(out, x.floor);
-    put_varint(out, x.events.size());
-    for (const auto& event : x.events) {
-      put_due_key(out, event.key);
-      out.append(event.hash.data(), event.hash.size());
-      put_varint(out, event.bytes);
-    }
+    put_removals(out, x.events);
     return out;
   }
 };
 
-schedule_events read_schedule_events(byte_reader& in) {
+schedule_events read_schedule_events(byte_reader& in, payload_kind kind) {
   schedule_events x;
   x.id = channel_id{in.varint()};
   x.version = raft_index{in.varint()};
@@ -104,6 +123,8 @@ schedule_events read_schedule_events(byte_reader& in) {
     std::ranges::copy(in.take(event.hash.size()), event.hash.begin());
     event.record = in.string();
   }
+  if (kind == payload_kind::replace_events)
+    x.replaced = take_removals(in);
   return x;
 }
 
@@ -112,12 +133,7 @@ unschedule_events read_unschedule_events(byte_reader& in) {
   x.id = channel_id{in.varint()};
   x.version = raft_index{in.varint()};
   x.floor = take_due_key(in);
-  for (auto n = in.varint(); n > 0 && in.ok(); --n) {
-    auto& event = x.events.emplace_back();
-    event.key = take_due_key(in);
-    std::ranges::copy(in.take(event.hash.size()), event.hash.begin());
-    event.bytes = in.varint();
-  }
+  x.events = take_removals(in);
   return x;
 }
 
@@ -194,7 +210,8 @@ result<command> decode_command(std::string_view payload) {
     x = remove_resource{std::string{in.string()}};
     break;
   case payload_kind::schedule_events:
-    x = read_schedule_events(in);
+  case payload_kind::replace_events:
+    x = read_schedule_events(in, kind);
     break;
   case payload_kind::unschedule_events:
     x = read_unschedule_events(in);
@@ -222,6 +239,7 @@ std::optional<schedule_version> version_in(std::string_view bytes) {
   byte_reader in{bytes};
   auto kind = static_cast<payload_kind>(in.fixed<uint8_t>());
   if (kind != payload_kind::schedule_events
+      && kind != payload_kind::replace_events
       && kind != payload_kind::unschedule_events)
     return {};
   in.fixed<uint8_t>();

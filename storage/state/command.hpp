@@ -67,13 +67,6 @@ struct remove_resource {
   std::string key;
 };
 
-/// Events begin to wait for their time. Of their keys, only the time counts.
-struct schedule_events {
-  channel_id id;
-  raft_index version; ///< Of the `schedule_totals` that its proposer has seen.
-  std::vector<scheduled_event> events;
-};
-
 /// Events stop waiting. If they enter eventd's own log, this is part of their
 /// entry.
 struct unschedule_events {
@@ -83,9 +76,18 @@ struct unschedule_events {
     uint64_t bytes = 0; ///< As `scheduled_bytes` counts them.
   };
   channel_id id;
-  raft_index version; ///< As in `schedule_events`.
+  raft_index version; ///< Of the `schedule_totals` that its proposer has seen.
   due_key floor;      ///< None of the other events has a lower key.
   std::vector<item> events;
+};
+
+/// Events begin to wait for their time. Of their keys, only the time counts.
+struct schedule_events {
+  channel_id id;
+  raft_index version; ///< As in `unschedule_events`.
+  std::vector<scheduled_event> events;
+  /// These are removed first. Nodes before protocol 10 cannot read any.
+  std::vector<unschedule_events::item> replaced = {};
 };
 
 using command = std::variant<open_channel, close_channel, trim_channel,

@@ -87,9 +87,12 @@ public:
   }
 
   void operator()(schedule_events& x) {
-    if (auto* to = apply_to_totals(x))
+    if (auto* to = apply_to_totals(x)) {
+      for (const auto& event : x.replaced)
+        to->scheduled.erase(event.key);
       for (auto& event : x.events)
         to->scheduled[event.key] = std::move(event);
+    }
   }
 
   void operator()(const unschedule_events& x) {

@@ -53,15 +53,29 @@ result<schedule_page> read_by_time(const database& db,
   return page;
 }
 
+result<scheduled_event> read_by_key(const database& db,
+                                    const schedule_query& what,
+                                    const due_key& due) {
+  auto key = time_key(what.shard, what.channel, due);
+  auto value = db.get(schedule_family, key);
+  return value ? decode_scheduled(key, value->value_or("")) : value.error();
+}
+
 result<void> read_by_hash(const database& db, const schedule_query& what,
                           const event_hash& hash, schedule_page& out) {
   auto body = body_of_row(
     db.get(schedule_family, hash_key(what.shard, what.channel, hash)));
   if (!body)
     return body.error();
-  if (*body) {
-    byte_reader in{**body};
-    out.events.push_back({take_due_key(in), hash});
+  if (!*body)
+    return {};
+  byte_reader in{**body};
+  out.events.push_back({take_due_key(in), hash});
+  if (what.with_sizes) {
+    auto event = read_by_key(db, what, out.events.back().key);
+    if (!event)
+      return event.error();
+    out.sizes.push_back(scheduled_bytes(event->record.size()));
   }
   return {};
 }
@@ -77,11 +91,7 @@ result<void> read_by_id(const database& db, const schedule_query& what,
     if (!body)
       return body.error();
     byte_reader in{*body};
-    auto key = time_key(what.shard, what.channel, take_due_key(in));
-    auto value = db.get(schedule_family, key);
-    if (!value)
-      return value.error();
-    auto event = decode_scheduled(key, value->value_or(""));
+    auto event = read_by_key(db, what, take_due_key(in));
     if (!event)
       return event.error();
     out.events.push_back(std::move(*event));
@@ -92,6 +102,8 @@ result<void> read_by_id(const database& db, const schedule_query& what,
 } // namespace
 
 void apply_to(schedule_totals& totals, schedule_events& x, raft_index index) {
+  apply_to(totals, unschedule_events{x.id, {}, totals.floor, x.replaced},
+           index);
   uint32_t item = 0;
   for (auto& event : x.events) {
     event.key = {event.key.due_ms, index.value, item++};

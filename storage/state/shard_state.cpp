@@ -149,6 +149,8 @@ struct shard_state::command_applier {
   }
 
   void operator()(schedule_events& x) {
+    for (const auto& event : x.replaced)
+      schedule_rows{state.shard_, x.id, rows}.remove(event);
     change_schedule(x, [](auto& out, const auto& event) { out.put(event); });
   }
 

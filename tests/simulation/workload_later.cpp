@@ -81,6 +81,9 @@ private:
           if (auto what = cluster_.roll(4); what < 2)
             cluster_.after(cluster_.roll_ms(0, delay_ms + 50),
                            [=, this] { what == 0 ? cancel(id) : repeat(id); });
+          else if (what == 2)
+            cluster_.after(cluster_.roll_ms(0, delay_ms + 50),
+                           [=, this] { send_now(id); });
         });
   }
 
@@ -92,6 +95,14 @@ private:
           own.least += x && x->stored > 0 ? 1 : 0;
           own.most += !x || x->stored > 0 ? 1 : 0;
         });
+  }
+
+  /// Whatever the answer is, the event enters once.
+  void send_now(const std::string& id) {
+    std::string source{event_of(id)[0].source()};
+    events_[id].due_ms = 0;
+    ask(id, {}, {schedule_verb::send, {}, {}, 0, source, id},
+        [](fate&, const result<schedule_answer>&) {});
   }
 
   void cancel(const std::string& id) {

@@ -33,6 +33,7 @@ struct publish_options {
   bool structured = false;
   std::string at;
   std::string delay;
+  bool replace = false;
 };
 
 /// What --at or --delay asks for.
@@ -49,13 +50,19 @@ result<time_wish> time_wish_of(const publish_options& x) {
     return time_wish{{{"Eventd-Delay", *iso}},
                      iso->find_first_of("123456789") != iso->npos};
   }
+  if (x.at.empty() && x.replace)
+    return failure{ec::invalid_config,
+                   "--replace needs --at or --delay; --delay 0 means now"};
   if (x.at.empty())
     return time_wish{};
   auto ms = parse_time(x.at);
   if (!ms)
     return failure{ec::invalid_config, "--at: " + ms.error().detail};
-  return time_wish{{{"Eventd-Deliver-At", tools::printable(x.at)}},
-                   *ms > runtime::wall_ms()};
+  auto is_later = *ms > runtime::wall_ms();
+  if (!is_later)
+    std::cerr << "note: --at " << tools::printable(x.at)
+              << " is in the past, which means now\n";
+  return time_wish{{{"Eventd-Deliver-At", tools::printable(x.at)}}, is_later};
 }
 
 /// Prints the offset of each event that was stored now. A sink tells none, and
@@ -69,7 +76,9 @@ void print_offsets(const tools::http_answer& answer) {
   if (auto at = answer.header("Eventd-Deliver-At"); !first && !at.empty())
     std::cerr << (count == 0 ? "already " : "") << "scheduled for "
               << tools::printable(at)
-              << (count == 0 ? "; to move an event, cancel it first\n" : "\n");
+              << (count == 0 ? "; to move an event, add --replace\n" : "\n");
+  if (auto replaced = parse_number(answer.header("Eventd-Replaced")))
+    std::cerr << *replaced << " replaced\n";
   if (!first)
     return;
   // The only event of a request was stored before: that copy's offset.
@@ -191,6 +200,11 @@ exit_code publish(const globals& shared, const publish_options& x) {
   auto when = time_wish_of(x);
   if (!when)
     return tools::report(when.error());
+  if (x.replace && x.event.id.empty() && x.ndjson.empty())
+    return tools::report(
+      {ec::invalid_config, "--replace needs the --id of the event that waits"});
+  if (x.replace)
+    when->headers.emplace_back("Eventd-Replace", "true");
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
@@ -254,6 +268,8 @@ void add_publish(tools::command app, const globals& shared) {
                 "The events wait so long, such as 90s, 10m or 3d")
     .not_empty("needs a value")
     .excludes("--at");
+  command.add_flag("--replace", x->replace,
+                   "Replace the event that waits with this source and id");
   command.runs([&shared, command, x] {
     if (!x->ndjson.empty())
       warn_of_unused(command);

@@ -56,14 +56,16 @@ result<json::value> fetch_scheduled(tools::http_client& server,
 }
 
 void print_scheduled(const json::value& list, const std::string& channel) {
-  std::vector<table_row> rows{{"DELIVER AT", "DUE", "ID", "SOURCE", "TYPE"}};
+  std::vector<table_row> rows{
+    {"DELIVER AT", "DUE", "ID", "SOURCE", "TYPE", "SUBJECT"}};
   for (const auto& x : array_at(list, {"items"})) {
     auto at = text_at(x, {"deliverAt"});
     auto left_ms = parse_rfc3339(at).value_or(0) - runtime::wall_ms();
     rows.push_back(
       {at,
        left_ms >= 0 ? "in " + short_age(left_ms) : short_age(-left_ms) + " ago",
-       text_at(x, {"id"}), text_at(x, {"source"}), text_at(x, {"type"})});
+       text_at(x, {"id"}), text_at(x, {"source"}), text_at(x, {"type"}),
+       text_at(x, {"subject"})});
   }
   if (rows.size() == 1)
     std::cerr << "no events wait for " << channel << '\n';
@@ -74,39 +76,50 @@ void print_scheduled(const json::value& list, const std::string& channel) {
               << "see more\n";
 }
 
-result<json::value> cancel_one(tools::http_client& server,
+result<json::value> act_on_one(tools::http_client& server,
                                const std::string& path,
-                               const scheduled_options& x) {
-  // A second attempt would not find what the first has cancelled.
-  auto answer = server.call(
-    {.method = "DELETE",
-     .target = path + tools::query_of({{"id", x.id}, {"source", x.source}}),
-     .is_once = true});
+                               const scheduled_options& x,
+                               std::string_view verb) {
+  auto query = tools::query_of({{"id", x.id}, {"source", x.source}});
+  if (verb == "get")
+    return fetch(server, path + "/event" + query);
+  // A second attempt would not find the event any more.
+  auto answer
+    = server.call({.method = verb == "send" ? "POST" : "DELETE",
+                   .target = path + (verb == "send" ? "/send" : "") + query,
+                   .is_once = true});
   return answer ? parse_answer(answer->body) : answer.error();
 }
 
 exit_code run_scheduled(const globals& shared, const scheduled_options& x,
-                        bool cancels) {
+                        std::string_view verb) {
   if (shared.output == "name")
     return tools::report({ec::invalid_config, "-o name works only with get"});
-  auto channel = tools::parse_channel(x.channel);
-  if (!channel)
-    return tools::report(channel.error());
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
+  auto channel = tools::find_channel(*server, x.channel, shared.scope);
+  if (!channel)
+    return tools::report(channel.error());
   auto path = channel->events_path();
   path.replace(path.rfind('/'), path.npos, "/scheduled");
-  auto said = cancels ? cancel_one(*server, path, x)
-                      : fetch_scheduled(*server, path,
-                                        x.limit.value_or(scheduled_page_max));
-  if (!said)
-    return tools::report(said.error());
-  if (shared.output == "json")
-    std::cout << to_pretty_json(*said);
-  else if (shared.output == "yaml")
+  auto said
+    = verb == "list"
+        ? fetch_scheduled(*server, path, x.limit.value_or(scheduled_page_max))
+        : act_on_one(*server, path, x, verb);
+  if (!said) {
+    auto why = said.error();
+    if (why.field == "source")
+      why.detail += "; name it with --source";
+    return tools::report(why);
+  }
+  if (shared.output == "yaml")
     std::cout << to_yaml(*said);
-  else if (cancels)
+  else if (shared.output == "json" || verb == "get")
+    std::cout << to_pretty_json(*said);
+  else if (verb == "send")
+    std::cout << "sent " << tools::printable(x.id) << '\n';
+  else if (verb == "cancel")
     std::cout << tools::printable("cancelled " + x.id + ", which was due at "
                                   + text_at(*said, {"deliverAt"}))
               << '\n';
@@ -120,13 +133,8 @@ tools::command add_scheduled_verb(tools::command parent, const globals& shared,
                                   const std::string& verb,
                                   const std::string& about) {
   auto command = parent.add_subcommand(verb, about);
-  command
-    .add_option("CHANNEL", &x->channel,
-                "NAMESPACE/NAME or NAMESPACE/brokers/NAME")
-    .required();
-  command.runs([&shared, x, cancels = verb == "cancel"] {
-    return run_scheduled(shared, *x, cancels);
-  });
+  command.add_option("CHANNEL", &x->channel, tools::log_name_help).required();
+  command.runs([&shared, x, verb] { return run_scheduled(shared, *x, verb); });
   return command;
 }
 
@@ -134,22 +142,30 @@ tools::command add_scheduled_verb(tools::command parent, const globals& shared,
 
 void add_scheduled(tools::command app, const globals& shared) {
   auto parent = app.add_subcommand(
-    "scheduled", "List or cancel the events that wait for their time");
+    "scheduled",
+    "List, read, send or cancel the events that wait for their time");
   parent.require_subcommand();
   parent.footer("Examples:\n  eventctl scheduled list shop/reminders\n"
                 "  eventctl scheduled cancel shop/reminders --id remind-7 "
                 "--source /shop\n\n"
-                "cancel ends with 4 if it is too late, and with 3 if there is "
-                "no such event.");
+                "get, send and cancel end with 4 if it is too late, and with 3 "
+                "if there is no such event.");
   auto x = std::make_shared<scheduled_options>();
   add_scheduled_verb(parent, shared, x, "list", "List them, the earliest first")
     .add_option("--limit", &x->limit, "At most so many; default: 10000")
     .between(1, INT64_MAX);
-  auto cancel = add_scheduled_verb(parent, shared, x, "cancel",
-                                   "Cancel one, so that it never enters");
-  cancel.add_option("--id", &x->id, "Id of the event").required();
-  cancel.add_option("--source", &x->source, "Source of the event")
-    .show_default();
+  for (auto [verb, about] :
+       {std::pair{"get", "Show one with its data"},
+        {"send", "Let one enter now"},
+        {"cancel", "Cancel one, so that it never enters"}}) {
+    auto command = add_scheduled_verb(parent, shared, x, verb, about);
+    command.add_option("--id", &x->id, "Id of the event")
+      .required()
+      .not_empty();
+    command.add_option("--source", &x->source, "Source of the event")
+      .show_default()
+      .not_empty();
+  }
 }
 
 } // namespace eventd::eventctl

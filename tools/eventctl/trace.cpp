@@ -52,7 +52,8 @@ struct branch {
 
 std::string identity_of(const json::value& event) {
   return phrase("id ", event, "id") + phrase(", type ", event, "type")
-         + phrase(", source ", event, "source");
+         + phrase(", source ", event, "source")
+         + phrase(", subject ", event, "subject");
 }
 
 /// @param before the identity of the event that led here. It is not repeated.

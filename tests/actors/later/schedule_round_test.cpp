@@ -5,6 +5,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/channel/timer_mark.hpp"
+#include "actors/later/recent_cancels.hpp"
 #include "actors/queue/message.hpp"
 #include "storage/model/ascii.hpp"
 #include "tests/fixtures/print.hpp"
@@ -45,7 +47,8 @@ TEST_CASE("publishes of one round are duplicates of each other, too",
   }
   std::vector<append_result> in_window(4);
   in_window[1] = {log_offset{7}, 0, 1};
-  auto added = sort_out(jobs, {{{{50}, jobs[0].hashes[0]}}, {}}, in_window, 10);
+  auto added
+    = sort_out(jobs, {{{{50}, jobs[0].hashes[0]}}, {}}, in_window, 10).events;
   REQUIRE(added.size() == 1);
   CHECK(listed(added[0]).id == "new");
   std::vector<int64_t> times;
@@ -55,4 +58,34 @@ TEST_CASE("publishes of one round are duplicates of each other, too",
   CHECK(times == std::vector<int64_t>{50, 10, 103, 103});
   CHECK(jobs[1].answer.offset == 7);
   CHECK(jobs[3].answer.duplicates == 1);
+}
+
+TEST_CASE("the last replace of a round wins", "[schedule]") {
+  auto event = tests::one_event("a");
+  auto hash = hash_of(event[0]);
+  std::vector<schedule_job> jobs(2,
+                                 {event, {.when = {.replaces = true}}, {hash}});
+  jobs[1].answer.due_ms = 200;
+  auto change = sort_out(jobs, {{{{50}, hash}}, {}, 0, {123}}, {}, 10);
+  REQUIRE((change.events.size() == 1 && change.replaced.size() == 1));
+  CHECK(change.events[0].key.due_ms == 200);
+  CHECK(change.replaced[0].bytes == 123);
+}
+
+TEST_CASE("a message of AMQP keeps its own digest", "[schedule]") {
+  auto event = tests::one_event("1");
+  CHECK(has_timer_mark(with_timer_marks(event, {5})[0]));
+  auto message = with_envelope(event[0], {}, "", 7);
+  CHECK(with_timer_marks(message, {5}).records() == message.records());
+  CHECK_FALSE(has_timer_mark(message[0]));
+}
+
+TEST_CASE("only the last cancels are remembered", "[schedule]") {
+  recent_cancels cancels;
+  for (size_t i = 0; i <= recent_cancels::size_max; ++i)
+    cancels.add("/a", std::to_string(i), 7);
+  CHECK(cancels.find("/a", "0") == 0);
+  CHECK(cancels.find("/a", "1") == 7);
+  CHECK(cancels.find("", "1") == 7);
+  CHECK(cancels.find("/b", "1") == 0);
 }

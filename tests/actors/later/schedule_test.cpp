@@ -43,6 +43,15 @@ struct schedule_fixture : tests::node_fixture {
     return send({schedule_verb::cancel, {}, {}, 0, "/tests", id});
   }
 
+  /// Publishes the timer "a" as the bus does.
+  schedule_answer set_timer(delivery_time when, const std::string& data) {
+    return ask<schedule_answer>(
+             caf::actor_cast<schedule_actor>(owner(info)), atom::schedule_v,
+             events({"a"}, data),
+             schedule_request{.when = when, .may_mark = true})
+      .value();
+  }
+
   id_list waiting() {
     id_list made;
     auto page = send({schedule_verb::list, {}, {}, 100});
@@ -201,4 +210,68 @@ TEST_CASE_METHOD(schedule_fixture,
   CHECK(large("c").code() == ec::no_space);
   restart();
   CHECK(waiting().empty());
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "a timer can be set again, but a repeat enters once",
+                 "[schedule]") {
+  start();
+  channel_settings settings;
+  settings.dedup_window_ms = 60'000;
+  info = open("later", settings, false);
+  auto restarts = GENERATE(false, true);
+  for (auto [ms, data] : {std::pair{100, "1"}, {100, "2"}, {200, "2"}}) {
+    CHECK(set_timer({ms, true}, data).stored == 1);
+    advance(300);
+    if (restarts)
+      restart();
+    CHECK(set_timer({ms, true}, data).duplicates == 1);
+    CHECK(set_timer({100, true, true}, "1").duplicates == 1);
+    CHECK(publish(info, {"a"}).duplicates == 1);
+  }
+  CHECK(ids(info) == id_list{"a", "a", "a"});
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "a waiting event is replaced, read and sent now",
+                 "[schedule]") {
+  begin(GENERATE(false, true));
+  delay({"b"}, 5'000);
+  CHECK(set_timer({100, true, true}, "1").replaced == 0);
+  CHECK(set_timer({later_day_ms, true, true}, "22").replaced == 1);
+  advance(1'000);
+  CHECK(waiting() == id_list{"b", "a"});
+  auto got = send({schedule_verb::get, {}, {}, 0, "/tests", "a"});
+  CHECK(got.value().events.at(0).whole[0].data() == "22");
+  send({schedule_verb::send, {}, {}, 0, "/tests", "a"});
+  advance(1);
+  CHECK(ids(info) == id_list{"a"});
+  CHECK(waiting() == id_list{"b"});
+}
+
+TEST_CASE_METHOD(schedule_fixture, "a crash during a replace leaves one event",
+                 "[schedule]") {
+  begin();
+  delay({"a"}, 5'000);
+  auto used = stats->storage.used(info.namespace_name);
+  if (GENERATE(false, true))
+    hold_writes();
+  send({schedule_verb::publish, {later_day_ms, true, true}}, {"a"});
+  restart();
+  CHECK(waiting() == id_list{"a"});
+  CHECK(stats->storage.used(info.namespace_name) == used);
+}
+
+TEST_CASE_METHOD(schedule_fixture,
+                 "a publish that a cancel has overtaken is not carried out",
+                 "[schedule]") {
+  begin();
+  schedule_request stale{.when = {1'000, true}, .seen_ms = wall_ms()};
+  advance(10);
+  delay({"a"}, 1'000);
+  cancel("a");
+  stale.seen_ms = send(stale, {"a"}).value().cancelled_ms;
+  CHECK(stale.seen_ms == wall_ms());
+  CHECK(waiting().empty());
+  CHECK(send(stale, {"a"}).value().stored == 1);
 }

@@ -61,6 +61,8 @@ export const table = [
   [`GET ${v1}/channels/c/trace?id=missing`, 404, 'view', 'get channels/events c'],
   [`GET ${v1}/channels/c/scheduled`, 200, 'view', 'get channels/events c'],
   [`DELETE ${v1}/channels/c/scheduled?id=missing&source=s`, 404, 'edit', 'delete channels/events c'],
+  [`POST ${v1}/channels/c/scheduled/send?id=missing&source=s`, 404, 'edit', [publish, 'delete channels/events c']],
+  [`GET ${v1}/channels/c/scheduled/event?id=missing&source=s`, 404, 'view', 'get channels/events c'],
   [`POST ${v1}/queues/missing/purge`, 404, 'edit', 'create queues/consumers missing'],
   // They share their names with the channel and the subscription, but not their rights.
   ['POST /npm/brokers/c', 202, 'edit', 'create brokers/events c', event(1)],

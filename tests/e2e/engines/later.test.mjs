@@ -10,7 +10,7 @@ import { EngineScene, ids, idsOf, ownPrefix, withEngine } from '../support/engin
 import { soakOnly } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { startKafka } from '../support/kafka_server.mjs';
-import { cancel, inMs, publishLater, scheduled, waits } from '../support/later.mjs';
+import { cancel, inMs, publishLater, replace, scheduled, waits } from '../support/later.mjs';
 import { event, events } from '../support/scene.mjs';
 import { startNats } from './nats_server.mjs';
 
@@ -81,6 +81,33 @@ it('a time in the past means now', async (at) => {
   await at.lists(range(2));
 });
 
+it('a timer is set again under its id, and a repeated request enters once', async (at) => {
+  const sink = await at.follow();
+  const due = inMs(150);
+  const requests = [[1, due], [2, 'PT0.01S'], [2, 'PT0.02S'], [3, due]];
+  const set = ([data, when]) => publishLater(at, [event(0, { data })], when);
+  for (const request of requests) {
+    has(await set(request), { status: 202, headers: { 'eventd-count': '1' } });
+    await sink.take(1);
+    has(await set(request), { status: 202 });
+    await until(() => scheduled(at), { total: 0 });
+  }
+  has(await at.lists([0, 0, 0, 0]), requests.map(([data]) => ({ data })));
+});
+
+it('a waiting event is replaced, read and sent now', async (at) => {
+  const last = event(0, { subject: 'café', data: { n: 2 } });
+  has(await replace(at, [event(0)], 'P1D'), { headers: { 'eventd-replaced': '0' } });
+  has(await replace(at, [last, event(1)], 'P2D'), { headers: { 'eventd-count': '2', 'eventd-replaced': '1' } });
+  has(await scheduled(at), { total: 2, items: [{ subject: 'café' }, { subject: undefined }] });
+  has(await at.get('channels/c/scheduled/event?id=0&source=/test'), { event: last });
+  has(await at.http('POST', 'channels/c/scheduled/send?id=0&source=/test'), { status: 200, body: { sent: true } });
+  has(await at.lists([0]), [last]);
+  has(await replace(at, [event(1)], 'PT0S'), { headers: { 'eventd-replaced': '1' } });
+  await at.lists([0, 1]);
+  await until(() => scheduled(at), { total: 0 });
+});
+
 it('what waits goes with its channel', async (at) => {
   has(await publishLater(at, events(2), 'P1D'), waits(2));
   await at.remove('Channel', 'c');
@@ -95,7 +122,7 @@ it('an event for now and one for later are duplicates of each other', async (at)
   has(await publishLater(at, [event(0)], 'P1D'), waits(1));
   has(await at.offer([event(0)]), { status: 202, headers: { 'eventd-duplicates': '1', 'eventd-offset': undefined } });
   has(await at.offer(events(2)), { status: 202, headers: { 'eventd-duplicates': '1', 'eventd-offset': '0' } });
-  has(await publishLater(at, [event(1)], 'P1D'),
+  has(await publishLater(at, [event(1)], 'PT0S'),
     { status: 202, headers: { 'eventd-count': '0', 'eventd-duplicates': '1', 'eventd-offset': '0' } });
   await cancel(at, '0');
   await at.publish([event(0)]);

@@ -3,6 +3,8 @@
 
 // Events for later in each protocol, and on the second day. engines/later.test.mjs has what all channels promise.
 
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import test from 'node:test';
 
@@ -49,7 +51,8 @@ it('the list has pages, and refuses what it does not know', async (at) => {
     has(await publishLater(at, events(1000, from), due), waits(1000));
   const first = has(await at.get('channels/c/scheduled?limit=2500'), { total: 3000, items: withIds(2500) });
   has(await at.get(`channels/c/scheduled?${new URLSearchParams(first.next)}`), { items: withIds(500, 2500), next: undefined });
-  for (const query of ['limit=0', 'from=7', 'id=1'])
+  has(await at.http('DELETE', 'channels/c/scheduled?id=2999&source=/typo'), { status: 404, body: { field: 'source' } });
+  for (const query of ['limit=', 'from=', 'limit=0', 'from=7', 'id=1'])
     has(await at.http('GET', `channels/c/scheduled?${query}`), { status: 400 });
   has(await at.http('DELETE', 'channels/c/scheduled?id=1'), { status: 400, body: { field: 'source' } });
 });
@@ -63,8 +66,9 @@ it('a session publishes to a Broker for later', async (at) => {
   const waiting = { op: 'published', deliverAt: +due, offset: undefined, count: 1 };
   has(await publish(0, { deliverAt: +due }), waiting);
   has(await publish(1, { deliverAt: due.toISOString() }), waiting);
-  for (const bad of [{ delayMs: -1 }, { deliverAt: 'soon' }, { delayMs: 1, deliverAt: 1 }, { delayMs: 2 ** 53 - 1 }])
+  for (const bad of [{ replace: true }, { delayMs: -1 }, { deliverAt: 'soon' }, { delayMs: 1, deliverAt: 1 }, { delayMs: 2 ** 53 - 1 }])
     has(await publish('bad', bad), { op: 'error', status: 400 });
+  has(await publish(1, { deliverAt: +due, replace: true }), { ...waiting, replaced: 1 });
   await publish(2, { delayMs: 20 });
   has(await session.next('event'), { offset: 0, event: { id: '2' } });
   has(await cancel(at, '1', 'brokers/b'), { status: 200 });
@@ -77,13 +81,55 @@ it('eventctl publishes for later, lists, traces and cancels', async (at) => {
   has(await ctl('publish', at.channel, '--id', 'a', '--delay', '3d'), { stdout: 'a\n', stderr: /scheduled for 20/ });
   has(await ctl('publish', at.channel, '--at', '2030-01-01'), { code: 2, stderr: /--at: .*zone/ });
   has(await ctl('scheduled', 'list', at.channel), { stdout: /in \S+ +a +\/eventctl +dev.eventd.message/ });
-  has(await ctl('publish', at.channel, '--id', 'a', '--delay', '1h'), { stderr: /cancel it first/ });
+  has(await ctl('publish', at.channel, '--id', 'a', '--delay', '1h'), { stderr: /add --replace/ });
   has(await ctl('scheduled', 'cancel', at.channel, '--id', 'a', '--source', '/typo'), { code: 3, stderr: /one from "\/eventctl" does/ });
   has(await ctl('trace', at.channel, '--id', 'a'), { stdout: /scheduled for 20/ });
   has(await ctl('scheduled', 'cancel', at.channel, '--id', 'a'), { stdout: /^cancelled a/ });
   has(await ctl('scheduled', 'cancel', at.channel, '--id', 'a'), { code: 3 });
-  has(await ctl('publish', at.channel, '--id', 'a', '--at', '@1'), { stdout: '0\n' });
+  has(await ctl('trace', at.channel, '--id', 'a'), { code: 3, stderr: /was cancelled at 20/ });
+  has(await ctl('publish', at.channel, '--id', 'a', '--at', '@1'), { stdout: '0\n', stderr: /in the past/ });
   has(await ctl('scheduled', 'cancel', at.channel, '--id', 'a'), { code: 4, stderr: /too late/ });
+});
+
+it('eventctl replaces, shows and sends an event, and refuses an empty selector', async (at) => {
+  await at.createChannel();
+  const ctl = (...words) => eventctl(at.node, '-n', at.namespace, ...words, 'c').catch((x) => x);
+  await ctl('publish', '--id=a', '--delay=3d');
+  has(await ctl('publish', '--id=a', '--delay=1d', '--replace', '--subject=cart', '--data=new'), { stderr: /1 replaced/ });
+  has(await ctl('publish', '--id=a', '--replace'), { code: 2, stderr: /--delay/ });
+  has(await ctl('scheduled', 'send', '--id=a', '--source', ''), { code: 2 });
+  has(await ctl('scheduled', 'list'), { stdout: /cart/ });
+  has(await ctl('scheduled', 'get', '--id=a'), { stdout: /"data": "new"/ });
+  has(await ctl('scheduled', 'send', '--id=a'), { stdout: 'sent a\n' });
+  await at.holds('c', [{ data: 'new' }]);
+  has(await ctl('scheduled', 'send', '--id=a'), { code: 4 });
+});
+
+it('each firing of a timer reaches the next channel', async (at) => {
+  await at.createChannel();
+  await at.createChannel('next');
+  const ref = (name) => ({ apiVersion: 'messaging.knative.dev/v1', kind: 'Channel', name });
+  await at.create('Subscription', 's', { spec: { channel: ref('c'), subscriber: { ref: ref('next') } } });
+  for (const data of range(2)) {
+    has(await publishLater(at, [event(0, { data })], 'PT0.01S'), waits(1));
+    await at.holds('next', range(data + 1).map((n) => ({ data: n })));
+  }
+});
+
+test('a node that was paused drops a publish for later whose client has gone', async (t) => {
+  const at = new Scene(t, await launch(t));
+  await at.createChannel();
+  const { host, hostname, port } = new URL(at.node.url);
+  const request = (id) => `POST /${at.channel} HTTP/1.1\r\nHost: ${host}\r\nEventd-Delay: 10m\r\nce-specversion: 1.0\r\n`
+    + `ce-id: ${id}\r\nce-source: /test\r\nce-type: a\r\nContent-Length: 0\r\n\r\n`;
+  at.node.child.kill('SIGSTOP');
+  const [gone, patient] = range(2).map(() => connect(Number(port), hostname).setEncoding('utf8'));
+  patient.write(request('patient'));
+  await once(gone.end(request('gone')), 'finish');
+  at.node.child.kill('SIGCONT');
+  has(await Promise.all([once(gone, 'data'), once(patient, 'data')]), [[/^HTTP.1.1 400/], [/^HTTP.1.1 202/]]);
+  patient.destroy();
+  has(await scheduled(at), { items: [{ id: 'patient' }] });
 });
 
 it('what waits counts towards the quota, but enters although that is full', async (at) => {

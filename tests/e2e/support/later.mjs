@@ -4,15 +4,17 @@
 // Requests about events for later. Each takes a Scene, and returns the answer.
 
 /** `when` is a delay in ISO 8601, a Date, or a time as text. */
-export function publishLater(at, batch, when, path = 'c') {
+export function publishLater(at, batch, when, path = 'c', more = {}) {
   const header = /^-?P/.test(when) ? { 'eventd-delay': when }
     : { 'eventd-deliver-at': when.toISOString?.() ?? when };
   return at.http('POST', `/${at.namespace}/${path}`, batch,
-    { 'content-type': 'application/cloudevents-batch+json', ...header });
+    { 'content-type': 'application/cloudevents-batch+json', ...header, ...more });
 }
 
 export const cancel = (at, id, path = 'channels/c') => (
   at.http('DELETE', `${path}/scheduled?${new URLSearchParams({ id, source: '/test' })}`));
+
+export const replace = (at, batch, when) => publishLater(at, batch, when, 'c', { 'eventd-replace': 'true' });
 
 export const scheduled = (at, path = 'channels/c') => at.get(`${path}/scheduled`);
 

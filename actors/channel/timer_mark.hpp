@@ -1,0 +1,21 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/protocol/schedule.hpp"
+
+/// A timer is an event for later whose lineage has a digest of its request. So
+/// every dedup window on its way tells it from other timers with the same id
+/// (decision 42). Pure.
+namespace eventd::actors {
+
+/// Marks the events that have no lineage yet. Marks are stored, so they are the
+/// same in every build.
+event_batch with_timer_marks(const event_batch& events,
+                             const delivery_time& when);
+
+/// Whether the event is a timer in the channel that it was published to.
+bool has_timer_mark(const event_view& event);
+
+} // namespace eventd::actors
