@@ -61,7 +61,7 @@ it('a message keeps its properties from a source to a sink', async (at, client, 
   await client.assertQueue(out);
   await client.bindQueue(out, out, '');
   await at.make('RabbitmqSink', 'k', sinkSpec(out));
-  await at.make('RabbitmqSource', 's', sourceSpec(name, refTo('RabbitmqSink', 'k')));
+  await at.make('RabbitmqSource', 's', sourceSpec(name, { ref: refTo('RabbitmqSink', 'k') }));
   const sent = { priority: 3, appId: 'a', messageId: undefined, headers: { root_id: [1.5, { deep: null }] } };
   client.publish(name, '', Buffer.from(' 1\n'), { ...sent, CC: ['other'] });
   has(await until(() => client.get(out)), {
