@@ -89,7 +89,7 @@ make_file_target(const std::string& path, const counters& so_far,
                  std::optional<uint64_t> output_bytes);
 
 /// Posts to the `sink` or the channel `into`. It stops with `ec::handler_error`
-/// if a sink is up, but takes no events.
+/// if a sink refuses the caller.
 std::unique_ptr<event_target>
 make_http_target(const options& to, const counters& so_far, wait_hook on_wait);
 

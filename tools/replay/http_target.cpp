@@ -24,6 +24,9 @@ constexpr size_t batch_events_max = limits::batch_events_max / 2;
 /// If each sender fails on this many events in a row, the replay stops: going
 /// on would only turn the rest into failures.
 constexpr size_t failures_in_a_row_max = 5;
+/// The replay also stops if a sink has taken nothing, and has refused this many
+/// events for the caller or the URL.
+constexpr uint64_t first_refusals_max = 100;
 /// Further failures are only counted.
 constexpr uint64_t printed_failures_max = 20;
 
@@ -146,7 +149,7 @@ public:
 private:
   using stage = delivery::stage;
 
-  // The callers of the next five functions hold the lock.
+  // The callers of the next six functions hold the lock.
 
   size_t count(stage wanted) const {
     return std::ranges::count(open_, wanted, &delivery::now);
@@ -172,6 +175,7 @@ private:
 
   void give_up(delivery& x, const std::string& why) {
     auto offset = x.entries[x.settled++].offset;
+    ++given_up_in_a_row_;
     if (!options_.typed.resume.empty())
       refused_.push_back(offset);
     if (++done_.failures <= printed_failures_max)
@@ -182,13 +186,18 @@ private:
   result<void> note(delivery& x, const tools::http_answer& answer) {
     if (answer.ok()) {
       done_.add_accepted(answer, 1, x.entries[x.settled++].size);
+      given_up_in_a_row_ = 0;
       for (auto& other : open_)
         if (other.now == stage::set_aside)
           other.now = stage::queued;
       return {};
     }
     auto why = problem_of(answer);
-    if (answer.status == 401)
+    auto refuses_all
+      = (answer.status < 400 || answer.status == 403 || answer.status == 405)
+        && !is_retry_ && done_.events == 0
+        && done_.failures >= first_refusals_max;
+    if (answer.status == 401 || refuses_all)
       return failure{ec::handler_error, why};
     if (!is_retriable(answer.status) || is_retry_ || !x.problem.empty()) {
       give_up(x, why);
@@ -200,8 +209,19 @@ private:
       say("offset " + std::to_string(x.entries[0].offset) + ": " + why);
     if (in_a_row < failures_in_a_row_max * options_.typed.parallel.value_or(1))
       return {};
-    return failure{ec::handler_error,
-                   events_text(in_a_row) + " failed in a row: " + why};
+    return failure{tools::failure_of(answer.status, "").code,
+                   events_text(in_a_row) + " failed in a row: " + why,
+                   because{"SinkFailed"}};
+  }
+
+  /// An event that crashes its sink looks like an outage. If it outlasts the
+  /// wait in a second run too, the events behind it get their turn.
+  result<void> note(delivery& x, const failure& why) {
+    if (!is_retry_ || why.reason != "OutageTooLong"
+        || given_up_in_a_row_ >= failures_in_a_row_max)
+      return why;
+    give_up(x, "the sink did not take it within --max-wait");
+    return {};
   }
 
   std::string problem_of(const tools::http_answer& answer) const {
@@ -259,7 +279,8 @@ private:
       std::lock_guard lock{mutex_};
       if (!request)
         give_up(x, tools::one_line(request.error()));
-      else if (auto noted = answer ? note(x, *answer) : answer.error(); !noted)
+      else if (auto noted = answer ? note(x, *answer) : note(x, answer.error());
+               !noted)
         return noted;
     }
     return {};
@@ -273,7 +294,10 @@ private:
     request.is_repeatable = true;
     request.headers
       = with_headers(std::move(request.headers), options_.headers);
-    auto attempts_max = x.problem.empty() ? options_.retry.attempts_max : 1;
+    auto has_failed_enough
+      = !x.problem.empty()
+        || (is_retry_ && given_up_in_a_row_ >= failures_in_a_row_max);
+    auto attempts_max = has_failed_enough ? 1 : options_.retry.attempts_max;
     outage down;
     for (int failed = 0;;) {
       auto answer = client.send(request);
@@ -303,13 +327,14 @@ private:
   const std::string path_;
   const wait_hook on_wait_;
   waiter waiter_;
+  std::atomic<bool> is_retry_ = false;
+  std::atomic<size_t> given_up_in_a_row_ = 0;
   mutable std::mutex mutex_; ///< Guards the members below.
   std::condition_variable has_work_;
   std::condition_variable has_changed_;
   std::list<delivery> open_; ///< By offset.
   std::vector<uint64_t> refused_;
   counters done_;
-  bool is_retry_ = false;
   std::optional<failure> stop_;
   std::vector<std::jthread> senders_; ///< Last, so that they end first.
 };

@@ -18,6 +18,13 @@ result<void> find_into(options& what) {
                                  tools::log_kinds);
   if (!names)
     return names.error();
+  if (const auto& own = what.scope;
+      !own.context.empty() && own.ns() != what.channel.ns
+      && names->back().ns == what.channel.ns
+      && !what.typed.into.starts_with(what.channel.ns + '/'))
+    return failure{ec::invalid_config, "--into could be in " + own.ns()
+                                         + " or in " + what.channel.ns
+                                         + ": write its namespace"};
   tools::http_client server{what.server.address};
   waiter patient{what.typed.into, what.retry};
   auto found = tools::first_found(*names, [&](const auto& x) -> result<void> {
@@ -32,7 +39,9 @@ result<void> find_into(options& what) {
   // The user may be allowed to publish there, but not to read.
   if (!found && found.error() != ec::forbidden)
     return found.error();
-  what.into = (found ? *found : names->front()).channel();
+  const auto& likeliest
+    = names->back().has_kind ? names->back() : names->front();
+  what.into = (found ? *found : likeliest).channel();
   if (what.into->text() == what.channel.text())
     return failure{ec::invalid_config,
                    "--into names the channel that is being read, so the "
@@ -102,10 +111,14 @@ result<void> plan_the_rest(plan& x) {
   if (x.token.partition)
     text += " of partition " + std::to_string(*x.token.partition);
   if (!x.token.missing.empty())
-    text += ", after " + events_text(x.token.missing.size())
+    text += ", but first sends " + events_text(x.token.missing.size())
             + " that did not arrive";
   say(text);
-  return open_range(x, x.token.rest());
+  auto opened = open_range(x, x.token.rest());
+  if (!opened && opened.error() == ec::offset_trimmed)
+    say("to send the events that are left, remove " + x.what.typed.resume
+        + " and use --from earliest --to " + x.token.to);
+  return opened;
 }
 
 } // namespace

@@ -250,8 +250,11 @@ result<void> check_matches(const resume_token& token, const options& now) {
     return differs("target", token.target, target_name(now));
   if (auto bounds = bounds_text(now.typed);
       !token.bounds.empty() && bounds != "all" && bounds != token.bounds)
-    return differs("range", token.bounds,
-                   bounds + "; leave out these flags to continue it");
+    return failure{ec::invalid_config,
+                   "the resume token is for another range: " + token.bounds
+                     + ", not " + bounds
+                     + "; leave out these flags to continue it, or remove the "
+                       "file to start over"};
   return {};
 }
 

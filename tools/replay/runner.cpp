@@ -8,6 +8,7 @@
 #include <iostream>
 #include <sstream>
 #include <thread>
+#include <utility>
 
 #include "storage/model/calendar.hpp"
 #include "tools/client/problem.hpp"
@@ -141,9 +142,12 @@ private:
     for (;;) {
       auto sent = pass(token_.partition.value_or(0), false, visit);
       auto number = next_partition();
-      if (!sent || number >= token_.spans.size())
+      if (!sent)
         return sent;
-      skip(token_.next, token_.spans[number - 1].end);
+      auto end = parse_number(token_.to).value_or(token_.next);
+      skip(std::exchange(token_.next, end), end);
+      if (number >= token_.spans.size())
+        return {};
       auto range = token_.range_of(static_cast<int64_t>(number));
       auto opened = source_.open(range);
       if (!opened)
@@ -252,9 +256,9 @@ private:
           + "; the channel has already stored events with the same source and "
             "id, and drops them until its dedup window has passed");
     if (token_.done.failures > 0)
-      say(events_text(token_.done.failures)
-          + " of an earlier run cannot be sent again: the channel no longer "
-            "has them, or an older replay wrote the token; remove "
+      say("earlier failures that cannot be sent again: "
+          + std::to_string(token_.done.failures)
+          + "; the events are gone, or an older replay wrote the token; remove "
           + typed_.resume + " to start over");
   }
 
@@ -302,9 +306,14 @@ private:
   exit_code report_stop(const failure& why) const {
     auto is_partial = why == ec::shutting_down || why == ec::handler_error;
     say("stopped before the end: "
-        + (is_partial ? why.detail : tools::one_line(why)));
+        + (is_partial || why.reason == "SinkFailed" ? why.detail
+                                                    : tools::one_line(why)));
     if (!typed_.is_dry_run)
       say(how_to_resume());
+    if (why.reason == "OutageTooLong" && plan_.what.sink
+        && target_->first_open())
+      say(std::string{"if the sink fails on that event only, go past it with "}
+          + (keeps_token() ? "--max-wait 10s" : "the next offset in --from"));
     return is_partial ? exit_code::partial : tools::exit_code_of(why);
   }
 
@@ -315,8 +324,9 @@ private:
     auto words = "go on with --from " + tools::start_text({token_.epoch, next});
     if (token_.partition)
       words += " --partition " + std::to_string(*token_.partition);
-    if (typed_.last)
-      words += " --to " + token_.to;
+    words += " --to " + token_.to;
+    if (typed_.last || !typed_.since.empty())
+      words += " in place of --since or --last";
     if (next_partition() < token_.spans.size())
       words += ", and then with each later --partition up to "
                + std::to_string(token_.spans.size() - 1)

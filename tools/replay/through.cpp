@@ -68,11 +68,6 @@ void print_replays(const json_object& list) {
   }
 }
 
-/// Returns the most specific meaning of --channel.
-const tools::object_ref& named_log(const std::vector<tools::object_ref>& all) {
-  return all.back().has_kind ? all.back() : all.front();
-}
-
 /// One command about the replays of a Subscription or Trigger: their owner.
 class through_run {
 public:
@@ -83,7 +78,13 @@ public:
     if (!name.empty() && !is_subdomain(name))
       return failure{ec::invalid_config,
                      "'" + name + "' is not the name of a replay; see --list"};
-    auto list = find_owner();
+    // In "--channel broker/x", "broker" is first a namespace, and then a kind.
+    const auto& logs = options_.candidates;
+    auto list
+      = find_owner(logs.empty() ? options_.scope.ns() : logs.front().ns);
+    if (!list && !logs.empty() && logs.back().ns != logs.front().ns
+        && (list.error() == ec::not_found || list.error() == ec::forbidden))
+      list = find_owner(logs.back().ns);
     if (!list)
       return list.error();
     if (typed_.lists) {
@@ -118,6 +119,10 @@ private:
       has_answered_ = has_answered_ || answer;
       if (answer && answer->ok())
         return actors::parse_document(answer->body);
+      // The attempt before may have been carried out.
+      if (method == "DELETE" && down.attempts > 0 && answer
+          && answer->status == 404)
+        return json_object{};
       auto why = answer ? tools::failure_of(answer->status, answer->body)
                         : answer.error();
       if (!has_answered_ || (answer && !is_outage(answer->status)))
@@ -128,10 +133,8 @@ private:
   }
 
   /// Sets `owner_`, and returns the list of its replays.
-  result<json_object> find_owner() {
-    auto scope = options_.scope;
-    if (!options_.candidates.empty())
-      scope.context = named_log(options_.candidates).ns;
+  result<json_object> find_owner(const std::string& default_namespace) {
+    tools::name_scope scope{options_.scope.flag, default_namespace};
     auto names = tools::parse_name(typed_.through, scope,
                                    {{"subscriptions", "triggers"}});
     if (!names)
@@ -178,7 +181,7 @@ private:
     if (!names)
       return failure{ec::invalid_config,
                      "--channel and --through name different namespaces"};
-    const auto& log = named_log(*names);
+    const auto& log = names->front();
     return log.has_kind ? log.channel().name : log.name;
   }
 

@@ -37,7 +37,8 @@ result<void> waiter::wait(outage& so_far, const failure& why,
   auto left = how_.outage_max
               - std::chrono::duration_cast<milliseconds>(now - so_far.since);
   if (left.count() <= 0)
-    return failure{ec::unreachable, why.detail + "; --max-wait has run out"};
+    return failure{ec::unreachable, why.detail + "; --max-wait has run out",
+                   because{"OutageTooLong"}};
   if (auto due = next_notice_.load();
       now >= due
       && next_notice_.compare_exchange_strong(due, now + notice_interval))

@@ -230,7 +230,8 @@ TEST_CASE("a resumed replay sends only the events that have not arrived",
          {{200, 400, 200, 403}, partial, "2 failures", "01234", "13"},
          {{500, 500, 200, 500}, partial, "answered 500\n", "0010234", "0"},
          {{200, 200, 200, 200, 500, 500}, partial, "1 failures", "012344", "4"},
-         {std::vector(10, 500U), partial, "in a row", "0011223344", "01234"},
+         {std::vector(10, 500U), exit_code::unreachable, "in a row",
+          "0011223344", "01234"},
          {{200, 401}, partial, "--through", "01", "1234"},
          {{200, 503}, exit_code::unreachable, "--max-wait", "01", "1234"}}) {
     INFO(x.message);
@@ -249,11 +250,22 @@ TEST_CASE("a resumed replay sends only the events that have not arrived",
 TEST_CASE("events that fail again neither stop a replay nor are forgotten",
           "[replay][runner]") {
   scripted_replay x{std::vector(20, 500U)};
-  CHECK(x.run() == exit_code::partial);
+  CHECK(x.run() == exit_code::unreachable);
+  CHECK_FALSE(x.has_told("unreachable"));
   CHECK(x.run() == exit_code::partial);
   CHECK(x.has_told("5 failures"));
   CHECK(x.run() == exit_code::ok);
   CHECK(x.sent().substr(20) == "01234");
+}
+
+TEST_CASE("a second run goes past an event that looks like an outage",
+          "[replay][runner]") {
+  scripted_replay x{{502, 502}};
+  x.what.retry.outage_max = {};
+  CHECK(x.run() == exit_code::unreachable);
+  CHECK(x.run() == exit_code::partial);
+  CHECK(x.run() == exit_code::ok);
+  CHECK(x.sent() == "0012340");
 }
 
 TEST_CASE("a replay goes only into another channel that exists",
