@@ -175,12 +175,16 @@ failure beyond_the_end(log_offset at, log_offset end) {
 }
 
 result<void> check_end(log_offset to, log_offset end) {
-  auto is_second = [](uint64_t x) {
-    return x > 1'500'000'000 && x < INT32_MAX && x != 2'000'000'000;
-  };
-  auto is_day = to.value > 20'170'000 && to.value < 21'000'000;
-  if ((is_day || is_second(to.value) || is_second(to.value / 1'000))
-      && to.value / 2 > end.value)
+  auto digits = std::to_string(to.value);
+  auto size = digits.size();
+  // Both cover the years from about 2017 on: 20260131, perhaps with a time of
+  // day, and 1767323045, perhaps with a fraction.
+  auto is_date = size >= 8 && size <= 14 && size % 2 == 0 && digits > "2017"
+                 && digits < "21";
+  auto is_unix = size >= 10 && size % 3 == 1 && digits > "15" && digits < "21";
+  // Programs write a round number for "no end".
+  auto is_round = digits.find_first_not_of('0', 2) == digits.npos;
+  if ((is_date || is_unix) && !is_round && to.value / 2 > end.value)
     return beyond_the_end(to, end);
   return {};
 }

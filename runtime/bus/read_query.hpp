@@ -56,7 +56,7 @@ std::string to_string(const position& x);
 failure beyond_the_end(log_offset at, log_offset end);
 
 /// A read may end beyond the log. Refuses an end far beyond it that reads as a
-/// date, or as seconds or milliseconds since 1970: it would select all events.
+/// date, or as the time since 1970: it would select all events.
 result<void> check_end(log_offset to, log_offset end);
 
 /// The parameters of `GET …/channels/{name}/events`.

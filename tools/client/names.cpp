@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iostream>
 
 #include "actors/kind/queues/queues.hpp"
 #include "storage/model/ascii.hpp"
@@ -23,7 +24,6 @@ constexpr auto kind_aliases
      {"inmemorychannel", "channel"},
      {"kafkachannel", "channel"},
      {"natsjetstreamchannel", "channel"},
-     {"exchange", "channel"},
      {"sub", "subscription"}});
 
 failure bad_name(std::string_view text, const std::string& why) {
@@ -70,27 +70,14 @@ void add_candidates(const std::string& ns, std::string_view text,
     add_candidate({ns, plural, std::string{text}}, out);
 }
 
-/// Returns the first candidate that answers a GET of `probe` below its path.
-result<object_ref> find_by_probe(http_client& server,
-                                 const result<std::vector<object_ref>>& all,
-                                 const char* probe) {
-  if (!all)
-    return all.error();
-  if (all->size() == 1)
-    return all->front();
-  auto found = first_found(*all, [&](const object_ref& x) -> result<void> {
-    auto answer = server.send({.target = x.path() + probe});
-    if (!answer)
-      return answer.error();
-    if (answer->status == 403 || answer->status == 404)
-      return failure_of(answer->status, answer->body);
-    return {};
-  });
-  auto is_unseen = !found
-                   && (found.error() == ec::forbidden
-                       || (found.error() == ec::not_found
-                           && all->front().amqp_name.empty()));
-  return is_unseen ? all->front() : found;
+/// Fails if the path is missing or forbidden, or if nobody answers.
+result<void> look_at(http_client& server, const std::string& path) {
+  auto answer = server.send({.target = path});
+  if (!answer)
+    return answer.error();
+  if (answer->status == 403 || answer->status == 404)
+    return failure_of(answer->status, answer->body);
+  return {};
 }
 
 } // namespace
@@ -170,19 +157,46 @@ first_found(const std::vector<object_ref>& candidates,
   return refusal.value_or(failure{ec::not_found, "nothing is named"});
 }
 
+const object_ref& likeliest(const std::vector<object_ref>& candidates) {
+  return candidates.back().has_kind ? candidates.back() : candidates.front();
+}
+
 result<channel_name> find_channel(http_client& server, std::string_view text,
                                   const name_scope& scope) {
-  auto found = find_by_probe(server, parse_name(text, scope, log_kinds),
-                             "/events?from=latest&limit=1");
+  auto all = parse_name(text, scope, log_kinds);
+  if (!all)
+    return all.error();
+  if (all->size() == 1)
+    return all->front().channel();
+  auto look = [&server](const object_ref& x) {
+    return look_at(server, x.path() + "/events?from=latest&limit=1");
+  };
+  auto found = first_found(*all, look);
+  if (!found && found.error() == ec::forbidden)
+    return likeliest(*all).channel();
   if (!found)
     return found.error();
+  if (is_label(text) && found->plural == "channels" && look(all->back()))
+    std::cerr << "note: this is the channel " << text
+              << "; for the queue with that name, write queue/" << text << '\n';
   return found->channel();
 }
 
 result<object_ref> find_group(http_client& server, std::string_view text,
                               const name_scope& scope) {
-  return find_by_probe(server, parse_name(text, scope, {{"groups"}}),
-                       "/members");
+  auto all = parse_name(text, scope, {{"groups"}});
+  if (!all)
+    return all.error();
+  const auto& first = all->front();
+  if (all->size() == 1)
+    return first;
+  // A group may not exist until a member joins, so the namespace decides.
+  auto seen = look_at(server, "/api/v1/namespaces/" + first.ns);
+  if (!seen && seen.error() == ec::forbidden)
+    seen = look_at(server, first.path() + "/members");
+  if (!seen && seen.error() != ec::forbidden && seen.error() != ec::not_found)
+    return seen.error();
+  return seen ? first : all->back();
 }
 
 } // namespace eventd::tools

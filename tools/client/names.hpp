@@ -79,8 +79,11 @@ result<object_ref>
 first_found(const std::vector<object_ref>& candidates,
             const std::function<result<void>(const object_ref&)>& attempt);
 
-/// Finds a Channel, Queue or Broker. It asks only if there is a choice. If it
-/// can see no candidate, the caller's own request gets the refusal.
+/// Returns the candidate to use if the caller may not look at any.
+const object_ref& likeliest(const std::vector<object_ref>& candidates);
+
+/// Finds a Channel, Queue or Broker. It asks only if there is a choice, and
+/// says on stderr if a bare name fits both a channel and a queue.
 result<channel_name> find_channel(http_client& server, std::string_view text,
                                   const name_scope& scope);
 

@@ -20,13 +20,18 @@ bool reads_as_clock(std::string_view hour, std::string_view minute) {
          && parse_number(minute).value_or(UINT64_MAX) < 60;
 }
 
-/// Whether a word without quotes is a number, a truth value or a known part of
-/// an event.
-bool is_sql_operand(std::string_view word) {
-  constexpr auto known = std::to_array<std::string_view>(
-    {"true", "false", "id", "source", "type", "subject", "time"});
-  if (word.starts_with("data.")
-      || std::ranges::count(known, ascii::lower(word)) > 0)
+/// Whether KEY=WORD makes sense as SQL: it compares with another known part of
+/// the event, or with a number or truth value where that can be.
+bool is_sql_comparison(std::string_view key, std::string_view word) {
+  constexpr auto texts
+    = std::to_array<std::string_view>({"id", "source", "type", "subject"});
+  if (key == "type" || key == "source")
+    return false;
+  if (word.starts_with("data.") || std::ranges::count(texts, word) > 0)
+    return true;
+  if (std::ranges::count(texts, key) > 0)
+    return false;
+  if (ascii::iequals(word, "true") || ascii::iequals(word, "false"))
     return true;
   word.remove_prefix(word.starts_with('-') ? 1 : 0);
   auto whole = take_word(word, '.');
@@ -70,21 +75,27 @@ result<std::string> filter_sql(const std::string& text) {
   std::string value{rest};
   if (key.empty() || value.empty() || value.find('=') != value.npos
       || text.find_first_of(" \t\n'\"\\()<>!") != text.npos
-      || is_sql_operand(value))
+      || is_sql_comparison(key, value))
     return text;
   if (auto ok = check_exact(key, value, "--filter"); !ok)
     return ok.error();
   return key + " = '" + value + "'";
 }
 
-result<void> check_exact(const std::string& key, std::string value,
+result<void> check_exact(const std::string& key, const std::string& value,
                          const std::string& sql_flag) {
   if (value.find('*') == value.npos)
     return {};
-  std::ranges::replace(value, '*', '%');
+  std::string pattern;
+  for (auto c : value) {
+    if (c == '_' || c == '%')
+      pattern += '\\';
+    pattern += c == '*' ? '%' : c;
+  }
   return failure{ec::invalid_config,
                  "KEY=VALUE has no wildcards: write " + sql_flag + " \"" + key
-                   + " LIKE '" + value + "'\"",
+                   + " LIKE '" + pattern + "'\", or \"" + key + " = '" + value
+                   + "'\" for a real star",
                  "--filter"};
 }
 

@@ -30,7 +30,7 @@ result<std::string> filter_sql(const std::string& text);
 /// Refuses a VALUE with a star, which KEY=VALUE would compare as it is.
 /// @param sql_flag the flag that takes SQL, for the advice
 /// @errors `ec::invalid_config`
-result<void> check_exact(const std::string& key, std::string value,
+result<void> check_exact(const std::string& key, const std::string& value,
                          const std::string& sql_flag);
 
 } // namespace eventd::tools

@@ -28,23 +28,13 @@ json::object intent_of(std::string_view text) {
   return out;
 }
 
-/// Says what follows if a Subscription or Trigger waits for one of its sinks.
+/// Two kinds are called Service, and people mix them up.
 std::string advice_on(const json::value& object, const json::value& ready) {
-  auto kind = text_at(object, {"kind"});
-  auto message = text_at(ready, {"message"});
-  if ((kind != "Subscription" && kind != "Trigger")
-      || !message.starts_with("spec."))
+  if (!text_at(ready, {"message"}).starts_with("spec.subscriber")
+      || text_at(object, {"spec", "subscriber", "ref", "apiVersion"}) != "v1")
     return {};
-  std::string out;
-  if (message.starts_with("spec.subscriber")
-      && text_at(object, {"spec", "subscriber", "ref", "apiVersion"}) == "v1")
-    out = "; a Knative Service is ksvc:NAME, or has the apiVersion "
-          "serving.knative.dev/v1";
-  auto start = text_at(object, {"metadata", "annotations", "eventd.dev/start"});
-  if (start.empty() || start == "latest")
-    out += "; a new " + kind
-           + " skips the events that are published before it is ready";
-  return out;
+  return "; a Knative Service is ksvc:NAME, or has the apiVersion "
+         "serving.knative.dev/v1";
 }
 
 } // namespace

@@ -145,8 +145,8 @@ result<json::value> post_object(creation& x, const json::value& manifest) {
     if (auto flag = x.flags.flag_of(why.field); !flag.empty())
       why.field = flag;
     if (why == ec::already_exists)
-      why.detail
-        += "; to create or replace it, add: --dry-run | eventctl apply -f -";
+      why.detail += "; to create or replace it, pipe the output of --dry-run "
+                    "into 'eventctl apply -f -' with the same server flags";
     return why;
   }
   auto warnings = warnings_in(answer->headers);

@@ -51,9 +51,9 @@ struct list_owner {
 
 result<std::vector<tools::object_ref>>
 parse_owner(const globals& shared, const std::vector<std::string>& words) {
-  tools::name_kinds kinds{{"subscriptions", "triggers", "replays"}};
+  tools::name_kinds kinds{{"subscriptions", "triggers"}, {"replays"}};
   if (words.size() == 2)
-    kinds.implied = {tools::plural_of(words.front(), kinds)};
+    kinds = {{tools::plural_of(words.front(), kinds)}};
   if (words.size() > 2 || kinds.implied.front().empty())
     return failure{
       ec::invalid_config,
@@ -81,7 +81,7 @@ result<list_owner> find_list_owner(const globals& shared,
     return list_owner{*found, *start};
   // Somebody who may not read the events may still retry or drop them.
   if (found.error() == ec::forbidden)
-    return list_owner{candidates->front()};
+    return list_owner{tools::likeliest(*candidates)};
   if (found.error() != ec::not_found || x.words.size() == 2
       || candidates->back().has_kind)
     return found.error();
@@ -266,10 +266,9 @@ void add_failed_verb(tools::command parent, const globals& shared,
   auto x = std::make_shared<failed_options>();
   auto command = parent.add_subcommand(verb, about);
   command
-    .add_option(
-      "NAME", &x->words,
-      "[NAMESPACE/]NAME of a Subscription, Trigger or Replay. If several "
-      "have this name, write trigger/NAME or replay/NAME")
+    .add_option("NAME", &x->words,
+                "[NAMESPACE/]NAME of a Subscription, or else of a Trigger; "
+                "also trigger/NAME and replay/NAME")
     .required();
   command
     .add_option("--offset", &x->offset,
@@ -285,8 +284,9 @@ void add_failed_verb(tools::command parent, const globals& shared,
         "Only events that failed at this time or later; 1h is an hour ago")
       .not_empty();
     command
-      .add_option("--until", &x->until,
-                  "Only events that failed at this time or earlier")
+      .add_option(
+        "--until", &x->until,
+        "Only events that failed at this time or earlier; 1h is an hour ago")
       .not_empty();
   }
   tools::add_partition_flag(

@@ -114,6 +114,9 @@ result<tools::http_answer> send_events(tools::http_client& server,
   });
   if (!found)
     return found.error();
+  if (found->path() != to.front().path())
+    std::cerr << "published to " << found->singular() << ' ' << found->text()
+              << '\n';
   to = {*found};
   return answer;
 }

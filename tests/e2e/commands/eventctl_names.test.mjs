@@ -68,6 +68,8 @@ it('finds a queue by its AMQP name', async (s) => {
     has(JSON.parse(await done(s, `read ${name}`)), { id: name });
   }
   has(await eventctl(s, `delete queue ${s.namespace}/invoice_jobs`), { out: new RegExp(`${stored} deleted`) });
+  await s.createChannel('celery');
+  has(await inside(s, 'read celery'), { code: 0, out: '', err: /queue\/celery/ });
   has(await inside(s, 'read Orders'), { code: 3, err: /'Orders' was read as an AMQP name/ });
 });
 
@@ -78,6 +80,12 @@ it('prefers a namespace to a kind with its name', async (s) => {
     has(await eventctl(s, `publish channel/c --id ${at.namespace}`), { code: 0 });
     await at.holds('c', [{ id: at.namespace }]);
   }
+});
+
+it('reads group/NAME as a kind unless there is such a namespace', async (s) => {
+  has(await eventctl(s, 'drain group/g x'), { out: /of default\/g/ });
+  await new Scene(s.t, s.node, 'group').createChannel();
+  has(await eventctl(s, 'drain group/g x'), { out: /of group\/g/ });
 });
 
 it('pauses a replay, and lists its failures', async (s) => {
@@ -102,11 +110,9 @@ it('takes a sink without its kind if only one object has the name', async (s) =>
   has(await create('c'), { code: 2, err: /write channel:c or broker:c/ });
 });
 
-it('says what a missing sink means, and where events wait', async (s) => {
+it('points to ksvc and to --waiting', async (s) => {
   await s.createChannel();
-  for (const [flags, err] of [['sub a --channel c --sink service:web', /ksvc:NAME/],
-    ['sub b --channel c --sink group:g --dl-sink channel:dead', /skips the events/]])
-    has(await inside(s, `create ${flags}`), { code: 0, err });
+  has(await inside(s, 'create sub a --channel c --sink service:web'), { code: 0, err: /ksvc:NAME/ });
   const sink = await serve(s.t, (_, response) => response.writeHead(500).end());
   await done(s, `create sub s --channel c --start earliest --sink ${sink.url}`);
   await s.publish([event(1)]);

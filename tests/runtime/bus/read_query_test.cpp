@@ -135,10 +135,12 @@ TEST_CASE("since is a duration or a time, and never a bare number", "[bus]") {
 }
 
 TEST_CASE("an end that reads as a time must be near the log", "[bus]") {
-  for (uint64_t to : {20'260'131ULL, 1'767'323'045ULL, 1'767'323'045'678ULL}) {
+  for (uint64_t to : {20'260'131ULL, 20'260'131'120'000ULL, 1'767'323'045ULL,
+                      1'767'323'045'678ULL}) {
     CHECK(check_end(log_offset{to}, log_offset{5}).has_error());
     CHECK(check_end(log_offset{to}, log_offset{to - 1'000}).has_value());
   }
-  for (uint64_t to : {100ULL, 999'999'999ULL, 2'147'483'647ULL})
+  for (uint64_t to :
+       {100ULL, 2'000'000'000ULL, 999'999'999ULL, 2'147'483'647ULL})
     CHECK(check_end(log_offset{to}, log_offset{5}).has_value());
 }

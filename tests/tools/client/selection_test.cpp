@@ -23,7 +23,9 @@ TEST_CASE("a filter is KEY=VALUE unless it makes sense as SQL",
   for (auto sql : {"", "a = b", "type='*'", "n=-1.5", "a=TRUE", "a!=b", "a>=b",
                    "subject=id", "id=data.id"})
     CHECK(tools::filter_sql(sql).value() == sql);
-  CHECK(tools::filter_sql("type=order.*")
-          .error()
-          .detail.ends_with("--filter \"type LIKE 'order.%'\""));
+  CHECK(tools::filter_sql("id=007").value() == "id = '007'");
+  CHECK(tools::filter_sql("type=data.new").value() == "type = 'data.new'");
+  CHECK(
+    tools::filter_sql("type=a_b.*").error().detail.find(R"(type LIKE 'a\_b.%')")
+    != std::string::npos);
 }
