@@ -37,6 +37,8 @@ interface Options {
   /** Statuses that are answers for this caller, and not errors. */
   allow?: number[];
   timeoutS?: number;
+  /** Replaces the timeout. */
+  signal?: AbortSignal;
 }
 
 function detailOf(body: string) {
@@ -62,7 +64,7 @@ export async function request(path: string, options: Options = {}) {
       ...headers,
     },
     cache: 'no-store',
-    signal: AbortSignal.timeout(timeoutS * 1000),
+    signal: options.signal ?? AbortSignal.timeout(timeoutS * 1000),
   }).catch(() => {
     throw new ApiError(0, `eventd does not answer at ${root}`);
   });

@@ -110,8 +110,14 @@ async function showNewest(log: Item, { before, filter, partition }: Values, last
 /** A search from a position covers the rest of the log. Any other covers only the offsets that it has read. */
 function searchOf(log: Item, [x, ...others]: Slice[]): Search {
   const { from, filter: typed, partition = '0' } = route().query;
-  const bounds = from && from !== 'latest' ? { from, to: x.end } : { from: Math.max(x.from, x.earliest), to: x.to };
-  return others.length > 0 ? {} : { typed, range: { ...bounds, epoch: x.epoch, partition: partitionsOf(log) > 1 ? partition : '' } };
+  const [isOnlyPage, isPartitioned] = [!from || from === 'latest', partitionsOf(log) > 1];
+  const bounds = isOnlyPage ? { from: Math.max(x.from, x.earliest), to: x.to } : { from, to: x.end };
+  const notes = [
+    isOnlyPage && x.from > x.earliest && 'These are only the events of this page. To replay older ones, search from a time',
+    !isOnlyPage && x.to < x.end && 'The range goes beyond this page, to the end of the log',
+    isPartitioned && `The search covers only partition ${partition}. The program replay can cover all at once`,
+  ].flatMap((y) => y || []);
+  return others.length > 0 ? {} : { typed, notes, range: { ...bounds, epoch: x.epoch, partition: isPartitioned ? partition : '' } };
 }
 
 function Paging({ log, of: { slices, follows, skipped }, isStill }: { log: Item; of: Shown; isStill: boolean }) {

@@ -44,8 +44,11 @@ export function moment(time?: string | number) {
   return `${day === calendar.format() ? '' : `${day} `}${clock.format(date)}`;
 }
 
-/** Turns what `moment` returns into a time that eventd takes. Other positions stay as they are. */
+/** Turns what `moment` returns, or an age such as `1h`, into a time that eventd takes. Other positions stay as they are. */
 export function positionOf(text: string) {
+  const [, n, unit] = text.trim().match(/^(\d{1,4})([smhd])$/) ?? [];
+  if (unit)
+    return new Date(Date.now() - 1000 * +n * { s: 1, m: 60, h: 3600, d: 86_400 }[unit]!).toJSON();
   const [, day = calendar.format(), time] = text.trim().match(/^(?:([\d-]{10}) +)?(\d\d:\d\d(?::\d\d)?)$/) ?? [];
   return time && new Date(`${day}T${time}`).toJSON() || text.trim();
 }

@@ -3,7 +3,7 @@
 
 // Starts a replay of the events that a search has covered.
 
-import { useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 
 import { type Query, json } from './api';
 import { count, counted } from './format';
@@ -16,19 +16,21 @@ import { go, useAction, usePoll } from './state';
 import { Await, Button, Facts, Field, Modal, Notice, Problem } from './ui';
 
 /** `typed` is a filter or a text. A search of several partitions has no `range`. */
-export interface Search { typed?: string; range?: Query }
+export interface Search { typed?: string; range?: Query; notes?: string[] }
 
 interface DryRun { matching: number; events: number; ranges: Range[]; warnings: string[] }
 
-/** The server may count for five minutes. */
-const countTimeoutS = 310;
-
-function Confirmation({ through, search: { typed = '', range }, onClose }: { through: Item; search: Search; onClose: () => void }) {
+function Confirmation({ through, search: { typed = '', range, notes = [] }, onClose }: {
+  through: Item; search: Search; onClose: () => void;
+}) {
   // With the same name, a second click after a lost answer starts no second replay.
   const name = useMemo(() => `${through.name.split('.')[0].slice(0, 50)}-${Math.random().toString(36).slice(2, 10)}`, []);
-  const post = <T,>(more: Query) => json<T>(callPath(through, 'replays'),
-    { method: 'POST', query: { ...range, filter: filterOf(typed), ...more }, timeoutS: countTimeoutS });
-  const dryRun = usePoll<DryRun>('', async (last) => last ?? post({ dryRun: 'true' }), 0);
+  const post = <T,>(more: Query, signal?: AbortSignal) => json<T>(callPath(through, 'replays'),
+    { method: 'POST', query: { ...range, filter: filterOf(typed), ...more }, signal });
+  // The server may count for five minutes, and a browser has few connections.
+  const counting = useMemo(() => new AbortController(), []);
+  useEffect(() => () => counting.abort(), []);
+  const dryRun = usePoll<DryRun>('', async (last) => last ?? post({ dryRun: 'true' }, counting.signal), 0);
   const action = useAction<void>();
   const start = () => action.run(() => post({ name }).then(() => go(linkTo(through, { tab: 'replays' }))));
   return <Await of={dryRun}>{({ matching, events, ranges, warnings }) => <>
@@ -37,7 +39,7 @@ function Confirmation({ through, search: { typed = '', range }, onClose }: { thr
       [searchedText(typed) ? 'With the text' : 'Filter']: typed.trim() ? <code>{searchedText(typed) || typed}</code> : 'none',
       'To be sent': <b>{count(matching)} of {counted(events, 'event')}</b>,
     }} />
-    {warnings.map((x) => <Notice tone="warn"><p class="sentence">{x}.</p></Notice>)}
+    {[...notes, ...warnings].map((x) => <Notice tone="warn"><p class="sentence">{x}.</p></Notice>)}
     <Problem error={action.error} />
     <div class="row end">
       <Button onClick={onClose}>Cancel</Button>
@@ -72,7 +74,7 @@ export function ReplayButton({ log, search }: { log: Item; search: Search }) {
     <Button look="small" may={allowed.length > 0} onClick={() => open(search)}>Replay</Button>
     {opened && <Modal title={`Replay events of ${log.name}`} onClose={close}>
       {opened.range ? <Choice readers={allowed} search={opened} onClose={close} />
-        : <p>Choose a partition in the search first. For all partitions, use <code>replay --since 1h --through NAME</code>.</p>}
+        : <p>Choose a partition in the search first. The program <code>replay</code> can cover all at once.</p>}
     </Modal>}
   </>;
 }

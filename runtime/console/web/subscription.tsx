@@ -16,7 +16,7 @@ import { Table } from './table';
 import { Ask, Button, Card, Facts, Field, ObjectLink, Target, Tile, type Values } from './ui';
 
 function Pause({ item, action }: { item: Item; action: Action<string> }) {
-  const verb = item.figures.paused ? 'resume' : 'pause';
+  const verb = item.figures.paused && item.figures.pausedReason !== 'NotReady' ? 'resume' : 'pause';
   const toggle = () => action.run(async () => {
     await request(callPath(item, verb), { method: 'POST' });
     return verb === 'pause' ? '' : 'The delivery goes on.';

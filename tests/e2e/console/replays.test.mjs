@@ -61,11 +61,20 @@ test('in Chromium', async (t) => {
   await t.test('without a position it has only the page, and it can be cancelled', async () => {
     await tab.go('npm/channels/c?before=55');
     await choose(tab, 'audit');
-    await tab.shows('offsets 5 to 54', 'waits until it is resumed');
+    await tab.shows('offsets 5 to 54', 'only the events of this page', 'waits until it is resumed');
     await tab.click('Send 50 events');
     await tab.shows(/Paused.*0 of 50 offsets/);
     await tab.click('Cancel replay', 'Cancel replay');
     await tab.shows('is cancelled', 'No replays');
+  });
+
+  await t.test('an age reaches back beyond the page', async () => {
+    await tab.go('npm/channels/c');
+    await tab.fill('From', '1h');
+    await tab.click('Show');
+    await tab.column(1, range(50).map(String));
+    await choose(tab, 'billing');
+    await tab.shows('61 of 61 events', 'to the end of the log');
   });
   await tab.close();
 });
