@@ -221,6 +221,11 @@ void presence::end(group_reply reply) {
 // -- watches ------------------------------------------------------------------
 
 void presence::members(const group_verb::members& x, group_reply reply) {
+  if (x.counts) {
+    group_answer answer;
+    answer.after = stored_.members().size();
+    return reply(std::move(answer));
+  }
   if (!x.has_after)
     return reply(news_after({}));
   if (x.after != stored_.mark.revision || x.wait_ms == 0)

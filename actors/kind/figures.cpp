@@ -114,6 +114,20 @@ void add_partition(json::object& sums, json::object own,
   list->value().get_array().push_back(std::move(own));
 }
 
+/// SUBSCRIPTION cannot tell a user's pause from one for a missing object.
+void explain_pause(json::object& status) {
+  const auto& ready = ready_in(status);
+  if (string_at(status, "eventd.pausedReason") != "Requested"
+      || status_in(ready) != condition_status::no
+      || !stored_condition(status, "Delivering").empty())
+    return;
+  auto& own = status.at("eventd").get_object();
+  own["delivery"] = "Waiting: not ready";
+  own["pausedReason"] = "NotReady";
+  if (auto* oldest = own.if_contains("oldestWaiting"))
+    oldest->get_object()["message"] = "delivery goes on when it is ready";
+}
+
 } // namespace
 
 void add_figures(json::object& status, const channel_status& report) {
@@ -171,6 +185,7 @@ void add_figures(json::object& status, const subscription_status& report) {
   if (!given_up.empty())
     own["lastGivenUp"] = std::move(given_up);
   status["eventd"] = std::move(own);
+  explain_pause(status);
 }
 
 void add_figures(json::object& status, std::span<const channel_status> all) {
@@ -195,6 +210,7 @@ void add_figures(json::object& status,
   }
   if (!all.empty())
     status["eventd"] = std::move(sums);
+  explain_pause(status);
 }
 
 } // namespace eventd::actors

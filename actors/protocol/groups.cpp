@@ -67,6 +67,7 @@ void each_field(auto& f, group_verb::members& x) {
   f("after", x.after);
   f("hasafter", x.has_after);
   f("wait", x.wait_ms);
+  f("counts", x.counts);
 }
 
 void each_field(auto& f, group_verb::join& x) {

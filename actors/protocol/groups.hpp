@@ -23,6 +23,8 @@ struct members {
   uint64_t after = 0;
   bool has_after = false;
   int64_t wait_ms = 0;
+  /// Answers only their number, in `after`. Before 0.8.0, it lists them.
+  bool counts = false;
 };
 
 struct join {

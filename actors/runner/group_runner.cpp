@@ -109,10 +109,11 @@ void group_runner::reports(const object_query& what,
     };
     core.self
       ->request(core.wiring.groups, timeout, atom::call_v,
-                group_request{group_named_by(x->key), group_verb::members{}})
+                group_request{group_named_by(x->key),
+                              group_verb::members{.counts = true}})
       .then(
         [take](const group_answer& group) {
-          take({{"members", group.members.size()}});
+          take({{"members", group.after + group.members.size()}});
         },
         [take](const caf::error&) { take({}); });
   }

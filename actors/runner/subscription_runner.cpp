@@ -281,7 +281,10 @@ void subscription_runner::send(const part& x, bool is_resolved) {
   if (mark == held && is_running)
     return core.self->send(supervisor, atom::pause_v, x.spec.uid);
   auto spec = x.spec;
-  spec.paused = spec.paused || mark == held;
+  if (mark == held) {
+    spec.paused = true;
+    spec.subscriber_uri.clear(); // So that no other node can resume it.
+  }
   core.self->request(supervisor, caf::infinite, atom::follow_v, std::move(spec))
     .then([](const subscription_actor&) {}, [](const caf::error&) {});
 }
@@ -429,18 +432,17 @@ placement subscription_runner::where(const stored_object& x) const {
   return log ? core.place_of(*log) : placement{};
 }
 
-/// The parts are paused while it waits for an object that it refers to.
+/// A subscription is held while it waits for an object that it refers to.
 std::vector<subscription_runner::part>
-subscription_runner::running_parts(const std::string& key) const {
+subscription_runner::running_parts(const std::string& key,
+                                   bool also_held) const {
   const auto* row = core.table.find_live(key);
   auto document = document_in(row);
   if (!row || !document)
     return {};
   auto found = resolve(core, *row->object->kind, *document);
-  if (!found || !found->channel_exists
-      || !(found->ok() || core.wiring.members.all_speak(held_start_protocol)))
+  if (!found || !found->channel_exists || !(found->ok() || also_held))
     return {};
-  found->spec.paused = found->spec.paused || !found->ok();
   const auto* log = log_of(*row->object);
   if (!log || !log->opened)
     return {};
@@ -451,7 +453,8 @@ subscription_runner::running_parts(const std::string& key) const {
 std::vector<std::string>
 subscription_runner::awaited_uids(const std::string& key,
                                   shard_id shard) const {
-  auto parts = running_parts(key);
+  auto parts = running_parts(
+    key, core.wiring.members.all_speak(held_start_protocol).has_value());
   const auto* log
     = parts.empty() ? nullptr : log_of(*core.table.find(key)->object);
   if (!log || (log->engine && !log->engine->problem.empty()))
@@ -468,7 +471,7 @@ void subscription_runner::follow_again(const std::string& key) {
   if (const auto* row = core.table.find(key))
     for (const auto& replay : replays_of(*row->object))
       follow_again(replay);
-  for (const auto& x : running_parts(key))
+  for (const auto& x : running_parts(key, false))
     core.self
       ->request(core.supervisors.at(x.shard.value), patience, atom::follow_v,
                 x.spec)

@@ -93,7 +93,7 @@ private:
   const log_part* log_of(const stored_object& x) const;
   std::vector<part> parts_of(const subscription_spec& spec, const log_part& log,
                              const json::object& document) const;
-  std::vector<part> running_parts(const std::string& key) const;
+  std::vector<part> running_parts(const std::string& key, bool also_held) const;
   void send(const part& x, bool is_resolved);
   std::vector<std::string> sent_for(const std::string& uid) const;
   std::optional<subscription_status> last_report(const std::string& uid,

@@ -259,7 +259,9 @@ supervisor_state::follow(const subscription_spec& spec) {
     // so that a URL never meets the secrets that were meant for another.
     if (spec.is_complete || !x.spec.is_complete)
       x.spec = spec;
-    x.spec.paused = spec.paused;
+    // Without a subscriber, it still waits for an object that it refers to.
+    if (!x.spec.subscriber_uri.empty())
+      x.spec.paused = spec.paused;
     if (x.actor)
       self_->send(x.actor, atom::configure_v, x.spec);
     return x.actor;

@@ -149,12 +149,17 @@ actors::header_list headers_of_answer(client_answer& answer) {
   return out;
 }
 
-/// Leaves out the query, which may have a credential, because a status shows
-/// it.
+/// Leaves out the parts that may have a credential, because a status shows it.
 std::string redirect_to(std::string_view location) {
   constexpr size_t shown_bytes_max = 120;
-  std::string to{location.substr(
-    0, std::min(location.find_first_of("?#"), shown_bytes_max))};
+  std::string to{location};
+  if (auto slashes = to.find("//"); slashes != to.npos) {
+    auto host = slashes + 2;
+    auto at = to.rfind('@', to.find_first_of("/?#", host));
+    if (at != to.npos && at >= host)
+      to.erase(host, at + 1 - host);
+  }
+  to.resize(std::min({to.size(), to.find_first_of("?#;"), shown_bytes_max}));
   std::ranges::replace_if(
     to, [](unsigned char c) { return c < ' ' || c > '~'; }, '_');
   return std::string{actors::redirect_error} + to

@@ -53,6 +53,7 @@ std::string failures_of(tools::http_client& server, const kind& of,
   auto path = "/v1/namespaces/" + text_at(object, {"metadata", "namespace"})
               + '/' + of.plural + '/' + text_at(object, {"metadata", "name"})
               + "/failed?limit=3";
+  // Only the kinds that list their failures have this field.
   if (!find_at(object, {"status", "eventd", "failedLacking"}))
     return {};
   std::vector<table_row> rows{{"  OFFSET", "ID", "STATE", "ERROR", "ANSWER"}};

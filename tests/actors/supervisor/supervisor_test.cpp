@@ -184,6 +184,27 @@ TEST_CASE_METHOD(supervisor_world,
 }
 
 TEST_CASE_METHOD(supervisor_world,
+                 "another node cannot resume a subscription that waits for a "
+                 "reference",
+                 "[actors][supervisor]") {
+  auto resolved = spec("one", start_kind::latest);
+  auto held = resolved;
+  held.paused = true;
+  held.subscriber_uri.clear();
+  held.delivery.retry = 0;
+  REQUIRE(follow(held).code() == ec::none);
+  advance(1'000);
+  auto remote = resolved;
+  remote.is_complete = false;
+  REQUIRE(follow(remote).code() == ec::none);
+  publish(orders, {"a"});
+  CHECK(deliveries.empty());
+  REQUIRE(follow(resolved).code() == ec::none);
+  advance(1'000);
+  CHECK(deliveries.size() == 1);
+}
+
+TEST_CASE_METHOD(supervisor_world,
                  "who is not followed any more has no cursor left",
                  "[actors][supervisor]") {
   publish(orders, {"a"});

@@ -211,14 +211,14 @@ TEST_CASE("Retry-After counts for 429 and 503 only", "[gateway][outgoing]") {
   CHECK_FALSE(wait("200").has_value());
 }
 
-TEST_CASE("the error of a redirect names its Location, without the query",
+TEST_CASE("the error of a redirect names its Location, without credentials",
           "[gateway][outgoing]") {
   auto error = [](const std::string& status, const std::string& to) {
     auto answer = answer_of("HTTP/1.1 " + status + " X\r\nLocation: " + to
                             + "\r\nContent-Length: 0\r\n\r\n");
     return actors::describe("http://a/in", outcome_of(answer, 0));
   };
-  CHECK(error("307", "http://a/in/?key=1")
+  CHECK(error("307", "http://me:pw@a/in/;id=2?key=1")
         == "status 307 from http://a/in: it redirects to http://a/in/; eventd "
            "follows no redirect, so correct the URL");
   CHECK(error("301", std::string(500, '\xff'))
