@@ -51,8 +51,9 @@ event_batch with_timer_marks(const event_batch& events,
 
 /// `add_digest` and subscriptions always set an origin.
 bool has_timer_mark(const event_view& event) {
-  auto way = lineage_of(event);
-  return way.digest != 0 && way.origin == 0;
+  auto way = event.find_header(lineage_header);
+  return way && way->value.starts_with("0.")
+         && lineage::parse(way->value).origin == 0;
 }
 
 } // namespace eventd::actors

@@ -334,14 +334,14 @@ void schedule_impl::add(storage::schedule_events what, work_kind kind) {
     bytes += scheduled_bytes(x.record.size());
     first_ms = std::min(first_ms, x.key.due_ms);
   }
-  for (const auto& x : what.replaced) {
+  for (const auto& x : what.replaced)
     bytes -= std::min(bytes, x.bytes);
-    cursor_.on_cancelled(x.key);
-  }
   if (auto ok = store_->admit(bytes, kind); !ok) {
     is_synced_ = false; // Other channels may make room.
     return fail_round(ok.error());
   }
+  for (const auto& x : what.replaced)
+    cursor_.on_cancelled(x.key);
   what.id = id_;
   what.version = totals_.version;
   change(std::move(what), [this, first_ms](raft_index at) {
@@ -356,6 +356,10 @@ void schedule_impl::send_now(schedule_page found) {
   auto event = take_found(job, found);
   auto now_ms = wiring_.wall_ms();
   if (!event || event->key.due_ms <= now_ms)
+    return confirm_and_answer();
+  job.answer.is_too_late
+    = job.request.from != due_key{} && job.request.from != event->key;
+  if (job.answer.is_too_late)
     return confirm_and_answer();
   auto old = removal_item(*event);
   job.answer.events[0].key = event->key = {now_ms};

@@ -32,8 +32,7 @@ result<int64_t> due_time(const delivery_time& when, int64_t now_ms);
 /// Answers publishes, and returns the change without its id and version.
 /// Skips those whose answer `is_too_late`.
 /// @pre `answer.due_ms` of each job is its `due_time`
-/// @param waiting the events with one of their hashes; for a replace, with
-/// sizes
+/// @param waiting the events with their hashes; a replace needs the sizes
 /// @param in_window what the dedup window says of each event; may be empty
 storage::schedule_events sort_out(std::span<schedule_job> jobs,
                                   const schedule_page& waiting,

@@ -50,7 +50,7 @@ enum class schedule_verb : uint8_t {
   cancel,  ///< The same, and that event never enters.
   check,   ///< From the CHANNEL: says which of the events wait already.
   get,     ///< As `find`, with the whole event.
-  send,    ///< As `find`, and that event is due now.
+  send,    ///< As `find`, and it is due now. `from` may name its key.
 };
 
 struct schedule_request {
@@ -62,9 +62,8 @@ struct schedule_request {
   std::string id = {};
   /// The events come from a queue or an exchange. Never sent to another node.
   bool is_accepted = false;
-  bool may_mark = false; ///< Allows `with_timer_marks` for a publish.
-  bool must_wait
-    = false; ///< Its events are timers even if their time has come.
+  bool may_mark = false;  ///< Allows `with_timer_marks` for a publish.
+  bool must_wait = false; ///< Also if the time has come.
   /// The wall time at which its client was last seen; 0 if that is not known.
   int64_t seen_ms = 0;
 };
@@ -97,7 +96,8 @@ struct schedule_answer {
   std::vector<listed_event> events = {};
   due_key next = {};  ///< Where a list goes on. Zero at its end.
   uint64_t total = 0; ///< How many events wait, or are about to.
-  /// Nothing was done, because an engine may have the waiting event already.
+  /// Nothing was done, because an engine may have the waiting event already,
+  /// or because a send has found another key.
   bool is_too_late = false;
   /// Another event waits with this source and id, as messages of AMQP may.
   bool has_more = false;

@@ -7,7 +7,7 @@
 #include "actors/registry/registry.hpp"
 #include "actors/text/token.hpp"
 #include "runtime/bus/call_text.hpp"
-#include "runtime/bus/later.hpp"
+#include "runtime/bus/delivery_time.hpp"
 #include "runtime/bus/member_text.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "storage/model/limits.hpp"

@@ -5,17 +5,16 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include <boost/asio/post.hpp>
 
 #include "actors/channel/timer_mark.hpp"
 #include "actors/kind/kind.hpp"
-#include "actors/object/duration.hpp"
 #include "actors/registry/registry.hpp"
 #include "runtime/bus/event_search.hpp"
 #include "runtime/net/clock.hpp"
-#include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::runtime {
@@ -123,30 +122,21 @@ struct later_publish {
   }
 
   /// Events whose time has passed are compared only by source and id. If a
-  /// single one was dropped, its data shows whether it was a repeat.
+  /// single one was dropped, its content shows whether it was a repeat.
   task<bool> was_no_repeat(actors::append_result x) {
     if (was_marked || x.stored > 0 || x.duplicates != 1 || !x.has_offset)
       co_return false;
     actors::read_request first{x.first, 1, 1};
     auto read = co_await on.read(channel, first);
-    co_return read && !read->batches.empty()
-      && read->batches[0][0].data() != events[0].data();
+    if (!read || read->batches.empty())
+      co_return false;
+    auto content = [](const event_view& y) {
+      return std::tuple{y.data(), y.type(),
+                        y.find("subject").value_or(attribute_view{}).value};
+    };
+    co_return content(read->batches[0][0]) != content(events[0]);
   }
 };
-
-result<actors::delivery_time> parse_delay(std::string_view text) {
-  auto is_iso = text.starts_with('P') || text.starts_with("-P");
-  auto ms = is_iso ? actors::parse_duration(text)
-                   : actors::parse_typed_duration(text);
-  if (!ms)
-    return ms.error();
-  return actors::delivery_time{*ms, true};
-}
-
-failure bad_replace_header(const std::string& why) {
-  return {ec::invalid_request, "header Eventd-Replace " + why,
-          "Eventd-Replace"};
-}
 
 failure too_late_to(schedule_verb verb, const std::string& why) {
   return {ec::conflict,
@@ -173,21 +163,21 @@ task<failure> explain_absence(bus& on, std::string channel,
                       }};
   auto found = co_await search.by_id(channel, what.id, what.source, {});
   auto at_ms = found ? static_cast<int64_t>(found->event.stored_at.value) : 0;
-  if (found && at_ms >= std::max(since_ms, miss.cancelled_ms))
-    co_return too_late_to(
-      what.verb, "none waits, and one with this id has entered the channel at "
-                   + to_rfc3339(at_ms) + ", with the offset "
-                   + std::to_string(found->event.first_offset.value));
   auto text = "no event with the id \"" + what.id + "\" from \"" + what.source
               + "\" waits for " + channel;
   // Clients have different defaults for the source.
   auto pages = 0;
   auto other = co_await find_scheduled(
     on, channel, "", what.id, [&pages] { return ++pages == miss_pages_max; });
-  if (other && *other && (*other)->source != what.source)
+  if (since_ms == 0 && other && *other && (*other)->source != what.source)
     co_return failure{ec::not_found,
                       text + ", but one from \"" + (*other)->source + "\" does",
                       "source"};
+  if (found && at_ms >= std::max(since_ms, miss.cancelled_ms))
+    co_return too_late_to(
+      what.verb, "none waits, and one with this id has entered the channel at "
+                   + to_rfc3339(at_ms) + ", with the offset "
+                   + std::to_string(found->event.first_offset.value));
   if (!found && found.error() != ec::not_found)
     co_return failure{ec::not_found,
                       text + "; it may have entered: " + found.error().detail,
@@ -240,53 +230,6 @@ task<result<listed_event>> cancel_scheduled(bus& on, std::string channel,
 }
 
 } // namespace
-
-result<actors::delivery_time> parse_deliver_at(std::string_view text) {
-  auto ms = parse_time(text);
-  if (!ms)
-    return ms.error();
-  // An event is never early, so what `parse_time` has cut off rounds up.
-  auto fraction = text.substr(std::min(text.find('.'), text.size()));
-  auto digits = fraction.substr(0, fraction.find_first_not_of("0123456789", 1));
-  auto is_cut = digits.find_first_not_of('0', sizeof "123") != digits.npos;
-  return actors::delivery_time{std::max<int64_t>(*ms + (is_cut ? 1 : 0), 0)};
-}
-
-result<std::optional<actors::delivery_time>>
-delivery_time_of(std::span<const cloudevents::field> fields) {
-  std::optional<actors::delivery_time> made;
-  std::optional<bool> replaces;
-  for (const auto& [name, value] : fields) {
-    if (name.empty() || ascii::lower(name.front()) != 'e')
-      continue;
-    if (ascii::iequals(name, "eventd-replace")) {
-      auto is_true = ascii::iequals(value, "true");
-      if (replaces || (!is_true && !ascii::iequals(value, "false")))
-        return bad_replace_header("must be true or false, and appear once");
-      replaces = is_true;
-    }
-    auto is_delay = ascii::iequals(name, "eventd-delay");
-    if (!is_delay && !ascii::iequals(name, "eventd-deliver-at"))
-      continue;
-    std::string shown = is_delay ? "Eventd-Delay" : "Eventd-Deliver-At";
-    if (made)
-      return failure{ec::invalid_request,
-                     "give one header Eventd-Deliver-At or Eventd-Delay, but "
-                     "not several",
-                     shown};
-    auto when = is_delay ? parse_delay(value) : parse_deliver_at(value);
-    if (!when)
-      return failure{ec::invalid_request,
-                     "header " + shown + ": " + when.error().detail, shown};
-    made = *when;
-  }
-  if (made)
-    made->replaces = replaces == true;
-  else if (replaces == true)
-    return bad_replace_header(
-      "needs Eventd-Deliver-At or Eventd-Delay; a delay of 0 means now");
-  return made;
-}
 
 task<result<actors::append_result>> publish_later(bus& on, std::string channel,
                                                   event_batch events,
@@ -362,7 +305,18 @@ task<result<listed_event>> act_on_scheduled(bus& on, std::string channel,
                                             has_left_check has_left) {
   if (what.verb == schedule_verb::cancel)
     co_return co_await cancel_scheduled(on, channel, what, has_left);
-  auto answer = co_await ask_schedule(on, channel, what, has_left);
+  auto sends = what.verb == schedule_verb::send;
+  what.verb = sends ? schedule_verb::find : schedule_verb::get;
+  auto answer = co_await ask_schedule(on, channel, what);
+  if (sends && answer && !answer->events.empty()) {
+    // If an answer is lost, the next attempt must not send the next timer.
+    what.verb = schedule_verb::send;
+    what.from = answer->events.front().key;
+    answer = co_await ask_schedule(on, channel, what, has_left);
+  }
+  if (answer && answer->is_too_late)
+    co_return too_late_to(what.verb,
+                          "another event with this id has taken its place");
   if (!answer)
     co_return answer.error();
   if (answer->events.empty())

@@ -5,7 +5,6 @@
 
 #include <functional>
 #include <optional>
-#include <span>
 #include <string>
 
 #include <boost/json/object.hpp>
@@ -23,15 +22,6 @@ struct later_options {
   actors::delivery_time when;
   has_left_check has_left;
 };
-
-/// Returns what `Eventd-Deliver-At`, `Eventd-Delay` and `Eventd-Replace` ask
-/// for, or none if the request is for now.
-/// @errors `ec::invalid_request`
-result<std::optional<actors::delivery_time>>
-delivery_time_of(std::span<const cloudevents::field> fields);
-
-/// Reads a time as `parse_time` does. One before 1970 is in the past like any.
-result<actors::delivery_time> parse_deliver_at(std::string_view text);
 
 /// The result has `due_ms`, and an offset only if the first event has entered.
 task<result<actors::append_result>> publish_later(bus& on, std::string channel,

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "runtime/bus/delivery_time.hpp"
 #include "runtime/bus/later.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/rest/routes.hpp"

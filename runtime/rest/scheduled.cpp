@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "runtime/bus/later.hpp"
+#include "runtime/cloudevents/amqp_extension.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/rest/item_list.hpp"
 #include "runtime/rest/routes.hpp"
@@ -156,8 +157,10 @@ task<> handle_scheduled_event(http_session& session) {
   auto text = boost::json::serialize(item);
   // Parsing the event would change its numbers.
   if (!event->whole.empty()) {
+    cloudevents::extra_attributes extra;
+    cloudevents::add_amqp_extension(extra, event->whole[0], true, 0);
     text.pop_back();
-    cloudevents::append_json(text += R"(,"event":)", event->whole[0], {});
+    cloudevents::append_json(text += R"(,"event":)", event->whole[0], extra);
     text += '}';
   }
   co_await session.answer_uncached("application/json", std::move(text));

@@ -4,7 +4,7 @@
 // Takes the events that an instance posts to its K_SINK, and those that a
 // client posts to an EventTransform.
 
-#include "runtime/bus/later.hpp"
+#include "runtime/bus/delivery_time.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/serving/routes.hpp"
 

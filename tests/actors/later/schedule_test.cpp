@@ -243,6 +243,8 @@ TEST_CASE_METHOD(schedule_fixture,
   CHECK(waiting() == id_list{"b", "a"});
   auto got = send({schedule_verb::get, {}, {}, 0, "/tests", "a"});
   CHECK(got.value().events.at(0).whole[0].data() == "22");
+  auto stale = send({schedule_verb::send, {}, {1}, 0, "/tests", "a"});
+  CHECK(stale.value().is_too_late);
   send({schedule_verb::send, {}, {}, 0, "/tests", "a"});
   advance(1);
   CHECK(ids(info) == id_list{"a"});

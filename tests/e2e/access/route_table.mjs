@@ -106,6 +106,7 @@ export const table = [
   ['WS /v1/ws', 101, 'known'],
   ['OP subscribe', 'granted', 'view', follow, { sid: 1, channel: 'npm/c' }],
   ['OP publish', 'published', 'edit', publish, { id: 1, channel: 'npm/c', event: event(1) }],
+  ['OP publish', 'published', 'edit', [publish, 'delete channels/events c'], { id: 1, channel: 'npm/c', event: event(2), delayMs: 1e7, replace: true }],
   ['OP join', 'joined', 'edit', join, { sid: 1, group: 'npm/g', calls: 0 }],
   ['OP join', 'joined', 'edit', [join, publish], { sid: 1, group: 'npm/g', calls: 0, will }],
   ['OP watch', 'presence', 'view', 'watch groups/members g', { sid: 1, group: 'npm/g' }],
