@@ -56,7 +56,7 @@ void add_backlog(json::object& own, const subscription_status& report) {
   if (x.reason == wait_reason::none)
     return;
   auto& oldest = own["oldestWaiting"].emplace_object();
-  oldest["offset"] = report.low.value;
+  oldest["offset"] = report.low.value + x.above_low;
   if (x.since_ms > 0)
     oldest["since"] = format_time(x.since_ms);
   oldest["reason"] = words_of(x.reason).name;

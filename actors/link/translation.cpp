@@ -38,6 +38,7 @@ void each_field(auto& f, backlog& x) {
   f("losing", x.is_losing);
   f("filter", x.filter_fails);
   f("postponed", x.postponed);
+  f("aboveLow", x.above_low);
 }
 
 void each_field(auto& f, report_query& x) {

@@ -49,7 +49,8 @@ struct backlog {
   uint64_t postponed = 0;   ///< Those of these that a member has postponed.
   int32_t retry_status = 0; ///< Of the oldest of the rest; 0: no answer.
 
-  // Of the oldest event:
+  // Of the oldest event. Postponed ones count only if no other waits:
+  uint64_t above_low = 0; ///< Its distance from the first unfinished one.
   wait_reason reason = wait_reason::none;
   wait_block block = wait_block::none;
   int64_t since_ms = 0; ///< When it was stored; 0: not known yet.

@@ -39,7 +39,7 @@ std::string with_detail(std::string text, std::string_view detail) {
 
 std::string name_of_oldest(const backlog_watch::facts& x) {
   return x.event_id.empty()
-           ? "the event at offset " + std::to_string(x.window.low().value)
+           ? "the event at offset " + std::to_string(x.offset.value)
            : "the event '" + std::string{x.event_id} + "'";
 }
 
@@ -75,7 +75,25 @@ std::string words_for_due(const tracked_event& event,
                      : " was postponed, and is due";
 }
 
+/// Whether the event is postponed, and not overdue.
+bool is_on_schedule(const tracked_event* event, int64_t now_ms) {
+  return event && event->is_postponed && now_ms < event->due_ms + late_event_ms;
+}
+
 } // namespace
+
+log_offset oldest_to_report(const delivery_window& window, log_offset end,
+                            int64_t now_ms) {
+  auto first = window.frontier();
+  for (const auto& [offset, event] : window.tracked()) {
+    if (!is_on_schedule(&event, now_ms)) {
+      first = std::min(first, offset);
+      break;
+    }
+  }
+  return first < end && window.block(end) == wait_block::none ? first
+                                                              : window.low();
+}
 
 bool backlog_watch::obstacle::stops_all() const {
   return reason == wait_reason::no_members
@@ -125,7 +143,7 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
   std::string who = x.target;
   if (x.is_damaged)
     return because(wait_reason::damaged, name + " is damaged");
-  const auto* event = window.find(window.low());
+  const auto* event = window.find(x.offset);
   auto leg = event ? event->leg : delivery_leg::subscriber;
   auto attempts = event ? event->attempts : 0;
   const auto& target = window.health(leg);
@@ -150,7 +168,7 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
   if (fails && target.is_unreachable())
     return because(wait_reason::subscriber_down,
                    with_detail(who + " cannot be reached", detail));
-  if (event && event->is_postponed && !met)
+  if (is_on_schedule(event, x.now_ms))
     return because(wait_reason::postponed, name + words_for_due(*event, x));
   if (attempts > 0 && !event->is_postponed)
     return because(wait_reason::retrying,
@@ -191,6 +209,7 @@ backlog backlog_watch::describe(const facts& x) const {
     else
       made.retry_status = event->last_status;
   }
+  made.above_low = x.offset - x.window.low();
   find_reason(x, made);
   made.block = x.window.block(x.end);
   made.message += words_for(made.block, name_of_oldest(x));
@@ -198,8 +217,9 @@ backlog backlog_watch::describe(const facts& x) const {
     made.message += "; to save memory, the node sends fewer events at a time";
   made.since_ms = oldest ? oldest->stored_ms : 0;
   // A job may take long without anybody waiting.
-  auto is_at_work = made.reason == wait_reason::in_line && made.retrying == 0
-                    && made.pending <= x.window.in_flight()
+  auto is_at_work = made.reason == wait_reason::in_line
+                    && made.retrying == made.postponed
+                    && made.pending <= x.window.in_flight() + made.postponed
                     && !obstacle_of(delivery_leg::subscriber, x.now_ms);
   auto is_planned
     = made.reason == wait_reason::postponed && made.block == wait_block::none;

@@ -41,6 +41,7 @@ public:
     /// Names the oldest event, if its offset would mean nothing to a user.
     std::string_view event_id = {};
     const char* target = "the subscriber";
+    log_offset offset = window.low(); ///< Of the event to describe.
   };
 
   /// An attempt could not be made, so that it does not count.
@@ -93,5 +94,10 @@ private:
   std::string_view loss_;
   std::string last_error_;
 };
+
+/// Returns the event that a status describes: the oldest one, but a postponed
+/// event must not hide that newer ones wait.
+log_offset oldest_to_report(const delivery_window& window, log_offset end,
+                            int64_t now_ms);
 
 } // namespace eventd::actors

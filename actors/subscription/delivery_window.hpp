@@ -234,6 +234,7 @@ public:
 
   incarnation epoch() const { return epoch_; }
   log_offset low() const;
+  log_offset frontier() const; ///< The first event that was never tracked.
   uint32_t in_flight() const { return in_flight_ + orphans_; }
   size_t waiting() const { return tracked_.size() - in_flight_; }
   bool probing() const { return health(delivery_leg::subscriber).probing(); }
@@ -332,7 +333,6 @@ private:
 
   // -- where it reads --------------------------------------------------------
 
-  log_offset frontier() const;
   range_list::const_iterator range_reaching(log_offset from) const;
   log_offset skip_known(log_offset from) const;
   log_offset next_known(log_offset from) const;

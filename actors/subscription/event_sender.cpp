@@ -13,7 +13,6 @@
 #include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/replay.hpp"
-#include "actors/subscription/retry_policy.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -64,11 +63,10 @@ std::string name_in_group(const subscription_spec& spec, std::string_view uri) {
 }
 
 std::string describe_postponement(const subscription_spec& spec,
-                                  const delivery_step& step, int32_t status) {
-  auto move = after_failure(spec.delivery, !spec.dead_letter_uri.empty(),
-                            {step.leg, step.attempt, status, {}, 0});
+                                  const delivery_step& step) {
   std::string text{postponed_error};
-  if (move.what != next_move::kind::retry)
+  if (spec.delivery.retry && step.attempt > *spec.delivery.retry
+      && step.leg != delivery_leg::dead_letter)
     text += ", but spec.delivery.retry allows no more attempts";
   return text;
 }
@@ -305,7 +303,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   auto has_failed = window_.is_current(sent.step)
                     && window_.is_failure(sent.step.leg, outcome);
   if (has_failed && window_.postpones(outcome))
-    outcome.error = describe_postponement(spec_, sent.step, outcome.status);
+    outcome.error = describe_postponement(spec_, sent.step);
   if (has_failed)
     failures_.note_failure(sent, outcome, wiring_.wall_ms());
   watch_.on_outcome(sent.step.leg);

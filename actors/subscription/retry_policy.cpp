@@ -111,7 +111,9 @@ next_move after_failure(const delivery_policy& policy, bool has_sink,
   if (attempt.leg == delivery_leg::dead_letter)
     return after_sink_failure(policy, attempt);
   if (outcome == verdict::retriable) {
-    if (!policy.retry && !has_sink)
+    auto is_postponed
+      = postponement_ms(policy, attempt.status, attempt.retry_after_ms) > 0;
+    if (!policy.retry && (!has_sink || is_postponed))
       return retry_in(
         jittered_delay_ms(attempt.attempts, attempt.chance_permille), policy,
         attempt);

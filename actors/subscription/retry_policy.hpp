@@ -83,7 +83,7 @@ constexpr next_move last_resort(bool has_sink) {
 ///   event leaves retention; any other is given up;
 /// - a sink and no `retry`: one attempt, then the sink;
 /// - `retry` N: N + 1 attempts with pauses, then the sink, or given up.
-/// A postponement replaces the pause, and counts as an attempt.
+/// A postponement replaces the pause. Only `retry` limits their number.
 /// The reply leg follows the same rules. The dead letter leg is never given
 /// up: `retry` times with the policy's backoff, then on our own schedule.
 /// @pre `attempt.status` is not a 2xx

@@ -43,10 +43,18 @@ subscription_status subscription_state::status() const {
   x.last_status = history_.failures_in_row > 0 ? history_.last_status : 0;
   if (!placed_)
     return x;
-  x.oldest = watch_.describe(
-    {window_, spec_, reader_.end(), host_.now_ms(), wiring_.wall_ms(),
-     history_.lost_ms, reader_.damage().offset() == x.low,
-     failures_.error_of(x.low).value_or(watch_.last_error())});
+  auto oldest = oldest_to_report(window_, reader_.end(), host_.now_ms());
+  backlog_watch::facts facts{
+    window_,
+    spec_,
+    reader_.end(),
+    host_.now_ms(),
+    wiring_.wall_ms(),
+    history_.lost_ms,
+    reader_.damage().offset() == oldest,
+    failures_.error_of(oldest).value_or(watch_.last_error())};
+  facts.offset = oldest;
+  x.oldest = watch_.describe(facts);
   // They are with the group, but nobody works on them.
   if (x.oldest.reason == wait_reason::no_members)
     x.waiting += std::exchange(x.in_flight, 0);
@@ -74,7 +82,7 @@ void subscription_state::report_changes(int64_t now) {
 /// Finds out when the oldest unfinished event was stored.
 void subscription_state::date_oldest() {
   auto& known = watch_.oldest;
-  auto low = window_.low();
+  auto low = oldest_to_report(window_, reader_.end(), host_.now_ms());
   if (!placed_ || low >= reader_.end())
     return known.reset();
   auto is_same = known && known->offset == low;
@@ -95,7 +103,8 @@ void subscription_state::date_oldest() {
   auto is_unread
     = (reader_.is_reading() || !keeper_.is_ready()) && !window_.find(low);
   // Until the answer is here, the time of the event before is the best guess.
-  if (!known || (is_unread && !is_same))
+  // That is not so if it was passed over because it is postponed.
+  if (!known || (!is_same && (is_unread || window_.find(known->offset))))
     known = {low, wiring_.wall_ms(), true};
   if (is_unread || reader_.damage().offset() == low
       || std::exchange(is_dating_, true))

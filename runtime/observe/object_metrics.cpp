@@ -156,8 +156,8 @@ void backlog_metrics(metric_rows<actors::subscription_status>& rows,
     "Age of the oldest event that is not finished; 0 if there is none.",
     [wall_ms](const auto& x) {
       const auto& own = x.oldest;
-      auto is_planned = own.reason == actors::wait_reason::postponed
-                        && !own.is_late && own.postponed == own.retrying;
+      auto is_planned
+        = own.reason == actors::wait_reason::postponed && !own.is_late;
       return waited_s(is_planned ? 0 : own.since_ms, wall_ms);
     });
   rows.write_label(

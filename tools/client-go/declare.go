@@ -184,7 +184,9 @@ func (d declarer) isSubscribed(
 		}
 		setDefault(&mode, "shared")
 		setDefault(&s.Mode, mode)
-		if s.Mode != mode || !contains(x.Spec.Delivery, s.delivery()) {
+		setDefault(&s.Name, x.Metadata.Name)
+		if s.Mode != mode || s.Name != x.Metadata.Name ||
+			!contains(x.Spec.Delivery, s.delivery()) {
 			d.client.report(fmt.Errorf("eventd: the Subscription %s exists "+
 				"with other settings, and keeps them", x.Metadata.Name))
 		}
@@ -203,7 +205,7 @@ func (d declarer) create(
 	})
 	_, err := d.ask(ctx, "POST", plural, body)
 	switch statusOf(err) {
-	case 409:
+	case 409: // After a lost answer, the error has another name.
 		return nil
 	case 403: // A worker needs no right to create an object that exists.
 		if _, err := d.ask(ctx, "GET", plural+"/"+name, nil); err == nil {

@@ -31,6 +31,8 @@ type request struct {
 	// isCall ends the patience once there is a connection. A call cannot go to
 	// another node after that, so it waits for its deadline.
 	isCall bool
+	// once forbids a repeat after an attempt that may have worked.
+	once bool
 }
 
 // response is an answer whose body may still be on its way. Only the time in

@@ -140,8 +140,8 @@ func (m *Member) deliver(ctx context.Context, d *Delivery) error {
 	if m.OnEvent != nil {
 		return m.OnEvent(ctx, d)
 	}
-	// eventd retries after a 404, and a newer worker may know the type.
-	return &Failure{Code: "unknown_type", Status: 404,
+	// The status is final: endless retries would hold up the other types.
+	return &Failure{Code: "unknown_type", Status: 422,
 		Message: fmt.Sprintf("there is no handler for the type %q", d.Type)}
 }
 

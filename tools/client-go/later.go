@@ -151,7 +151,8 @@ func (c *Client) Cancel(
 	return found != nil, err
 }
 
-// SendNow ends the wait of an event. Its results are those of Cancel.
+// SendNow ends the wait of an event. Its results are those of Cancel, but any
+// lost answer gives ErrOutcomeUnknown.
 func (c *Client) SendNow(
 	ctx context.Context, channel, id, source string,
 ) (bool, error) {
@@ -177,7 +178,9 @@ func (c *Client) askAbout(
 	setDefault(&source, sourceDefault)
 	query := url.Values{"id": {id}, "source": {source}}
 	path += "/scheduled" + route + "?" + encoded(query)
-	a, err := c.do(ctx, time.Minute, request{method: method, path: path})
+	// A second "send now" could fire the next timer with this ID.
+	a, err := c.do(ctx, time.Minute,
+		request{method: method, path: path, once: method == "POST"})
 	switch status := statusOf(err); {
 	case err == nil:
 		var found Scheduled

@@ -175,7 +175,7 @@ func verdict(ctx context.Context, last Error, doubt *Error) *Error {
 	return &last
 }
 
-// do makes a request that is safe to repeat, for at most limit.
+// do makes a request, and repeats it for at most limit.
 func (c *Client) do(
 	ctx context.Context, limit time.Duration, r request,
 ) (a answer, _ error) {
@@ -184,7 +184,8 @@ func (c *Client) do(
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	again := retrier{client: c, patience: c.patience(patienceDefault)}
+	again := retrier{client: c, patience: c.patience(patienceDefault),
+		isCall: r.once}
 	err := again.run(ctx, func(n *node, patience time.Duration) (e *Error) {
 		r.patience = patience
 		a, e = c.fetch(ctx, n, r)

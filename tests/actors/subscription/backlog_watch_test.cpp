@@ -74,6 +74,17 @@ TEST_CASE("a postponed event is late only if others wait for it",
   CHECK(x.told().is_late);
 }
 
+TEST_CASE("a postponed event hides no newer one, unless it is overdue",
+          "[actors][backlog]") {
+  watched_world x{1};
+  x.answer(x.send(), postponed_by(500));
+  CHECK(oldest_to_report(x.window, x.end, 0) == log_offset{0});
+  x.end = log_offset{2};
+  CHECK(oldest_to_report(x.window, x.end, 0) == log_offset{1});
+  CHECK(oldest_to_report(x.window, x.end, 500 + late_event_ms)
+        == log_offset{0});
+}
+
 TEST_CASE("an obstacle shows until an attempt is made, or it is met no more",
           "[actors][backlog]") {
   watched_world x{1};

@@ -246,6 +246,7 @@ TEST_CASE("a delay with any other status replaces the backoff",
     return after_failure(policy, no_sink, asked_to_wait(status, ms)).delay_ms;
   };
   CHECK(delay(10) == 10);
+  CHECK(after_failure({}, true, asked_to_wait(status, 10)).delay_ms == 10);
   CHECK(delay(INT64_MAX) == limits::backoff_ms_max);
   policy.retry_after_max_ms = 5'000;
   CHECK(delay(10'000) == 5'000);

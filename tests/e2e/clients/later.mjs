@@ -21,6 +21,7 @@ const commandsOf = (driver, channel = 'c') => ({
     () => driver.ask('publish', { channel, key, data: { key }, ...when }),
     (x) => !/unreachable|outcome-unknown/.test(x.error)),
   list: async () => has(await driver.ask('scheduled', { channel }), fine).data,
+  send: (key) => driver.ask('send', { channel, key }),
   cancel: (key, other = channel) => driver.ask('cancel', { channel: other, key }),
 });
 
@@ -85,7 +86,7 @@ export async function timersChange(trial, [node]) {
   await trial.worker.next({ done: 'overdue' });
 }
 
-/** It drops the headers for later, as an older node does, and the answer to each first cancel. */
+/** It drops the headers for later, as an older node does, and the answer to each first cancel or send. */
 async function startFaultyProxy(t, node) {
   const seen = new Set();
   const server = patientServer(async (request, response) => {
@@ -95,7 +96,7 @@ async function startFaultyProxy(t, node) {
         method, headers: { 'content-type': request.headers['content-type'] ?? '' },
         body: method === 'POST' ? await buffer(request) : undefined,
       });
-      if (method === 'DELETE' && !seen.has(url) && seen.add(url))
+      if ((method === 'DELETE' || url.includes('/send?')) && !seen.has(url) && seen.add(url))
         throw new Error('the answer is lost');
       response.writeHead(answer.status, Object.fromEntries(answer.headers)).end(await answer.text());
     } catch {
@@ -121,6 +122,8 @@ export async function answersAreLost(trial, [node]) {
     has(await faulty.cancel(key), { error: 'outcome-unknown', message: /no such event waits now/ });
   has(await direct.list(), []);
   has(await faulty.cancel(await trial.publish()), { data: false });
+  has(await direct.publish('hurried', { delayMs: dayMs }), fine);
+  has(await faulty.send('hurried'), { error: 'outcome-unknown' });
   // On a WebSocket, an older node refuses the fields.
   if (trial.program.hasSession)
     return;

@@ -111,6 +111,7 @@ export async function declare(session, channel, group, options = {}) {
       + 'channel or subscriber; choose another name');
   }
   if (!contains(found.spec.delivery, delivery)
+      || !contains(found.metadata.name, name)
       || !contains(found.metadata.annotations?.[modeKey] ?? 'shared', mode)) {
     session.tell(session.report, problem(409, 'differs', 'the Subscription '
       + `${found.metadata.name} exists with other settings, and keeps them`));

@@ -99,8 +99,10 @@ export async function about(session, method, route, channel, event, options) {
   if (typeof id !== 'string')
     throw new TypeError('name the event with an object that has its id');
   const path = scheduledPath(channel, route, { id, source });
+  // A second "send now" could fire the next timer with this id.
+  const request = { method, needs: 'deliverAt', once: method === 'POST' };
   const { json, error, isRepeat }
-    = await repeat(session, path, { method, needs: 'deliverAt' }, options);
+    = await repeat(session, path, request, options);
   if (error && !doesNotWait(error))
     throw new EventdError(error);
   if (error?.status === 404 && isRepeat && method !== 'GET') {

@@ -45,9 +45,9 @@ const byType = ({ events = {}, onEvent }) => (event, delivery) => {
     return events[event.type](event, delivery);
   if (onEvent)
     return onEvent(event, delivery);
-  // eventd retries after a 404, and a newer worker may know the type.
+  // The status is final: endless retries would hold up the other types.
   const error = new Error(`there is no handler for the type ${event.type}`);
-  throw Object.assign(error, { eventdStatus: 404 });
+  throw Object.assign(error, { eventdStatus: 422 });
 };
 
 /**

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// HTTP requests that are safe to send again.
+// Sends an HTTP request again after a failure.
 
 /** @import { Session } from './session.js' */
 /** @import { RequestOptions } from '../types.js' */
@@ -21,7 +21,8 @@ const mayPass = (status, failures) =>
  * `isRepeat` says that an earlier attempt may have been carried out.
  * @param {Session} session
  * @param {string} path
- * @param {{ method: string, needs: string, body?: string }} request
+ * @param {{ method: string, needs: string, body?: string, once?: boolean }}
+ *   request With `once`, no such attempt is repeated.
  * @param {RequestOptions} options
  */
 export async function repeat(session, path, request, options = {}) {
@@ -42,7 +43,7 @@ export async function repeat(session, path, request, options = {}) {
         return { json, error, isRepeat };
       isRepeat ||= !isUnsent && error.status !== 429;
       const pauseMs = session.link.pauseMs(failures);
-      if (now() + pauseMs >= end) {
+      if (now() + pauseMs >= end || isRepeat && request.once) {
         if (isRepeat && request.method !== 'GET')
           throw problem(504, 'outcome-unknown', error.detail);
         throw problem(503, 'unreachable', error.detail);

@@ -100,7 +100,8 @@ class Cluster:
                 # A leader that steps down may have stored the request.
                 is_repeat |= (error.status >= 500
                               and not isinstance(error, Unreachable))
-                if await attempts.go_on_after(error):
+                if ((request.is_repeatable or not may_be_done)
+                        and await attempts.go_on_after(error)):
                     continue
                 if may_be_done and request.method != "GET":
                     raise _unknown(error) from error

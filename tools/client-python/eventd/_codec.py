@@ -52,8 +52,9 @@ def _plain(value: Any) -> Any:
     if isinstance(value, bytes):
         return base64.b64encode(value).decode()
     if _is_model(type(value)):
-        dump = getattr(value, "model_dump_json", None) or value.json
-        return json.loads(dump(by_alias=True))
+        if not hasattr(value, "model_dump_json"):
+            return json.loads(value.json(by_alias=True))
+        return json.loads(value.model_dump_json(by_alias=True, round_trip=True))
     raise TypeError(f"a {type(value).__name__} cannot be sent as JSON")
 
 

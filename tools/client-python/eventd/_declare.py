@@ -85,6 +85,7 @@ class Declaration:
                 continue
             mode = metadata.get("annotations", {}).get("eventd.dev/mode")
             if (self.mode not in (None, mode or "shared")
+                    or self.name not in (None, metadata["name"])
                     or not _contains(spec.get("delivery"), self._delivery())):
                 log.warning("the Subscription %s exists with other settings, "
                             "and keeps them", metadata["name"])

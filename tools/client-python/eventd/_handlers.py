@@ -112,9 +112,9 @@ def handle_event(handlers: dict[str, Handler],
     """Calls the handler for the event's type, or else that for ""."""
     event = context.event
     if not (handler := handlers.get(event.type) or handlers.get("")):
-        # eventd retries after a 404, and a newer worker may know the type.
+        # The status is final: endless retries would hold up the other types.
         raise Failure("unknown_type",
-                      f"there is no handler for the type {event.type!r}", 404)
+                      f"there is no handler for the type {event.type!r}", 422)
     return handler(
         event if handler.kind is Event else event.data_as(handler.kind),
         context)

@@ -41,6 +41,7 @@ class Request:
     headers: Mapping[str, str] = field(default_factory=dict)
     # Whether an answer is no error, although its status is not 2xx.
     accepts: Callable[["Answer"], bool] = field(default=lambda _: False)
+    is_repeatable: bool = True  # Even if it may have been carried out.
 
 
 @dataclass

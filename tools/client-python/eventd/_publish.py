@@ -136,8 +136,10 @@ async def ask_about(cluster: Cluster, method: str, path: str, id: str | UUID,
     if not (isinstance(id, (str, UUID)) and isinstance(source, str)):
         raise TypeError("the id of an event must be a str or a UUID, and its "
                         "source a str")
+    # A second "send now" could fire the next timer with this id.
     answer = await cluster.ask(Request(
-        method, path, {"id": id, "source": source}, accepts=_does_not_wait))
+        method, path, {"id": id, "source": source}, accepts=_does_not_wait,
+        is_repeatable=method != "POST"))
     if answer.status == 404 and answer.is_repeat and method != "GET":
         raise OutcomeUnknown(
             "outcome-unknown", 504, "no such event waits now, but an attempt "
