@@ -36,6 +36,21 @@ header_list headers_to_store(const delivery_request& request) {
   return out;
 }
 
+/// Returns the AMQP message of the event, if any. It replaces the envelope, so
+/// that the next exchange routes it anew.
+std::string message_to_carry(const delivery_request& request) {
+  auto message = carried_message::of(request.event[0]);
+  if (!message)
+    return {};
+  // A dead letter must wait for its reader, like that of a queue.
+  if (request.leg == delivery_leg::dead_letter) {
+    auto properties = message->parsed();
+    properties[property::expiration].reset();
+    message->properties = properties.encode();
+  }
+  return message->encode();
+}
+
 uint32_t hops_of(const event_view& event) {
   uint32_t hops = 0;
   if (auto x = event.find_header(hops_header))
@@ -106,16 +121,15 @@ result<event_batch> event_to_store(const delivery_request& request,
   });
   for (const auto& [name, value] : extra)
     attributes.push_back({name, value, attribute_type::string, {}});
+  auto may_have_message = request.leg == delivery_leg::reply;
   for (const auto& [name, value] : headers)
-    if (name != hops_header && name != storage::position_header
-        && !name.starts_with(envelope_header))
+    if (name.starts_with(envelope_header))
+      may_have_message = true;
+    else if (name != hops_header && name != storage::position_header)
       attributes.push_back({name, value, attribute_type::header, {}});
-  // Without its envelope, a message is routed anew by the next exchange.
-  std::string carried;
-  if (auto message = carried_message::of(event)) {
-    carried = message->encode();
+  auto carried = may_have_message ? message_to_carry(request) : "";
+  if (!carried.empty())
     attributes.push_back({carried_header, carried, attribute_type::header, {}});
-  }
   attributes.push_back({hops_header, hops_text, attribute_type::header, {}});
   auto bytes = std::make_shared<std::string>();
   event_writer writer{*bytes, event.version(), event.kind(), attributes.size()};

@@ -17,6 +17,9 @@ namespace {
 /// The size of the headers CC and BCC. Each key is tried with each pattern.
 constexpr size_t extra_keys_bytes_max = 2'048;
 
+/// The largest frame, and as much again for x-death.
+constexpr size_t carried_properties_bytes_max = size_t{256} << 10;
+
 std::optional<envelope> decode_carried(std::string_view bytes) {
   storage::byte_reader in{bytes};
   envelope made{"", take_short(in), take_long(in)};
@@ -49,6 +52,8 @@ result<carried_message> carried_message::parse(std::string_view bytes) {
   auto given = x ? message_properties::parse(x->properties) : std::nullopt;
   if (!x || !given)
     return failure{ec::invalid_event, "its properties are malformed"};
+  if (x->properties.size() > carried_properties_bytes_max)
+    return failure{ec::invalid_event, "its properties have more than 256 KiB"};
   if (!is_valid_table(given->get(property::headers)))
     return failure{ec::invalid_event, "its table of headers is malformed"};
   if (auto problem = problem_with_properties(*given); !problem.empty())
@@ -95,6 +100,27 @@ void carried_message::rename_header(std::string_view from,
 std::optional<envelope> carried_envelope(const event_view& event) {
   auto header = event.find_header(carried_header);
   return header ? decode_carried(header->value) : std::nullopt;
+}
+
+std::optional<std::string> copy_within(const event_view& event,
+                                       const envelope& x, size_t bytes_max) {
+  if (!event.find_header(carried_header))
+    return {};
+  auto properties = x.parsed();
+  auto headers = properties.get(property::headers);
+  auto other_bytes = x.properties.size() - headers.size();
+  auto fields = fields_of(headers);
+  std::string kept{headers};
+  // No more than these were added, at the end.
+  auto left = event.attributes().size() + event.headers().size();
+  for (auto i = fields.size(); other_bytes + kept.size() > bytes_max; --left) {
+    if (i == 0 || left == 0)
+      return {};
+    if (auto name = fields[--i].name; name.starts_with("ce-"))
+      kept = without_field(kept, name);
+  }
+  properties[property::headers] = kept;
+  return properties.encode();
 }
 
 std::string problem_with_properties(message_properties& x) {

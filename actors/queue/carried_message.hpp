@@ -14,6 +14,7 @@
 /// that the event is routed already. Older nodes ignore it. Pure.
 namespace eventd::actors {
 
+/// Beside an envelope, it is empty, and only marks the message as a copy.
 inline constexpr std::string_view carried_header = "eventd-amqp-carried";
 
 struct carried_message {
@@ -46,6 +47,11 @@ struct carried_message {
 
 /// Returns views of the message that the event carries.
 std::optional<envelope> carried_envelope(const event_view& event);
+
+/// Returns the properties of a copy without as many "ce-" headers as it takes
+/// to fit. Returns none for an original, or if that is not enough.
+std::optional<std::string> copy_within(const event_view& event,
+                                       const envelope& x, size_t bytes_max);
 
 /// Returns why a publisher may not send these properties, or an empty text.
 /// @pre the table of headers is valid

@@ -310,8 +310,11 @@ event_batch with_envelope(const event_view& event, const envelope& x,
                           std::string_view body, uint64_t token,
                           uint64_t deaths) {
   auto headers = event.headers();
+  for (auto& each : headers)
+    if (each.name == carried_header)
+      each.value = {};
   std::erase_if(headers, [](const auto& y) {
-    return y.name.starts_with(envelope_header)
+    return (y.name.starts_with(envelope_header) && y.name != carried_header)
            || y.name == storage::position_header;
   });
   auto encoded = x.encode();

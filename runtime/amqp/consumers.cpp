@@ -7,7 +7,7 @@
 
 #include <caf/send.hpp>
 
-#include "actors/queue/message.hpp"
+#include "actors/queue/carried_message.hpp"
 #include "actors/queue/queue.hpp"
 #include "actors/text/token.hpp"
 
@@ -58,6 +58,9 @@ constexpr size_t header_frame_overhead = 20;
 /// others into the largest one.
 std::string fit_into_frame(const actors::envelope& x, const event_view& event,
                            size_t frame_bytes_max) {
+  auto room = frame_bytes_max - header_frame_overhead;
+  if (auto shorter = actors::copy_within(event, x, room))
+    return *shorter;
   auto is_event = x.parsed().get(actors::property::message_id) == event.id();
   auto most = (is_event ? frame_bytes_max : limits::amqp_frame_bytes_max)
               - header_frame_overhead;

@@ -58,6 +58,9 @@ uint64_t checksum_for_edits(const event_view& event,
 void follow_edit(actors::carried_message& message, const event_view& event) {
   using actors::property;
   auto properties = message.parsed();
+  if (auto id = actors::find_field(properties.get(property::headers), "ce-id");
+      id && properties[property::message_id] == id->value)
+    properties[property::message_id] = event.id();
   std::string headers;
   for (const auto& x : actors::fields_of(properties.get(property::headers)))
     if (!x.name.starts_with("ce-"))

@@ -15,18 +15,6 @@ namespace eventd::runtime::engine {
 
 using actors::engine_kind;
 
-namespace {
-
-/// An attribute of Pub/Sub has at most 1 KiB, and all headers of JetStream
-/// together 64 KiB. An event goes there without a larger message.
-size_t carried_bytes_max(engine_kind kind) {
-  return kind == engine_kind::pubsub      ? 768
-         : kind == engine_kind::jetstream ? size_t{32} << 10
-                                          : SIZE_MAX;
-}
-
-} // namespace
-
 bool ends_loops(std::string_view name) {
   return name == actors::hops_header || name == actors::rounds_header
          || name == actors::lineage_header || name == actors::cause_header;
@@ -89,9 +77,29 @@ void message_writer::write(const event_view& event) {
   for (const auto& x : event.headers())
     if (goes_on(x.name) || (!is_sink_ && ends_loops(x.name)))
       headers.push_back({x.name, x.value});
-    else if (!is_sink_ && x.name == actors::carried_header
-             && x.value.size() <= carried_bytes_max(kind_))
-      headers.push_back({x.name, carried_ = to_base64(x.value)});
+    else if (!is_sink_ && x.name == actors::carried_header)
+      add_message(x.value);
+}
+
+std::span<const std::string> carried_part_names() {
+  static const auto all = [] {
+    std::vector<std::string> names(48, std::string{actors::carried_header});
+    for (size_t i = 1; i < names.size(); ++i)
+      names[i] += '-' + std::to_string(i);
+    return names;
+  }();
+  return all;
+}
+
+/// An attribute of Pub/Sub has at most 1 KiB, and all headers of JetStream
+/// together 64 KiB. An event goes there without a message that is too large.
+void message_writer::add_message(std::string_view message) {
+  std::string_view text = carried_ = to_base64(message);
+  auto part = kind_ == engine_kind::kafka ? text.size() : 1'024;
+  auto names = carried_part_names();
+  if (text.size() <= part * names.size())
+    for (size_t i = 0; i * part < text.size(); ++i)
+      headers.push_back({names[i], text.substr(i * part, part)});
 }
 
 } // namespace eventd::runtime::engine

@@ -31,6 +31,9 @@ bool ends_loops(std::string_view name);
 /// Whether a header goes on with an event, as that of a trace does.
 bool goes_on(std::string_view name);
 
+/// Returns the headers over which the AMQP message of an event is spread.
+std::span<const std::string> carried_part_names();
+
 /// Writes events in binary mode, unless the plan asks for structured mode or
 /// the event is older than CloudEvents 1.0.
 ///
@@ -52,6 +55,7 @@ public:
 
 private:
   void add(std::string_view name, std::string_view value);
+  void add_message(std::string_view message);
 
   actors::engine_kind kind_;
   bool is_sink_;

@@ -8,6 +8,7 @@
 #include "runtime/cloudevents/header_codec.hpp"
 #include "runtime/cloudevents/version_map.hpp"
 #include "runtime/engine/message_repair.hpp"
+#include "storage/model/base64.hpp"
 
 namespace eventd::runtime::engine {
 
@@ -56,6 +57,17 @@ std::string_view content_type_of(const message_view& x) {
     if (!value.empty() && names_content_type(after_prefix(name).value_or(name)))
       return without_blanks(value);
   return without_blanks(x.content_type);
+}
+
+std::string message_in_headers(const message_view& x) {
+  std::string text;
+  for (std::string_view name : carried_part_names()) {
+    auto part = std::ranges::find(x.headers, name, &field::name);
+    if (part == x.headers.end())
+      break;
+    text += part->value;
+  }
+  return from_base64(text).value_or("");
 }
 
 std::string_view encoding_of(const message_view& x) {

@@ -213,10 +213,7 @@ void page_builder::keep_headers(const message_view& x) {
 }
 
 void page_builder::keep_message(const message_view& x) {
-  carried_ = x.carried;
-  for (const auto& [name, value] : x.headers)
-    if (is_channel_ && name == actors::carried_header)
-      carried_ = from_base64(value).value_or("");
+  carried_ = is_channel_ ? message_in_headers(x) : std::string{x.carried};
   if (carried_.empty())
     return;
   auto message = actors::carried_message::parse(carried_);

@@ -23,6 +23,9 @@ bool has_prefixed(const message_view& x, std::string_view name);
 
 std::string_view content_type_of(const message_view& x);
 
+/// Returns the AMQP message that a channel has written, or an empty text.
+std::string message_in_headers(const message_view& x);
+
 /// Returns what a sink must know to decode the body, such as "gzip", if
 /// anything. The event has it in this extension.
 std::string_view encoding_of(const message_view& x);

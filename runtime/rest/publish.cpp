@@ -106,6 +106,7 @@ task<> shake_hands(http_session& session) {
     co_return;
   auto& out = session.begin(200);
   add_header(out, "Allow", "POST, OPTIONS");
+  add_header(out, "Eventd-Amqp", "keep");
   // CloudEvents HTTP webhook 4.2: granting means naming the origin.
   if (auto origin = session.header("webhook-request-origin"); !origin.empty()) {
     add_header(out, "WebHook-Allowed-Origin", origin);

@@ -33,11 +33,9 @@ class any_sender final : public ce::sender {
 };
 
 /// Whether eventd could take events at this path, maybe behind a proxy.
-bool wants_amqp(std::string_view target) {
+bool may_be_eventd(std::string_view target) {
   if (target.ends_with(ce::keep_amqp_query))
     return true;
-  if (target.ends_with("?amqp=drop"))
-    return false;
   target = target.substr(0, target.find('?'));
   if (target.ends_with('/'))
     target.remove_suffix(1);
@@ -102,7 +100,8 @@ http_request structured_request(std::string target, std::string event_json) {
 }
 
 result<http_request> binary_request(std::string target,
-                                    std::string_view event_json) {
+                                    std::string_view event_json,
+                                    const std::function<bool()>& takes_amqp) {
   const ce::field type{"Content-Type", "application/cloudevents+json"};
   const any_sender anybody;
   auto events = ce::parse_request({&type, 1}, event_json,
@@ -113,8 +112,10 @@ result<http_request> binary_request(std::string target,
   if (event_type && ce::names_mode(event_type->value))
     return structured_request(std::move(target), std::string{event_json});
   ce::extra_attributes extra;
-  if (wants_amqp(target))
+  if (may_be_eventd(target))
     ce::add_amqp_extension(extra, (*events)[0], false);
+  if (!extra.empty() && takes_amqp && !takes_amqp())
+    extra.clear();
   auto message = ce::to_binary((*events)[0], extra);
   auto room = event_json.size() > limits::body_bytes_default
                 ? 2 * usual_header_bytes

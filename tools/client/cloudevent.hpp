@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -38,9 +39,11 @@ http_request structured_request(std::string target, std::string event_json);
 /// structured mode where the type of its data would be taken for that mode.
 /// Only a target that may be an eventd gets the AMQP message of the event, and
 /// a large one in structured mode.
+/// @param takes_amqp if it is set, it is asked before such a message is added
 /// @errors `ec::invalid_event`: `event_json` is not a valid event.
-result<http_request> binary_request(std::string target,
-                                    std::string_view event_json);
+result<http_request>
+binary_request(std::string target, std::string_view event_json,
+               const std::function<bool()>& takes_amqp = {});
 
 /// A publish request of some events: `joined` is their texts with commas
 /// between.

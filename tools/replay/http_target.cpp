@@ -273,7 +273,8 @@ private:
     // A channel refuses a whole batch for one bad event, so find that one.
     for (const auto& entry : x.entries) {
       auto request = tools::binary_request(
-        path_, std::string_view{x.joined}.substr(entry.begin, entry.size));
+        path_, std::string_view{x.joined}.substr(entry.begin, entry.size),
+        [&] { return options_.into || sink_takes_amqp(client); });
       auto answer
         = request ? send(client, std::move(*request), x) : request.error();
       std::lock_guard lock{mutex_};
@@ -284,6 +285,18 @@ private:
         return noted;
     }
     return {};
+  }
+
+  /// Asks until the sink has answered. One that is down may be an eventd.
+  bool sink_takes_amqp(tools::http_client& client) {
+    std::lock_guard lock{handshake_mutex_};
+    if (!takes_amqp_) {
+      auto answer = client.send(
+        {"OPTIONS", path_, with_headers({}, options_.headers), {}});
+      if (answer && !is_outage(answer->status))
+        takes_amqp_ = answer->header("Eventd-Amqp") == "keep";
+    }
+    return takes_amqp_.value_or(true);
   }
 
   /// Returns the last answer. Attempts during an outage do not count.
@@ -329,6 +342,8 @@ private:
   waiter waiter_;
   std::atomic<bool> is_retry_ = false;
   std::atomic<size_t> given_up_in_a_row_ = 0;
+  std::mutex handshake_mutex_; ///< Guards `takes_amqp_`.
+  std::optional<bool> takes_amqp_;
   mutable std::mutex mutex_; ///< Guards the members below.
   std::condition_variable has_work_;
   std::condition_variable has_changed_;

@@ -96,8 +96,8 @@ result<void> outgoing_message::write_carried(const event_view& event,
     properties.message_id = {};
   if ((properties._flags & AMQP_BASIC_HEADERS_FLAG) == 0)
     properties.headers = {};
-  if ((properties._flags & AMQP_BASIC_DELIVERY_MODE_FLAG) == 0)
-    properties.delivery_mode = AMQP_DELIVERY_PERSISTENT;
+  // The sink confirms the event, so it must survive a restart of RabbitMQ.
+  properties.delivery_mode = AMQP_DELIVERY_PERSISTENT;
   properties._flags |= AMQP_BASIC_DELIVERY_MODE_FLAG;
   return {};
 }

@@ -7,6 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
+import { BrokerScene } from '../support/broker_scene.mjs';
 import { eventctl, run } from '../support/client_tools.mjs';
 import { binDir } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
@@ -77,8 +78,6 @@ for (const [way, pass] of Object.entries({
   'a Subscription with only a reply': (at) => at.share({}, { subscriber: undefined, reply: toQueue('to') }),
   'a Subscription over HTTP': (at) => at.share({},
     { subscriber: { uri: `${at.node.url}/${queue(at, 'to')}?amqp=keep` } }),
-  'a dead letter sink': (at) => at.share({},
-    { subscriber: { uri: `${at.node.url}/healthz` }, delivery: { retry: 0, deadLetterSink: toQueue('to') } }),
   'a Broker and its Trigger': async (at) => {
     const { apiVersion, kind } = await at.create('Broker', 'b');
     await at.create('Trigger', 't', { spec: { broker: 'b', subscriber: toQueue('to') } }, { start: 'earliest' });
@@ -95,6 +94,13 @@ for (const [way, pass] of Object.entries({
     await checkCopies(ch, samples.slice(0, 3));
   });
 }
+
+it('a dead letter sink gets all but its expiration', async (at, ch) => {
+  await prepare(ch);
+  await at.share({},
+    { subscriber: { uri: `${at.node.url}/healthz` }, delivery: { retry: 0, deadLetterSink: toQueue('to') } });
+  await checkCopies(ch, samples.slice(0, 3).map(([key, body, x]) => [key, body, { ...x, expiration: undefined }]));
+});
 
 test('the directory of a stopped node has all of a message', async (t) => {
   const [old, at] = (await Promise.all([launchAmqp(t), launchAmqp(t)])).map((x) => new AmqpScene(t, x));
@@ -115,10 +121,9 @@ it('a body that is too large as JSON passes a file', async (at, ch) => {
 
 it('a webhook gets only the event', async (at, ch) => {
   await prepare(ch, [samples[1]]);
-  const sink = await at.endpoint('m');
-  const done = replay(at, '--sink', sink.url);
-  has(await sink.next({}), { bytes: [255, 0], headers: { 'ce-eventdamqp': undefined } }).reply(204);
-  await done;
+  const sink = await new BrokerScene(at.t, at.node).sink();
+  await replay(at, '--sink', `${sink.to.uri}hooks/orders`);
+  has(await sink.next({ specversion: '1.0' }), { 'content-length': '2', 'eventdamqp': undefined });
 });
 
 it('a dead letter returns to its queue once for each death', async (at, ch) => {

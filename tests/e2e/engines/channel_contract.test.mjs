@@ -57,7 +57,8 @@ async function fillAround(at) {
 }
 
 it('an event keeps the AMQP message that it carries', async (at) => {
-  const message = '\x01a\0\0\0\x07\x28\0\0\0\0\0\x03'; // The key "a", no headers, and priority 3.
+  // The key "a", and one header of 2 KiB.
+  const message = `\x01a\0\0\x08\x0d\x20\0\0\0\x08\x07\x01hS\0\0\x08\0${'x'.repeat(2048)}`;
   await at.publish([event(0, { eventdamqp: btoa(`\x01${'\0'.repeat(28)}${message}`) })]);
   await at.holds('c', [{ eventdamqp: (x) => atob(x).endsWith(message) }]);
 });

@@ -85,6 +85,18 @@ TEST_CASE("a message follows the edits of its line", "[amqp]") {
   CHECK(x.parsed().get(property::headers) == own);
 }
 
+TEST_CASE("a copy fits into each frame that its original fits", "[amqp]") {
+  auto properties
+    = amqp_properties({{property::headers, amqp_table({{"a", 'S', "b"}})}});
+  auto copy = published(line_of(sent(properties))).value();
+  std::string memory;
+  auto x = actors::envelope::of(copy[0], memory);
+  auto routed = actors::with_envelope(copy[0], x, "1", 0);
+  CHECK(actors::copy_within(routed[0], x, properties.size()) == properties);
+  CHECK_FALSE(actors::copy_within(routed[0], x, properties.size() - 1));
+  CHECK_FALSE(actors::copy_within(sent(memory)[0], x, properties.size()));
+}
+
 TEST_CASE("HTTP refuses the messages that AMQP refuses", "[amqp]") {
   for (const auto& properties :
        {std::string{"\xff"}, amqp_properties({{property::headers, "\1aZ"}}),
