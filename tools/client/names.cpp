@@ -161,6 +161,15 @@ const object_ref& likeliest(const std::vector<object_ref>& candidates) {
   return candidates.back().has_kind ? candidates.back() : candidates.front();
 }
 
+void mention_queue(http_client& server, std::string_view text,
+                   const object_ref& found) {
+  object_ref queue{found.ns, "queues", found.name};
+  if (is_label(text) && found.plural == "channels"
+      && look_at(server, queue.path() + "/events?from=latest&limit=1"))
+    std::cerr << "note: this is the channel " << text
+              << "; for the queue with that name, write queue/" << text << '\n';
+}
+
 result<channel_name> find_channel(http_client& server, std::string_view text,
                                   const name_scope& scope) {
   auto all = parse_name(text, scope, log_kinds);
@@ -176,9 +185,7 @@ result<channel_name> find_channel(http_client& server, std::string_view text,
     return likeliest(*all).channel();
   if (!found)
     return found.error();
-  if (is_label(text) && found->plural == "channels" && look(all->back()))
-    std::cerr << "note: this is the channel " << text
-              << "; for the queue with that name, write queue/" << text << '\n';
+  mention_queue(server, text, *found);
   return found->channel();
 }
 

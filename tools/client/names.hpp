@@ -82,6 +82,10 @@ first_found(const std::vector<object_ref>& candidates,
 /// Returns the candidate to use if the caller may not look at any.
 const object_ref& likeliest(const std::vector<object_ref>& candidates);
 
+/// Prints a note if a bare name has found a channel, and a queue has it too.
+void mention_queue(http_client& server, std::string_view text,
+                   const object_ref& found);
+
 /// Finds a Channel, Queue or Broker. It asks only if there is a choice, and
 /// says on stderr if a bare name fits both a channel and a queue.
 result<channel_name> find_channel(http_client& server, std::string_view text,

@@ -39,9 +39,9 @@ result<void> find_into(options& what) {
   // The user may be allowed to publish there, but not to read.
   if (!found && found.error() != ec::forbidden)
     return found.error();
-  const auto& likeliest
-    = names->back().has_kind ? names->back() : names->front();
-  what.into = (found ? *found : likeliest).channel();
+  if (found)
+    tools::mention_queue(server, what.typed.into, *found);
+  what.into = (found ? *found : tools::likeliest(*names)).channel();
   if (what.into->text() == what.channel.text())
     return failure{ec::invalid_config,
                    "--into names the channel that is being read, so the "
@@ -94,6 +94,10 @@ result<void> plan_anew(plan& x) {
   });
   if (!found)
     return found.error();
+  if (x.what.typed.data_dir.empty()) {
+    tools::http_client server{x.what.server.address};
+    tools::mention_queue(server, x.what.typed.channel, *found);
+  }
   auto ok = find_into(x.what);
   name_command(x.token, x.what);
   return ok;
