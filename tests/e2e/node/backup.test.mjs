@@ -88,6 +88,7 @@ test('a backup under load has all that was acknowledged, and subscriptions and s
   writeFileSync(`${directory}/log`, 'a\nb\n');
   const failed = (await until(() => at.get('subscriptions/loop/failed'), { total: 2 })).items;
   await until(() => at.get(at.pathOf('Subscription', 'out')), { status: { eventd: { offset: 2 } } });
+  has(await at.http('POST', 'subscriptions/out/replays?from=latest'), { status: 201 });
   await kill(at.node, 'SIGTERM'); // This stores the cursor.
   await at.node.start();
 
@@ -110,6 +111,7 @@ test('a backup under load has all that was acknowledged, and subscriptions and s
   has((await sink.wait(3)).map((x) => String(x.body)), ['a', 'b', 'c']);
   has(pluck(await all(copy, 'lines'), 'data'), ['a', 'b', 'c']);
   await until(() => copy.get('subscriptions/loop/failed'), { items: [...failed, { offset: 2 }] });
+  await until(() => copy.get('subscriptions/out/replays'), { items: [] });
   await copy.publish(events(1), 'brief');
 
   await kill(copy.node);
