@@ -108,7 +108,7 @@ it('a replay follows the pause and the address of its Subscription', async (at) 
 it('after a 410, a replay is resumed with its Subscription', async (at) => {
   const sink = await subscribe(at);
   sink.status = () => 410;
-  const replay = await reaches(at, await start(at, { last: 1 }), { state: 'paused', message: /410/ });
+  const replay = await reaches(at, await start(at, { last: 2, parallel: 1 }), { state: 'paused', message: /410/ });
   sink.status = () => 204;
   await at.http('POST', 'subscriptions/jobs/resume');
   await reaches(at, replay, { state: 'done', delivered: 1 });
