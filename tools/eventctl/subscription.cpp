@@ -86,7 +86,6 @@ tools::command add_follower(tools::command app, const globals& shared,
     .add_option("--to", to.get(),
                 "OFFSET, earliest, latest or a time such as "
                 "2026-01-31T12:00:00Z")
-    .not_empty()
     .required();
   auto partition = std::make_shared<std::optional<int64_t>>();
   tools::add_partition_flag(

@@ -109,7 +109,7 @@ test('watch resumes after skipped events, and before a torn one', async (t) => {
     response.end(
       ['id: 3:41\n\nid: 3:42\ndata: {}\n', 'retry: 1000\n\n'][asked.length - 1]);
   });
-  assert.equal((await run(node, 'watch npm/orders')).out, '');
+  assert.equal((await run(node, 'watch npm/channel/orders')).out, '');
   assert.deepEqual(asked, ['from=latest', 'from=42&epoch=3', 'from=42&epoch=3']);
 });
 
@@ -196,7 +196,7 @@ test('a wrong command line is refused with the reason', async (t) => {
   const node = await startNode(t);
   await node.createChannel('orders');
   for (const [expected, pattern, ...words] of [
-    [2, /NAMESPACE\/NAME/, 'members agents'],
+    [2, /NAMESPACE\/NAME/, 'members a/b/c'],
     [2, /--member/, 'call npm/a --member', ''],
     [2, /excludes/, 'call npm/a --all --member a1'],
     [2, /requires --all/, 'call npm/a --keep'],
