@@ -18,7 +18,7 @@ const ready = (s, name) => until(() => s.http('GET', `${name}/failed`), { status
 /** Returns the name of the object, which a first refusal tells. */
 async function createQueue(s, name) {
   const { body } = await s.post('Queue', 'x', { spec: { name } });
-  const [, stored] = body.message.match(/must be (\S+) for/);
+  const [, stored] = body.detail.match(/must be (\S+) for/);
   await s.create('Queue', stored, { spec: { name } });
   await until(() => s.http('GET', `queues/${stored}/events`), { status: 200 });
   return stored;
@@ -32,7 +32,7 @@ const commands = {
     ['watch % --from 99', { err: /beyond the end/ }],
     ['scheduled cancel % --id x', { err: /waits for case\d+\/c/ }],
     ['create channel %', { err: /exists already/ }]],
-  'queue invoice_jobs': [...logCommands, 'get queue %'],
+  'queue invoice_jobs': [...logCommands, 'get queue %', 'purge %'],
   'subscription s': ['sub pause %', 'sub resume %', 'sub seek % --to latest', 'failed list %',
     'failed retry %', 'failed drop subscription %', 'describe subscription %'],
   'trigger t': ['trigger pause %', 'trigger resume %', 'trigger seek % --to latest', 'failed list %'],
