@@ -63,7 +63,8 @@ export class Listing {
       ++this.reads;
       return this.items;
     }
-    if (!table.isDue && !isForced)
+    // The table of replays has other columns, so each row would look changed.
+    if (kind.id === 'replays' || (!table.isDue && !isForced))
       return [];
     const rows = JSON.parse(await table.read(path, { query: { ...query, includeObject: 'None' }, headers: asTable }));
     const fresh: Item[] = [];

@@ -153,6 +153,9 @@ function healthOf(kind: Kind, { status }: Manifest): Health {
   const figures = status?.eventd ?? {};
   if (ready?.reason === 'PodCompleted')
     return { tone: 'ok', label: 'Completed' };
+  // A finished replay still shares the pause and the conditions of its Subscription.
+  if (kind.id === 'replays' && figures.pending === 0)
+    return healthOfDelivery({ failed: figures.failed, lastLoss: figures.lastLoss }) ?? { tone: 'ok', label: 'Done' };
   if (ready && ready.status !== 'True') {
     const tone = ready.status === 'False' ? 'bad' : 'warn';
     const why = ready.message || figures.message || ready.reason;

@@ -19,7 +19,8 @@ function Pause({ item, action }: { item: Item; action: Action<string> }) {
   const verb = item.figures.paused && item.figures.pausedReason !== 'NotReady' ? 'resume' : 'pause';
   const toggle = () => action.run(async () => {
     await request(callPath(item, verb), { method: 'POST' });
-    return verb === 'pause' ? '' : 'The delivery goes on.';
+    const through = item.object.spec?.through;
+    return verb === 'pause' ? '' : `The delivery goes on${through ? `, unless ${through.name} is paused` : ''}.`;
   });
   return (
     <Button may={canCall(item, 'create', verb)} isBusy={action.isBusy} onClick={toggle}>

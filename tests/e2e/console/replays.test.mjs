@@ -6,6 +6,7 @@
 import test from 'node:test';
 
 import { Tab, listen, markup, startBrowser } from './tab.mjs';
+import { soakOnly } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { channelRef, event } from '../support/scene.mjs';
 import { startSecured } from '../support/secured.mjs';
@@ -30,14 +31,14 @@ async function choose(tab, name) {
   await tab.page.getByLabel('Through').selectOption({ label: `Subscription ${name}` });
 }
 
-test('in Chromium', async (t) => {
+test('in Chromium', soakOnly, async (t) => {
   const [browser, admin] = await Promise.all([startBrowser(), startSecured(t)]);
   t.after(() => browser.close());
   const replayed = await furnish(t, admin);
   const tab = await Tab.open(browser, admin.node.url, 'console#/npm/channels/c?from=15&filter=PAID');
   await tab.signIn(admin.token);
 
-  await t.test('a replay sends what was counted, and no event that came later', async () => {
+  await t.test('a replay sends what was counted, and no event that came later', soakOnly, async () => {
     await choose(tab, 'billing');
     await tab.shows('offsets 15 to 59', '4 of 45 events');
     await admin.publish([event('newer', { type: 'paid' })]);
@@ -49,7 +50,7 @@ test('in Chromium', async (t) => {
     has(replayed.sort(), [20, 30, 40, 50].map((id) => `/billing ${id}`));
   });
 
-  await t.test('its failed events are listed and traced', async () => {
+  await t.test('its failed events are listed and traced', soakOnly, async () => {
     await tab.click('1 failed');
     await tab.shows('through Subscription billing', markup);
     await tab.click('Trace');
@@ -58,7 +59,7 @@ test('in Chromium', async (t) => {
     await until(() => replayed.slice(4), ['/billing 30']);
   });
 
-  await t.test('without a position it has only the page, and it can be cancelled', async () => {
+  await t.test('without a position it has only the page, and it can be cancelled', soakOnly, async () => {
     await tab.go('npm/channels/c?before=55');
     await choose(tab, 'audit');
     await tab.shows('offsets 5 to 54', 'only the events of this page', 'waits until it is resumed');
@@ -68,13 +69,24 @@ test('in Chromium', async (t) => {
     await tab.shows('is cancelled', 'No replays');
   });
 
-  await t.test('an age reaches back beyond the page', async () => {
+  await t.test('an age reaches back beyond the page', soakOnly, async () => {
     await tab.go('npm/channels/c');
     await tab.fill('From', '1h');
     await tab.click('Show');
     await tab.column(1, range(50).map(String));
     await choose(tab, 'billing');
     await tab.shows('61 of 61 events', 'to the end of the log');
+  });
+
+  await t.test('the count for a Trigger heeds its filter', soakOnly, async () => {
+    await admin.create('Broker', 'b');
+    await admin.publish([event('x'), event('y', { type: 'paid' })], 'brokers/b');
+    await admin.create('Trigger', 't', { spec: { broker: 'b', filter: { attributes: { type: 'paid' } }, subscriber: { ref: channelRef('c') } } });
+    await tab.go('npm/brokers/b');
+    await tab.page.reload();
+    await tab.click('Replay', 'Send 1 event');
+    await tab.shows(/Done.*2 of 2 offsets/);
+    has(await admin.get('channels/c/events?from=61'), [{ id: 'y' }]);
   });
   await tab.close();
 });
