@@ -112,7 +112,7 @@ result<http_request> binary_request(std::string target,
   if (event_type && ce::names_mode(event_type->value))
     return structured_request(std::move(target), std::string{event_json});
   ce::extra_attributes extra;
-  if (may_be_eventd(target))
+  if (!takes_amqp || may_be_eventd(target))
     ce::add_amqp_extension(extra, (*events)[0], false);
   if (!extra.empty() && takes_amqp && !takes_amqp())
     extra.clear();

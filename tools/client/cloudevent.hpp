@@ -37,9 +37,9 @@ http_request structured_request(std::string target, std::string event_json);
 
 /// A publish request of one event in binary mode, data bytes unchanged; in
 /// structured mode where the type of its data would be taken for that mode.
-/// Only a target that may be an eventd gets the AMQP message of the event, and
-/// a large one in structured mode.
-/// @param takes_amqp if it is set, it is asked before such a message is added
+/// Large properties of an AMQP message need structured mode, too.
+/// @param takes_amqp for a target that may be a webhook. It gets these
+///   properties only if its path could be eventd's, and this returns true
 /// @errors `ec::invalid_event`: `event_json` is not a valid event.
 result<http_request>
 binary_request(std::string target, std::string_view event_json,

@@ -75,7 +75,12 @@ for (const [way, pass] of Object.entries({
 // The exchange's log has the CloudEvent only once.
 for (const [way, pass] of Object.entries({
   'a Subscription': (at) => at.share({}, { subscriber: { ref: channelRef('out') } }),
-  'a Subscription with only a reply': (at) => at.share({}, { subscriber: undefined, reply: toQueue('to') }),
+  'a retry of failed events': async (at) => {
+    await at.share({}, { subscriber: { uri: `${at.node.url}/healthz` }, delivery: { retry: 0 } });
+    await until(() => at.get('subscriptions/jobs/failed'), { items: { length: 3 } });
+    await at.patch('Subscription', 'jobs', { spec: { subscriber: { uri: null, ...toQueue('to') } } });
+    has(await at.http('POST', 'subscriptions/jobs/failed/retry'), { status: 202 });
+  },
   'a Subscription over HTTP': (at) => at.share({},
     { subscriber: { uri: `${at.node.url}/${queue(at, 'to')}?amqp=keep` } }),
   'a Broker and its Trigger': async (at) => {
@@ -108,7 +113,8 @@ test('the directory of a stopped node has all of a message', async (t) => {
   await stop(old.node, 'SIGTERM');
   const ch = await at.client();
   await ch.assertQueue('to');
-  await replay(at, '--data-dir', old.node.dir, '--into', queue(at, 'to'));
+  await run(join(binDir, 'replay'),
+    ['--data-dir', old.node.dir, '--channel', queue(at, 'from'), '--sink', `${at.node.url}/${queue(at, 'to')}`]);
   await checkCopies(ch);
 });
 
