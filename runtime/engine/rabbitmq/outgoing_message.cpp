@@ -3,7 +3,10 @@
 
 #include "runtime/engine/rabbitmq/outgoing_message.hpp"
 
+#include <algorithm>
 #include <span>
+
+#include "actors/queue/field_table.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
 
@@ -12,6 +15,19 @@ namespace {
 failure beyond_frame() {
   return {ec::payload_too_large,
           "the attributes of the event are too large for RabbitMQ"};
+}
+
+/// RabbitMQ closes the connection if a header has NaN or infinity.
+bool has_only_finite_numbers(const actors::table_field& x) {
+  if (x.type == 'F' || x.type == 'A')
+    return std::ranges::all_of(x.type == 'F' ? actors::fields_of(x.value)
+                                             : actors::items_of(x.value),
+                               has_only_finite_numbers);
+  if (x.type != 'f' && x.type != 'd')
+    return true;
+  auto exponent = x.type == 'f' ? 0x7f80U : 0x7ff0U;
+  return (storage::byte_reader{x.value}.big_endian<uint16_t>() & exponent)
+         != exponent;
 }
 
 } // namespace
@@ -85,11 +101,14 @@ result<void> outgoing_message::write_carried(const event_view& event,
     return beyond_frame();
   recycle_amqp_pool(&pool_);
   void* decoded = nullptr;
-  if (amqp_decode_properties(AMQP_BASIC_CLASS, &pool_,
-                             bytes_of(carried_.properties), &decoded)
-      != AMQP_STATUS_OK)
-    return failure{ec::invalid_event,
-                   "a header has a type that RabbitMQ does not know"};
+  auto headers = carried_.parsed().get(actors::property::headers);
+  if (!has_only_finite_numbers({"", 'F', headers})
+      || amqp_decode_properties(AMQP_BASIC_CLASS, &pool_,
+                                bytes_of(carried_.properties), &decoded)
+           != AMQP_STATUS_OK)
+    return failure{
+      ec::invalid_event,
+      "a header has a value that RabbitMQ cannot take, such as NaN"};
   properties = *static_cast<amqp_basic_properties_t*>(decoded);
   // The library leaves missing properties undefined.
   if ((properties._flags & AMQP_BASIC_MESSAGE_ID_FLAG) == 0)
