@@ -329,6 +329,10 @@ private:
                      || tools::refuses_caller(answer->status))) {
         return tools::failure_of(answer->status, answer->body);
       } else {
+        // The attempt before was likely stored, and only its answer was lost.
+        if (down.attempts > 0 && done().events > 0 && done().duplicates == 0)
+          answer->headers = with_headers(std::move(answer->headers),
+                                         {{"Eventd-Duplicates", "0"}});
         return answer;
       }
       if (!waited)

@@ -6,10 +6,12 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import test from 'node:test';
 
-import { inTime } from '../support/fixture.mjs';
+import { startCluster } from '../support/cluster.mjs';
+import { inTime, soakOnly } from '../support/fixture.mjs';
 import { Inbox, has, pluck, range, sorted, until } from '../support/inbox.mjs';
-import { channelRef, event, events, onOneNode } from '../support/scene.mjs';
+import { Scene, channelRef, event, events, onOneNode } from '../support/scene.mjs';
 import { newFolder, replaceFile } from '../support/secured.mjs';
 import { follow, run, serve } from './command_tools.mjs';
 
@@ -147,4 +149,15 @@ it('a replay from a time resumes at that time, also if nothing has arrived', asy
   has(await replay(line), { code: 6, err: /401.*--through.*--header/ });
   sink.status = () => 204;
   has([await replay(line), ids()], [{ code: 0 }, [3, 3, 4]]);
+});
+
+test('--through follows its replay when the leader is killed', soakOnly, async (t) => {
+  const cluster = await startCluster(t);
+  const { subscribe, sink, ids } = await stage(new Scene(t, cluster.follower), 100);
+  await subscribe();
+  const ended = run(`replay --server ${pluck(cluster.nodes, 'url')}`,
+    '--through npm/billing --since 1h --speed 30/s');
+  await sink.take(40);
+  await cluster.killLeader();
+  has([await ended, [...new Set(ids())]], [{ code: 0, err: /replayed 100 events/ }, range(100)]);
 });

@@ -268,6 +268,20 @@ TEST_CASE("a second run goes past an event that looks like an outage",
   CHECK(x.sent() == "0012340");
 }
 
+TEST_CASE("an event is no duplicate of its own attempt during an outage",
+          "[replay][runner]") {
+  for (unsigned second : {503, 202}) {
+    fake_server source{whole_log};
+    fake_server sink{[second, count = 0](const auto&) mutable {
+      const auto* field = ++count == 3 ? "Eventd-Duplicates: 1\r\n" : "";
+      return fake_server::reply{
+        fake_server::answer(count == 2 ? second : 202, "", field)};
+    }};
+    CHECK(replay::run(reading(source, {.sink = sink.url()}))
+          == (second == 503 ? exit_code::ok : exit_code::partial));
+  }
+}
+
 TEST_CASE("a replay goes only into another channel that exists",
           "[replay][runner]") {
   auto plan_for = [](const char* into) {
