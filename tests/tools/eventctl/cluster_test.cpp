@@ -152,8 +152,8 @@ TEST_CASE("a command line that is not understood is told in the user's words",
   CHECK(refusal_of({"aply", "-f", "x"})
         == "eventctl: 'aply' is not a command; there are apply, create, get, "
            "describe, delete, publish, read, watch, members, call, work, "
-           "drain, subscription, trigger, failed, scheduled, trace, cluster, "
-           "backup, reclaim, "
+           "drain, subscription, trigger, failed, scheduled, purge, trace, "
+           "cluster, backup, reclaim, "
            "kubeconfig");
   CHECK(refusal_of({"sub", "stop", "billing"})
         == "eventctl: 'stop' is not a command; there are pause, resume, seek");
@@ -186,9 +186,9 @@ TEST_CASE("what a file of events does not need is told, and no reason to stop",
 TEST_CASE("a read sends its limit as typed, and no reversed range",
           "[eventctl][read]") {
   auto server = answering(400, "");
-  CHECK(run(server, {"read", "a/b", "--limit", "-1"}).code
+  CHECK(run(server, {"read", "a/ch/b", "--limit", "-1"}).code
         == exit_code::refused);
-  auto x = run(server, {"read", "a/b", "--from", "5", "--to", "2"});
+  auto x = run(server, {"read", "a/ch/b", "--from", "5", "--to", "2"});
   CHECK(x.code == exit_code::refused);
   CHECK(x.err.find("the range is reversed") != std::string::npos);
   CHECK(server.seen()
@@ -211,7 +211,7 @@ TEST_CASE("following goes on where it stood when the server comes back",
       return fake_server::reply{fake_server::answer(404, "")};
     }
   }};
-  auto x = run(server, {"read", "a/b", "--from", "latest", "--follow"});
+  auto x = run(server, {"read", "a/ch/b", "--from", "latest", "--follow"});
   CHECK(x.code == exit_code::not_found);
   auto seen = server.seen();
   REQUIRE(seen.size() == 3);
@@ -222,7 +222,7 @@ TEST_CASE("following goes on where it stood when the server comes back",
 TEST_CASE("following a server that never answered ends at once",
           "[eventctl][read]") {
   auto server = answering(503, "");
-  CHECK(run(server, {"read", "a/b", "--follow"}).code
+  CHECK(run(server, {"read", "a/ch/b", "--follow"}).code
         == exit_code::unreachable);
   CHECK(server.seen().size() == 1);
 }
