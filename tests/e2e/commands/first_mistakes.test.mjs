@@ -30,7 +30,7 @@ for (const [part, spec] of Object.entries({
   it(`events wait for a ${part} that does not exist yet`, async (s) => {
     await s.createChannel('out');
     await subscribe(s, spec);
-    await until(() => output(s, 'describe subscription s'), /pending: 2\n[^]*Waiting: not ready[^]*Ready +False +RefNotFound/);
+    await until(() => output(s, 'describe subscription s'), /pending: 2\n[^]*Waiting: not ready[^]*False +Ready .* RefNotFound/);
     await s.createChannel('late');
     await s.holds(spec.subscriber.ref.name, { length: 2 });
   });
