@@ -36,10 +36,10 @@ result<void> note_header(const field& x, origin from, envelope& out) {
     = [&](std::string_view lowered) { return ascii::iequals(x.name, lowered); };
   auto first = ascii::lower(x.name.front());
   if (first == 'e' || first == 'c') {
-    auto is_server
-      = starts_with_lowered(x.name, "eventd")
-        || (starts_with_lowered(x.name, "ce-eventd") && !is("ce-eventdamqp"))
-        || starts_with_lowered(x.name, "ce-x-eventd");
+    auto is_server = starts_with_lowered(x.name, "eventd")
+                     || (starts_with_lowered(x.name, "ce-eventd")
+                         && !is("ce-eventdamqp") && !is("ce-eventdreplay"))
+                     || starts_with_lowered(x.name, "ce-x-eventd");
     // These three are about the publish, and no part of its events.
     if (is_server && from == origin::publisher && !is("eventd-delay")
         && !is("eventd-deliver-at") && !is("eventd-replace"))

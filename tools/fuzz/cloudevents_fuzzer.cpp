@@ -138,7 +138,8 @@ void check_event(const event_view& event) {
   require(xs.size() >= 3 && xs.size() <= limits::event_attributes_max);
   std::set<std::string_view> names;
   for (const auto& x : xs) {
-    require(names.insert(x.name).second && !is_reserved(x.name));
+    require(names.insert(x.name).second);
+    require(!is_reserved(x.name) || x.name == "eventdreplay");
     require(is_utf8(x.value));
     require(name_problem(event.version(), x.name) == nullptr);
     require(value_problem(event.version(), x) == nullptr);

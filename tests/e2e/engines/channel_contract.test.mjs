@@ -85,6 +85,14 @@ it('an event is read as it was published, in each mode', async (at, { kind }) =>
   ].map((x) => ({ ...x, eventdoffset: x.id, eventdtime: /^20/, eventdpartition: kind && '0' })));
 });
 
+it('a handler can publish a replayed event as it has got it', async (at) => {
+  has(await post(at, event(0, { eventdreplay: 'r' }), structured), { status: 202 });
+  has(await post(at, {}, {
+    'ce-specversion': '1.0', 'ce-id': '1', 'ce-source': '/test', 'ce-type': 'a', 'ce-eventdreplay': 'r',
+  }), { status: 202 });
+  has(pluck(await at.lists(range(2)), 'eventdreplay'), ['r', 'r']);
+});
+
 it('a replay through a Subscription ends with its range', async (at) => {
   const sink = await at.follow();
   await fill(at, 6);
