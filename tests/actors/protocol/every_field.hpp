@@ -57,6 +57,8 @@ bool same(const T& x, const T& y) {
     return *x.data == *y.data;
   } else if constexpr (std::is_same_v<T, resolved_destination>) {
     return x.index() == y.index();
+  } else if constexpr (std::is_same_v<T, replay_spec>) {
+    return same<replay_range>(x, y) && x.through == y.through;
   } else if constexpr (is_vector<T>::value) {
     return x.size() == y.size()
            && std::equal(
@@ -91,6 +93,8 @@ bool fully_set(const T& x, const T& fresh = {}) {
     return !x;
   } else if constexpr (std::is_same_v<T, resolved_destination>) {
     return x.index() != fresh.index();
+  } else if constexpr (std::is_same_v<T, replay_spec>) {
+    return fully_set<replay_range>(x) && !x.through.empty();
   } else if constexpr (is_vector<T>::value) {
     return !x.empty() && std::all_of(x.begin(), x.end(), [](const auto& a) {
       return fully_set(a);

@@ -66,8 +66,10 @@ T with_local_fields(T x) {
     x.hints = {true, true, true, true, 1};
   if constexpr (std::is_same_v<T, delivery_policy>)
     x.has_own_timeout = true;
-  if constexpr (std::is_same_v<T, subscription_spec>)
+  if constexpr (std::is_same_v<T, subscription_spec>) {
     x.delivery.has_own_timeout = true;
+    x.replay = replay_spec{filled<replay_range>(), "through"};
+  }
   if constexpr (requires { x.needed; })
     x.needed = log_offset{1};
   if constexpr (requires { x.keep_from; }) {
@@ -80,6 +82,7 @@ T with_local_fields(T x) {
   if constexpr (std::is_same_v<T, append_result>) {
     x.partition = 1;
     x.due_ms = 1;
+    x.replaced = 1;
   }
   if constexpr (std::is_same_v<T, channel_status>) {
     x.scheduled = filled<schedule_report>(); // These go in the tail.
