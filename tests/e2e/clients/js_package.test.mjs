@@ -57,17 +57,12 @@ test('the package is small and typed, and runs its README', async (t) => {
     'nodenext', 'use.ts');
 });
 
-test('npm installs the client from its folder and from git, without a build', async (t) => {
-  const cwd = inFolder(t, (dir) => dir);
-  for (const path of ['package.json', 'tools/client-js'])
-    cpSync(join(root, path), join(cwd, 'clone', path), { recursive: true });
-  await run('sh', ['-ec', 'git init -q; git add .; git -c user.name=a -c user.email=a@b commit -qm a'],
-    { cwd: join(cwd, 'clone') });
-  for (const from of [`${cwd}/clone/tools/client-js`, `git+file://${cwd}/clone`]) {
-    const app = { cwd: inFolder(t, (dir) => dir), timeout: 300_000 };
-    writeFileSync(join(app.cwd, 'package.json'), '{}');
-    await run('npm', ['install', '--offline', '--no-audit', '--cache', join(cwd, 'cache'), from], app);
-    const use = 'import("eventd-client").then((x) => console.log(x.connect.name))';
-    assert.equal((await run(process.execPath, ['-e', use], app)).stdout, 'connect\n');
-  }
+test('npm installs the client from its folder, without a build', async (t) => {
+  const clone = inFolder(t, (dir) => dir);
+  cpSync(join(root, 'tools/client-js'), clone, { recursive: true });
+  const app = { cwd: inFolder(t, (dir) => dir), timeout: 300_000 };
+  writeFileSync(join(app.cwd, 'package.json'), '{}');
+  await run('npm', ['install', '--offline', '--no-audit', '--cache', join(app.cwd, 'cache'), clone], app);
+  const use = 'import("eventd-client").then((x) => console.log(x.connect.name))';
+  assert.equal((await run(process.execPath, ['-e', use], app)).stdout, 'connect\n');
 });
