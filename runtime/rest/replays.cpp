@@ -65,7 +65,9 @@ boost::json::object replay_summary(const actors::stored_object& x,
       = number_at(own, "failed") + number_at(own, "failedLacking");
     summary["lost"] = number_at(own, "skipped");
     summary["delivery"] = string_at(own, "delivery");
-    if (remaining == 0 || string_at(own, "delivery") == "OK")
+    auto is_moving = string_at(own, "delivery") == "OK"
+                     && string_at(own, "oldestWaiting.reason") != "Postponed";
+    if (remaining == 0 || is_moving)
       message = {};
   }
   if (!message.empty())

@@ -81,6 +81,9 @@ void print_offsets(const tools::http_answer& answer) {
     std::cerr << *replaced << " replaced\n";
   if (!first)
     return;
+  if (count == 0 && !answer.header("Eventd-Deliver-At").empty())
+    std::cerr << "no timer was set, because the same one has just fired; "
+                 "change its data, or give --at\n";
   // The only event of a request was stored before: that copy's offset.
   if (count == 0 && twice == 1)
     count = 1;

@@ -35,8 +35,10 @@ std::string wait_reason(const json_object& replay) {
   auto message = text_in(replay, "message");
   auto word = text_in(replay, "delivery");
   if (state == "paused")
-    return "the replay or its " + text_in(replay, "through.kind")
-           + " is paused";
+    return "the replay or its " + text_in(replay, "through.kind") + " is paused"
+           + (message.empty() || message == "delivery is paused"
+                ? ""
+                : ": " + message);
   if (state == "unknown" && message.empty())
     return "no node reports on it, as during a failover";
   if (state == "done" || word == "OK" || word.empty())
@@ -100,6 +102,8 @@ public:
       return follow(name, std::move(*replay));
     auto was_done = text_in(*replay, "state") == "done";
     std::cout << (was_done ? "removed " : "cancelled ") << name << '\n';
+    if (!was_done && replay->contains("delivered"))
+      say("it had delivered " + events_text(count_in(*replay, "delivered")));
     return exit_code::ok;
   }
 
@@ -163,8 +167,9 @@ private:
 
   static failure explained(failure why) {
     if (why == ec::not_found || why == ec::method_not_allowed)
-      why.detail += "; --through takes a Subscription or Trigger, on eventd "
-                    "0.8 or later";
+      why.detail
+        += "; --through takes a Subscription or Trigger, not a group: see "
+           "eventctl get subscriptions. The server must be 0.8 or later";
     return why;
   }
 

@@ -41,7 +41,7 @@ TEST_CASE("an event that was given up is listed, and retried only while the "
 TEST_CASE("a restart keeps why the oldest waiting events have failed",
           "[subscription]") {
   constexpr size_t events = 20;
-  window_world world{plain(), events};
+  window_world world{plain(events), events};
   cursor_history history;
   failure_tracker before{world.window, history};
   std::vector<open_attempt> attempts(events);

@@ -149,6 +149,16 @@ it('a member gets a replayed event beside the live one', async (at) => {
   member.ack(live);
 });
 
+it('a replay says that it waits for a postponed job', async (at) => {
+  await at.createChannel();
+  await at.publish(orders(1));
+  await at.share({ start: 'latest' });
+  const member = await at.join('m');
+  const replay = await start(at, { last: 1 });
+  member.ack(await member.next('event'), { status: 500, retryAfterMs: 600_000 });
+  await reaches(at, replay, { state: 'running', delivery: 'OK', message: Boolean });
+});
+
 it('a channel behind a Trigger takes each replay, although it has the ids', async (at) => {
   await at.createChannel();
   await at.create('Broker', 'default');
