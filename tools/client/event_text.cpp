@@ -141,7 +141,8 @@ std::optional<marks_span> find_marks(std::string_view line, server_marks& out) {
          line.substr(value, value_end - value));
     span.end = value_end + 1;
   }
-  return span;
+  // A stored mark, such as `eventdreplay`, may stand apart from the others.
+  return out.offset ? std::optional{span} : std::nullopt;
 }
 
 std::string_view unquoted(std::string_view value) {

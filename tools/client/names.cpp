@@ -64,8 +64,8 @@ void add_candidates(const std::string& ns, std::string_view text,
   auto plurals = kinds.implied;
   // Celery declares an exchange with the name of each queue.
   if (!is_label(text))
-    std::ranges::stable_partition(plurals,
-                                  [](const auto& x) { return x == "queues"; });
+    std::stable_partition(plurals.begin(), plurals.end(),
+                          [](const auto& x) { return x == "queues"; });
   for (const auto& plural : plurals)
     add_candidate({ns, plural, std::string{text}}, out);
 }

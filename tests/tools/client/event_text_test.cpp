@@ -37,6 +37,8 @@ TEST_CASE("marks at the end, at the front and between spaces are cut",
   CHECK(unmarked(R"({ "id" : "1" , "eventdoffset" : "4" })")
         == R"({"id":"1"})");
   CHECK(unmarked(R"({"eventdoffset":"4"})") == "{}");
+  CHECK(unmarked(R"({"id":"1","eventdreplay":"r","a":"b","eventdoffset":"4"})")
+        == R"({"id":"1","a":"b"})");
 }
 
 TEST_CASE("what only looks like a mark stays", "[tools][event_text]") {
