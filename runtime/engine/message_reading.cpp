@@ -293,7 +293,8 @@ bool page_builder::add_claimed(const message_view& x, claimed_event& event) {
                          return (is_channel_ || y.name != "type"
                                  || y.value == without_blanks(y.value))
                                 && actors::is_utf8(y.value)
-                                && !cloudevents::is_reserved(y.name)
+                                && (!cloudevents::is_reserved(y.name)
+                                    || y.name == "eventdreplay")
                                 && draft_.add(y, y.name);
                        });
   };
