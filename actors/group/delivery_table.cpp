@@ -40,6 +40,14 @@ delivery_outcome member_is_busy(uint64_t member) {
   return x;
 }
 
+/// Live events go before those of a replay, or each would wait behind a whole
+/// window of them. The number is finite, so that the replay is not starved.
+uint64_t handicap_of(const delivery_origin& from) {
+  constexpr uint64_t overtaking_jobs_max = 10'000;
+  auto is_replay = from.subscription.find('#') != std::string::npos;
+  return is_replay ? overtaking_jobs_max : 0;
+}
+
 } // namespace
 
 void delivery_table::deliver(delivery_request x,
@@ -74,7 +82,7 @@ void delivery_table::deliver(delivery_request x,
     turn.unwanted_ms = now;
   else if (now - *turn.unwanted_ms >= x.timeout_ms)
     return reply(nobody_subscribed());
-  wish.rank = turn.rank;
+  wish.rank = turn.rank + handicap_of(x.origin);
   wish.claimant = jobs_.pollers().take_claim(x);
   wish.mode = group_target_of(x.target).value_or(group_target{}).mode;
   wish.key = x.origin.key;

@@ -149,6 +149,19 @@ it('a member gets a replayed event beside the live one', async (at) => {
   member.ack(live);
 });
 
+it('a busy member gets a live event before the rest of a replay', async (at) => {
+  await at.createChannel();
+  await at.publish(orders(5));
+  await at.share({ start: 'latest' });
+  const member = await at.join('m', { credit: 1 });
+  await start(at, { from: 0 });
+  const first = await member.next('event');
+  await at.publish([event('live')]);
+  await until(() => at.get(at.pathOf('Subscription', 'jobs')), { status: { eventd: { inFlight: 1 } } });
+  member.ack(first);
+  has(await member.next('event'), { event: { id: 'live' } });
+});
+
 it('a replay says that it waits for a postponed job', async (at) => {
   await at.createChannel();
   await at.publish(orders(1));
