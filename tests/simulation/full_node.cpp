@@ -150,6 +150,11 @@ void full_node::open(const std::string& directory) {
   auto opened = storage::database::open(options);
   throw_unless(opened);
   database_ = std::move(*opened);
+  // After a few restarts, RocksDB would compact on a thread of its own. Chance
+  // would then decide which trimmed entries it removes, and so change the run.
+  for (uint32_t i = 0; i < full_shards; ++i)
+    throw_unless(
+      database_->compact(storage::log_family(shard_id{i}), "", "\xff"));
   auto who = storage::load_identity(*database_);
   throw_unless(who);
   if (who->bootstrapped)
