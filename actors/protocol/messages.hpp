@@ -282,6 +282,8 @@ struct subscription_spec {
   /// False: it comes from another node, and nothing is delivered by it.
   bool is_complete = true;
   std::optional<replay_spec> replay = {};
+  /// Of the channel, if members can postpone events. 0: none, or not known.
+  int64_t retention_age_ms = 0;
 };
 
 /// Who an attempt is made for.

@@ -15,6 +15,7 @@
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/messaging/replay.hpp"
 #include "actors/object/metadata.hpp"
+#include "actors/protocol/group_target.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
@@ -30,7 +31,7 @@ uint64_t mark_of(const subscription_spec& x) {
   caf::binary_serializer sink{nullptr, bytes};
   auto copy = x;
   std::string filter{x.filter ? x.filter->text() : ""};
-  if (sink(copy, filter))
+  if (sink(copy, filter, copy.retention_age_ms))
     return 0;
   // They are no part of what is sent to other nodes.
   if (x.cas)
@@ -117,6 +118,8 @@ result<resolved_subscription> resolve(const controller_core& core,
     = resolve(*manifest, log ? &log->delivery : nullptr, core.finder(document));
   made.channel_known = known;
   made.channel_exists = log != nullptr;
+  if (log && !log->engine && group_target_of(made.spec.subscriber_uri))
+    made.spec.retention_age_ms = log->settings.retention_age_ms;
   return made;
 }
 

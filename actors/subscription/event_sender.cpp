@@ -13,6 +13,7 @@
 #include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/replay.hpp"
+#include "actors/subscription/retry_policy.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -62,13 +63,23 @@ std::string name_in_group(const subscription_spec& spec, std::string_view uri) {
   return name;
 }
 
-std::string describe_postponement(const subscription_spec& spec,
-                                  const delivery_step& step) {
-  std::string text{postponed_error};
-  if (spec.delivery.retry && step.attempt > *spec.delivery.retry
-      && step.leg != delivery_leg::dead_letter)
-    text += ", but spec.delivery.retry allows no more attempts";
-  return text;
+/// Describes a postponement in `outcome.error`. One that would outlast the
+/// event becomes an ordinary failure, so that the job is not lost in silence.
+void check_postponement(const subscription_spec& spec,
+                        const delivery_step& step, log_time stored_at,
+                        int64_t wall_ms, delivery_outcome& outcome) {
+  auto delay_ms
+    = postponement_ms(spec.delivery, outcome.status, outcome.retry_after_ms);
+  auto age_ms = wall_ms + delay_ms - static_cast<int64_t>(stored_at.value);
+  outcome.error = postponed_error;
+  if (spec.retention_age_ms > 0 && stored_at.value > 0
+      && age_ms >= spec.retention_age_ms) {
+    outcome.error += " beyond the retention of the channel";
+    outcome.retry_after_ms.reset();
+  } else if (spec.delivery.retry && step.attempt > *spec.delivery.retry
+             && step.leg != delivery_leg::dead_letter) {
+    outcome.error += ", but spec.delivery.retry allows no more attempts";
+  }
 }
 
 } // namespace
@@ -303,7 +314,8 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   auto has_failed = window_.is_current(sent.step)
                     && window_.is_failure(sent.step.leg, outcome);
   if (has_failed && window_.postpones(outcome))
-    outcome.error = describe_postponement(spec_, sent.step);
+    check_postponement(spec_, sent.step, sent.event.stored_at,
+                       wiring_.wall_ms(), outcome);
   if (has_failed)
     failures_.note_failure(sent, outcome, wiring_.wall_ms());
   watch_.on_outcome(sent.step.leg);

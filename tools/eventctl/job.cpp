@@ -36,16 +36,6 @@ ce::json_object_writer begin_job_message(std::string& text, const job& x) {
   return out;
 }
 
-/// Returns N if the last line is "Retry-After: N", and else 0.
-uint64_t seconds_asked_in(std::string_view errors) {
-  constexpr std::string_view label = "Retry-After: ";
-  auto line = errors.substr(errors.rfind('\n') + 1);
-  if (!line.starts_with(label))
-    return 0;
-  return std::min<uint64_t>(parse_number(line.substr(label.size())).value_or(0),
-                            limits::backoff_ms_max / 1'000);
-}
-
 } // namespace
 
 job job_of(std::string_view message) {
@@ -88,6 +78,15 @@ std::string progress_message(const job& x) {
   out.string("call", x.token);
   out.close();
   return made;
+}
+
+uint64_t seconds_asked_in(std::string_view errors) {
+  constexpr std::string_view label = "Retry-After: ";
+  auto line = errors.substr(errors.rfind('\n') + 1);
+  if (!line.starts_with(label))
+    return 0;
+  return std::min<uint64_t>(parse_number(line.substr(label.size())).value_or(0),
+                            limits::backoff_ms_max / 1'000);
 }
 
 std::string failure_message(const job& x, std::string_view code,

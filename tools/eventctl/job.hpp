@@ -28,6 +28,9 @@ job job_of(std::string_view message);
 /// Returns the message that asks for more time.
 std::string progress_message(const job& x);
 
+/// Returns N if the last line is "Retry-After: N", and else 0.
+uint64_t seconds_asked_in(std::string_view errors);
+
 /// Returns the `ack` or `answer` that says that the job has failed. If the
 /// last line of `text` is "Retry-After: SECONDS", an event is postponed.
 std::string failure_message(const job& x, std::string_view code,

@@ -38,8 +38,11 @@ std::string outcome_message(const job& x, const child_outcome& ended) {
     auto made = success_message(x, ended.output);
     return made ? *made : fail_job(x, made.error());
   }
-  log_job(x, "has failed: " + ended.code);
   auto text = ended.errors.substr(0, ended.errors.find_last_not_of("\r\n") + 1);
+  auto seconds = x.is_call ? 0 : seconds_asked_in(text);
+  log_job(x, seconds > 0
+               ? "asks to come back in " + std::to_string(seconds) + " s"
+               : "has failed: " + ended.code);
   return failure_message(x, ended.code,
                          text.empty() ? "nothing on stderr" : text);
 }

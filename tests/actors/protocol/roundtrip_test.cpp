@@ -69,6 +69,7 @@ T with_local_fields(T x) {
   if constexpr (std::is_same_v<T, subscription_spec>) {
     x.delivery.has_own_timeout = true;
     x.replay = replay_spec{filled<replay_range>(), "through"};
+    x.retention_age_ms = 1;
   }
   if constexpr (requires { x.needed; })
     x.needed = log_offset{1};
