@@ -9,6 +9,7 @@
 
 #include "actors/channel/timer_mark.hpp"
 #include "actors/host/engine_driver.hpp"
+#include "actors/host/engine_plan.hpp"
 #include "actors/later/schedule_impl.hpp"
 #include "actors/protocol/actor_time.hpp"
 #include "storage/model/limits.hpp"
@@ -51,6 +52,7 @@ caf::behavior schedule_impl::make_behavior() {
     },
     [this](atom::configure, const channel_settings& x) {
       is_repeatable_ = x.dedup_window_ms > 0;
+      in_engine_.set_window(x.topic ? x.topic->dedup_window_ms : 0);
     },
   };
 }
@@ -296,13 +298,26 @@ void schedule_impl::publish(const schedule_page& waiting) {
         jobs_.front().request.is_accepted ? work_kind::move
                                           : work_kind::publish);
   };
-  // The windows of an engine's partitions see the events when they enter.
   if (has_engine_) {
     hold_behind_engine(waiting);
-    return go_on(std::vector<append_result>{});
+    return go_on(find_in_engine(batch_of(jobs_)));
   }
   ask_for<std::vector<append_result>>(*this, go_on, wiring_.log, atom::dedup_v,
                                       batch_of(jobs_));
+}
+
+/// The windows of an engine's partitions see a repeat only when it enters.
+/// Until then, it would stand in the way of the next timer with its id.
+std::vector<append_result>
+schedule_impl::find_in_engine(const event_batch& events) {
+  log_time now{static_cast<uint64_t>(wiring_.wall_ms())};
+  in_engine_.expire(now);
+  std::vector<append_result> found(events.size());
+  for (size_t i = 0; i < events.size(); ++i) {
+    found[i].duplicates = in_engine_.find(events[i], now) ? 1 : 0;
+    found[i].has_offset = false;
+  }
+  return found;
 }
 
 /// This node, or an earlier leader, may have sent the events that are due.
@@ -498,8 +513,13 @@ void schedule_impl::append_to_log(const schedule_page& page,
 void schedule_impl::append_to_engine(const schedule_page& page,
                                      const event_batch& events) {
   auto hear = [this, sent = removal_of(page), first = listed(page.events[0]),
-               term = term_](const result<append_result>& done) {
+               events, term = term_](const result<append_result>& done) {
     is_at_engine_ = false;
+    log_time now{static_cast<uint64_t>(wiring_.wall_ms())};
+    // The window of a duplicate has begun earlier.
+    if (done && done->duplicates == 0)
+      for (size_t i = 0; i < events.size(); ++i)
+        in_engine_.add(events[i], log_offset{in_engine_.next_number()}, now);
     if (term == term_)
       hear_engine(sent, first, done);
     turn();

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/channel/dedup_window.hpp"
 #include "actors/later/due_cursor.hpp"
 #include "actors/later/recent_cancels.hpp"
 #include "actors/later/schedule_round.hpp"
@@ -50,6 +51,7 @@ private:
   void hold_behind_engine(const schedule_page& waiting);
   void add(storage::schedule_events what, work_kind kind);
   void send_now(schedule_page found);
+  std::vector<append_result> find_in_engine(const event_batch& events);
   bool may_be_in_engine(const due_key& key) const;
   void cancel(schedule_page found);
   void list();
@@ -86,6 +88,8 @@ private:
   raft_term term_;
   due_cursor cursor_;
   recent_cancels cancels_;
+  /// The last events that this node has sent to the engine, without offsets.
+  dedup_window in_engine_{0, 16'384};
   bool is_synced_ = false;
   bool is_busy_ = false;
   bool is_turning_ = false;

@@ -117,7 +117,8 @@ storage::schedule_events sort_out(std::span<schedule_job> jobs,
         ++answer.duplicates;
         if (is_first) {
           answer.due_ms = now_ms;
-          answer.offset = in_window[at].first.value;
+          if (in_window[at].has_offset)
+            answer.offset = in_window[at].first.value;
         }
       } else {
         ++answer.stored;

@@ -216,6 +216,8 @@ supervisor_state::open(const channel_info& info,
     channel_actors_.start(info.id);
   } else if (x.actor) {
     self_->send(x.actor, atom::configure_v, settings);
+    if (x.schedule)
+      caf::anon_send(x.schedule, atom::configure_v, settings);
     if (has_new_topic)
       start_bridge(x);
   }
@@ -413,7 +415,7 @@ caf::actor supervisor_state::spawn_log(const channel_child& x) {
 
 /// A CHANNEL starts its own SCHEDULE when it needs one. That of a channel in an
 /// engine runs beside the first partition, and ends with it.
-void supervisor_state::start_schedule(const channel_child& x) {
+void supervisor_state::start_schedule(channel_child& x) {
   if (partition_in(x.info.name) != 0 || !wiring_.locals)
     return;
   auto made = spawn_schedule(
@@ -424,8 +426,9 @@ void supervisor_state::start_schedule(const channel_child& x) {
      wiring_.directory, supervisor_node_actor{self_}, wiring_.stats,
      wiring_.wall_ms, wiring_.reserve, wiring_.map});
   tie_to_log(made, "schedule", x.actor);
-  wiring_.locals->set_channel(schedule_id(whole_id(x.info.id)),
-                              caf::actor_cast<caf::actor>(made));
+  x.schedule = caf::actor_cast<caf::actor>(made);
+  caf::anon_send(x.schedule, atom::configure_v, x.settings);
+  wiring_.locals->set_channel(schedule_id(whole_id(x.info.id)), x.schedule);
 }
 
 /// A BRIDGE ends by itself when its CHANNEL does.

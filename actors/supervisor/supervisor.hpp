@@ -99,6 +99,7 @@ private:
     std::set<std::string> subscriptions; ///< Their uids.
     caf::actor
       bridge; ///< Fills it from a topic without offsets, if it has one.
+    caf::actor schedule; ///< Only beside the first partition of an engine.
   };
   struct subscription_child {
     subscription_spec spec;
@@ -130,7 +131,7 @@ private:
   spawned_child spawn(channel_child& x);
   caf::actor spawn_log(const channel_child& x);
   void start_bridge(channel_child& x);
-  void start_schedule(const channel_child& x);
+  void start_schedule(channel_child& x);
   spawned_child spawn(subscription_child& x);
   void down(const caf::down_msg& message);
   void ended(channel_child& x, const std::optional<caf::error>& why);

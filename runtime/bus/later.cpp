@@ -219,9 +219,11 @@ task<result<listed_event>> cancel_scheduled(bus& on, std::string channel,
   if (!x->events.empty())
     co_return std::move(x->events.front());
   auto seen = std::move(before->events.front());
-  if (attempts > 1 && x->due_ms < seen.key.due_ms)
-    co_return seen; // It cannot have entered yet.
-  auto why = co_await explain_absence(on, channel, what, *x, seen.key.due_ms);
+  // Another request may have made it enter before its time.
+  auto since_ms = std::min(before->due_ms, seen.key.due_ms);
+  auto why = co_await explain_absence(on, channel, what, *x, since_ms);
+  if (attempts > 1 && why != ec::conflict && x->due_ms < seen.key.due_ms)
+    co_return seen;
   if (attempts > 1 && why != ec::conflict)
     co_return failure{ec::outcome_unknown,
                       "the event waits no more, but the channel has moved to "

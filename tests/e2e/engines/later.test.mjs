@@ -84,13 +84,13 @@ it('a time in the past means now', async (at) => {
 it('a timer is set again under its id, and a repeated request enters once', async (at) => {
   const sink = await at.follow();
   const due = inMs(150);
-  const requests = [[1, due], [2, 'PT0.01S'], [2, 'PT0.02S'], [3, due]];
+  const requests = [[1, due], [2, 'PT0.5S'], [2, 'PT0.02S'], [3, due]];
   const set = ([data, when]) => publishLater(at, [event(0, { data })], when);
   for (const request of requests) {
     has(await set(request), { status: 202, headers: { 'eventd-count': '1' } });
     await sink.take(1);
     has(await set(request), { status: 202 });
-    await until(() => scheduled(at), { total: 0 });
+    has(await scheduled(at), { total: 0 });
   }
   has(await at.lists([0, 0, 0, 0]), requests.map(([data]) => ({ data })));
 });
