@@ -82,6 +82,14 @@ void carried_message::demote_user_id() {
   properties = x.encode();
 }
 
+void carried_message::use_event_data(std::string_view content_type) {
+  auto x = parsed();
+  x[property::content_type]
+    = content_type.empty() ? std::nullopt : std::optional{content_type};
+  properties = x.encode();
+  body.reset();
+}
+
 void carried_message::rename_header(std::string_view from,
                                     std::string_view to) {
   auto x = parsed();

@@ -41,6 +41,10 @@ struct carried_message {
   /// the header x-eventd-user-id.
   void demote_user_id();
 
+  /// Makes the data of the event its body, as in binary mode.
+  /// @param content_type of that data; empty: none
+  void use_event_data(std::string_view content_type);
+
   /// @param to empty: removes the header
   void rename_header(std::string_view from, std::string_view to);
 };

@@ -83,8 +83,7 @@ draft::add_reserved(const attribute_view& x, std::string_view shown) {
 }
 
 result<void> draft::add(const attribute_view& x, std::string_view shown) {
-  // A handler may pass a replayed event on as it has got it.
-  if (is_reserved(x.name) && x.name != "eventdreplay")
+  if (is_server_only(x.name))
     return add_reserved(x, shown);
   if (const auto* problem = name_problem(version_, x.name))
     return attribute_failure(shown, problem);

@@ -41,6 +41,12 @@ constexpr bool is_reserved(std::string_view name) {
   return false;
 }
 
+/// True for the reserved names that an event cannot bring along. It keeps the
+/// mark of a replay, because a handler may pass an event on as it has got it.
+constexpr bool is_server_only(std::string_view name) {
+  return is_reserved(name) && name != "eventdreplay";
+}
+
 /// True for the 1.0 names of the attributes that CloudEvents itself names, but
 /// for the version.
 bool is_named(std::string_view name);

@@ -50,6 +50,7 @@ void message_writer::write(const event_view& event) {
   // Encoding makes a value three times as long at most.
   text_.reserve(4 * (event.record().size() - event.data().size()) + 256);
   key = {};
+  refusal.reset();
   body = event.data();
   content_type = event.kind() == data_kind::json ? "application/json" : "";
   auto is_binary = !is_structured_ && event.version() == spec_version::v1_0;
@@ -63,6 +64,7 @@ void message_writer::write(const event_view& event) {
     else if (is_binary)
       add(x.name, x.value);
   }
+  auto data_type = content_type;
   // With such a type, readers would take the data for the event.
   if (!is_binary || cloudevents::names_mode(content_type)) {
     is_binary = false;
@@ -78,7 +80,7 @@ void message_writer::write(const event_view& event) {
     if (goes_on(x.name) || (!is_sink_ && ends_loops(x.name)))
       headers.push_back({x.name, x.value});
     else if (!is_sink_ && x.name == actors::carried_header)
-      add_message(x.value);
+      add_message(x.value, data_type);
 }
 
 std::span<const std::string> carried_part_names() {
@@ -92,12 +94,25 @@ std::span<const std::string> carried_part_names() {
 }
 
 /// An attribute of Pub/Sub has at most 1 KiB, and all headers of JetStream
-/// together 64 KiB. An event goes there without a message that is too large.
-void message_writer::add_message(std::string_view message) {
-  std::string_view text = carried_ = to_base64(message);
-  auto part = kind_ == engine_kind::kafka ? text.size() : 1'024;
+/// together 64 KiB.
+void message_writer::add_message(std::string_view message,
+                                 std::string_view data_type) {
+  constexpr size_t part_bytes = 1'024;
   auto names = carried_part_names();
-  if (text.size() <= part * names.size())
+  carried_ = to_base64(message);
+  // The body of a structured message only repeats the event.
+  if (carried_.size() > part_bytes * names.size())
+    if (auto x = actors::carried_message::parse(message); x && x->body) {
+      x->use_event_data(data_type);
+      carried_ = to_base64(x->encode());
+    }
+  std::string_view text = carried_;
+  auto part = kind_ == engine_kind::kafka ? text.size() : part_bytes;
+  if (text.size() > part * names.size())
+    refusal = failure{ec::payload_too_large,
+                      "in this channel's engine, the properties and headers "
+                      "of an AMQP message can have at most 36 KiB"};
+  else
     for (size_t i = 0; i * part < text.size(); ++i)
       headers.push_back({names[i], text.substr(i * part, part)});
 }

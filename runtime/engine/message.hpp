@@ -52,10 +52,12 @@ public:
   std::string_view content_type;
   std::string_view key; ///< `partitionkey`, or empty.
   std::string_view body;
+  /// Set if JetStream or Pub/Sub could not keep the whole event.
+  std::optional<failure> refusal;
 
 private:
   void add(std::string_view name, std::string_view value);
-  void add_message(std::string_view message);
+  void add_message(std::string_view message, std::string_view data_type);
 
   actors::engine_kind kind_;
   bool is_sink_;
@@ -129,6 +131,7 @@ private:
   void keep_message(const message_view& x);
   bool add_binary(const message_view& x, std::string_view content_type);
   bool add_structured(const message_view& x, std::string_view content_type);
+  bool add_unwrapped(const message_view& x, claimed_event& event);
   bool add_claimed(const message_view& x, claimed_event& event);
   void set_digest(const message_view& x);
   void add_foreign(const message_view& x, std::string_view content_type);

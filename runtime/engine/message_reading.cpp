@@ -222,11 +222,6 @@ void page_builder::keep_message(const message_view& x) {
     return;
   }
   message->demote_user_id();
-  // In structured mode, the data of the event is only a part of the body.
-  if (!is_channel_
-      && (cloudevents::names_mode(content_type_of(x))
-          || mentions_version(x.body)))
-    message->body = x.body;
   carried_ = message->encode();
   headers_.push_back(
     {actors::carried_header, carried_, attribute_type::header, {}});
@@ -277,9 +272,27 @@ bool page_builder::add_structured(const message_view& x,
     event.flaw = found.error().detail;
   }
   if (is_declared || !cloudevents::parse_media_type(content_type))
-    return add_claimed(x, event);
+    return add_unwrapped(x, event);
   flaw_ = "it looks like a CloudEvent, but its content type is not "
           + std::string{structured_type};
+  return false;
+}
+
+/// A source passes on the event of a structured message, and not its body,
+/// which would lack the attributes that are added later.
+bool page_builder::add_unwrapped(const message_view& x, claimed_event& event) {
+  if (is_channel_ || carried_.empty())
+    return add_claimed(x, event);
+  if (auto message = actors::carried_message::parse(carried_)) {
+    std::string type{event.value_of("datacontenttype")};
+    auto is_json = type.empty() && event.kind == data_kind::json;
+    message->use_event_data(is_json ? "application/json" : type);
+    headers_.back().value = carried_ = message->encode();
+    draft_.set_headers(headers_);
+  }
+  if (add_claimed(x, event))
+    return true;
+  keep_headers(x);
   return false;
 }
 
@@ -293,8 +306,7 @@ bool page_builder::add_claimed(const message_view& x, claimed_event& event) {
                          return (is_channel_ || y.name != "type"
                                  || y.value == without_blanks(y.value))
                                 && actors::is_utf8(y.value)
-                                && (!cloudevents::is_reserved(y.name)
-                                    || y.name == "eventdreplay")
+                                && !cloudevents::is_server_only(y.name)
                                 && draft_.add(y, y.name);
                        });
   };

@@ -95,7 +95,7 @@ bool repair_attribute(claimed_event& event, attribute_view& x) {
     if (!settle(problem, !ce::name_problem(event.version, x.name)))
       return false;
   }
-  if (ce::is_reserved(x.name) && x.name != "eventdreplay")
+  if (ce::is_server_only(x.name))
     return settle("begins with 'eventd'", false);
   const auto* problem
     = is_utf8(x.value) ? ce::value_problem(event.version, x) : "is not UTF-8";

@@ -139,7 +139,7 @@ void check_event(const event_view& event) {
   std::set<std::string_view> names;
   for (const auto& x : xs) {
     require(names.insert(x.name).second);
-    require(!is_reserved(x.name) || x.name == "eventdreplay");
+    require(!is_server_only(x.name));
     require(is_utf8(x.value));
     require(name_problem(event.version(), x.name) == nullptr);
     require(value_problem(event.version(), x) == nullptr);

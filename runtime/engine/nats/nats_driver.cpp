@@ -42,6 +42,8 @@ public:
   result<message_ptr> write(const event_view& event, const std::string& subject,
                             const char* reply_to) {
     writer_.write(event);
+    if (writer_.refusal)
+      return *writer_.refusal;
     auto made = make_message(subject, reply_to, writer_.body);
     if (!made)
       return made;

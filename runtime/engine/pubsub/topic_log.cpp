@@ -111,17 +111,15 @@ private:
            x.taken < x.events.size() && outcomes.size() < request_messages_max;
            ++x.taken) {
         auto message = to_message(x.events[x.taken]);
-        if (message.size() > request_bytes_max) {
-          x.report.events[x.taken].code = ec::payload_too_large;
-          x.report.problem = "an event for Pub/Sub can have at most "
-                             + std::to_string(request_bytes_max)
-                             + " bytes, counted in base64";
+        if (!message) {
+          x.report.events[x.taken].code = message.error().code;
+          x.report.problem = message.error().detail;
           continue;
         }
         if (!outcomes.empty()
-            && body.size() + message.size() > request_bytes_max)
+            && body.size() + message->size() > request_bytes_max)
           break;
-        body.append(outcomes.empty() ? "" : ",").append(message);
+        body.append(outcomes.empty() ? "" : ",").append(*message);
         outcomes.push_back(&x.report.events[x.taken]);
       }
       if (x.taken < x.events.size())
@@ -138,9 +136,11 @@ private:
     return done ? result<void>{} : done.error();
   }
 
-  std::string to_message(const event_view& event) {
+  result<std::string> to_message(const event_view& event) {
     auto* writer = &binary_;
     writer->write(event);
+    if (writer->refusal)
+      return *writer->refusal;
     if (writer->headers.size() >= attributes_max
         || writer->content_type.size() > attribute_value_bytes_max
         || !std::ranges::all_of(writer->headers, fits_attribute)) {
@@ -157,6 +157,11 @@ private:
     auto made = R"({"attributes":)" + json::serialize(attributes);
     append_base64(made += R"(,"data":")", writer->body);
     made += "\"}";
+    if (made.size() > request_bytes_max)
+      return failure{ec::payload_too_large,
+                     "an event for Pub/Sub can have at most "
+                       + std::to_string(request_bytes_max)
+                       + " bytes, counted in base64"};
     return made;
   }
 

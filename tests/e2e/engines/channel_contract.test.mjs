@@ -56,11 +56,15 @@ async function fillAround(at) {
   return between;
 }
 
-it('an event keeps the AMQP message that it carries', async (at) => {
-  // The key "a", and one header of 2 KiB.
-  const message = `\x01a\0\0\x08\x0d\x20\0\0\0\x08\x07\x01hS\0\0\x08\0${'x'.repeat(2048)}`;
-  await at.publish([event(0, { eventdamqp: btoa(`\x01${'\0'.repeat(28)}${message}`) })]);
-  await at.holds('c', [{ eventdamqp: (x) => atob(x).endsWith(message) }]);
+it('an event keeps the AMQP message that it carries, or is refused', async (at, { kind }) => {
+  const long = (x) => `\0\0${String.fromCharCode(x.length >> 8, x.length & 255)}${x}`;
+  // The key "a", and one header.
+  const message = (size) => `\x01a${long(`\x20\0${long(`\x01hS${long('x'.repeat(size))}`)}`)}`;
+  const carrying = (id, x) => [event(id, { eventdamqp: btoa(`\x01${'\0'.repeat(28)}${x}`) })];
+  await at.publish(carrying(0, message(2048)));
+  await at.holds('c', [{ eventdamqp: (x) => atob(x).endsWith(message(2048)) }]);
+  has(await at.offer(carrying(1, message(40_000))),
+    kind === 'NatsJetStreamChannel' ? { status: 413, body: { detail: /36 KiB/ } } : { status: 202 });
 });
 
 it('an event is read as it was published, in each mode', async (at, { kind }) => {

@@ -68,6 +68,13 @@ it('a message keeps its properties from a source to a sink', async (at, client, 
     content: (x) => String(x) === ' 1\n',
     properties: { ...sent, headers: { ...sent.headers, 'CC': undefined, 'x-eventd-cc': ['other'] } },
   });
+  for (const [id, contentType] of ['application/cloudevents+json', undefined].entries()) {
+    client.publish(name, '', Buffer.from(JSON.stringify(event(id, { data: [1] }))), { contentType, appId: 'a' });
+    has(await until(() => client.get(out)), {
+      content: (x) => String(x) === '[1]',
+      properties: { contentType: 'application/json', appId: 'a', headers: { 'ce-id': String(id) } },
+    });
+  }
   const withNan = '\x01a\0\0\0\x0d\x20\0\0\0\0\x07\x01hf\x7f\xc0\0\0';
   has(await at.offer([event(1, { eventdamqp: btoa(`\x01${'\0'.repeat(28)}${withNan}`) })], 'rabbitmqsinks/k'),
     { status: 400, body: { detail: /NaN/ } });
