@@ -110,9 +110,12 @@ class _Objects:
         path = f"{self._path}{kind.lower()}s"
         body = encode({"apiVersion": _API, "kind": kind, "metadata": metadata,
                        "spec": _given(spec)})
+        # These answers are final, also after an attempt that got none.
+        request = Request("POST", path, body=body,
+                          accepts=lambda x: x.status in (403, 409))
+        answer = await self._cluster.ask(request, self._timeout)
         try:
-            await self._cluster.ask(Request("POST", path, body=body),
-                                    self._timeout)
+            answer.checked()
         except Error as error:
             # A worker needs no right to create an object that exists.
             if not (error.type == "already_exists" or error.status == 403
