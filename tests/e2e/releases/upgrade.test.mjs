@@ -20,7 +20,7 @@ import { Poller } from '../groups/member_kinds.mjs';
 import { settled, startCluster } from '../support/cluster.mjs';
 import { binDir, soakOnly } from '../support/fixture.mjs';
 import { has, pluck, sorted, until } from '../support/inbox.mjs';
-import { cancel, publishLater, scheduled } from '../support/later.mjs';
+import { cancel, publishLater, replace, scheduled } from '../support/later.mjs';
 import { event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
 
@@ -142,6 +142,13 @@ async function checkBindings(scenes) {
   await Promise.all(clients.map((client) => client.link.close()));
 }
 
+/** A new node offers these only when no old node is left, which could not read them. */
+async function checkNewFeatures(at, isMixed) {
+  const answer = (status) => isMixed ? { status: atLeast(400), body: { detail: /version|upgrade/ } } : { status };
+  await until(() => at.http('POST', 'subscriptions/web/replays?from=latest'), answer(201));
+  await until(() => replace(at, [event('distant')], 'P3D'), answer(202));
+}
+
 async function checkThroughEachNode(traffic, nodes) {
   await underTraffic(traffic, nodes, () => Promise.all(nodes.map(settled)));
   await checkBindings(nodes.map((node) => traffic[0].through(node)));
@@ -204,6 +211,7 @@ test('a cluster of the last release is upgraded node by node, and loses nothing'
     t.diagnostic(`upgrading node ${id}, after ${pluck(traffic, 'count').join(' + ')} events`);
     await upgrade(traffic, nodes, nodes[nodeIds.indexOf(id)]);
     await checkThroughEachNode(traffic, nodes);
+    await checkNewFeatures(traffic[0].through(nodes[nodeIds.indexOf(id)]), id !== upgradeOrder.at(-1));
   }
   await Promise.all(traffic.map((own) => own.checkArrivals(nodes[0])));
   has(nodes.flatMap((node) => node.log.match(/level=error.*/g) ?? []), []);

@@ -43,6 +43,16 @@ it('ends when it is idle, stays Ready, and starts for the next event', async (at
   has(pidsOf(at), [pid, Boolean]);
 });
 
+it('gets a replay through its Subscription', async (at) => {
+  await at.createService();
+  await at.subscribeService({}, { ordering: 'ordered' });
+  await at.publish(events(3));
+  await until(() => at.ids(), range(3));
+  has(await at.http('POST', 'subscriptions/sub/replays?last=2&name=r'), { status: 201 });
+  await until(() => pluck(at.notes().slice(3), 'headers'),
+    ['1', '2'].map((id) => ({ 'ce-id': id, 'ce-eventdreplay': 'r' })));
+});
+
 it('lets events wait for a slow start without using up their attempts', async (at) => {
   await at.createService({ env: { START: at.file('start') } });
   await at.subscribeService({}, { ordering: 'ordered' });
