@@ -21,6 +21,7 @@
 #include "runtime/config/config.hpp"
 #include "runtime/text/unicode.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 #include "tools/client/problem.hpp"
 
 namespace eventd::tools {
@@ -149,7 +150,9 @@ option command::add_option(const std::string& name, variable value,
   // CLI11 would read 010 as 8.
   added->check([](const std::string& x) {
     auto is_padded = x.size() > 1 && x[0] == '0' && ascii::is_digit(x[1]);
-    return is_padded ? "write the number without a leading 0" : "";
+    return is_padded && parse_number(x) > 7U
+             ? "write the number without a leading 0"
+             : "";
   });
   return option{added}.not_empty();
 }

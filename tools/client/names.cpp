@@ -97,8 +97,7 @@ result<void> name_scope::check(std::string_view given,
 void add_namespace_flag(command to, name_scope& out) {
   to.add_option("-n,--namespace", &out.flag,
                 "Namespace of the names that have none; default: that of the "
-                "kubeconfig, or default")
-    .not_empty();
+                "kubeconfig, or default");
 }
 
 std::string plural_of(std::string_view word, const name_kinds& kinds) {
@@ -128,6 +127,8 @@ result<std::vector<object_ref>> parse_name(std::string_view text,
       add_candidates(ns, text.substr(slash + 1), kinds, out);
   }
   add_candidates(scope.ns(), text, kinds, out);
+  if (out.empty() && !namespace_fits && !scope.is_strict)
+    return parse_name(text, {}, kinds);
   if (!out.empty())
     return out;
   return namespace_fits ? malformed_name(text, kinds) : namespace_fits.error();

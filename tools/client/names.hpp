@@ -18,6 +18,10 @@ namespace eventd::tools {
 struct name_scope {
   std::string flag = {};    ///< From -n.
   std::string context = {}; ///< From the kubeconfig.
+  bool is_strict = true;    ///< False: NAMESPACE/NAME overrides -n.
+
+  /// For the commands that scripts use with one -n for several namespaces.
+  name_scope lenient() const { return {flag, context, false}; }
 
   std::string ns() const {
     return !flag.empty() ? flag : context.empty() ? "default" : context;

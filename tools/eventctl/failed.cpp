@@ -59,7 +59,7 @@ parse_owner(const globals& shared, const std::vector<std::string>& words) {
       ec::invalid_config,
       "write [subscription|trigger|replay] [NAMESPACE/]NAME, as in "
       "shop/billing or trigger shop/paid"};
-  return tools::parse_name(words.back(), shared.scope, kinds);
+  return tools::parse_name(words.back(), shared.scope.lenient(), kinds);
 }
 
 result<list_owner> find_list_owner(const globals& shared,

@@ -21,7 +21,8 @@ result<tools::http_client> client_of(const globals& x,
 result<tools::object_ref> group_named(const globals& x,
                                       const std::string& text) {
   auto server = client_of(x);
-  return server ? tools::find_group(*server, text, x.scope) : server.error();
+  return server ? tools::find_group(*server, text, x.scope.lenient())
+                : server.error();
 }
 
 result<std::string> member_path(const tools::object_ref& group,

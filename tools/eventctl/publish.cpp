@@ -191,7 +191,7 @@ exit_code publish_lines(tools::http_client& server, receivers& to,
 }
 
 exit_code publish(const globals& shared, const publish_options& x) {
-  auto to = tools::parse_name(x.channel, shared.scope,
+  auto to = tools::parse_name(x.channel, shared.scope.lenient(),
                               {tools::log_kinds.implied,
                                {"brokers", "sequences", "parallels", "jobsinks",
                                 "kafkasinks", "rabbitmqsinks"}});

@@ -233,7 +233,8 @@ exit_code read(const globals& shared, const read_options& x) {
   auto range = range_of(x);
   if (!range)
     return tools::report(range.error());
-  auto channel = tools::find_channel(*server, x.channel, shared.scope);
+  auto channel
+    = tools::find_channel(*server, x.channel, shared.scope.lenient());
   if (!channel)
     return tools::report(channel.error());
   tools::catch_interrupts();

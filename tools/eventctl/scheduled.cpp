@@ -98,7 +98,8 @@ exit_code run_scheduled(const globals& shared, const scheduled_options& x,
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
-  auto channel = tools::find_channel(*server, x.channel, shared.scope);
+  auto channel
+    = tools::find_channel(*server, x.channel, shared.scope.lenient());
   if (!channel)
     return tools::report(channel.error());
   auto path = channel->events_path();

@@ -65,11 +65,11 @@ void add_target_flags(tools::command app, raw_options& raw) {
   add_text(app, "--through", raw.through,
            "Let the server send the events as this Subscription or Trigger "
            "does: [NAMESPACE/][KIND/]NAME");
-  add_text(app, "--sink", raw.sink, "POST each event to this URL");
-  add_text(app, "--into", raw.into,
-           "Publish to this channel of the same server");
-  add_text(app, "--output", raw.output,
-           "Write NDJSON to this file, - for stdout");
+  app.add_option("--sink", &raw.sink, "POST each event to this URL");
+  app.add_option("--into", &raw.into,
+                 "Publish to this channel of the same server");
+  app.add_option("--output", &raw.output,
+                 "Write NDJSON to this file, - for stdout");
   app.add_flag("--dry-run", raw.is_dry_run,
                "Count the events, and send or write nothing");
   add_text(app, "--speed", raw.speed,
@@ -89,9 +89,10 @@ void add_target_flags(tools::command app, raw_options& raw) {
   add_text(app, "--max-wait", raw.max_wait,
            "Stop if the sink or the server is down for this long; default: "
            "15m");
-  add_text(app, "--resume", raw.resume,
-           "Keep the progress in this file until all events have arrived. If "
-           "the file exists, continue from there");
+  app.add_option(
+    "--resume", &raw.resume,
+    "Keep the progress in this file until all events have arrived. If "
+    "the file exists, continue from there");
   app.add_flag("--detach", raw.detaches,
                "With --through: print the replay's name, and do not wait");
   app.add_flag("--list", raw.lists, "With --through: list its replays");

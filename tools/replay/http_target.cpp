@@ -95,6 +95,7 @@ public:
     std::lock_guard lock{mutex_};
     is_retry_ = is_retry;
     refused_.clear();
+    refused_from_.reset();
   }
 
   result<void> take(std::string_view event_json, uint64_t offset) override {
@@ -133,8 +134,9 @@ public:
     std::lock_guard lock{mutex_};
     for (const auto& x : open_)
       if (x.settled < x.entries.size())
-        return x.entries[x.settled].offset;
-    return std::nullopt;
+        return std::min(x.entries[x.settled].offset,
+                        refused_from_.value_or(UINT64_MAX));
+    return refused_from_;
   }
 
   std::vector<uint64_t> missing() const override {
@@ -176,6 +178,9 @@ private:
   void give_up(delivery& x, const std::string& why) {
     auto offset = x.entries[x.settled++].offset;
     ++given_up_in_a_row_;
+    // A sink that has taken nothing may have refused sound events.
+    if (done_.events == 0)
+      refused_from_ = std::min(offset, refused_from_.value_or(offset));
     if (!options_.typed.resume.empty())
       refused_.push_back(offset);
     if (++done_.failures <= printed_failures_max)
@@ -187,6 +192,10 @@ private:
     if (answer.ok()) {
       done_.add_accepted(answer, 1, x.entries[x.settled++].size);
       given_up_in_a_row_ = 0;
+      refused_from_.reset();
+      if (!x.problem.empty())
+        say("note: offset " + std::to_string(x.entries[0].offset)
+            + " has arrived after newer events");
       for (auto& other : open_)
         if (other.now == stage::set_aside)
           other.now = stage::queued;
@@ -266,6 +275,7 @@ private:
       if (answer->ok()) {
         std::lock_guard lock{mutex_};
         x.settled = x.entries.size();
+        refused_from_.reset();
         done_.add_accepted(*answer, x.settled, x.joined.size() + 1 - x.settled);
         return {};
       }
@@ -299,6 +309,19 @@ private:
     return takes_amqp_.value_or(true);
   }
 
+  /// If a request is repeated after an outage, its first attempt may have been
+  /// stored. Such duplicates count as delivered, since the channel has them.
+  static void note_repeated(tools::http_answer& answer, const delivery& x) {
+    auto count = parse_number(answer.header("Eventd-Duplicates")).value_or(0);
+    if (count == 0)
+      return;
+    say("note: from offset " + std::to_string(x.entries[x.settled].offset)
+        + " on, the channel already had " + events_text(count)
+        + ", either from the attempt that got no answer, or from before");
+    answer.headers
+      = with_headers(std::move(answer.headers), {{"Eventd-Duplicates", "0"}});
+  }
+
   /// Returns the last answer. Attempts during an outage do not count.
   /// @errors those that stop the replay
   result<tools::http_answer> send(tools::http_client& client,
@@ -329,10 +352,8 @@ private:
                      || tools::refuses_caller(answer->status))) {
         return tools::failure_of(answer->status, answer->body);
       } else {
-        // The attempt before was likely stored, and only its answer was lost.
         if (down.attempts > 0 && done().events > 0 && done().duplicates == 0)
-          answer->headers = with_headers(std::move(answer->headers),
-                                         {{"Eventd-Duplicates", "0"}});
+          note_repeated(*answer, x);
         return answer;
       }
       if (!waited)
@@ -353,6 +374,7 @@ private:
   std::condition_variable has_changed_;
   std::list<delivery> open_; ///< By offset.
   std::vector<uint64_t> refused_;
+  std::optional<uint64_t> refused_from_; ///< If nothing was taken since.
   counters done_;
   std::optional<failure> stop_;
   std::vector<std::jthread> senders_; ///< Last, so that they end first.

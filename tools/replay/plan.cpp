@@ -11,7 +11,8 @@ namespace eventd::replay {
 namespace {
 
 /// Finds --into. A bare name is in the namespace of the channel that is read.
-result<void> find_into(options& what) {
+/// @param has_answered false: the server may be mistyped, so it is not awaited
+result<void> find_into(options& what, bool has_answered) {
   if (what.typed.into.empty())
     return {};
   auto names = tools::parse_name(what.typed.into, {.context = what.channel.ns},
@@ -32,6 +33,8 @@ result<void> find_into(options& what) {
       auto answer = server.call({.target = x.path() + "/events?from=latest"});
       if (answer || answer.error().partitions > 0)
         return {};
+      if (!has_answered && answer.error() == ec::unreachable)
+        return answer.error();
       if (auto waited = patient.wait(down, answer.error()); !waited)
         return waited;
     }
@@ -98,7 +101,7 @@ result<void> plan_anew(plan& x) {
     tools::http_client server{x.what.server.address};
     tools::mention_queue(server, x.what.typed.channel, *found);
   }
-  auto ok = find_into(x.what);
+  auto ok = find_into(x.what, x.what.typed.data_dir.empty());
   name_command(x.token, x.what);
   return ok;
 }
@@ -107,7 +110,7 @@ result<void> plan_the_rest(plan& x) {
   for (const auto& name : x.what.candidates)
     if (name.channel().text() == x.token.channel)
       x.what.channel = name.channel();
-  if (auto ok = find_into(x.what); !ok)
+  if (auto ok = find_into(x.what, false); !ok)
     return ok;
   if (auto ok = check_matches(x.token, x.what); !ok)
     return ok;

@@ -50,9 +50,10 @@ it('takes each form of a name in each command', async (s) => {
   for (const [object, rows] of Object.entries(commands)) {
     const [kind, name] = object.split(' ');
     for (const [command, outcome = { code: 0 }] of rows.map((x) => [x].flat())) {
+      const isStrict = /^(create|delete|get|describe|purge|sub|trigger) /.test(command);
       for (const [form, wanted] of [[`${name} -n ${ns}`, outcome], [`${ns}/${name}`, outcome],
         [`${kind}/${name} -n ${ns}`, outcome], [`${ns}/${kind}s/${name}`, outcome],
-        [`${ns}/${name} -n other`, { code: 2, err: /different namespaces/ }]]) {
+        [`${ns}/${name} -n other`, isStrict ? { code: 2, err: /different namespaces/ } : outcome]]) {
         const line = command.replace('%', form).replace(new RegExp(`(?<=get|describe) ${kind}(?= ${kind}/)`), '');
         has({ line, ...await eventctl(s, line) }, wanted);
       }
@@ -143,6 +144,7 @@ it('refuses a bound that is empty or ambiguous', async (s) => {
       has(await s.http(...`${route}=${value}`.split(' ')), { status: 400 });
   has(JSON.parse(await done(s, 'read c --since 1h --filter type=paid')), { id: '2' });
   await done(s, 'failed retry jobs --since 1h --until 1min');
+  has(JSON.parse((await eventctl(s, `read ${s.namespace}/c -n other --limit 01`)).out), { id: '1' });
 });
 
 it('prints the version of eventd', async () => {

@@ -214,6 +214,15 @@ TEST_CASE("a failed event is tried again when the sink has taken another",
   scripted_replay x{{500, 500, 404, 404}};
   CHECK(x.run() == exit_code::ok);
   CHECK(x.sent() == "001120134");
+  CHECK(x.has_told("offset 0 has arrived after newer events"));
+}
+
+TEST_CASE("if a sink has taken nothing, the advice skips no refused event",
+          "[replay][runner]") {
+  scripted_replay x{{307, 307, 401}};
+  x.what.typed.resume.clear();
+  CHECK(x.run() == exit_code::partial);
+  CHECK(x.has_told(":0 --to 5"));
 }
 
 TEST_CASE("a resumed replay sends only the events that have not arrived",
