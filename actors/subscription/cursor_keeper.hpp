@@ -77,7 +77,8 @@ public:
     if (now < due_ms)
       return host_.wake_at(due_ms);
     auto urgent = !rest_promises_.empty() || failures_.has_changes()
-                  || !commits_.has_sent(window_.urgent_version());
+                  || !commits_.has_sent(window_.urgent_version())
+                  || commits_.is_far_behind(version);
     if (!commits_.may_send(urgent))
       return;
     auto here = window_.to_cursor(now);

@@ -50,6 +50,11 @@ public:
   bool has_sent(uint64_t urgent_version) const {
     return urgent_version <= std::max(durable_, urgent_sent_);
   }
+  /// An ordinary commit is up to two intervals old. A fast subscriber would get
+  /// many thousands of events again after a crash.
+  bool is_far_behind(uint64_t version) const {
+    return version >= durable_ + unstored_changes_max;
+  }
   /// An urgent commit does not wait for an ordinary one.
   bool may_send(bool urgent) const {
     return !has_urgent_ && (urgent || !has_ordinary_);
@@ -75,6 +80,7 @@ public:
   }
 
 private:
+  static constexpr uint64_t unstored_changes_max = 1'000;
   static constexpr size_t usual_cursor_bytes_max = 4'096;
   static constexpr size_t bytes_a_ms = 200;
   static constexpr size_t bytes_a_ms_for_retries = 10;

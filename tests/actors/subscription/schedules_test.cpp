@@ -23,6 +23,16 @@ TEST_CASE("an urgent commit passes an ordinary one, and is repeated if lost",
   CHECK(commits.due_ms(true, false) == 150);
 }
 
+TEST_CASE("a thousand changes that are not durable make a commit urgent",
+          "[subscription]") {
+  commit_schedule commits;
+  commits.begin_at(5);
+  CHECK_FALSE(commits.is_far_behind(1'004));
+  CHECK(commits.is_far_behind(1'005));
+  commits.on_stored(true, 1'005);
+  CHECK_FALSE(commits.is_far_behind(1'100));
+}
+
 TEST_CASE("a large cursor is stored less often, unless somebody waits",
           "[subscription]") {
   commit_schedule commits;
