@@ -118,15 +118,15 @@ bool raft_driver::is_late_rejection(const raft_message& x) const {
          && match_of(x.peer).value > 0;
 }
 
-/// Who does not vote never takes its leader for lost, and would refuse to help
-/// another into the lead that counts on it as a voter already.
 result<void> raft_driver::receive(raft_message message, int64_t now_ms,
                                   jobs& out) {
   if (message.kind == raft_message_kind::append)
     return receive_append(std::move(message), now_ms, out);
   if (is_late_rejection(message))
     return {};
-  if (message.kind == raft_message_kind::vote && !shim_votes(raft_.get())
+  // libraft refuses votes until its own random timeout ends, and for ever if it
+  // is no voter. Raft asks for only the shortest timeout (thesis, 4.2.3).
+  if (message.kind == raft_message_kind::vote && role() == raft_role::follower
       && now_ms - contact_ms_ >= election_ms_)
     message.flag = true;
   if (message.kind != raft_message_kind::install)
@@ -211,7 +211,9 @@ result<void> raft_driver::step_message(const raft_message& message,
                          entries.data(), &update);
   if (auto done = check(rv, "receive"); !done)
     return done;
-  if (message.kind == raft_message_kind::append && message.peer == leader())
+  if (message.peer == leader()
+      && (message.kind == raft_message_kind::append
+          || message.kind == raft_message_kind::install))
     contact_ms_ = now_ms;
   // What is news is the message's end.
   std::vector<log_record> news;

@@ -137,8 +137,6 @@ uint64_t shim_transferee(const shim_raft *r);
 /* What a follower surely has; 0 where this is not the leader or the server is
  * not known. */
 uint64_t shim_match(const shim_raft *r, uint64_t id);
-/* Whether this server is a voter in its own newest configuration. */
-bool shim_votes(const shim_raft *r);
 
 bool shim_in_pre_vote(const shim_raft *r);
 uint64_t shim_term(const shim_raft *r);

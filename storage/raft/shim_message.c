@@ -186,11 +186,6 @@ static struct raft_server *own_server(const shim_raft *r) {
   return NULL;
 }
 
-bool shim_votes(const shim_raft *r) {
-  const struct raft_server *own = own_server(r);
-  return own != NULL && own->role == RAFT_VOTER;
-}
-
 /* Whether this server votes is the candidate's to say, whose log may have the
  * change that made it a voter while ours has not (Ongaro's thesis, 4.1). The
  * core asks our own configuration, and a group whose leader dies just then

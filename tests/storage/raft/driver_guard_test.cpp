@@ -166,6 +166,32 @@ TEST_CASE_METHOD(server_fixture,
 }
 
 TEST_CASE_METHOD(server_fixture,
+                 "a follower votes after the shortest election timeout, and a "
+                 "leader never",
+                 "[storage][raft]") {
+  auto grants = [this] {
+    driver->take_messages();
+    receive(vote_request(9, raft_index{99}, 8, true));
+    return sent(raft_message_kind::vote_answer).at(0).flag;
+  };
+  SECTION("follower") {
+    now += 1'000;
+    receive(append(1, 1, 1, {entry(1, "a")}));
+    auto heard = now;
+    write();
+    now = heard + 390;
+    CHECK_FALSE(grants());
+    now = heard + 400;
+    CHECK(grants());
+  }
+  SECTION("leader") {
+    lead();
+    now += 1'000;
+    CHECK_FALSE(grants());
+  }
+}
+
+TEST_CASE_METHOD(server_fixture,
                  "a pre-vote of an older term is refused in the own term",
                  "[storage][raft]") {
   receive(append(5, 1, 1, {entry(5, "a")}));
