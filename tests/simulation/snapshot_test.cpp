@@ -54,9 +54,23 @@ struct paging_scene {
       cluster.trace = [](const auto& line) { std::cout << line << '\n'; };
     timers.begin();
     run_until([this] { return timers.steps() >= 60; });
+    auto end = highest(away, storage::state_row::applied);
     cluster.crash(away);
     run_until([this] { return timers.steps() >= 150; });
+    // After another copy, a node keeps its log for a while.
+    for (auto other : {(away + 1) % full_nodes, (away + 2) % full_nodes})
+      run_until([&] {
+        return highest(other, storage::state_row::raft_start) > end + 20;
+      });
     cluster.start(away);
+  }
+
+  raft_index highest(size_t node, storage::state_row row) {
+    raft_index found;
+    for (shard_id i; i.value < full_shards; ++i)
+      found = std::max(found,
+                       load_index(cluster.node(node).stored(), row, i).value());
+    return found;
   }
 
   void run_until(const std::function<bool()>& is_done, int64_t step_ms = 1) {
