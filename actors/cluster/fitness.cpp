@@ -47,7 +47,7 @@ std::vector<uint64_t> turns_of(const shard_status& shard) {
   return nodes;
 }
 
-bool reports_that(uint64_t node, bool node_report::*flag,
+bool reports_that(uint64_t node, bool node_report::* flag,
                   const cluster_fitness& fitness) {
   auto found = fitness.reports.find(node);
   return found != fitness.reports.end() && found->second.*flag;

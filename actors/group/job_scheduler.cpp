@@ -338,9 +338,8 @@ std::vector<job_id> job_scheduler::update(const roster& all,
   for (const auto& [id, x] : jobs_)
     if (is_lost(x))
       lost.push_back(id);
-  std::ranges::sort(lost, {}, [&](job_id id) {
-    return std::pair{jobs_.at(id).wish.rank, id};
-  });
+  std::ranges::sort(
+    lost, {}, [&](job_id id) { return std::pair{jobs_.at(id).wish.rank, id}; });
   for (auto id : lost)
     forget(id);
   for (const auto& member : news.gone)

@@ -127,10 +127,11 @@ result<json::object> token_key::verify(const signed_token& token) const {
   if (std::ranges::find(algorithms_, token.algorithm) == algorithms_.end())
     return unknown_caller("the token's algorithm is not allowed for its key");
   // cjose would accept an elliptic signature with bytes added.
-  jws_ptr read{token.signature_bytes == signature_bytes_ ? cjose_jws_import(
-                 token.text.data(), token.text.size(), nullptr)
-                                                         : nullptr,
-               cjose_jws_release};
+  jws_ptr read{
+    token.signature_bytes == signature_bytes_
+      ? cjose_jws_import(token.text.data(), token.text.size(), nullptr)
+      : nullptr,
+    cjose_jws_release};
   if (!read || !cjose_jws_verify(read.get(), jwk_in(key_), nullptr))
     return unknown_caller("the token's signature is wrong");
   if (auto claims = actors::parse_document(token.payload))

@@ -27,9 +27,10 @@ class event_json {
 public:
   /// @pre `events` outlives it
   event_json(const event_batch& events, std::optional<uint32_t> partition)
-    : events_(events), extra_{{"eventdoffset", {}},
-                              {"eventdtime", to_rfc3339(static_cast<int64_t>(
-                                               events.stored_at.value))}} {
+    : events_(events),
+      extra_{{"eventdoffset", {}},
+             {"eventdtime",
+              to_rfc3339(static_cast<int64_t>(events.stored_at.value))}} {
     if (partition)
       extra_.emplace_back("eventdpartition", std::to_string(*partition));
   }

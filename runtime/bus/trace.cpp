@@ -70,10 +70,8 @@ class tracer {
 public:
   tracer(bus& on, trace_reader reader)
     : bus_(on), reader_(std::move(reader)),
-      deadline_ms_(on.now_ms() + trace_ms_max), search_{on,
-                                                        [this] {
-                                                          return is_over();
-                                                        }},
+      deadline_ms_(on.now_ms() + trace_ms_max),
+      search_{on, [this] { return is_over(); }},
       has_room_(running++ < traces_max) {}
 
   ~tracer() { --running; }

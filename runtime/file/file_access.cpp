@@ -111,7 +111,7 @@ struct folder_scan {
   }
 
   void add(const std::string& name, const dirent& x) {
-    struct statx facts {};
+    struct statx facts{};
     auto is_known = false;
     if (x.d_type == DT_LNK) {
       is_known = follow(name, facts);
@@ -232,7 +232,7 @@ result<open_file> open_regular(const file_rules& rules,
   auto found = rules.find(path);
   if (!found)
     return found.error();
-  struct statx facts {};
+  struct statx facts{};
   if (!look_at(found->fd(), facts))
     return failure{ec::io_error, system_words(errno)};
   if (!S_ISREG(facts.stx_mode))
@@ -245,7 +245,7 @@ result<open_file> open_regular(const file_rules& rules,
 }
 
 result<actors::folder_entry> entry_of(const open_file& file) {
-  struct statx facts {};
+  struct statx facts{};
   if (!look_at(file.fd(), facts))
     return failure{ec::io_error, system_words(errno)};
   auto made = named_entry({}, facts);
@@ -259,7 +259,7 @@ actors::file_writers writers_of(const open_file& file) {
   constexpr auto local_types = std::to_array<uint32_t>(
     {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC, F2FS_SUPER_MAGIC,
      TMPFS_MAGIC, OVERLAYFS_SUPER_MAGIC, zfs_magic});
-  struct statfs facts {};
+  struct statfs facts{};
   // If a writer comes while we have the lease, the system sends a signal.
   // SIGURG is ignored by default, while the usual SIGIO ends the process.
   if (::fstatfs(file.fd(), &facts) != 0

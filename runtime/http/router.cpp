@@ -26,7 +26,7 @@ namespace {
 struct segment {
   std::string_view word = {};
   /// The member that gets this segment of a path. It is null for a plain word.
-  std::string_view api_request::*field = nullptr;
+  std::string_view api_request::* field = nullptr;
 };
 
 constexpr auto placeholders = std::to_array<segment>({

@@ -42,7 +42,7 @@ json::object rules_status(const access::caller& caller,
                           const json::object& spec) {
   auto rules = caller.is_checked()
                  ? caller.rights().rules_of(
-                   caller.who(), actors::string_at(spec, "namespace"))
+                     caller.who(), actors::string_at(spec, "namespace"))
                  : access::built_in_roles().at("cluster-admin");
   json::array objects;
   json::array paths;

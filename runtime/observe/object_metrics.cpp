@@ -254,9 +254,8 @@ size_t source_metrics(metrics_page& out,
   auto is_up = [](const report& x) {
     return x.standing == actors::source_standing::running;
   };
-  auto rank = [&](const report& x) {
-    return std::pair{!is_up(x), x.failures > 0};
-  };
+  auto rank
+    = [&](const report& x) { return std::pair{!is_up(x), x.failures > 0}; };
   auto labels = [](const report& x) {
     return text_label("source", x.name) + ',' + text_label("kind", x.kind);
   };

@@ -325,7 +325,7 @@ task<bool> container_runtime::was_out_of_memory(instance& x) {
   if (is_on_disk(x.directory + "/oom"))
     co_return true;
   auto answer = co_await inspect(x, "{{.State.OOMKilled}}");
-  co_return answer&&* answer == "true";
+  co_return answer && *answer == "true";
 }
 
 task<> container_runtime::remove(instance& x) {

@@ -83,7 +83,7 @@ int become_program(void* argument) {
   auto& x = *static_cast<launch*>(argument);
   // eventd's threads block SIGTERM and ignore SIGPIPE. The program must inherit
   // neither.
-  struct sigaction usual {};
+  struct sigaction usual{};
   usual.sa_handler = SIG_DFL;
   for (int i = 1; i < NSIG; ++i)
     ::sigaction(i, &usual, nullptr);

@@ -24,7 +24,7 @@ constexpr uint64_t time_ms_max = 253'402'300'799'999;
 
 struct text_field {
   std::string_view name;
-  std::string bus_event::*member;
+  std::string bus_event::* member;
 };
 
 /// Each frame has these, if only as null: the Python agent fails otherwise.

@@ -19,7 +19,7 @@ namespace {
 
 struct replay_number {
   std::string_view name;
-  std::optional<uint64_t> replay_query::*field;
+  std::optional<uint64_t> replay_query::* field;
   uint64_t least;
   uint64_t most;
 };

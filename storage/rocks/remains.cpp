@@ -64,8 +64,8 @@ add_linked_family(rocksdb::DB& db, const std::string& name,
   auto s = files.empty()
              ? db.CreateColumnFamily(options, name, &handle)
              : db.CreateColumnFamilyWithImport(
-               options, name, how,
-               {options.comparator->Name(), std::move(files)}, &handle);
+                 options, name, how,
+                 {options.comparator->Name(), std::move(files)}, &handle);
   return s.ok() ? db.DestroyColumnFamilyHandle(handle) : s;
 }
 

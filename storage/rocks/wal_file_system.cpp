@@ -191,8 +191,8 @@ class wal_file_system::manifest_writer
 public:
   manifest_writer(wal_file_system& owner, uint32_t number,
                   std::unique_ptr<rocksdb::FSWritableFile> file)
-    : FSWritableFileOwnerWrapper(std::move(file)),
-      owner_(owner), written_{number} {}
+    : FSWritableFileOwnerWrapper(std::move(file)), owner_(owner),
+      written_{number} {}
 
   IOStatus Append(const rocksdb::Slice& data, const IOOptions& options,
                   IODebugContext* debug) override {

@@ -92,7 +92,7 @@ result<tools::chosen_server> server_of_admin(tools::server_flags flags,
 
 /// A shell usually creates a file that everybody can read.
 void make_stdout_private() {
-  struct stat file {};
+  struct stat file{};
   if (::fstat(STDOUT_FILENO, &file) == 0 && S_ISREG(file.st_mode)
       && ::fchmod(STDOUT_FILENO, file.st_mode & S_IRWXU) != 0)
     std::cerr << "warning: other users may be able to read the token\n";

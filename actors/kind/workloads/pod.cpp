@@ -299,9 +299,10 @@ std::string workload_of(const json::object& pod) {
   const auto& owner = controller_of(pod);
   const auto* kind = kind_of_manifest(string_at(owner, "apiVersion"),
                                       string_at(owner, "kind"));
-  return kind && kind->read_workload ? kind->key(
-           string_at(pod, "metadata.namespace"), string_at(owner, "name"))
-                                     : std::string{};
+  return kind && kind->read_workload
+           ? kind->key(string_at(pod, "metadata.namespace"),
+                       string_at(owner, "name"))
+           : std::string{};
 }
 
 } // namespace eventd::actors

@@ -164,11 +164,11 @@ void find_idle_annotations(const json::object& service, const std::string& path,
     auto is_read
       = key == "autoscaling.knative.dev/metric" || key == target.name
           ? counts_requests(all)
-          : std::ranges::any_of(
-            std::array{min_scale, max_scale, initial_scale, window, down_delay},
-            [key](const setting& y) {
-              return key == y.name || key == y.old_name;
-            });
+          : std::ranges::any_of(std::array{min_scale, max_scale, initial_scale,
+                                           window, down_delay},
+                                [key](const setting& y) {
+                                  return key == y.name || key == y.old_name;
+                                });
     if (key.starts_with(autoscaling) && !(is_template && is_read))
       idle.add(path_to(path, key));
   }

@@ -18,8 +18,8 @@ namespace {
 
 struct line_client {
   explicit line_client(uint16_t port)
-    : stream(
-      runtime::tcp::endpoint{runtime::net::ip::address_v4::loopback(), port}) {
+    : stream(runtime::tcp::endpoint{runtime::net::ip::address_v4::loopback(),
+                                    port}) {
     stream.expires_after(std::chrono::seconds{60});
   }
 

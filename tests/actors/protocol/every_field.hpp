@@ -30,9 +30,8 @@ struct is_optional<std::optional<T>> : std::true_type {};
 
 /// What is compared field by field: our structs, which have no operator==.
 template <class T>
-inline constexpr bool has_fields
-  = std::is_aggregate_v<T>&&
-      std::is_class_v<T> && !std::is_same_v<T, shared_bytes>;
+inline constexpr bool has_fields = std::is_aggregate_v<T> && std::is_class_v<T>
+                                   && !std::is_same_v<T, shared_bytes>;
 
 template <class T>
 bool same(const T& x, const T& y);

@@ -120,7 +120,7 @@ TEST_CASE("a listing has the facts of each file", "[runtime][files]") {
   tree x;
   auto found = list(x.rules, *open_folder(x.rules, x.in), x.in);
   REQUIRE(found.has_value());
-  struct stat facts {};
+  struct stat facts{};
   REQUIRE(::stat((x.in + "/a").c_str(), &facts) == 0);
   const auto& a = found->files.at(0);
   CHECK(a.size == 3);

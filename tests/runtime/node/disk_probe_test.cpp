@@ -23,7 +23,9 @@ TEST_CASE("the probe notices that an idle disk is full, and quick again",
   free_bytes = 99;
   REQUIRE_FALSE(reserve.low());
   // It looks at least once before it ends.
-  { runtime::disk_probe probe{dir.path(), reserve, health}; }
+  {
+    runtime::disk_probe probe{dir.path(), reserve, health};
+  }
   CHECK(reserve.low());
   CHECK(health.delay_ms(runtime::steady_us() / 1'000) < 600'000);
   CHECK(std::filesystem::is_empty(dir.path()));

@@ -58,15 +58,9 @@ TEST_CASE("text that a runtime could take for something else is refused",
     [](run_program& x) { x.environment.assign(17, "A=\n"); },
     [](run_program& x) { x.user = "-1"; },
     [](run_program& x) { x.folder = "relative"; },
-    [](run_program& x) {
-      x.files.push_back({"/a:/b", ""});
-    },
-    [](run_program& x) {
-      x.files.push_back({"/../a", ""});
-    },
-    [](run_program& x) {
-      x.files.push_back({"/proc/a", ""});
-    },
+    [](run_program& x) { x.files.push_back({"/a:/b", ""}); },
+    [](run_program& x) { x.files.push_back({"/../a", ""}); },
+    [](run_program& x) { x.files.push_back({"/proc/a", ""}); },
   };
   run_program good;
   good.image = "bash";
