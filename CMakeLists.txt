@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.24)
-project(eventd VERSION 0.8.0 LANGUAGES C CXX)
+project(eventd VERSION 0.9.0 LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -40,8 +40,9 @@ pkg_check_modules(rdkafka REQUIRED IMPORTED_TARGET rdkafka>=2.0.2)
 pkg_check_modules(engines REQUIRED IMPORTED_TARGET libnats librabbitmq)
 pkg_check_modules(tcmalloc REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
 find_package(Raft REQUIRED)
-find_package(RocksDB 7.8 REQUIRED)
-find_package(simdjson 3.0 REQUIRED)
+find_package(RocksDB REQUIRED)
+include(eventd_check_rocksdb)
+find_package(simdjson REQUIRED) # It would take only one minor version.
 find_package(OpenSSL REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_package(CLI11 REQUIRED)

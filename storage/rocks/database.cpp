@@ -18,6 +18,7 @@
 #include "storage/rocks/memtable.hpp"
 #include "storage/rocks/on_disk.hpp"
 #include "storage/rocks/options.hpp"
+#include "storage/rocks/rocksdb_version.hpp"
 #include "storage/rocks/set_aside.hpp"
 #include "storage/rocks/wal_segment.hpp"
 
@@ -324,7 +325,7 @@ database::checkpoint(const std::string& folder) {
     auto size = impl_->logs->stored_bytes(name).value_or(x.size);
     files.emplace_back(std::move(name), size);
   }
-  if (auto enabled = db.EnableFileDeletions(false); s.ok())
+  if (auto enabled = enable_file_deletions(db); s.ok())
     s = enabled;
   if (!s.ok())
     return failure_of(s, folder);

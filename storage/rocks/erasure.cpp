@@ -11,6 +11,7 @@
 #include "storage/model/words.hpp"
 #include "storage/rocks/database_impl.hpp"
 #include "storage/rocks/failure_of.hpp"
+#include "storage/rocks/rocksdb_version.hpp"
 #include "storage/rocks/set_aside.hpp"
 
 namespace eventd::storage {
@@ -263,7 +264,7 @@ result<void> erasure::await_unlinks() {
   auto& db = *db_.impl_->db;
   auto s = db.DisableFileDeletions();
   if (s.ok())
-    s = db.EnableFileDeletions(false);
+    s = enable_file_deletions(db);
   if (!s.ok())
     return failure_of(s, db.GetName());
   stage_ = stage::unlink;

@@ -10,6 +10,7 @@
 #include "storage/rocks/log_contents.hpp"
 #include "storage/rocks/memtable.hpp"
 #include "storage/rocks/reclaim_plan.hpp"
+#include "storage/rocks/rocksdb_version.hpp"
 
 namespace eventd::storage {
 
@@ -43,17 +44,17 @@ constexpr uint64_t row_level_bytes = uint64_t{32} << 20;
 
 rocksdb::ColumnFamilyOptions family_options() {
   rocksdb::ColumnFamilyOptions x;
+  pin_format(x);
   x.write_buffer_size = memtable_bytes;
   x.memtable_factory = bytewise_memtables();
   x.max_write_buffer_number = 4;
-  x.compression = rocksdb::kNoCompression;
   x.paranoid_file_checks = false;
   x.target_file_size_base = row_file_bytes;
   x.max_bytes_for_level_base = row_level_bytes;
   x.max_compaction_bytes = row_compaction_bytes;
   rocksdb::BlockBasedTableOptions table;
   table.block_size = size_t{16} << 10;
-  table.format_version = 5;
+  pin_format(table);
   table.block_cache = rocksdb::NewLRUCache(block_cache_bytes);
   x.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return x;
@@ -83,6 +84,7 @@ rocksdb::ColumnFamilyOptions schedule_options(rocksdb::ColumnFamilyOptions x) {
 
 rocksdb::DBOptions database_options(uint32_t open_tables_max) {
   rocksdb::DBOptions x;
+  pin_format(x);
   x.create_if_missing = true;
   x.create_missing_column_families = true;
   // The default mode drops acknowledged data that follows a damaged record.

@@ -16,15 +16,7 @@
 #include "storage/codec/entry.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/rocks/failure_of.hpp"
-
-namespace rocksdb {
-
-/// From table/format.h, which RocksDB does not install.
-// NOLINTNEXTLINE(readability-identifier-naming)
-uint32_t ComputeBuiltinChecksum(ChecksumType type, const char* data,
-                                size_t size);
-
-} // namespace rocksdb
+#include "storage/rocks/rocksdb_version.hpp"
 
 namespace eventd::storage {
 

@@ -48,6 +48,10 @@ public:
                              rocksdb::IODebugContext*) override;
   rocksdb::IOStatus Close(const rocksdb::IOOptions&,
                           rocksdb::IODebugContext*) override;
+  uint64_t GetFileSize(const rocksdb::IOOptions&,
+                       rocksdb::IODebugContext*) override {
+    return block_begin_ + block_.size();
+  }
 
 private:
   std::span<char> aligned(size_t bytes);

@@ -11,10 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include <amqp.h>
-
 #include "actors/queue/carried_message.hpp"
 #include "runtime/engine/driver.hpp"
+#include "runtime/engine/rabbitmq/library.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
 

@@ -7,8 +7,6 @@
 #include <array>
 #include <memory>
 
-#include <amqp_ssl_socket.h>
-#include <amqp_tcp_socket.h>
 #include <fcntl.h>
 #include <netdb.h>
 #include <openssl/ssl.h>

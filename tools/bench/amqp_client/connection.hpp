@@ -9,8 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include <amqp.h>
-#include <amqp_tcp_socket.h>
+#include "runtime/engine/rabbitmq/library.hpp"
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
