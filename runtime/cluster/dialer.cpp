@@ -29,19 +29,6 @@ constexpr int64_t redial_ms_max = 1'000;
 /// Answers and pongs are small.
 constexpr size_t answer_read_bytes = size_t{4} << 10;
 
-using endpoints = std::vector<tcp::endpoint>;
-
-/// What a name lookup fills in; shared, because a lookup that hangs can not be
-/// cancelled and ends after its asker has gone.
-struct lookup {
-  explicit lookup(io_executor executor) : names(executor), wake(executor) {}
-
-  net::ip::basic_resolver<tcp, io_executor> names;
-  steady_timer wake;
-  boost::system::error_code failed;
-  endpoints found;
-};
-
 } // namespace
 
 redial_pause::redial_pause(uint64_t seed)
@@ -101,6 +88,7 @@ dialer::dialer(link_context& context, peer_address peer)
   : context_(context), peer_(std::move(peer)),
     name_("node " + std::to_string(peer_.node) + " at " + peer_.host + ':'
           + std::to_string(peer_.port)),
+    addresses_(context.io, peer_.host, peer_.port),
     redial_(context.options.node << 16 ^ peer_.node),
     patience_(context.timeout()), outbox_(context.options.queue_bytes_max),
     pause_(context.io.get_executor()), wake_(context.io.get_executor()) {}
@@ -184,38 +172,6 @@ void dialer::give_time(connection& x) const {
     x.stream->expire_after(context_.timeout());
 }
 
-task<endpoints> dialer::find(connection& x) {
-  endpoints found;
-  boost::system::error_code failed;
-  auto address = net::ip::make_address(peer_.host, failed);
-  if (!failed) {
-    found.emplace_back(address, peer_.port);
-    co_return found;
-  }
-  if (peer_.host == "localhost") {
-    found.emplace_back(net::ip::address_v4::loopback(), peer_.port);
-    found.emplace_back(net::ip::address_v6::loopback(), peer_.port);
-    co_return found;
-  }
-  auto names = std::make_shared<lookup>(context_.io.get_executor());
-  names->wake.expires_after(context_.timeout());
-  names->names.async_resolve(
-    peer_.host, std::to_string(peer_.port),
-    [names](auto why, const tcp::resolver::results_type& results) {
-      names->failed = why;
-      for (const auto& entry : results)
-        names->found.push_back(entry.endpoint());
-      names->wake.cancel();
-    });
-  co_await names->wake.async_wait(no_throw);
-  names->names.cancel();
-  if (names->found.empty())
-    x.fail(trouble::unreachable,
-           "its name was not resolved in time"
-             + (names->failed ? ": " + names->failed.message() : ""));
-  co_return std::move(names->found);
-}
-
 /// From the address we listen on, so that the network sees one address a node.
 void dialer::bind_source(tcp_socket& socket, const tcp::endpoint& to) const {
   boost::system::error_code failed;
@@ -226,17 +182,20 @@ void dialer::bind_source(tcp_socket& socket, const tcp::endpoint& to) const {
 }
 
 task<bool> dialer::connect(connection& x) {
-  x.stream->expire_after(context_.timeout());
-  endpoints found = co_await find(x);
+  auto found = co_await addresses_.find();
+  if (!found) {
+    x.fail(trouble::unreachable, found.error().detail);
+    co_return false;
+  }
   x.patience = patience_.next();
   if (!x.stream->is_closed())
     x.stream->expire_after(x.patience);
   x.begin = clock::now();
   boost::system::error_code last;
   // Connecting would bring a closed stream back to life.
-  if (!x.stream->is_closed() && !found.empty()) {
+  if (!x.stream->is_closed()) {
     auto connecting = x.stream->connect(
-      std::move(found), [this](tcp_socket& socket, const tcp::endpoint& to) {
+      std::move(*found), [this](tcp_socket& socket, const tcp::endpoint& to) {
         bind_source(socket, to);
       });
     last = co_await std::move(connecting);

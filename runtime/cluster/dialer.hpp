@@ -14,6 +14,7 @@
 #include "runtime/cluster/hello.hpp"
 #include "runtime/cluster/link_context.hpp"
 #include "runtime/cluster/outbox.hpp"
+#include "runtime/cluster/peer_name.hpp"
 #include "runtime/cluster/transport.hpp"
 
 namespace eventd::runtime {
@@ -85,7 +86,6 @@ private:
   task<> run(std::shared_ptr<dialer> self);
   task<> talk(const connection_ptr& x);
   task<bool> connect(connection& x);
-  task<std::vector<tcp::endpoint>> find(connection& x);
   void bind_source(tcp_socket& socket, const tcp::endpoint& to) const;
   void give_time(connection& x) const;
   task<bool> greet(connection& x);
@@ -99,6 +99,7 @@ private:
   link_context& context_;
   const peer_address peer_;
   const std::string name_; ///< For log lines: "node 2 at 10.0.0.2:7001".
+  peer_name addresses_;
   redial_pause redial_;
   handshake_patience patience_;
   outbox outbox_;

@@ -48,7 +48,7 @@ struct hello {
   uint64_t boot_counter = 0; ///< Starts of this data directory.
   uint64_t boot_id = 0;      ///< Random; another one at each start.
   bool empty = false;        ///< It has no data yet.
-  std::string address;       ///< Its --cluster-listen, HOST:PORT.
+  std::string address;       ///< Where others dial it, HOST:PORT.
   std::vector<founder> founders; ///< Whom the cluster began with.
   std::string eventd_version;
   /// Ids of the directory's last starts, newest first; empty: it tells none.

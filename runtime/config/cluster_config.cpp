@@ -68,13 +68,9 @@ result<void> read_listen(const cluster_flags& x, cluster_config& out) {
     return bad_option("cluster-listen", address.error().detail);
   if (!address->is_ip())
     return bad_option("cluster-listen",
-                      '\'' + address->host + "' is not an IP address");
-  if (address->is_wildcard())
-    return bad_option(
-      "cluster-listen",
-      x.listen
-        + " cannot be dialed by the other nodes; give the address "
-          "where they reach this one");
+                      '\'' + address->host
+                        + "' is not an IP address; listen on 0.0.0.0, and put "
+                          "the name into --peers");
   if (!address->is_loopback() && x.tls_cert.empty())
     return bad_option("cluster-listen", x.listen + std::string{tls_needed});
   out.listen = address->text();
@@ -116,7 +112,9 @@ result<void> check_peers(const cluster_config& x) {
                                      + address);
     }
     auto is_self = one->node == x.node_id;
-    if (is_self && address != x.listen)
+    if (is_self && address != x.listen
+        && node_address{one->host, one->port}.is_ip()
+        && !node_address{x.host, x.port}.is_wildcard())
       return bad_option("peers",
                         "node " + id + " is this one; its address " + address
                           + " must be that of --cluster-listen, " + x.listen);
@@ -141,6 +139,16 @@ result<void> read_peers(const cluster_flags& x, cluster_config& out) {
   }
   if (auto done = check_peers(out); !done)
     return done.error();
+  auto own
+    = std::ranges::find(out.peers, out.node_id, &cluster_config::peer::node);
+  if (own != out.peers.end())
+    out.listen = node_address{own->host, own->port}.text();
+  else if (node_address{out.host, out.port}.is_wildcard())
+    return bad_option("cluster-listen",
+                      x.listen
+                        + " does not say where the others reach this node; add "
+                        + std::to_string(out.node_id)
+                        + "=HOST:" + std::to_string(out.port) + " to --peers");
   std::erase_if(out.peers,
                 [&](const auto& peer) { return peer.node == out.node_id; });
   std::sort(out.peers.begin(), out.peers.end(),
@@ -156,7 +164,8 @@ void add_cluster_options(CLI::App& app, cluster_flags& x) {
     "This node's id in its cluster, 1 to 65535; leave it out to run alone")
     ->check(CLI::Range(uint64_t{1}, node_id_max));
   add_setting(app, "--cluster-listen", x.listen,
-              "IP:PORT where the other nodes reach this one");
+              "IP:PORT for the other nodes; with 0.0.0.0, --peers must name "
+              "this node too");
   add_setting(app, "--peers", x.peers,
               "Nodes that the cluster begins with, 1=HOST:PORT,2=HOST:PORT; "
               "empty for one that begins alone");

@@ -37,9 +37,9 @@ struct cluster_config : cluster_basics {
   };
 
   uint64_t node_id = 0;    ///< 1 to 65535.
-  std::string listen;      ///< "127.0.0.1:7001": as the others dial it.
-  std::string host;        ///< From `listen`: an IP address.
-  uint16_t port = 0;       ///< From `listen`.
+  std::string listen;      ///< HOST:PORT, as the others dial it.
+  std::string host;        ///< The IP address to bind; may be 0.0.0.0.
+  uint16_t port = 0;       ///< The port to bind.
   std::vector<peer> peers; ///< By node, without this one. May be empty.
 };
 

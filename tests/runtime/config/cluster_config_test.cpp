@@ -159,6 +159,21 @@ TEST_CASE("an address to listen on has to be one that others can dial",
   }
 }
 
+TEST_CASE("a node goes by its own name in the peers", "[runtime][config]") {
+  tests::temp_dir dir;
+  auto x = with_tls(dir);
+  x.peers = "1=One:7002,2=two:7001";
+  for (const auto* listen : {"10.0.0.1:7001", "[::]:7001", "0.0.0.0:7001"}) {
+    x.listen = listen;
+    auto out = check_cluster(x).value().value_or(cluster_config{});
+    CHECK(out.listen == "one:7002");
+    CHECK(node_address{out.host, out.port}.text() == listen);
+    CHECK(out.peers.size() == 1);
+  }
+  x.peers = "2=two:7001";
+  check_refused(x, "--cluster-listen", "add 1=HOST:7001 to --peers");
+}
+
 TEST_CASE("beyond loopback nodes speak only by TLS", "[runtime][config]") {
   tests::temp_dir dir;
   auto plain = three_nodes();
