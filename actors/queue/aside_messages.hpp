@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/queue/message_line.hpp"
+#include "storage/rocks/data_features.hpp"
 
 namespace eventd::limits {
 
@@ -23,7 +24,7 @@ inline constexpr uint64_t queues_aside_bytes_max = uint64_t{24} << 20;
 namespace eventd::actors {
 
 /// With the uid of a Queue, this names the cursor row of its `aside_messages`.
-inline constexpr const char* aside_row_prefix = "aside/";
+using storage::aside_row_prefix;
 
 /// Copies of the old open messages of a queue. They are stored beside its
 /// cursor, so that the consumed messages behind them can leave the log. Only

@@ -11,6 +11,7 @@
 #include "actors/object/metadata.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/rocks/data_features.hpp"
 
 namespace eventd::actors {
 
@@ -20,7 +21,7 @@ namespace {
 /// are digests, so a bind that is repeated writes the same row.
 namespace row_keys {
 
-constexpr std::string_view prefix = "bindings.eventd.dev/";
+constexpr std::string_view prefix = storage::binding_row_prefix;
 
 std::string digest(std::string_view text, size_t bytes) {
   std::string all(SHA256_DIGEST_LENGTH, '\0');

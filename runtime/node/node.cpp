@@ -288,6 +288,8 @@ result<void> node::recover_shards() {
     recovered_.push_back(
       std::make_shared<storage::recovered_shard>(std::move(*recovered)));
   }
+  if (auto done = database_->mark_features(); !done)
+    spdlog::warn("older versions may open this data: {}", done.error().detail);
   return {};
 }
 

@@ -57,6 +57,7 @@ struct write_batch::impl {
   explicit impl(const database& x) : owner(x) {}
   const database& owner;
   rocksdb::WriteBatch rows;
+  feature_set features = 0;
 };
 
 database::database(std::unique_ptr<impl> x) : impl_(std::move(x)) {}
@@ -64,7 +65,8 @@ database::~database() = default;
 
 result<std::unique_ptr<database::impl>>
 database::impl::open(const rocksdb::DBOptions& options,
-                     const database::options& x, uint32_t n_shards) {
+                     const database::options& x, uint32_t n_shards,
+                     feature_set marked) {
   auto self = std::make_unique<impl>(n_shards);
   auto plain = family_options();
   auto state = plain;
@@ -80,6 +82,10 @@ database::impl::open(const rocksdb::DBOptions& options,
     log.compaction_filter_factory = reclaiming_filter(self->rules, shard_id{i});
     families.emplace_back(log_family_name(i), log);
   }
+  auto with_rows = families.size();
+  for (const auto& feature : data_features)
+    if ((marked & feature.bit) != 0)
+      families.emplace_back(feature.mark(), plain);
   rocksdb::DB* opened = nullptr;
   auto s = x.read_only ? rocksdb::DB::OpenForReadOnly(options, x.path, families,
                                                       &self->handles, &opened)
@@ -93,6 +99,9 @@ database::impl::open(const rocksdb::DBOptions& options,
     return name_damaged_table(options, x.path, std::move(why));
   }
   self->db.reset(opened);
+  self->marked = marked;
+  for (auto& all = self->handles; all.size() > with_rows; all.pop_back())
+    self->marks.emplace_back(all.back());
   return self;
 }
 
@@ -145,16 +154,18 @@ result<std::unique_ptr<database>> database::open(const options& x) {
     damage = std::make_shared<table_damage>(*db_options.env);
     db_options.listeners.push_back(damage);
   }
-  auto known = shards_on_disk(db_options, x.path, x.read_only, x.warn);
+  auto known = families_on_disk(db_options, x.path, x.read_only, x.warn);
   if (!known)
     return known.error();
-  auto on_disk = known->value_or(0);
+  auto on_disk = known->shards;
   if (x.read_only && on_disk == 0)
     return failure{ec::not_found, x.path + " holds no eventd database"};
-  auto opened = impl::open(db_options, x, on_disk != 0 ? on_disk : x.shards);
+  auto opened = impl::open(db_options, x, on_disk != 0 ? on_disk : x.shards,
+                           known->marked);
   if (!opened)
     return opened.error();
-  if (!x.read_only && on_disk != 0 && on_disk < x.shards) {
+  if (!x.read_only && on_disk != 0 && on_disk < x.shards
+      && known->marked == 0) {
     // RocksDB makes families one by one. A node that ended in between never
     // wrote a row, and gets the number of shards that it was meant to have.
     std::string row;
@@ -197,6 +208,9 @@ result<void> database::write(write_batch& batch, bool sync) {
   rocksdb::WriteOptions options;
   options.sync = sync;
   std::lock_guard guard{impl_->write_mutex};
+  if ((batch.impl_->features & ~impl_->marked) != 0)
+    if (auto done = impl_->add_marks(batch.impl_->features); !done)
+      return done;
   if (impl_->observer != nullptr)
     if (auto s = batch.impl_->rows.Iterate(impl_->observer); !s.ok())
       return failure_of(s, impl_->db->GetName());
@@ -265,12 +279,18 @@ write_batch& write_batch::operator=(write_batch&&) noexcept = default;
 
 void write_batch::put(family where, std::string_view key,
                       std::string_view value) {
+  if (where.which == family::kind::state)
+    impl_->features |= features_of_state(key, value);
+  else if (where.which == family::kind::log)
+    impl_->features |= features_of_entry(value);
   impl_->rows.Put(impl_->owner.impl_->handle_of(where), slice(key),
                   slice(value));
 }
 
 void write_batch::put(family where, std::string_view key, std::string_view head,
                       std::string_view tail) {
+  if (where.which == family::kind::log)
+    impl_->features |= features_of_entry(head, tail);
   auto key_slice = slice(key);
   std::array<rocksdb::Slice, 2> parts{slice(head), slice(tail)};
   impl_->rows.Put(impl_->owner.impl_->handle_of(where), {&key_slice, 1},
@@ -300,6 +320,7 @@ bool write_batch::empty() const {
 }
 void write_batch::clear() {
   impl_->rows.Clear();
+  impl_->features = 0;
 }
 
 /// RocksDB's own `Checkpoint` would copy and sync the write-ahead log, which

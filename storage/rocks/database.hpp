@@ -209,6 +209,15 @@ public:
   result<std::vector<std::pair<std::string, uint64_t>>>
   checkpoint(const std::string& folder);
 
+  /// Marks the features (data_features.hpp) that an older version has left in
+  /// the family `state`. `write` marks all that is new.
+  result<void> mark_features();
+
+  /// Removes the marks, so that eventd 0.`minor` opens the database. It may
+  /// have to read all logs.
+  /// @errors `ec::format_too_new`: that version would misread the data
+  result<void> prepare_downgrade(uint32_t minor);
+
   /// Writes memtables to files: all, or one family's.
   result<void> flush();
   result<void> flush(family where);

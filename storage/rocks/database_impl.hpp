@@ -17,6 +17,7 @@
 
 #include "storage/model/assert.hpp"
 #include "storage/rocks/block_seal.hpp"
+#include "storage/rocks/data_features.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/reclaim.hpp"
 #include "storage/rocks/synced_mark.hpp"
@@ -37,7 +38,8 @@ struct database::impl {
   /// Opens the database with this many shards, and creates missing families.
   static result<std::unique_ptr<impl>> open(const rocksdb::DBOptions& options,
                                             const database::options& x,
-                                            uint32_t n_shards);
+                                            uint32_t n_shards,
+                                            feature_set marked = 0);
 
   /// Checks that everything that was ever synced is still there.
   result<void> check_mark(const std::string& path) const {
@@ -54,11 +56,15 @@ struct database::impl {
   /// Lets the write-ahead log use spare files.
   void start_spares(const options& settings);
 
+  /// Creates the marks that are missing. @pre `write_mutex` is held
+  result<void> add_marks(feature_set wanted);
+
   ~impl() {
     if (!db)
       return;
     if (logs)
       logs->spares().stop(); // Its thread uses the database.
+    marks.clear();
     for (auto* handle : handles)
       db->DestroyColumnFamilyHandle(handle);
     // Waits for compactions, which use `rules`.
@@ -121,7 +127,10 @@ struct database::impl {
   std::set<std::string> spared;      ///< Families that are no longer compacted.
   std::unique_ptr<synced_mark> mark; ///< Null if the database is read-only.
   bool has_copies = false;
-  std::mutex write_mutex; ///< Guards each write, `spared` and `observer`.
+  /// Guards each write, `spared`, the marks and `observer`.
+  std::mutex write_mutex;
+  feature_set marked = 0;
+  std::vector<std::unique_ptr<rocksdb::ColumnFamilyHandle>> marks;
   /// Sees each batch while a `schedule_rewrite` is under way. Otherwise null.
   rocksdb::WriteBatch::Handler* observer = nullptr;
   std::mutex notes_mutex;

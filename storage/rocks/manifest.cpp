@@ -13,6 +13,7 @@
 #include "storage/codec/crc32c.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/words.hpp"
+#include "storage/rocks/data_features.hpp"
 #include "storage/rocks/frame_check.hpp"
 #include "storage/rocks/synced_mark.hpp"
 
@@ -32,6 +33,7 @@ enum class edit_tag : uint64_t {
   new_table = 103,
   family = 200,
   family_name = 201,
+  dropped_family = 202,
   last_family = 203,
   group = 300,
   ignorable = 8'192, ///< This and all above are followed by a string.
@@ -83,8 +85,13 @@ bool apply_edit(byte_reader in, manifest& out) {
     case edit_tag::group:
       in.varint();
       break;
-    case edit_tag::comparator:
     case edit_tag::family_name:
+      if (in.string().starts_with(feature_mark_prefix))
+        out.marks.insert(family);
+      break;
+    case edit_tag::dropped_family:
+      break;
+    case edit_tag::comparator:
     case edit_tag::ignorable:
       in.string();
       break;

@@ -45,6 +45,7 @@ struct manifest {
   std::set<uint64_t> removed_tables;
   /// For each family, the first write-ahead log that is not in its tables.
   std::map<uint32_t, uint64_t> first_logs;
+  std::set<uint32_t> marks; ///< The families of data_features.hpp.
   uint64_t last_sequence = 0;
   bool is_sound = false; ///< Otherwise the above may lack something.
   bool is_cut = false;   ///< It lacks something that `SYNCED` says was synced.

@@ -186,15 +186,15 @@ result<void> check_table_ends(rocksdb::DB& db) {
   return done;
 }
 
-result<std::optional<uint32_t>>
-shards_on_disk(const rocksdb::DBOptions& options, const std::string& path,
-               bool read_only,
-               const std::function<void(const std::string&)>& warn) {
+result<stored_families>
+families_on_disk(const rocksdb::DBOptions& options, const std::string& path,
+                 bool read_only,
+                 const std::function<void(const std::string&)>& warn) {
   auto& env = *options.env;
   if (env.FileExists(path + "/CURRENT").IsNotFound()) {
     if (auto ok = refuse_lost_current(env, path); !ok)
       return ok.error();
-    return std::optional<uint32_t>{};
+    return stored_families{};
   }
   if (auto ok = check_under_lock(env, path, read_only, warn); !ok)
     return ok.error();
@@ -214,7 +214,16 @@ shards_on_disk(const rocksdb::DBOptions& options, const std::string& path,
       return failure{ec::invalid_config,
                      path + " holds a database that is not eventd's"};
   }
-  return std::optional<uint32_t>{static_cast<uint32_t>(n)};
+  stored_families found{static_cast<uint32_t>(n)};
+  for (const auto& name : names) {
+    const auto* known
+      = std::ranges::find(data_features, name, &data_feature::mark);
+    if (known != data_features.end())
+      found.marked |= known->bit;
+    else if (name.starts_with(feature_mark_prefix))
+      return failure{ec::format_too_new, path + " has " + name};
+  }
+  return found;
 }
 
 failure name_damaged_table(const rocksdb::DBOptions& options,

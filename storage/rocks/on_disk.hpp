@@ -9,6 +9,7 @@
 #include <string>
 
 #include "storage/model/error.hpp"
+#include "storage/rocks/data_features.hpp"
 
 namespace rocksdb {
 class DB;
@@ -45,18 +46,24 @@ bool tells_of_damage(const failure& why);
 /// @errors `ec::corrupt_store` naming the file, `ec::io_error`
 result<void> check_table_ends(rocksdb::DB& db);
 
+struct stored_families {
+  uint32_t shards
+    = 0; ///< 0: there is no database, or its making was cut short.
+  feature_set marked = 0;
+};
+
 /// Looks at what lies at `path` before it is opened: whose it is, whether its
-/// logs are whole, and how many shards it has. None: nothing is there. 0: a
-/// database whose making was cut short before it had a shard.
+/// logs are whole, and which families it has.
 /// With `read_only` the caller holds the directory's lock itself.
 /// `warn` hears of damage that costs nothing.
 /// Threads: any. Blocking: reads the files.
 /// @errors `ec::corrupt_store` naming the file, `ec::data_dir_in_use`,
-///   `ec::io_error`, `ec::invalid_config`: it is not eventd's
-result<std::optional<uint32_t>>
-shards_on_disk(const rocksdb::DBOptions& options, const std::string& path,
-               bool read_only,
-               const std::function<void(const std::string&)>& warn = {});
+///   `ec::io_error`, `ec::format_too_new`, `ec::invalid_config`: it is not
+///   eventd's
+result<stored_families>
+families_on_disk(const rocksdb::DBOptions& options, const std::string& path,
+                 bool read_only,
+                 const std::function<void(const std::string&)>& warn = {});
 
 /// Adds to the reason why a database did not open the table files that do not
 /// open either; RocksDB blames the MANIFEST for some of their damages.

@@ -130,9 +130,11 @@ result<remains> remains::open(std::string dir,
       return done.error();
   auto node = body_among(x.state_, state_key(state_row::node, shard_id{0}));
   node.varint();
-  x.logs_.resize(std::max<size_t>({x.logs_.size(), node.varint(), 1}));
+  auto shards = node.varint();
+  x.logs_.resize(std::max<size_t>({x.logs_.size(), shards, 1}));
   for (const auto& family : known.first_logs)
-    if (family.first >= first_log_family_id)
+    if (shards == 0 && family.first >= first_log_family_id
+        && !known.marks.contains(family.first))
       x.log_of(family.first);
   for (auto& log : x.logs_)
     std::ranges::stable_sort(log.tables, {},

@@ -8,6 +8,10 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/source/event_text.hpp"
+#include "storage/codec/key.hpp"
+#include "storage/model/bytes.hpp"
+#include "storage/rocks/data_features.hpp"
+#include "storage/state/command.hpp"
 
 namespace eventd::tests {
 
@@ -30,6 +34,26 @@ TEST_CASE("a position has fixed bytes, and older versions can read its marks",
   CHECK(read.remembers(5));
   CHECK_FALSE(read.needs_whole());
   CHECK(read.next_write(true).text == whole);
+}
+
+TEST_CASE("the storage recognizes a position that holds an event",
+          "[actors][source][position]") {
+  auto features = [](const std::string& name, const std::string& position) {
+    std::string body;
+    storage::put_varint(body, storage::no_channel.value);
+    storage::put_string(body, position);
+    return storage::features_of_state(
+      storage::state_key(storage::state_row::cursor, shard_id{0}, name),
+      storage::seal_row(body));
+  };
+  source_position x;
+  for (const auto& event : {"event"s, ""s}) {
+    source_marks news{{"n", "1"}, {actors::aside_mark(1, 0), event}};
+    auto wanted = event.empty() ? 0 : storage::source_feature.bit;
+    CHECK(features(actors::changes_row("u"), x.changes_with(news)) == wanted);
+    x.advance(news);
+    CHECK(features("u", x.next_write(false).text) == wanted);
+  }
 }
 
 TEST_CASE("the position of an older version is read, without outdated changes",

@@ -34,13 +34,11 @@ TEST_CASE("a folder that is empty or not there has no shards yet",
           "[storage][on_disk]") {
   auto dir = tests::temp_dir::in_memory();
   rocksdb::DBOptions options;
-  auto none = shards_on_disk(options, dir / "data", false);
-  REQUIRE(none);
-  CHECK_FALSE(none->has_value());
+  CHECK(families_on_disk(options, dir / "data", false)->shards == 0);
   fs::create_directory(dir / "data");
-  CHECK_FALSE(shards_on_disk(options, dir / "data", false)->has_value());
+  CHECK(families_on_disk(options, dir / "data", false)->shards == 0);
   REQUIRE(try_open(dir / "data", 3));
-  CHECK(shards_on_disk(options, dir / "data", false)->value() == 3);
+  CHECK(families_on_disk(options, dir / "data", false)->shards == 3);
 }
 
 TEST_CASE("a database that is not eventd's is refused and left as it is",

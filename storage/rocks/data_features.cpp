@@ -1,0 +1,133 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "storage/rocks/data_features.hpp"
+
+#include <algorithm>
+
+#include "storage/codec/key.hpp"
+#include "storage/model/bytes.hpp"
+#include "storage/rocks/database_impl.hpp"
+#include "storage/rocks/failure_of.hpp"
+#include "storage/rocks/options.hpp"
+
+namespace eventd::storage {
+
+namespace {
+
+/// Reads the position of a source, as docs/internals/storage-format.md has it.
+bool has_aside_event(std::string_view name, std::string_view row) {
+  constexpr size_t seal_bytes = 5;
+  constexpr size_t aside_name_bytes = 9;
+  byte_reader body{row};
+  body.take(seal_bytes);
+  if (body.varint() != UINT32_MAX) // A source has no channel.
+    return false;
+  byte_reader in{body.string()};
+  if (name.find('/') == name.npos) {
+    in.string(); // The sink, its epoch, and an offset.
+    in.varint();
+    in.varint();
+  } else if (!name.starts_with("changes/") && !name.starts_with("position/")) {
+    return false;
+  }
+  while (in.ok() && !in.at_end()) {
+    auto mark = in.string();
+    auto event = in.string();
+    if (mark.size() == aside_name_bytes && mark[0] == '\0' && !event.empty())
+      return true;
+  }
+  return false;
+}
+
+result<feature_set> features_in(const database& db, family where) {
+  feature_set found = 0;
+  auto rows = db.walk(where, true);
+  for (rows.seek({}); rows.valid(); rows.next())
+    found |= where.which == family::kind::log
+               ? features_of_entry(rows.value())
+               : features_of_state(rows.key(), rows.value());
+  if (auto done = rows.status(); !done)
+    return done.error();
+  return found;
+}
+
+} // namespace
+
+std::string data_feature::mark() const {
+  return std::string{feature_mark_prefix} + "0." + std::to_string(since)
+         + ".0 or newer (run the newer eventd with --prepare-downgrade)";
+}
+
+feature_set features_of_entry(std::string_view record) {
+  return features_of_entry(
+    record, record.substr(std::min(record.size(), record_header_bytes)));
+}
+
+feature_set features_of_state(std::string_view key, std::string_view value) {
+  if (key.size() <= state_key_prefix_bytes)
+    return 0;
+  auto name = key.substr(state_key_prefix_bytes);
+  switch (static_cast<state_row>(key[0])) {
+  case state_row::schedule:
+    return later_feature.bit;
+  case state_row::resource:
+    return name.starts_with(binding_row_prefix) ? queue_feature.bit : 0;
+  case state_row::cursor:
+    if (name.starts_with(aside_row_prefix))
+      return queue_feature.bit;
+    return has_aside_event(name, value) ? source_feature.bit : 0;
+  default:
+    return 0;
+  }
+}
+
+result<void> database::impl::add_marks(feature_set wanted) {
+  for (const auto& x : data_features) {
+    if ((wanted & ~marked & x.bit) == 0)
+      continue;
+    rocksdb::ColumnFamilyHandle* handle = nullptr;
+    auto s = db->CreateColumnFamily(family_options(), x.mark(), &handle);
+    if (handle != nullptr)
+      marks.emplace_back(handle);
+    if (!s.ok())
+      return failure_of(s, db->GetName());
+    marked |= x.bit;
+  }
+  return {};
+}
+
+result<void> database::mark_features() {
+  auto found = features_in(*this, state_family);
+  if (!found)
+    return found.error();
+  std::lock_guard guard{impl_->write_mutex};
+  return impl_->add_marks(*found);
+}
+
+result<void> database::prepare_downgrade(uint32_t minor) {
+  std::vector<family> families{state_family};
+  for (shard_id i; i.value < shards(); ++i)
+    families.push_back(log_family(i));
+  for (auto where : families) {
+    if (minor >= data_features.back().since)
+      break;
+    auto found = features_in(*this, where);
+    if (!found)
+      return found.error();
+    for (const auto& x : data_features)
+      if ((*found & x.bit) != 0 && x.since > minor)
+        return failure{ec::format_too_new,
+                       "the data has " + std::string{x.description}
+                         + ", which versions before 0."
+                         + std::to_string(x.since) + ".0 would misread"};
+  }
+  std::lock_guard guard{impl_->write_mutex};
+  for (auto& marks = impl_->marks; !marks.empty(); marks.pop_back())
+    if (auto s = impl_->db->DropColumnFamily(marks.back().get()); !s.ok())
+      return failure_of(s, impl_->db->GetName());
+  impl_->marked = 0;
+  return flush();
+}
+
+} // namespace eventd::storage
