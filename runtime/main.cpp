@@ -15,12 +15,14 @@
 #include <gperftools/malloc_extension.h>
 #include <spdlog/spdlog.h>
 
+#include "runtime/backup/downgrade.hpp"
 #include "runtime/backup/restore.hpp"
 #include "runtime/backup/salvage.hpp"
 #include "runtime/config/config.hpp"
 #include "runtime/config/resources.hpp"
 #include "runtime/config/systemd.hpp"
 #include "runtime/engine/driver.hpp"
+#include "runtime/net/system_trust.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/observe/log.hpp"
@@ -148,7 +150,7 @@ bool took_while_waiting(const sigset_t& signals) {
   return took(signals);
 }
 
-/// Fills the data directory from a backup, or salvages it, if asked to.
+/// Restores, salvages or downgrades the data directory, if asked to.
 eventd::result<void> prepare_data(const command_line& asked,
                                   const sigset_t& signals) {
   const auto& path = asked.settings.data_dir;
@@ -165,10 +167,16 @@ eventd::result<void> prepare_data(const command_line& asked,
   }
   if (auto done = refuse_partial_restore(path); !done)
     return done;
-  if (!asked.salvage)
-    return refuse_partial_salvage(path);
-  notify("STATUS=salvaging the data");
-  return salvage(path, interrupted);
+  if (asked.salvage) {
+    notify("STATUS=salvaging the data");
+    return salvage(path, interrupted);
+  }
+  if (auto done = refuse_partial_salvage(path);
+      !done || asked.downgrade.empty())
+    return done;
+  // It may take long, and a kill at any point does no harm.
+  pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
+  return prepare_downgrade(path, asked.downgrade);
 }
 
 /// In a cluster the others may not be there yet; requests wait for them.
@@ -184,6 +192,16 @@ bool await_ready(const node& which, const sigset_t& signals) {
   return true;
 }
 
+void announce_ready(const config& settings, const std::string& url) {
+  notify("READY=1\nSTATUS=listening at " + url);
+  spdlog::info("ready at {0} with the console at {0}/console", url);
+  if (!settings.amqp_listen.empty())
+    spdlog::info("clients of RabbitMQ connect to {}://{}",
+                 settings.access.tls ? "amqps" : "amqp", settings.amqp_listen);
+  std::printf("ready %s\n", url.c_str());
+  std::fflush(stdout);
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
@@ -193,6 +211,7 @@ int main(int argc, char** argv) {
   if (asked->print)
     return print_help_or_version(*asked);
   limit_heap_caches();
+  find_system_authorities();
   const auto& settings = asked->settings;
   auto format
     = settings.log_format == "json" ? log_format::json : log_format::logfmt;
@@ -208,6 +227,8 @@ int main(int argc, char** argv) {
   warn_of_sandbox(settings);
   if (auto done = prepare_data(*asked, signals); !done)
     return refuse(done.error());
+  if (asked->restore_only || !asked->downgrade.empty())
+    return 0;
   if (!asked->restore.empty())
     warn_of_open_restore(settings);
   notify(settings.cluster ? "STATUS=opening the data, and joining the cluster"
@@ -228,15 +249,7 @@ int main(int argc, char** argv) {
                  "kubeconfig --admin --data-dir {}",
                  settings.data_dir);
   if (await_ready(**node, signals)) {
-    notify("READY=1\nSTATUS=listening at " + (*node)->url());
-    spdlog::info("ready at {0} with the console at {0}/console",
-                 (*node)->url());
-    if (!settings.amqp_listen.empty())
-      spdlog::info("clients of RabbitMQ connect to {}://{}",
-                   settings.access.tls ? "amqps" : "amqp",
-                   settings.amqp_listen);
-    std::printf("ready %s\n", (*node)->url().c_str());
-    std::fflush(stdout);
+    announce_ready(settings, (*node)->url());
     serve_until(signals);
   }
   notify("STOPPING=1\nSTATUS=stopping");

@@ -82,7 +82,7 @@ channels_elsewhere(const storage::database& db) {
 backup_maker::backup_maker(backup_wiring wiring)
   : folder_(std::filesystem::path{wiring.data_dir}
             / storage::checkpoint_folder),
-    wiring_(std::move(wiring)) {
+    last_(wiring.data_dir), wiring_(std::move(wiring)) {
   clean_up();
 }
 

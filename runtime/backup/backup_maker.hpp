@@ -20,6 +20,7 @@
 #include "actors/protocol/interfaces.hpp"
 #include "runtime/backup/backup_file.hpp"
 #include "runtime/backup/backup_slot.hpp"
+#include "runtime/backup/last_backup.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 
@@ -39,7 +40,7 @@ struct backup_wiring {
 
 /// Makes the backups of a running node, one at a time. A caller that has
 /// claimed the slot calls `begin`, then `next` again and again, and always
-/// `end`. Threads: any. Blocking: all calls but `slot`.
+/// `end`. Threads: any. Blocking: all calls but `slot` and `last`.
 class backup_maker {
 public:
   /// Removes what a backup has left when the node was killed.
@@ -47,6 +48,7 @@ public:
   explicit backup_maker(backup_wiring wiring);
 
   backup_slot& slot() { return slot_; }
+  last_backup& last() { return last_; }
 
   /// Waits until this node has all that any node has acknowledged, takes a
   /// checkpoint, and returns the first bytes of the backup.
@@ -79,6 +81,7 @@ private:
 
   const std::filesystem::path folder_; ///< Holds the checkpoint.
   backup_slot slot_;
+  last_backup last_;
   std::atomic<bool> is_closed_{false};
   std::mutex mutex_; ///< Guards all below.
   backup_wiring wiring_;

@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include <fcntl.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include "storage/model/error.hpp"
@@ -33,6 +34,22 @@ public:
     return is_open() ? result<void>{} : last_error();
   }
 
+  /// Uses a copy of standard input or output.
+  result<void> share(int descriptor, std::string name) {
+    close();
+    path_ = std::move(name);
+    descriptor_ = ::fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
+    return is_open() ? result<void>{} : last_error();
+  }
+
+  /// Waits a moment for a pipe, and returns whether it is ready.
+  /// @param event `POLLIN` or `POLLOUT`
+  bool await(short event) const {
+    constexpr int moment_ms = 100;
+    pollfd wanted{descriptor_, event, 0};
+    return ::poll(&wanted, 1, moment_ms) > 0;
+  }
+
   bool is_open() const { return descriptor_ >= 0; }
   int descriptor() const { return descriptor_; }
   const std::string& path() const { return path_; }
@@ -48,15 +65,20 @@ public:
   result<void> write(std::string_view bytes) const {
     while (!bytes.empty()) {
       auto n = ::write(descriptor_, bytes.data(), bytes.size());
-      if (n < 0)
+      if (n >= 0)
+        bytes.remove_prefix(static_cast<size_t>(n));
+      else if (errno == EAGAIN) // A parent may leave its pipe non-blocking.
+        await(POLLOUT);
+      else
         return last_error();
-      bytes.remove_prefix(static_cast<size_t>(n));
     }
     return {};
   }
 
+  /// A pipe has nothing to sync.
   result<void> sync() const {
-    return ::fsync(descriptor_) == 0 ? result<void>{} : last_error();
+    return ::fsync(descriptor_) == 0 || errno == EINVAL ? result<void>{}
+                                                        : last_error();
   }
 
 private:

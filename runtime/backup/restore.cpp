@@ -98,6 +98,8 @@ result<void> unpack_backup(synced_file& in, const std::filesystem::path& folder,
   for (;;) {
     if (interrupted())
       return failure{ec::shutting_down, "the restore was interrupted"};
+    if (!in.await(POLLIN))
+      continue;
     auto n = in.read(buffer);
     if (!n)
       return n.error();
@@ -176,8 +178,15 @@ result<void> claim_directory(const std::string& data_dir, synced_file& lock) {
 result<void> restore(const std::string& file, const std::string& data_dir,
                      const std::function<bool()>& interrupted) {
   synced_file in;
-  if (auto done = in.open(file, O_RDONLY); !done)
+  if (auto done = file == "-" ? in.share(STDIN_FILENO, "standard input")
+                              : in.open(file, O_RDONLY);
+      !done)
     return done;
+  if (::isatty(in.descriptor()) != 0)
+    return failure{ec::invalid_config,
+                   "--restore: " + in.path()
+                     + " is a terminal; send the backup through a pipe, and in "
+                       "a container leave out -t"};
   std::error_code why;
   auto is_new = !std::filesystem::exists(data_dir, why);
   if (why = make_directories(data_dir); why)
@@ -198,7 +207,7 @@ result<void> restore(const std::string& file, const std::string& data_dir,
     done = move_up(folder, made);
   if (done) {
     spdlog::info("restored {} into {}; leave out --restore at the next start",
-                 file, data_dir);
+                 in.path(), data_dir);
     return done;
   }
   // If something cannot be removed, the folder stays, and no node starts.

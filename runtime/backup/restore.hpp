@@ -13,7 +13,7 @@ namespace eventd::runtime {
 
 /// Checks the backup, and makes `data_dir` the directory of a new node with its
 /// data. After an error, the directory is as it was before.
-/// @param file may be a pipe
+/// @param file may be a pipe, or "-" for standard input
 /// @param interrupted is asked often, and ends the restore
 /// @errors `ec::already_exists`: the directory is not empty;
 ///   `ec::corrupt_record`, `ec::format_too_new`, `ec::io_error`,

@@ -106,7 +106,8 @@ result<void> take_settings(CLI::App& app, const std::string& text,
       return bad_setting(where + ": " + why + yaml_hint(text, mark.line), key);
     };
     auto* option = key == "config" || key == "help" || key == "version"
-                       || key == "restore" || key == "salvage"
+                       || key == "restore" || key == "restore-only"
+                       || key == "salvage" || key == "prepare-downgrade"
                      ? nullptr
                      : app.get_option_no_throw("--" + key);
     if (option == nullptr)
@@ -263,7 +264,8 @@ result<void> check_environment(const CLI::App& app) {
 void add_actions(CLI::App& app, command_line& x) {
   app
     .add_option("--restore", x.restore,
-                "Fill an empty --data-dir from this backup first; only a flag")
+                "Fill an empty --data-dir from this backup first, or from "
+                "standard input with -; only a flag")
     ->check(
       [](const std::string& y) { return y.empty() ? "needs a file" : ""; });
   app
@@ -271,6 +273,17 @@ void add_actions(CLI::App& app, command_line& x) {
       "--salvage", x.salvage,
       "If --data-dir is damaged, go on with what is readable; only a flag")
     ->excludes("--restore");
+  app
+    .add_flag("--restore-only", x.restore_only,
+              "Exit after --restore instead of serving; only a flag")
+    ->needs("--restore");
+  app
+    .add_option("--prepare-downgrade", x.downgrade,
+                "Let this older version open --data-dir if it can read all of "
+                "it, and exit; only a flag")
+    ->check(
+      [](const std::string& y) { return y.empty() ? "needs a version" : ""; })
+    ->excludes("--restore", "--salvage");
   app.add_flag("--version", x.version, "Print versions and exit");
   app.footer("Every option is also an environment variable, EVENTD_DATA_DIR "
              "for --data-dir,\nand a key of the YAML file, data-dir. A flag "

@@ -60,6 +60,8 @@ struct command_line {
   std::optional<std::string> print; ///< `--help`, `--version`: print and end.
   bool version = false; ///< The caller adds the libraries of the engines.
   std::string restore;  ///< The backup that fills the data directory first.
+  bool restore_only = false; ///< End after the restore.
+  std::string downgrade;     ///< Prepare the data for this version, and end.
   bool salvage = false; ///< Rebuild the data directory first, if it is damaged.
 };
 

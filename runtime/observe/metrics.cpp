@@ -146,6 +146,9 @@ void health(metrics_page& out, const metrics_input& x) {
   out.one("eventd_disk_reserve_bytes",
           "The node refuses events while less than this is free.",
           limits::disk_reserve_bytes);
+  out.one("eventd_backup_timestamp_seconds",
+          "When a client last confirmed a backup to this node, or 0.",
+          x.backup_s);
   out.family("eventd_certificate_expiry_timestamp_seconds",
              "When the first certificate of a chain or of a list of "
              "authorities expires.");
@@ -319,7 +322,7 @@ process_figures read_process_figures() {
 }
 
 std::optional<disk_figures> read_disk_figures(const std::string& path) {
-  struct statvfs x {};
+  struct statvfs x{};
   if (::statvfs(path.c_str(), &x) != 0)
     return {};
   return disk_figures{uint64_t{x.f_bavail} * x.f_frsize,

@@ -158,6 +158,7 @@ struct metrics_input {
   std::optional<disk_figures> disk = {};
   certificate_ends certificates = {};
   std::vector<named_queue> queues = {};
+  uint64_t backup_s = 0; ///< When a backup was last confirmed, since 1970.
 };
 
 /// The figures in Prometheus' text format 0.0.4. Pure.

@@ -157,4 +157,20 @@ task<> handle_backup(http_session& session) {
                                 sent.error().detail);
 }
 
+task<> handle_backup_confirmation(http_session& session) {
+  if (auto ok = admit_backup(session); !ok)
+    co_return co_await session.fail(ok.error());
+  auto now_s
+    = static_cast<uint64_t>(session.shared().options.wall_ms() / 1'000);
+  auto note = [maker = session.shared().wiring.backups, now_s] {
+    return maker->last().set(now_s);
+  };
+  slow_work threads{session.worker().context()};
+  std::string place = "the data directory";
+  auto done = co_await threads.run(place, note);
+  if (!done)
+    co_return co_await session.fail_as_node(done.error());
+  co_await session.answer_uncached("application/json", "{}");
+}
+
 } // namespace eventd::runtime

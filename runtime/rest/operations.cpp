@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "actors/queue/hub.hpp"
+#include "runtime/backup/backup_maker.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/observe/metrics.hpp"
 #include "runtime/rest/routes.hpp"
@@ -105,6 +106,8 @@ task<std::string> metrics_text(http_session& session) {
     input.is_ready = readiness(shared).has_value();
     if (shared.wiring.figures)
       input.cluster = shared.wiring.figures();
+    if (shared.wiring.backups)
+      input.backup_s = shared.wiring.backups->last().time_s();
   }
   input.node = shared.options.node_id;
   co_await shared.disk.refresh();

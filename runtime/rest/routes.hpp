@@ -39,6 +39,7 @@ task<> handle_operation(http_session& session);
 task<> handle_cluster(http_session& session);
 task<> handle_safe_to_stop(http_session& session);
 task<> handle_backup(http_session& session);
+task<> handle_backup_confirmation(http_session& session);
 task<> handle_reclaim(http_session& session);
 task<> handle_life(http_session& session);
 task<> handle_ready(http_session& session);
@@ -126,6 +127,8 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    route_kinds::none, "cordon", "nodes"},
   for_everybody({"/readyz/safe-to-stop", read_only, handle_safe_to_stop}),
   {"/v1/backup", "POST", handle_backup, route_kinds::none, "", "backups"},
+  {"/v1/backup/confirm", "POST", handle_backup_confirmation, route_kinds::none,
+   "", "backups"},
   {"/v1/reclaim", "POST", handle_reclaim, route_kinds::none, "", "reclaims"},
   for_probes({"/healthz", read_only, handle_life}),
   for_probes({"/livez", read_only, handle_life}),

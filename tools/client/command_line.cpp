@@ -19,6 +19,7 @@
 
 #include "actors/object/duration.hpp"
 #include "runtime/config/config.hpp"
+#include "runtime/net/system_trust.hpp"
 #include "runtime/text/unicode.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
@@ -214,6 +215,7 @@ void refuse_usage(const std::string& why) {
 int run_program(const std::string& name, const std::string& about, int argc,
                 const char* const* argv,
                 const std::function<void(command)>& define) {
+  runtime::find_system_authorities();
   CLI::App app{about, name};
   app.set_version_flag("--version", name + ' ' + runtime::version_number(),
                        "Print the version and exit");

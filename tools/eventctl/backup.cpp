@@ -29,6 +29,8 @@ constexpr uint64_t unsynced_bytes_max = uint64_t{8} << 20;
 struct backup_options {
   std::string file;
   bool without_majority = false;
+  bool only_confirms = false;
+  bool never_confirms = false;
 };
 
 /// Writes the answer of the server into a file, and checks it on the way.
@@ -79,23 +81,23 @@ public:
       std::cerr << "\r\033[K";
   }
 
-  void summarize(const std::string& file) const {
-    std::cout << "wrote " << file << ": "
-              << tools::short_bytes(static_cast<double>(bytes_))
-              << " from node " << about_.at("node") << " in "
-              << tools::short_duration(elapsed_ms()) << '\n';
+  void summarize(std::ostream& to, const std::string& file) const {
+    to << "wrote " << file << ": "
+       << tools::short_bytes(static_cast<double>(bytes_)) << " from node "
+       << about_.at("node") << " in " << tools::short_duration(elapsed_ms())
+       << '\n';
     if (about_.at("withoutMajority") == true)
-      std::cout << "It may lack the last events that the lost nodes have "
-                   "acknowledged.\n";
+      to << "It may lack the last events that the lost nodes have "
+            "acknowledged.\n";
     const auto& lacks = about_.at("lacks").as_array();
     if (!lacks.empty())
-      std::cout << "It does not have the events of these channels:\n";
+      to << "It does not have the events of these channels:\n";
     for (const auto& x : lacks)
-      std::cout << "  " << tools::printable(x.at("channel").as_string())
-                << " (in " << tools::printable(x.at("in").as_string()) << ")\n";
+      to << "  " << tools::printable(x.at("channel").as_string()) << " (in "
+         << tools::printable(x.at("in").as_string()) << ")\n";
     if (auto all = about_.at("lacksTotal").to_number<uint64_t>();
         all > lacks.size())
-      std::cout << "  and " << all - lacks.size() << " more\n";
+      to << "  and " << all - lacks.size() << " more\n";
   }
 
 private:
@@ -177,24 +179,23 @@ result<void> ask_for_backup(tools::http_client& server,
 }
 
 /// An older file of the same name stays unless the new one is whole.
-result<void> take_backup(const globals& shared, const backup_options& x) {
+result<void> back_up_to_file(tools::http_client& server,
+                             const backup_options& x) {
   namespace fs = std::filesystem;
   std::error_code why;
   if (auto kind = fs::symlink_status(x.file, why);
-      x.file == "-" || (fs::exists(kind) && !fs::is_regular_file(kind)))
-    return failure{ec::invalid_config, x.file + " is not a regular file"};
-  auto server = client_of(shared);
-  if (!server)
-    return server.error();
+      fs::exists(kind) && !fs::is_regular_file(kind))
+    return failure{ec::invalid_config,
+                   x.file + " is not a regular file; for a pipe, use -"};
   tools::catch_interrupts();
   runtime::synced_file out;
   auto draft = x.file + ".partial-" + std::to_string(std::random_device{}());
   if (auto done = out.open(draft, O_WRONLY | O_CREAT | O_EXCL); !done)
     return done;
   backup_download download{out};
-  auto done = ask_for_backup(*server, x);
+  auto done = ask_for_backup(server, x);
   if (done)
-    done = download.run(*server);
+    done = download.run(server);
   download.clear_progress();
   auto file = download.damage().empty() ? x.file : x.file + ".damaged";
   if (done) {
@@ -212,7 +213,62 @@ result<void> take_backup(const globals& shared, const backup_options& x) {
     return failure{ec::corrupt_store,
                    "the node has a damaged file: " + download.damage()
                      + "; its backup has the same damage, and is in " + file};
-  download.summarize(file);
+  download.summarize(std::cout, file);
+  return {};
+}
+
+result<void> back_up_to_output(tools::http_client& server,
+                               const backup_options& x) {
+  if (isatty(STDOUT_FILENO) != 0)
+    return failure{ec::invalid_config,
+                   "standard output is a terminal; send the backup into a "
+                   "pipe, and in a container leave out -t"};
+  runtime::synced_file out;
+  backup_download download{out};
+  auto done = out.share(STDOUT_FILENO, "standard output");
+  if (done)
+    done = ask_for_backup(server, x);
+  if (done)
+    done = download.run(server);
+  download.clear_progress();
+  if (!done)
+    return done;
+  if (!download.damage().empty())
+    return failure{ec::corrupt_store,
+                   "the node has a damaged file: " + download.damage()
+                     + "; its backup has the same damage"};
+  download.summarize(std::cerr, "to standard output");
+  return {};
+}
+
+/// Only the client can know that a backup has arrived where it belongs.
+result<void> confirm_backup(tools::http_client& server) {
+  tools::http_request request{"POST", "/v1/backup/confirm", {}, {}};
+  request.is_repeatable = true;
+  auto answer = server.call(request);
+  return answer ? result<void>{} : answer.error();
+}
+
+result<void> take_backup(const globals& shared, const backup_options& x) {
+  if (x.only_confirms && (!x.file.empty() || x.never_confirms))
+    return failure{ec::invalid_config,
+                   "--confirm takes no backup, so use it alone"};
+  if (!x.only_confirms && x.file.empty())
+    return failure{ec::invalid_config, "FILE is required"};
+  auto server = client_of(shared);
+  if (!server)
+    return server.error();
+  if (x.only_confirms)
+    return confirm_backup(*server);
+  auto done = x.file == "-" ? back_up_to_output(*server, x)
+                            : back_up_to_file(*server, x);
+  if (!done || x.never_confirms)
+    return done;
+  // Servers before 0.9.0 lack the route.
+  if (auto told = confirm_backup(*server);
+      !told && told.error() != ec::not_found)
+    std::cerr << "The backup is good, but the node's metrics may not show it: "
+              << tools::printable(told.error().detail) << '\n';
   return {};
 }
 
@@ -222,9 +278,15 @@ void add_backup(tools::command app, const globals& shared) {
   auto x = std::make_shared<backup_options>();
   auto command = app.add_subcommand(
     "backup", "Save the events, objects, cursors and keys of a running node");
-  command
-    .add_option("FILE", &x->file, "Where to write it, for eventd --restore")
-    .required();
+  command.add_option(
+    "FILE", &x->file,
+    "Where to write it, for eventd --restore; - is standard output");
+  command.add_flag(
+    "--no-confirm", x->never_confirms,
+    "Do not count it as a good backup yet, because it must still be uploaded");
+  command.add_flag(
+    "--confirm", x->only_confirms,
+    "Only tell the node that a backup is safely stored, for its metrics");
   command.add_flag("--without-majority", x->without_majority,
                    "Take what this node has, as the other nodes are lost");
   command.runs([&shared, x] {

@@ -167,6 +167,7 @@ export const table = [
   ['GET /apis/apiextensions.k8s.io/v1/customresourcedefinitions/groups.eventd.dev', 200, 'known'],
 
   ['POST /v1/backup?wrong', 400, 'right', 'create backups'],
+  ['POST /v1/backup/confirm?wrong', 400, 'right', 'create backups'],
   ['POST /v1/reclaim?wrong', 400, 'right', 'create reclaims'],
   // The node is not part of a cluster.
   ['GET /v1/cluster', 404, 'right', 'get cluster'],

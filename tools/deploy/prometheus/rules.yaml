@@ -105,6 +105,19 @@ groups:
       summary: >-
         Deleted data should have left the files of {{ $labels.instance }} hours
         ago. The log of eventd tells why it has not.
+  # The range remembers the backup of a node that is away. The second half gives
+  # a new installation one day for its first backup.
+  - alert: EventdBackupOld
+    expr: >-
+      time() - max by (job) (max_over_time(eventd_backup_timestamp_seconds[26h]))
+      > 26 * 3600 and max by (job)
+      (max_over_time(eventd_backup_timestamp_seconds[1d] offset 26h))
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $labels.job }} has had no good backup for 26 hours. Check the job
+        that runs eventctl backup.
   - alert: EventdCertificateExpires
     expr: eventd_certificate_expiry_timestamp_seconds - time() < 14 * 86400
     for: 5m

@@ -402,3 +402,18 @@ tests:
         summary: >-
           A part of eventd on a has crashed and was started again. That is a
           bug: report it with the log.
+- interval: 1h
+  input_series:
+  - {series: 'eventd_backup_timestamp_seconds{job="old",instance="a"}', values: 60x28}
+  - {series: 'eventd_backup_timestamp_seconds{job="good",instance="a"}', values: 0x28}
+  - {series: 'eventd_backup_timestamp_seconds{job="good",instance="away"}', values: 0x9 36000}
+  - {series: 'eventd_backup_timestamp_seconds{job="new",instance="a"}', values: _x20 0x8}
+  alert_rule_test:
+  - alertname: EventdBackupOld
+    eval_time: 27h
+    exp_alerts:
+    - exp_labels: {severity: warning, job: old}
+      exp_annotations:
+        summary: >-
+          old has had no good backup for 26 hours. Check the job that runs
+          eventctl backup.

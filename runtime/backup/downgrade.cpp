@@ -1,0 +1,55 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/backup/downgrade.hpp"
+
+#include <string_view>
+
+#include <spdlog/spdlog.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "storage/model/words.hpp"
+#include "storage/rocks/database.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// Returns 4 for "0.4.0" and "0.4", and 0 for a text of another form.
+uint64_t minor_version_of(std::string_view version) {
+  if (!version.starts_with("0."))
+    return 0;
+  version.remove_prefix(2);
+  return parse_number(version.substr(0, version.find('.'))).value_or(0);
+}
+
+failure no_downgrade(const std::string& why, ec code = ec::invalid_config) {
+  return {code, "--prepare-downgrade: " + why};
+}
+
+} // namespace
+
+result<void> prepare_downgrade(const std::string& data_dir,
+                               const std::string& version) {
+  auto minor = minor_version_of(version);
+  if (minor == 0 || minor >= minor_version_of(EVENTD_VERSION))
+    return no_downgrade('\'' + version
+                        + "' is not an older version, such as 0.4.0");
+  struct stat current{};
+  if (::stat((data_dir + "/CURRENT").c_str(), &current) != 0)
+    return no_downgrade(data_dir + " has no data that this user can read");
+  // The node could not write to the files that root would leave.
+  if (::geteuid() == 0 && current.st_uid != 0)
+    return no_downgrade("run this as the owner of " + data_dir);
+  auto db = storage::database::open({data_dir, 1, false, {}});
+  if (!db)
+    return db.error();
+  spdlog::info("checking whether eventd {} can read {}", version, data_dir);
+  if (auto done = (*db)->prepare_downgrade(static_cast<uint32_t>(minor)); !done)
+    return no_downgrade(done.error().detail, done.error().code);
+  spdlog::info("you can now start eventd {} with {}", version, data_dir);
+  return {};
+}
+
+} // namespace eventd::runtime
