@@ -58,7 +58,8 @@ class Handler:
         self._function = function
         self._takes_context = len(kinds) == 2 or kinds == [Context]
         self._takes_data = len(kinds) > self._takes_context
-        self.kind = _resolved(kinds[0], function) if self._takes_data else Any
+        self.kind: Any = (_resolved(kinds[0], function) if self._takes_data
+                          else Any)
         if for_events and (_wants_event(self.kind) or _hides_kind(function)):
             self.kind = Event
         elif for_events:
