@@ -44,7 +44,8 @@ def read(*more: str) -> dict[str, bytes]:
 def build_wheel(wheel_directory: str, config_settings: object = None,
                 metadata_directory: object = None) -> str:
     info = f"{NAME}.dist-info"
-    files = read() | {f"{info}/METADATA": METADATA, f"{info}/WHEEL": WHEEL}
+    files = read() | {f"{info}/METADATA": METADATA, f"{info}/WHEEL": WHEEL,
+                      f"{info}/LICENSE": (HERE / "LICENSE").read_bytes()}
     name, record = f"{NAME}-py3-none-any.whl", ""
     with zipfile.ZipFile(Path(wheel_directory, name), "w") as wheel:
         for path, content in files.items():
@@ -56,7 +57,7 @@ def build_wheel(wheel_directory: str, config_settings: object = None,
 
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
-    files = read("*.py", "*.toml", "*.md") | {"PKG-INFO": METADATA}
+    files = read("*.py", "*.toml", "*.md", "LICENSE") | {"PKG-INFO": METADATA}
     name = f"{NAME}.tar.gz"
     with tarfile.open(Path(sdist_directory, name), "w:gz") as archive:
         for path, content in files.items():

@@ -8,13 +8,13 @@ import { join } from 'node:path';
 
 import { root, run } from '../support/client_tools.mjs';
 
-const settings = {
+export const goSettings = {
   GOCACHE: join(root, 'build/go/cache'), GOPATH: join(root, 'build/go/path'),
   GOPROXY: 'off', GOWORK: 'off', GOFLAGS: '-buildvcs=false',
 };
 
 /** Runs `go` in a folder. If it fails, the error has all that it has printed. */
 export const go = (cwd, words, env) =>
-  run('go', words, { cwd, env: { ...process.env, ...settings, ...env } }).catch((error) => {
+  run('go', words, { cwd, env: { ...process.env, ...goSettings, ...env } }).catch((error) => {
     throw new Error(`${error.message}${error.stdout}`);
   });

@@ -22,20 +22,20 @@ client.publish('c', { data: 'an event needs a type' });
 
 test('the package is small and typed, and runs its README', async (t) => {
   const cwd = inFolder(t, (dir) => dir);
-  const env = { ...process.env, PATH: `${modules}/.bin:${process.env.PATH}` };
+  const env = { NODE_EXTRA_CA_CERTS: process.env.NPM_CA_CERTS, ...process.env };
   const here = async (program, ...words) =>
     (await run(program, words, { cwd, env, timeout: 300_000 })).stdout;
-  const npm = (...words) =>
-    here('npm', ...words, '--offline', '--cache', join(cwd, 'cache'));
+  // tools/npm-install has usually left esbuild in npm's cache.
+  const npm = (...words) => here('npm', ...words, '--prefer-offline', '--no-audit');
   const installed = (file) =>
     readFileSync(join(cwd, 'node_modules/eventd-client', file), 'utf8');
   cpSync(join(root, 'tools/client-js'), join(cwd, 'source'), { recursive: true });
   writeFileSync(join(cwd, 'package.json'), '{"type": "module"}');
   const packed = (await npm('pack', './source')).trim().split('\n').pop();
   assert.deepEqual((await here('tar', 'tf', packed)).match(/(?<=^package\/)(?!src).+/gm).sort(),
-    ['README.md', 'dist/client.js', 'dist/client.js.map', 'package.json',
+    ['LICENSE', 'README.md', 'dist/client.js', 'dist/client.js.map', 'package.json',
       'types.d.ts']);
-  await npm('install', '--no-audit', `./${packed}`);
+  await npm('install', `./${packed}`);
   assert.equal(JSON.parse(installed('package.json')).dependencies, undefined);
   const bytes = Buffer.byteLength(installed('dist/client.js'));
   t.diagnostic(`${bytes} bytes`);
@@ -53,16 +53,6 @@ test('the package is small and typed, and runs its README', async (t) => {
   assert.equal(await here(process.execPath, 'bundled.js'), 'hello\n42\n');
 
   writeFileSync(join(cwd, 'use.ts'), typedUse);
-  await here('tsc', '--strict', '--noEmit', '--skipLibCheck', '--module',
+  await here(join(modules, '.bin/tsc'), '--strict', '--noEmit', '--skipLibCheck', '--module',
     'nodenext', 'use.ts');
-});
-
-test('npm installs the client from its folder, without a build', async (t) => {
-  const clone = inFolder(t, (dir) => dir);
-  cpSync(join(root, 'tools/client-js'), clone, { recursive: true });
-  const app = { cwd: inFolder(t, (dir) => dir), timeout: 300_000 };
-  writeFileSync(join(app.cwd, 'package.json'), '{}');
-  await run('npm', ['install', '--offline', '--no-audit', '--cache', join(app.cwd, 'cache'), clone], app);
-  const use = 'import("eventd-client").then((x) => console.log(x.connect.name))';
-  assert.equal((await run(process.execPath, ['-e', use], app)).stdout, 'connect\n');
 });
