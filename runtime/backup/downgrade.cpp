@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "storage/model/words.hpp"
-#include "storage/rocks/database.hpp"
+#include "storage/state/downgrade.hpp"
 
 namespace eventd::runtime {
 
@@ -46,8 +46,14 @@ result<void> prepare_downgrade(const std::string& data_dir,
   if (!db)
     return db.error();
   spdlog::info("checking whether eventd {} can read {}", version, data_dir);
-  if (auto done = (*db)->prepare_downgrade(static_cast<uint32_t>(minor)); !done)
+  if (auto done
+      = storage::prepare_downgrade(**db, static_cast<uint32_t>(minor));
+      !done)
     return no_downgrade(done.error().detail, done.error().code);
+  // Opening begins a new MANIFEST, which has no trace of the marks.
+  db->reset();
+  if (db = storage::database::open({data_dir, 1, false, {}}); !db)
+    return db.error();
   spdlog::info("you can now start eventd {} with {}", version, data_dir);
   return {};
 }

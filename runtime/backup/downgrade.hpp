@@ -13,7 +13,7 @@ namespace eventd::runtime {
 /// all of the data. Blocks.
 /// @param version such as "0.4.0"
 /// @errors `ec::invalid_config`, and those of `database::open` and
-///   `database::prepare_downgrade`
+///   `storage::prepare_downgrade`
 result<void> prepare_downgrade(const std::string& data_dir,
                                const std::string& version);
 

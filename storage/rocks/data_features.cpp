@@ -16,14 +16,9 @@ namespace eventd::storage {
 namespace {
 
 /// Reads the position of a source, as docs/internals/storage-format.md has it.
-bool has_aside_event(std::string_view name, std::string_view row) {
-  constexpr size_t seal_bytes = 5;
+bool has_aside_event(std::string_view name, std::string_view position) {
   constexpr size_t aside_name_bytes = 9;
-  byte_reader body{row};
-  body.take(seal_bytes);
-  if (body.varint() != UINT32_MAX) // A source has no channel.
-    return false;
-  byte_reader in{body.string()};
+  byte_reader in{position};
   if (name.find('/') == name.npos) {
     in.string(); // The sink, its epoch, and an offset.
     in.varint();
@@ -40,16 +35,13 @@ bool has_aside_event(std::string_view name, std::string_view row) {
   return false;
 }
 
-result<feature_set> features_in(const database& db, family where) {
-  feature_set found = 0;
-  auto rows = db.walk(where, true);
-  for (rows.seek({}); rows.valid(); rows.next())
-    found |= where.which == family::kind::log
-               ? features_of_entry(rows.value())
-               : features_of_state(rows.key(), rows.value());
-  if (auto done = rows.status(); !done)
-    return done.error();
-  return found;
+/// Whether an object's status has the fields of a topic in an engine.
+bool has_topic(std::string_view document) {
+  return std::ranges::all_of(
+    std::array{R"("engine":")", R"("topic":")", R"("owner":")"},
+    [document](const char* field) {
+      return document.find(field) != document.npos;
+    });
 }
 
 } // namespace
@@ -64,6 +56,15 @@ feature_set features_of_entry(std::string_view record) {
     record, record.substr(std::min(record.size(), record_header_bytes)));
 }
 
+feature_set features_of_cursor(std::string_view name, channel_id channel,
+                               std::string_view cursor) {
+  if (name.starts_with(aside_row_prefix))
+    return queue_feature.bit;
+  auto has_no_channel = channel.value == UINT32_MAX;
+  return has_no_channel && has_aside_event(name, cursor) ? source_feature.bit
+                                                         : 0;
+}
+
 feature_set features_of_state(std::string_view key, std::string_view value) {
   if (key.size() <= state_key_prefix_bytes)
     return 0;
@@ -72,14 +73,29 @@ feature_set features_of_state(std::string_view key, std::string_view value) {
   case state_row::schedule:
     return later_feature.bit;
   case state_row::resource:
-    return name.starts_with(binding_row_prefix) ? queue_feature.bit : 0;
-  case state_row::cursor:
-    if (name.starts_with(aside_row_prefix))
+    if (name.starts_with(binding_row_prefix))
       return queue_feature.bit;
-    return has_aside_event(name, value) ? source_feature.bit : 0;
+    return has_topic(value) ? later_feature.bit : 0;
+  case state_row::cursor: {
+    constexpr size_t seal_bytes = 5;
+    byte_reader body{value};
+    body.take(seal_bytes);
+    channel_id channel{body.varint()};
+    return features_of_cursor(name, channel, body.string());
+  }
   default:
     return 0;
   }
+}
+
+result<feature_set> features_of_state(const database& db) {
+  feature_set found = 0;
+  auto rows = db.walk(state_family); // A snapshot would rewrite the logs.
+  for (rows.seek({}); rows.valid(); rows.next())
+    found |= features_of_state(rows.key(), rows.value());
+  if (auto done = rows.status(); !done)
+    return done.error();
+  return found;
 }
 
 result<void> database::impl::add_marks(feature_set wanted) {
@@ -98,30 +114,14 @@ result<void> database::impl::add_marks(feature_set wanted) {
 }
 
 result<void> database::mark_features() {
-  auto found = features_in(*this, state_family);
+  auto found = features_of_state(*this);
   if (!found)
     return found.error();
   std::lock_guard guard{impl_->write_mutex};
   return impl_->add_marks(*found);
 }
 
-result<void> database::prepare_downgrade(uint32_t minor) {
-  std::vector<family> families{state_family};
-  for (shard_id i; i.value < shards(); ++i)
-    families.push_back(log_family(i));
-  for (auto where : families) {
-    if (minor >= data_features.back().since)
-      break;
-    auto found = features_in(*this, where);
-    if (!found)
-      return found.error();
-    for (const auto& x : data_features)
-      if ((*found & x.bit) != 0 && x.since > minor)
-        return failure{ec::format_too_new,
-                       "the data has " + std::string{x.description}
-                         + ", which versions before 0."
-                         + std::to_string(x.since) + ".0 would misread"};
-  }
+result<void> database::remove_marks() {
   std::lock_guard guard{impl_->write_mutex};
   for (auto& marks = impl_->marks; !marks.empty(); marks.pop_back())
     if (auto s = impl_->db->DropColumnFamily(marks.back().get()); !s.ok())

@@ -15,6 +15,8 @@
 /// with a family that it does not know.
 namespace eventd::storage {
 
+class database;
+
 /// A set of features, one bit each.
 using feature_set = uint32_t;
 
@@ -27,7 +29,8 @@ struct data_feature {
   std::string mark() const;
 };
 
-inline constexpr data_feature later_feature{1, 4, "events for later"};
+inline constexpr data_feature later_feature{
+  1, 4, "events for later, or channels in an engine"};
 inline constexpr data_feature source_feature{
   2, 5, "events that a source has set aside"};
 inline constexpr data_feature queue_feature{
@@ -65,7 +68,13 @@ inline feature_set features_of_entry(std::string_view header,
 /// The same for a whole record.
 feature_set features_of_entry(std::string_view record);
 
+feature_set features_of_cursor(std::string_view name, channel_id channel,
+                               std::string_view cursor);
+
 /// Returns the features of a row of the family `state`.
 feature_set features_of_state(std::string_view key, std::string_view value);
+
+/// The same for all of its rows. Blocks.
+result<feature_set> features_of_state(const database& db);
 
 } // namespace eventd::storage

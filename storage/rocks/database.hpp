@@ -213,10 +213,8 @@ public:
   /// the family `state`. `write` marks all that is new.
   result<void> mark_features();
 
-  /// Removes the marks, so that eventd 0.`minor` opens the database. It may
-  /// have to read all logs.
-  /// @errors `ec::format_too_new`: that version would misread the data
-  result<void> prepare_downgrade(uint32_t minor);
+  /// Lets older versions open the database. See `prepare_downgrade`.
+  result<void> remove_marks();
 
   /// Writes memtables to files: all, or one family's.
   result<void> flush();

@@ -9,6 +9,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
+#include "storage/rocks/data_features.hpp"
 #include "storage/state/rescue.hpp"
 #include "storage/state/schedule_rows.hpp"
 #include "storage/state/source_rows.hpp"
@@ -38,6 +39,7 @@ result<void> write_rescued_events(remains& from, shard_id shard,
   write_batch batch{db};
   remains::walk log{from, shard};
   raft_index index;
+  feature_set features = 0;
   for (std::string record;;) {
     auto found = log.next(index, record);
     if (!found)
@@ -57,7 +59,9 @@ result<void> write_rescued_events(remains& from, shard_id shard,
                                    "copy the directory to a sound disk first"};
     if (std::exchange(header->first, first) != first)
       record = with_events_header(record, *header);
-    if (!from.is_linked(shard, index))
+    // Only a write marks a feature, so one such record is written in any case.
+    auto known = std::exchange(features, features | features_of_entry(record));
+    if (!from.is_linked(shard, index) || known != features)
       batch.put(log_family(shard), log_key(index), record);
     last = place_of_entry(shard, index,
                           std::string_view{record}.substr(record_header_bytes),

@@ -13,6 +13,8 @@
 #include "storage/log/write_job.hpp"
 #include "storage/rocks/manifest.hpp"
 #include "storage/rocks/remains.hpp"
+#include "storage/state/command.hpp"
+#include "storage/state/downgrade.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
@@ -67,7 +69,7 @@ TEST_CASE_METHOD(marked_database,
                         true));
   REQUIRE(db->mark_features());
   CHECK(marked() == 0);
-  CHECK(db->prepare_downgrade(1));
+  CHECK(prepare_downgrade(*db, 1));
 }
 
 TEST_CASE_METHOD(marked_database,
@@ -76,6 +78,9 @@ TEST_CASE_METHOD(marked_database,
   auto [row, feature] = GENERATE(table<row_change, data_feature>({
     {entry_row({1, 1}), later_feature},
     {entry_row({8, 1}), later_feature},
+    {put_row(state_key(state_row::resource, {}, "channels/a/b"),
+             R"({"engine":"nats","topic":"t","owner":"u"})"),
+     later_feature},
     {entry_row({10, 1}), timer_feature},
     {named_row(state_row::schedule, "1234"), later_feature},
     {named_row(state_row::cursor, "aside/uid"), queue_feature},
@@ -85,9 +90,10 @@ TEST_CASE_METHOD(marked_database,
   CHECK(marked() == feature.bit);
   CHECK(db->shards() == 2);
   CHECK(remains::open(path, {})->shards() == 2);
-  CHECK(db->prepare_downgrade(feature.since - 1).error() == ec::format_too_new);
+  CHECK(prepare_downgrade(*db, feature.since - 1).error()
+        == ec::format_too_new);
   CHECK(marked() == feature.bit);
-  REQUIRE(db->prepare_downgrade(feature.since));
+  REQUIRE(prepare_downgrade(*db, feature.since));
   CHECK(read_manifest(path).is_sound);
   CHECK(marked() == 0);
 }
@@ -97,11 +103,23 @@ TEST_CASE_METHOD(marked_database,
                  "[storage][features]") {
   auto row = named_row(state_row::cursor, "aside/uid");
   REQUIRE(write_changes(*db, {row}, true));
-  REQUIRE(db->prepare_downgrade(queue_feature.since));
+  REQUIRE(prepare_downgrade(*db, queue_feature.since));
   REQUIRE(db->mark_features());
   CHECK(marked() == queue_feature.bit);
   REQUIRE(write_changes(*db, {remove_row(row.key)}, true));
-  CHECK(db->prepare_downgrade(1));
+  CHECK(prepare_downgrade(*db, 1));
+}
+
+TEST_CASE_METHOD(marked_database, "a command counts until it is applied",
+                 "[storage][features]") {
+  auto payload
+    = GENERATE(encode(put_cursors{{{"aside/uid", channel_id{1}, "x"}}}),
+               encode(put_resource{"bindings.eventd.dev/a/b", "{}"}));
+  REQUIRE(write_changes(*db, {entry_row(payload)}, true));
+  CHECK(prepare_downgrade(*db, 6).error() == ec::format_too_new);
+  auto applied = state_key(state_row::applied, shard_id{1});
+  REQUIRE(write_changes(*db, {put_index(applied, raft_index{1})}, true));
+  CHECK(prepare_downgrade(*db, 6));
 }
 
 TEST_CASE("the mark of a newer version is refused", "[storage][features]") {

@@ -90,8 +90,9 @@ TEST_CASE("the table describes each letter of a row exactly once",
 
 TEST_CASE_METHOD(every_kind, "the table describes each family of a database",
                  "[storage][row_kinds]") {
+  auto known = read_manifest(dir / "data");
   CHECK(row_families(node->db().shards()).size()
-        == read_manifest(dir / "data").first_logs.size());
+        == known.first_logs.size() - known.marks.size());
 }
 
 TEST_CASE_METHOD(
