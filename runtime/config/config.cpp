@@ -105,12 +105,9 @@ result<void> take_settings(CLI::App& app, const std::string& text,
     auto refuse = [&](const std::string& why) {
       return bad_setting(where + ": " + why + yaml_hint(text, mark.line), key);
     };
-    auto* option = key == "config" || key == "help" || key == "version"
-                       || key == "restore" || key == "restore-only"
-                       || key == "salvage" || key == "prepare-downgrade"
-                     ? nullptr
-                     : app.get_option_no_throw("--" + key);
-    if (option == nullptr)
+    auto* option = app.get_option_no_throw("--" + key);
+    // Actions such as --restore have no variable, and are only flags.
+    if (option == nullptr || option->get_envname().empty() || key == "config")
       return refuse("unknown option '" + key + "'");
     auto takes_list = option->get_items_expected_max() > 1;
     if (YAML::Dump(root[key]) != YAML::Dump(entry.second))
@@ -239,6 +236,16 @@ bool is_for_others(std::string_view name) {
          || name.find("_SERVICE_PORT") != name.npos || tail == port || numbered;
 }
 
+/// Newer versions of CLI11 ignore a variable with a wrong value. This gives it
+/// to its option, which throws.
+void take_ignored_variables(CLI::App& app) {
+  for (auto* option : app.get_options()) {
+    const auto* value = std::getenv(option->get_envname().c_str());
+    if (option->count() == 0 && value != nullptr && *value != '\0')
+      option->add_result(value)->run_callback();
+  }
+}
+
 /// A variable that is misspelt would else be silently without effect.
 result<void> check_environment(const CLI::App& app) {
   std::vector<std::string> known;
@@ -338,6 +345,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   add_actions(app, x);
   try {
     app.parse(argc, const_cast<char**>(argv));
+    take_ignored_variables(app);
   } catch (const CLI::CallForHelp&) {
     x.print = app.help();
     return x;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdlib>
+#include <initializer_list>
 
 #include <openssl/x509.h>
 #include <unistd.h>
@@ -14,9 +15,9 @@ namespace eventd::runtime {
 /// authorities in a folder that other distributions lack. This names their file
 /// in the environment, so that the libraries of the engines find it too.
 /// @pre the process has only one thread
-inline void find_system_authorities() {
-  if (std::getenv("SSL_CERT_DIR") != nullptr
-      || ::access(X509_get_default_cert_dir(), F_OK) == 0)
+inline void find_system_authorities(const char* built_in
+                                    = X509_get_default_cert_dir()) {
+  if (std::getenv("SSL_CERT_DIR") != nullptr || ::access(built_in, F_OK) == 0)
     return;
   for (const auto* file : {"/etc/ssl/certs/ca-certificates.crt",
                            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",

@@ -68,7 +68,7 @@ async function checkPage(admin) {
 test('every alert fires when it should, and only then', needsPrometheus, () => {
   const cases = fileOf('tools/deploy/prometheus/rules_test.yaml');
   promtool(['test', 'rules', cases]);
-  assert.deepEqual(textOf(cases).match(/(?<=alertname: )\w+/g), textOf(rules).match(/(?<=alert: )\w+/g));
+  assert.deepEqual(textOf(cases).match(/(?<=alertname: )\w+/g).sort(), textOf(rules).match(/(?<=alert: )\w+/g).sort());
 });
 
 /** Creates objects that work, fail and wait, so that each metric has a value. */

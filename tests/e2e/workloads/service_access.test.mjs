@@ -358,7 +358,8 @@ test('the digest of another image does not run under an allowed name',
     }
     await until(() => scene.get(`${services(scene)}/allowed`), isReady('True'));
     await until(() => scene.get(`${services(scene)}/other`),
-      isReady('False', (x) => /digest is that of another image/.test(x.message)));
+      // podman 5 does not find the image under that name at all.
+      isReady('False', (x) => /digest is that of another image|is not on this node/.test(x.message)));
     node.child.kill('SIGTERM');
     has(await inTime(node.ended, 'the stop'), [0, null]);
   });

@@ -51,7 +51,7 @@ struct container_world : tests::program_world {
   }
 
   std::string containers() const {
-    shell("podman ps --all --format={{.Image}} | grep -x $I");
+    shell("podman ps --all --format={{.Image}} 2>&1 | grep -x $I");
     return files.text_of("said");
   }
 
