@@ -24,6 +24,7 @@ function repair(page) {
     if (fs.existsSync(file)) return all;
     if (!file.startsWith(deploy)) return label;
     const moved = path.join(data, path.relative(deploy, file));
+    if (!fs.existsSync(moved)) return label;
     return `[${label}](${path.relative(folder, moved)})`;
   }));
 }

@@ -1,0 +1,68 @@
+# Copyright 2026 The eventd authors.
+# SPDX-License-Identifier: Apache-2.0
+#
+# Builds eventd's image. In the top folder of the repository:
+#
+#   docker build -f tools/deploy/docker/Dockerfile -t localhost/eventd .
+
+# Debian 12 or 13. An archive from 12 runs on more systems.
+ARG BASE=debian:12-slim
+# The stage or image that has the Debian package, as /eventd.deb.
+ARG PACKAGE=compiled
+
+FROM ${BASE} AS toolchain
+WORKDIR /src
+COPY tools/setup tools/setup
+RUN tools/setup package
+
+FROM toolchain AS source
+COPY . .
+
+FROM source AS compiled
+RUN --mount=type=cache,id=eventd-ccache,target=/ccache \
+  CCACHE_DIR=/ccache DPKG_DEB_COMPRESSOR_LEVEL=1 tools/package \
+  && mv build/eventd_*.deb /eventd.deb
+
+FROM compiled AS archived
+RUN tools/package archive
+
+# For --target archive --output FOLDER.
+FROM scratch AS archive
+COPY --from=archived /src/build/eventd-*.tar.gz /
+
+# The balancer of compose.cluster.yaml.
+FROM ${BASE} AS haproxy
+RUN apt-get update \
+  && DEBIAN_FRONTEND=noninteractive \
+    apt-get install --yes --no-install-recommends haproxy \
+  && apt-get clean && rm -rf /var/lib/apt/lists/*
+COPY --chown=haproxy tools/deploy/docker/haproxy.cfg /etc/haproxy/haproxy.cfg
+USER haproxy
+CMD ["/usr/sbin/haproxy", "-W", "-db", "-f", "/etc/haproxy/haproxy.cfg"]
+
+FROM ${PACKAGE} AS package
+
+FROM ${BASE} AS eventd
+# A slim base would drop the licences with the documentation.
+# Volumes keep the number 10001, so it must never change.
+RUN --mount=type=bind,from=package,source=/eventd.deb,target=/tmp/eventd.deb \
+  apt-get update \
+  && DEBIAN_FRONTEND=noninteractive \
+    apt-get install --yes --no-install-recommends \
+    -o 'DPkg::Options::=--path-include=/usr/share/doc/eventd/*' \
+    ca-certificates openssl /tmp/eventd.deb \
+  && apt-get clean && rm -rf /var/lib/apt/lists/* \
+  && groupmod --gid 10001 eventd && usermod --uid 10001 eventd \
+  && install -d -o eventd -g eventd -m 700 \
+    /var/lib/eventd /var/lib/eventd-cluster
+LABEL org.opencontainers.image.title="eventd" \
+  org.opencontainers.image.description="An event bus with a persistent log" \
+  org.opencontainers.image.authors="The eventd authors" \
+  org.opencontainers.image.licenses="Apache-2.0"
+USER 10001:10001
+ENV PATH=/usr/bin EVENTD_CONFIG=/etc/eventd/eventd.yaml
+WORKDIR /var/lib/eventd
+VOLUME /var/lib/eventd
+EXPOSE 8443
+ENTRYPOINT ["eventd"]
+CMD ["--tls", "--listen=0.0.0.0:8443"]

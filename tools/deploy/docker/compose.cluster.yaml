@@ -1,0 +1,81 @@
+# Copyright 2026 The eventd authors.
+# SPDX-License-Identifier: Apache-2.0
+#
+# Three nodes behind haproxy, with the console at http://127.0.0.1:8080/console
+# and AMQP at 127.0.0.1:5672. They check no callers, so keep 127.0.0.1 in the
+# ports. See docs/how-to/containers.md.
+name: eventd-cluster
+
+x-settings: &settings
+  EVENTD_INSECURE: "true"
+  # All clients come from haproxy's address.
+  EVENTD_CONNECTIONS_PER_ADDRESS_MAX: "16384"
+  EVENTD_CLUSTER_LISTEN: 0.0.0.0:7001
+  EVENTD_PEERS: 1=node1:7001,2=node2:7001,3=node3:7001
+  EVENTD_CLUSTER_TLS_CA: /var/lib/eventd-cluster/tls.crt
+  EVENTD_CLUSTER_TLS_CERT: /var/lib/eventd-cluster/tls.crt
+  EVENTD_CLUSTER_TLS_KEY: /var/lib/eventd-cluster/tls.key
+
+x-node: &node
+  image: localhost/eventd
+  pull_policy: never
+  # The first node to start makes the certificate that all show to each other.
+  entrypoint:
+    - sh
+    - -ec
+    - |
+      (
+        cd /var/lib/eventd-cluster
+        flock 9
+        test -s tls.crt || openssl req -x509 -noenc -days 3650 \
+          -newkey ec -pkeyopt ec_paramgen_curve:P-256 \
+          -subj "/CN=eventd cluster" -keyout tls.key -out tls.crt
+      ) 9</var/lib/eventd-cluster
+      exec eventd "$$@"
+    - eventd
+  command: ["--listen=0.0.0.0:8080", "--amqp-listen=0.0.0.0:5672"]
+  healthcheck:
+    test: eventctl --server http://127.0.0.1:8080 get namespaces -o name
+    interval: 5s
+    timeout: 5s
+    start_period: 60s
+  # A node first serves on for 7 s, while haproxy takes it out.
+  stop_grace_period: 40s
+  restart: unless-stopped
+  cap_drop: [ALL]
+
+services:
+  node1:
+    <<: *node
+    # The other nodes use the same image.
+    build:
+      context: ../../..
+      dockerfile: tools/deploy/docker/Dockerfile
+    environment: {<<: *settings, EVENTD_NODE_ID: "1"}
+    volumes: ["data1:/var/lib/eventd", "tls:/var/lib/eventd-cluster"]
+  node2:
+    <<: *node
+    environment: {<<: *settings, EVENTD_NODE_ID: "2"}
+    volumes: ["data2:/var/lib/eventd", "tls:/var/lib/eventd-cluster"]
+  node3:
+    <<: *node
+    environment: {<<: *settings, EVENTD_NODE_ID: "3"}
+    volumes: ["data3:/var/lib/eventd", "tls:/var/lib/eventd-cluster"]
+  haproxy:
+    image: localhost/eventd-haproxy
+    pull_policy: never
+    build:
+      context: ../../..
+      dockerfile: tools/deploy/docker/Dockerfile
+      target: haproxy
+    ports:
+      - "127.0.0.1:${EVENTD_HTTP_PORT:-8080}:8080"
+      - "127.0.0.1:${EVENTD_AMQP_PORT:-5672}:5672"
+    restart: unless-stopped
+    cap_drop: [ALL]
+
+volumes:
+  data1:
+  data2:
+  data3:
+  tls:

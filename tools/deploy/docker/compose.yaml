@@ -1,0 +1,36 @@
+# Copyright 2026 The eventd authors.
+# SPDX-License-Identifier: Apache-2.0
+#
+# One node, with its console at http://127.0.0.1:8080/console and AMQP at
+# 127.0.0.1:5672. It checks no callers, so keep 127.0.0.1 in its ports.
+# See docs/how-to/containers.md.
+name: eventd
+
+services:
+  eventd:
+    image: localhost/eventd
+    pull_policy: never
+    build:
+      context: ../../..
+      dockerfile: tools/deploy/docker/Dockerfile
+    command: ["--listen=0.0.0.0:8080", "--amqp-listen=0.0.0.0:5672"]
+    environment:
+      EVENTD_INSECURE: "true"
+      # All clients on the host seem to come from one address.
+      EVENTD_CONNECTIONS_PER_ADDRESS_MAX: "16384"
+    ports:
+      - "127.0.0.1:${EVENTD_HTTP_PORT:-8080}:8080"
+      - "127.0.0.1:${EVENTD_AMQP_PORT:-5672}:5672"
+    volumes:
+      - data:/var/lib/eventd
+    healthcheck:
+      test: eventctl --server http://127.0.0.1:8080 get namespaces -o name
+      interval: 5s
+      timeout: 5s
+      start_period: 60s
+    stop_grace_period: 30s
+    restart: unless-stopped
+    cap_drop: [ALL]
+
+volumes:
+  data:
