@@ -93,7 +93,7 @@ remove_podman() {
   rm -rf --one-file-system "$1"
 }
 
-# import_base [RELEASE]: makes localhost/base, by default like this machine.
+# import_base RELEASE: makes localhost/base. "" is this machine's release.
 import_base() {
   local release=${1:-$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)}
   bare_debian "$release"
