@@ -7,8 +7,6 @@
 
 # Debian 12 or 13. An archive from 12 runs on more systems.
 ARG BASE=debian:12-slim
-# The stage or image that has the Debian package, as /eventd.deb.
-ARG PACKAGE=compiled
 
 FROM ${BASE} AS toolchain
 WORKDIR /src
@@ -18,12 +16,13 @@ RUN tools/setup package
 FROM toolchain AS source
 COPY . .
 
-FROM source AS compiled
+# --build-context package=FOLDER takes FOLDER/eventd.deb, and compiles nothing.
+FROM source AS package
 RUN --mount=type=cache,id=eventd-ccache,target=/ccache \
   CCACHE_DIR=/ccache DPKG_DEB_COMPRESSOR_LEVEL=1 tools/package \
   && mv build/eventd_*.deb /eventd.deb
 
-FROM compiled AS archived
+FROM package AS archived
 RUN tools/package archive
 
 # For --target archive --output FOLDER.
@@ -40,18 +39,17 @@ COPY --chown=haproxy tools/deploy/docker/haproxy.cfg /etc/haproxy/haproxy.cfg
 USER haproxy
 CMD ["/usr/sbin/haproxy", "-W", "-db", "-f", "/etc/haproxy/haproxy.cfg"]
 
-FROM ${PACKAGE} AS package
-
 FROM ${BASE} AS eventd
+# With a mount instead, podman 4.3 would keep an older eventd from its cache.
+COPY --from=package /eventd.deb /tmp/
 # A slim base would drop the licences with the documentation.
 # Volumes keep the number 10001, so it must never change.
-RUN --mount=type=bind,from=package,source=/eventd.deb,target=/tmp/eventd.deb \
-  apt-get update \
+RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive \
     apt-get install --yes --no-install-recommends \
     -o 'DPkg::Options::=--path-include=/usr/share/doc/eventd/*' \
     ca-certificates openssl /tmp/eventd.deb \
-  && apt-get clean && rm -rf /var/lib/apt/lists/* \
+  && apt-get clean && rm -rf /var/lib/apt/lists/* /tmp/eventd.deb \
   && groupmod --gid 10001 eventd && usermod --uid 10001 eventd \
   && install -d -o eventd -g eventd -m 700 \
     /var/lib/eventd /var/lib/eventd-cluster
