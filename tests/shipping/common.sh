@@ -89,7 +89,10 @@ END
 
 # remove_podman FOLDER
 remove_podman() {
-  ! mountpoint --quiet "$1/store/overlay" || umount -R "$1/store/overlay"
+  # podman may have mounted it more than once.
+  while mountpoint --quiet "$1/store/overlay"; do
+    umount -R "$1/store/overlay" || return
+  done
   rm -rf --one-file-system "$1"
 }
 
