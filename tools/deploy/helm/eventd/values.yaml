@@ -1,0 +1,88 @@
+# Copyright 2026 The eventd authors.
+# SPDX-License-Identifier: Apache-2.0
+#
+# The manual is docs/how-to/kubernetes.md.
+
+# NAME, with which the names of all objects begin. The default is the name of
+# the release, with "eventd-" before it unless it begins with "eventd".
+fullnameOverride: ""
+
+image:
+  repository: localhost/eventd
+  tag: ""  # The default is the chart's version.
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# An upgrade alone cannot change these three: see the manual.
+replicas: 3  # or 5
+shards: 8  # Take 15 for five nodes.
+storage: {size: 20Gi, className: ""}
+
+# Hosts, .DOMAINs and networks for deliveries, such as .shop.svc.cluster.local.
+allowTargets: []
+publicUrl: ""  # The default is https://NAME.NAMESPACE.svc.
+service: {type: ClusterIP, annotations: {}}
+amqp: {enabled: false}
+
+# The names of your Secrets, if they are not NAME-tls and so on.
+secrets:
+  tls: ""
+  cluster: ""
+  tokens: ""
+  # Helm refuses to install without them. Turn this off if they come later.
+  check: true
+
+certManager:
+  enabled: false
+  # Signs the certificate that clients check, and must supply ca.crt. The
+  # default is a new authority. The nodes always get a separate one.
+  issuerRef: {}
+  extraDnsNames: []
+  clusterDomain: cluster.local
+
+# A PodMonitor and a PrometheusRule.
+monitoring:
+  enabled: false
+  labels: {}  # Those that your Prometheus selects.
+  disabledAlerts: []
+
+backup:
+  enabled: false
+  schedule: 17 2 * * *
+  timeZone: Etc/UTC
+  keep: 7
+  timeoutSeconds: 21600
+  # It needs room for one backup more than it keeps.
+  storage: {size: 100Gi, className: ""}
+  existingClaim: ""
+  resources:
+    requests: {cpu: 10m, memory: 32Mi}
+
+# A Pod waits at most this long until the cluster can do without it.
+preStopSeconds: 60
+# A new Pod counts as available once it has been ready for this long.
+minReadySeconds: 30
+
+# With "required", a Pod waits until there is such a place.
+spread: {hosts: preferred, zones: preferred}
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+# The rest is only for the nodes.
+resources:
+  requests: {cpu: 500m, memory: 1Gi}
+serviceAccountName: ""
+podLabels: {}
+podAnnotations: {}
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
