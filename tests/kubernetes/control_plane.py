@@ -46,7 +46,7 @@ def until(claim: str, pattern: str, ask: str | Callable[[], object]) -> None:
     while True:
         said = sh(ask, check=False) if isinstance(ask, str) else str(ask())
         if re.search(pattern, said, re.S):
-            return print("ok:", claim, flush=True)
+            return print("ok:", claim)
         assert time.monotonic() < end, f"not true: {claim}: {said}"
         time.sleep(1)
 
