@@ -26,7 +26,7 @@ const failureOf = (running) => running.then(() => assert.fail('it has succeeded'
 
 async function backUp(t, node) {
   const file = join(newFolder(t), 'backup');
-  await eventctl(node, 'backup', file);
+  await eventctl(node, 'backup', file, '--no-confirm');
   return file;
 }
 
@@ -63,6 +63,8 @@ test('a backup with damage says so, and does not replace a good one', async (t) 
   for (const round of ['nobody has met the damage', 'a read has corrected the checksum of its block']) {
     has(await failureOf(eventctl(at.node, 'backup', file)), { stderr: /damaged.*\d+\.sst.*backup\.damaged/s });
     assert.ok(good.equals(readFileSync(file)), round);
+    has(await failureOf(eventctl(at.node, 'backup', '-')), { stderr: /damaged.*\d+\.sst/ });
+    has(await at.get('/metrics'), /^eventd_backup_timestamp_seconds 0$/m);
     await restart(at.node);
     has(await at.http('GET', 'channels/c/events'), { status: 500 });
   }
