@@ -4,19 +4,18 @@
 // A cluster of the last release is upgraded node by node, under traffic.
 //
 // tools/build-release-from-git builds that release. TEST_RELEASE_BIN_DIR names a folder with
-// another eventd to begin with.
+// another eventd to begin with. TEST_OTHER_BIN_DIR names the build for the other release of Debian.
 
-import { spawnSync } from 'node:child_process';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 
-import { nodeIds, startEventd } from '../../../tools/bench/launcher.mjs';
+import { nodeIds, removeFolder, startEventd } from '../../../tools/bench/launcher.mjs';
 
 import { launchAmqp, numbered, stop } from '../amqp/amqp_scene.mjs';
 import { Poller } from '../groups/member_kinds.mjs';
+import { eventctl } from '../support/client_tools.mjs';
 import { settled, startCluster } from '../support/cluster.mjs';
 import { binDir, soakOnly } from '../support/fixture.mjs';
 import { has, pluck, sorted, until } from '../support/inbox.mjs';
@@ -24,6 +23,7 @@ import { cancel, publishLater, replace, scheduled } from '../support/later.mjs';
 import { event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
 
+import { lastRelease, otherBuild } from './releases.mjs';
 import { Traffic } from './traffic.mjs';
 
 // With these names, each shard has a busy channel, events for later, a queue and a group.
@@ -31,19 +31,6 @@ const namespaces = ['red', 'teal', 'navy'];
 // Node 1 leads shard 0, which keeps the objects: it is old in the first mixed state, and new in
 // the second. Node 2 restarts twice, so that a new node also hands its leads to old ones.
 const upgradeOrder = [2, 2, 1, 3];
-
-/** Returns the `folder` with the eventd of the last release, or `whyNot`. */
-function lastRelease() {
-  if (process.env.TEST_RELEASE_BIN_DIR)
-    return { folder: process.env.TEST_RELEASE_BIN_DIR };
-  const script = fileURLToPath(new URL('../../../tools/build-release-from-git', import.meta.url));
-  const { status, stdout, stderr } = spawnSync(script, { encoding: 'utf8' });
-  if (status === 77)
-    return { whyNot: stderr.match(/NOT RUN: .*/)[0] };
-  if (status !== 0)
-    throw new Error(`cannot build the last release:\n${stderr}`);
-  return { folder: stdout.trim() };
-}
 
 /** Starts a node through a link. `install(folder)` chooses the program of its next start. */
 async function launchLinked(t, flags, programs) {
@@ -54,7 +41,7 @@ async function launchLinked(t, flags, programs) {
   };
   install(programs);
   const id = Number(flags[flags.indexOf('--node-id') + 1]);
-  const onLog = (text) => text.split('\n').filter((line) => line && !/\/refused: /.test(line))
+  const onLog = (text) => text.split('\n').filter((line) => line && !/level=info|\/refused: /.test(line))
     .forEach((line) => console.error(`node ${id}: ${line}`));
   const node = await launchAmqp(t, flags, (_, all) => startEventd(t, link, all, { onLog }));
   return Object.assign(node, { id, install });
@@ -165,7 +152,7 @@ async function checkThroughEachNode(traffic, nodes) {
 }
 
 /** The node hands its leads over when it stops, and the others hand them back. */
-async function upgrade(traffic, nodes, node) {
+async function restart(traffic, nodes, node, change) {
   const others = nodes.filter((x) => x !== node);
   await underTraffic(traffic, others, async () => {
     has(await stop(node, 'SIGTERM'), [0, null]);
@@ -174,7 +161,7 @@ async function upgrade(traffic, nodes, node) {
       { shards: (all) => all.every((x) => x.leader !== node.id) });
   });
   await underTraffic(traffic, others, async () => {
-    node.install(binDir);
+    change(node);
     await node.start();
     await Promise.all(nodes.map(settled));
     await Promise.all(traffic.map((own) => own.connect(node)));
@@ -203,16 +190,45 @@ test('a cluster of the last release is upgraded node by node, and loses nothing'
     return t.skip(whyNot);
   const directory = newFolder(t);
   const { nodes } = await startCluster(t,
-    ['--file-dir', directory, '--log-level', 'warn', '--election-timeout-ms', '3000'],
+    ['--file-dir', directory, '--election-timeout-ms', '3000'],
     (_, flags) => launchLinked(t, flags, folder));
   const traffic = await startTraffic(t, nodes, directory);
   await checkThroughEachNode(traffic, nodes);
   for (const id of upgradeOrder) {
     t.diagnostic(`upgrading node ${id}, after ${pluck(traffic, 'count').join(' + ')} events`);
-    await upgrade(traffic, nodes, nodes[nodeIds.indexOf(id)]);
+    await restart(traffic, nodes, nodes[nodeIds.indexOf(id)], (node) => node.install(binDir));
     await checkThroughEachNode(traffic, nodes);
     await checkNewFeatures(traffic[0].through(nodes[nodeIds.indexOf(id)]), id !== upgradeOrder.at(-1));
   }
+  await Promise.all(traffic.map((own) => own.checkArrivals(nodes[0])));
+  has(nodes.flatMap((node) => node.log.match(/level=error.*/g) ?? []), []);
+});
+
+test('two builds share a cluster, and each copies its state to an empty node of the other', soakOnly, async (t) => {
+  const { folder, whyNot } = otherBuild();
+  if (whyNot)
+    return t.skip(whyNot);
+  const directory = newFolder(t);
+  const { nodes } = await startCluster(t,
+    ['--file-dir', directory, '--election-timeout-ms', '3000'],
+    (_, flags) => launchLinked(t, flags, folder));
+  const traffic = await startTraffic(t, nodes, directory);
+  const replaceDisk = async (node, programs) => {
+    // This cuts the Raft logs, so that only a copy can fill the node.
+    for (const own of nodes)
+      await eventctl(own, 'reclaim');
+    await restart(traffic, nodes, node, () => {
+      removeFolder(node.dir);
+      node.install(programs);
+    });
+    has(node.log, /copies entries/);
+    await checkThroughEachNode(traffic, nodes);
+  };
+  await checkThroughEachNode(traffic, nodes);
+  // Each time, both other nodes have the build that the empty one does not have.
+  await replaceDisk(nodes[0], binDir);
+  await restart(traffic, nodes, nodes[1], (node) => node.install(binDir));
+  await replaceDisk(nodes[2], folder);
   await Promise.all(traffic.map((own) => own.checkArrivals(nodes[0])));
   has(nodes.flatMap((node) => node.log.match(/level=error.*/g) ?? []), []);
 });

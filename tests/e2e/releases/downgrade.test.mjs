@@ -1,0 +1,92 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The last release reads today's data correctly, or refuses it.
+
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { AmqpScene, stop } from '../amqp/amqp_scene.mjs';
+import { run } from '../support/client_tools.mjs';
+import { binDir, patienceMs, soakOnly } from '../support/fixture.mjs';
+import { has, until } from '../support/inbox.mjs';
+import { events } from '../support/scene.mjs';
+import { newFolder } from '../support/secured.mjs';
+
+import { check, fill, launchFrom, saveBackup } from './directory.mjs';
+import { markedData } from './marked_data.mjs';
+import { lastRelease, releases } from './releases.mjs';
+
+const firstMinorWithMarks = 9;
+
+/** Runs an eventd that should end by itself. */
+const outcome = (programs, ...flags) => run(join(programs, 'eventd'), ['--listen', '127.0.0.1:0', ...flags],
+  { timeout: patienceMs }).then((x) => ({ code: 0, ...x }), (x) => x);
+
+/** Leaves out RocksDB's diagnostic log. */
+const filesOf = (dir) => readdirSync(dir, { withFileTypes: true }).filter((x) => !x.name.startsWith('LOG'))
+  .map((x) => [x.name, x.isFile() && readFileSync(join(dir, x.name), 'latin1')]);
+
+async function goBack(t, old, folder, data) {
+  const [dir, backup] = [join(folder, 'data'), join(folder, 'backup')];
+  const files = newFolder(t);
+  const launch = (programs) => launchFrom(t, programs, ['--data-dir', dir, '--file-dir', files]);
+  const at = Object.assign(new AmqpScene(t, await launch(binDir)), { folder: files });
+  const visit = async (programs, ...steps) => {
+    at.node = await launch(programs);
+    await at.holds('c', events(3));
+    for (const step of steps)
+      await step?.(at);
+    has(await stop(at.node, 'SIGTERM'), [0, null]);
+    has(at.node.log, '');
+  };
+  const isRefused = async (...flags) => has(await outcome(old.folder, ...flags),
+    { code: (x) => x > 0, stderr: /or newer .*--prepare-downgrade/ });
+  const prepare = () => outcome(binDir, '--data-dir', dir, '--prepare-downgrade', old.version);
+
+  await at.createChannel();
+  await at.publish(events(3));
+  await data.fill(at);
+  await saveBackup(at, backup);
+  await stop(at.node);
+  const canRead = old.minor >= data.since;
+  if (!canRead || old.minor < firstMinorWithMarks) {
+    const before = filesOf(dir);
+    await isRefused('--data-dir', dir);
+    has(filesOf(dir), before);
+    await isRefused('--data-dir', join(folder, 'restored'), '--restore', backup);
+  }
+  if (!canRead) {
+    has(await prepare(), { code: (x) => x > 0, stderr: data.reason });
+    await isRefused('--data-dir', dir);
+    await visit(binDir, data.check, data.remove);
+    if (!data.remove)
+      return;
+    // The node removes the rows a moment later, and no request tells when.
+    await until(() => visit(binDir, () => sleep(1500)).then(prepare), { code: 0 });
+  } else {
+    has(await prepare(), { code: 0 });
+  }
+  for (const programs of [old.folder, binDir])
+    await visit(programs, canRead ? data.check : undefined);
+}
+
+test('a node goes back to the last release', soakOnly, async (t) => {
+  const { folder, whyNot } = lastRelease();
+  if (whyNot)
+    return t.skip(whyNot);
+  const [version, minor] = (await outcome(folder, '--version')).stdout.match(/0\.(\d+)\.\d+/);
+  for (const [name, data] of Object.entries(markedData)) {
+    await t.test(`with ${name}, only if it can read all`, soakOnly,
+      (own) => goBack(own, { folder, version, minor: Number(minor) }, newFolder(t), data));
+  }
+  await t.test('with other data, without any step', soakOnly, async (own) => {
+    const plain = { parts: releases.at(-1).parts.filter((name) => name !== 'later') };
+    const written = newFolder(t);
+    await fill(own, plain, binDir, written);
+    for (const file of ['data', 'backup'])
+      await check(own, plain, folder, written, file, binDir);
+  });
+});
