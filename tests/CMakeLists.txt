@@ -231,7 +231,15 @@ set_tests_properties(soak/e2e/sources/position soak/e2e/groups/failover
 
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   add_test(NAME soak/package COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/system/package)
-  set_tests_properties(soak/package PROPERTIES LABELS soak SKIP_RETURN_CODE 77)
+  add_test(NAME soak/chart COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kubernetes/chart)
+  set_tests_properties(soak/package soak/chart PROPERTIES
+    LABELS soak SKIP_RETURN_CODE 77)
+  foreach(name archive compose dockerfile kubernetes)
+    add_test(NAME soak/shipping/${name}
+      COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shipping/${name})
+    set_tests_properties(soak/shipping/${name} PROPERTIES
+      LABELS soak-long SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
+  endforeach()
 endif()
 
 # The programs run from where they are installed.

@@ -15,7 +15,7 @@ install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
   USE_SOURCE_PERMISSIONS)
 # The files for Docker build from the source, which is not installed.
 install(DIRECTORY tools/deploy/ DESTINATION ${CMAKE_INSTALL_DATADIR}/eventd
-  PATTERN "*_test.yaml" EXCLUDE PATTERN docker EXCLUDE)
+  USE_SOURCE_PERMISSIONS PATTERN "*_test.yaml" EXCLUDE PATTERN docker EXCLUDE)
 install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
   COMMAND node \"${CMAKE_SOURCE_DIR}/tools/cmake/installed_links.mjs\"
     ${CMAKE_INSTALL_DOCDIR} ${CMAKE_INSTALL_DATADIR}/eventd

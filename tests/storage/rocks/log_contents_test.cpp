@@ -75,6 +75,7 @@ TEST_CASE("what only looks like events is not counted as events",
 TEST_CASE("channels past the bound are counted together",
           "[storage][log_contents]") {
   std::vector<std::string> records;
+  records.reserve(listed_channels_max + 2);
   for (uint64_t i = 0; i < listed_channels_max + 2; ++i)
     records.push_back(events(1 + i, 0, 1));
   auto found = noted(records);
