@@ -43,8 +43,14 @@ class Side {
 
   async start(t, port, login) {
     this.wire = await new Wire(t, port).login('/', login);
+    const { product, version } = this.wire.server;
+    const isRabbit4 = product === 'RabbitMQ' && parseInt(version) >= 4;
     this.wire.each({ channel: (n) => n !== observer }, (x) => {
-      this.#heard.push(comparable(x));
+      const seen = comparable(x);
+      // RabbitMQ 4 keeps CC when a dead letter gets a new routing key. 3.10 and eventd remove it.
+      if (isRabbit4 && seen.headers?.['x-death'])
+        delete seen.headers.CC;
+      this.#heard.push(seen);
       if (x.op === 'BasicConsumeOk')
         this.consuming.set(x.channel, x.consumerTag);
       if (/Cancel|Close/.test(x.op))

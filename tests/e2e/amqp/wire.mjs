@@ -90,7 +90,7 @@ export class Wire extends Inbox {
   /** Logs in, and opens channel 1. `tuned` has the limits that the server has offered. */
   async login(virtualHost, { user = 'guest', password = 'guest', ...tuning } = {}) {
     const capabilities = { 'consumer_cancel_notify': true, 'basic.nack': true };
-    await this.send(greeting).next('ConnectionStart');
+    this.server = (await this.send(greeting).next('ConnectionStart')).serverProperties;
     this.tuned = await this.send(method(0, 'ConnectionStartOk',
       { clientProperties: { capabilities }, response: bytes(`\0${user}\0${password}`) }))
       .next('ConnectionTune');

@@ -290,7 +290,9 @@ async function longList(browser, scene) {
 }
 
 async function partitions(t, browser) {
-  const scene = new Scene(t, await launch(t, (await startMock(t)).flags));
+  const kafka = await startMock(t);
+  const scene = new Scene(t, await launch(t, kafka.flags));
+  await kafka.prepare(kafka.topicOf(scene.namespace, 'c'), 4);
   await scene.create('KafkaChannel', 'c', { spec: { numPartitions: 4 } });
   await until(() => scene.http('GET', 'channels/c/events?partition=3'), { status: 200 });
   await scene.publish(range(20).map((i) => event(i, { partitionkey: `key ${i}` })));
