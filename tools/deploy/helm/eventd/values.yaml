@@ -60,7 +60,8 @@ backup:
 
 # A Pod waits at most this long until the cluster can do without it.
 preStopSeconds: 60
-# A new Pod counts as available once it has been ready for this long.
+# A new Pod counts as available once it has been ready for this long. Older
+# versions of Kubernetes ignore this in upgrades, so rely on preStopSeconds.
 minReadySeconds: 30
 
 # With "required", a Pod waits until there is such a place.

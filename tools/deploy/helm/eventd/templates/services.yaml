@@ -11,6 +11,10 @@ kind: Service
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- if ne .Values.service.type "ClusterIP" }}
+  # Otherwise clients would share the kubelet's address, and its connections.
+  externalTrafficPolicy: Local
+  {{- end }}
   selector: { {{- include "eventd.selector" . -}} }
   ports:
     - {name: https, port: 443, targetPort: https}
