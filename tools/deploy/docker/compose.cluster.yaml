@@ -35,10 +35,16 @@ x-node: &node
     - eventd
   command: ["--listen=0.0.0.0:8080", "--amqp-listen=0.0.0.0:5672"]
   healthcheck:
-    test: eventctl --server http://127.0.0.1:8080 get namespaces -o name
+    # The image has no curl.
+    test: >-
+      bash -c 'exec 3<>/dev/tcp/127.0.0.1/8080
+      && printf "GET /readyz/balancer HTTP/1.1\r\nHost: localhost\r\n\r\n" >&3
+      && head -n 1 <&3 | grep -w 200'
     interval: 5s
     timeout: 5s
     start_period: 60s
+  # podman's name server drops questions while containers come and go.
+  dns_opt: ["timeout:1"]
   # A node first serves on for 7 s, while haproxy takes it out.
   stop_grace_period: 40s
   restart: unless-stopped
