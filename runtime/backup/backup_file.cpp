@@ -21,7 +21,8 @@ constexpr size_t frame_head_bytes = 5;
 constexpr size_t frame_crc_bytes = 4;
 
 failure no_backup() {
-  return {ec::corrupt_record, "is not a file that eventctl backup has made"};
+  return {ec::corrupt_record, "is not a file that eventctl backup has made, or "
+                              "is still compressed or encrypted"};
 }
 
 } // namespace

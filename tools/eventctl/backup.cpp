@@ -246,6 +246,8 @@ result<void> confirm_backup(tools::http_client& server) {
   tools::http_request request{"POST", "/v1/backup/confirm", {}, {}};
   request.is_repeatable = true;
   auto answer = server.call(request);
+  if (!answer && answer.error() == ec::not_found)
+    return failure{ec::not_found, "--confirm needs eventd 0.9.0 or newer"};
   return answer ? result<void>{} : answer.error();
 }
 
