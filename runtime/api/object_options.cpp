@@ -109,7 +109,7 @@ std::optional<failure> read_page(const std::string& text, read_options& out) {
   auto version = parse_number(text.substr(0, colon));
   if (!version || colon == text.npos)
     return refused("continue", "it must be the value from the previous page");
-  out.page_version = *version;
+  out.page_version = version;
   out.after = text.substr(colon + 1);
   return {};
 }

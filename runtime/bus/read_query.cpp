@@ -81,7 +81,7 @@ result<void> take(const query_parameter& x, read_query& out) {
   } else if (x.name == "epoch") {
     if (!number)
       return bad(x, "a number");
-    out.epoch = *number;
+    out.epoch = number;
   } else if (x.name == "partition") {
     if (!number || *number > UINT32_MAX)
       return bad(x, "the number of a partition");

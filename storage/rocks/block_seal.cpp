@@ -168,6 +168,7 @@ std::optional<size_t> damaged_values(std::string_view block,
     if (!in.next())
       return {};
   std::vector<uint32_t> marked;
+  marked.reserve(marks);
   byte_reader places{block.substr(block.size() - tail)};
   for (uint64_t i = 0; i < marks; ++i)
     marked.push_back(places.fixed<uint32_t>());

@@ -69,6 +69,7 @@ struct disk_scene {
   /// Returns the term of each node in each shard that it leads.
   std::vector<uint64_t> leads() const {
     std::vector<uint64_t> terms;
+    terms.reserve(full_nodes * full_shards);
     for (size_t i = 0; i < full_nodes * full_shards; ++i)
       terms.push_back(cluster.lead_term(i / full_shards, i % full_shards));
     return terms;
