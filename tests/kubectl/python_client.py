@@ -59,8 +59,11 @@ def main() -> None:
 
     channels = dynamic.DynamicClient(client.ApiClient()).resources.get(
         api_version=f"{GROUP}/{VERSION}", kind="Channel")
+    body = channel("python", colour="green")
+    # Debian 13's client encodes the body itself, and Debian 12's does not.
+    encodes = int(client.__version__.split(".")[0]) > 22
     applied = channels.patch(
-        body=json.dumps(channel("python", colour="green")), name="python",
+        body=body if encodes else json.dumps(body), name="python",
         namespace="default", field_manager="test",
         content_type="application/apply-patch+yaml")
     assert applied.metadata.labels.team == "snakes"
