@@ -180,6 +180,9 @@ add_test(NAME service-exposure
   COMMAND systemd-analyze security --offline=true --threshold=20 --no-pager
     ${CMAKE_SOURCE_DIR}/tools/debian/eventd.service)
 
+add_test(NAME shipping/refusals
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shipping/refusals)
+
 # When schedules come due, for tests/e2e/sources/ticks.test.mjs.
 add_executable(print_ticks e2e/sources/print_ticks.cpp)
 target_link_libraries(print_ticks PRIVATE eventd_rules eventd::actors)
