@@ -168,7 +168,11 @@ async function restart(traffic, nodes, node, change) {
   });
 }
 
-async function startTraffic(t, nodes, directory) {
+async function startBusyCluster(t, folder) {
+  const directory = newFolder(t);
+  const { nodes } = await startCluster(t,
+    ['--file-dir', directory, '--election-timeout-ms', '3000'],
+    (_, flags) => launchLinked(t, flags, folder));
   const traffic = namespaces.map((name, i) => new Traffic(t, name, directory, nodeIds[i]));
   const scenes = traffic.map((own) => own.through(nodes[0]));
   await Promise.all(traffic.map(async (own, i) => {
@@ -181,18 +185,14 @@ async function startTraffic(t, nodes, directory) {
     const all = await Promise.all(scenes.map((at) => at.get(at.pathOf(...object))));
     has({ object, shards: sorted(all.map((x) => x.status.eventd.shard)) }, { shards: [0, 1, 2] });
   }
-  return traffic;
+  return { nodes, traffic };
 }
 
 test('a cluster of the last release is upgraded node by node, and loses nothing', soakOnly, async (t) => {
   const { folder, whyNot } = lastRelease();
   if (whyNot)
     return t.skip(whyNot);
-  const directory = newFolder(t);
-  const { nodes } = await startCluster(t,
-    ['--file-dir', directory, '--election-timeout-ms', '3000'],
-    (_, flags) => launchLinked(t, flags, folder));
-  const traffic = await startTraffic(t, nodes, directory);
+  const { nodes, traffic } = await startBusyCluster(t, folder);
   await checkThroughEachNode(traffic, nodes);
   for (const id of upgradeOrder) {
     t.diagnostic(`upgrading node ${id}, after ${pluck(traffic, 'count').join(' + ')} events`);
@@ -208,11 +208,7 @@ test('two builds share a cluster, and each copies its state to an empty node of 
   const { folder, whyNot } = otherBuild();
   if (whyNot)
     return t.skip(whyNot);
-  const directory = newFolder(t);
-  const { nodes } = await startCluster(t,
-    ['--file-dir', directory, '--election-timeout-ms', '3000'],
-    (_, flags) => launchLinked(t, flags, folder));
-  const traffic = await startTraffic(t, nodes, directory);
+  const { nodes, traffic } = await startBusyCluster(t, folder);
   const replaceDisk = async (node, programs) => {
     // This cuts the Raft logs, so that only a copy can fill the node.
     for (const own of nodes)
