@@ -16,8 +16,10 @@ namespace eventd::runtime {
 
 namespace {
 
-/// Returns 4 for "0.4.0" and "0.4", and 0 for a text of another form.
+/// Returns 4 for "0.4.0", "v0.4.0" and "0.4", and 0 for any other form.
 uint64_t minor_version_of(std::string_view version) {
+  if (version.starts_with('v'))
+    version.remove_prefix(1);
   if (!version.starts_with("0."))
     return 0;
   version.remove_prefix(2);

@@ -73,10 +73,10 @@ private:
     auto about = actors::parse_document(text);
     if (!about)
       return failure{ec::corrupt_record, "has no description"};
-    spdlog::info("restoring the backup of {} from node {}, {} MiB",
+    spdlog::info("restoring the backup of {} from node {}, {} bytes",
                  actors::string_at(*about, "takenAt"),
                  actors::number_at(*about, "node"),
-                 actors::number_at(*about, "bytes") >> 20U);
+                 actors::number_at(*about, "bytes"));
     if (auto n = actors::number_at(*about, "lacksTotal"))
       spdlog::info("channels whose events are in memory or in an engine, and "
                    "not in the backup: {}",

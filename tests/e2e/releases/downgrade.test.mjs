@@ -44,7 +44,7 @@ async function goBack(t, old, folder, data) {
   };
   const isRefused = async (...flags) => has(await outcome(old.folder, ...flags),
     { code: (x) => x > 0, stderr: /or newer .*--prepare-downgrade/ });
-  const prepare = () => outcome(binDir, '--data-dir', dir, '--prepare-downgrade', old.version);
+  const prepare = () => outcome(binDir, '--data-dir', dir, '--prepare-downgrade', `v${old.version}`);
 
   await at.createChannel();
   await at.publish(events(3));
