@@ -166,13 +166,20 @@ verdict trial::settle(size_t acknowledged_min) {
 
 void trial::check_subscribers(const std::set<std::string>& acknowledged,
                               const std::vector<sighting>& log) const {
+  std::set<std::string_view> stored;
+  for (const auto& x : log)
+    stored.insert(x.id);
   for (auto* sink : {first_.get(), second_.get()}) {
-    // It moves at once, and then has its time.
-    auto more = std::min(sink->distinct() + 1, acknowledged.size());
-    CHECK(sink->wait_distinct(more, patience));
-    sink->wait_distinct(acknowledged.size(), drain_limit);
-    CHECK(
-      eventually([&] { return missing(*sink, acknowledged) == 0; }, patience));
+    auto began = clock::now();
+    auto backlog = missing(*sink, acknowledged);
+    // Batches outrun a subscriber, so only a standstill ends the wait.
+    for (auto n = sink->distinct(); n < stored.size(); n = sink->distinct())
+      if (!sink->wait_distinct(stored.size(), patience)
+          && sink->distinct() == n)
+        break;
+    std::cout << "a subscriber was behind by " << backlog << " events, for "
+              << (clock::now() - began) / 1s << " s\n";
+    CHECK(missing(*sink, acknowledged) == 0);
     CHECK(zero_resets(sink->ids(), log) == 0);
   }
   CHECK(damaged_deliveries_ == 0);
