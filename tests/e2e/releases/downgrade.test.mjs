@@ -44,7 +44,9 @@ async function goBack(t, old, folder, data) {
   };
   const isRefused = async (...flags) => has(await outcome(old.folder, ...flags),
     { code: (x) => x > 0, stderr: /or newer .*--prepare-downgrade/ });
-  const prepare = () => outcome(binDir, '--data-dir', dir, '--prepare-downgrade', `v${old.version}`);
+  // One release tries the spelling of a tag.
+  const version = old.version.replace(/^0\.4\./, 'v$&');
+  const prepare = () => outcome(binDir, '--data-dir', dir, '--prepare-downgrade', version);
 
   await at.createChannel();
   await at.publish(events(3));
