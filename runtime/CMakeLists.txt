@@ -26,7 +26,7 @@ eventd_module(NAME runtime
   PRECOMPILED
   HOT "(text|cloudevents)/|bus/(append_joiner|bridge|bus)\\.cpp"
     "(http|server)/|net/(server_socket|request_head|response|framing|io_actor)"
-  JOIN "(config|observe|api|access|backup)/" "(engine|file|program)/"
+  JOIN "(config|observe|api|access|backup)/" "(engine|file|podnet|program)/"
     "(schedule|net|delivery|host|cluster)/"
     "(bus|serving|console|websocket|session|rancher)/" "(rest|kube)/")
 target_compile_definitions(eventd_runtime PRIVATE

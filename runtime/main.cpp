@@ -26,6 +26,7 @@
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/observe/log.hpp"
+#include "runtime/podnet/setup.hpp"
 
 namespace {
 
@@ -205,6 +206,8 @@ void announce_ready(const config& settings, const std::string& url) {
 } // namespace
 
 int main(int argc, char** argv) {
+  if (argc > 1 && argv[1] == pod_setup_flag)
+    ::_exit(set_up_pod_network({argv + 2, argv + argc}));
   auto asked = parse_command_line(argc, argv);
   if (!asked)
     return refuse(asked.error());

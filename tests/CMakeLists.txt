@@ -237,6 +237,13 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   add_test(NAME soak/chart COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kubernetes/chart)
   set_tests_properties(soak/package soak/chart PROPERTIES
     LABELS soak SKIP_RETURN_CODE 77)
+  foreach(name docker podman)
+    add_test(NAME soak/containers/${name}
+      COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/containers/runtimes ${name}
+        $<TARGET_FILE_DIR:eventd>)
+    set_tests_properties(soak/containers/${name} PROPERTIES
+      LABELS soak SKIP_RETURN_CODE 77)
+  endforeach()
   foreach(name archive compose dockerfile kubernetes)
     add_test(NAME soak/shipping/${name}
       COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shipping/${name})

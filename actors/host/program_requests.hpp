@@ -80,6 +80,25 @@ struct image_pin {
   friend bool operator==(const image_pin&, const image_pin&) = default;
 };
 
+/// The ServiceAccount in whose name a container calls Services and publishes.
+struct pod_account {
+  std::string namespace_name;
+  std::string name;
+  /// Empty for "default", which needs no object, and if the object is missing.
+  std::string uid;
+
+  friend bool operator==(const pod_account&, const pod_account&) = default;
+};
+
+/// One of the `imagePullSecrets`.
+struct pull_login {
+  std::string secret; ///< Its name.
+  std::string config; ///< docker's config.json. Empty if there is a `problem`.
+  std::string problem;
+
+  friend bool operator==(const pull_login&, const pull_login&) = default;
+};
+
 /// Starts a program or a container, without a shell. HOST answers with
 /// `program_news` as soon as it runs, and `next_piece` waits for more, or gets
 /// empty news after its timeout. It ends with its lane. If the lane had another
@@ -128,6 +147,10 @@ struct run_program {
   bool limits_each_process = false;
   /// HOST only finds the program or pulls the image, and then reports an `end`.
   bool is_dry_run = false;
+  /// In these directories, a container sees only its `files`.
+  std::vector<std::string> mounted_dirs = {};
+  pod_account account = {};
+  std::vector<pull_login> pull_logins = {};
 
   /// Whether it is ready only once `program_news::probe_problem` says so.
   bool awaits_probes() const { return probes.startup || probes.readiness; }
@@ -160,6 +183,8 @@ struct program_news {
   /// is not ready, or an empty text once it is.
   std::optional<std::string> probe_problem = {};
   image_pin pin = {}; ///< Of a container, in its first news.
+  /// In its first news: how it runs otherwise than its manifest says.
+  std::string warning = {};
 };
 
 /// Cuts off the front of an output that is too long, at the end of a line if

@@ -40,8 +40,15 @@ bool blueprint::is_like(const blueprint& other) const {
   if (revision != other.revision
       || launch.has_value() != other.launch.has_value())
     return false;
-  return launch ? *launch == *other.launch
-                : launch.error().detail == other.launch.error().detail;
+  if (!launch)
+    return launch.error().detail == other.launch.error().detail;
+  if (launch->pull_logins == other.launch->pull_logins)
+    return *launch == *other.launch;
+  // Some registries need a new login every few hours. That replaces no
+  // instance.
+  auto renewed = *launch;
+  renewed.pull_logins = other.launch->pull_logins;
+  return renewed == *other.launch;
 }
 
 bool instance::is_broken() const {
@@ -77,6 +84,7 @@ void instance::take(const program_news& news, moment now) {
     pod.pin = news.pin;
   if (process != process_stage::starting)
     return;
+  pod.warning = news.warning;
   has_been_ready = false;
   process = process_stage::running;
   closed_ms.reset();

@@ -8,6 +8,7 @@
 
 #include "actors/kind/label_selector.hpp"
 #include "actors/kind/workloads/program_spec.hpp"
+#include "actors/workload/container_access.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/words.hpp"
 
@@ -65,6 +66,8 @@ public:
       ok = add_words();
     if (!ok)
       return ok.error();
+    if (in_.as_image)
+      add_container_access(made_, x_, in_);
     return std::move(made_);
   }
 
@@ -233,6 +236,10 @@ private:
     if (items.empty())
       for (const auto& entry : *entries)
         items.push_back({entry.first, entry.first, x.mode});
+    // It also hides the files of a mount around it.
+    std::erase_if(made_.files, [&](const program_file& file) {
+      return (file.path + '/').starts_with(x.path + '/');
+    });
     auto before = made_.files.size();
     for (const auto& [key, path, mode] : items) {
       auto found = entries->find(key);
@@ -254,6 +261,9 @@ private:
     }
     if (!x.sub_path.empty() && !x.is_optional && made_.files.size() == before)
       return missing_key(x.from, x.sub_path);
+    if (x.sub_path.empty()
+        || (made_.files.size() > before && made_.files.back().path != x.path))
+      made_.mounted_dirs.push_back(x.path);
     return {};
   }
 

@@ -57,6 +57,8 @@ void caller::catch_up() {
 result<void> caller::identify(const result<credentials>& shown) {
   as_ = nullptr;
   held_.clear();
+  if (fixed_)
+    return confirm();
   if (!shown || !is_same_token(shown->token(), token_)) {
     is_verified_ = false;
     self_ = anonymous();
@@ -89,7 +91,9 @@ result<void> caller::confirm() {
   catch_up();
   result<identity_ptr> found;
   if (!is_verified_) {
-    if (!token_.empty())
+    if (fixed_)
+      found = fixed_;
+    else if (!token_.empty())
       found = node_.identify(*known_.trusted, token_);
     else if (tls_ && SSL_get0_peer_certificate(tls_))
       found = identify_client(tls_, known_.trusted->tls.get());
@@ -106,7 +110,11 @@ result<void> caller::confirm() {
   if (self_->expires_ms <= node_.options.wall_ms())
     return unknown_caller("the token or certificate has expired");
   if (!self_->account_uid.empty() && !rights().has_account(self_->account_uid))
-    return unknown_caller("the token's ServiceAccount or Secret was deleted");
+    return fixed_ ? failure{ec::forbidden,
+                            "the container runs as " + self_->user
+                              + ", and that ServiceAccount does not exist"}
+                  : unknown_caller(
+                      "the token's ServiceAccount or Secret was deleted");
   // Plain listeners are on loopback.
   if (self_->is_local && (tls_ || is_forwarded_))
     return unknown_caller("the token of a source is only for its machine");

@@ -40,6 +40,14 @@ public:
     is_forwarded_ = is_forwarded;
   }
 
+  /// The connection itself proves who the client is.
+  void fix_identity(identity who) {
+    fixed_ = std::make_shared<const identity>(std::move(who));
+  }
+
+  /// Whether a token in a request is for eventd, and not for a Service.
+  bool shows_credentials() const { return is_checked() && !fixed_; }
+
   /// Begins a request. If the token is the same as before, this costs only a
   /// comparison.
   /// @errors `ec::unauthorized`, `ec::forbidden`, `ec::not_ready`. They
@@ -94,6 +102,7 @@ private:
   access_snapshot known_;
   std::string token_;
   bool is_verified_ = false; ///< `self_` fits `token_` and `known_`.
+  identity_ptr fixed_;       ///< Null unless it is a container.
   identity_ptr self_;
   identity_ptr as_; ///< The impersonated user; null if there is none.
   std::vector<std::string> as_groups_;

@@ -200,8 +200,9 @@ host_loop::host_loop(caf::actor_system& system, host_options options)
     http_(context_, held_, options_.name_servers, options_.proxy,
           options_.guard),
     files_(context_, options_.allowed.file_dirs, options_.data_dir),
-    programs_(std::make_unique<program_runs>(context_, options_.allowed,
-                                             options_.data_dir)),
+    programs_(std::make_unique<program_runs>(
+      context_, options_.allowed, options_.data_dir, program_limits{},
+      options_.around)),
     actor_(make_io_actor<receiver>(system, context_, *this)) {}
 
 void host_loop::run() {

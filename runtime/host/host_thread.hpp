@@ -13,6 +13,7 @@
 #include "actors/host/host_actor.hpp"
 #include "runtime/config/proxy_config.hpp"
 #include "runtime/config/source_config.hpp"
+#include "runtime/podnet/neighbours.hpp"
 
 namespace eventd::runtime {
 
@@ -33,6 +34,7 @@ struct host_options {
   /// fail with `ec::overloaded`.
   size_t bytes_max = size_t{64} << 20;
   std::string name_servers; ///< See `resolver`. Only tests set it.
+  neighbours around;        ///< Must work until `stop`.
 };
 
 /// HOST and its thread. It has a thread of its own, so that sources that

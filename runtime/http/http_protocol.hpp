@@ -22,7 +22,8 @@ inline constexpr size_t small_answer_bytes_max = size_t{64} << 10;
 inline constexpr size_t usual_answer_bytes = size_t{1} << 20;
 
 /// HTTP/1.1, and what its connections share. A listener for containers serves
-/// only the routes that are `for_containers`.
+/// only the routes that are `for_containers`. From its own network, a container
+/// can only call Services and publish.
 struct http_protocol final : wire_protocol {
   explicit http_protocol(const router& all, service_hosts hosts = {})
     : routes(all), services(std::move(hosts)) {}

@@ -10,6 +10,7 @@
 #include "actors/delivery/channel_target.hpp"
 #include "actors/kind/eventing/eventing.hpp"
 #include "runtime/api/object_options.hpp"
+#include "runtime/podnet/neighbours.hpp"
 
 namespace eventd::runtime {
 
@@ -261,21 +262,36 @@ task<> http_session::fail_and_close(const failure& why) {
   return fail(why, why == ec::payload_too_large ? 431 : 0);
 }
 
-/// Returns false if this listener does not serve the route.
+std::string_view http_session::target_host() const {
+  if (listener_ != listener_kind::containers)
+    return host();
+  return pod_ ? pod_->host : std::string_view{};
+}
+
+/// Returns false if the client is a container that may not use the route.
 bool http_session::find_route() {
-  if (listener_ == listener_kind::containers) {
-    auto found = protocol_.routes.route(method(), target(), {});
-    if (!found.row->serves_containers)
-      return false;
-    routed_ = std::move(found);
-    framing_.from_browser = false; // No web page knows the token.
-  } else if (auto service = protocol_.services.find(host())) {
+  if (auto service = protocol_.services.find(target_host()))
     routed_ = protocol_.routes.route_to(*service, target());
-  } else {
-    routed_ = protocol_.routes.route(method(), target(), host(),
+  else
+    routed_ = protocol_.routes.route(method(), target(), target_host(),
                                      method() == "GET" && wants_websocket());
-  }
-  return true;
+  if (listener_ != listener_kind::containers)
+    return true;
+  framing_.from_browser = false; // No web page gets here, or knows a K_SINK.
+  if (!pod_)
+    return routed_.row->serves_containers;
+  // The path of a call to a deleted Service must not be taken for a channel.
+  return is_for_service()
+         || (routed_.row->takes_events
+             && protocol_.services.name_in(pod_->host).empty());
+}
+
+task<> http_session::refuse_container() {
+  routed_ = {};
+  if (!pod_)
+    return fail({ec::not_found, "this port takes events only at a K_SINK"});
+  return fail({ec::not_found, "there is no Service at " + pod_->host
+                                + ", and this path takes no events"});
 }
 
 task<> http_session::serve() {
@@ -292,7 +308,7 @@ task<> http_session::serve() {
                || (framing_.kind == body_framing::length
                    && framing_.content_length == 0);
   if (!find_route())
-    return fail({ec::not_found, "this port takes events only at a K_SINK"});
+    return refuse_container();
   if (framing_.is_encoded && !is_for_service())
     return fail_and_close({ec::unsupported_media,
                            "a body with Content-Encoding is not supported",
@@ -302,7 +318,7 @@ task<> http_session::serve() {
 }
 
 bool http_session::is_at_broker_ingress() const {
-  return routed_.row->takes_events && actors::is_broker_ingress(framing_.host)
+  return routed_.row->takes_events && actors::is_broker_ingress(target_host())
          && shared().serving;
 }
 

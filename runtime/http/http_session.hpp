@@ -53,6 +53,8 @@ public:
   std::string_view method() const { return request_.method(); }
   std::string_view target() const { return framing_.target; }
   std::string_view host() const { return framing_.host; }
+  /// The same, but for a container the full name to which it has connected.
+  std::string_view target_host() const;
   const api_request& request() const { return routed_.request; }
   std::span<const cloudevents::field> fields() const {
     return request_.fields();
@@ -209,6 +211,7 @@ private:
   task<> serve();
   task<> fail_and_close(const failure& why);
   bool find_route();
+  task<> refuse_container();
   task<bool> admit_page();
   bool is_at_broker_ingress() const;
   task<> prepare_and_handle();

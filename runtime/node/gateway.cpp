@@ -17,6 +17,7 @@
 #include "actors/source/ping/zone_clock.hpp"
 #include "runtime/access/access_updater.hpp"
 #include "runtime/net/url.hpp"
+#include "runtime/podnet/neighbours.hpp"
 #include "runtime/server/worker.hpp"
 #include "runtime/serving/routes.hpp"
 #include "storage/model/assert.hpp"
@@ -110,7 +111,7 @@ result<void> gateway::open_checks() {
     x.audit_dir.empty() ? shared_.options.data_dir + "/audit" : x.audit_dir);
 }
 
-const listener* gateway::first_of(listener_kind kind) const {
+listener* gateway::first_of(listener_kind kind) const {
   auto found = std::ranges::find(listeners_, kind, &listener::kind);
   return found == listeners_.end() ? nullptr : found->get();
 }
@@ -203,6 +204,16 @@ gateway::sink_urls(const std::string& own_url) const {
     return (for_container ? inside : own_url) + std::string{sink_path}
            + "?access_token=" + tokens.sign({namespace_name, target});
   };
+}
+
+void gateway::serve_pod(open_file socket, pod_call call) {
+  if (shared_.draining)
+    return;
+  net::post(workers_[0]->context(), [this, socket = std::move(socket),
+                                     call = std::move(call)]() mutable {
+    first_of(listener_kind::containers)
+      ->take(std::move(socket), std::move(call));
+  });
 }
 
 uint16_t gateway::port() const {

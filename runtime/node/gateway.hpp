@@ -64,6 +64,9 @@ public:
   std::function<std::string(const std::string&, const std::string&, bool)>
   sink_urls(const std::string& own_url) const;
 
+  /// Serves a connection from the network of a container. Threads: any.
+  void serve_pod(open_file socket, pod_call call);
+
   /// Runs long work, also for actors. It refuses all after `stop`.
   std::shared_ptr<compute_pool> pool() const { return shared_.pool; }
 
@@ -103,7 +106,7 @@ private:
   explicit gateway(server_options options);
 
   result<void> open_checks();
-  const listener* first_of(listener_kind kind) const;
+  listener* first_of(listener_kind kind) const;
   template <class Target>
   std::function<result<void>(std::string_view, const Target&)> delivery_check();
   void listen();

@@ -268,6 +268,8 @@ void node::spawn_controller() {
   options.data_dir = settings_.data_dir;
   options.proxy = settings_.proxy;
   options.guard = gateway_->authority().targets();
+  options.around
+    = {hosts_, std::bind_front(&gateway::serve_pod, gateway_.get())};
   host_ = host_thread::start(*system_, std::move(options));
   wiring.outlets.host = host_->handle();
   wiring.outlets.router = router_;

@@ -25,17 +25,31 @@ inline constexpr size_t container_tasks_max = 1'024;
 /// costs a call of podman.
 inline constexpr size_t container_secrets_max = 16;
 
+/// The abilities of the container runtime on this machine.
+struct runtime_facts {
+  bool is_podman = true;
+  std::string network = "bridge";
+  bool limits_memory = true;
+  bool limits_tasks = true;
+  std::vector<std::string> options = {}; ///< Each container needs them.
+};
+
+/// Returns the `--format` with which `info` prints what `facts_of` needs.
+/// @param version the output of `--version`
+std::string facts_format(std::string_view version);
+runtime_facts facts_of(std::string_view version, std::string_view info);
+
 /// What a container gets from eventd, rather than from its manifest.
 struct container_setting {
-  bool is_podman = true;
+  runtime_facts runtime;
   std::string node;      ///< The value of `node_label`.
   std::string name;      ///< Of the container.
   std::string directory; ///< Its private one.
   uint16_t host_port = 0;
   uint64_t memory_bytes = 0;
-  std::vector<std::string> options = {};         ///< What this machine needs.
   std::map<uint16_t, uint16_t> probe_ports = {}; ///< See `instance`.
   std::string image_id = {}; ///< If set, it runs instead of the name.
+  bool has_sandbox = false;
 };
 
 struct container_command {
@@ -52,5 +66,22 @@ std::string secret_name(const std::string& container, size_t index);
 /// @errors `ec::invalid_request`
 result<container_command> make_container_command(const actors::run_program& x,
                                                  const container_setting& in);
+
+/// An image without any file.
+inline constexpr const char* sandbox_image = "localhost/eventd-sandbox";
+
+/// The `setup_inbox` lies here, below the private directory.
+inline constexpr const char* setup_directory = "/network/";
+
+std::string sandbox_name(const std::string& container);
+
+/// Returns the arguments that start a sandbox: a container that runs
+/// `set_up_pod_network`, and whose network the real one then joins. docker
+/// needs it, because it makes a network only with the first process, and as
+/// root.
+/// @param own_files eventd's loader, its program, and then its libraries
+std::vector<std::string>
+make_sandbox_command(const actors::run_program& x, const container_setting& in,
+                     const std::vector<std::string>& own_files);
 
 } // namespace eventd::runtime

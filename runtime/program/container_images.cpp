@@ -6,6 +6,7 @@
 #include "actors/kind/workloads/workload_spec.hpp"
 #include "actors/text/parsing.hpp"
 #include "runtime/program/container_runtime.hpp"
+#include "runtime/program/instance_files.hpp"
 
 namespace eventd::runtime {
 
@@ -59,13 +60,54 @@ task<result<image_pin>> container_runtime::find_image(std::string name,
   co_return made;
 }
 
+/// @param login if empty, the runtime uses its own
+task<result<std::string>>
+container_runtime::pull_with(instance& x, std::string name, std::string login) {
+  words command{"pull", "--quiet", "--", name};
+  if (login.empty())
+    co_return co_await call(command, &x);
+  std::vector<actors::program_file> files{{"/login/config.json", login, 0600}};
+  if (auto done = co_await write_private_files(work_, x.directory, files);
+      !done)
+    co_return done.error();
+  if (facts_.is_podman) {
+    command.insert(command.begin() + 1,
+                   "--authfile=" + x.directory + files[0].path);
+    co_return co_await call(command, &x);
+  }
+  // With another configuration, docker forgets where its engine is.
+  words ask{"context", "inspect", "--format={{.Endpoints.docker.Host}}"};
+  auto engine = co_await call(ask);
+  if (!engine)
+    co_return engine;
+  for (auto line : actors::split_at(*engine, "\n"))
+    if (line.starts_with("unix://"))
+      command.insert(command.begin(), "--host=" + std::string{line});
+  command.insert(command.begin(), "--config=" + x.directory + "/login");
+  co_return co_await call(command, &x);
+}
+
 task<result<image_pin>> container_runtime::pull_image(instance& x,
                                                       std::string name) {
-  words command{"pull", "--quiet", "--", name};
-  auto pulled = co_await call(std::move(command), &x);
-  if (!pulled)
-    co_return pulled.error();
-  co_return co_await find_image(name, name);
+  auto logins = x.what.pull_logins;
+  logins.emplace_back(); // The runtime's own.
+  failure why{ec::io_error, ""};
+  for (const auto& login : logins) {
+    result<std::string> pulled = failure{ec::io_error, login.problem};
+    if (login.problem.empty())
+      pulled = co_await pull_with(x, name, login.config);
+    if (pulled)
+      co_return co_await find_image(name, name);
+    if (pulled.error() != ec::io_error)
+      co_return pulled.error();
+    if (&login != &logins.back())
+      why.detail += "with the Secret " + login.secret + ": "
+                    + pulled.error().detail + "; ";
+    else
+      why.detail
+        += (why.detail.empty() ? "" : "without one: ") + pulled.error().detail;
+  }
+  co_return why;
 }
 
 task<result<image_pin>> container_runtime::provide_image(instance& x) {

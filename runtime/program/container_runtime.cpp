@@ -14,6 +14,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/text/parsing.hpp"
+#include "runtime/podnet/pod_network.hpp"
 #include "runtime/program/instance_files.hpp"
 #include "runtime/program/process_facts.hpp"
 #include "storage/model/words.hpp"
@@ -73,12 +74,16 @@ bool is_on_disk(const std::string& path) {
 } // namespace
 
 container_runtime::container_runtime(net::io_context& context,
-                                     std::string program, std::string node)
+                                     std::string program, std::string node,
+                                     neighbours around)
   : context_(context), program_(std::move(program)), node_(std::move(node)),
+    around_(std::move(around)), own_files_(own_program_files()),
     work_(context) {}
 
-task<result<std::string>> container_runtime::call(words arguments,
-                                                  instance* puller) {
+task<result<std::string>> container_runtime::run_tool(std::string program,
+                                                      words arguments,
+                                                      std::string folder,
+                                                      instance* puller) {
   auto changed = puller ? puller->changed : std::make_shared<wakeup>(context_);
   auto& line = puller ? pulls_ : calls_;
   auto timeout = puller ? pull_timeout : runtime_timeout;
@@ -86,8 +91,8 @@ task<result<std::string>> container_runtime::call(words arguments,
   co_await line.enter(*changed, gives_up);
   result<std::shared_ptr<child_process>> child = start_given_up();
   if (!gives_up())
-    child = child_process::watch(context_.get_executor(),
-                                 start_tool(program_, arguments, "/"), changed);
+    child = child_process::watch(
+      context_.get_executor(), start_tool(program, arguments, folder), changed);
   if (child) {
     (*child)->keep_only_last_output();
     auto is_over = [&] { return (*child)->status() || gives_up(); };
@@ -98,7 +103,7 @@ task<result<std::string>> container_runtime::call(words arguments,
     co_return child.error();
   if (!(*child)->status()) {
     (*child)->send(SIGKILL);
-    co_return failure{ec::timeout, "'" + program_ + ' ' + arguments.front()
+    co_return failure{ec::timeout, "'" + program + ' ' + arguments.front()
                                      + "' has not ended after "
                                      + std::to_string(timeout.count())
                                      + " min"};
@@ -146,22 +151,23 @@ task<result<void>> container_runtime::detect() {
   auto version = co_await call(runtime_words("--version"));
   if (!version)
     co_return version.error();
-  // Under the name docker, podman says "docker version".
-  is_podman_ = version->find("Docker version") == version->npos;
-  options_.assign(1, "--label=" + machine_label());
-  if (!is_podman_)
+  auto info = co_await call(
+    runtime_words("info", "--format=" + facts_format(*version)));
+  if (!info)
+    co_return info.error();
+  facts_ = facts_of(*version, *info);
+  auto& options = facts_.options;
+  options.push_back("--label=" + machine_label());
+  if (!facts_.is_podman)
     co_return result<void>{};
   constexpr rlim_t files_max = 65'536;
   constexpr rlim_t processes_max = 16'384; // Linux counts them by user.
-  options_.push_back(ulimit_option("nofile", RLIMIT_NOFILE, files_max));
-  options_.push_back(ulimit_option("nproc", RLIMIT_NPROC, processes_max));
+  options.push_back(ulimit_option("nofile", RLIMIT_NOFILE, files_max));
+  options.push_back(ulimit_option("nproc", RLIMIT_NPROC, processes_max));
   // crun refuses a mix of both versions of cgroups.
-  if (is_on_disk("/sys/fs/cgroup/unified") && is_on_disk("/usr/bin/crun")) {
-    auto name = co_await call(
-      runtime_words("info", "--format=runtime={{.Host.OCIRuntime.Name}}"));
-    if (name && name->find("runtime=crun") != name->npos)
-      options_.emplace_back("--runtime=runc");
-  }
+  if (is_on_disk("/sys/fs/cgroup/unified")
+      && info->find("runtime=crun") != info->npos)
+    options.emplace_back("--runtime=runc");
   co_return result<void>{};
 }
 
@@ -172,7 +178,7 @@ task<result<void>> container_runtime::remove_labelled(std::string label,
   auto done = co_await remove_listed(
     runtime_words("ps", "--all", filter, "--format={{.Names}}"),
     runtime_words("rm", "--force", "--volumes"), containers);
-  if (done && is_podman_)
+  if (done && facts_.is_podman)
     done = co_await remove_listed(
       runtime_words("secret", "ls", "--format={{.Name}}"),
       runtime_words("secret", "rm"), secrets);
@@ -228,19 +234,18 @@ task<result<void>> container_runtime::start(instance& x) {
   if (x.what.is_dry_run)
     co_return done;
   x.news.pin = *pin;
-  container_setting setting{is_podman_,  node_,         x.name,
-                            x.directory, x.host_port,   x.what.memory_bytes_max,
-                            options_,    x.probe_ports, pin->id};
-  auto command = make_container_command(x.what, setting);
-  if (!command)
-    co_return with_pod_reason(command.error(), not_created);
+  if (!facts_.limits_memory)
+    warn(x, "the container runtime cannot enforce the limit of memory: it "
+            "needs root, or cgroups v2 with the controller memory");
+  if (!facts_.limits_tasks)
+    warn(x, "the container runtime cannot enforce the limit of processes");
   auto gives_up = [&] { return x.is_ending(); };
   co_await starts_.enter(*x.changed, gives_up);
   done = start_given_up();
   if (!gives_up())
-    done = co_await create(x, *command);
-  auto is_created = done.has_value();
-  if (is_created)
+    done = co_await create_connected(x);
+  auto is_created = x.may_have_container;
+  if (done)
     done = co_await attach(x);
   starts_.leave(*x.changed);
   if (!done)
@@ -249,21 +254,51 @@ task<result<void>> container_runtime::start(instance& x) {
   co_return done;
 }
 
+void container_runtime::warn(instance& x, const std::string& text) {
+  constexpr size_t remembered_max = 16;
+  x.news.warning += (x.news.warning.empty() ? "" : "; ") + text;
+  x.news.output += "eventd: warning: " + text + '\n';
+  if (std::ranges::count(last_warnings_, text) > 0)
+    return;
+  spdlog::warn("{}: {}", x.what.host_name, text);
+  last_warnings_.push_back(text);
+  if (last_warnings_.size() > remembered_max)
+    last_warnings_.pop_front();
+}
+
+task<result<void>> container_runtime::create_connected(instance& x) {
+  container_setting setting{facts_,        node_,
+                            x.name,        x.directory,
+                            x.host_port,   x.what.memory_bytes_max,
+                            x.probe_ports, x.news.pin.id};
+  result<void> done;
+  if (!facts_.is_podman)
+    done = co_await connect(x, setting);
+  if (done)
+    done = co_await create(x, setting);
+  if (done && facts_.is_podman)
+    done = co_await connect(x, setting);
+  co_return done;
+}
+
 task<result<void>> container_runtime::create(instance& x,
-                                             const container_command& command) {
+                                             const container_setting& setting) {
+  auto command = make_container_command(x.what, setting);
+  if (!command)
+    co_return command.error();
   auto written
-    = co_await write_private_files(work_, x.directory, command.files);
+    = co_await write_private_files(work_, x.directory, command->files);
   if (!written)
     co_return written;
-  while (x.secrets < command.secrets) {
+  while (x.secrets < command->secrets) {
     auto name = secret_name(x.name, x.secrets);
-    auto file = x.directory + command.files[x.secrets].path;
+    auto file = x.directory + command->files[x.secrets].path;
     auto made = co_await call(runtime_words("secret", "create", name, file));
     if (!made)
       co_return made.error();
     ++x.secrets;
   }
-  auto made = co_await call(command.create);
+  auto made = co_await call(command->create);
   x.may_have_container = made || made.error() == ec::timeout;
   co_return made ? result<void>{} : made.error();
 }
@@ -272,7 +307,7 @@ task<result<void>> container_runtime::attach(instance& x) {
   if (x.is_ending())
     co_return start_given_up();
   auto command = runtime_words("start", "--attach", x.name);
-  if (is_podman_) // Its own warnings would be in the container's log.
+  if (facts_.is_podman) // Its own warnings would be in the container's log.
     command.insert(command.begin() + 1, "--log-level=fatal");
   auto child = child_process::watch(context_.get_executor(),
                                     start_tool(program_, command, x.directory),
@@ -286,14 +321,18 @@ task<result<void>> container_runtime::attach(instance& x) {
     co_await x.changed->wait_for(has_exited, wakeup::clock::now() + pause);
     if (x.has_exited())
       break;
-    auto state = co_await inspect(x, "{{.State.Status}} {{.State.Pid}}");
+    auto state = co_await inspect(
+      x, "{{.State.Status}} {{.State.Pid}} {{.Config.StopSignal}}");
     // It may have ended already, and wait for somebody to take its output.
     if (state
         && (state->starts_with("exited") || state->starts_with("stopped")))
       co_return result<void>{};
     auto rest = state ? std::string_view{*state} : "";
     if (take_word(rest) == "running") {
-      x.container_process = static_cast<pid_t>(parse_number(rest).value_or(0));
+      x.container_process
+        = static_cast<pid_t>(parse_number(take_word(rest)).value_or(0));
+      if (actors::is_alnum_or(rest, "+-"))
+        x.stop_signal = rest;
       co_return result<void>{};
     }
   }
@@ -310,10 +349,13 @@ task<result<void>> container_runtime::attach(instance& x) {
 task<> container_runtime::terminate(instance& x) {
   auto look
     = [process = x.container_process] { return would_die_of_sigterm(process); };
-  auto is_deaf = co_await work_.run("/proc", look);
+  auto signal = x.stop_signal;
+  if (signal.empty() || signal == "15" || signal.ends_with("TERM")) {
+    auto is_deaf = co_await work_.run("/proc", look);
+    signal = is_deaf && *is_deaf ? "KILL" : "TERM";
+  }
   // This fails if the container has just ended. Otherwise, SIGKILL follows.
-  const auto* signal = is_deaf && *is_deaf ? "--signal=KILL" : "--signal=TERM";
-  co_await call(runtime_words("kill", signal, x.name));
+  co_await call(runtime_words("kill", "--signal=" + signal, x.name));
 }
 
 task<> container_runtime::kill(instance& x) {
@@ -329,9 +371,13 @@ task<bool> container_runtime::was_out_of_memory(instance& x) {
 }
 
 task<> container_runtime::remove(instance& x) {
+  if (x.network)
+    x.network->close();
   std::vector<words> commands;
   if (x.may_have_container)
     commands.push_back({"rm", "--force", "--volumes", x.name});
+  if (x.may_have_sandbox)
+    commands.push_back({"rm", "--force", sandbox_name(x.name)});
   if (x.secrets > 0)
     commands.push_back({"secret", "rm"});
   for (size_t i = 0; i < x.secrets; ++i)

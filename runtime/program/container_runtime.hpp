@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "runtime/file/slow_work.hpp"
+#include "runtime/podnet/neighbours.hpp"
+#include "runtime/podnet/setup.hpp"
 #include "runtime/program/container_command.hpp"
 #include "runtime/program/instance.hpp"
 
@@ -58,7 +60,7 @@ public:
   /// @param program the absolute path of podman or docker
   /// @param node stands for the data directory
   container_runtime(net::io_context& context, std::string program,
-                    std::string node);
+                    std::string node, neighbours around = {});
 
   /// Finds out what the runtime needs, and removes all containers of this node,
   /// and those whose eventd has ended. Once it has succeeded, it does nothing.
@@ -69,7 +71,8 @@ public:
   /// @errors with Kubernetes' word as the `reason`
   task<result<void>> start(instance& x);
 
-  /// Sends SIGTERM, or SIGKILL if SIGTERM would have no effect.
+  /// Sends the stop signal of the image, which is SIGTERM by default. If
+  /// SIGTERM would have no effect, it sends SIGKILL.
   task<> terminate(instance& x);
   task<> kill(instance& x);
 
@@ -84,7 +87,11 @@ private:
   /// Runs the runtime, and returns its output.
   /// @param puller the instance for which it pulls an image; may be null
   /// @errors the detail is the runtime's last line
-  task<result<std::string>> call(words arguments, instance* puller = nullptr);
+  task<result<std::string>> call(words arguments, instance* puller = nullptr) {
+    return run_tool(program_, std::move(arguments), "/", puller);
+  }
+  task<result<std::string>> run_tool(std::string program, words arguments,
+                                     std::string folder, instance* puller);
   task<result<std::string>> inspect(const instance& x, std::string fields);
   task<result<void>> detect();
   using name_filter = std::function<bool(std::string_view)>;
@@ -101,20 +108,34 @@ private:
                                              std::string image);
   task<result<actors::image_pin>> pull_image(instance& x, std::string name);
 
-  task<result<void>> create(instance& x, const container_command& command);
+  task<result<std::string>> pull_with(instance& x, std::string name,
+                                      std::string login);
+
+  // In container_network.cpp.
+  task<result<void>> connect(instance& x, container_setting& setting);
+  task<result<std::string>> enter_network(instance& x);
+  task<result<std::string>> start_sandbox(instance& x,
+                                          const container_setting& setting);
+
+  /// Tells the user through the Pod's status and log, and the operator once.
+  void warn(instance& x, const std::string& text);
+  task<result<void>> create_connected(instance& x);
+  task<result<void>> create(instance& x, const container_setting& setting);
   task<result<void>> attach(instance& x);
 
   net::io_context& context_;
   const std::string program_;
   const std::string node_;
+  const neighbours around_;
+  const words own_files_;
   slow_work work_;
   turns preparations_{1};
   turns starts_{container_starts_max};
   turns pulls_{container_starts_max};
   turns calls_{2 * container_starts_max};
   bool is_prepared_ = false;
-  bool is_podman_ = true;
-  words options_; ///< What each `create` needs on this machine.
+  runtime_facts facts_;
+  std::deque<std::string> last_warnings_;
 };
 
 } // namespace eventd::runtime

@@ -17,6 +17,8 @@
 
 namespace eventd::runtime {
 
+class pod_network;
+
 /// One run of a program or a container. Threads: the context's.
 struct instance {
   bool is_container() const { return !what.image.empty(); }
@@ -52,7 +54,10 @@ struct instance {
   std::shared_ptr<child_process> child;
   pid_t container_process = 0; ///< Process 1, by its id on this machine.
   bool may_have_container = false;
-  size_t secrets = 0; ///< How many podman may hold for it.
+  bool may_have_sandbox = false;        ///< See `make_sandbox_command`.
+  std::shared_ptr<pod_network> network; ///< May be null.
+  std::string stop_signal;              ///< Of its image; may be empty.
+  size_t secrets = 0;                   ///< How many podman may hold for it.
 
   bool is_counted = false; ///< It counts against `programs_max`.
   bool is_started = false;

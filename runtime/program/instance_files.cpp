@@ -47,10 +47,15 @@ result<void> write_files_below(const std::string& directory,
   for (const auto& x : files) {
     fs::path path = directory + x.path;
     fs::create_directories(path.parent_path(), problem);
-    if (!problem
+    // Whatever the umask is, the user of a container must get through.
+    for (auto dir = path.parent_path();
+         !problem && dir.native().size() > directory.size();
+         dir = dir.parent_path())
+      fs::permissions(dir, fs::perms{0755}, problem);
+    if (!problem && path.has_filename()
         && !(std::ofstream{path, std::ios::binary} << x.content << std::flush))
       problem.assign(errno, std::generic_category());
-    if (!problem)
+    if (!problem && path.has_filename())
       fs::permissions(path, fs::perms{x.mode} & fs::perms::all, problem);
     if (problem)
       return failed(path);

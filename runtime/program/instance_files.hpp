@@ -21,8 +21,8 @@ inline constexpr const char* manifest_files = "/files";
 result<void> check_file_path(const std::string& path);
 
 /// Makes a directory that only eventd's user can enter, and writes the files
-/// below it.
-/// @pre `check_file_path` accepts all paths
+/// below it. A path that ends with a slash is a directory.
+/// @pre `check_file_path` accepts all paths, but for that slash
 /// @errors `ec::io_error`
 task<result<void>> write_private_files(slow_work& work, std::string directory,
                                        std::vector<actors::program_file> files);

@@ -13,7 +13,9 @@
 #include <set>
 #include <sstream>
 
+#include <link.h>
 #include <linux/kcmp.h>
+#include <sys/auxv.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -196,6 +198,22 @@ bool would_die_of_sigterm(pid_t process) {
   std::string child;
   return threads == "1"
          && (name.ends_with("sh") || (children && !(children >> child)));
+}
+
+std::vector<std::string> own_program_files() {
+  std::error_code ignored;
+  std::vector<std::string> files{
+    "", std::filesystem::read_symlink("/proc/self/exe", ignored)};
+  auto add = [](dl_phdr_info* loaded, size_t, void* to) {
+    auto& all = *static_cast<std::vector<std::string>*>(to);
+    if (loaded->dlpi_addr == ::getauxval(AT_BASE))
+      all[0] = loaded->dlpi_name;
+    else if (loaded->dlpi_name[0] == '/')
+      all.emplace_back(loaded->dlpi_name);
+    return 0;
+  };
+  ::dl_iterate_phdr(add, &files);
+  return files;
 }
 
 std::string process_namespace() {

@@ -33,6 +33,10 @@ std::optional<bool> listens_in_container(pid_t process, uint16_t port);
 /// @param process the id on this machine of a container's process 1
 bool would_die_of_sigterm(pid_t process);
 
+/// Returns the paths of eventd's dynamic loader, its program, and its
+/// libraries.
+std::vector<std::string> own_program_files();
+
 /// Returns "pid:[4026531836]". Process ids mean the same where this is equal.
 std::string process_namespace();
 

@@ -58,12 +58,13 @@ wakeup::clock::time_point moment_after(int64_t ms) {
 } // namespace
 
 program_runs::program_runs(net::io_context& context, source_config allowed,
-                           const std::string& data_dir, program_limits limits)
+                           const std::string& data_dir, program_limits limits,
+                           neighbours around)
   : context_(context), allowed_(std::move(allowed)), limits_(limits),
     directory_(instances_directory(data_dir)), node_(node_name_of(directory_)),
     run_(node_ + '-' + process_word() + '-'),
     mark_end_('@' + process_namespace()), work_(context),
-    containers_(context, allowed_.container_runtime, node_) {
+    containers_(context, allowed_.container_runtime, node_, std::move(around)) {
   // We may have inherited SIG_IGN from our parent. With that, `waitpid` cannot
   // tell how a process has ended.
   std::signal(SIGCHLD, SIG_DFL);
@@ -180,6 +181,7 @@ result<program_news> program_runs::tell(const instance_ptr& x) {
     made.address = std::exchange(x->news.address, {});
     made.probe_problem = std::exchange(x->news.probe_problem, {});
     made.pin = std::exchange(x->news.pin, {});
+    made.warning = std::exchange(x->news.warning, {});
     made.output = std::exchange(x->news.output, {});
   }
   if (x->is_started)
@@ -274,6 +276,11 @@ result<void> program_runs::admit(instance& x) {
       && !actors::is_allowed_image(allowed_.allowed_images, what.image))
     return failure{ec::invalid_request,
                    "no --allow-image of this node fits " + what.image};
+  if (x.is_container() || !what.files.empty() || !what.path_variables.empty()) {
+    if (directory_.empty())
+      return failure{ec::io_error, "there is no directory for its files"};
+    x.directory = directory_ + '/' + x.name;
+  }
   if (what.is_dry_run)
     return {};
   auto others = std::ranges::count(alive_, true, &instance::is_counted);
@@ -283,11 +290,6 @@ result<void> program_runs::admit(instance& x) {
                      + " programs already",
                    because{"Unschedulable"}};
   x.is_counted = true;
-  if (x.is_container() || !what.files.empty() || !what.path_variables.empty()) {
-    if (directory_.empty())
-      return failure{ec::io_error, "there is no directory for its files"};
-    x.directory = directory_ + '/' + x.name;
-  }
   if (what.memory_bytes_max == 0)
     what.memory_bytes_max = limits_.memory_bytes;
   return assign_ports(x, alive_, context_.get_executor());

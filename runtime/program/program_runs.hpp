@@ -48,7 +48,8 @@ public:
   /// processes of each other eventd of this machine that has ended.
   /// @param data_dir if empty, nothing that needs files can start
   program_runs(net::io_context& context, source_config allowed,
-               const std::string& data_dir, program_limits limits = {});
+               const std::string& data_dir, program_limits limits = {},
+               neighbours around = {});
   /// Kills what still runs. It blocks until the containers are removed.
   ~program_runs();
   program_runs(const program_runs&) = delete;

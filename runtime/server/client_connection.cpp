@@ -11,6 +11,7 @@
 
 #include "runtime/access/access_updater.hpp"
 #include "runtime/net/deadline.hpp"
+#include "runtime/podnet/neighbours.hpp"
 #include "runtime/server/proxy_headers.hpp"
 
 namespace eventd::runtime {
@@ -39,7 +40,7 @@ client_connection::client_connection(accepted_socket x)
   : worker_(x.worker), peer_(x.peer),
     proxy_header_(x.is_trusted_proxy ? shared().options.balancers.header
                                      : proxy_header::none),
-    listener_(x.kind),
+    listener_(x.kind), pod_(std::move(x.pod)),
     socket_(std::make_shared<server_socket>(
       std::move(x.socket), x.kind == listener_kind::tls
                              ? shared().authority.now().trusted->tls.get()
@@ -50,6 +51,12 @@ client_connection::client_connection(accepted_socket x)
       socket_->tls() ? socket_->tls()->native() : nullptr)),
     ticket_(std::move(x.ticket)) {
   ++shared().connections;
+  if (pod_) {
+    const auto& [space, name, uid] = pod_->from;
+    auto who = access::identity_of(access::account_user(space, name));
+    who.account_uid = uid.empty() && name != "default" ? "missing" : uid;
+    caller_->fix_identity(std::move(who));
+  }
 }
 
 client_connection::~client_connection() {

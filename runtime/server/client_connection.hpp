@@ -75,6 +75,7 @@ protected:
   const tcp::endpoint peer_;
   const proxy_header proxy_header_; ///< `none` unless the peer is trusted.
   const listener_kind listener_;
+  const std::shared_ptr<const pod_call> pod_; ///< Null for other clients.
   const std::shared_ptr<server_socket> socket_;
   const std::shared_ptr<access::caller> caller_;
 

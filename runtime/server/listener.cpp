@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 
 #include "runtime/net/server_socket.hpp"
+#include "runtime/podnet/neighbours.hpp"
 #include "runtime/server/worker.hpp"
 
 namespace eventd::runtime {
@@ -74,21 +75,21 @@ task<> listener::refuse(tcp_socket socket, failure why) {
 
 result<connection_ticket> listener::admit(const tcp_socket& socket,
                                           net::ip::address from,
-                                          bool is_trusted_proxy) {
+                                          bool is_shared) {
   auto is_container = kind() == listener_kind::containers;
   // All of podman's containers have the machine's own address. Like loopback
   // and a proxy, it is not limited as if it were one client.
   boost::system::error_code ignored;
-  if (is_trusted_proxy
+  if (is_shared
       || (is_container && socket.local_endpoint(ignored).address() == from))
     from = net::ip::address_v4::loopback();
   return home_.shared().clients.enter(from, is_container);
 }
 
 task<> listener::accept() {
-  for (size_t turn = 0;; ++turn) {
-    auto* worker = workers_[turn % workers_.size()];
-    tcp_socket socket{worker->context().get_executor()};
+  for (;;) {
+    auto& worker = next_worker();
+    tcp_socket socket{worker.context().get_executor()};
     tcp::endpoint from;
     auto [failed] = co_await acceptor_.async_accept(socket, from, no_throw);
     if (!acceptor_.is_open())
@@ -99,21 +100,36 @@ task<> listener::accept() {
       co_await pause_.async_wait(no_throw);
       continue;
     }
-    auto is_proxy
-      = kind() != listener_kind::containers
-        && home_.shared().options.balancers.contains(from.address());
-    auto ticket = admit(socket, from.address(), is_proxy);
-    if (!ticket) {
-      spawn(home_.context(), refuse(std::move(socket), ticket.error()));
-      continue;
-    }
-    accepted_socket x{*worker, std::move(socket), std::move(*ticket), kind(),
-                      from,    is_proxy};
-    net::dispatch(worker->context(),
-                  [this, worker, x = std::move(x)]() mutable {
-                    worker->adopt(*spec_.protocol, std::move(x));
-                  });
+    hand_over(worker, std::move(socket), from, nullptr);
   }
+}
+
+void listener::take(open_file accepted, pod_call call) {
+  auto& worker = next_worker();
+  tcp_socket socket{worker.context().get_executor()};
+  boost::system::error_code failed;
+  socket.assign(tcp::v4(), accepted.fd(), failed);
+  if (failed)
+    return home_.warn_rarely("a connection was refused", failed.message());
+  accepted.release();
+  // Not loopback, which a Service might trust in X-Forwarded-For.
+  hand_over(worker, std::move(socket), {tcp::v4(), 0},
+            std::make_shared<pod_call>(std::move(call)));
+}
+
+void listener::hand_over(io_worker& worker, tcp_socket socket,
+                         const tcp::endpoint& from,
+                         std::shared_ptr<const pod_call> pod) {
+  auto is_proxy = kind() != listener_kind::containers
+                  && home_.shared().options.balancers.contains(from.address());
+  auto ticket = admit(socket, from.address(), is_proxy || pod);
+  if (!ticket)
+    return spawn(home_.context(), refuse(std::move(socket), ticket.error()));
+  accepted_socket x{worker, std::move(socket), std::move(*ticket), kind(),
+                    from,   is_proxy,          std::move(pod)};
+  net::dispatch(worker.context(), [this, &worker, x = std::move(x)]() mutable {
+    worker.adopt(*spec_.protocol, std::move(x));
+  });
 }
 
 } // namespace eventd::runtime

@@ -14,6 +14,8 @@ namespace eventd::runtime {
 
 class client_connection;
 class io_worker;
+class open_file;
+struct pod_call;
 
 enum class listener_kind : uint8_t {
   plain,
@@ -29,6 +31,7 @@ struct accepted_socket {
   listener_kind kind;
   tcp::endpoint peer;
   bool is_trusted_proxy;
+  std::shared_ptr<const pod_call> pod = {}; ///< Null for other clients.
 };
 
 /// What a listener speaks: docs/internals/add-a-protocol.md. It outlives its
@@ -81,10 +84,17 @@ public:
   void start();
   void close();
 
+  /// Takes a connection that was accepted in the network of a container.
+  void take(open_file accepted, pod_call call);
+
 private:
   task<> accept();
+  io_worker& next_worker() { return *workers_[turn_++ % workers_.size()]; }
+  void hand_over(io_worker& worker, tcp_socket socket,
+                 const tcp::endpoint& from,
+                 std::shared_ptr<const pod_call> pod);
   result<connection_ticket> admit(const tcp_socket& socket,
-                                  net::ip::address from, bool is_trusted_proxy);
+                                  net::ip::address from, bool is_shared);
   task<> refuse(tcp_socket socket, failure why);
 
   const listener_spec spec_;
@@ -93,6 +103,7 @@ private:
   tcp_acceptor acceptor_;
   steady_timer pause_;
   unsigned waiting_ = 0; ///< Refused connections, for their request.
+  size_t turn_ = 0;
   tcp::endpoint here_;
 };
 

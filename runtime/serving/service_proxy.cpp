@@ -48,8 +48,6 @@ bool is_credential(std::string_view name, std::string_view value) {
 std::vector<actors::http_header> headers_for_service(http_session& session) {
   std::span<const cloudevents::field> fields = session.fields();
   const auto& caller = *session.caller();
-  // On a node that checks nobody, credentials can only be for the Service.
-  auto is_checked = caller.is_checked();
   auto dropped = names_for_one_hop(fields);
   // A Service must be able to trust those that eventd writes.
   dropped.insert({"content-length", "expect", "host", "forwarded",
@@ -62,7 +60,7 @@ std::vector<actors::http_header> headers_for_service(http_session& session) {
     if (name == "x-forwarded-for")
       senders.append(x.value).append(", ");
     else if (!dropped.contains(name) && !name.starts_with("eventd-")
-             && !(is_checked && is_credential(name, x.value)))
+             && !(caller.shows_credentials() && is_credential(name, x.value)))
       made.push_back({std::string{x.name}, std::string{x.value}});
   }
   made.push_back({"X-Forwarded-For", senders.append(session.last_hop())});
@@ -93,7 +91,7 @@ actors::proxied_request request_for_service(http_session& session,
   actors::proxied_request made{std::string{session.method()},
                                std::string{session.target()},
                                headers_for_service(session), std::string{body}};
-  if (session.caller()->is_checked()) {
+  if (session.caller()->shows_credentials()) {
     // The session has taken the token out of this query.
     const auto& asked = session.request();
     made.target = asked.path;
@@ -142,7 +140,7 @@ task<> handle_service(http_session& session) {
   std::function<bool()> has_left = [&] {
     // The Service may have been deleted meanwhile.
     return session.has_client_left()
-           || !session.protocol().services.find(session.host());
+           || !session.protocol().services.find(session.target_host());
   };
   auto answer
     = co_await session.bus().ask_service(key, std::move(request), has_left);

@@ -172,7 +172,7 @@ task<> handle_transform(http_session& session) {
   grant.namespace_name = session.request().namespace_name;
   grant.target
     = "http://"
-      + std::string{session.protocol().services.name_in(session.host())}
+      + std::string{session.protocol().services.name_in(session.target_host())}
       + ".svc";
   co_await pass_to_sink(session, grant, *events);
 }

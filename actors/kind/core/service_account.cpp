@@ -22,7 +22,8 @@ constexpr object_schema whole({
    "The Secrets of the account. Sources that watch a Kubernetes API use the "
    "first one of type kubernetes.io/service-account-token.",
    2},
-  {"imagePullSecrets", &secrets, "Stored, but has no effect.", 3},
+  {"imagePullSecrets", &secrets,
+   "Logins for the images of its Pods, unless their template names some.", 3},
   {"automountServiceAccountToken", &schemas::boolean,
    "Stored, but has no effect.", 4},
 });

@@ -37,7 +37,7 @@ constexpr object_schema status({
    "restarted."},
   {"startTime", &schemas::time, "When the Pod was created."},
   {"eventd", &schemas::open_object,
-   "The revision of its template, and why it is not ready."},
+   "The revision of its template, why it is not ready, and a warning."},
 });
 
 constexpr shapes::spec_and_status
@@ -248,6 +248,8 @@ json::object pod_document(const pod_frame& frame, const pod_state& x) {
     own["reason"] = x.reason;
   if (!x.message.empty())
     own["message"] = readable(x.message);
+  if (!x.warning.empty())
+    own["warning"] = readable(x.warning);
   return {{"apiVersion", pod_kind.api_version()},
           {"kind", pod_kind.name},
           {"metadata", pod_parts::metadata_of(frame, x)},
@@ -281,6 +283,7 @@ pod_state state_of_pod(const json::object& pod) {
     = time_at(ready_in(object_at(pod, "status")), "lastTransitionTime");
   x.reason = string_at(pod, "status.eventd.reason");
   x.message = string_at(pod, "status.eventd.message");
+  x.warning = string_at(pod, "status.eventd.warning");
   if (auto word = string_at(pod, "status.eventd.trial"); !word.empty())
     x.trial = word == "Failed" ? trial_state::failed : trial_state::pending;
   x.pin = {std::string{string_at(pod, "status.eventd.imageId")},

@@ -66,7 +66,8 @@ struct pod_state {
   std::string message; ///< One sentence. It may quote the last output.
   std::optional<pod_exit> last_exit;
   trial_state trial = trial_state::passed;
-  image_pin pin = {}; ///< What it runs, if that is an image.
+  image_pin pin = {};       ///< What it runs, if that is an image.
+  std::string warning = {}; ///< See `program_news`.
 
   bool has_passed() const { return is_ready && trial == trial_state::passed; }
 

@@ -159,6 +159,11 @@ inline constexpr auto container_fields = std::to_array<field>({
 inline constexpr schema container{value_type::object, container_fields};
 inline constexpr schema containers = list_by("name", container);
 
+inline constexpr open_schema secret({
+  {"name", &schemas::text, "Name of a Secret.", 1},
+});
+inline constexpr schema secrets = list_by("name", secret);
+
 inline constexpr schema by_name = list_by("name");
 inline constexpr schema by_ip = list_by("ip");
 inline constexpr schema by_topology = list_by("topologyKey");
@@ -173,7 +178,8 @@ inline constexpr open_schema pod({
    1},
   {"securityContext", &open, "Defaults for that of the container.", 14},
   {"terminationGracePeriodSeconds", &count,
-   "The time between SIGTERM and SIGKILL. The default is 5, and more than 300 "
+   "The time between the stop signal and SIGKILL. The default is 5, and more "
+   "than 300 "
    "counts as 300.",
    4},
   {"initContainers", &by_name, "Not supported.", 20},
@@ -181,8 +187,14 @@ inline constexpr open_schema pod({
   {"hostPID", &schemas::boolean, "Not supported.", 12},
   {"hostIPC", &schemas::boolean, "Not supported.", 13},
   {"restartPolicy", &schemas::text, no_effect, 3},
-  {"serviceAccountName", &schemas::text, no_effect, 8},
-  {"imagePullSecrets", &by_name, no_effect},
+  {"serviceAccountName", &schemas::text,
+   "The ServiceAccount with whose rights a container calls Services and "
+   "publishes.",
+   8},
+  {"imagePullSecrets", &secrets,
+   "Secrets with logins for the registry of the image. By default, those of "
+   "the ServiceAccount.",
+   15},
   {"hostAliases", &by_ip, no_effect},
   {"topologySpreadConstraints", &by_topology, no_effect},
 });

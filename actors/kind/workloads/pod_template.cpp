@@ -201,9 +201,15 @@ void idle_fields::add_mounts(const json::object& pod,
 void idle_fields::add_pod(const std::string& path, program_use use,
                           std::initializer_list<std::string_view> used) {
   const auto& pod = object_at(document_, path);
+  auto inner = path;
+  const auto& container = container_in(pod, inner);
+  auto if_image = [&](const char* key) {
+    return string_at(container, "image").empty() ? "" : key;
+  };
   add_members(pod, path,
               {"containers", "volumes", "securityContext", "restartPolicy",
-               "terminationGracePeriodSeconds"},
+               "terminationGracePeriodSeconds", if_image("imagePullSecrets"),
+               if_image("serviceAccountName"), if_image("serviceAccount")},
               used);
   add_all_but(path + ".securityContext", {"runAsUser", "runAsGroup"});
   if (auto x = string_at(pod, "restartPolicy");
@@ -219,8 +225,6 @@ void idle_fields::add_pod(const std::string& path, program_use use,
                "optional", "defaultMode"});
     add_below(pod, path, key + ".items", {"key", "path", "mode"});
   }
-  auto inner = path;
-  const auto& container = container_in(pod, inner);
   auto add_in
     = [&](const char* key, std::initializer_list<std::string_view> known) {
         add_below(container, inner, key, known);
@@ -230,7 +234,7 @@ void idle_fields::add_pod(const std::string& path, program_use use,
   add_members(container, inner,
               {"name", "image", "command", "args", "env", "envFrom",
                "workingDir", "resources", "securityContext", "volumeMounts",
-               string_at(container, "image").empty() ? "" : "imagePullPolicy"},
+               if_image("imagePullPolicy")},
               {if_listens("ports"), if_listens("startupProbe"),
                if_listens("readinessProbe"), if_listens("livenessProbe")});
   add_in("securityContext", {"runAsUser", "runAsGroup"});

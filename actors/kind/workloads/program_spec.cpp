@@ -66,6 +66,8 @@ public:
                   "is not supported: eventd runs only one container; let it do "
                   "this work first");
     read_volumes(pod, container);
+    std::ranges::sort(made_.mounts, {}, &program_mount::path);
+    read_account(pod);
     refuse_if_set(container, "lifecycle",
                   "is not supported: its hooks would not be run");
     refuse_if_set(container, "volumeDevices", off_host);
@@ -114,6 +116,17 @@ private:
     return {"v1", std::string{kind},
             std::string{string_at(document_, "metadata.namespace")},
             std::move(name)};
+  }
+
+  void read_account(strict_reader& pod) {
+    made_.account = beside("ServiceAccount", "default");
+    for (const auto* key : {"serviceAccount", "serviceAccountName"})
+      if (const auto* x = pod.any(key); asks(x) && x->is_string())
+        made_.account.name = x->get_string();
+    if (const auto* all = pod.any("imagePullSecrets"); all && all->is_array())
+      for (const auto& x : all->get_array())
+        if (x.is_object())
+          made_.pull_secrets.emplace_back(string_at(x.get_object(), "name"));
   }
 
   void read_rights(strict_reader from) {

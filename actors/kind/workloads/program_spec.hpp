@@ -74,7 +74,9 @@ struct program_spec {
   int64_t grace_ms = 5'000;
   std::string user;        ///< "1000" or "1000:1000"; may be empty.
   std::string pull_policy; ///< May be empty.
-  std::vector<program_mount> mounts;
+  std::vector<std::string> pull_secrets;
+  reference account;                 ///< Its ServiceAccount.
+  std::vector<program_mount> mounts; ///< Each follows those that it lies in.
   std::vector<empty_dir> empty_dirs;
   /// The directory in which a job finds the file `event`.
   std::string event_folder = "/etc/jobsink-event";

@@ -62,7 +62,8 @@ constexpr object_schema old_spec({
   shapes::old_sink,
   shapes::overrides,
   shapes::node_name,
-  shapes::unused_account,
+  {"serviceAccountName", &schemas::text,
+   "The ServiceAccount of the container, if there is no template."},
 });
 constexpr shapes::source_document
   old_whole(old_spec, "Which program sends events, and to which sink.");

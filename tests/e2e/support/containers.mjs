@@ -9,22 +9,25 @@ import {
   chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 /** The value of `--allow-image` that allows these images. */
 export const imagePrefix = 'localhost/eventd-test/';
 
 const busybox = '/bin/busybox';
-const runFlags = ['--runtime=runc', '--network=slirp4netns', '--ulimit=nofile=1024:1024',
+/** tests/containers/runtimes names others. */
+export const runtime = process.env.TEST_CONTAINER_RUNTIME ?? 'podman';
+const network = process.env.TEST_CONTAINER_RUNTIME ? 'none' : 'slirp4netns';
+const runFlags = ['--runtime=runc', `--network=${network}`, '--ulimit=nofile=1024:1024',
   '--ulimit=nproc=1024:1024', '--memory=64m'];
 const images = new Set();
 let verdict;
 
 /** Returns what the command has printed. */
 export function podman(...words) {
-  const ran = spawnSync('podman', words, { encoding: 'utf8', timeout: 60_000 });
+  const ran = spawnSync(runtime, words, { encoding: 'utf8', timeout: 60_000 });
   if (ran.status !== 0) {
-    throw new Error(`podman ${words[0]}: ${ran.error?.message ?? ran.stderr.trim().split('\n').at(-1)}`);
+    throw new Error(`${runtime} ${words[0]}: ${ran.error?.message ?? ran.stderr.trim().split('\n').at(-1)}`);
   }
   return ran.stdout;
 }
@@ -33,8 +36,9 @@ export function podman(...words) {
  * Imports an image with busybox (sh, httpd, nc, wget, ...), and returns its
  * name. `script` is the text of a shell script, which becomes the entry point
  * `/app`. Without it, the image runs `sh` unless a manifest has a command.
+ * `files` maps paths to texts, and `changes` are lines of a Dockerfile.
  */
-export function makeImage(name, { script } = {}) {
+export function makeImage(name, { script, files = {}, changes = [] } = {}) {
   const work = mkdtempSync(join(tmpdir(), 'eventd-image-'));
   try {
     const root = join(work, 'root');
@@ -50,12 +54,16 @@ export function makeImage(name, { script } = {}) {
       const text = script.startsWith('#!') ? script : `#!/bin/sh\n${script}\n`;
       writeFileSync(join(root, 'app'), text, { mode: 0o755 });
     }
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(root, path)), { recursive: true });
+      writeFileSync(join(root, path), text, { mode: 0o755 });
+    }
     const archive = join(work, 'image.tar');
     execFileSync('tar', ['-C', root, '-cf', archive, '.']);
     // Test files run side by side, and each removes its own images.
     const image = `${imagePrefix}${name}:${process.pid}`;
     const start = script === undefined ? 'CMD ["/bin/sh"]' : 'ENTRYPOINT ["/app"]';
-    podman('import', '--quiet', '--change', 'ENV PATH=/bin', '--change', start, archive, image);
+    podman('import', ...['ENV PATH=/bin', start, ...changes].map((x) => `--change=${x}`), archive, image);
     images.add(image);
     return image;
   } finally {

@@ -17,7 +17,7 @@ namespace {
 
 result<container_command> command_for(const run_program& x, bool is_podman) {
   return make_container_command(
-    x, {is_podman, "node", "name", "/private", 40'000, 1 << 26});
+    x, {{is_podman}, "node", "name", "/private", 40'000, 1 << 26});
 }
 
 } // namespace

@@ -1,0 +1,30 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/host/program_requests.hpp"
+#include "actors/protocol/workloads.hpp"
+#include "runtime/file/file_access.hpp"
+
+namespace eventd::runtime {
+
+/// The two ends of a connection from a container. Only that container can reach
+/// the socket that has accepted it, so it needs no token.
+struct pod_call {
+  actors::pod_account from;
+  std::string host; ///< "stock.shop.svc.cluster.local"
+};
+
+/// Connects the containers of a node with its Services and channels.
+/// Threads: any.
+struct neighbours {
+  std::shared_ptr<const actors::served_hosts> services; ///< Null in some tests.
+  std::function<void(open_file socket, pod_call call)> serve;
+};
+
+} // namespace eventd::runtime
