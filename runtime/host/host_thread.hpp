@@ -33,8 +33,8 @@ struct host_options {
   /// The memory for the requests and answers of all lanes. Beyond it, requests
   /// fail with `ec::overloaded`.
   size_t bytes_max = size_t{64} << 20;
-  std::string name_servers; ///< See `resolver`. Only tests set it.
-  neighbours around;        ///< Must work until `stop`.
+  std::string name_servers = {}; ///< See `resolver`. Only tests set it.
+  neighbours around;             ///< Must work until `stop`.
 };
 
 /// HOST and its thread. It has a thread of its own, so that sources that

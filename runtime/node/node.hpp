@@ -102,6 +102,7 @@ private:
   void spawn_disk_actors();
   void make_engines();
   void spawn_services();
+  void start_host();
   void spawn_controller();
   void spawn_membership();
   void spawn_eraser();

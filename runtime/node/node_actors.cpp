@@ -242,6 +242,17 @@ void node::spawn_services() {
     watch(scrubber_, "the scrubber");
 }
 
+void node::start_host() {
+  host_ = host_thread::start(
+    *system_,
+    {.allowed = settings_.sources,
+     .data_dir = settings_.data_dir,
+     .proxy = settings_.proxy,
+     .guard = gateway_->authority().targets(),
+     .engines = engines_,
+     .around = {hosts_, std::bind_front(&gateway::serve_pod, gateway_.get())}});
+}
+
 void node::spawn_controller() {
   actors::forwarder_wiring forwarding{map_, locals_,
                                       link_ ? link_.handle() : caf::actor{}};
@@ -262,15 +273,7 @@ void node::spawn_controller() {
   wiring.engines = engines_;
   wiring.engine_names = settings_.engines;
   wiring.checks_callers = settings_.access.checks_callers;
-  host_options options;
-  options.engines = engines_;
-  options.allowed = settings_.sources;
-  options.data_dir = settings_.data_dir;
-  options.proxy = settings_.proxy;
-  options.guard = gateway_->authority().targets();
-  options.around
-    = {hosts_, std::bind_front(&gateway::serve_pod, gateway_.get())};
-  host_ = host_thread::start(*system_, std::move(options));
+  start_host();
   wiring.outlets.host = host_->handle();
   wiring.outlets.router = router_;
   wiring.groups = group_forwarder_;

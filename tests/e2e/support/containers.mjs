@@ -63,7 +63,11 @@ export function makeImage(name, { script, files = {}, changes = [] } = {}) {
     // Test files run side by side, and each removes its own images.
     const image = `${imagePrefix}${name}:${process.pid}`;
     const start = script === undefined ? 'CMD ["/bin/sh"]' : 'ENTRYPOINT ["/app"]';
-    podman('import', ...['ENV PATH=/bin', start, ...changes].map((x) => `--change=${x}`), archive, image);
+    podman('import', '--change', 'ENV PATH=/bin', '--change', start, archive, image);
+    if (changes.length > 0) {
+      writeFileSync(join(work, 'Dockerfile'), [`FROM ${image}`, ...changes].join('\n'));
+      podman('build', '--tag', image, work);
+    }
     images.add(image);
     return image;
   } finally {
@@ -93,6 +97,7 @@ export function canRunContainers() {
     }
     verdict = true;
   } catch (error) {
+    if (process.env.TEST_CONTAINER_RUNTIME) throw error;
     verdict = `NOT RUN: containers cannot run here: ${error.message}`;
   }
   return verdict;

@@ -76,4 +76,38 @@ TEST_CASE("text that a runtime could take for something else is refused",
   }
 }
 
+TEST_CASE("the network and the limits follow from what the runtime offers",
+          "[source][container]") {
+  const struct {
+    const char* version;
+    const char* info;
+    const char* network;
+    bool has_limits = true;
+  } rows[]{
+    {"podman version 4.3.1",
+     "limits [] rootless=true slirp=/usr/bin/slirp4netns",
+     "slirp4netns:allow_host_loopback=false", false},
+    {"podman version 5.4.2",
+     "limits [memory pids] rootless=true slirp=", "pasta"},
+    {"podman version 6.0.0", "limits [memory pids] rootless=true", "pasta"},
+    {"podman version 6.0.0", "limits [memory pids] rootless=false", "bridge"},
+    {"Docker version 20.10", "limits [ ]\nWARNING: No memory limit support",
+     "bridge", false},
+  };
+  run_program x;
+  x.image = "bash";
+  for (const auto& row : rows) {
+    INFO(row.version << ": " << row.info);
+    auto words = make_container_command(x, {facts_of(row.version, row.info),
+                                            "node", "name", "/private", 0, 7})
+                   .value()
+                   .create;
+    CHECK(std::ranges::count(words, std::string{"--network="} + row.network)
+          == 1);
+    CHECK((std::ranges::count(words, "--memory=7") == 1) == row.has_limits);
+  }
+  CHECK(facts_format("podman version 6.0.0").find("Slirp")
+        == std::string::npos);
+}
+
 } // namespace eventd::runtime
