@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <exception>
+#include <fstream>
 #include <string>
 #include <vector>
 
@@ -17,13 +18,23 @@ namespace eventd::actors {
 
 namespace {
 
+/// The library takes each file that it does not know for a zone, and aborts if
+/// it is none. A tzdata that is newer than the library has such files.
+bool is_zone_file(const std::string& name) {
+  std::string mark(4, ' ');
+  std::ifstream file{"/usr/share/zoneinfo/" + name};
+  return file ? file.read(mark.data(), 4) && mark == "TZif"
+              : name.find('.') == name.npos;
+}
+
 /// Reads the rules of the system's zones on its first call.
 const std::vector<const date::time_zone*>& readable_zones() {
   static const auto all = [] {
     std::vector<const date::time_zone*> found;
     try {
       for (const auto& x : date::get_tzdb().zones)
-        found.push_back(&x);
+        if (is_zone_file(x.name()))
+          found.push_back(&x);
     } catch (const std::exception&) {
       return found; // There are none.
     }
