@@ -184,10 +184,16 @@ workload_follower::status(const status_frame& in, const json::object& document,
   auto pods = pods_of_workload(core_.table, document);
   history past{in.kind, document, core_.histories()};
   advance(past, pods, in.now_ms);
+  auto with_warning = [&](json::object whole) {
+    for (const auto& pod : pods)
+      if (!pod.warning.empty())
+        ensure_object(whole["eventd"])["warning"] = pod.warning;
+    return whole;
+  };
   if (&in.kind == &deployment_kind)
-    return deployment_status(in, {past, pods, problem});
+    return with_warning(deployment_status(in, {past, pods, problem}));
   if (&in.kind == &knative_service_kind)
-    return knative_service_status(in, {past, pods, problem});
+    return with_warning(knative_service_status(in, {past, pods, problem}));
   std::optional<resolution> sink;
   if (auto to = sink_of_transform(document))
     sink = resolve(*to, core_.finder(document));
@@ -334,6 +340,8 @@ std::optional<incident> pod_incident(const pod_state& before,
                     "Back-off restarting failed container "
                       + std::string{string_at(container, "name")} + " in pod "
                       + x.name + end};
+  if (!x.warning.empty() && x.warning != before.warning)
+    return incident{true, "RuntimeLimited", x.warning};
   if (!is_new || x.reason.empty() || x.reason == "ContainerCreating")
     return {};
   if (x.reason == "ImagePullBackOff")

@@ -184,7 +184,7 @@ test('a limit or a network that the runtime cannot provide gives a warning', { s
     ${runtime} "$@" | sed s/memory//\\;s/resolv.conf/none/`, { mode: 0o755 });
   return on(t, launch(t, ['--container-runtime', weak, '--allow-image', imagePrefix]), async (scene) => {
     const warning = /cannot enforce the limit of memory.*cannot reach Services/;
-    await serve(scene, 'front');
+    has(await serve(scene, 'front'), { status: { eventd: { warning } } });
     has(await scene.get(scene.pathOf('Pod')), { items: [{ status: { eventd: { warning } } }] });
     assert.equal(await visit(scene, 'front', '/'), 'hello');
   });
