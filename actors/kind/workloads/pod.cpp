@@ -96,10 +96,6 @@ bool has_ended(const pod_state& x) {
   return x.phase == pod_phase::succeeded || x.phase == pod_phase::failed;
 }
 
-bool has_no_node(const pod_state& x) {
-  return x.reason == "Unschedulable";
-}
-
 json::object metadata_of(const pod_frame& frame, const pod_state& x) {
   json::object owner{
     {"apiVersion", frame.owner_kind->api_version()},
@@ -124,7 +120,7 @@ json::object spec_of(const pod_frame& frame, const pod_state& x) {
   container["name"] = frame.container;
   container["image"] = frame.image;
   made["containers"].emplace_array().push_back(std::move(container));
-  if (!has_no_node(x))
+  if (!x.lacks_room())
     made["nodeName"] = std::to_string(frame.node);
   return made;
 }
@@ -165,7 +161,7 @@ json::object container_status(const pod_frame& frame, const pod_state& x) {
 
 json::array conditions_of(const pod_frame& frame, const pod_state& x) {
   condition scheduled{"PodScheduled", condition_status::yes};
-  if (has_no_node(x))
+  if (x.lacks_room())
     scheduled = {scheduled.type, condition_status::no, x.reason, x.message};
   condition ready{"Ready", condition_status::yes};
   if (has_ended(x))
@@ -222,6 +218,10 @@ failure is_not_written(const resource_kind& kind) {
       ec::method_not_allowed,
       "a Replay cannot be written; start one with replay --through, or with a "
       "POST to /v1/namespaces/NAMESPACE/subscriptions/NAME/replays"};
+  if (kind.name == "Revision")
+    return {ec::method_not_allowed,
+            "only eventd creates and changes Revisions; change the template of "
+            "the Service, or give a Revision a tag in its traffic to keep it"};
   return {ec::method_not_allowed, "only eventd creates and changes "
                                     + std::string{kind.name}
                                     + "s; to run a program, create a "
@@ -242,6 +242,10 @@ json::object pod_document(const pod_frame& frame, const pod_state& x) {
     own["stopping"] = true;
   if (x.trial != trial_state::passed)
     own["trial"] = x.trial == trial_state::failed ? "Failed" : "Pending";
+  if (x.percent != 100)
+    own["percent"] = x.percent;
+  if (x.is_outdated)
+    own["outdated"] = true;
   if (!x.pin.id.empty())
     own["imageId"] = x.pin.id;
   if (!x.reason.empty())
@@ -286,6 +290,9 @@ pod_state state_of_pod(const json::object& pod) {
   x.warning = string_at(pod, "status.eventd.warning");
   if (auto word = string_at(pod, "status.eventd.trial"); !word.empty())
     x.trial = word == "Failed" ? trial_state::failed : trial_state::pending;
+  if (find_path(pod, "status.eventd.percent"))
+    x.percent = static_cast<uint32_t>(number_at(pod, "status.eventd.percent"));
+  x.is_outdated = is_true_at(pod, "status.eventd.outdated");
   x.pin = {std::string{string_at(pod, "status.eventd.imageId")},
            std::string{string_at(container, "imageID")}};
   const auto& end

@@ -68,7 +68,11 @@ struct pod_state {
   trial_state trial = trial_state::passed;
   image_pin pin = {};       ///< What it runs, if that is an image.
   std::string warning = {}; ///< See `program_news`.
+  /// How much of the traffic its revision takes without the help of another.
+  uint32_t percent = 100;
+  bool is_outdated = false; ///< A newer instance is going to replace it.
 
+  bool lacks_room() const { return reason == "Unschedulable"; }
   bool has_passed() const { return is_ready && trial == trial_state::passed; }
 
   friend bool operator==(const pod_state&, const pod_state&) = default;
