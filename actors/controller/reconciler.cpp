@@ -312,9 +312,8 @@ void reconciler::edit_object(const step_ptr& what) {
     return close(what, failure{ec::conflict,
                                "the namespace default cannot be deleted; "
                                "delete the objects in it"});
-  if (planned->action == edit_action::remove)
-    if (auto ok = workloads_.check_removal(*what->kind, *document); !ok)
-      return close(what, ok);
+  if (auto ok = workloads_.check(*what->kind, *planned, current); !ok)
+    return close(what, ok);
   if (planned->created)
     if (auto ok = check_quotas(core_, what->key, creating); !ok)
       return close(what, ok);

@@ -71,6 +71,32 @@ json::object job_sink_status(const status_frame& in,
   return made;
 }
 
+void warn_of_revisions(const history& past, object_response& made) {
+  const auto& present = past.present();
+  auto& out = made.warnings;
+  if (std::ranges::any_of(past.all, [&](const revision& x) {
+        return x.name == present.name
+               && !is_same_template(x.members, present.members);
+      }))
+    out.push_back("the template replaces the Revision " + present.name
+                  + "; give it a new name to keep both");
+  if (made.created
+      && string_at(present.members, "template.metadata.name").empty()
+      && std::ranges::count(targets_of(past.document), present.name,
+                            &traffic_target::revision)
+           > 0)
+    out.push_back("the Service is new, so " + present.name
+                  + " in its traffic means this template");
+  if (!annotation_of(past.document, no_gc_key).empty())
+    out.push_back(std::string{no_gc_key}
+                  + " has an effect only in the template");
+  if (static_cast<size_t>(std::ranges::count_if(past.all, &revision::has_no_gc))
+      > no_gc_revisions_max)
+    out.push_back(std::string{no_gc_key} + " keeps only the newest "
+                  + std::to_string(no_gc_revisions_max)
+                  + " Revisions; delete some");
+}
+
 } // namespace
 
 workload_follower::workload_follower(controller_core& core) : core_(core) {
@@ -223,6 +249,17 @@ workload_follower::changes_for(const resource_kind& kind,
   return made;
 }
 
+result<void> workload_follower::check(const resource_kind& kind,
+                                      const edit& planned,
+                                      const stored_document& current) const {
+  if (planned.action == edit_action::remove && current.document)
+    return check_removal(kind, *current.document);
+  if (planned.action == edit_action::put && &kind == &knative_service_kind)
+    return check_revision_name(planned.document, current.document,
+                               core_.histories());
+  return {};
+}
+
 result<void>
 workload_follower::check_removal(const resource_kind& kind,
                                  const json::object& document) const {
@@ -282,9 +319,7 @@ void workload_follower::warn(const resource_kind& kind,
       "modes take full effect only at its next change");
   if (&kind != &knative_service_kind)
     return;
-  if (std::ranges::count(past.all, present.name, &revision::name) > 1)
-    out.push_back("the template replaces the Revision " + present.name
-                  + "; give it a new name to keep both");
+  warn_of_revisions(past, made);
   if (auto routes = routes_ready({past, {}});
       routes.status == condition_status::no)
     out.push_back(routes.message);

@@ -41,9 +41,9 @@ public:
   derived_changes changes_for(const resource_kind& kind,
                               const json::object& document) const;
 
-  /// Refuses to delete a Revision or a ReplicaSet that is in use.
-  result<void> check_removal(const resource_kind& kind,
-                             const json::object& document) const;
+  /// Refuses to delete or overwrite a revision that is in use.
+  result<void> check(const resource_kind& kind, const edit& planned,
+                     const stored_document& current) const;
 
   /// Refuses traffic for which an older node would end all instances.
   result<void> check_traffic(const json::object& service) const;
@@ -61,6 +61,8 @@ private:
     friend bool operator==(const target&, const target&) = default;
   };
 
+  result<void> check_removal(const resource_kind& kind,
+                             const json::object& document) const;
   void read(const stored_object& x);
   json::object service_status(const status_frame& in,
                               const json::object& document) const;

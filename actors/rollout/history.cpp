@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 
 #include <boost/json/serialize.hpp>
 
@@ -15,6 +16,7 @@
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/rollout/templates.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
@@ -99,7 +101,36 @@ failure lack_of_approval(const resource_kind& kind, const revision& x) {
           because{"NodeTooOld"}};
 }
 
+/// A new Service counts from 1 again, so its traffic may mean the first
+/// revision of an earlier Service. A split shows that, and so does an export of
+/// `kn`, which has traffic only if there were several revisions.
+result<void> check_first_name(const history& fresh) {
+  const auto& service = fresh.document;
+  const auto& own = object_at(service, template_path_of(service));
+  auto name = revision_name_of(service);
+  uint32_t percent = 0;
+  for (const auto& x : targets_of(service))
+    percent += x.revision == name ? x.percent : 0;
+  auto is_export
+    = !annotation_of(own, "client.knative.dev/updateTimestamp").empty();
+  if (percent == 0 || (percent == 100 && !is_export)
+      || !string_at(own, "metadata.name").empty()
+      || !allowed_workload(fresh.kind, service, fresh.in.allowed))
+    return {};
+  return invalid_field(
+    "spec.traffic",
+    "the Service is new, so this template would become '" + name
+      + "' and get its traffic; apply the older template first (kn service "
+        "export --with-revisions --mode replay), or remove that target, or "
+        "give the template that name");
+}
+
 } // namespace
+
+bool revision::has_no_gc() const {
+  return ascii::iequals(
+    annotation_of(object_at(members, "template"), no_gc_key), "true");
+}
 
 const resource_kind* kind_of_revisions(const resource_kind& kind) {
   return &kind == &knative_service_kind ? &revision_kind
@@ -190,13 +221,21 @@ const revision* history::find(uint64_t number) const {
   return found == all.end() ? nullptr : &*found;
 }
 
+/// Templates may share a name. Traffic that names one of them stays with it.
 const revision* history::find(std::string_view name) const {
+  auto rank = [this](const revision& x) {
+    auto is_named = std::ranges::any_of(traffic, [&](const traffic_share& y) {
+      return y.revision == x.number && !y.is_latest;
+    });
+    return std::tuple{is_named && x.has_been_ready(), x.is_ready(),
+                      !x.is_withdrawn()};
+  };
   const revision* found = nullptr;
   for (const auto& x : all)
     if (x.name == name
         || (!name.empty()
             && string_at(x.members, "template.metadata.name") == name))
-      found = found && x.is_withdrawn() ? found : &x;
+      found = found && rank(x) < rank(*found) ? found : &x;
   return found;
 }
 
@@ -261,6 +300,10 @@ void history::add(json::object members, template_author author) {
            && is_same_template(x.members, members);
   });
   if (known == all.end()) {
+    // A user may have given an older template the name of this number.
+    while (&kind == &knative_service_kind
+           && find(revision_name_of(document_of({next}))))
+      ++next;
     all.push_back({next, next, author, false});
   } else if (&*known != &present()) {
     if (&*known != latest_ready())
@@ -288,6 +331,7 @@ void history::prune() {
     room -= room > 0 && !is_in_use(*x) ? 1 : 0;
   }
   size_t count = 0;
+  size_t marked = 0;
   size_t bytes = 0;
   std::vector<uint64_t> dropped;
   for (auto i = all.size(); i-- > 0;) {
@@ -295,8 +339,10 @@ void history::prune() {
     if (&x == standby() || is_in_use(x))
       continue;
     bytes += json::serialize(x.members).size();
-    if ((std::ranges::count(spares, &x) == 0 && ++count > room)
-        || bytes > history_bytes_max)
+    auto is_kept = std::ranges::count(spares, &x) > 0
+                   || (&kind == &knative_service_kind && x.has_no_gc()
+                       && ++marked <= no_gc_revisions_max);
+    if ((!is_kept && ++count > room) || bytes > history_bytes_max)
       dropped.push_back(x.number);
   }
   std::erase_if(all, [&](const revision& x) {
@@ -340,6 +386,31 @@ json::object history::notes() const {
                                     {"tag", x.tag},
                                     {"latest", x.is_latest}}));
   return made;
+}
+
+result<void> check_revision_name(const json::object& service,
+                                 const json::object* old, history_context in) {
+  auto members = template_members(service);
+  if ((old && is_same_template(members, template_members(*old)))
+      || !own_url(service, in.services).empty())
+    return {};
+  history past{knative_service_kind, old ? *old : service, in};
+  if (!old)
+    return check_first_name(past);
+  auto path = template_path_of(service) + ".metadata.name";
+  std::string name{string_at(service, path)};
+  // A revision that has never worked may be repaired, or approved.
+  const auto* named = name.empty() ? nullptr : past.find(name);
+  if (!named || !named->has_been_ready()
+      || is_same_template(named->members, members)
+      || std::ranges::none_of(targets_of(service),
+                              [&](const traffic_target& x) {
+                                return past.find(x.revision) == named;
+                              }))
+    return {};
+  return invalid_field(path, "the traffic names the Revision '" + name
+                               + "', which has another template; give this one "
+                                 "a new name (kn: --revision-name), or none");
 }
 
 void note_template(const resource_kind& kind, json::object& workload,

@@ -22,6 +22,11 @@ enum class template_author : uint8_t {
   node_too_old, ///< It is not known, because a member would not say.
 };
 
+/// A template with this annotation stays in the history of its Service. Only
+/// the newest so many do, because later templates often inherit it.
+inline constexpr std::string_view no_gc_key = "serving.knative.dev/no-gc";
+inline constexpr size_t no_gc_revisions_max = 50;
+
 /// One template that a workload has had.
 struct revision {
   uint64_t number = 1; ///< It never changes, and its Pods have it.
@@ -43,6 +48,8 @@ struct revision {
 
   bool is_ready() const { return ready_ms != 0; }
   bool is_withdrawn() const { return withdrawals > 0 && !is_ready(); }
+  bool has_been_ready() const { return withdrawals > 0 || is_ready(); }
+  bool has_no_gc() const;
 };
 
 /// What a history is read from, beside its workload.
@@ -113,6 +120,13 @@ private:
 
 /// Returns the kind that shows the revisions of this one, or null.
 const resource_kind* kind_of_revisions(const resource_kind& kind);
+
+/// Refuses a Knative Service whose template would take the place of another
+/// revision that its traffic names.
+/// @param old the stored Service, or null
+/// @errors `ec::invalid_resource`
+result<void> check_revision_name(const json::object& service,
+                                 const json::object* old, history_context in);
 
 /// Notes the next revision and its author, if the workload is new or its
 /// template differs from that of `old`.

@@ -97,4 +97,67 @@ TEST_CASE_METHOD(rollout_bench,
   CHECK(start() == "/opt/b");
 }
 
+namespace {
+
+json::object named_template(const char* name, const std::string& program) {
+  auto made = tests::document(
+    tests::template_with(R"("command": [")" + program + "\"]"));
+  made["metadata"].get_object()["name"] = name;
+  return made;
+}
+
+} // namespace
+
+TEST_CASE_METHOD(rollout_bench,
+                 "no template takes the name of a revision that traffic names",
+                 "[rollout]") {
+  auto admits
+    = [&](const char* name, const char* program, bool is_new = false) {
+        auto next = stored;
+        next["spec"].get_object()["template"] = named_template(name, program);
+        return check_revision_name(next, is_new ? nullptr : &stored, past().in)
+          .has_value();
+      };
+  write_template(named_template("blue", "/opt/a"));
+  route(R"([{"revisionName": "shop-00001"}])");
+  CHECK(admits("", "/opt/a", true));
+  route(R"([{"revisionName": "shop-00001", "percent": 90}, {"percent": 10}])");
+  CHECK(!admits("", "/opt/a", true));
+  CHECK(admits("shop-00001", "/opt/a", true));
+  route(R"([{"revisionName": "blue"}])");
+  CHECK(admits("blue", "/opt/b")); // It has never worked.
+  settle({pod_of_revision(1)});
+  CHECK(!admits("blue", "/opt/b"));
+  CHECK(admits("green", "/opt/b"));
+  write_and_prove("/opt/b");
+  CHECK(!admits("blue", "/opt/b"));
+  CHECK(admits("blue", "/opt/a"));
+  route("[]");
+  CHECK(admits("blue", "/opt/b"));
+}
+
+TEST_CASE_METHOD(rollout_bench,
+                 "traffic stays with the revision that it has named",
+                 "[rollout]") {
+  write_template(named_template("shop-00003", "/opt/a"));
+  settle({pod_of_revision(1)});
+  write_template(named_template("shop-00003", "/opt/b"));
+  route(R"([{"revisionName": "shop-00003"}])");
+  settle();
+  settle({pod_of_revision(2)});
+  CHECK(shares() == "1:100 ");
+  write_and_prove("/opt/c");
+  CHECK(past().present().name == "shop-00004");
+  CHECK(revision_of(object_of(1)) == 1);
+}
+
+TEST_CASE_METHOD(rollout_bench, "no-gc keeps a revision", "[rollout]") {
+  write_template(tests::document(tests::template_with(
+    R"("command": ["/opt/a"])", "", R"("serving.knative.dev/no-gc": "true")")));
+  for (int i = 0; i < 12; ++i)
+    write("/opt/" + std::to_string(i));
+  CHECK(past().find(1));
+  CHECK(!past().find(2));
+}
+
 } // namespace eventd::actors
