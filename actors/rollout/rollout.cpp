@@ -56,7 +56,7 @@ void judge_revision(const history& past, revision& x, const pod_summary& pods,
   if (x.is_ready()) {
     x.reason.clear();
     x.message.clear();
-  } else if (pods.failing) {
+  } else if (pods.failing && !pods.failing->lacks_room()) {
     x.reason = pods.failing->reason;
     x.message = "Pod " + pods.failing->name + ": " + pods.failing->message;
   }
@@ -73,10 +73,14 @@ pod_summary summary_of(const revision& x, std::span<const pod_state> pods) {
     ++made.all;
     made.ready += (x.is_ready() ? pod.is_ready : pod.has_passed()) ? 1 : 0;
     made.passed += pod.has_passed() ? 1 : 0;
+    made.without_room += pod.lacks_room() ? 1 : 0;
+    made.outdated += pod.is_outdated ? 1 : 0;
+    made.percent = std::min(made.percent, pod.percent);
     made.has_failed = made.has_failed || pod.trial == trial_state::failed;
     if (pod.reason == "Unhealthy")
       made.late = &pod;
-    else if (!pod.reason.empty() && pod.reason != "ContainerCreating")
+    else if (!pod.reason.empty() && pod.reason != "ContainerCreating"
+             && !(made.failing && pod.lacks_room()))
       made.failing = &pod;
   }
   return made;
@@ -145,7 +149,9 @@ void advance(history& past, std::span<const pod_state> pods, int64_t now_ms) {
   auto has_passed = [&](uint64_t number) {
     const auto& x = *past.find(number);
     auto spec = past.startable(x);
-    return spec && summary_of(x, pods).passed >= std::max(spec->scale.min, 1U);
+    auto own = summary_of(x, pods);
+    return spec && own.passed > 0
+           && own.passed + own.without_room >= spec->scale.min;
   };
   if (&past.kind == &knative_service_kind)
     if (auto move = move_with(past, past.latest_ready());

@@ -21,6 +21,9 @@ struct pod_summary {
   uint32_t all = 0;
   uint32_t ready = 0;  ///< Without those on trial, until the revision is ready.
   uint32_t passed = 0; ///< They are ready, and have passed their trial.
+  uint32_t without_room = 0;
+  uint32_t outdated = 0;
+  uint32_t percent = 100;  ///< The least that one of them notes.
   bool has_failed = false; ///< One has failed its trial.
   const pod_state* failing = nullptr;
   const pod_state* late = nullptr; ///< Its port is not open yet.

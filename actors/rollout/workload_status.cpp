@@ -96,6 +96,31 @@ condition progressing(const workload_facts& facts, uint32_t wanted,
                     : "its Pods are being started or replaced"};
 }
 
+/// Says which revision still lacks the Pods for its share, if any.
+condition traffic_moved(const workload_facts& facts, const char* type) {
+  const auto& past = facts.past;
+  auto move = move_with(past, past.latest_ready());
+  auto is_in_effect = move && move->to == past.traffic;
+  for (const auto& x : past.all) {
+    auto pods = summary_of(x, facts.pods);
+    if (!move || pods.percent >= percent_of(move->to, x.number))
+      continue;
+    auto words = "Revision " + x.name + " has " + std::to_string(pods.ready)
+                 + " of " + std::to_string(pods.all)
+                 + " Pods ready, so the previous Pods still serve"
+                 + (pods.failing ? "; " + words_of_pod(*pods.failing) : "");
+    if (is_in_effect)
+      return {type, condition_status::unknown, "TrafficNotMigrated", words};
+    if (pods.has_failed && pods.failing)
+      return {type, condition_status::no, pods.failing->reason, words};
+  }
+  if (is_in_effect)
+    return {type, condition_status::yes};
+  return {type, condition_status::unknown, "TrafficNotMigrated",
+          "the traffic moves once each revision that gets more of it has a "
+          "ready Pod, or as many as its min-scale"};
+}
+
 } // namespace
 
 std::string cluster_host_of(const json::object& object,
@@ -130,7 +155,9 @@ condition condition_of(const workload_facts& facts, const revision& x,
     return {type, condition_status::no, spec.error().reason,
             "eventd does not start it: " + spec.error().detail};
   auto pods = summary_of(x, facts.pods);
-  if (pods.failing && pods.ready == 0)
+  // On a full node, one Pod is enough to prove a revision.
+  if (pods.failing && pods.ready == 0
+      && (!pods.failing->lacks_room() || pods.without_room == pods.all))
     return {type, condition_status::no, pods.failing->reason,
             words_of_pod(*pods.failing)};
   if (x.is_ready() && pods.has_failed && pods.passed == 0)
@@ -140,6 +167,10 @@ condition condition_of(const workload_facts& facts, const revision& x,
   if (x.is_ready() && pods.failing)
     return {type, condition_status::yes, pods.failing->reason,
             words_of_pod(*pods.failing)};
+  if (x.is_ready() && pods.outdated > 0)
+    return {type, condition_status::yes, "ReplacingPods",
+            "Pods that still have an old Secret, ConfigMap or sink: "
+              + std::to_string(pods.outdated)};
   if (x.is_ready())
     return {type, condition_status::yes};
   if (!x.reason.empty())
@@ -179,12 +210,7 @@ condition routes_ready(const workload_facts& facts) {
   if (!past.latest_ready())
     return {type, condition_status::unknown, "RevisionMissing",
             "no revision has been ready yet"};
-  if (auto move = move_with(past, past.latest_ready());
-      !move || move->to != past.traffic)
-    return {type, condition_status::unknown, "TrafficNotMigrated",
-            "the traffic moves once each revision that gets more of it has a "
-            "ready Pod, or as many as its min-scale"};
-  return {type, condition_status::yes};
+  return traffic_moved(facts, type);
 }
 
 json::object knative_service_status(const status_frame& in,

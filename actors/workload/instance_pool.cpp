@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <limits>
 #include <tuple>
 #include <utility>
 
@@ -33,8 +34,11 @@ void instance_pool::configure(pool_order order) {
         x = fresh;
   };
   renew(serving_);
-  for (auto& x : instances_)
+  for (auto& x : instances_) {
     renew(x.from);
+    x.pod.is_outdated
+      = x.from != order.wanted && order.shape != workload_shape::job;
+  }
   if (order_.wanted && order_.wanted->revision != order.wanted->revision)
     pin_ = {};
   order_ = std::move(order);
@@ -117,6 +121,11 @@ void instance_pool::finish_unsent(uint64_t id, moment now) {
 void instance_pool::take(const std::string& pod,
                          const result<program_news>& news,
                          const std::string& last_line, moment now) {
+  // Use the room of an ended process before another workload does.
+  if (news && news->end)
+    for (auto& other : instances_)
+      if (other.pod.lacks_room())
+        other.due_ms = now.ms;
   auto* x = find(pod);
   if (!x)
     return;
@@ -171,9 +180,12 @@ int64_t instance_pool::trial_ms_of(const instance& x) const {
 }
 
 bool instance_pool::has_passed() const {
-  return std::ranges::count_if(instances_, &pod_state::has_passed,
-                               &instance::pod)
-         >= std::max(order_.scale.min, 1U);
+  auto count = [this](auto holds) {
+    return std::ranges::count_if(instances_, holds, &instance::pod);
+  };
+  auto passed = count(&pod_state::has_passed);
+  return passed > 0
+         && passed + count(&pod_state::lacks_room) >= order_.scale.min;
 }
 
 void instance_pool::decide(moment now) {
@@ -216,6 +228,8 @@ instance& instance_pool::create(const blueprint_ptr& from, moment now) {
   x.pod.created_ms = x.pod.changed_ms = now.wall_ms;
   x.pod.reason = "ContainerCreating";
   x.pod.trial = trial_state::pending;
+  x.pod.percent = percent_;
+  x.pod.is_outdated = from != order_.wanted;
   x.due_ms = now.ms;
   return x;
 }
@@ -430,17 +444,25 @@ void instance_pool::choose_blueprint(moment now) {
     needed_ms_.push_back(now.ms);
 }
 
+size_t instance_pool::instances_for(size_t requests) const {
+  const auto& rules = order_.scale;
+  size_t each = std::max(rules.concurrency == 0
+                           ? rules.target
+                           : std::min(rules.target, rules.concurrency),
+                         1U);
+  return std::min<size_t>((requests + each - 1) / each, rules.max);
+}
+
 /// More instances come at once, and a spare one goes after `idle_ms`.
 uint32_t instance_pool::instances_needed(moment now) {
   const auto& rules = order_.scale;
   if (order_.shape == workload_shape::constant)
     return rules.min;
-  size_t each = std::max(rules.concurrency == 0
-                           ? rules.target
-                           : std::min(rules.target, rules.concurrency),
-                         1U);
-  auto need = std::min<size_t>(
-    (waiting_.size() + running_.size() + each - 1) / each, rules.max);
+  auto need = instances_for(load());
+  if (growth_) {
+    need = std::max(need, growth_->instances);
+    wake_at(growth_->end_ms);
+  }
   // Those that were needed at the last call have been needed until now.
   auto until_now = std::max(need, std::exchange(last_need_, need));
   needed_ms_.resize(std::max(needed_ms_.size(), until_now));
@@ -457,10 +479,17 @@ uint32_t instance_pool::instances_needed(moment now) {
   return std::max(rules.min, static_cast<uint32_t>(needed_ms_.size()));
 }
 
+uint32_t instance_pool::instances_allowed(moment now) {
+  if (!ceiling_ || now.ms >= ceiling_->end_ms)
+    return UINT32_MAX;
+  wake_at(ceiling_->end_ms);
+  return static_cast<uint32_t>(ceiling_->instances);
+}
+
 /// Replaces old instances one by one. There is at most one more than needed,
 /// and no ready one ends before another has taken its place.
 void instance_pool::scale(moment now) {
-  auto needed = instances_needed(now);
+  auto needed = std::min(instances_needed(now), instances_allowed(now));
   const auto& wanted = order_.wanted;
   auto proves = order_.shape == workload_shape::on_demand && !order_.is_proven;
   if (proves && serving_ == wanted)
@@ -506,11 +535,11 @@ void instance_pool::scale(moment now) {
 }
 
 /// The instance with the fewest requests gets the next one. Once a new template
-/// is ready, users expect it to answer, so the old instances come last.
+/// is ready, users expect it to answer, so its instances win a tie.
 void instance_pool::assign() {
   auto room = order_.scale.concurrency;
   auto rank = [this](const instance& x) {
-    return std::tuple{x.from != serving_, x.busy, x.last_request};
+    return std::tuple{x.busy, x.from != serving_, x.last_request};
   };
   for (; !waiting_.empty(); waiting_.pop_front()) {
     instance* best = nullptr;
@@ -528,6 +557,79 @@ void instance_pool::assign() {
     steps_.sends.push_back(
       {id, best->address, order_.timeout_ms, order_.has_own_timeout});
   }
+}
+
+// -- handover -----------------------------------------------------------------
+
+size_t instance_pool::ready() const {
+  return static_cast<size_t>(
+    std::ranges::count_if(instances_, &pod_state::is_ready, &instance::pod));
+}
+
+size_t instance_pool::updated() const {
+  return static_cast<size_t>(
+    std::ranges::count_if(instances_, [](const instance& x) {
+      return x.pod.is_ready && !x.pod.is_outdated;
+    }));
+}
+
+std::pair<bool, double> instance_pool::pressure() const {
+  auto count = ready();
+  if (count == 0)
+    return {true, std::numeric_limits<double>::max()};
+  auto each = static_cast<double>(load()) / static_cast<double>(count);
+  auto room = order_.scale.concurrency;
+  auto is_full = room > 0 && each >= room;
+  return {is_full, is_full ? each / room : each};
+}
+
+bool instance_pool::grow_for(size_t requests, moment now) {
+  auto count = ready();
+  if (!growth_ || count > grown_) {
+    growth_ = timed_size{0, now.ms + order_.progress_deadline_ms};
+    grown_ = count;
+  }
+  growth_->instances
+    = std::max<size_t>(instances_for(requests), order_.scale.min);
+  // They stay even if the handover ends before their first request.
+  last_need_ = std::max(last_need_, growth_->instances);
+  return count < growth_->instances && now.ms < growth_->end_ms;
+}
+
+void instance_pool::carry(uint32_t percent) {
+  growth_.reset();
+  if (std::exchange(percent_, percent) != percent)
+    for (auto& x : instances_)
+      x.pod.percent = percent;
+}
+
+bool instance_pool::is_replacing() const {
+  return std::ranges::any_of(instances_, &pod_state::is_outdated,
+                             &instance::pod);
+}
+
+bool instance_pool::is_changing() const {
+  return (!order_.is_proven || growth_ || is_replacing())
+         && order_.wanted->launch
+         && std::ranges::none_of(instances_, [](const instance& x) {
+              return !x.pod.is_outdated && x.pod.trial == trial_state::failed;
+            });
+}
+
+bool instance_pool::lacks_room() const {
+  auto found = false;
+  for (const auto& x : instances_) {
+    if (x.pod.is_ready || x.pod.is_outdated || !x.is_active())
+      continue;
+    if (!x.pod.lacks_room() || x.process != process_stage::none)
+      return false;
+    found = true;
+  }
+  return found;
+}
+
+void instance_pool::give_room(moment now) {
+  ceiling_ = timed_size{ready() - 1, now.ms + order_.progress_deadline_ms};
 }
 
 } // namespace eventd::actors

@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "actors/kind/workloads/workload_spec.hpp"
@@ -139,13 +140,56 @@ public:
 
   bool is_empty() const { return instances_.empty() && waiting_.empty(); }
 
-  /// Whether enough instances have passed their trial: one, or `scale.min`.
+  /// Whether enough instances have passed their trial: one, or as many of
+  /// `scale.min` as the node has room for.
   bool has_passed() const;
 
   /// Returns an instance that says why, if none can take requests soon.
   const instance* broken() const;
 
+  // -- for `handover` ---------------------------------------------------------
+
+  uint64_t revision() const { return order_.wanted->revision; }
+  size_t load() const { return waiting_.size() + running_.size(); }
+
+  /// These count the ready instances: all, and those that are up to date.
+  size_t ready() const;
+  size_t updated() const;
+
+  /// Returns whether a request would wait, and the load of each instance.
+  std::pair<bool, double> pressure() const;
+
+  /// Starts the instances for so many requests at a time, until `carry`.
+  /// @returns false once they are ready, or if no further one has become ready
+  ///   within the progress deadline
+  bool grow_for(size_t requests, moment now);
+  bool is_growing() const { return growth_.has_value(); }
+
+  /// Notes the percent of the traffic that it takes without help.
+  void carry(uint32_t percent);
+  uint32_t percent() const { return percent_; }
+
+  /// Whether some of its instances are not up to date.
+  bool is_replacing() const;
+
+  /// Whether it starts instances because of a change, and none has failed.
+  bool is_changing() const;
+
+  /// Whether its new instances wait for nothing but room on the node.
+  bool lacks_room() const;
+
+  /// Runs with one instance less, at most until the progress deadline.
+  /// @pre `ready() > 1`
+  void give_room(moment now);
+  void take_room_back() { ceiling_.reset(); }
+
 private:
+  /// A number of instances that holds for a limited time.
+  struct timed_size {
+    size_t instances = 0;
+    int64_t end_ms = 0;
+  };
+
   instance* find(const std::string& pod);
   instance& create(const blueprint_ptr& from, moment now);
   void drain(instance& x, int64_t drain_ms, moment now);
@@ -156,7 +200,9 @@ private:
   void wake_at(std::optional<int64_t> ms);
 
   void choose_blueprint(moment now);
+  size_t instances_for(size_t requests) const;
   uint32_t instances_needed(moment now);
+  uint32_t instances_allowed(moment now);
   void scale(moment now);
   void assign();
 
@@ -180,6 +226,10 @@ private:
   size_t last_need_ = 0; ///< How many were needed at the last `next`.
   /// The first build that `order_.wanted` has run, until its order has one.
   image_pin pin_;
+  uint32_t percent_ = 0;
+  std::optional<timed_size> growth_; ///< See `grow_for`.
+  size_t grown_ = 0; ///< The most that were ready during `growth_`.
+  std::optional<timed_size> ceiling_; ///< See `give_room`.
   bool is_ending_ = false;
   workload_steps steps_;
 };

@@ -16,11 +16,9 @@ void workload_core::configure(workload_order order) {
   order_ = std::move(order);
   for (const auto& [number, x] : order_.pools)
     pools_.try_emplace(number, blank_).first->second.configure(x);
-  for (auto& [number, x] : pools_)
-    if (!order_.pools.contains(number)) {
-      x.retire();
-      credits_.erase(number);
-    }
+  std::erase_if(credits_, [this](const auto& x) {
+    return !order_.pools.contains(x.first);
+  });
 }
 
 void workload_core::end(int64_t drain_ms, moment now) {
@@ -71,7 +69,7 @@ instance_pool* workload_core::choose() {
   if (!best)
     return nullptr;
   credits_[*best] -= sum;
-  return &pools_.at(*best);
+  return &handover_.taker(pools_, pools_.at(*best));
 }
 
 result<void> workload_core::add(instance_pool::request x, std::string_view host,
@@ -129,7 +127,7 @@ bool workload_core::move_requests(workload_steps& steps, moment now) {
   auto kept = shares();
   auto has_moved = false;
   for (auto& [number, pool] : pools_) {
-    if (kept.empty() || kept.contains(number))
+    if (kept.empty() || kept.contains(number) || handover_.is_helper(number))
       continue;
     for (const auto& x : pool.give_back()) {
       has_moved = true;
@@ -140,15 +138,24 @@ bool workload_core::move_requests(workload_steps& steps, moment now) {
   return has_moved;
 }
 
+/// Returns whether the pools have something new to do.
+bool workload_core::follow_table(workload_steps& steps, moment now) {
+  auto has_changed = handover_.follow(pools_, table(), now);
+  for (auto& [number, x] : pools_)
+    if (!order_.pools.contains(number) && !handover_.is_helper(number))
+      x.retire();
+  return move_requests(steps, now) || has_changed;
+}
+
 workload_steps workload_core::next(moment now) {
   workload_steps steps;
   auto drive = [&] {
     for (auto& [number, x] : pools_)
       steps = x.next(now, std::move(steps));
   };
-  move_requests(steps, now);
+  follow_table(steps, now);
   drive();
-  if (move_requests(steps, now)) // An instance has just passed its trial.
+  if (follow_table(steps, now)) // An instance may have just become ready.
     drive();
   std::erase_if(pools_, [this](const auto& x) {
     return !order_.pools.contains(x.first) && x.second.is_empty();

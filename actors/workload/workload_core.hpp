@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/kind/workloads/traffic.hpp"
-#include "actors/workload/instance_pool.hpp"
+#include "actors/workload/handover.hpp"
 #include "actors/workload/transform_relay.hpp"
 
 namespace eventd::actors {
@@ -36,7 +36,7 @@ public:
   /// @param blank is copied for each new pool
   explicit workload_core(instance_pool blank) : blank_(std::move(blank)) {}
 
-  /// A pool that the order lacks finishes its requests, and ends.
+  /// A pool that the order lacks ends after its handover and its requests.
   void configure(workload_order order);
   void end(int64_t drain_ms, moment now);
   void remove(const std::string& pod, moment now);
@@ -63,11 +63,13 @@ private:
   std::map<uint64_t, int64_t> shares() const;
   instance_pool* choose();
   instance_pool* pool_of(uint64_t request);
+  bool follow_table(workload_steps& steps, moment now);
   bool move_requests(workload_steps& steps, moment now);
 
   instance_pool blank_;
   workload_order order_;
-  std::map<uint64_t, instance_pool> pools_;
+  pool_map pools_;
+  handover handover_;
   std::map<uint64_t, int64_t> credits_; ///< By pool: see `choose`.
   bool is_ending_ = false;
 };

@@ -4,6 +4,7 @@
 #include "actors/rollout/rollout.hpp"
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "tests/actors/rollout/rollout_bench.hpp"
 
@@ -82,7 +83,12 @@ TEST_CASE_METHOD(rollout_bench, "traffic waits for the min-scale of a revision",
     tests::template_with(R"("command": ["/opt/b"])", "",
                          R"("autoscaling.knative.dev/min-scale": "2")")));
   CHECK(settle({pod_of_revision(2)}) == "Unknown TrafficNotMigrated");
-  CHECK(settle({pod_of_revision(2), pod_of_revision(2)}) == "True ");
+  auto crashing = pod_of_revision(2, "CrashLoopBackOff", trial_state::failed);
+  crashing.percent = 0;
+  CHECK(settle({pod_of_revision(2), crashing}) == "False CrashLoopBackOff");
+  CHECK(shares() == "1:100 ");
+  auto second = pod_of_revision(2, GENERATE("", "Unschedulable"));
+  CHECK(settle({pod_of_revision(2), second}) == "True ");
 }
 
 TEST_CASE_METHOD(

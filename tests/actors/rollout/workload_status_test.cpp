@@ -93,4 +93,27 @@ TEST_CASE("a workload says that its revision cannot be stored", "[rollout]") {
   CHECK(deployment.settle({}, "Progressing") == "False ReplicaSetCreateError");
 }
 
+TEST_CASE_METHOD(rollout_bench, "a Service says that old Pods still serve",
+                 "[rollout]") {
+  write_and_prove("/opt/a");
+  write("/opt/b");
+  auto pod = pod_of_revision(2);
+  pod.percent = 10;
+  CHECK(settle({pod}) == "Unknown TrafficNotMigrated");
+  pod.percent = 100;
+  CHECK(settle({pod}) == "True ");
+  pod.is_outdated = true;
+  CHECK(settle({pod}, "ConfigurationsReady") == "True ReplacingPods");
+}
+
+TEST_CASE_METHOD(rollout_bench,
+                 "a full node fails a revision only while no Pod has room",
+                 "[rollout]") {
+  write("/opt/a");
+  auto waiting = pod_of_revision(1, "Unschedulable");
+  CHECK(settle({waiting}) == "False Unschedulable");
+  CHECK(settle({waiting, pod_of_revision(1, "ContainerCreating")})
+        == "Unknown Deploying");
+}
+
 } // namespace eventd::actors

@@ -158,12 +158,12 @@ TEST_CASE_METHOD(workload_bench,
   CHECK(stopped() == pod_names{"r1-2"});
   CHECK(first().is_ready);
 
-  // An old instance gets only what the new ones have no room for.
+  // An old instance gets a request only if the new ones have more.
   CHECK(!core.finish(1));
   ask(3);
   REQUIRE(last.sends.size() == 3);
-  CHECK(last.sends[1].address == "r2-3");
-  CHECK(last.sends[2].address == "r1-1");
+  CHECK(last.sends[0].address == "r2-3");
+  CHECK(last.sends[1].address == "r1-1");
 }
 
 TEST_CASE_METHOD(workload_bench,

@@ -92,6 +92,7 @@ TEST_CASE_METHOD(traffic_bench,
                  "[workload]") {
   order.moves[0].awaits.clear();
   core.configure(order);
+  step(0);
   crash();
   CHECK(spread() == std::array{90, 0});
   step(1'000);

@@ -20,6 +20,7 @@ process.on('exit', () => rmSync(programDir, { recursive: true, force: true }));
 
 // It notes each request in the file NOTES before it answers. It listens only once
 // the file START exists, and answers only once the file GO does, if they are named.
+// The instance that creates the file FIRST does not wait for START.
 // After a request for /close, it keeps running but no longer listens.
 writeFileSync(join(programDir, 'server.cjs'), `#!${process.execPath}
 const fs = require('fs');
@@ -43,7 +44,8 @@ const server = require('http').createServer((request, response) => {
     response.end(note);
   }, Number(env.TAKES_MS ?? 0))));
 });
-when(env.START, () => server.listen(env.PORT, '127.0.0.1'));
+const isFirst = () => { try { return fs.openSync(env.FIRST, 'wx'); } catch { return false; } };
+when(!isFirst() && env.START, () => server.listen(env.PORT, '127.0.0.1'));
 `, { mode: 0o755 });
 
 export const serviceRef = { apiVersion: 'serving.knative.dev/v1', kind: 'Service', name: 's' };

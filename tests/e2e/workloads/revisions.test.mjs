@@ -100,6 +100,42 @@ it('keeps the good version through more broken ones than its history holds', asy
   has(await answerer(at), '1');
 });
 
+it('lets busy old instances serve until the new ones can carry the load', async (at) => {
+  const settings = { containerConcurrency: 1, scale: { 'max-scale': 3 } };
+  await at.createService({ ...settings, ...version('1', { TAKES_MS: '50' }) });
+  const state = { isOver: false };
+  const load = Promise.all(range(3).map(async () => {
+    while (!state.isOver)
+      await answerer(at);
+  }));
+  const servers = (from) => [...new Map(at.notes().slice(from).map((x) => [x.pid, x.env.VERSION])).values()].sort().join('');
+  try {
+    await until(() => servers(0), '111');
+    await at.changeService({ ...settings, ...version('2', { TAKES_MS: '50', FIRST: at.file('first'), START: at.file('start') }) });
+    await at.ready({ status: 'Unknown', message: /s-00002 has 1 of 3 Pods ready/ });
+    const from = at.notes().length;
+    await until(() => servers(from), '1112');
+    at.touch('start');
+    await at.ready();
+    has(await Promise.all(range(6).map(() => answerer(at))), Array(6).fill('2'));
+    await until(async () => (await at.pods()).map((x) => x.metadata.labels.app), Array(3).fill('s-00002'));
+  } finally {
+    state.isOver = true;
+    await load;
+  }
+});
+
+it('refuses to overwrite a revision that its traffic names', async (at) => {
+  await at.createService(version('1'));
+  await at.ready();
+  const spec = { ...at.template(version('2')), traffic: canary };
+  const again = { apiVersion: 'serving.knative.dev/v1', kind: 'Service', metadata: { name: 's' }, spec };
+  has(await at.patchService({ ...spec, template: { ...spec.template, metadata: { name: 's-00001' } } }),
+    { status: 422, body: { detail: /has another template/ } });
+  await at.http('DELETE', `${at.path}/s`);
+  has(await at.http('POST', `${at.path}?dryRun=All`, again), { status: 422, body: { detail: /would become 's-00001'/ } });
+});
+
 it('cuts an event off after timeoutSeconds', async (at) => {
   await at.createService({ env: { GO: at.file('never') }, timeoutSeconds: 1 });
   await at.subscribeService({ delivery: { retry: 0, timeout: 'PT1H' } });
