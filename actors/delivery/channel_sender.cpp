@@ -14,10 +14,12 @@
 
 #include "actors/delivery/channel_target.hpp"
 #include "actors/delivery/stored_event.hpp"
+#include "actors/protocol/delivery_notes.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/http_status.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/protocol/storage_meter.hpp"
+#include "actors/subscription/inheritance.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -171,6 +173,12 @@ private:
                                                      const target& to) const {
     if (auto ok = admit(x, to); !ok)
       return result<delivery_outcome>{ok.error()};
+    if (auto why = header_value(x.headers, plain_result_note); !why.empty()) {
+      delivery_outcome refused;
+      refused.status = 422;
+      refused.error = refused.body = why;
+      return refused;
+    }
     const auto& key = to.channel->key;
     const auto& path = to.channel->path;
     if (path != "/" && !path.starts_with("/?"))
@@ -272,6 +280,9 @@ private:
     if (!what.match_elements<caf::error>()) {
       delivery_outcome stored;
       stored.status = 202;
+      if (what.match_elements<append_result>()
+          && what.get_as<append_result>(0).duplicates > 0)
+        stored.headers.emplace_back(duplicate_note, "1");
       return finish(x, std::move(stored));
     }
     const auto& error = what.get_as<caf::error>(0);

@@ -9,6 +9,7 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/kind/eventing/eventing.hpp"
+#include "actors/protocol/delivery_notes.hpp"
 #include "actors/queue/carried_message.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/subscription/dead_letter.hpp"
@@ -33,6 +34,10 @@ header_list headers_to_store(const delivery_request& request) {
                                  : x.name != cause_header)
       out.emplace_back(x.name, x.value);
   out.insert(out.end(), request.headers.begin(), request.headers.end());
+  // It is about to lose the attribute that tells it from other dead letters.
+  if (request.leg == delivery_leg::dead_letter
+      && request.event[0].find("knativeerrordest"))
+    add_cause(out, request.event[0]);
   return out;
 }
 
@@ -125,7 +130,8 @@ result<event_batch> event_to_store(const delivery_request& request,
   for (const auto& [name, value] : headers)
     if (name.starts_with(envelope_header))
       may_have_message = true;
-    else if (name != hops_header && name != storage::position_header)
+    else if (name != hops_header && name != storage::position_header
+             && !name.starts_with(note_prefix))
       attributes.push_back({name, value, attribute_type::header, {}});
   auto carried = may_have_message ? message_to_carry(request) : "";
   if (!carried.empty())

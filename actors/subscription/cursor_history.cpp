@@ -43,6 +43,26 @@ std::optional<event_state> cursor_history::state_at(uint64_t offset) const {
   return {};
 }
 
+void cursor_history::add_duplicate(log_offset offset) {
+  auto at
+    = std::ranges::lower_bound(duplicates, offset, {}, &offset_range::end);
+  if (at == duplicates.end() || offset + 1 < at->first)
+    at = duplicates.insert(at, {offset, offset + 1});
+  *at = {std::min(at->first, offset), std::max(at->end, offset + 1)};
+  if (auto next = at + 1; next != duplicates.end() && next->first == at->end) {
+    at->end = next->end;
+    duplicates.erase(next);
+  }
+  if (duplicates.size() > duplicate_ranges_max)
+    duplicates.erase(duplicates.begin());
+}
+
+bool cursor_history::has_duplicate(log_offset offset) const {
+  return std::ranges::any_of(duplicates, [offset](const auto& x) {
+    return x.first <= offset && offset < x.end;
+  });
+}
+
 void cursor_history::add_lacking(uint64_t offset) {
   lacking_from = lacking++ == 0 ? offset : std::min(lacking_from, offset);
   mark(offset, offset + 1, event_state::failed);
@@ -71,14 +91,21 @@ void cursor_history::on_seek(const cursor& from, uint64_t touched,
 
 std::string encode(const cursor_history& x) {
   std::string out;
-  for (auto number :
-       {x.filter_mark, x.filter_from, x.reached, x.listed, x.lacking,
-        x.lacking_from, x.failures_in_row, x.replied_end,
-        static_cast<uint64_t>(x.last_status), x.spans.size()})
+  for (auto number : {x.filter_mark, x.filter_from, x.reached, x.listed,
+                      x.lacking, x.lacking_from, x.failures_in_row,
+                      x.replied_end, static_cast<uint64_t>(x.last_status),
+                      x.spans.size() + x.duplicates.size()})
     storage::put_varint(out, number);
   for (const auto& y : x.spans)
     for (auto number : {y.first, y.end, static_cast<uint64_t>(y.state)})
       storage::put_varint(out, number);
+  // Older versions read these as spans that end at 0, and so are empty.
+  log_offset before;
+  for (const auto& [first, end] : x.duplicates) {
+    for (auto number : {first - before, uint64_t{0}, end - first})
+      storage::put_varint(out, number);
+    before = first;
+  }
   // An older version ignores the fields at the end that it does not know.
   auto has_more = !x.reasons.empty() || x.replay_end;
   if (x.lost_ms > 0 || has_more)
@@ -99,9 +126,16 @@ std::optional<cursor_history> decode_history(std::string_view text) {
         &x.lacking_from, &x.failures_in_row, &x.replied_end})
     *number = in.varint();
   x.last_status = static_cast<int32_t>(in.varint());
-  for (auto n = in.varint(); n > 0 && in.ok(); --n)
-    x.spans.push_back(
-      {in.varint(), in.varint(), static_cast<event_state>(in.varint())});
+  log_offset duplicate;
+  for (auto n = in.varint(); n > 0 && in.ok(); --n) {
+    auto first = in.varint();
+    if (auto end = in.varint(); end != 0) {
+      x.spans.push_back({first, end, static_cast<event_state>(in.varint())});
+    } else {
+      duplicate = duplicate + first;
+      x.duplicates.push_back({duplicate, duplicate + in.varint()});
+    }
+  }
   if (!in.rest().empty())
     x.lost_ms = static_cast<int64_t>(in.varint());
   if (!in.rest().empty())

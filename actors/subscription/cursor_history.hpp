@@ -17,6 +17,9 @@ namespace eventd::actors {
 /// The most spans in a history. Past it, the oldest become one that is unknown.
 inline constexpr size_t history_spans_max = 16;
 
+/// The most ranges of duplicates in a history. Past it, the lowest is dropped.
+inline constexpr size_t duplicate_ranges_max = 256;
+
 /// What a trace must know besides the cursor. An event that the cursor has
 /// passed was delivered or filtered, unless the list of failed events or this
 /// history says otherwise. It is stored inside the cursor. Pure.
@@ -41,11 +44,16 @@ struct cursor_history {
   std::optional<log_offset> replay_end;
   uint64_t delivered = 0; ///< Stored only for a replay.
   std::string reasons;    ///< See `failure_tracker::save_reasons`.
+  /// The events for which a channel has dropped a duplicate. Ascending, apart.
+  std::vector<offset_range> duplicates;
 
   /// Says what has become of these offsets. `delivered` needs no span.
   void mark(uint64_t first, uint64_t end, event_state state);
 
   std::optional<event_state> state_at(uint64_t offset) const;
+
+  void add_duplicate(log_offset offset);
+  bool has_duplicate(log_offset offset) const;
 
   /// Counts a failed event for which the list has no room.
   void add_lacking(uint64_t offset);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/channel/lineage.hpp"
+#include "actors/protocol/delivery_notes.hpp"
 #include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/storage_meter.hpp"
 #include "actors/protocol/workloads.hpp"
@@ -307,8 +308,15 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   ++wiring_.stats->deliveries;
   wiring_.stats->delivery_duration.record(
     static_cast<uint64_t>(std::max<int64_t>(ended_us - sent.began_us, 0)));
-  if (!sent.inherited.empty() && !outcome.reply.empty())
-    replies_.mark(whole_name(spec_.uid), sent.inherited, outcome, sent.event);
+  if (!sent.inherited.empty() && !outcome.reply.empty()) {
+    replies_.mark(whole_name(spec_.uid), sent.inherited, outcome);
+    if (!keeps_identity(outcome.reply[0], sent.event[0]))
+      add_cause(outcome.headers, sent.event[0]);
+  } else if (!outcome.headers.empty()
+             && !header_value(outcome.headers, duplicate_note).empty()
+             && window_.is_current(sent.step)) {
+    history_.add_duplicate(sent.step.offset);
+  }
   if (outcome.hints.is_broken)
     window_.suspect(sent.step, false);
   auto has_failed = window_.is_current(sent.step)

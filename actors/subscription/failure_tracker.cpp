@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/protocol/delivery_notes.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "storage/model/bytes.hpp"
 
@@ -236,6 +237,8 @@ inquiry_answer failure_tracker::trace(const inquiry_request& x,
   if (found.detail.empty() && found.state != event_state::delivered && x.matches
       && (spec.paused || window_.gone()))
     found.detail = "delivery is paused";
+  if (history_.has_duplicate(offset))
+    found.detail.append(found.detail.empty() ? "" : "; ") += duplicate_detail;
   made.state = found.state;
   made.detail = std::move(found.detail);
   return made;

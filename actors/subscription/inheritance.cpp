@@ -7,7 +7,9 @@
 #include <string>
 #include <utility>
 
+#include "actors/channel/fingerprint.hpp"
 #include "actors/channel/lineage.hpp"
+#include "actors/protocol/delivery_notes.hpp"
 #include "actors/protocol/partition.hpp"
 #include "storage/model/ascii.hpp"
 
@@ -105,9 +107,34 @@ header_list headers_for_reply(const event_view& event) {
   return out;
 }
 
+bool keeps_identity(const event_view& reply, const event_view& cause) {
+  return reply.id() == cause.id() && reply.source() == cause.source()
+         && !cause.find("knativeerrordest")
+         && (reply.type() == cause.type() || !cause.find_header(hops_header));
+}
+
+void add_cause(header_list& headers, const event_view& cause,
+               std::string_view maker) {
+  std::string key;
+  write_dedup_key(key, cause);
+  if (cause.type() == plain_type) // It has no id of its own.
+    key += cause.data();
+  auto header = std::ranges::find(headers, lineage_header,
+                                  &header_list::value_type::first);
+  if (header == headers.end())
+    header = headers.emplace(header, lineage_header, "");
+  auto way = lineage::parse(header->second);
+  way.digest
+    = sip_hash({way.digest, lineage_hash(0, {maker, cause.type()})}, key)[0]
+      | 1U;
+  if (way.origin == 0) // Otherwise it would look like a timer.
+    way.origin = way.digest;
+  header->second = way.text();
+}
+
 void reply_marker::mark(std::string_view subscription_uid,
-                        const header_list& inherited, delivery_outcome& outcome,
-                        const event_batch& answered) {
+                        const header_list& inherited,
+                        delivery_outcome& outcome) {
   auto& headers = outcome.headers;
   auto has_trace = has_header(headers, "traceparent")
                    || !trace_of(outcome.reply[0]).parent.empty();
@@ -126,10 +153,6 @@ void reply_marker::mark(std::string_view subscription_uid,
     ++made.replies;
     made.repliers |= own;
     made.visits.clear();
-    // A subscriber that chooses its own ids also decides what is a repeat.
-    if (made.digest != 0 && !answered.empty()
-        && outcome.reply[0].id().find(answered[0].id()) == std::string::npos)
-      made.digest = 0;
     headers.back().second = made.text();
   }
 }

@@ -55,9 +55,15 @@ private:
   using job_ptr = std::shared_ptr<job>;
 
   delivery_request request_for(const job& x, event_batch event) const;
+  /// If the result is plain JSON, its `reply` wraps that, and its `reply_error`
+  /// says why it is no event.
   void evaluate(const job_ptr& x, delivery_request what, handler then) const;
+  void evaluate_as_plain(const job_ptr& x, delivery_request what,
+                         const std::string& flaw, handler then) const;
+  void inherit(const job& x, delivery_outcome& made);
   void send_on(const job_ptr& x, delivery_outcome made);
   void take_reply(const job_ptr& x, result<delivery_outcome> answer) const;
+  void change_reply(const job_ptr& x, delivery_outcome answer) const;
 
   outlets out_;
   reply_marker lineages_;

@@ -12,6 +12,7 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/delivery/channel_target.hpp"
+#include "actors/protocol/delivery_notes.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/subscription/subscription_filter.hpp"
@@ -214,8 +215,12 @@ private:
     if (!transforms.empty() && answer->state != event_state::filtered)
       made["transforms"] = std::move(transforms);
     boost::json::array next;
+    auto is_duplicate = answer->detail.ends_with(actors::duplicate_detail);
+    if (is_duplicate)
+      made["duplicate"] = true;
     if (!way.log.empty())
-      if (auto ok = co_await follow(x.key, way.via, way.log, from, next); !ok)
+      if (auto ok = co_await follow(x.key, way.via, way.log, from, next);
+          !ok && !(is_duplicate && ok.error() == ec::not_found))
         next.push_back(unknown_step(way.via, way.log, ok.error().detail));
     if (!next.empty())
       made["next"] = std::move(next);
@@ -306,8 +311,9 @@ private:
     if (steps.empty() && !caused.doubt.empty())
       co_return failure{ec::not_found, caused.doubt};
     if (steps.empty() && via != "reply")
-      co_return failure{ec::not_found, "the event is not there; the "
-                                       "destination may have been another one"};
+      co_return failure{ec::not_found,
+                        "the event is not there; it may have been a duplicate, "
+                        "or have had another destination"};
     co_return result<void>{};
   }
 

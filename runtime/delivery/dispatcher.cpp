@@ -28,7 +28,7 @@ constexpr size_t targets_max = 1'024;
 /// on.
 result<actors::delivery_outcome>
 unless_out_of_room(const actors::delivery_request& request,
-                   actors::delivery_outcome x) {
+                   actors::delivery_outcome&& x) {
   if (x.status == 507 && request.origin.subscription.empty())
     if (auto problem = actors::parse_document(x.body))
       for (const auto* reason : {actors::storage_key, actors::full_disk_reason})
@@ -36,7 +36,7 @@ unless_out_of_room(const actors::delivery_request& request,
           return failure{ec::no_space,
                          std::string{actors::string_at(*problem, "detail")},
                          because{reason}};
-  return x;
+  return std::move(x);
 }
 
 /// A subscription's status goes on with "from URL".
@@ -185,9 +185,11 @@ dispatcher::target_of(const std::string& key, const std::string& url_text,
 result<actors::delivery_outcome>
 dispatcher::judge(const actors::delivery_request& request,
                   result<std::unique_ptr<client_answer>> answer) const {
-  if (answer)
-    return unless_out_of_room(request,
-                              outcome_of(**answer, options_.wall_ms()));
+  if (answer) {
+    auto outcome = outcome_of(**answer, options_.wall_ms());
+    add_plain_answer(request, **answer, outcome);
+    return unless_out_of_room(request, std::move(outcome));
+  }
   // Cut by ourselves: the event is delivered by the next start, and this
   // attempt must not count against its subscriber.
   if (is_closed_)

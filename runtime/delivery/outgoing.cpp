@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/protocol/delivery_notes.hpp"
 #include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
@@ -70,11 +71,23 @@ void add_forwarded_headers(std::string& out, const delivery_request& request,
       add(x.name, x.value);
 }
 
-} // namespace
+bool has_note(const delivery_request& request, std::string_view note) {
+  return !request.headers.empty()
+         && !actors::header_value(request.headers, note).empty();
+}
 
-std::string build_delivery(const delivery_request& request, const http_url& url,
-                           const delivery_proof& proof) {
-  auto event = request.event[0];
+cloudevents::message plain_content(const event_view& wrapper) {
+  auto type = wrapper.find("contenttype");
+  cloudevents::message content;
+  content.headers.emplace_back("Content-Type",
+                               type ? type->value : "application/json");
+  content.body = wrapper.data();
+  return content;
+}
+
+cloudevents::message event_content(const delivery_request& request,
+                                   const event_view& event, const http_url& url,
+                                   const delivery_proof& proof) {
   auto extra = actors::extra_attributes_of(request);
   // Other subscribers may not expect it, and an older eventd refuses it.
   if (url.target.ends_with(cloudevents::keep_amqp_query))
@@ -87,6 +100,17 @@ std::string build_delivery(const delivery_request& request, const http_url& url,
                          : cloudevents::to_binary(event, extra);
   if (request.format == delivery_format::unchanged && !fits_header(content))
     content = cloudevents::to_structured(event, extra);
+  return content;
+}
+
+} // namespace
+
+std::string build_delivery(const delivery_request& request, const http_url& url,
+                           const delivery_proof& proof) {
+  auto event = request.event[0];
+  auto content = has_note(request, actors::plain_result_note)
+                   ? plain_content(event)
+                   : event_content(request, event, url, proof);
   std::string out;
   out.reserve(512 + content.body.size());
   begin_request(out, "POST", url.target, url.authority);
@@ -114,6 +138,11 @@ std::string build_delivery(const delivery_request& request, const http_url& url,
 
 namespace {
 
+failure answer_too_large() {
+  return {ec::payload_too_large,
+          "it is larger than " + std::to_string(answer_mib_max) + " MiB"};
+}
+
 /// The reply event of a 2xx answer, or an empty batch.
 result<event_batch> reply_in(client_answer& answer) {
   auto fields = answer.content.fields();
@@ -121,9 +150,7 @@ result<event_batch> reply_in(client_answer& answer) {
   if (answer.status == 202 || !cloudevents::says_event(fields))
     return event_batch{};
   if (answer.body_dropped)
-    return failure{ec::payload_too_large, "it is larger than "
-                                            + std::to_string(answer_mib_max)
-                                            + " MiB"};
+    return answer_too_large();
   // Some servers name a type in each answer, also where nothing follows.
   if (answer.content.body().empty() && !cloudevents::has_attributes(fields))
     return event_batch{};
@@ -139,6 +166,9 @@ actors::header_list headers_of_answer(client_answer& answer) {
   for (const auto& field : fields)
     if (cloudevents::is_forwarded_header(field.name))
       out.emplace_back(field.name, field.value);
+  // The URL may be that of a channel on another node.
+  if (answer.status == 202 && find_field(fields, "eventd-duplicates") == "1")
+    out.emplace_back(actors::duplicate_note, "1");
   auto parent = find_field(fields, "traceparent");
   if (!actors::is_traceparent(parent))
     return out;
@@ -190,6 +220,24 @@ delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
     out.error = "HTTP status " + std::to_string(answer.status);
   }
   return out;
+}
+
+void add_plain_answer(const delivery_request& request, client_answer& answer,
+                      delivery_outcome& out) {
+  if (!has_note(request, actors::any_answer_note) || answer.status / 100 != 2)
+    return;
+  auto fields = answer.content.fields();
+  if (cloudevents::says_event(fields)
+      || (answer.content.body().empty() && !answer.body_dropped))
+    return;
+  out.body = answer.content.body();
+  if (answer.body_dropped) {
+    out.body.clear();
+    out.reply_error = answer_too_large().detail;
+  }
+  auto type = find_field(fields, "content-type");
+  out.headers.emplace_back(actors::plain_answer_note,
+                           type.empty() ? "application/octet-stream" : type);
 }
 
 delivery_outcome outcome_of(const failure& why) {

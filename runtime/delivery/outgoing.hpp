@@ -37,6 +37,10 @@ std::string build_delivery(const actors::delivery_request& request,
 /// headers that go on.
 actors::delivery_outcome outcome_of(client_answer& answer, int64_t now_ms);
 
+/// Adds an answer that is no event to `out`, if the request asks for that.
+void add_plain_answer(const actors::delivery_request& request,
+                      client_answer& answer, actors::delivery_outcome& out);
+
 /// What an attempt without an answer means.
 actors::delivery_outcome outcome_of(const failure& why);
 

@@ -4,6 +4,8 @@
 // Takes the events that an instance posts to its K_SINK, and those that a
 // client posts to an EventTransform.
 
+#include "actors/protocol/delivery_notes.hpp"
+#include "actors/subscription/inheritance.hpp"
 #include "runtime/bus/delivery_time.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/serving/routes.hpp"
@@ -64,13 +66,17 @@ actors::delivery_request delivery_to_sink(const access::sink_grant& grant,
   return made;
 }
 
+bool is_for_transform(http_session& session) {
+  return session.request().resource == "eventtransforms";
+}
+
 /// @param where names the event if there were several
 task<> refuse_for_sink(http_session& session,
                        result<actors::delivery_outcome> outcome,
                        std::string where) {
   failure why
     = outcome ? failure{ec::handler_error, outcome->error} : outcome.error();
-  auto is_own = session.request().resource == "eventtransforms";
+  auto is_own = is_for_transform(session);
   why.detail = (is_own ? where + " has failed: "
                        : "the sink has not taken " + where + ": ")
                + why.detail;
@@ -87,6 +93,14 @@ task<> answer_for_sink(http_session& session,
   auto& out = session.begin(static_cast<unsigned>(outcome.status));
   if (outcome.status == 204)
     co_return co_await session.finish_without_body();
+  if (auto type
+      = actors::header_value(outcome.headers, actors::plain_answer_note);
+      !type.empty()) {
+    add_header(out, "Content-Type", type);
+    co_return co_await session.finish(outcome.body);
+  }
+  if (!actors::header_value(outcome.headers, actors::duplicate_note).empty())
+    add_header(out, "Eventd-Duplicates", "1");
   cloudevents::message reply;
   if (outcome.reply.size() > 0)
     reply = cloudevents::to_binary(outcome.reply[0]);
@@ -113,6 +127,8 @@ task<> pass_to_sink(http_session& session, const access::sink_grant& grant,
   // One at a time, so that a batch keeps its order.
   for (size_t i = 0; i < count; ++i) {
     auto request = delivery_to_sink(grant, events.slice(i, i + 1));
+    if (count == 1 && is_for_transform(session))
+      request.headers.emplace_back(actors::any_answer_note, "1");
     auto outcome = co_await session.bus().send_event(std::move(request),
                                                      patience_ms, has_left);
     if (!outcome || outcome->status / 100 != 2) {
@@ -134,7 +150,7 @@ constexpr cloudevents::field plain_json_fields[]{
   {"ce-specversion", "1.0"},
   {"ce-id", "0"},
   {"ce-source", "eventd"},
-  {"ce-type", "dev.eventd.transform.plain"},
+  {"ce-type", actors::plain_type},
   {"content-type", "application/json"}};
 
 } // namespace

@@ -6,6 +6,8 @@
 //
 // It listens on 127.0.0.1:$PORT. `POST /` and `POST /reply` take a structured CloudEvent.
 // They answer 200 with the new event, 422 with a sentence, or 503 if no worker can be started.
+// `/reply` answers 204 if it has no expression. Plain JSON comes and goes wrapped in an event.
+// With `?plain`, a result counts as an event only if it has `specversion`.
 // Only workers run expressions. They are child processes that run this same script.
 
 import { type IncomingMessage, type ServerResponse, createServer } from 'node:http';
@@ -19,7 +21,8 @@ function handle(request: IncomingMessage, response: ServerResponse) {
     'content-type': status === 200 ? 'application/cloudevents+json' : 'text/plain; charset=utf-8',
     'content-length': Buffer.byteLength(text),
   }).end(text);
-  const isReply = request.url === '/reply';
+  const [path, query] = request.url!.split('?');
+  const isReply = path === '/reply';
   const chunks: Buffer[] = [];
   let bytes = 0;
   request.on('data', (chunk: Buffer) => {
@@ -27,12 +30,12 @@ function handle(request: IncomingMessage, response: ServerResponse) {
     if (bytes <= eventBytesMax)
       chunks.push(chunk);
   }).on('end', () => {
-    if (request.method !== 'POST' || (request.url !== '/' && !isReply))
+    if (request.method !== 'POST' || (path !== '/' && !isReply))
       return answer({ status: 404, text: 'post an event to / or /reply' });
     if (bytes > eventBytesMax)
       return answer({ status: 422, text: `the event is larger than ${eventMiBMax} MiB` });
     const text = Buffer.concat(chunks.splice(0)).toString();
-    enqueue({ task: { isReply, text }, answer, isWanted: () => !request.socket.destroyed });
+    enqueue({ task: { isReply, isPlain: query === 'plain', text }, answer, isWanted: () => !request.socket.destroyed });
   });
 }
 

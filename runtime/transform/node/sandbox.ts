@@ -77,8 +77,6 @@ function onlyJson(_: string, x: unknown) {
 
 /** Returns the JSON of the new event. An attribute becomes text if CloudEvents does not allow its type. */
 function eventOf(result: unknown, restore: (json: string) => string) {
-  if (result == null)
-    throw new Error('there is no result for this event');
   if (typeof result !== 'object' || Array.isArray(result))
     throw new Error(`the result is ${Array.isArray(result) ? 'an array' : `a ${typeof result}`}, not an object`);
   const event: Record<string, unknown> = { ...result };
@@ -98,28 +96,51 @@ function eventOf(result: unknown, restore: (json: string) => string) {
   return restore(JSON.stringify(event, onlyJson));
 }
 
-/** Data without a content type, as from Kafka, is often JSON. */
-function parseEvent(text: string) {
-  const parsed = parseExactly(text);
-  const { data_base64: encoded, datacontenttype } = parsed.value;
-  if (!encoded || datacontenttype)
-    return parsed;
+/** Returns the JSON of an event that wraps a plain result. `flaw` says why that is no event. */
+function wrapped(result: { contenttype?: unknown }, flaw: string) {
+  const contenttype = String(result.contenttype || 'application/json');
+  if (!/^[ -~]{1,256}$/.test(contenttype))
+    throw new Error('the "contenttype" of the result must be at most 256 characters of printable ASCII');
+  return JSON.stringify({
+    specversion: '1.0', id: '0', source: 'eventd', type: plainType, datacontenttype: 'application/json',
+    contenttype, flaw: flaw.slice(0, 185).replace(/[^ -~]/g, '?'), data: result,
+  }, onlyJson);
+}
+
+/** Returns what the expression gets. Data without a content type, as from Kafka, is often JSON. */
+function parseInput(json: string) {
+  const parsed = parseExactly(json);
+  const { data_base64: encoded, datacontenttype, type, data } = parsed.value;
+  const isPlain = type === plainType;
+  if (!encoded || (datacontenttype && !isPlain))
+    return isPlain ? { ...parsed, value: data } : parsed;
+  let text = window.atob(encoded); // It stays Latin-1 if it is not UTF-8.
   try {
-    const { value, restore } = parseExactly(decodeURIComponent(escape(window.atob(encoded))));
+    text = decodeURIComponent(escape(text));
+    const { value, restore } = parseExactly(text);
     delete parsed.value.data_base64;
-    return { value: { ...parsed.value, data: value }, restore };
+    return { value: isPlain ? value : { ...parsed.value, data: value }, restore };
   } catch {
-    return parsed;
+    return isPlain ? { ...parsed, value: text } : parsed;
   }
 }
 
-async function transform(isReply: boolean, text: string): Promise<Answer> {
+async function transform(isReply: boolean, isPlain: boolean, text: string): Promise<Answer> {
   const own = compiled.get(isReply);
   if (!own)
-    return { status: 200, text };
+    return { status: 204, text: '' };
   try {
-    const { value: event, restore } = parseEvent(text);
-    return { status: 200, text: eventOf(await own.expression.evaluate(event.type === plainType ? event.data : event), restore) };
+    const { value, restore } = parseInput(text);
+    const result = await own.expression.evaluate(value);
+    if (result == null)
+      throw new Error('there is no result for this event');
+    if (result.specversion != null)
+      return { status: 200, text: eventOf(result, restore) };
+    try {
+      return { status: 200, text: isPlain ? restore(wrapped(result, 'it has no specversion')) : eventOf(result, restore) };
+    } catch (flaw) {
+      return { status: 200, text: restore(wrapped(result, explain(isReply, own.source, flaw))) };
+    }
   } catch (why) {
     return { status: 422, text: explain(isReply, own.source, why) };
   }
@@ -131,8 +152,8 @@ let latest: Answer;
  * Returns an answer that is filled in when the context's microtasks run. All work happens in those,
  * because V8 drops the rest when it interrupts one. So an interrupted event does not go on with the next.
  */
-export function begin(isReply: boolean, text: string) {
+export function begin(isReply: boolean, isPlain: boolean, text: string) {
   const answer = latest = { status: 422, text: 'the expression never returns a result for this event' };
-  Promise.resolve().then(async () => answer === latest && Object.assign(answer, await transform(isReply, text)));
+  Promise.resolve().then(async () => answer === latest && Object.assign(answer, await transform(isReply, isPlain, text)));
   return answer;
 }

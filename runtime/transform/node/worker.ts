@@ -34,7 +34,7 @@ function openSandbox() {
   sandbox.prepare((text, from, to) => Buffer.from(text, from).toString(to));
   const runMicrotasks = new Script('');
   function transform(task: Task): Answer {
-    const outcome = sandbox.begin(task.isReply, task.text);
+    const outcome = sandbox.begin(task.isReply, task.isPlain, task.text);
     runMicrotasks.runInContext(context);
     const { status, text } = outcome;
     if (status !== 200)

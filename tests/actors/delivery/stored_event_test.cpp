@@ -51,22 +51,38 @@ TEST_CASE("a digest tells two messages with one id apart on all their ways",
     if (way.starts_with("reply ")) {
       delivery_outcome answer;
       answer.reply = tests::one_event(std::string{way.substr(6)});
-      reply_marker{}.mark("uid", request.headers, answer, request.event);
+      reply_marker{}.mark("uid", request.headers, answer);
+      if (!keeps_identity(answer.reply[0], request.event[0]))
+        add_cause(answer.headers, request.event[0]);
       request.leg = delivery_leg::reply;
       request.event = answer.reply;
       request.headers = answer.headers;
     }
     return fingerprint_of(event_to_store(request, "a/brokers/b").value()[0]);
   };
-  for (const auto* way :
-       {"source", "subscription", "dead letter", "dead letter of a source",
-        "reply e1", "reply e1-done"}) {
+  for (const auto* way : {"source", "subscription", "dead letter",
+                          "dead letter of a source", "reply e1", "reply own"}) {
     CAPTURE(way);
     CHECK(stored_after(way, 1) == stored_after(way, 1));
     CHECK(stored_after(way, 1) != stored_after(way, 2));
   }
-  CHECK(stored_after("reply own", 1) == stored_after("reply own", 2));
   CHECK(lineage{1, 2, 3, 4, {5}, 0xab}.text() == "1.ab 2 3 4 5");
+}
+
+TEST_CASE("two dead letters of one event stay apart when they fail again",
+          "[delivery]") {
+  auto failed_twice = [](const char* first) {
+    delivery_request request;
+    request.event = tests::one_event("e1");
+    request.leg = delivery_leg::dead_letter;
+    for (const auto* url : {first, "http://last/"}) {
+      request.error = error_extensions{url, 400, ""};
+      request.event = event_to_store(request).value();
+    }
+    return fingerprint_of(request.event[0]);
+  };
+  CHECK(failed_twice("http://a/") == failed_twice("http://a/"));
+  CHECK(failed_twice("http://a/") != failed_twice("http://b/"));
 }
 
 TEST_CASE("a chain of replies has an end", "[delivery]") {

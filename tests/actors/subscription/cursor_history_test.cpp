@@ -100,3 +100,18 @@ TEST_CASE("an event that is done can be sent once more",
   CHECK(sent == std::vector<uint64_t>{0, 2, 4});
   CHECK(world.window.low() == log_offset{6});
 }
+
+TEST_CASE("a history keeps the highest ranges of duplicates",
+          "[actors][subscription]") {
+  cursor_history history;
+  history.mark(0, 2, event_state::skipped);
+  for (uint64_t offset : {5, 3, 9, 4, 4, 8})
+    history.add_duplicate(log_offset{offset});
+  CHECK(encode(history).ends_with(std::string_view{"\3\0\3\5\0\2", 6}));
+  history = decode_history(encode(history)).value();
+  CHECK(history.spans.size() == 1);
+  for (uint64_t i = 1; i < duplicate_ranges_max; ++i)
+    history.add_duplicate(log_offset{10 + 2 * i});
+  for (uint64_t i = 0; i < 12; ++i)
+    CHECK(history.has_duplicate(log_offset{i}) == (i == 8 || i == 9));
+}

@@ -59,6 +59,17 @@ test('only what one Subscription repeats is a duplicate, also after a crash', as
   }
 });
 
+for (const [name, way] of Object.entries(ways)) {
+  it(`the trace shows ${name} that were dropped as duplicates`, async (at) => {
+    await at.createChannel('c', { 'dedup-window': 'PT0S' });
+    await inMemory(at, 'd');
+    await at.share({ ordering: 'ordered' }, await way(at));
+    await at.publish([event(1), event(1)]);
+    await until(() => at.get('channels/c/trace?offset=1'), { subscriptions: [{ duplicate: true, detail: /duplicate/, next: undefined }] });
+    has(await at.get('channels/c/trace?offset=0'), { subscriptions: [{ duplicate: undefined, next: [{ event: { offset: 0 } }] }] });
+  });
+}
+
 it('a loop of replies ends without a Broker', async (at) => {
   await inMemory(at, 'c');
   await at.share({}, { ...await ways.replies(at), reply: into('c') }, 's');

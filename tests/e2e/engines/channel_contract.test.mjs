@@ -283,6 +283,17 @@ always('a Sequence has its channels there', async (at, { name, settings }) => {
     await at.reaches(channel.kind, channel.name, { eventd: { engine: name } });
 });
 
+it('replies with one id are duplicates only if their causes are', async (at) => {
+  const subscriber = (await at.sink(() => event('same'))).to;
+  await at.createChannel('first', { 'dedup-window': 'PT0S' });
+  await at.createChannel('last');
+  await at.share({ ordering: 'ordered' }, { channel: channelRef('first'), subscriber, reply: { ref: channelRef('c') } }, 'in');
+  await at.share({}, { subscriber, reply: { ref: channelRef('last') } }, 'out');
+  await at.publish([event(1), event(2), event(1)], 'first');
+  await until(() => at.get('channels/first/trace?offset=2'), { subscriptions: [{ duplicate: true }] });
+  await at.holds('last', { length: 2 });
+});
+
 always('events, cursors and the dedup window outlive eventd', async (shared, engine) => {
   const at = await shared.alone(engine.flags);
   await at.channelIn();

@@ -32,6 +32,8 @@ async function start(t, files = { expression: '$eval(code)' }, flags = []) {
   async function post(x, path = '/') {
     const answer = await fetch(`http://127.0.0.1:${port}${path}`, { method: 'POST', body: typeof x === 'string' ? x : JSON.stringify(x) });
     const raw = await answer.text();
+    if (answer.status === 204)
+      return null;
     has([answer.status, answer.headers.get('content-type')], answer.ok ? [200, 'application/cloudevents+json'] : [422, /^text\/plain/]);
     return answer.ok ? { raw, ...JSON.parse(raw) } : raw;
   }
@@ -76,8 +78,9 @@ test('a result becomes an event, or the answer says why not', async (t) => {
     ['$ ~> |$|{"constructor": "x"}|', { constructor: 'x' }],
     [withData('$sum([1..30000].($ * 2))'), { data: 900030000 }],
     ['nothing', /no result/],
-    ['[$, $]', /an array, not an object/],
-    ['{"id": 1, "type": "a"}', /required attribute "source"$/],
+    ['[$, $]', { flaw: /an array, not an object/, data: { length: 2 } }],
+    ['{"id": 1, "type": "a"}', { flaw: /required attribute "source"$/, data: { id: 1 } }],
+    ['{"contenttype": "a\\r\\nb: c"}', /printable ASCII/],
     [withFields('"a": {}'), /attribute "a" of the result must be/],
     [withData('function($x) {$x}'), /contains a function/],
     [withData('1 / 0'), /Infinity|out of range/],
@@ -89,7 +92,7 @@ test('a result becomes an event, or the answer says why not', async (t) => {
   has(await evaluate(withData('data & data'), large), /result is larger than 8 MiB/);
   has(await evaluate('$', large + large), /event is larger than 8 MiB/);
   has(await post('{'), /JSON/);
-  has(await post('{"id": 1.0}', '/reply'), { raw: '{"id": 1.0}' });
+  has(await post('{"id": 1.0}', '/reply'), null);
 });
 
 test('integers beyond 2^53 keep their digits and their order', async (t) => {

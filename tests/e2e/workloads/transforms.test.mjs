@@ -3,13 +3,15 @@
 
 // EventTransforms between real channels and subscribers.
 
+import { join } from 'node:path';
 import test from 'node:test';
 
+import { eventctl } from '../support/client_tools.mjs';
 import { ledWithout, startCluster } from '../support/cluster.mjs';
 import { launch } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { channelRef, event, events, onOneNode } from '../support/scene.mjs';
-import { bindingOf, startSecured } from '../support/secured.mjs';
+import { bindingOf, newFolder, startSecured } from '../support/secured.mjs';
 import { ServiceScene } from '../support/service_scene.mjs';
 
 const flags = ['--transform-runtime', process.execPath, '--log-level', 'error'];
@@ -112,6 +114,82 @@ it('takes plain JSON at its host', async (at) => {
   has(await at.ask('/', 't-jsonata'), { status: 405 });
 });
 
+const tidy = { expression: '{"id": id, "source": "tidy", "type": "tidied", "data": data}' };
+const twoShops = ['/north', '/south'].map((source) => event(1, { source, data: source }));
+
+test('results are duplicates only if their causes are, also after a restore', async (t) => {
+  const node = await launch(t, flags);
+  const ways = [
+    [{ jsonata: tidy }, { reply: out }],
+    [{ jsonata: tidy, sink: out }],
+    [{ jsonata: appending('t') }, { reply: to('last') }],
+    [{ jsonata: setting('"id": $string($random())'), sink: to('last') }],
+    [{ jsonata: { expression: '{"at": $random()}' }, sink: to('last') }],
+    [{ jsonata: { expression: '$error("no")' } }, { delivery: { deadLetterSink: to('last') } }],
+  ];
+  for (const [n, way] of ways.entries()) {
+    const at = new ServiceScene(t, node, `n${n}`);
+    if (n > 1)
+      await at.create('EventTransform', 'last', { spec: { jsonata: { expression: '{"id": 1, "source": "a", "type": "b"}' }, sink: out } });
+    await connect(at, ...way);
+    await at.publish(twoShops);
+    await at.holds('out', { length: 2 });
+  }
+  const file = join(newFolder(t), 'backup');
+  await eventctl(node, 'backup', file);
+  node.child.kill();
+  const restored = await launch(t, [...flags, '--restore', file]);
+  for (const n of ways.keys()) {
+    const at = new ServiceScene(t, restored, `n${n}`);
+    await until(() => at.http('POST', 'subscriptions/sub/seek?to=earliest'), { status: 200 });
+    for (const offset of [0, 1])
+      await until(() => at.get(`channels/c/trace?offset=${offset}`), { subscriptions: [{ duplicate: true, next: [{ event: { channel: 'out' } }] }] });
+    await at.holds('out', { length: 2 });
+  }
+  has(await eventctl(restored, 'trace', 'n0/c', '--id', '1'), { stdout: /dropped a duplicate/ });
+});
+
+it('tells plain JSON apart by its content', async (at) => {
+  await at.createChannel('out');
+  await at.create('EventTransform', 't', { spec: { jsonata: tidy, sink: out } });
+  for (const data of ['placed', 'placed', 'paid'])
+    has(await at.ask('/', 't-jsonata', JSON.stringify({ id: 7, data })), { status: 202 });
+  await at.holds('out', [{ data: 'placed' }, { data: 'paid' }]);
+  has(await at.ask('/', 't-jsonata', '{}'), { status: 422, body: { detail: /lacks the required attribute "id"/ } });
+});
+
+it('sends any JSON to a web API, and passes its answer back', async (at) => {
+  const api = await at.endpoint('m');
+  await at.create('EventTransform', 't', { spec: { jsonata: { expression: '$' }, sink: { uri: api.url } } });
+  const body = { long: 'x'.repeat(5000) };
+  for (const [text, type = 'application/json'] of [
+    ['{"text":"ü","n":12345678901234567891}'], ['[1,{}]'], ['"a"'], ['""'], ['0'], ['false'], ['{"contenttype":"text/x"}', 'text/x'],
+    ['{"id":1,"source":"a","type":"b","more":{}}'], ['{"id":1,"source":"a","type":"b","time":"noon"}']]) {
+    const answer = at.ask('/', 't-jsonata', text);
+    has(await api.next({}), { text, headers: { 'content-type': type, 'ce-id': undefined } }).reply(201, body);
+    has(await answer, { status: 201, body });
+  }
+  for (const text of ['{"specversion":"1.0"}', JSON.stringify(event(1, { time: 'noon' }))])
+    has(await at.ask('/', 't-jsonata', text), { status: 422 });
+});
+
+it('makes a reply of a plain answer, or says why not', async (at) => {
+  const api = await at.endpoint('m');
+  const expression = 'bad ? $ : {"id": 1, "source": "api", "type": "answer", "data": {"got": $}}';
+  await connect(at, { jsonata: { expression: '{"q": id}' }, sink: { uri: api.url }, reply: { jsonata: { expression } } },
+    { reply: out }, { ordering: 'ordered' });
+  const good = [[200, { long: 'x'.repeat(5000) }], [201, 'grüß'], [202, { job: 1 }]];
+  const answers = [[204], [200, { bad: true }], [200, 'x'.repeat(2 ** 20 + 1)], ...good];
+  await at.publish(events(answers.length));
+  for (const answer of [[503, { busy: true }], ...answers])
+    (await api.next({})).reply(...answer);
+  await at.holds('out', good.map(([, got]) => ({ data: { got } })));
+  await until(() => at.get('subscriptions/sub/failed'), { items: [{ error: /spec.reply.*lacks/ }, { error: /larger than 1 MiB/ }] });
+  const asked = at.ask('/', 't-jsonata', '{}');
+  (await api.next({})).reply(200, { bad: true });
+  has(await asked, { status: 200, body: { bad: true } });
+});
+
 it('is refused if its fields contradict each other', async (at) => {
   const jsonata = appending('t');
   for (const [spec, detail] of [[{}, /spec.jsonata/], [{ jsonata, reply: { jsonata } }, /needs a spec.sink/],
@@ -136,7 +214,7 @@ test('an expression needs the flag, and an author who may run programs', async (
 test('a sink has each event once, although the node of its transform is killed', async (t) => {
   const { nodes } = await startCluster(t, flags);
   const at = new ServiceScene(t, nodes[0]);
-  await connect(at, { jsonata: appending('t'), sink: out });
+  await connect(at, { jsonata: setting('"id": "same"'), sink: out });
   await becomes(at, { status: 'True' });
   const id = Number((await at.pods())[0].spec.nodeName);
   at.node = nodes[id % 3];

@@ -1,0 +1,36 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string_view>
+
+/// A note is a private header of a `delivery_request` or a `delivery_outcome`.
+/// It never reaches a server or a log. Older nodes pass it on unread.
+namespace eventd::actors {
+
+inline constexpr std::string_view note_prefix = "eventd-note-";
+
+/// In a request: the event only wraps the result of a transform, so a server
+/// gets just its data. The value is the error with which a channel refuses it.
+inline constexpr std::string_view plain_result_note = "eventd-note-plain";
+
+/// In a request: the sender also wants a 2xx answer that is no event.
+inline constexpr std::string_view any_answer_note = "eventd-note-any-answer";
+
+/// In an outcome: `body` is the whole of such an answer, and the value is its
+/// content type. If `body` is empty, `reply_error` says why.
+inline constexpr std::string_view plain_answer_note = "eventd-note-answer";
+
+/// In an outcome: a channel has dropped the event as a duplicate.
+inline constexpr std::string_view duplicate_note = "eventd-note-duplicate";
+
+/// A trace's detail ends with these words after such an outcome.
+inline constexpr std::string_view duplicate_detail
+  = "the next channel has dropped a duplicate: it already had the result of "
+    "this event, or of one with the same source and id";
+
+/// The type of an event that wraps plain data for a transform, or from one.
+inline constexpr std::string_view plain_type = "dev.eventd.transform.plain";
+
+} // namespace eventd::actors
