@@ -151,6 +151,7 @@ struct run_program {
   std::vector<std::string> mounted_dirs = {};
   pod_account account = {};
   std::vector<pull_login> pull_logins = {};
+  std::string notes = {}; ///< The first lines of a container's log.
 
   /// Whether it is ready only once `program_news::probe_problem` says so.
   bool awaits_probes() const { return probes.startup || probes.readiness; }

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 namespace eventd::actors {
 
@@ -32,6 +33,7 @@ struct served_host {
   bool is_transform = false;
   int64_t timeout_ms = 0; ///< How long an event may take there; 0: unknown.
   std::string sink = {};  ///< The URL to which a transform sends, if any.
+  std::vector<uint16_t> unserved_ports = {}; ///< Of a `v1` Service.
 
   /// Returns the resource whose `proxy` a sender must be allowed.
   std::string_view resource() const {

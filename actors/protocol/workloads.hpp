@@ -92,6 +92,9 @@ public:
   explicit served_hosts(const std::string& domain = "example.com")
     : domain_('.' + domain) {}
 
+  /// Returns `--domain` with a dot before it.
+  const std::string& domain() const { return domain_; }
+
   /// @param host in lower case: "hello.default.svc.cluster.local"
   /// @param owner the key of the object that has the host. If a Knative Service
   ///   and a `v1` Service have the same host, the first counts

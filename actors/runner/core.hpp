@@ -52,6 +52,7 @@ struct source_outlets {
   host_actor host;
   /// "http://127.0.0.1:8080", as programs on this machine reach eventd.
   std::string own_url;
+  uint16_t own_port = 0;                      ///< Of `--listen`.
   std::string public_url;                     ///< `--public-url`; may be empty.
   kube_access cluster;                        ///< As configured.
   std::shared_ptr<const local_tokens> tokens; ///< Null: none are needed.

@@ -35,8 +35,10 @@ host_entry host_entry_of(const stored_object* x) {
                    x->kind == &event_transform_kind,
                    static_cast<int64_t>(number_at(own, "timeoutMs")),
                    std::string{string_at(own, "sink")}}};
-  if (x->kind == &service_kind)
+  if (x->kind == &service_kind) {
     made.to.key = deployment_kind.key(space, deployment_of(*document));
+    made.to.unserved_ports = unserved_ports_of(*document);
+  }
   auto host = made.to.is_job ? job_host(space, x->name())
                              : std::string{served_host_of(*document)};
   if (host.empty())

@@ -233,6 +233,7 @@ blueprint workload_runner::make_blueprint(child& x,
   context.find = [&](const reference& to) { return look_up(x, to); };
   context.as_image = runs_as_image(core.wiring.allowed, spec.program);
   context.node_name = std::to_string(core.wiring.map->self());
+  context.node_port = core.wiring.outlets.own_port;
   result<bound_sink> sink;
   // A SinkBinding whose sink has no address says so itself, and binds nothing.
   if (auto owner = is_source ? document : binding_of(x, document)) {

@@ -3,6 +3,8 @@
 
 #include "actors/workload/container_access.hpp"
 
+#include <algorithm>
+
 #include <boost/json/serialize.hpp>
 
 #include "actors/delivery/channel_target.hpp"
@@ -44,6 +46,9 @@ pull_login login_in(const std::string& name,
     if (!auth.empty())
       logins[entry.key()].emplace_object()["auth"] = auth;
   }
+  // docker looks for the login of its default registry only under this key.
+  if (const auto* hub = logins.if_contains("docker.io"))
+    logins.emplace("https://index.docker.io/v1/", json::value(*hub));
   if (logins.empty())
     return {name, {}, "it has no user and password"};
   return {
@@ -60,7 +65,12 @@ std::string cluster_url_for(const std::string& url, const launch_context& in) {
     return url;
   const auto origin = url.substr(0, url.find('/', sizeof "https://"));
   auto target = channel_target_of(url, {&origin, 1});
-  if (!target)
+  // The short path of a Channel might also be a page of another local server.
+  auto is_short
+    = target && url.substr(origin.size() + 1, target->key.size()) == target->key
+      && std::ranges::count(target->key, '/') == 1;
+  if (!target
+      || (is_short && !origin.ends_with(':' + std::to_string(in.node_port))))
     return url;
   auto log = named_by(kind_role::log, target->key);
   if (!log.kind
@@ -71,7 +81,9 @@ std::string cluster_url_for(const std::string& url, const launch_context& in) {
          + (url.ends_with('/') ? "/" : "");
 }
 
-void use_cluster_urls(std::string& text, const launch_context& in) {
+void use_cluster_urls(std::string& text, const launch_context& in,
+                      std::string& notes) {
+  constexpr size_t notes_bytes_max = 2'048;
   constexpr std::string_view in_url
     = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._:/";
   if (text.find('\0') != text.npos)
@@ -81,7 +93,15 @@ void use_cluster_urls(std::string& text, const launch_context& in) {
   for (auto at = text.find("http"); at != text.npos;
        at = text.find("http", done)) {
     auto url = text.substr(at, text.find_first_not_of(in_url, at) - at);
-    changed.append(text, done, at - done).append(cluster_url_for(url, in));
+    auto inside = cluster_url_for(url, in);
+    if (inside != url && notes.size() < notes_bytes_max
+        && notes.find(url + ' ') == notes.npos)
+      notes.append("eventd: ")
+        .append(url)
+        .append(" is ")
+        .append(inside)
+        .append(" in this container\n");
+    changed.append(text, done, at - done).append(inside);
     done = at + url.size();
   }
   text.replace(0, done, changed);
@@ -110,9 +130,9 @@ void add_container_access(run_program& launch, const program_spec& spec,
   }
   for (auto* list : {&launch.environment, &launch.command, &launch.arguments})
     for (auto& word : *list)
-      use_cluster_urls(word, in);
+      use_cluster_urls(word, in, launch.notes);
   for (auto& file : launch.files)
-    use_cluster_urls(file.content, in);
+    use_cluster_urls(file.content, in, launch.notes);
 }
 
 } // namespace eventd::actors

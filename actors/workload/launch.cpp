@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/kind/core/core.hpp"
 #include "actors/kind/label_selector.hpp"
 #include "actors/kind/workloads/program_spec.hpp"
 #include "actors/workload/container_access.hpp"
@@ -351,13 +352,10 @@ bool binds(const json::object& binding, const resource_kind& kind,
 uint16_t target_port_of(const json::object& service, const workload_spec& x) {
   const auto& known = x.program.ports;
   auto usual = known.empty() ? launching::port_default : known[0].number;
-  auto ports = objects_at(service, "spec.ports");
-  if (ports.empty())
+  const auto* served = served_port_of(service);
+  if (!served)
     return usual;
-  // The address of a Service has no port, so it means 80.
-  auto http = std::ranges::find_if(
-    ports, [](const auto* port) { return number_at(*port, "port") == 80; });
-  const auto& port = **(http == ports.end() ? ports.begin() : http);
+  const auto& port = *served;
   if (auto name = string_at(port, "targetPort"); !name.empty()) {
     auto found = std::ranges::find(known, name, &program_port::name);
     return found == known.end() ? usual : found->number;

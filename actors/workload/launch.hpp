@@ -27,7 +27,8 @@ struct launch_context {
   std::function<std::optional<json::object>(const reference&)> find;
   bool as_image = false; ///< See `runs_as_image`.
   std::optional<bound_sink> sink;
-  std::string node_name; ///< The `spec.nodeName` of its Pods.
+  std::string node_name;  ///< The `spec.nodeName` of its Pods.
+  uint16_t node_port = 0; ///< Of `--listen`.
 };
 
 /// Returns the request with which HOST starts an instance, without what differs

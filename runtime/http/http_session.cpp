@@ -100,7 +100,7 @@ void http_session::pass_second() {
 void http_session::drain() {
   if (auto other = upgraded_.lock())
     return other->drain();
-  if (idle_)
+  if (idle_ && !pod_)
     close();
 }
 
@@ -127,7 +127,7 @@ task<> http_session::run() {
     begin_request();
     auto is_whole = parse_header();
     while (is_whole && !*is_whole) {
-      if (idle_ && shared().draining)
+      if (idle_ && shared().draining && !pod_)
         co_return;
       auto reading = socket_->async_read_some(make_room(), frameless);
       auto [failed, n] = co_await std::move(reading);
@@ -268,30 +268,24 @@ std::string_view http_session::target_host() const {
   return pod_ ? pod_->host : std::string_view{};
 }
 
-/// Returns false if the client is a container that may not use the route.
-bool http_session::find_route() {
+/// Browsers send characters such as [ as they are. A Service gets them escaped,
+/// and eventd's own routes refuse them.
+bool http_session::frame_for_service() {
+  escaped_ = with_escapes(request_.target());
+  auto passed = framing_guard({request_.method(), escaped_, request_.version(),
+                               request_.fields(), header_bytes_, folded_},
+                              bounds().header);
+  if (passed)
+    framing_ = *passed;
+  return passed && protocol_.services.find(target_host());
+}
+
+void http_session::find_route() {
   if (auto service = protocol_.services.find(target_host()))
     routed_ = protocol_.routes.route_to(*service, target());
   else
     routed_ = protocol_.routes.route(method(), target(), target_host(),
                                      method() == "GET" && wants_websocket());
-  if (listener_ != listener_kind::containers)
-    return true;
-  framing_.from_browser = false; // No web page gets here, or knows a K_SINK.
-  if (!pod_)
-    return routed_.row->serves_containers;
-  // The path of a call to a deleted Service must not be taken for a channel.
-  return is_for_service()
-         || (routed_.row->takes_events
-             && protocol_.services.name_in(pod_->host).empty());
-}
-
-task<> http_session::refuse_container() {
-  routed_ = {};
-  if (!pod_)
-    return fail({ec::not_found, "this port takes events only at a K_SINK"});
-  return fail({ec::not_found, "there is no Service at " + pod_->host
-                                + ", and this path takes no events"});
 }
 
 task<> http_session::serve() {
@@ -300,15 +294,20 @@ task<> http_session::serve() {
     = framing_guard({request_.method(), request_.target(), request_.version(),
                      request_.fields(), header_bytes_, folded_},
                     bounds().header);
-  if (!passed)
+  if (passed)
+    framing_ = *passed;
+  else if (!frame_for_service())
     return fail_and_close(passed.error());
-  framing_ = *passed;
   keep_alive_ = !framing_.close;
   body_done_ = framing_.kind == body_framing::none
                || (framing_.kind == body_framing::length
                    && framing_.content_length == 0);
-  if (!find_route())
-    return refuse_container();
+  find_route();
+  if (listener_ == listener_kind::containers)
+    if (auto ok = admit_container(); !ok) {
+      routed_ = {};
+      return fail(ok.error());
+    }
   if (framing_.is_encoded && !is_for_service())
     return fail_and_close({ec::unsupported_media,
                            "a body with Content-Encoding is not supported",

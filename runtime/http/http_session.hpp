@@ -210,8 +210,9 @@ private:
   result<bool> parse_header();
   task<> serve();
   task<> fail_and_close(const failure& why);
-  bool find_route();
-  task<> refuse_container();
+  bool frame_for_service();
+  void find_route();
+  result<void> admit_container();
   task<bool> admit_page();
   bool is_at_broker_ingress() const;
   task<> prepare_and_handle();
@@ -265,6 +266,7 @@ private:
   framing framing_;
   routed routed_;
   access::action action_;
+  std::string escaped_;     ///< See `frame_for_service`.
   std::string query_;       ///< The query without its token, if it had one.
   std::string object_name_; ///< Holds the name that `action_` refers to.
   std::string_view page_;   ///< Origin of a web page that may read the answer.

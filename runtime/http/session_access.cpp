@@ -13,6 +13,7 @@
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/page_guard.hpp"
 #include "runtime/net/url.hpp"
+#include "runtime/podnet/neighbours.hpp"
 #include "runtime/server/proxy_headers.hpp"
 
 namespace eventd::runtime {
@@ -62,6 +63,27 @@ result<void> http_session::take_forwarded_for() {
       "a proxy's X-Forwarded-For does not end with an IP address",
       caller_->address());
   return admit_forwarded(client);
+}
+
+/// On any node, a container gets only to a few routes.
+result<void> http_session::admit_container() {
+  framing_.from_browser = false; // No web page gets here, or knows a K_SINK.
+  if (!pod_ && routed_.row->serves_containers)
+    return {};
+  if (!pod_)
+    return failure{ec::not_found, "this port takes events only at a K_SINK"};
+  const auto& services = protocol_.services;
+  if (auto to = services.find(pod_->host);
+      to && std::ranges::count(to->unserved_ports, pod_->port) > 0)
+    return failure{ec::not_found, "eventd serves only one port of the Service "
+                                    + to->name + ", and that is not "
+                                    + std::to_string(pod_->port)};
+  // The path of a call to a deleted Service must not be taken for a channel.
+  if (is_for_service()
+      || (routed_.row->takes_events && services.name_in(pod_->host).empty()))
+    return {};
+  return failure{ec::not_found, "there is no Service at " + pod_->host
+                                  + ", and this path takes no events"};
 }
 
 result<void> http_session::identify() {

@@ -167,6 +167,18 @@ result<void> take_target(std::string_view target, framing& out) {
 
 } // namespace
 
+std::string with_escapes(std::string_view target) {
+  constexpr std::string_view usual = "[]{}|^`\"\\";
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string escaped;
+  for (char c : target)
+    if (usual.find(c) == usual.npos)
+      escaped += c;
+    else
+      escaped += {'%', digits[c / 16], digits[c % 16]};
+  return escaped;
+}
+
 bool lacks_version(std::string_view begin) {
   auto line = begin.substr(0, begin.find_first_of("\r\n"));
   return !line.empty() && line.size() < begin.size()

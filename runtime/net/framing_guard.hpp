@@ -58,4 +58,8 @@ bool lacks_version(std::string_view begin);
 std::string_view find_field(std::span<const cloudevents::field> fields,
                             std::string_view name);
 
+/// Escapes the characters that RFC 3986 forbids in a target, but that many
+/// clients send.
+std::string with_escapes(std::string_view target);
+
 } // namespace eventd::runtime

@@ -207,7 +207,7 @@ gateway::sink_urls(const std::string& own_url) const {
 }
 
 void gateway::serve_pod(open_file socket, pod_call call) {
-  if (shared_.draining)
+  if (workers_[0]->context().stopped())
     return;
   net::post(workers_[0]->context(), [this, socket = std::move(socket),
                                      call = std::move(call)]() mutable {
@@ -228,10 +228,12 @@ std::shared_ptr<const actors::local_tokens> gateway::tokens() const {
   return updater_ ? updater_->tokens() : nullptr;
 }
 
-bool gateway::wait_until_quiet(std::chrono::milliseconds patience) {
+bool gateway::wait_until_quiet(std::chrono::milliseconds patience,
+                               bool with_pods) {
   std::unique_lock lock{shared_.mutex};
-  return shared_.changed.wait_for(lock, patience,
-                                  [this] { return shared_.is_quiet(); });
+  return shared_.changed.wait_for(lock, patience, [&] {
+    return shared_.is_quiet() && !(with_pods && shared_.pod_connections > 0);
+  });
 }
 
 std::chrono::seconds gateway::announce_stop() {
@@ -256,7 +258,7 @@ bool gateway::drain(std::chrono::milliseconds patience) {
   stop_listening();
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->drain(); });
-  return wait_until_quiet(patience);
+  return wait_until_quiet(patience, false);
 }
 
 void gateway::pass_second() {
@@ -277,7 +279,7 @@ void gateway::stop() {
   stop_listening();
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->stop(); });
-  wait_until_quiet(quiet_patience);
+  wait_until_quiet(quiet_patience, true);
   // `stop` of every worker came before: the handlers run in their order.
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->context().stop(); });

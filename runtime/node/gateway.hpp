@@ -111,7 +111,7 @@ private:
   std::function<result<void>(std::string_view, const Target&)> delivery_check();
   void listen();
   void stop_listening();
-  bool wait_until_quiet(std::chrono::milliseconds patience);
+  bool wait_until_quiet(std::chrono::milliseconds patience, bool with_pods);
 
   /// Actors end some time after they were told to, and may check until then.
   struct lifetime {

@@ -278,6 +278,7 @@ void node::spawn_controller() {
   wiring.outlets.router = router_;
   wiring.groups = group_forwarder_;
   wiring.outlets.own_url = local_url();
+  wiring.outlets.own_port = gateway_->port();
   wiring.outlets.tokens = gateway_->tokens();
   wiring.outlets.sink_url = gateway_->sink_urls(local_url());
   wiring.outlets.event_json

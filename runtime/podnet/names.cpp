@@ -32,9 +32,10 @@ struct question {
   std::string_view bytes; ///< With its type and class.
 };
 
-/// Returns an empty one unless this is a standard query with one question.
+/// Returns an empty one unless this is a standard query with one question, or
+/// its answer.
 question question_in(std::string_view query) {
-  if ((query[2] & 0xf8) != 0 || query.substr(4, 2) != "\0\1"sv)
+  if ((query[2] & 0x78) != 0 || query.substr(4, 2) != "\0\1"sv)
     return {};
   query.remove_prefix(header_bytes);
   std::string name;
@@ -112,41 +113,54 @@ resolver_settings with_cluster_domains(std::string_view text,
   return out;
 }
 
-/// It completes a name as the search list of Kubernetes would.
-std::string pod_names::full_name(const std::string& name) const {
-  for (const auto* end : {"", ".cluster.local", ".svc.cluster.local"}) {
-    auto host = name + end;
-    // Channels are known only by the form of their name, which a real server
-    // such as news-channel.example may have, too.
-    auto may_be_log = name.find(".svc") != name.npos
-                      || name.ends_with('.' + namespace_)
-                      || name.find("-kn-") != name.npos;
-    if (host.ends_with(".svc.cluster.local")
-        && (services_.find(host) || actors::is_broker_ingress(host)
-            || (may_be_log && actors::channel_of_host(host))))
-      return host;
-  }
-  return {};
+bool name_answer::replaces(std::string_view real) const {
+  if (when != if_unknown)
+    return false;
+  if (real.size() < dns::header_bytes || (real[3] & 0x0f) != dns::found)
+    return true;
+  // Domains such as 127.0.0.1.sslip.io would lead a container to itself.
+  auto is_loopback = real.find("\0\4\x7f"sv, dns::header_bytes) != real.npos;
+  return dns::question_in(real).bytes.ends_with(dns::address_type)
+         && (real[7] == 0 || is_loopback);
 }
 
-name_answer pod_names::answer(std::string_view query) {
+/// Returns the host by which the gateway knows a neighbour, or an empty text.
+/// It completes the name as the search list of Kubernetes would.
+std::string pod_names::full_name(const std::string& name) const {
+  auto labels = name.substr(0, name.find('.', name.find('.') + 1));
+  auto domain = name.substr(labels.size());
+  auto is_public = domain == services_.domain();
+  if (!is_public && !domain.empty() && domain != ".svc"
+      && domain != ".svc.cluster.local")
+    return {};
+  auto host = labels + ".svc.cluster.local";
+  auto fits_log = actors::channel_of_host(host).has_value();
+  auto is_surely_log
+    = fits_log && !is_public && labels.find("-kn-") != labels.npos;
+  if (!is_surely_log && services_.find(labels + ".svc"))
+    return fits_log ? labels + services_.domain() : host;
+  // A real server such as news-channel.example has the form of a channel, too.
+  auto is_log
+    = is_surely_log || actors::is_broker_ingress(host)
+      || (fits_log && (!domain.empty() || name.ends_with('.' + namespace_)));
+  return is_log && !is_public ? host : "";
+}
+
+name_answer pod_names::answer(std::string_view query, uint32_t server) {
   if (query.size() < dns::header_bytes)
     return {};
   auto asked = dns::question_in(query);
   const auto& name = asked.name;
-  if (!is_subdomain(name))
-    return {dns::response(query, asked, dns::failed),
-            name_answer::if_unreachable};
-  auto host = full_name(name);
-  auto when = name_answer::at_once;
-  auto labels = actors::split_at(name, ".");
-  if (host.empty() && labels.size() > 2
-      && services_.find_url("http://" + name, labels[1])) {
-    // A real name below --domain may lead to a proxy that speaks TLS.
-    host = full_name(name.substr(0, labels[0].size() + 1 + labels[1].size()));
-    if (!name.ends_with(".example.com") || labels.size() > 4)
-      when = name_answer::if_unknown;
-  }
+  // The settings of nginx often have this name.
+  if (name == "kube-dns.kube-system.svc.cluster.local")
+    return {dns::response(query, asked, dns::found, server)};
+  auto host = is_subdomain(name) ? full_name(name) : "";
+  // A real name below --domain may lead to a proxy that speaks TLS.
+  const auto& domain = services_.domain();
+  auto when = name.ends_with(domain) && domain != ".example.com"
+                  && !name.ends_with(".cluster.local")
+                ? name_answer::if_unknown
+                : name_answer::at_once;
   // With any other error, a resolver would not try its next domain.
   if (host.empty() && name.ends_with(".cluster.local"))
     return {dns::response(query, asked, dns::no_such_name),

@@ -40,9 +40,12 @@ struct name_answer {
   std::string message; ///< Empty if the query is too short to be answered.
   enum : uint8_t {
     at_once,
-    if_unknown,     ///< Only if the real name server answers with an error.
+    if_unknown,     ///< Only if the real name server has no useful answer.
     if_unreachable, ///< Only if the real name server cannot be asked.
   } when = at_once;
+
+  /// Whether the client should get this instead of the real answer.
+  bool replaces(std::string_view real) const;
 };
 
 /// The name server of one container (RFC 1035).
@@ -51,7 +54,8 @@ public:
   pod_names(const actors::served_hosts& services, std::string namespace_name)
     : services_(services), namespace_(std::move(namespace_name)) {}
 
-  name_answer answer(std::string_view query);
+  /// @param server to which the container has sent it
+  name_answer answer(std::string_view query, uint32_t server = 0);
 
   /// Returns the full name that has got this address, or an empty text.
   std::string host_at(uint32_t address) const;

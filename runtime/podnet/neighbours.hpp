@@ -13,11 +13,16 @@
 
 namespace eventd::runtime {
 
+/// So that one container cannot take the connections of all.
+inline constexpr long pod_connections_max = 1'024;
+
 /// The two ends of a connection from a container. Only that container can reach
 /// the socket that has accepted it, so it needs no token.
 struct pod_call {
-  actors::pod_account from;
+  /// All connections of a container share it, which also counts them.
+  std::shared_ptr<const actors::pod_account> from;
   std::string host; ///< "stock.shop.svc.cluster.local"
+  uint16_t port = 0;
 };
 
 /// Connects the containers of a node with its Services and channels.

@@ -27,6 +27,7 @@ struct pod_network::name_relay {
     std::string id; ///< Ours, because two clients may have chosen the same.
     udp::endpoint client;
     name_answer fallback;
+    bool is_late = false;
   };
 
   explicit name_relay(const io_executor& on) : front(on), back(on) {}
@@ -52,14 +53,11 @@ struct pod_network::name_relay {
 
   void pass_back(std::string message) {
     auto asked = std::ranges::find(open, message.substr(0, 2), &query::id);
-    if (asked == open.end() || message.size() < 4)
+    if (asked == open.end())
       return;
     const auto& own = asked->fallback;
-    auto is_error = (message[3] & 0x0f) != 0;
     message.replace(0, 2, own.message, 0, 2);
-    answer(asked->client, is_error && own.when == name_answer::if_unknown
-                            ? own.message
-                            : message);
+    answer(asked->client, own.replaces(message) ? own.message : message);
     open.erase(asked);
   }
 
@@ -71,13 +69,15 @@ struct pod_network::name_relay {
   net::basic_datagram_socket<udp, io_executor> front;
   net::basic_datagram_socket<udp, io_executor> back;
   std::deque<query> open;
+  bool has_waits = false; ///< `end_waits` runs.
   std::random_device random;
 };
 
 pod_network::pod_network(net::io_context& context, neighbours around,
                          actors::pod_account account)
-  : context_(context), around_(std::move(around)), account_(std::move(account)),
-    names_(*around_.services, account_.namespace_name),
+  : context_(context), around_(std::move(around)),
+    account_(std::make_shared<actors::pod_account>(std::move(account))),
+    names_(*around_.services, account_->namespace_name),
     acceptor_(context.get_executor()) {}
 
 pod_network::~pod_network() = default;
@@ -136,7 +136,8 @@ task<> pod_network::accept() {
     socklen_t size = sizeof meant;
     ::getsockopt(taken.fd(), SOL_IP, SO_ORIGINAL_DST, &meant, &size);
     if (auto host = names_.host_at(ntohl(meant.sin_addr.s_addr)); !host.empty())
-      around_.serve(std::move(taken), {account_, std::move(host)});
+      around_.serve(std::move(taken),
+                    {account_, std::move(host), ntohs(meant.sin_port)});
   }
 }
 
@@ -147,11 +148,34 @@ task<> pod_network::take_queries(name_relay& relay) {
     auto [failed, size] = co_await relay.front.async_receive_from(
       net::buffer(bytes), client, no_throw);
     auto query = bytes.substr(0, size);
-    auto own = names_.answer(query);
+    auto server = relay.back.remote_endpoint(failed).address().to_v4();
+    auto own = names_.answer(query, server.to_uint());
+    if (own.when == name_answer::if_unknown
+        && !std::exchange(relay.has_waits, true))
+      spawn(context_, end_waits(relay), shared_from_this());
     if (own.when != name_answer::at_once)
       relay.ask(std::move(query), {{}, client, std::move(own)});
     else if (!own.message.empty())
       relay.answer(client, own.message);
+  }
+}
+
+/// Where eventd has an answer of its own, it waits at most a second for
+/// another.
+task<> pod_network::end_waits(name_relay& relay) {
+  constexpr int64_t step_ms = 500;
+  while (relay.has_waits) {
+    co_await sleep_ms(step_ms);
+    relay.has_waits = false;
+    for (auto& x : std::exchange(relay.open, {})) {
+      auto has_own = x.fallback.when == name_answer::if_unknown;
+      if (has_own && std::exchange(x.is_late, true)) {
+        relay.answer(x.client, x.fallback.message);
+        continue;
+      }
+      relay.has_waits = relay.has_waits || has_own;
+      relay.open.push_back(std::move(x));
+    }
   }
 }
 

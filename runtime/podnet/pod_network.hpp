@@ -36,10 +36,11 @@ private:
   task<> accept();
   task<> take_queries(name_relay& relay);
   static task<> take_answers(name_relay& relay);
+  static task<> end_waits(name_relay& relay);
 
   net::io_context& context_;
   const neighbours around_;
-  const actors::pod_account account_;
+  const std::shared_ptr<const actors::pod_account> account_;
   pod_names names_;
   tcp_acceptor acceptor_;
   std::list<name_relay> relays_;

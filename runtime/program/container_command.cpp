@@ -263,7 +263,7 @@ runtime_facts facts_of(std::string_view version, std::string_view info) {
   if (has("slirp=/"))
     facts.network = "slirp4netns:allow_host_loopback=false";
   else if (has("rootless=true"))
-    facts.network = "pasta";
+    facts.network = "pasta:--no-map-gw";
   if (auto at = info.find("limits ["); at != info.npos) {
     info = info.substr(at, info.find(']', at) - at);
     facts.limits_memory = has("memory");
@@ -289,6 +289,7 @@ make_sandbox_command(const actors::run_program& x, const container_setting& in,
                     + ",dst=" + inside(file));
   words.insert(words.end(),
                {"--detach", "--cap-drop=ALL", "--cap-add=NET_ADMIN",
+                "--cap-add=DAC_OVERRIDE", "--log-driver=json-file",
                 "--cap-add=NET_BIND_SERVICE", "--security-opt=label=disable",
                 "--workdir=/node",
                 "--volume=" + in.directory + setup_directory + ":/node:ro",

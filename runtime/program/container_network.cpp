@@ -10,22 +10,23 @@
 
 namespace eventd::runtime {
 
-namespace {
-
-task<result<std::vector<open_file>>> await_sockets(setup_inbox& inbox,
-                                                   const instance& x) {
+task<result<std::vector<open_file>>>
+container_runtime::await_sockets(instance& x, setup_inbox& inbox) {
   constexpr int64_t pause_ms = 10;
-  auto until = wakeup::clock::now() + std::chrono::seconds{20};
-  for (;;) {
+  constexpr int tries_max = 2'000;
+  for (int tries = 1;; ++tries) {
     auto sockets = inbox.take();
     if (sockets || sockets.error() != ec::not_ready || x.is_ending()
-        || wakeup::clock::now() > until)
+        || tries == tries_max)
       co_return sockets;
     co_await sleep_ms(pause_ms);
+    if (!x.may_have_sandbox || tries % 100 != 0)
+      continue;
+    words command{"logs", "--tail=1", sandbox_name(x.name)};
+    if (auto said = co_await call(command); said && !said->empty())
+      co_return failure{ec::io_error, said->substr(0, said->find('\n'))};
   }
 }
-
-} // namespace
 
 task<result<std::string>> container_runtime::enter_network(instance& x) {
   // The monitor of the container starts now, and leaves its file "oom" here.
@@ -58,12 +59,21 @@ container_runtime::start_sandbox(instance& x,
   co_return co_await call(make_sandbox_command(x.what, setting, own_files_));
 }
 
-/// If this machine does not allow it, the container runs with a warning,
-/// because many need no neighbours. Other errors fail the start.
+/// If it has never worked, the machine may not allow it. Then the container
+/// runs with a warning, because many need no neighbours. Other errors fail the
+/// start.
 task<result<void>> container_runtime::connect(instance& x,
                                               container_setting& setting) {
   if (!around_.services)
     co_return result<void>{};
+  // podman makes no resolv.conf if the manifest mounts one.
+  if (std::ranges::count(x.what.files, "/etc/resolv.conf",
+                         &actors::program_file::path)
+      > 0) {
+    warn(x, "with its own resolv.conf, the container cannot reach Services and "
+            "channels");
+    co_return result<void>{};
+  }
   std::vector<actors::program_file> folder{{setup_directory, {}}};
   auto done = co_await write_private_files(work_, x.directory, folder);
   if (!done)
@@ -77,14 +87,17 @@ task<result<void>> container_runtime::connect(instance& x,
       done = started.error();
   }
   if (done) {
-    setting.has_sandbox = x.may_have_sandbox;
-    auto sockets = co_await await_sockets(inbox, x);
+    auto sockets = co_await await_sockets(x, inbox);
     x.network
       = std::make_shared<pod_network>(context_, around_, x.what.account);
     done = sockets ? x.network->start(std::move(*sockets)) : sockets.error();
   }
-  if (done || done.error() != ec::io_error)
+  setting.has_sandbox = done && x.may_have_sandbox;
+  has_connected_ = has_connected_ || done;
+  if (has_connected_ || done.error() != ec::io_error)
     co_return done;
+  if (words command{"rm", "--force", sandbox_name(x.name)}; x.may_have_sandbox)
+    x.may_have_sandbox = !co_await call(command);
   warn(x, "the container cannot reach Services and channels: "
             + done.error().detail);
   co_return result<void>{};

@@ -234,6 +234,7 @@ task<result<void>> container_runtime::start(instance& x) {
   if (x.what.is_dry_run)
     co_return done;
   x.news.pin = *pin;
+  x.news.output += x.what.notes;
   if (!facts_.limits_memory)
     warn(x, "the container runtime cannot enforce the limit of memory: it "
             "needs root, or cgroups v2 with the controller memory");

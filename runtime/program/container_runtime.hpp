@@ -113,6 +113,8 @@ private:
 
   // In container_network.cpp.
   task<result<void>> connect(instance& x, container_setting& setting);
+  task<result<std::vector<open_file>>> await_sockets(instance& x,
+                                                     setup_inbox& inbox);
   task<result<std::string>> enter_network(instance& x);
   task<result<std::string>> start_sandbox(instance& x,
                                           const container_setting& setting);
@@ -134,6 +136,7 @@ private:
   turns pulls_{container_starts_max};
   turns calls_{2 * container_starts_max};
   bool is_prepared_ = false;
+  bool has_connected_ = false; ///< `connect` has once succeeded.
   runtime_facts facts_;
   std::deque<std::string> last_warnings_;
 };

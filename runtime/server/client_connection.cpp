@@ -50,9 +50,9 @@ client_connection::client_connection(accepted_socket x)
       plain_address(peer_.address()).to_string(),
       socket_->tls() ? socket_->tls()->native() : nullptr)),
     ticket_(std::move(x.ticket)) {
-  ++shared().connections;
+  ++(pod_ ? shared().pod_connections : shared().connections);
   if (pod_) {
-    const auto& [space, name, uid] = pod_->from;
+    const auto& [space, name, uid] = *pod_->from;
     auto who = access::identity_of(access::account_user(space, name));
     who.account_uid = uid.empty() && name != "default" ? "missing" : uid;
     caller_->fix_identity(std::move(who));
@@ -63,7 +63,7 @@ client_connection::~client_connection() {
   if (!ticket_)
     shared().abandoned_waits.give_back(1);
   worker_.leave(this);
-  --shared().connections;
+  --(pod_ ? shared().pod_connections : shared().connections);
   shared().one_ended();
 }
 

@@ -112,6 +112,12 @@ void listener::take(open_file accepted, pod_call call) {
   if (failed)
     return home_.warn_rarely("a connection was refused", failed.message());
   accepted.release();
+  if (call.from.use_count() > pod_connections_max + 1) {
+    failure why{ec::overloaded, "a container in the namespace "
+                                  + call.from->namespace_name
+                                  + " has 1024 connections, as many as it may"};
+    return spawn(home_.context(), refuse(std::move(socket), std::move(why)));
+  }
   // Not loopback, which a Service might trust in X-Forwarded-For.
   hand_over(worker, std::move(socket), {tcp::v4(), 0},
             std::make_shared<pod_call>(std::move(call)));

@@ -101,6 +101,10 @@ struct server_shared : bus_shared {
 
   bool is_quiet() const { return connections == 0 && deliveries.attempts == 0; }
 
+  /// A container may need its neighbours to finish its work. So the node serves
+  /// these while it drains, and they do not count as `connections`.
+  std::atomic<size_t> pod_connections{0};
+
   const server_options options;
   access::authority authority;
   const access::sink_tokens sinks = {};

@@ -85,7 +85,8 @@ void io_worker::dismiss_clients() {
 }
 
 void io_worker::adopt(wire_protocol& protocol, accepted_socket socket) {
-  if (shared_.draining) // It may have missed `drain`.
+  // It may have missed `drain` or `stop`.
+  if (socket.pod ? !work_.owns_work() : shared_.draining.load())
     return;
   auto x = protocol.adopt(std::move(socket));
   connections_.insert(x.get());

@@ -53,7 +53,10 @@ std::vector<actors::http_header> headers_for_service(http_session& session) {
   dropped.insert({"content-length", "expect", "host", "forwarded",
                   "x-forwarded-host", "x-forwarded-proto", "kn-namespace"});
   std::string host{session.host()};
-  std::vector<actors::http_header> made{{"Host", host}};
+  // The host chooses the revision, and a container may have sent any.
+  auto has_tags = !session.request().group.empty();
+  std::vector<actors::http_header> made{
+    {"Host", has_tags ? std::string{session.target_host()} : host}};
   std::string senders;
   for (const auto& x : fields) {
     auto name = ascii::lower(x.name);

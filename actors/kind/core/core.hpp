@@ -32,4 +32,10 @@ std::string quantity_text(const json::value& x);
 /// Returns the number of entries in `data` and `binaryData`, for tables.
 std::string count_entries(const json::object& document);
 
+/// Returns the element of a Service's `ports` that eventd serves, or null.
+const json::object* served_port_of(const json::object& service);
+
+/// Returns the ports of a Service that would lead to another port of its Pods.
+std::vector<uint16_t> unserved_ports_of(const json::object& service);
+
 } // namespace eventd::actors

@@ -147,7 +147,40 @@ standing judge_core_service(const json::object&, const service_map&) {
   return {{}, {{"loadBalancer", json::object{}}}};
 }
 
+std::vector<std::string> warn_of_core_service(const json::object& document) {
+  auto ports = unserved_ports_of(document);
+  if (ports.empty() || object_at(document, "spec.selector").empty())
+    return {};
+  return {"spec.ports: " + std::to_string(ports[0])
+          + " has no effect: eventd serves only the port "
+          + std::to_string(number_at(*served_port_of(document), "port"))};
+}
+
 } // namespace
+
+const json::object* served_port_of(const json::object& service) {
+  auto ports = objects_at(service, "spec.ports");
+  // The address of a Service has no port, so it means 80.
+  for (const auto* x : ports)
+    if (number_at(*x, "port") == 80)
+      return x;
+  return ports.empty() ? nullptr : ports.front();
+}
+
+std::vector<uint16_t> unserved_ports_of(const json::object& service) {
+  auto target_of = [](const json::object& x) {
+    const auto* given = x.if_contains("targetPort");
+    return given ? *given : json::value(number_at(x, "port"));
+  };
+  const auto* served = served_port_of(service);
+  std::vector<uint16_t> others;
+  for (const auto* x : objects_at(service, "spec.ports"))
+    if (auto port = number_at(*x, "port");
+        port != number_at(*served, "port")
+        && target_of(*x) != target_of(*served))
+      others.push_back(static_cast<uint16_t>(port));
+  return others;
+}
 
 const resource_kind service_kind{
   .group = "",
@@ -163,6 +196,7 @@ const resource_kind service_kind{
   .columns = service_parts::columns,
   .admit = admit_core_service,
   .complete = complete_core_service,
+  .warn = warn_of_core_service,
   .judge = judge_core_service,
   .address = service_address,
 };

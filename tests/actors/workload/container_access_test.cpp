@@ -16,6 +16,7 @@ namespace {
 run_program with_access(const std::string& argument,
                         const std::string& login = {}) {
   launch_context in;
+  in.node_port = 1;
   in.find = [&](const reference& x) -> std::optional<json::object> {
     if (x.kind == "ServiceAccount")
       return tests::document(R"({"imagePullSecrets": [{"name": "login"}]})");
@@ -43,8 +44,8 @@ TEST_CASE(
         == "a=http://orders-kn-broker.shop.svc.cluster.local,http://"
            "orders-kn-channel.shop.svc.cluster.local;");
   for (const auto* same :
-       {"http://localhost:8080/app/health", "http://bus.test/shop/orders",
-        "http://127.0.0.1:8080", "http"})
+       {"http://localhost:1/app/health", "http://localhost:3000/shop/orders",
+        "http://bus.test/shop/orders", "http://127.0.0.1:8080", "http"})
     CHECK(with_access(same).arguments[0] == same);
 }
 

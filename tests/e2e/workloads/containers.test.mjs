@@ -11,14 +11,16 @@ import { text } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 import { root } from '../support/client_tools.mjs';
 import { canRunContainers, imagePrefix, makeImage, podman, removeImages, runtime } from '../support/containers.mjs';
-import { bearer, inTime, launch, soakOnly } from '../support/fixture.mjs';
+import { bearer, freePort, inTime, launch, soakOnly } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { PodScene } from '../support/pod_scene.mjs';
+import { manifest } from '../support/scene.mjs';
 import { User, launchSecured, newFolder, startSecuredCluster } from '../support/secured.mjs';
 
 const skip = canRunContainers() !== true && canRunContainers();
 const registry = process.env.TEST_REGISTRY;
 const withServers = { skip: skip || (!registry && 'tools/soak runs it, in tests/containers/runtimes') };
+const sinkPort = await freePort();
 const flags = ['--container-runtime', runtime, '--allow-image', imagePrefix];
 
 // Its server runs the body of a request as a script, or shows the headers.
@@ -39,7 +41,7 @@ async function on(t, starting, use, Kind = User) {
   try {
     await use(new Kind(t, nodes[0], 'shop'));
   } finally {
-    for (const node of nodes) node.child.kill('SIGTERM');
+    for (const { child } of nodes) if (!child.killed) child.kill('SIGTERM');
     await inTime(Promise.all(nodes.map((x) => x.ended)), 'the stop');
   }
 }
@@ -71,7 +73,8 @@ async function serve(scene, name, container, pod) {
   return isReady(scene, name);
 }
 
-test('a container reaches its neighbours by each name, but not the API', { skip }, (t) => on(t, launch(t, flags), async (scene) => {
+const withSinkPort = [...flags, '--sink-listen', `0.0.0.0:${sinkPort}`];
+test('a container reaches its neighbours by each name, but not the API', { skip }, (t) => on(t, launch(t, withSinkPort), async (scene) => {
   const env = [];
   for (const [kind, name] of [['Broker', 'b'], ['Channel', 'c']]) {
     await scene.create(kind, name);
@@ -79,7 +82,8 @@ test('a container reaches its neighbours by each name, but not the API', { skip 
   }
   await serve(scene, 'front', { env, ports: [{ containerPort: 80 }], securityContext: { runAsUser: 1000 } });
   const { status } = await serve(scene, 'stock'); // It is younger than its caller.
-  for (const url of [status.address.url, status.url, 'stock', 'STOCK.shop', 'stock.shop.svc:8080', 'stock --header Host:other'])
+  for (const url of [status.address.url, status.url, 'stock', 'STOCK.shop', 'stock.shop.svc',
+    'stock:8080', 'stock --header Host:another', '"stock/?a[0]=b|c"'])
     assert.equal(await get(scene, url), 'hello', url);
   has(await get(scene, 'stock/cgi-bin/run --post-data env'), /K_SERVICE=stock/);
 
@@ -91,6 +95,19 @@ test('a container reaches its neighbours by each name, but not the API', { skip 
   for (const path of [scene.pathOf('Secret'), '/v1/namespaces/shop/channels/c/events', '/metrics'])
     has(await get(scene, ingress + path), /404/);
   has(await get(scene, `${scene.node.url}/metrics`), /refused/);
+
+  await new PodScene(t, scene.node, 'shop').deploy({ image }, { terminationGracePeriodSeconds: 0 });
+  has(await scene.http('POST', scene.pathOf('Service'), manifest('Service', 'sales-channel',
+    { spec: { selector: { app: 'shop' }, ports: [{ port: 8080 }, { port: 9090 }] } })), { headers: { warning: /9090 has no effect/ } });
+  await until(() => get(scene, 'sales-channel:8080'), 'hello');
+  has(await get(scene, 'sales-channel:9090'), /404/);
+
+  // A node that stops lets a request finish, also if that needs a neighbour.
+  const last = inFront(scene, `touch /tmp/begun; port=${sinkPort}
+    while nc host.containers.internal $port -e true 2>&-; do sleep 0.05; done; wget -qO- stock`);
+  await until(() => inFront(scene, 'ls /tmp'), /begun/);
+  scene.node.child.kill('SIGTERM');
+  assert.equal(await last, 'hello');
 }));
 
 test('a container has the rights of its ServiceAccount, and no more', { skip }, (t) => on(t, launchSecured(t, flags), async (admin) => {

@@ -28,12 +28,14 @@ TEST_CASE(
   constexpr auto stock = "stock.shop.svc.cluster.local";
   actors::served_hosts services{"corp.test"};
   services.set(stock, "owner", {});
+  services.set("sales-channel.shop.svc", "owner", {});
   const struct {
     const char* name;
     const char* host;
     decltype(name_answer::when) when = name_answer::at_once;
   } rows[]{
     {stock, stock},
+    {"sales-channel.shop.svc", "sales-channel.shop.corp.test"},
     {"Stock.SHOP", stock},
     {"stock.shop.svc", stock},
     {"stock.shop.corp.test", stock, name_answer::if_unknown},
@@ -61,6 +63,19 @@ TEST_CASE(
     CHECK(names.answer(query).when == name_answer::if_unreachable);
   }
   CHECK(names.answer("short").message.empty());
+  CHECK(
+    names
+      .answer(query_for("kube-dns.kube-system.svc.cluster.local"), 0x0a000203)
+      .message.ends_with("\x0a\0\2\3"s));
+
+  // The real server wins, unless it has no address, or one on loopback.
+  query = query_for("stock.shop.corp.test");
+  auto own = names.answer(query);
+  auto real = own.message;
+  CHECK(own.replaces(query));
+  CHECK(own.replaces(real));
+  real[real.size() - 4] = 10;
+  CHECK(!own.replaces(real));
 }
 
 TEST_CASE(

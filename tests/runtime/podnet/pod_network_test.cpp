@@ -50,6 +50,11 @@ TEST_CASE(
   CHECK(receive(a) == query('a') + "answer");
   CHECK(receive(b) == query('b') + "answer");
 
+  // For a name of the cluster, a silent server counts as NXDOMAIN.
+  a.send_to(net::buffer(query('a').insert(14, "\7cluster\5local")),
+            front.local_endpoint());
+  CHECK(receive(a).starts_with("id\x85\x83"));
+
   server.close(); // Then a lookup fails at once, with SERVFAIL.
   a.send_to(net::buffer(query('a')), front.local_endpoint());
   CHECK(receive(a).starts_with("id\x85\x82"));
