@@ -66,6 +66,8 @@ class TokenFile:
 def trusting(pem: str, origin: object) -> ssl.SSLContext:
     """Returns a context that trusts only these certificates."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    # An intermediate authority counts without its root.
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     try:
         # Comments between certificates may have other characters.
         text = re.sub(r"\r\n?", "\n", pem).encode("ascii", "ignore").decode()
