@@ -27,6 +27,15 @@ log_time partition_log::now() const {
   return log_time{static_cast<uint64_t>(wiring_.wall_ms())};
 }
 
+/// Says whether to write although the last look has failed. The engine may take
+/// events all the same, but it must still have the same topic. Once writes
+/// fail, too, only one publisher at a time waits for the engine.
+bool partition_log::may_try_write() const {
+  auto doubts_topic = was_missing_ || is_replaced_ || *down_ == ec::not_leader
+                      || down_->reason == "TopicNotFound";
+  return !doubts_topic && (!has_write_failed_ || write_bytes_ == 0);
+}
+
 void partition_log::take(write x) {
   auto bytes = x.events.records().size();
   if (x.events.empty() && refusal_) {
@@ -34,8 +43,7 @@ void partition_log::take(write x) {
       failure{ec::unreachable, refusal_->detail, because{refusal_->reason}}));
   } else if (x.events.empty()) {
     x.answer.deliver(std::move(x.report));
-  } else if (down_) {
-    // Publishers need not wait for an engine that is known to be away.
+  } else if (down_ && !may_try_write()) {
     refuse(x.answer, *down_);
     if (!is_looking_)
       look([](const result<void>&) {});
@@ -105,6 +113,8 @@ void partition_log::written(write& x, append_report report, log_offset seen) {
   }
   x.report.problem = std::move(report.problem);
   x.is_back = true;
+  if (!x.sent.empty())
+    has_write_failed_ = is_odd;
   if (is_replaced_)
     down_ = failure{ec::not_leader, "the end of the topic has gone back"};
   else
@@ -195,6 +205,10 @@ void partition_log::refill_from(refill at, log_offset begin, log_offset from) {
 
 void partition_log::end_recovery(const result<void>& outcome) {
   is_recovering_ = false;
+  // The first failure may come from a connection whose login has expired.
+  if (!std::exchange(has_write_failed_, !outcome) && !outcome && !has_ended
+      && outcome.error() == ec::unreachable)
+    return recover();
   for (auto& x : std::exchange(parked_, {})) {
     if (outcome) {
       start(std::move(x));

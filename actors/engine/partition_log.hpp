@@ -133,6 +133,7 @@ private:
   static failure replaced();
 
   // -- appending: partition_append.cpp
+  bool may_try_write() const;
   void take(write x);
   void start(write x);
   event_batch sort_out(write& x);
@@ -183,9 +184,10 @@ private:
   /// The window may lack the events from this offset on.
   std::optional<log_offset> unread_;
   bool is_recovering_ = false;
-  std::deque<write> parked_; ///< They wait for the window.
-  std::deque<write> writes_; ///< They are answered in their order.
-  size_t write_bytes_ = 0;   ///< Of both.
+  bool has_write_failed_ = false; ///< The last one that has ended.
+  std::deque<write> parked_;      ///< They wait for the window.
+  std::deque<write> writes_;      ///< They are answered in their order.
+  size_t write_bytes_ = 0;        ///< Of both.
 
   page_cache pages_;
   std::map<log_offset, std::vector<reader>> loading_; ///< By the page's offset.

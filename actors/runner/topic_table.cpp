@@ -10,6 +10,18 @@
 
 namespace eventd::actors {
 
+namespace {
+
+/// A check has its own connection, rights and quota, so it can fail where a
+/// write would not. And a topic keeps its events for a bridge that is stuck.
+bool may_take_events(std::string_view reason) {
+  return reason == too_few_replicas || reason == write_refused
+         || reason == "Unreachable" || reason == "Unauthorized"
+         || reason == "Forbidden" || reason == "BridgeStuck";
+}
+
+} // namespace
+
 /// A node that checks no callers has only administrators.
 bool topic_table::is_trusted(const json::object& document) const {
   return !core_.wiring.checks_callers || is_true_at(document, by_administrator);
@@ -79,9 +91,7 @@ void topic_table::read(const std::string& key) {
                           : x.retention;
   auto reason = string_at(
     stored_condition(object_at(*document, "status"), engine_ready), "reason");
-  // A topic keeps its events for a bridge that is stuck.
-  x.needs_attempt = reason == too_few_replicas || reason == write_refused
-                    || reason == "BridgeStuck";
+  x.needs_attempt = may_take_events(reason);
   x.may_adopt = plan.access.is_guarded || is_trusted(*document);
   x.has_settings = manifest->engine == bound->kind;
   auto is_same

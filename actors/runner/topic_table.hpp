@@ -38,7 +38,7 @@ public:
     return topics_.at(key).plan;
   }
 
-  /// Whether only an attempt can show that the topic takes events again.
+  /// Whether the topic may take events although its check has failed.
   /// @pre as above
   bool needs_attempt(const std::string& key) const {
     return topics_.at(key).needs_attempt;

@@ -55,6 +55,7 @@ public:
   bool needs_token(int64_t now_ms) const { return now_ms >= renewal_ms_; }
   /// Takes Google's answer. Returns false if it has no token.
   bool take_token(const json::object& answer, int64_t asked_ms);
+  bool has_token() const { return renewal_ms_ != 0; }
   void drop_token() { renewal_ms_ = 0; }
 
   /// @param path such as "projects/shop/topics/orders:publish"

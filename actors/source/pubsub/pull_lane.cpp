@@ -52,11 +52,13 @@ source_step pull_lane::next(int64_t now_ms) {
     asked_ = question::token;
     return ask_for_token(*order_->key, now_ms);
   }
+  // The empty policy keeps a subscription that nobody pulls for a month.
   if (!has_subscription_)
     return ask(
       question::subscribe, "PUT", order_->subscription,
       json::serialize(json::object{{"topic", order_->topic},
-                                   {"ackDeadlineSeconds", acknowledge_s}}));
+                                   {"ackDeadlineSeconds", acknowledge_s},
+                                   {"expirationPolicy", json::object{}}}));
   if (is_drained_ && is_orphan_)
     return ask(question::unsubscribe, "DELETE", order_->subscription);
   if (must_inspect_

@@ -3,28 +3,67 @@
 
 #include "runtime/engine/pubsub/api.hpp"
 
+#include <thread>
+
 #include "actors/source/origin_reply.hpp"
 #include "runtime/net/clock.hpp"
 
 namespace eventd::runtime::engine::pubsub {
 
+namespace {
+
+/// The pause before a publish is repeated. It doubles each time.
+constexpr milliseconds first_publish_pause{100};
+
+/// Whether Google's own clients repeat a publish after this failure.
+bool is_passing(const failure& why) {
+  auto status = why.server_code;
+  return status == 0 ? why.reason == "Unreachable"
+                     : status == 409 || status == 429 || status >= 499;
+}
+
+} // namespace
+
 result<json::object> api::call(const char* method, const std::string& path,
-                               std::string body) {
-  std::unique_lock lock{mutex_};
-  if (!access_.key_file.empty() && client_.needs_token(steady_us() / 1000)) {
+                               const std::string& body, milliseconds wait) {
+  for (auto is_repeat = false;; is_repeat = true) {
+    std::unique_lock lock{mutex_};
+    if (!access_.key_file.empty() && client_.needs_token(steady_us() / 1000)) {
+      lock.unlock();
+      auto renewed = renew_token();
+      lock.lock();
+      // The old token serves until Pub/Sub refuses it.
+      if (!renewed && !client_.has_token())
+        return renewed.error();
+    }
+    auto what = client_.call(method, full_name(path), body);
     lock.unlock();
-    if (auto done = renew_token(); !done)
-      return done.error();
-    lock.lock();
-  }
-  auto what = client_.call(method, full_name(path), std::move(body));
-  lock.unlock();
-  auto answer = exchange(std::move(what));
-  if (!answer && answer.error() == ec::unauthorized) {
+    auto answer = exchange(std::move(what), wait);
+    if (answer || answer.error() != ec::unauthorized)
+      return answer;
     lock.lock();
     client_.drop_token();
+    if (is_repeat)
+      return answer;
   }
-  return answer;
+}
+
+result<void> api::publish(const std::string& path, const std::string& body) {
+  auto end = clock::now() + patience;
+  auto may_be_stored = false;
+  for (auto pause = first_publish_pause;; pause *= 2) {
+    auto answer = call("POST", path, body, publish_patience);
+    if (answer)
+      return {};
+    auto why = answer.error();
+    may_be_stored
+      = may_be_stored || why == ec::timeout || why == ec::outcome_unknown;
+    if (!is_passing(why) || clock::now() + pause >= end) {
+      why.code = may_be_stored ? ec::timeout : ec::unreachable;
+      return why;
+    }
+    std::this_thread::sleep_for(pause);
+  }
 }
 
 result<void> api::renew_token() {
@@ -33,7 +72,7 @@ result<void> api::renew_token() {
   if (!key)
     return failure{ec::invalid_config, key.error().detail,
                    because{"ConfigInvalid"}};
-  auto answer = exchange(actors::ask_for_token(*key, wall_ms()));
+  auto answer = exchange(actors::ask_for_token(*key, wall_ms()), patience);
   // OAuth answers 400 for a revoked key.
   if (!answer && answer.error().server_code != 400)
     return failure{ec::unreachable, answer.error().detail,
@@ -46,9 +85,9 @@ result<void> api::renew_token() {
   return {};
 }
 
-result<json::object> api::exchange(actors::http_call what) {
+result<json::object> api::exchange(actors::http_call what, milliseconds wait) {
   what.trust.is_configured = !access_.is_guarded;
-  what.timeout_ms = limits::engine_patience_ms * (what.is_stream ? 2 : 1);
+  what.timeout_ms = wait.count() * (what.is_stream ? 2 : 1);
   auto reply = call_(std::move(what));
   if (!reply)
     return failure{

@@ -15,6 +15,10 @@ namespace eventd::runtime::engine::pubsub {
 
 namespace json = boost::json;
 
+/// How long a publish waits for its answer. Google's clients wait for a minute,
+/// but the gateway gives up after `limits::ask_timeout_s`.
+inline constexpr milliseconds publish_patience{25'000};
+
 /// Calls the REST API of Pub/Sub for one project. Threads: any.
 class api {
 public:
@@ -26,7 +30,12 @@ public:
   /// had its effect.
   /// @param path is below the project: "topics/orders:publish"
   result<json::object> call(const char* method, const std::string& path,
-                            std::string body = {});
+                            const std::string& body = {},
+                            milliseconds wait = patience);
+
+  /// Blocks, and repeats what fails for a passing cause within `patience`.
+  /// @errors `ec::timeout` if the messages may be stored, or `ec::unreachable`
+  result<void> publish(const std::string& path, const std::string& body);
 
   std::string full_name(const std::string& path) const {
     return "projects/" + access_.space + '/' + path;
@@ -36,7 +45,7 @@ public:
 
 private:
   result<void> renew_token();
-  result<json::object> exchange(actors::http_call what);
+  result<json::object> exchange(actors::http_call what, milliseconds wait);
 
   const actors::engine_access access_;
   const decltype(driver_wiring::call) call_;

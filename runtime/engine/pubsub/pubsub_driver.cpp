@@ -12,8 +12,9 @@ namespace {
 /// Pub/Sub sends a message again if eventd has not stored it by then.
 constexpr int ack_deadline_s = 20;
 
-/// Each channel keeps one thread for its pulls. Further channels take turns.
-constexpr size_t pull_threads_max = 256;
+/// Each channel keeps one thread for its pulls, and one while it publishes.
+/// Further channels take turns.
+constexpr size_t channel_threads_max = 256;
 constexpr size_t call_threads_max = 16;
 
 bool is_marked(const json::object& x, const actors::topic_plan& plan) {
@@ -23,6 +24,14 @@ bool is_marked(const json::object& x, const actors::topic_plan& plan) {
 
 bool is_missing(const result<json::object>& x) {
   return !x && x.error() == ec::not_found;
+}
+
+/// Gives a failure a reason that stops publishers. Without the subscription,
+/// Pub/Sub would take their events, but never bring them back.
+failure unsubscribed(failure why) {
+  why.detail.insert(0, "eventd cannot create its subscription: ");
+  why.reason = "TopicNotFound";
+  return why;
 }
 
 class pubsub_driver final : public actors::engine {
@@ -45,7 +54,7 @@ public:
 
   std::unique_ptr<actors::engine_log> open(const actors::topic_plan& plan,
                                            std::optional<uint32_t>) override {
-    return make_log(plan, server_, calls_);
+    return make_log(plan, server_, publishes_);
   }
 
   std::unique_ptr<actors::engine_inbox>
@@ -72,13 +81,14 @@ private:
     if (!found && !is_missing(found))
       return found.error();
     auto is_cheap = !how.must_own && !how.applies_settings;
-    if (found && actors::string_at(*found, "topic") == wanted && is_cheap)
+    auto is_bound = found && actors::string_at(*found, "topic") == wanted;
+    if (is_bound && is_cheap)
       return actors::topic_state{};
     auto topic = server_.call("GET", topic_path);
     if (is_missing(topic) && plan.may_create)
       topic = create(topic_path, {}, plan);
     if (!topic)
-      return topic.error();
+      return is_bound ? topic.error() : unsubscribed(topic.error());
     if (how.must_own && !is_marked(*topic, plan))
       return failure{ec::already_exists,
                      "the topic " + wanted + " exists, and is somebody else's",
@@ -99,7 +109,7 @@ private:
                       {"expirationPolicy", json::object{}}},
                      plan);
     if (!found)
-      return found.error();
+      return unsubscribed(found.error());
     if (actors::string_at(*found, "topic") != wanted)
       return failure{ec::already_exists,
                      "the subscription " + server_.full_name(path)
@@ -135,7 +145,8 @@ private:
 
   api server_;
   job_pool calls_{call_threads_max};
-  job_pool pulls_{pull_threads_max};
+  job_pool publishes_{channel_threads_max};
+  job_pool pulls_{channel_threads_max};
 };
 
 } // namespace

@@ -59,7 +59,7 @@ public:
     }
     bytes_ += bytes;
     arrived_.push_back({std::move(events), std::move(then),
-                        clock::now() + patience,
+                        clock::now() + publish_patience,
                         actors::refuse_all(count, ec::unreachable)});
     auto was_busy = std::exchange(is_busy_, true);
     lock.unlock();
@@ -127,13 +127,10 @@ private:
     }
     if (outcomes.empty())
       return {};
-    auto done = server_.call("POST", path_, std::move(body) + "]}");
-    if (!done && done.error() != ec::timeout
-        && done.error() != ec::outcome_unknown)
-      return done.error();
+    auto done = server_.publish(path_, body += "]}");
     for (auto* x : outcomes)
-      x->code = done ? ec::none : ec::timeout;
-    return done ? result<void>{} : done.error();
+      x->code = done ? ec::none : done.error().code;
+    return done;
   }
 
   result<std::string> to_message(const event_view& event) {

@@ -171,15 +171,25 @@ TEST_CASE_METHOD(partition_fixture,
 }
 
 TEST_CASE_METHOD(partition_fixture,
-                 "a partition refuses at once while its engine is away",
+                 "a partition refuses at once only if writes fail, too",
                  "[engine]") {
   store("a");
   topic->is_away = true;
   CHECK(status().code() == ec::unreachable);
-  CHECK(write("b").code() == ec::unreachable);
+  auto first = write("b");
+  auto second = write("c");
+  topic->answer(ec::none, true);
+  topic->answer(ec::unreachable, false);
+  CHECK(outcome_of(first).code == ec::none);
+  CHECK(outcome_of(second).code == ec::unreachable);
+  auto trial = write("c");
+  CHECK(write("d").code() == ec::unreachable);
+  topic->answer(ec::none, true);
+  CHECK(outcome_of(trial).code == ec::none);
   topic->is_away = false;
-  CHECK(status().code() == ec::none);
-  store("b");
+  topic->is_missing = true;
+  CHECK(status().code() == ec::unreachable);
+  CHECK(write("d").code() == ec::unreachable);
 }
 
 TEST_CASE_METHOD(partition_fixture,

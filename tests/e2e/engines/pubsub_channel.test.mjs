@@ -4,14 +4,17 @@
 // A Channel of 2019 with `gcp-pubsub`. Its events go to a topic of Google's
 // emulator, and come back from there into a local log.
 
+import { generateKeyPairSync } from 'node:crypto';
 import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { EngineScene, ids, idsOf } from '../support/engine_scene.mjs';
-import { launch } from '../support/fixture.mjs';
+import { launch, soakOnly } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { publishLater, waits } from '../support/later.mjs';
 import { needsEmulator, startEmulator, startProxy } from '../support/pubsub_server.mjs';
 import { event, events } from '../support/scene.mjs';
+import { startApi } from '../support/source_tools.mjs';
 
 const base64 = (text) => Buffer.from(text).toString('base64');
 
@@ -77,4 +80,58 @@ test('a bridge says what it has lost, and why it is stuck', needsEmulator, async
   await at.reaches('Channel', 'c');
   await at.insist(events(1));
   await at.lists([7, 7, 0]);
+});
+
+/** Makes the channel on a mock with tokens. A test may set `status(call)`, and change `token`. */
+async function withMock(t) {
+  const stored = {};
+  const google = await startApi(t, async (call) => {
+    const { method, path, headers, text } = call;
+    const status = await google.status?.(call);
+    if (status)
+      return { status, body: {} };
+    if (path === '/token')
+      return { body: { access_token: google.token, expires_in: 3600 } };
+    if (headers.authorization !== `Bearer ${google.token}`)
+      return { status: 401 };
+    if (method === 'PUT')
+      stored[path] = JSON.parse(text);
+    return { status: stored[path.split(':')[0]] ? 200 : 404, body: stored[path] ?? {} };
+  });
+  google.token = 'first';
+  const { privateKey } = generateKeyPairSync('rsa',
+    { modulusLength: 2048, privateKeyEncoding: { type: 'pkcs8', format: 'pem' } });
+  const at = new EngineScene(t, await launch(t,
+    ['--pubsub-project', 'shop', '--pubsub-url', google.url, '--pubsub-secret', 'knative-eventing/google/key']));
+  await at.configure('Secret', 'google',
+    { key: JSON.stringify({ client_email: 'a@b', private_key: privateKey, token_uri: `${google.url}/token` }) });
+  await at.provision('gcp-pubsub');
+  return [at, google];
+}
+
+test('an expired token, a passing error and a failed check fail no publish', async (t) => {
+  const [at, google] = await withMock(t);
+  const answers = async (status) => has(await at.offer(events(1)), { status });
+  google.token = 'second';
+  await answers(202);
+  for (const [errors, status] of [[[503, 429, 500], 202], [[403], 503]]) {
+    google.status = ({ path }) => path.endsWith(':publish') && errors.shift();
+    await answers(status);
+  }
+  google.status = ({ method }) => method === 'GET' && 429;
+  await at.reaches('Channel', 'c', { EngineReady: 'Unreachable' });
+  await answers(202);
+
+  // Without the subscription, the event would be lost.
+  google.status = ({ method, path }) => path.includes('/subscriptions/') && (method === 'PUT' ? 403 : 404);
+  await at.reaches('Channel', 'c', { EngineReady: 'TopicNotFound' });
+  await until(() => at.offer(events(1)), { status: 503 });
+});
+
+test('publishers wait for a slow Pub/Sub, but not for one that stays away', soakOnly, async (t) => {
+  const [at, google] = await withMock(t);
+  google.status = () => sleep(7_000);
+  has(await Promise.all(events(2).map((x) => at.offer([x]))), [{ status: 202 }, { status: 202 }]);
+  google.status = () => 503;
+  has(await at.offer(events(1)), { status: 503 });
 });

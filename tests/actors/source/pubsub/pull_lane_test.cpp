@@ -82,9 +82,9 @@ TEST_CASE("a message is acknowledged after its event is stored",
   auto lane = lane_of();
   auto step = lane.next(0);
   CHECK(told(step) == subscribe);
-  CHECK(
-    body_of(step)
-    == R"({"topic":"projects/shop/topics/orders","ackDeadlineSeconds":60})");
+  CHECK(body_of(step)
+        == R"({"topic":"projects/shop/topics/orders","ackDeadlineSeconds":60,)"
+           R"("expirationPolicy":{}})");
   lane.take(reply(409)); // The subscription exists.
   CHECK_FALSE(lane.is_at_work());
   CHECK(told(lane.next(0)) == inspect);
