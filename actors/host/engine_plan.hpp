@@ -38,6 +38,7 @@ struct engine_access {
   std::string ca;          ///< In PEM form. If empty, the system's count.
   std::string certificate; ///< The client's, in PEM form; may be empty.
   std::string key;
+  bool also_system = false; ///< The system's authorities count besides `ca`.
 
   /// Kafka's SASL: "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", or empty.
   std::string mechanism;

@@ -72,8 +72,9 @@ result<void> read_rabbitmq_uri(const engines::entry_map& secret,
   if (port.empty() && is_amqp
       && !(is_bare && (parsed->port() == "15672" || parsed->port() == "15671")))
     port = parsed->port();
-  made.has_tls
-    = is_bare ? !made.ca.empty() || port == "5671" : scheme.ends_with('s');
+  made.has_tls = is_bare
+                   ? !made.ca.empty() || !made.key.empty() || port == "5671"
+                   : scheme.ends_with('s');
   if (port.empty())
     port = made.has_tls ? "5671" : "5672";
   if (!is_engine_port(port))
@@ -118,6 +119,8 @@ read_rabbitmq_access(const json::object& cluster_reference,
   made.user = secret->word({"username"});
   made.password = secret->first_of({"password"});
   made.ca = secret->first_of({"ca.crt"});
+  made.certificate = secret->first_of({"tls.crt"});
+  made.key = secret->first_of({"tls.key"});
   if (auto other = secret->word({"caSecretName"}); !other.empty()) {
     auto ca = engines::find_secret_entry(namespace_name, other, "ca.crt", find);
     if (!ca)
@@ -126,6 +129,8 @@ read_rabbitmq_access(const json::object& cluster_reference,
   }
   if (auto ok = read_rabbitmq_uri(*secret, made); !ok)
     return ok.error();
+  if (made.has_tls && made.certificate.empty() != made.key.empty())
+    return secret->lacks(made.key.empty() ? "tls.key" : "tls.crt");
   if (made.user.empty() || made.password.empty())
     return secret->lacks(made.user.empty() ? "username" : "password");
   if (made.space.empty())

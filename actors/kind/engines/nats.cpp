@@ -235,8 +235,10 @@ void read_nats_login(topic_draft& draft, const json::object& config,
   if (access.ca.empty() && !access.key.empty())
     if (auto ca = find_secret_entry(operator_namespace,
                                     string_at(config, "auth.tls.secret.name"),
-                                    "ca.crt", draft.in.find))
+                                    "ca.crt", draft.in.find)) {
       access.ca = *ca;
+      access.also_system = true; // It may have signed only the client.
+    }
   access.has_tls = !access.ca.empty() || !access.key.empty();
 }
 

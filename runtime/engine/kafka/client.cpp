@@ -10,6 +10,8 @@
 
 #include <sys/socket.h>
 
+#include "runtime/engine/tls_setup.hpp"
+
 namespace eventd::runtime::engine::kafka {
 
 namespace {
@@ -26,8 +28,13 @@ constexpr milliseconds first_try{1'500};
 /// Removes the broker's name and the elapsed times from a message of
 /// librdkafka, so that a condition does not change with each attempt.
 std::string stable_words(std::string_view text) {
+  // The library would advise settings that eventd's users do not have.
+  if (text.find("certificate verify failed") != text.npos)
+    return "its certificate is not trusted: check the authority, the host name "
+           "and the dates";
   if (auto at = text.find(": "); at < text.find(' '))
     text.remove_prefix(at + 2);
+  text = text.substr(0, text.find(" (see ssl."));
   return std::string{text.substr(0, text.find(" (after "))};
 }
 
@@ -60,9 +67,8 @@ settings settings_for(const actors::engine_access& x) {
   };
   if (x.has_tls) {
     add("ssl.endpoint.identification.algorithm", "https");
+    // This only saves reading the system's authorities. See `tls_setup`.
     add("ssl.ca.pem", x.ca);
-    add("ssl.certificate.pem", x.certificate);
-    add("ssl.key.pem", x.key);
   }
   if (!x.mechanism.empty()) {
     add("sasl.mechanism", x.mechanism);
@@ -131,8 +137,10 @@ std::string the_topic(const std::string& name) {
 // -- cluster ------------------------------------------------------------------
 
 bool cluster::allows(std::string_view broker, const sockaddr& address) {
-  if (is_closing)
+  if (std::lock_guard lock{setup_mutex}; is_closing || !tls_outcome)
     return false;
+  if (!access.is_guarded)
+    return true;
   auto host = broker.substr(0, broker.rfind(':'));
   if (host.starts_with('[') && host.ends_with(']'))
     host = host.substr(1, host.size() - 2);
@@ -267,16 +275,17 @@ result<void> client::configure(rd_kafka_conf_t* conf) {
   rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_ERROR
                                    | (on_reports ? RD_KAFKA_EVENT_DR : 0));
   rd_kafka_conf_set_opaque(conf, &brokers_);
-  if (access.is_guarded)
+  if (access.is_guarded || access.has_tls)
     rd_kafka_conf_set_connect_cb(conf, connect_guarded);
   return {};
 }
 
 result<void>
 client::start(const std::function<void(rd_kafka_conf_t*)>& adjust) {
-  std::lock_guard lock{mutex_};
-  if (handle_)
-    return {};
+  std::lock_guard lock{brokers_.setup_mutex};
+  if (handle_ || !brokers_.tls_outcome)
+    return brokers_.tls_outcome;
+  tls_setup tls{brokers_.access};
   auto* conf = rd_kafka_conf_new();
   auto done = configure(conf);
   std::array<char, 512> why{};
@@ -290,7 +299,9 @@ client::start(const std::function<void(rd_kafka_conf_t*)>& adjust) {
   }
   events_.reset(rd_kafka_queue_get_main(handle_));
   thread_ = std::thread{[this] { serve(); }};
-  return {};
+  if (brokers_.access.has_tls)
+    brokers_.tls_outcome = tls.apply();
+  return brokers_.tls_outcome;
 }
 
 void client::serve() {
@@ -301,6 +312,8 @@ void client::serve() {
     else if (rd_kafka_event_type(x.get()) == RD_KAFKA_EVENT_ERROR)
       brokers_.note_error(rd_kafka_event_error(x.get()),
                           rd_kafka_event_error_string(x.get()));
+    if (brokers_.sessions)
+      brokers_.sessions->cut_silent();
   }
 }
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -15,6 +16,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include "runtime/engine/driver.hpp"
+#include "runtime/engine/kafka/session_watch.hpp"
 #include "runtime/engine/kafka/topic_rules.hpp"
 #include "runtime/engine/message.hpp"
 
@@ -23,6 +25,9 @@ namespace eventd::runtime::engine::kafka {
 
 /// Returns the time until `end`, as librdkafka takes it. It is at least 1.
 int ms_until(clock::time_point end);
+
+/// After this long without an answer, a producer's login may have expired.
+inline constexpr milliseconds session_silence{2'000};
 
 struct deleter {
   void operator()(rd_kafka_topic_t* x) const { rd_kafka_topic_destroy(x); }
@@ -60,7 +65,10 @@ failure closed();
 class cluster : public std::enable_shared_from_this<cluster> {
 public:
   cluster(actors::engine_access how, const driver_wiring& wiring)
-    : access(std::move(how)), check_target_(wiring.check_target) {}
+    : access(std::move(how)), check_target_(wiring.check_target) {
+    if (!access.mechanism.empty() && rd_kafka_version() < 0x02'02'00'00)
+      sessions.emplace(session_silence);
+  }
 
   /// Says whether a client may connect to this address of "host:port".
   bool allows(std::string_view broker, const sockaddr& address);
@@ -77,7 +85,13 @@ public:
                   const char* words = nullptr);
 
   const actors::engine_access access;
-  std::atomic<bool> is_closing = false; ///< No more retries or connections.
+  std::atomic<bool> is_closing = false;  ///< No more retries or connections.
+  std::optional<session_watch> sessions; ///< If logins can expire unnoticed.
+
+  /// A new handle wants to connect before its TLS is set up. So `client::start`
+  /// holds this, and `allows` waits for it. It also guards the next member.
+  std::mutex setup_mutex;
+  result<void> tls_outcome; ///< After a failure, no client may connect.
 
 private:
   struct cause {
@@ -133,7 +147,6 @@ private:
   cluster& brokers_;
   rd_kafka_type_t type_;
   settings own_;
-  std::mutex mutex_; ///< For `start`.
   rd_kafka_t* handle_ = nullptr;
   owned<rd_kafka_queue_t> events_;
   std::atomic<bool> is_closed_ = false;

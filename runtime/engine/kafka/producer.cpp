@@ -18,13 +18,17 @@ size_t batch_bytes_below(size_t refused_bytes) {
   return 1;
 }
 
-settings producer_settings(size_t batch_bytes) {
+settings producer_settings(size_t batch_bytes, const cluster& brokers) {
+  // `session_watch` runs each second. A repeat gets the full time again.
+  auto life = brokers.sessions
+                ? patience + session_silence + milliseconds{1'000}
+                : patience;
   return {
     {"acks", "all"},
     {"enable.idempotence", "true"},
     {"linger.ms", "10"}, // Only under load: see `hurry`.
     {"batch.size", std::to_string(batch_bytes)},
-    {"message.timeout.ms", std::to_string(patience.count())},
+    {"message.timeout.ms", std::to_string(life.count())},
     // A record that runs out of retries has Kafka's error. One that runs out of
     // time does not. The search for a new leader does not count as a retry.
     {"retries", "3"},
@@ -35,6 +39,17 @@ settings producer_settings(size_t batch_bytes) {
     // Otherwise records without a key would bypass our partitioner.
     {"sticky.partitioning.linger.ms", "0"},
   };
+}
+
+void watch_sockets(rd_kafka_conf_t* conf) {
+  rd_kafka_conf_set_socket_cb(
+    conf, [](int domain, int type, int protocol, void* x) {
+      return static_cast<cluster*>(x)->sessions->open_socket(domain, type,
+                                                             protocol);
+    });
+  rd_kafka_conf_set_closesocket_cb(conf, [](int socket, void* x) {
+    return static_cast<cluster*>(x)->sessions->close_socket(socket);
+  });
 }
 
 /// Fails what the client still has, and waits for the reports.
@@ -65,6 +80,7 @@ struct producer::call {
   actors::append_report report = {};
   std::vector<slot> slots = {};
   bool is_sent = false;
+  std::optional<clock::time_point> watched = {}; ///< By `session_watch`.
   /// The events that librdkafka has, and one more for the sender.
   std::atomic<size_t> parts = 1;
   std::atomic<bool> has_problem = false;
@@ -140,11 +156,13 @@ result<client*> producer::client_for(log_target& to) {
   if (x && x->get())
     return x.get();
   x = std::make_unique<client>(brokers_, RD_KAFKA_PRODUCER,
-                               producer_settings(batch_bytes));
+                               producer_settings(batch_bytes, brokers_));
   x->on_reports = [this, via = x.get()](rd_kafka_event_t* batch) {
     take_reports(*via, batch);
   };
-  auto started = x->start([](rd_kafka_conf_t* conf) {
+  auto started = x->start([this](rd_kafka_conf_t* conf) {
+    if (brokers_.sessions)
+      watch_sockets(conf);
     rd_kafka_topic_conf_set_partitioner_cb(
       rd_kafka_conf_get_default_topic_conf(conf),
       [](const rd_kafka_topic_t*, const void*, size_t, int32_t count, void*,
@@ -154,8 +172,10 @@ result<client*> producer::client_for(log_target& to) {
           y.owner->events[y.index], static_cast<uint32_t>(count)));
       });
   });
-  if (!started)
+  if (!started) {
+    x.reset();
     return started.error();
+  }
   return x.get();
 }
 
@@ -167,6 +187,8 @@ result<bool> producer::send(call& x) {
   if (!topic)
     return topic.error();
   x.is_sent = true;
+  if (brokers_.sessions)
+    x.watched = brokers_.sessions->begin_write();
   ++x.to->appends_open;
   x.report.events.resize(x.events.size());
   x.slots.resize(x.events.size());
@@ -298,6 +320,8 @@ void producer::settle(call* x) {
   --done->to->appends_admitted;
   if (done->is_sent)
     --done->to->appends_open;
+  if (done->watched)
+    brokers_.sessions->end_write(*done->watched);
   done->then(std::move(done->report));
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <future>
 #include <random>
 #include <utility>
 
@@ -84,7 +85,7 @@ client::~client() {
   sender_.join();
   post([this] {
     away_ = unreachable("eventd has closed its connection to NATS");
-    fail_all(*away_, {});
+    fail_all(*away_);
     std::lock_guard lock{mutex_};
     stops_loop_ = true;
   });
@@ -214,7 +215,8 @@ void client::fail(uint64_t id, const failure& why) {
   if (found == calls_.end())
     return;
   auto count = found->second->what.count;
-  auto sent = found->second->taken.exchange(count);
+  auto sent = std::max(found->second->taken.exchange(count),
+                       found->second->taken_before);
   result<natsMsg*> unsent = why;
   result<natsMsg*> unknown
     = failure{ec::timeout, why.detail, because{why.reason}};
@@ -222,13 +224,30 @@ void client::fail(uint64_t id, const failure& why) {
     answer(id, i, i < sent ? unknown : unsent);
 }
 
-void client::fail_all(const failure& why, std::optional<uint64_t> connection) {
-  std::vector<uint64_t> ids;
-  for (const auto& [id, x] : calls_)
-    if (!connection || x->connection == *connection)
-      ids.push_back(id);
-  for (auto id : ids)
-    fail(id, why);
+void client::fail_all(const failure& why) {
+  for (const auto& x : std::map{calls_}) // Handlers change the original.
+    fail(x.first, why);
+}
+
+/// Settles the calls of a connection that has ended. The sender waits for this,
+/// so that no later call overtakes them.
+void client::repeat_or_fail(uint64_t connection) {
+  std::vector<std::shared_ptr<call>> again;
+  for (const auto& [id, x] : std::map{calls_}) {
+    if (x->connection != connection)
+      continue;
+    if (!std::exchange(x->what.may_repeat, false)) {
+      fail(id, unreachable("the connection to NATS was lost"));
+      continue;
+    }
+    size_t first_open = 0;
+    while (first_open < x->what.count && x->is_answered[first_open])
+      ++first_open;
+    x->taken_before = x->taken.exchange(first_open);
+    again.push_back(x);
+  }
+  std::lock_guard lock{mutex_};
+  unsent_.insert(unsent_.begin(), again.begin(), again.end());
 }
 
 // -- the sender ---------------------------------------------------------------
@@ -242,13 +261,17 @@ void client::run_sender() {
         connection_number_ = number;
       });
       serve(std::move(*made), number);
-      post([this, number] {
-        fail_all(unreachable("the connection to NATS was lost"), number);
+      auto settled = std::make_shared<std::promise<void>>();
+      auto done = settled->get_future();
+      post([this, number, settled] {
+        repeat_or_fail(number);
+        settled->set_value();
       });
+      done.wait();
     } else {
       post([this, why = made.error()] {
         away_ = why;
-        fail_all(why, {});
+        fail_all(why);
         std::lock_guard lock{mutex_};
         std::erase_if(unsent_, [](const auto& x) { return x->taken > 0; });
       });

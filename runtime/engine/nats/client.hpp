@@ -25,6 +25,9 @@ struct request {
   /// Its log has no other append open, so it may pass that limit. Otherwise a
   /// stream that does not answer would stop all others.
   bool is_alone = false;
+  /// The server drops copies. So if the connection ends, as it does when a
+  /// login expires, the messages are sent once more on the next.
+  bool may_repeat = false;
   milliseconds patience = engine::patience;
   /// Makes a message. It runs on the thread that sends.
   std::function<result<message_ptr>(size_t index, const char* reply_to)> make;
@@ -85,6 +88,7 @@ private:
     std::atomic<uint64_t> connection = 0; ///< The number of the one it went on.
     std::vector<bool> is_answered;
     size_t answers = 0;
+    size_t taken_before = 0; ///< On a connection that has ended.
     clock::time_point deadline;
   };
 
@@ -93,7 +97,8 @@ private:
   void receive(natsMsg* x);
   void answer(uint64_t id, size_t index, const result<natsMsg*>& reply);
   void fail(uint64_t id, const failure& why);
-  void fail_all(const failure& why, std::optional<uint64_t> connection);
+  void fail_all(const failure& why);
+  void repeat_or_fail(uint64_t connection);
 
   // These run on the sender.
   void run_sender();

@@ -11,6 +11,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "runtime/cloudevents/text.hpp"
+#include "runtime/engine/tls_setup.hpp"
 
 namespace eventd::runtime::engine::nats {
 
@@ -84,6 +85,10 @@ failure connect_failure(natsStatus status, const std::string& addresses) {
   if (status == NATS_NO_SERVER || status == NATS_TIMEOUT
       || status == NATS_SYS_ERROR || status == NATS_IO_ERROR)
     return unreachable(where + " does not answer");
+  if (status == NATS_SECURE_CONNECTION_WANTED)
+    return unreachable(where
+                       + " does not demand TLS: it has none, or it has "
+                         "allow_non_tls, which libnats 3.4 cannot use");
   if (status == NATS_PROTOCOL_ERROR)
     return unreachable(where
                        + " has ended the login: it may want a client "
@@ -129,20 +134,6 @@ dialer::dialer(actors::engine_access access)
   configured_ = servers_.size();
 }
 
-natsStatus dialer::set_tls(natsOptions* options, const server& x) const {
-  if (!x.has_tls && access_.ca.empty() && access_.certificate.empty())
-    return NATS_OK;
-  auto status = natsOptions_SetSecure(options, true);
-  if (status == NATS_OK)
-    status = natsOptions_SetExpectedHostname(options, x.host.c_str());
-  if (status == NATS_OK && !access_.ca.empty())
-    status = natsOptions_SetCATrustedCertificates(options, access_.ca.c_str());
-  if (status == NATS_OK && !access_.certificate.empty())
-    status = natsOptions_SetCertificatesChain(
-      options, access_.certificate.c_str(), access_.key.c_str());
-  return status;
-}
-
 natsStatus dialer::set_login(natsOptions* options, const server& x) {
   if (!jwt_.empty())
     return natsOptions_SetUserCredentialsCallbacks(options, give_jwt, &jwt_,
@@ -184,9 +175,15 @@ result<connection_ptr> dialer::dial() {
   natsOptions_SetErrorHandler(
     options, [](natsConnection*, natsSubscription*, natsStatus, void*) {},
     nullptr);
-  if (status = set_tls(options, x); status != NATS_OK)
-    return invalid("a certificate or key for NATS cannot be used: "
-                   + last_library_error(status));
+  tls_setup tls{access_};
+  if (x.has_tls) {
+    if (natsOptions_SetSecure(options, true) != NATS_OK
+        || natsOptions_SetExpectedHostname(options, x.host.c_str()) != NATS_OK)
+      return invalid("libnats cannot use TLS: "
+                     + last_library_error(NATS_SSL_ERROR));
+    if (auto done = tls.apply(x.host); !done)
+      return done.error();
+  }
   status = natsOptions_SetURL(options, ("nats://" + x.address).c_str());
   if (status == NATS_OK)
     status = set_login(options, x);
@@ -197,7 +194,8 @@ result<connection_ptr> dialer::dial() {
   if (status == NATS_INVALID_ARG || status == NATS_ADDRESS_MISSING)
     return invalid("a URL of NATS is not valid");
   if (status != NATS_OK)
-    return connect_failure(status, addresses_);
+    return tls.problem("NATS at " + addresses_)
+      .value_or(connect_failure(status, addresses_));
   return connection_ptr{made};
 }
 

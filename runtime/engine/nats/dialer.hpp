@@ -48,7 +48,6 @@ private:
     bool has_tls = false;
   };
 
-  natsStatus set_tls(natsOptions* options, const server& x) const;
   natsStatus set_login(natsOptions* options, const server& x);
 
   actors::engine_access access_;

@@ -68,6 +68,8 @@ public:
     return made;
   }
 
+  bool has_ids() const { return has_ids_; }
+
   // These two belong to the client's loop.
   size_t appends_open = 0;
   stream_health::entry_ptr stream;
@@ -106,6 +108,7 @@ void send_to_stream(client& to, stream_health& health,
   what.count = events.size();
   what.bytes = events.records().size();
   what.is_alone = x->appends_open++ == 0;
+  what.may_repeat = x->has_ids();
   what.on_reply = [&health, x, then = std::move(then), left = events.size(),
                    report = actors::refuse_all(events.size(), ec::timeout)](
                     size_t index, const result<natsMsg*>& reply) mutable {

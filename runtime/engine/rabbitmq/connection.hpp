@@ -14,6 +14,7 @@
 #include "actors/queue/carried_message.hpp"
 #include "runtime/engine/driver.hpp"
 #include "runtime/engine/rabbitmq/library.hpp"
+#include "runtime/engine/tls_setup.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
 
@@ -106,8 +107,9 @@ public:
 
 private:
   result<void> dial();
-  result<void> dial(const std::string& host, const std::string& address,
-                    int port, clock::time_point end);
+  result<void> dial(tls_setup& tls, const std::string& host,
+                    const std::string& address, int port,
+                    clock::time_point end);
   result<void> log_in(clock::time_point end);
   result<void> take_method(const amqp_method_t& x);
   void begin_write();
@@ -118,7 +120,6 @@ private:
   const driver_wiring& wiring_;
   amqp_connection_state_t state_ = nullptr;
   bool has_channel_ = false;
-  bool is_certificate_refused_ = false; ///< At one of the addresses.
   std::string blockage_;
   incoming partial_;
   /// The bytes that `partial_` lacks. It has 1 while it lacks the header.

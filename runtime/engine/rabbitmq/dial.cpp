@@ -9,10 +9,8 @@
 
 #include <fcntl.h>
 #include <netdb.h>
-#include <openssl/ssl.h>
 
 #include "runtime/engine/rabbitmq/connection.hpp"
-#include "runtime/net/tls_context.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
@@ -21,48 +19,6 @@ namespace {
 
 /// Each side gives up after two such periods of silence.
 constexpr int heartbeat_s = 10;
-
-/// The library sees only the address that was checked, so we do all that needs
-/// the server's name.
-struct tls_handshake {
-  const char* server_name = nullptr; ///< Null if the host is an address.
-  int verdict = X509_V_OK;
-};
-
-tls_handshake* handshake_of(const SSL* ssl) {
-  return static_cast<tls_handshake*>(
-    SSL_CTX_get_app_data(SSL_get_SSL_CTX(ssl)));
-}
-
-void send_server_name(const SSL* ssl, int where, int) {
-  auto* x = handshake_of(ssl);
-  if (x != nullptr && where == SSL_CB_HANDSHAKE_START)
-    SSL_set_tlsext_host_name(const_cast<SSL*>(ssl), x->server_name);
-}
-
-int keep_verdict(int is_good, X509_STORE_CTX* store) {
-  auto* x = handshake_of(static_cast<SSL*>(
-    X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx())));
-  if (x != nullptr && is_good == 0)
-    x->verdict = X509_STORE_CTX_get_error(store);
-  return is_good;
-}
-
-result<void> load_pem(SSL_CTX* tls, const actors::engine_access& access) {
-  auto bad = [](const char* why) {
-    return failure{ec::invalid_config, why, because{"ConfigInvalid"}};
-  };
-  if (access.ca.empty())
-    SSL_CTX_set_default_verify_paths(tls);
-  else if (!add_authorities(tls, access.ca))
-    return bad("the CA for RabbitMQ is no certificate in PEM form");
-  if (!access.certificate.empty()
-      && !(use_chain(tls, "it", access.certificate)
-           && use_key(tls, "it", access.key)))
-    return bad("the client's certificate and key for RabbitMQ must be in PEM "
-               "form, and belong together");
-  return {};
-}
 
 timeval time_until(clock::time_point end) {
   auto us = std::max<int64_t>(
@@ -93,7 +49,7 @@ result<void> connection::dial() {
                        + gai_strerror(code));
   std::unique_ptr<addrinfo, void (*)(addrinfo*)> all{found, freeaddrinfo};
   std::optional<failure> problem;
-  is_certificate_refused_ = false;
+  std::optional<failure> tls_problem;
   for (auto* x = found; x != nullptr; x = x->ai_next) {
     if (access_.is_guarded) {
       auto allowed = wiring_.check_target(host, *x->ai_addr, access_.has_tls);
@@ -110,19 +66,27 @@ result<void> connection::dial() {
       continue;
     // A silent address must leave time for the next one.
     auto now = clock::now();
-    auto knows_why = is_certificate_refused_;
-    auto done = dial(host, address.data(), static_cast<int>(*port),
+    tls_setup tls{access_};
+    auto done = dial(tls, host, address.data(), static_cast<int>(*port),
                      x->ai_next != nullptr ? now + (end - now) / 2 : end);
+    auto is_reached = done.has_value();
+    // TLS 1.3 refuses a client's certificate only after the handshake.
+    if (is_reached)
+      done = log_in(end);
     if (done)
-      return log_in(end);
+      return done;
+    auto why = tls.problem("RabbitMQ at " + servers);
+    if (is_reached)
+      return why.value_or(done.error());
     // A refused certificate says more than a failure at another address.
-    if (!knows_why)
-      problem = done.error();
+    if (why)
+      tls_problem = why;
+    problem = tls_problem.value_or(done.error());
   }
   return problem.value_or(unreachable("cannot find RabbitMQ at " + servers));
 }
 
-result<void> connection::dial(const std::string& host,
+result<void> connection::dial(tls_setup& tls, const std::string& host,
                               const std::string& address, int port,
                               clock::time_point end) {
   state_ = amqp_new_connection();
@@ -130,35 +94,15 @@ result<void> connection::dial(const std::string& host,
                                  : amqp_tcp_socket_new(state_);
   if (socket == nullptr)
     return lose(unreachable("cannot make a socket for RabbitMQ"));
-  tls_handshake handshake;
-  SSL_CTX* tls = nullptr;
   if (access_.has_tls) {
-    tls = static_cast<SSL_CTX*>(amqp_ssl_socket_get_context(socket));
-    if (auto loaded = load_pem(tls, access_); !loaded)
-      return lose(loaded.error());
-    auto* wanted = SSL_CTX_get0_param(tls);
-    if (X509_VERIFY_PARAM_set1_ip_asc(wanted, host.c_str()) != 1) {
-      handshake.server_name = host.c_str();
-      if (X509_VERIFY_PARAM_set1_host(wanted, host.data(), host.size()) != 1)
-        return lose(unreachable("the name of RabbitMQ's host is not valid"));
-    }
+    // The library sees only the address that was checked, and not the name.
     amqp_ssl_socket_set_verify_hostname(socket, 0);
-    SSL_CTX_set_min_proto_version(tls, TLS1_2_VERSION);
-    SSL_CTX_set_verify(tls, SSL_VERIFY_PEER, keep_verdict);
-    SSL_CTX_set_info_callback(tls, send_server_name);
-    SSL_CTX_set_app_data(tls, &handshake);
+    if (auto done = tls.apply(host); !done)
+      return lose(done.error());
   }
   auto timeout = time_until(end);
   auto status
     = amqp_socket_open_noblock(socket, address.c_str(), port, &timeout);
-  if (tls != nullptr)
-    SSL_CTX_set_app_data(tls, nullptr);
-  if (handshake.verdict != X509_V_OK) {
-    is_certificate_refused_ = true;
-    return lose(unreachable(
-      "the certificate of RabbitMQ at " + access_.servers + " is not trusted: "
-      + X509_verify_cert_error_string(handshake.verdict)));
-  }
   if (status != AMQP_STATUS_OK)
     return lose(unreachable("cannot connect to RabbitMQ at " + access_.servers
                             + ": " + amqp_error_string2(status)));

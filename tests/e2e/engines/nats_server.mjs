@@ -18,7 +18,7 @@ import { range, until } from '../support/inbox.mjs';
 const patient = { timeout: 30_000 };
 
 /** `configure(dir)` returns more lines of its configuration. */
-async function startOne(t, configure = () => '', storage = 0) {
+export async function startOne(t, configure = () => '', storage = 0) {
   const ownDir = mkdtempSync(join(tmpdir(), 'eventd-nats-'));
   const file = join(ownDir, 'nats.conf');
   const port = await freePort();
