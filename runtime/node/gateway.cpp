@@ -207,7 +207,7 @@ gateway::sink_urls(const std::string& own_url) const {
 }
 
 void gateway::serve_pod(open_file socket, pod_call call) {
-  if (workers_[0]->context().stopped())
+  if (has_stopped_)
     return;
   net::post(workers_[0]->context(), [this, socket = std::move(socket),
                                      call = std::move(call)]() mutable {
@@ -275,6 +275,7 @@ void gateway::pass_second() {
 void gateway::stop() {
   if (threads_.empty())
     return;
+  has_stopped_ = true;
   shared_.stopping = shared_.draining = true;
   stop_listening();
   for (auto& worker : workers_)

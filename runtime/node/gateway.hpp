@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -128,6 +129,7 @@ private:
 
   std::vector<std::thread> threads_;
   bool listens_ = false;
+  std::atomic<bool> has_stopped_{false};
 };
 
 } // namespace eventd::runtime
