@@ -18,6 +18,9 @@ inline constexpr std::string_view plain_result_note = "eventd-note-plain";
 /// In a request: the sender also wants a 2xx answer that is no event.
 inline constexpr std::string_view any_answer_note = "eventd-note-any-answer";
 
+/// In a request: the lineage of this reply already names its cause.
+inline constexpr std::string_view has_cause_note = "eventd-note-has-cause";
+
 /// In an outcome: `body` is the whole of such an answer, and the value is its
 /// content type. If `body` is empty, `reply_error` says why.
 inline constexpr std::string_view plain_answer_note = "eventd-note-answer";

@@ -310,8 +310,10 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
     static_cast<uint64_t>(std::max<int64_t>(ended_us - sent.began_us, 0)));
   if (!sent.inherited.empty() && !outcome.reply.empty()) {
     replies_.mark(whole_name(spec_.uid), sent.inherited, outcome);
-    if (!keeps_identity(outcome.reply[0], sent.event[0]))
+    if (!keeps_identity(outcome.reply[0], sent.event[0])) {
       add_cause(outcome.headers, sent.event[0]);
+      outcome.headers.emplace_back(has_cause_note, "1");
+    }
   } else if (!outcome.headers.empty()
              && !header_value(outcome.headers, duplicate_note).empty()
              && window_.is_current(sent.step)) {

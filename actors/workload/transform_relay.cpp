@@ -56,6 +56,14 @@ void unwrap_result(delivery_outcome& made) {
   made.body = wrapper[0].data();
 }
 
+/// The sink has done its work, so only a sender that needs a reply fails.
+delivery_outcome without_reply(int32_t status, std::string why) {
+  delivery_outcome outcome;
+  outcome.status = status;
+  outcome.reply_error = std::move(why);
+  return outcome;
+}
+
 /// The CHANNEL SENDER decides for channels, because only it knows for sure
 /// whether a URL leads to one.
 bool takes_only_events(const resolved_destination& to) {
@@ -160,9 +168,9 @@ void transform_relay::send_on(const job_ptr& x, delivery_outcome made) {
   next.format = given.format;
   next.headers = std::move(made.headers);
   next.to = out_.router.resolve(next.namespace_name, next.target);
-  // The first transform in a row names the cause for all, because the events
+  // The first step after a channel names the cause for all, because the events
   // between them may differ in each attempt.
-  if (depth == 1
+  if (depth == 1 && header_value(given.headers, has_cause_note).empty()
       && (is_transform(next.to)
           || !keeps_identity(next.event[0], given.event[0])
           || header_value(given.headers, cause_header).empty()))
@@ -201,11 +209,8 @@ void transform_relay::take_reply(const job_ptr& x,
                   [](const auto& y) { return y.first == plain_answer_note; });
   }
   auto is_plain = !header_value(answer->headers, plain_answer_note).empty();
-  if (is_plain && answer->body.empty())
-    x->then(
-      refused_by_transform(x->order, "the answer of its sink cannot be used: "
-                                       + answer->reply_error));
-  else if (x->order.changes_reply && (is_plain || !answer->reply.empty()))
+  if (x->order.changes_reply
+      && ((is_plain && !answer->body.empty()) || !answer->reply.empty()))
     change_reply(x, std::move(*answer));
   else
     x->then(std::move(answer));
@@ -221,6 +226,9 @@ void transform_relay::change_reply(const job_ptr& x,
       made = answer;
     else if (made && !made->reply.empty() && !made->reply_error.empty())
       unwrap_result(*made);
+    else if (made && made->status == unprocessable && answer.reply.empty()
+             && header_value(x->given.headers, any_answer_note).empty())
+      made = without_reply(answer.status, made->error);
     x->then(std::move(made));
   });
 }

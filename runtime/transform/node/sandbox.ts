@@ -82,6 +82,8 @@ function eventOf(result: unknown, restore: (json: string) => string) {
   const event: Record<string, unknown> = { ...result };
   if ((event.specversion ?? 1) === 1)
     event.specversion = '1.0';
+  if (event.type === plainType)
+    throw new Error(`the type "${plainType}" is reserved`);
   const missing = required.filter((name) => (event[name] ?? '') === '');
   if (missing.length > 0)
     throw new Error(`the result lacks the required attribute${missing.length > 1 ? 's' : ''} "${missing.join('", "')}"`);

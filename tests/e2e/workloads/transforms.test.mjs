@@ -123,6 +123,7 @@ test('results are duplicates only if their causes are, also after a restore', as
     [{ jsonata: tidy }, { reply: out }],
     [{ jsonata: tidy, sink: out }],
     [{ jsonata: appending('t') }, { reply: to('last') }],
+    [{ jsonata: setting('"id": $string($random())') }, { reply: to('last') }],
     [{ jsonata: setting('"id": $string($random())'), sink: to('last') }],
     [{ jsonata: { expression: '{"at": $random()}' }, sink: to('last') }],
     [{ jsonata: { expression: '$error("no")' } }, { delivery: { deadLetterSink: to('last') } }],
@@ -171,6 +172,16 @@ it('sends any JSON to a web API, and passes its answer back', async (at) => {
   }
   for (const text of ['{"specversion":"1.0"}', JSON.stringify(event(1, { time: 'noon' }))])
     has(await at.ask('/', 't-jsonata', text), { status: 422 });
+});
+
+it('fails no event for a plain answer that nobody needs', async (at) => {
+  const api = await at.endpoint('m');
+  await connect(at, { jsonata: tidy, sink: { uri: api.url }, reply: { jsonata: { expression: '$error("no")' } } },
+    { delivery: { deadLetterSink: out } }, { ordering: 'ordered' });
+  await at.publish([1, 2, 3].map((id) => event(id)));
+  for (const answer of [[200, 'OK'], [200, 'x'.repeat(2 ** 20 + 1)], [400]])
+    (await api.next({})).reply(...answer);
+  await at.holds('out', [{ id: '3' }]);
 });
 
 it('makes a reply of a plain answer, or says why not', async (at) => {
