@@ -102,8 +102,8 @@ failure lack_of_approval(const resource_kind& kind, const revision& x) {
 }
 
 /// A new Service counts from 1 again, so its traffic may mean the first
-/// revision of an earlier Service. A split shows that, and so does an export of
-/// `kn`, which has traffic only if there were several revisions.
+/// revision of an earlier Service. That is certain only for an export of `kn`
+/// with several targets. Others get a warning.
 result<void> check_first_name(const history& fresh) {
   const auto& service = fresh.document;
   const auto& own = object_at(service, template_path_of(service));
@@ -113,7 +113,7 @@ result<void> check_first_name(const history& fresh) {
     percent += x.revision == name ? x.percent : 0;
   auto is_export
     = !annotation_of(own, "client.knative.dev/updateTimestamp").empty();
-  if (percent == 0 || (percent == 100 && !is_export)
+  if (percent == 0 || !is_export || targets_of(service).size() < 2
       || !string_at(own, "metadata.name").empty()
       || !allowed_workload(fresh.kind, service, fresh.in.allowed))
     return {};

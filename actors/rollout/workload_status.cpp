@@ -109,10 +109,10 @@ condition traffic_moved(const workload_facts& facts, const char* type) {
                  + " of " + std::to_string(pods.all)
                  + " Pods ready, so the previous Pods still serve"
                  + (pods.failing ? "; " + words_of_pod(*pods.failing) : "");
-    if (is_in_effect)
-      return {type, condition_status::unknown, "TrafficNotMigrated", words};
     if (pods.has_failed && pods.failing)
       return {type, condition_status::no, pods.failing->reason, words};
+    if (is_in_effect)
+      return {type, condition_status::unknown, "TrafficNotMigrated", words};
   }
   if (is_in_effect)
     return {type, condition_status::yes};

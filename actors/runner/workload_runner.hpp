@@ -96,6 +96,8 @@ private:
   transform_order relay_order(child& x, const history& past);
   blueprint make_blueprint(child& x, const json::object& document,
                            const workload_spec& spec);
+  void add_unserved(const child& x, const history& past,
+                    workload_order& order) const;
   bool choose_port(const child& x, const workload_spec& spec,
                    run_program& launch) const;
   result<bound_sink> find_sink(child& x, const json::object& owner,

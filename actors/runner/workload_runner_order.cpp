@@ -117,6 +117,8 @@ workload_runner::make_order(child& x, const json::object& document) {
                                             + past.find(number)->name;
     made.shape = pool.shape;
   }
+  if (x.kind == &deployment_kind)
+    add_unserved(x, past, made);
   if (x.kind == &event_transform_kind)
     made.transform = relay_order(x, past);
   return made;
@@ -279,6 +281,20 @@ bool workload_runner::choose_port(const child& x, const workload_spec& spec,
   if (launch.port == 0 || (launch.image.empty() && launch.probes.all().empty()))
     launch.port = usual_port;
   return static_cast<bool>(service);
+}
+
+/// A program has only one port, whatever number its Services name.
+void workload_runner::add_unserved(const child& x, const history& past,
+                                   workload_order& order) const {
+  auto spec = past.startable(past.present());
+  const auto& launch = order.pools.at(0).wanted->launch;
+  if (!spec || !launch || launch->image.empty())
+    return;
+  for (auto i = services_.lower_bound({x.key, {}});
+       i != services_.end() && i->first == x.key; ++i)
+    if (auto service = document_in(core.table.find(i->second));
+        service && target_port_of(*service, *spec) != launch->port)
+      order.unserved.emplace(string_at(*service, "metadata.name"));
 }
 
 /// Returns the first SinkBinding whose subject the workload is.

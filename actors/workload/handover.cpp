@@ -36,8 +36,10 @@ bool handover::follow(pool_map& pools, const traffic_table& table, moment now) {
   auto needs_help = false;
   for (auto& [number, pool] : pools) {
     auto percent = percent_of(table, number);
+    // A user who goes back wants to be rid of the newer revision.
     auto grows = percent > pool.percent() && !helpers_.empty()
-                 && pool.grow_for((load * percent + 99) / 100, now);
+                 && pool.grow_for((load * percent + 99) / 100,
+                                  *helpers_.rbegin() > number, now);
     // On a full node, a pool grows only at the cost of its helpers.
     if (grows && pool.lacks_room() && pool.ready() > 0
         && !frees_room_soon(pools))

@@ -583,9 +583,9 @@ std::pair<bool, double> instance_pool::pressure() const {
   return {is_full, is_full ? each / room : each};
 }
 
-bool instance_pool::grow_for(size_t requests, moment now) {
+bool instance_pool::grow_for(size_t requests, bool gives_up, moment now) {
   auto count = ready();
-  if (!growth_ || count > grown_) {
+  if (!growth_ || count > grown_ || (!gives_up && now.ms >= growth_->end_ms)) {
     growth_ = timed_size{0, now.ms + order_.progress_deadline_ms};
     grown_ = count;
   }

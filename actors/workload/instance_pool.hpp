@@ -160,9 +160,9 @@ public:
   std::pair<bool, double> pressure() const;
 
   /// Starts the instances for so many requests at a time, until `carry`.
-  /// @returns false once they are ready, or if no further one has become ready
-  ///   within the progress deadline
-  bool grow_for(size_t requests, moment now);
+  /// @returns false once they are ready, or if it `gives_up` and no further one
+  ///   has become ready within the progress deadline
+  bool grow_for(size_t requests, bool gives_up, moment now);
   bool is_growing() const { return growth_.has_value(); }
 
   /// Notes the percent of the traffic that it takes without help.

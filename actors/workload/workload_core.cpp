@@ -74,7 +74,13 @@ instance_pool* workload_core::choose() {
 
 result<void> workload_core::add(instance_pool::request x, std::string_view host,
                                 moment now) {
-  auto label = host.substr(0, host.find('.'));
+  auto label = host.substr(0, host.find_first_of(".:"));
+  if (order_.unserved.contains(label))
+    return failure{ec::unreachable,
+                   order_.title
+                     + " serves only one port, and an earlier Service by name "
+                       "has another targetPort",
+                   because{workload_is_broken}};
   x.is_tagged = !order_.service.empty() && label.size() > order_.service.size();
   auto* pool = x.is_tagged ? nullptr : choose();
   for (const auto& share : table())

@@ -27,6 +27,8 @@ struct workload_order {
   std::vector<traffic_move> moves = {{traffic_table(1), {}}};
   std::string service; ///< The name of a Knative Service, or empty.
   std::optional<transform_order> transform;
+  /// The `v1` Services that mean another port than the one that is served.
+  std::set<std::string, std::less<>> unserved = {};
 };
 
 /// Shares the requests of a workload among its pools. The calls are those of

@@ -111,18 +111,22 @@ json::object named_template(const char* name, const std::string& program) {
 TEST_CASE_METHOD(rollout_bench,
                  "no template takes the name of a revision that traffic names",
                  "[rollout]") {
-  auto admits
-    = [&](const char* name, const char* program, bool is_new = false) {
-        auto next = stored;
-        next["spec"].get_object()["template"] = named_template(name, program);
-        return check_revision_name(next, is_new ? nullptr : &stored, past().in)
-          .has_value();
-      };
+  auto admits = [&](const char* name, const char* program, bool is_new = false,
+                    bool is_export = true) {
+    auto next = stored;
+    next["spec"].get_object()["template"] = named_template(name, program);
+    if (is_new && is_export)
+      next["spec"].at("template").at("metadata").get_object()["annotations"]
+        = tests::document(R"({"client.knative.dev/updateTimestamp": "1"})");
+    return check_revision_name(next, is_new ? nullptr : &stored, past().in)
+      .has_value();
+  };
   write_template(named_template("blue", "/opt/a"));
   route(R"([{"revisionName": "shop-00001"}])");
   CHECK(admits("", "/opt/a", true));
   route(R"([{"revisionName": "shop-00001", "percent": 90}, {"percent": 10}])");
   CHECK(!admits("", "/opt/a", true));
+  CHECK(admits("", "/opt/a", true, false));
   CHECK(admits("shop-00001", "/opt/a", true));
   route(R"([{"revisionName": "blue"}])");
   CHECK(admits("blue", "/opt/b")); // It has never worked.

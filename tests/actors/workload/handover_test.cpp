@@ -151,15 +151,28 @@ TEST_CASE_METHOD(handover_bench, "half of the traffic gets half of a full node",
 }
 
 TEST_CASE_METHOD(handover_bench,
-                 "old instances help until the progress deadline",
+                 "old instances help while new ones cannot start",
                  "[workload]") {
   good_starts = 2;
   move_to({{2}});
-  CHECK(run(125) == 6);
+  CHECK(run(400) == 6);
   CHECK(core.instances().back()->pod.percent == 0);
+  good_starts = 100;
+  CHECK(run(70) == 6);
+  CHECK(pods() == "222222");
+  CHECK(core.instances().back()->pod.percent == 100);
+}
+
+TEST_CASE_METHOD(handover_bench,
+                 "a newer revision helps only until the progress deadline",
+                 "[workload]") {
+  move_to({{3}});
+  run(30);
+  good_starts = 2;
+  move_to({{2}});
+  CHECK(run(125) == 6);
   run(10);
   CHECK(pods() == "22");
-  CHECK(core.instances().back()->pod.percent == 100);
 }
 
 TEST_CASE_METHOD(

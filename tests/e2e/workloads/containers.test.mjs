@@ -101,6 +101,8 @@ test('a container reaches its neighbours by each name, but not the API', { skip 
     { spec: { selector: { app: 'shop' }, ports: [{ port: 8080 }, { port: 9090 }] } })), { headers: { warning: /9090 has no effect/ } });
   await until(() => get(scene, 'sales-channel:8080'), 'hello');
   has(await get(scene, 'sales-channel:9090'), /404/);
+  await scene.create('Service', 'second', { spec: { selector: { app: 'shop' }, ports: [{ port: 80, targetPort: 9090 }] } });
+  await until(() => visit(scene, 'second', '/'), /serves only one port/);
 
   // A node that stops lets a request finish, also if that needs a neighbour.
   const last = inFront(scene, `touch /tmp/begun; port=${sinkPort}
