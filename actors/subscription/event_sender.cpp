@@ -83,6 +83,13 @@ void check_postponement(const subscription_spec& spec,
   }
 }
 
+void name_cause(delivery_outcome& outcome, const event_view& cause) {
+  if (keeps_identity(outcome.reply[0], cause))
+    return;
+  add_cause(outcome.headers, cause);
+  outcome.headers.emplace_back(has_cause_note, "1");
+}
+
 } // namespace
 
 void event_sender::make_attempt(const delivery_step& step) {
@@ -310,10 +317,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
     static_cast<uint64_t>(std::max<int64_t>(ended_us - sent.began_us, 0)));
   if (!sent.inherited.empty() && !outcome.reply.empty()) {
     replies_.mark(whole_name(spec_.uid), sent.inherited, outcome);
-    if (!keeps_identity(outcome.reply[0], sent.event[0])) {
-      add_cause(outcome.headers, sent.event[0]);
-      outcome.headers.emplace_back(has_cause_note, "1");
-    }
+    name_cause(outcome, sent.event[0]);
   } else if (!outcome.headers.empty()
              && !header_value(outcome.headers, duplicate_note).empty()
              && window_.is_current(sent.step)) {

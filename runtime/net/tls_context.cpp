@@ -62,8 +62,6 @@ result<void> add_authorities(SSL_CTX* to, const std::string& pem) {
   if (all->empty())
     return unusable("there is no certificate in PEM form among the CA "
                     "certificates");
-  // An intermediate authority counts without its root.
-  X509_STORE_set_flags(SSL_CTX_get_cert_store(to), X509_V_FLAG_PARTIAL_CHAIN);
   // Only a server uses the second list, to tell clients which authorities it
   // accepts.
   for (const auto& x : *all)

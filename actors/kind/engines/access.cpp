@@ -72,9 +72,8 @@ result<void> read_rabbitmq_uri(const engines::entry_map& secret,
   if (port.empty() && is_amqp
       && !(is_bare && (parsed->port() == "15672" || parsed->port() == "15671")))
     port = parsed->port();
-  made.has_tls = is_bare
-                   ? !made.ca.empty() || !made.key.empty() || port == "5671"
-                   : scheme.ends_with('s');
+  made.has_tls
+    = is_bare ? !made.ca.empty() || port == "5671" : scheme.ends_with('s');
   if (port.empty())
     port = made.has_tls ? "5671" : "5672";
   if (!is_engine_port(port))
@@ -129,8 +128,8 @@ read_rabbitmq_access(const json::object& cluster_reference,
   }
   if (auto ok = read_rabbitmq_uri(*secret, made); !ok)
     return ok.error();
-  if (made.has_tls && made.certificate.empty() != made.key.empty())
-    return secret->lacks(made.key.empty() ? "tls.key" : "tls.crt");
+  if (made.key.empty()) // Then it is the server's certificate.
+    made.certificate.clear();
   if (made.user.empty() || made.password.empty())
     return secret->lacks(made.user.empty() ? "username" : "password");
   if (made.space.empty())

@@ -3,6 +3,7 @@
 
 #include "runtime/engine/pubsub/api.hpp"
 
+#include <algorithm>
 #include <thread>
 
 #include "actors/source/origin_reply.hpp"
@@ -28,7 +29,9 @@ result<json::object> api::call(const char* method, const std::string& path,
                                const std::string& body, milliseconds wait) {
   for (auto is_repeat = false;; is_repeat = true) {
     std::unique_lock lock{mutex_};
-    if (!access_.key_file.empty() && client_.needs_token(steady_us() / 1000)) {
+    if (!access_.key_file.empty() && client_.needs_token(steady_us() / 1000)
+        && (!client_.has_token() || clock::now() >= next_renewal_)) {
+      next_renewal_ = clock::now() + 2 * patience;
       lock.unlock();
       auto renewed = renew_token();
       lock.lock();
@@ -48,11 +51,13 @@ result<json::object> api::call(const char* method, const std::string& path,
   }
 }
 
-result<void> api::publish(const std::string& path, const std::string& body) {
-  auto end = clock::now() + patience;
+result<void> api::publish(const std::string& path, const std::string& body,
+                          clock::time_point deadline) {
+  auto end = std::min(deadline, clock::now() + patience);
   auto may_be_stored = false;
   for (auto pause = first_publish_pause;; pause *= 2) {
-    auto answer = call("POST", path, body, publish_patience);
+    auto left = std::chrono::ceil<milliseconds>(deadline - clock::now());
+    auto answer = call("POST", path, body, std::max(left, milliseconds{1'000}));
     if (answer)
       return {};
     auto why = answer.error();

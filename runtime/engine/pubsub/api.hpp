@@ -35,7 +35,8 @@ public:
 
   /// Blocks, and repeats what fails for a passing cause within `patience`.
   /// @errors `ec::timeout` if the messages may be stored, or `ec::unreachable`
-  result<void> publish(const std::string& path, const std::string& body);
+  result<void> publish(const std::string& path, const std::string& body,
+                       clock::time_point deadline);
 
   std::string full_name(const std::string& path) const {
     return "projects/" + access_.space + '/' + path;
@@ -49,8 +50,9 @@ private:
 
   const actors::engine_access access_;
   const decltype(driver_wiring::call) call_;
-  std::mutex mutex_; ///< Guards `client_`.
+  std::mutex mutex_; ///< Guards the members below.
   actors::pubsub_client client_;
+  clock::time_point next_renewal_; ///< The earliest, while there is a token.
 };
 
 /// The arguments must outlive the calls of the result.

@@ -1,6 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <set>
+
 #include <boost/json/serialize.hpp>
 
 #include "runtime/engine/pubsub/api.hpp"
@@ -63,6 +65,19 @@ public:
   }
 
 private:
+  void note_bound(const std::string& subscription, bool is_bound) {
+    std::lock_guard lock{mutex_};
+    if (is_bound)
+      unbound_.erase(subscription);
+    else
+      unbound_.insert(subscription);
+  }
+
+  bool was_unbound(const std::string& subscription) {
+    std::lock_guard lock{mutex_};
+    return unbound_.contains(subscription);
+  }
+
   result<json::object> create(const std::string& path, json::object settings,
                               const actors::topic_plan& plan) {
     settings["labels"] = json::object{{"eventd-owner", plan.owner}};
@@ -79,9 +94,10 @@ private:
     auto wanted = server_.full_name(topic_path);
     auto found = server_.call("GET", path);
     if (!found && !is_missing(found))
-      return found.error();
+      return was_unbound(path) ? unsubscribed(found.error()) : found.error();
     auto is_cheap = !how.must_own && !how.applies_settings;
     auto is_bound = found && actors::string_at(*found, "topic") == wanted;
+    note_bound(path, is_bound);
     if (is_bound && is_cheap)
       return actors::topic_state{};
     auto topic = server_.call("GET", topic_path);
@@ -115,6 +131,7 @@ private:
                      "the subscription " + server_.full_name(path)
                        + " belongs to another topic",
                      because{"TopicExists"}};
+    note_bound(path, true);
     // The next check succeeds. This one tells the user.
     if (is_lost)
       return failure{
@@ -127,6 +144,7 @@ private:
   }
 
   result<bool> erase(const actors::topic_plan& plan) {
+    note_bound("subscriptions/" + plan.subject, true);
     auto done = erase_marked("subscriptions/" + plan.subject, plan);
     return done ? erase_marked("topics/" + plan.name, plan) : done;
   }
@@ -143,6 +161,9 @@ private:
     return found.has_value();
   }
 
+  std::mutex mutex_;
+  std::set<std::string>
+    unbound_; ///< Subscriptions that were last seen missing.
   api server_;
   job_pool calls_{call_threads_max};
   job_pool publishes_{channel_threads_max};

@@ -127,7 +127,7 @@ private:
     }
     if (outcomes.empty())
       return {};
-    auto done = server_.publish(path_, body += "]}");
+    auto done = server_.publish(path_, body += "]}", appends_.front().end);
     for (auto* x : outcomes)
       x->code = done ? ec::none : done.error().code;
     return done;
