@@ -112,10 +112,11 @@ TEST_CASE_METHOD(subscription_world,
   CHECK(last.leg == delivery_leg::reply);
   CHECK(last.target == "http://reply/");
   CHECK(last.event[0].id() == "reply");
-  REQUIRE(last.headers.size() == 3);
+  REQUIRE(last.headers.size() == 4);
   CHECK(last.headers[0] == header_list::value_type{"x-request-id", "9"});
   CHECK(last.headers[1].first == "eventd-lineage");
   CHECK(last.headers[2].first == "eventd-cause");
+  CHECK(last.headers[3].first == "eventd-note-has-cause");
   CHECK(status().delivered == 1);
 }
 

@@ -126,6 +126,10 @@ test('an expired token, a passing error and a failed check fail no publish', asy
   google.status = ({ method, path }) => path.includes('/subscriptions/') && (method === 'PUT' ? 403 : 404);
   await at.reaches('Channel', 'c', { EngineReady: 'TopicNotFound' });
   await until(() => at.offer(events(1)), { status: 503 });
+  let checks = 0;
+  google.status = ({ method }) => method === 'GET' ? ++checks && 429 : method === 'PUT' && 403;
+  await until(() => checks > 1);
+  await answers(503);
 });
 
 test('publishers wait for a slow Pub/Sub, but not for one that stays away', soakOnly, async (t) => {

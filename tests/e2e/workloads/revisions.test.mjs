@@ -133,7 +133,10 @@ it('refuses to overwrite a revision that its traffic names', async (at) => {
   has(await at.patchService({ ...spec, template: { ...spec.template, metadata: { name: 's-00001' } } }),
     { status: 422, body: { detail: /has another template/ } });
   await at.http('DELETE', `${at.path}/s`);
+  spec.template.metadata.annotations['client.knative.dev/updateTimestamp'] = '2026-01-01T00:00:00Z';
   has(await at.http('POST', `${at.path}?dryRun=All`, again), { status: 422, body: { detail: /would become 's-00001'/ } });
+  spec.template.metadata.annotations = {};
+  has(await at.http('POST', at.path, again), { status: 201, headers: { warning: /s-00001/ } });
 });
 
 it('cuts an event off after timeoutSeconds', async (at) => {

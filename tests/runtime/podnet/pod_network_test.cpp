@@ -8,6 +8,8 @@
 #include <boost/asio/ip/udp.hpp>
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/print.hpp"
+
 namespace eventd::runtime {
 
 TEST_CASE(

@@ -63,7 +63,6 @@ TEST_CASE("each field without effect gets a warning, but no default does",
   CHECK(deployment_kind.warn(given)
         == std::vector<std::string>{
           "spec.strategy.type has no effect",
-          "spec.template.spec.serviceAccountName has no effect",
           "spec.template.spec.containers[0].tty has no effect",
           "spec.template.spec.containers[0].resources.limits.cpu has no "
           "effect"});
