@@ -46,9 +46,6 @@ pull_login login_in(const std::string& name,
     if (!auth.empty())
       logins[entry.key()].emplace_object()["auth"] = auth;
   }
-  // docker looks for the login of its default registry only under this key.
-  if (const auto* hub = logins.if_contains("docker.io"))
-    logins.emplace("https://index.docker.io/v1/", json::value(*hub));
   if (logins.empty())
     return {name, {}, "it has no user and password"};
   return {
