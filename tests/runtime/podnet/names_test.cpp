@@ -30,8 +30,8 @@ TEST_CASE(
   services.set(stock, "owner", {});
   services.set("sales-channel.shop.svc", "owner", {});
   const struct {
-    const char* name;
-    const char* host;
+    const char* name = "";
+    const char* host = "";
     decltype(name_answer::when) when = name_answer::at_once;
   } rows[]{
     {stock, stock},

@@ -31,7 +31,8 @@ TEST_CASE(
   auto network = std::make_shared<pod_network>(
     context, neighbours{std::make_shared<actors::served_hosts>(), {}},
     actors::pod_account{});
-  REQUIRE(network->start(std::move(sockets)));
+  auto started = network->start(std::move(sockets));
+  REQUIRE(started);
   auto receive = [&](udp::socket& at) {
     while (at.available() == 0)
       context.run_one_for(std::chrono::milliseconds{1});

@@ -79,9 +79,9 @@ TEST_CASE("text that a runtime could take for something else is refused",
 TEST_CASE("the network and the limits follow from what the runtime offers",
           "[source][container]") {
   const struct {
-    const char* version;
-    const char* info;
-    const char* network;
+    const char* version = "";
+    const char* info = "";
+    const char* network = "";
     bool has_limits = true;
   } rows[]{
     {"podman version 4.3.1",
