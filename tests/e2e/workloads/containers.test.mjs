@@ -37,7 +37,8 @@ after(removeImages);
 
 /** Runs `use(scene)`, and stops the nodes, so that they remove their containers. */
 async function on(t, starting, use, Kind = User) {
-  const nodes = [await starting].flat();
+  const started = await starting;
+  const nodes = started.nodes ?? [started];
   try {
     await use(new Kind(t, nodes[0], 'shop'));
   } finally {
