@@ -137,7 +137,11 @@ std::string the_topic(const std::string& name) {
 // -- cluster ------------------------------------------------------------------
 
 bool cluster::allows(std::string_view broker, const sockaddr& address) {
-  if (std::lock_guard lock{setup_mutex}; is_closing || !tls_outcome)
+  // The library holds a lock here that `client::start` may need, so to wait for
+  // good could deadlock. After a refusal, it soon connects again.
+  constexpr milliseconds setup_wait{250};
+  if (std::unique_lock lock{setup_mutex, setup_wait};
+      !lock || is_closing || !tls_outcome)
     return false;
   if (!access.is_guarded)
     return true;

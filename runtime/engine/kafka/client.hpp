@@ -90,7 +90,7 @@ public:
 
   /// A new handle wants to connect before its TLS is set up. So `client::start`
   /// holds this, and `allows` waits for it. It also guards the next member.
-  std::mutex setup_mutex;
+  std::timed_mutex setup_mutex;
   result<void> tls_outcome; ///< After a failure, no client may connect.
 
 private:
