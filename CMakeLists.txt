@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.24)
-project(eventd VERSION 0.10.0 LANGUAGES C CXX)
+project(eventd VERSION 0.11.0 LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -35,6 +35,7 @@ find_package(CAF REQUIRED)
 find_package(CAres 1.18 REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(cjose REQUIRED IMPORTED_TARGET cjose>=0.6.2)
+pkg_check_modules(pcre2 REQUIRED IMPORTED_TARGET libpcre2-8)
 # Linked dynamically, so that users can put newer versions in their place.
 pkg_check_modules(rdkafka REQUIRED IMPORTED_TARGET rdkafka>=2.0.2)
 pkg_check_modules(engines REQUIRED IMPORTED_TARGET libnats librabbitmq)

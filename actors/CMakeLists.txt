@@ -1,7 +1,7 @@
 eventd_module(NAME actors
   PUBLIC eventd::storage CAF::core
   PRIVATE Boost::json Boost::url date::date-tz OpenSSL::Crypto
-    PkgConfig::cjose simdjson::simdjson
+    PkgConfig::cjose PkgConfig::pcre2 simdjson::simdjson
   PRECOMPILED
   HOT "(channel|log_writer|reader|text)/" "replica/"
   JOIN "(object|filter|kind|registry|store|source/.*)/"

@@ -16,6 +16,9 @@ namespace eventd::actors {
 /// The first version of the protocol between nodes that has queues.
 inline constexpr uint32_t queues_protocol = 5;
 
+/// The first with users, policies and priorities.
+inline constexpr uint32_t deployments_protocol = 11;
+
 struct route_target; // actors/queue/topology.hpp
 
 /// An EXCHANGE takes only the first two. Nodes send the numbers.
@@ -58,6 +61,7 @@ struct receiver_sync {
   std::vector<uint64_t> requeued = {};
   std::vector<uint64_t> unseen = {}; ///< They never reached the client.
   bool is_forced = false;            ///< It leaves only because its node stops.
+  int64_t priority = 0;              ///< A consumer's x-priority.
 };
 
 struct queue_request {
@@ -97,6 +101,7 @@ struct queue_report {
   std::string message = {};
   uint64_t offset = 0;
   int64_t since_ms = 0; ///< When it was stored; 0 if that is not known yet.
+  uint64_t paused = 0;  ///< Ready messages that have come back too often.
 };
 
 /// Nodes send the numbers.
@@ -136,6 +141,7 @@ void each_field(auto& f, receiver_sync& x) {
   f("requeued", x.requeued);
   f("unseen", x.unseen);
   f("forced", x.is_forced);
+  f("priority", x.priority);
 }
 
 void each_field(auto& f, queue_request& x) {
@@ -171,6 +177,7 @@ void each_field(auto& f, queue_report& x) {
   f("message", x.message);
   f("offset", x.offset);
   f("since", x.since_ms);
+  f("paused", x.paused);
 }
 
 void each_field(auto& f, queue_answer& x) {

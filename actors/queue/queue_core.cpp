@@ -119,6 +119,14 @@ void queue_core::load(const std::vector<event_batch>& batches) {
           = static_cast<int64_t>(batch.stored_at.value);
 }
 
+std::vector<uint64_t> queue_core::upcoming(size_t most) const {
+  std::vector<uint64_t> offsets;
+  for (auto next = line_.ready().first(); next && offsets.size() < most;
+       next = line_.ready().first(*next + 1))
+    offsets.push_back(*next);
+  return offsets;
+}
+
 void queue_core::purge() {
   std::erase_if(returns_,
                 [&](const auto& x) { return line_.ready().contains(x.first); });

@@ -126,6 +126,9 @@ public:
   /// Whether messages were finished since the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
+  /// Returns the offsets of the next ready messages, in the order of delivery.
+  std::vector<uint64_t> upcoming(size_t most) const;
+
   message_state state_of(uint64_t offset) const;
   queue_report report() const;
 

@@ -18,7 +18,7 @@
 
 namespace eventd::runtime {
 
-constexpr uint32_t current_protocol = 10;
+constexpr uint32_t current_protocol = 11;
 const uint32_t protocol_version_max = EVENTD_PROTOCOL_MAX;
 const uint32_t protocol_version_min = EVENTD_PROTOCOL_MIN;
 
@@ -180,8 +180,7 @@ result<hello_answer> decode_hello_answer(std::string_view bytes) {
 
 std::string printable(std::string_view text) {
   std::string out{text.substr(0, limits::hello_text_bytes_max)};
-  std::ranges::replace_if(
-    out, [](char c) { return !is_printable(c); }, '?');
+  std::ranges::replace_if(out, [](char c) { return !is_printable(c); }, '?');
   return out;
 }
 

@@ -40,6 +40,8 @@ struct gateway_limits {
   uint64_t shutdown_delay_s = 7;
   uint64_t identity_requests_per_s = 0; ///< 0: no limit.
   uint64_t identity_bytes_per_s = 0;
+  size_t amqp_message_bytes_max = limits::body_bytes_max;
+  uint64_t amqp_consumer_timeout_ms = 1'800'000; ///< 0: none.
 };
 
 /// Adds `--header-bytes-max` and its kin, which write into `x` and check their

@@ -21,6 +21,9 @@ inline constexpr size_t bindings_max = 4'096;
 /// The taps of a namespace. Quotas do not count them. More are refused.
 inline constexpr size_t taps_max = 4'096;
 
+/// The default of x-delivery-limit for a quorum queue, as in RabbitMQ 4.
+inline constexpr uint64_t quorum_returns_max = 20;
+
 /// Ten years, as in RabbitMQ.
 inline constexpr uint64_t ttl_ms_max = 315'360'000'000;
 
@@ -76,6 +79,13 @@ struct queue_rules {
   std::optional<std::string> dead_letter_key = {};
   bool has_single_consumer = false;
   bool shows_delivery_count = false; ///< In the header x-delivery-count.
+  uint8_t priority_max = 0;          ///< It never changes for one queue.
+  /// A quorum queue from version 0.11.0 on: it has two priorities, and its best
+  /// consumer becomes the single active one. This never changes either.
+  bool has_quorum_order = false;
+  /// A message pauses once it has more than `limits::quorum_returns_max`
+  /// returns.
+  bool slows_returns = false;
 };
 
 /// The arguments that have an effect. A queue that is declared again must have
