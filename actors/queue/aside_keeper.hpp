@@ -93,6 +93,8 @@ private:
               && queue_.hub().members.all_speak(room_protocol)) {
             drop_finished();
             plan_ = next_.plan(line_, end);
+            if (line_.first_unlisted() < end)
+              stuck_ = written_.first_in_log(line_);
           }
           read();
         };

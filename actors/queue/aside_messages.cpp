@@ -73,7 +73,7 @@ uint64_t aside_messages::first_in_log(const message_line& line) const {
   auto next = line.unfinished().first();
   while (next && all_.contains(*next))
     next = line.unfinished().first(*next + 1);
-  return next.value_or(line.end());
+  return std::min(next.value_or(line.end()), line.first_unlisted());
 }
 
 std::vector<uint64_t> aside_messages::plan(const message_line& line,
@@ -82,6 +82,8 @@ std::vector<uint64_t> aside_messages::plan(const message_line& line,
   auto most = std::max(aside_plan_min, all_.size());
   end = std::min(end, line.finished_end());
   std::vector<uint64_t> offsets;
+  if (line.first_unlisted() < end)
+    return offsets; // The tail of a priority needs the log anyway.
   for (auto next = line.unfinished().first(first_in_log(line));
        next && *next < end && offsets.size() < most;
        next = line.unfinished().first(*next + 1))

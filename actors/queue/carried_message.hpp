@@ -52,6 +52,15 @@ struct carried_message {
 /// Returns views of the message that the event carries.
 std::optional<envelope> carried_envelope(const event_view& event);
 
+/// Returns a property of the message that the event is or carries, or "".
+inline std::string_view stored_property(const event_view& event,
+                                        property name) {
+  auto message = envelope::of(event);
+  if (!message)
+    message = carried_envelope(event);
+  return message ? message->parsed().get(name) : "";
+}
+
 /// Returns the properties of a copy without as many "ce-" headers as it takes
 /// to fit. Returns none for an original, or if that is not enough.
 std::optional<std::string> copy_within(const event_view& event,

@@ -19,18 +19,38 @@ uint64_t memory_of(const event_batch& x) {
   return x.empty() ? 0 : x.records().size() + message_overhead_bytes;
 }
 
+/// The messages of one level may be few in each entry of the log. A slice would
+/// keep the whole entry in memory.
+event_batch own_copy(const event_batch& slice) {
+  auto copy = lone_event(std::string{slice.records()});
+  copy.first_offset = slice.first_offset;
+  copy.stored_at = slice.stored_at;
+  return copy;
+}
+
 } // namespace
 
-void message_line::restore(const cursor& at, uint64_t start, uint64_t end) {
-  auto skip_to = [&](log_offset x) {
-    end_ = std::clamp(x.value, std::max(end_, start), end);
-  };
-  skip_to(at.low);
+message_line::message_line(bool has_log, transient_memory::account* account,
+                           const queue_rules& rules, size_t ranges_max)
+  : has_log_(has_log), account_(account) {
+  if (rules.priority_max > 0 || rules.has_quorum_order)
+    levels_.emplace(rules, has_log ? ranges_max : SIZE_MAX);
+}
+
+void message_line::restore(const cursor& at, uint64_t start, uint64_t end,
+                           const std::map<uint64_t, event_batch>& aside) {
+  auto from = std::max(start, at.low.value);
   for (const auto& done : at.done) {
-    grow(std::min(done.first.value, end));
-    skip_to(done.end);
+    unfinished_.add(from, std::min(done.first.value, end));
+    from = std::max(from, done.end.value);
   }
-  grow(end);
+  unfinished_.add(from, end);
+  sort_until_ = end_ = end;
+  for (const auto& [offset, event] : aside)
+    restore_aside(at, offset);
+  if (levels_)
+    unfinished_ = levels_->restore(at.levels, unfinished_, start, end);
+  ready_ = unfinished_;
 }
 
 void message_line::restore_aside(const cursor& at, uint64_t offset) {
@@ -39,26 +59,60 @@ void message_line::restore_aside(const cursor& at, uint64_t offset) {
   if (offset < at.low.value || offset >= end_ || unfinished_.contains(offset)
       || (done != at.done.end() && done->first.value <= offset))
     return;
-  ready_.add(offset, offset + 1);
   unfinished_.add(offset, offset + 1);
 }
 
 uint64_t message_line::finished_end() const {
-  auto last = unfinished_.ranges().find(end_);
-  return last == unfinished_.ranges().end() ? end_ : last->second;
+  auto end = levels_ ? levels_->sorted_end() : end_;
+  auto last = unfinished_.ranges().find(end);
+  return last == unfinished_.ranges().end() ? end : last->second;
 }
 
 cursor message_line::position() const {
   cursor made;
-  auto from = made.low = log_offset{unfinished_.first().value_or(end_)};
+  auto unlisted = first_unlisted();
+  auto from = made.low = log_offset{oldest().value_or(end_)};
   for (auto [end, first] : unfinished_.ranges()) {
+    if (first >= unlisted)
+      break;
     if (from.value < first)
       made.done.push_back({from, log_offset{first}});
     from = log_offset{end};
   }
-  if (from.value < end_)
-    made.done.push_back({from, log_offset{end_}});
+  if (from.value < unlisted)
+    made.done.push_back({from, log_offset{unlisted}});
+  if (levels_)
+    made.levels = levels_->encode();
   return made;
+}
+
+std::optional<uint64_t> message_line::oldest() const {
+  auto first = std::min(unfinished_.first().value_or(end_), first_unlisted());
+  return first < end_ ? std::optional{first} : std::nullopt;
+}
+
+bool message_line::is_ready(uint64_t offset,
+                            std::optional<uint8_t> priority) const {
+  return ready_.contains(offset)
+         || (levels_ && offset < end_ && !unfinished_.contains(offset)
+             && levels_->is_unlisted(offset, priority));
+}
+
+std::optional<uint64_t> message_line::listed_head() const {
+  if (!levels_ || levels_->sorted_end() < sort_until_)
+    return {};
+  auto next = levels_->head();
+  return next && next->is_listed ? std::optional{next->offset} : std::nullopt;
+}
+
+std::optional<uint64_t>
+message_line::next_read(std::optional<uint64_t> other) const {
+  if (!levels_)
+    return other;
+  if (auto next = levels_->head(); !other && next && !next->is_listed)
+    other = next->offset;
+  auto unsorted = levels_->first_claim().value_or(levels_->sorted_end());
+  return unsorted < end_ && (sorts_next_ || !other) ? unsorted : other;
 }
 
 const message_line::body* message_line::find(uint64_t offset) const {
@@ -72,8 +126,10 @@ bool message_line::has_event(uint64_t offset) const {
 }
 
 void message_line::grow(uint64_t end) {
-  ready_.add(end_, end);
-  unfinished_.add(end_, end);
+  if (!levels_) {
+    ready_.add(end_, end);
+    unfinished_.add(end_, end);
+  }
   end_ = std::max(end_, end);
 }
 
@@ -83,22 +139,23 @@ bool message_line::keeps_new() const {
              && ready_.size() <= bodies_.size() + 1);
 }
 
+void message_line::measure(uint64_t offset, const event_view& event) {
+  if (unmeasured() != offset)
+    return;
+  ready_bytes_ += event.data().size();
+  measured_ = offset + 1;
+}
+
 void message_line::load(event_batch event, bool is_new) {
   auto offset = event.first_offset.value;
   auto view = event[0];
-  if (unmeasured() == offset) {
-    ready_bytes_ += view.data().size();
-    measured_ = offset + 1;
-  }
+  measure(offset, view);
   if ((is_new && !keeps_new()) || has_event(offset))
     return;
   memory_ += memory_of(event);
   body made{std::move(event), view.data().size()};
-  auto x = envelope::of(view);
-  if (!x)
-    x = carried_envelope(view);
-  if (x)
-    made.expiration_ms = parse_number(x->parsed().get(property::expiration));
+  made.expiration_ms
+    = parse_number(stored_property(view, property::expiration));
   if (account_)
     account_->add(made.event);
   bodies_.insert_or_assign(bodies_.end(), offset, std::move(made));
@@ -113,18 +170,43 @@ void message_line::erase_bodies(uint64_t begin, uint64_t end) {
   }
 }
 
-void message_line::make_room() {
+void message_line::sort(const event_batch& events, size_t index,
+                        std::optional<uint8_t> reader) {
+  auto offset = events.first_offset.value + index;
+  if (!levels_ || offset >= end_ || !levels_->sort(events, index, reader))
+    return;
+  unfinished_.add(offset, offset + 1);
+  add_ready(offset, offset < measured_ ? events[index].data().size() : 0);
+}
+
+void message_line::load_ready(const std::vector<event_batch>& batches) {
   if (memory_ >= cached_bodies_bytes)
     shed();
+  sorts_next_ = !sorts_next_;
+  auto from = batches.empty() ? 0 : batches.front().first_offset.value;
+  auto reader = levels_ ? levels_->reader_at(from) : uint8_t{0};
+  for (const auto& batch : batches)
+    for (size_t i = 0; i < batch.size(); ++i) {
+      auto offset = batch.first_offset.value + i;
+      sort(batch, i, reader);
+      if (!ready_.contains(offset))
+        continue;
+      if (!levels_ || !levels_->is_mixed())
+        load(batch.slice(i, i + 1), false);
+      else if (offset == from || levels_->is_ready_in(reader, offset))
+        load(own_copy(batch.slice(i, i + 1)), false);
+      else
+        measure(offset, batch[i]);
+    }
 }
 
 void message_line::shed() {
   if (!has_log_)
     return;
-  std::erase_if(bodies_, [head = ready_.first(),
-                          oldest = unfinished_.first()](const auto& x) {
-    return x.first != head && x.first != oldest;
-  });
+  std::erase_if(bodies_,
+                [head = head(), oldest = unfinished_.first()](const auto& x) {
+                  return x.first != head && x.first != oldest;
+                });
   for (auto& [offset, x] : bodies_) {
     auto whole = std::exchange(x.event, {});
     x.event.first_offset = whole.first_offset;
@@ -139,6 +221,13 @@ void message_line::forget_body(uint64_t offset) {
 }
 
 std::optional<uint64_t> message_line::take(uint64_t offset) {
+  if (levels_ && !ready_.contains(offset)) {
+    levels_->claim(offset);
+    unfinished_.add(offset, offset + 1);
+    return {};
+  }
+  if (levels_)
+    levels_->take(offset);
   ready_.remove(offset, offset + 1);
   const auto* x = find(offset);
   if (offset < measured_ && x)
@@ -149,6 +238,13 @@ std::optional<uint64_t> message_line::take(uint64_t offset) {
 }
 
 void message_line::put_back(uint64_t offset, std::optional<uint64_t> bytes) {
+  if (!levels_ || levels_->put_back(offset))
+    add_ready(offset, bytes);
+  else
+    unfinished_.remove(offset, offset + 1); // Its tail still has it.
+}
+
+void message_line::add_ready(uint64_t offset, std::optional<uint64_t> bytes) {
   ready_.add(offset, offset + 1);
   if (offset < measured_ && bytes)
     ready_bytes_ += *bytes;
@@ -157,6 +253,8 @@ void message_line::put_back(uint64_t offset, std::optional<uint64_t> bytes) {
 }
 
 void message_line::finish(uint64_t offset) {
+  if (levels_)
+    levels_->finish(offset);
   unfinished_.remove(offset, offset + 1);
   erase_bodies(offset, offset + 1);
 }
@@ -166,6 +264,8 @@ void message_line::purge() {
     unfinished_.remove(first, end);
     erase_bodies(first, end);
   }
+  if (levels_)
+    levels_->purge(end_);
   ready_ = {};
   ready_bytes_ = 0;
 }

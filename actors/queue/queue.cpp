@@ -33,6 +33,11 @@ constexpr uint64_t deserted_ms = 60'000;
 /// The REPLICA adds up to `limits::cursor_interval_ms`.
 constexpr int64_t ack_store_ms = 25;
 
+/// After a crash, a queue with priorities first reads what its cursor has not
+/// sorted. So new messages make it store the cursor too, but seldom.
+constexpr uint64_t sorted_per_store = 256;
+constexpr int64_t levels_store_ms = 1'000;
+
 /// The pause after a read or a removal has failed.
 constexpr int64_t queue_retry_ms = 500;
 
@@ -71,7 +76,7 @@ private:
   enum class seal_state : uint8_t { none, sealed, removing };
 
   const queue_spec& spec() const { return target_->queue.value(); }
-  uint64_t ready() const { return core_.line().ready().size(); }
+  uint64_t ready() const { return core_.ready(); }
 
   void prepare(const std::function<void()>& then) override {
     aside_.load(then);
@@ -79,9 +84,7 @@ private:
 
   void begin(const channel_status& log, std::optional<cursor> stored) override {
     auto at = stored.value_or(cursor{});
-    core_.restore(at, log.earliest.value, log.end.value);
-    for (const auto& [offset, event] : aside_.all())
-      core_.restore_aside(at, offset);
+    core_.restore(at, log.earliest.value, log.end.value, aside_.all());
     aside_.watch();
     // Even a cursor without a seal may still be on its way to the disk.
     seal_ = stored ? seal_state::sealed : seal_state::none;
@@ -164,7 +167,8 @@ private:
       [[fallthrough]];
     case queue_verb::inspect:
     case queue_verb::trace:
-      made.state = core_.state_of(x.offset);
+      made.state
+        = core_.state_of(x.offset, static_cast<uint8_t>(x.sync.priority));
       made.report = report();
       made.is_retired = target_->is_lost();
     }
@@ -340,6 +344,11 @@ private:
       store_later(ack_store_ms);
       aside_.watch();
     }
+    if (const auto* levels = core_.line().levels();
+        levels && levels->sorted_end() >= next_store_offset_) {
+      next_store_offset_ = levels->sorted_end() + sorted_per_store;
+      store_later(levels_store_ms);
+    }
   }
 
   void step(int64_t now) {
@@ -415,6 +424,7 @@ private:
     if (!read) {
       auto wait_ms = read_problem_ ? queue_retry_ms : 0;
       read_problem_ = read.error();
+      core_.note_failed_read();
       return after(wait_ms, [this] { is_reading_ = false; });
     }
     is_reading_ = false;
@@ -511,6 +521,7 @@ private:
   uint32_t read_events_ = limits::read_ahead_events_max;
   std::optional<failure> read_problem_;
   std::string seal_problem_;
+  uint64_t next_store_offset_ = sorted_per_store;
   uint64_t rests_ = 0;
   seal_state seal_ = seal_state::none;
   bool is_deserted_ = false; ///< It has lost its last consumer once.

@@ -11,12 +11,13 @@ namespace eventd::actors {
 
 void queue_core::configure(queue_rules rules) {
   rules_ = std::move(rules);
-  for (auto id : consumers_)
+  for (auto [priority, id] : consumers_)
     check_credit(id);
 }
 
-void queue_core::restore(const cursor& at, uint64_t start, uint64_t end) {
-  line_.restore(at, start, end);
+void queue_core::restore(const cursor& at, uint64_t start, uint64_t end,
+                         const std::map<uint64_t, event_batch>& aside) {
+  line_.restore(at, start, end, aside);
   restored_end_ = end;
   if (auto sealed = decode_seal(at.history, at.epoch))
     seen_earlier_ = std::move(*sealed);
@@ -34,7 +35,9 @@ void queue_core::recall() {
 offset_set queue_core::seen() const {
   offset_set all;
   for (auto [end, first] : seen_earlier_.ranges())
-    all.add(line_.unfinished().first(first).value_or(end), end);
+    all.add(std::min(line_.unfinished().first(first).value_or(end),
+                     std::max(first, line_.first_unlisted())),
+            end);
   auto add_keys = [&all](const auto& by_offset) {
     for (const auto& entry : by_offset)
       if (!all.contains(entry.first))
@@ -50,7 +53,7 @@ offset_set queue_core::seen() const {
 // -- messages -----------------------------------------------------------------
 
 bool queue_core::is_too_long(uint64_t more, uint64_t more_bytes) const {
-  return line_.ready().size() + more > rules_.length_max.value_or(UINT64_MAX)
+  return line_.ready_count() + more > rules_.length_max.value_or(UINT64_MAX)
          || line_.ready_bytes() + more_bytes
               > rules_.bytes_max.value_or(UINT64_MAX);
 }
@@ -59,7 +62,7 @@ bool queue_core::admits(uint64_t count, uint64_t bytes) const {
   if (rules_.overflow == queue_overflow::drop_head)
     return true;
   // What a consumer waits for takes no room. Its bytes are an estimate.
-  auto ready = line_.ready().size();
+  auto ready = line_.ready_count();
   auto left = count - (std::max(credit_up_to(ready + count), ready) - ready);
   return left == 0 || !is_too_long(left, bytes * left / count);
 }
@@ -73,7 +76,7 @@ void queue_core::note_refusal(std::string why, int64_t now_ms) {
 void queue_core::grow(uint64_t end) {
   if (end <= line_.end())
     return;
-  auto ready = line_.ready().size();
+  auto ready = line_.ready_count();
   if (ready == 0 || awaited_end_ == line_.end())
     if (auto credit = credit_up_to(ready + end - line_.end()); credit > ready)
       awaited_end_ = line_.end() + credit - ready;
@@ -83,53 +86,81 @@ void queue_core::grow(uint64_t end) {
 void queue_core::add(event_batch event, bool is_surplus) {
   auto offset = event.first_offset.value;
   grow(offset + 1);
-  if (!line_.ready().contains(offset))
-    return; // A read of the log was quicker.
-  if (is_surplus || rules_.bytes_max || line_.keeps_new())
-    line_.load(std::move(event), !is_surplus);
-  if (is_surplus) {
+  line_.sort(event);
+  // A read of the log may have been quicker.
+  if (is_surplus && line_.is_ready(offset, priority_of(event[0]))) {
+    line_.load(event, false);
     line_.take(offset);
+    line_.sort(event); // This takes it out of its tail, if it is in one.
     kill(offset, death_reason::maxlen);
+  } else if ((rules_.bytes_max || line_.keeps_new())
+             && line_.ready().contains(offset)) {
+    line_.load(std::move(event), true);
   }
 }
 
 std::optional<uint64_t> queue_core::missing(bool delivers,
                                             bool sends_dead) const {
+  return line_.next_read(missing_body(delivers, sends_dead));
+}
+
+std::optional<uint64_t> queue_core::missing_body(bool delivers,
+                                                 bool sends_dead) const {
   if (sends_dead && has_dead() && !line_.has_event(dying_.begin()->first))
     return dying_.begin()->first;
-  if (auto head = line_.ready().first();
+  if (auto head = line_.head();
       head && !line_.has_event(*head)
-      && (!line_.find(*head) || (delivers && can_hand_out())))
+      && (!line_.find(*head)
+          || (delivers && has_room() && next_receiver() != 0)))
     return head;
-  if (!undated_.empty()
-      && undated_.begin()->first == line_.unfinished().first())
-    return undated_.begin()->first;
+  // The status needs the time of the oldest message.
+  if (auto oldest = line_.unfinished().first();
+      oldest
+      && (undated_.contains(*oldest)
+          || (line_.levels() && line_.ready().contains(*oldest)
+              && !line_.find(*oldest))))
+    return oldest;
   return rules_.bytes_max ? line_.unmeasured() : std::nullopt;
 }
 
 void queue_core::load(const std::vector<event_batch>& batches) {
-  line_.make_room();
+  line_.load_ready(batches);
+  if (dying_.empty() && undated_.empty())
+    return;
   for (const auto& batch : batches)
     for (size_t i = 0; i < batch.size(); ++i)
-      if (auto offset = batch.first_offset.value + i;
-          line_.ready().contains(offset) || dying_.contains(offset))
+      if (auto offset = batch.first_offset.value + i; dying_.contains(offset))
         line_.load(batch.slice(i, i + 1), false);
       else if (auto open = undated_.extract(offset))
         receivers_.at(open.mapped()).held.at(offset).stored_ms
           = static_cast<int64_t>(batch.stored_at.value);
 }
 
-std::vector<uint64_t> queue_core::upcoming(size_t most) const {
+std::vector<uint64_t>
+queue_core::upcoming(size_t most, std::optional<uint64_t>* unread) const {
   std::vector<uint64_t> offsets;
-  for (auto next = line_.ready().first(); next && offsets.size() < most;
-       next = line_.ready().first(*next + 1))
-    offsets.push_back(*next);
+  if (const auto* levels = line_.levels()) {
+    for (auto next : levels->upcoming(most))
+      if (next.is_listed)
+        offsets.push_back(next.offset);
+      else if (unread)
+        *unread = next.offset;
+  } else {
+    for (auto next = line_.ready().first(); next && offsets.size() < most;
+         next = line_.ready().first(*next + 1))
+      offsets.push_back(*next);
+  }
+  for (auto i = paused_.all().begin();
+       i != paused_.all().end() && offsets.size() < most; ++i)
+    offsets.push_back(i->first);
   return offsets;
 }
 
 void queue_core::purge() {
+  while (!paused_.all().empty())
+    resume(paused_.all().begin()->first);
   std::erase_if(returns_,
-                [&](const auto& x) { return line_.ready().contains(x.first); });
+                [&](const auto& x) { return line_.is_ready(x.first); });
   line_.purge();
   has_changed_ = true;
 }
@@ -148,7 +179,7 @@ result<void> queue_core::check(const receiver_sync& x) const {
   if (!receivers_.contains(x.id)
       && receivers_.size() >= limits::queue_receivers_max)
     return failure{ec::too_many, "has too many consumers"};
-  if (x.is_consumer && !consumers_.contains(x.id)
+  if (x.is_consumer && !consumers_.contains({~x.priority, x.id})
       && (exclusive_ != 0
           || (x.is_exclusive
               && (!consumers_.empty() || rules_.has_single_consumer))))
@@ -159,7 +190,10 @@ result<void> queue_core::check(const receiver_sync& x) const {
 result<void> queue_core::sync(const receiver_sync& x) {
   if (auto ok = check(x); !ok)
     return ok;
-  auto& own = receivers_[x.id];
+  auto [found, is_new] = receivers_.try_emplace(x.id);
+  auto& own = found->second;
+  if (is_new)
+    own.priority = x.priority;
   // What comes back must not be overtaken by what waits in the outbox.
   if (x.attaches || x.wish != receiver_wish::messages || x.limit < own.limit
       || !x.unseen.empty() || !x.requeued.empty())
@@ -190,12 +224,15 @@ void queue_core::attach(uint64_t id, std::vector<uint64_t> held) {
   for (auto i = x.held.begin(); i != x.held.end();)
     if (auto offset = i++->first; !std::ranges::binary_search(held, offset))
       settle(x, offset, outcome::requeued);
-  for (auto offset : held)
-    if (line_.ready().contains(offset)) {
-      if (!line_.find(offset))
-        undated_.emplace(offset, id);
-      hold(x, offset);
-    }
+  for (auto offset : held) {
+    if (paused_.all().contains(offset))
+      resume(offset);
+    if (!line_.is_ready(offset))
+      continue;
+    if (!line_.find(offset))
+      undated_.emplace(offset, id);
+    hold(x, offset);
+  }
 }
 
 void queue_core::hold(receiver& x, uint64_t offset) {
@@ -222,8 +259,12 @@ void queue_core::settle(receiver& x, uint64_t offset, outcome how) {
     counts_.delivered -= std::min<uint64_t>(counts_.delivered, 1);
   } else {
     ++counts_.requeued;
-    if (++returns_[offset] > rules_.delivery_limit.value_or(UINT64_MAX))
+    auto returns = ++returns_[offset];
+    if (returns > rules_.delivery_limit.value_or(UINT64_MAX))
       return kill(offset, death_reason::delivery_limit);
+    if (rules_.slows_returns && returns > limits::quorum_returns_max)
+      return paused_.add(offset, {open.mapped().bytes, open.mapped().stored_ms},
+                         returns - limits::quorum_returns_max - 1);
   }
   line_.put_back(offset, open.mapped().bytes);
 }
@@ -242,35 +283,42 @@ void queue_core::drop(uint64_t id) {
   attach(id, {});
   found->second.wish = receiver_wish::leave;
   set_consumer(id, false);
+  if (auto last = served_.find(~found->second.priority);
+      last != served_.end() && last->second == id && served_.size() > 1)
+    served_.erase(last);
   receivers_.erase(found);
 }
 
 void queue_core::set_consumer(uint64_t id, bool is_consumer) {
   if (is_consumer)
-    consumers_.insert(id);
-  else if (consumers_.erase(id) > 0)
+    consumers_.insert(rank_of(id));
+  else if (consumers_.erase(rank_of(id)) > 0)
     exclusive_ = 0;
+  if (!is_consumer && id == active_)
+    active_ = 0;
   check_credit(id);
 }
 
 void queue_core::check_credit(uint64_t id) {
   const auto& x = receivers_.at(id);
+  rank own{~x.priority, id};
   if (x.wish == receiver_wish::messages && x.held.size() < x.limit
-      && (!rules_.has_single_consumer || id == active_))
-    with_credit_.insert(id);
+      && (!rules_.has_single_consumer || (id == active_ && !is_yielding_)))
+    with_credit_.insert(own);
   else
-    with_credit_.erase(id);
+    with_credit_.erase(own);
   if (x.wish == receiver_wish::one)
-    getters_.insert(id);
+    getters_.insert(own);
   else
-    getters_.erase(id);
+    getters_.erase(own);
 }
 
 uint64_t queue_core::credit_up_to(uint64_t enough) const {
   uint64_t sum = 0;
   for (auto i = with_credit_.begin(); i != with_credit_.end() && sum < enough;
        ++i)
-    sum += receivers_.at(*i).limit - receivers_.at(*i).held.size();
+    sum
+      += receivers_.at(i->second).limit - receivers_.at(i->second).held.size();
   return std::min(sum, enough);
 }
 
@@ -279,7 +327,7 @@ std::vector<queue_delivery> queue_core::take(uint64_t id) {
   if (found == receivers_.end())
     return {};
   auto& x = found->second;
-  if (getters_.erase(id) > 0)
+  if (getters_.erase({~x.priority, id}) > 0)
     x.wish = receiver_wish::nothing;
   x.outbox_bytes = 0;
   return std::exchange(x.outbox, {});
@@ -292,40 +340,45 @@ bool queue_core::has_room() const {
          < limits::queue_open_max;
 }
 
-bool queue_core::can_hand_out() const {
-  auto is_full = [this](auto id) { return receivers_.at(id).is_outbox_full(); };
-  return has_room()
-         && !std::ranges::all_of(getters_.empty() ? with_credit_ : getters_,
-                                 is_full);
+/// The receivers of the highest priority that has credit take turns.
+/// @returns 0 if none of them can take a message now
+uint64_t queue_core::next_receiver() const {
+  const auto& all = getters_.empty() ? with_credit_ : getters_;
+  if (all.empty())
+    return 0;
+  auto best = all.begin()->first;
+  auto last = served_.find(best);
+  auto next = all.upper_bound({best, last == served_.end() ? 0 : last->second});
+  for (auto left = all.size(); left > 0; --left, ++next) {
+    if (next == all.end() || next->first != best)
+      next = all.begin();
+    if (!receivers_.at(next->second).is_outbox_full())
+      return next->second;
+  }
+  return 0;
 }
 
-/// Consumers take turns. @returns false if nobody can take it now
 bool queue_core::hand_out(const message_line::body& x) {
-  const auto& all = getters_.empty() ? with_credit_ : getters_;
-  auto next = all.upper_bound(served_);
-  for (auto left = all.size(); left > 0; --left, ++next) {
-    if (next == all.end())
-      next = all.begin();
-    auto& to = receivers_.at(*next);
-    if (to.is_outbox_full())
-      continue;
-    auto offset = x.event.first_offset.value;
-    auto returns = returns_.contains(offset) ? returns_[offset] : 0;
-    auto was_seen
-      = returns > 0
-        || (offset < restored_end_ && seen_earlier_.contains(offset));
-    to.outbox.push_back({offset, x.event, returns, was_seen});
-    to.outbox_bytes += x.event.records().size();
-    hold(to, offset);
-    if (to.wish == receiver_wish::one)
-      to.wish = receiver_wish::nothing;
-    ++counts_.delivered;
-    served_ = *next;
-    due_.insert(served_);
-    check_credit(served_);
-    return true;
-  }
-  return false;
+  auto id = next_receiver();
+  if (id == 0)
+    return false;
+  auto& to = receivers_.at(id);
+  auto offset = x.event.first_offset.value;
+  auto returns = returns_.contains(offset) ? returns_[offset] : 0;
+  auto was_seen
+    = returns > 0 || (offset < restored_end_ && seen_earlier_.contains(offset));
+  to.outbox.push_back({offset, x.event, returns, was_seen});
+  to.outbox_bytes += x.event.records().size();
+  hold(to, offset);
+  if (to.wish == receiver_wish::one)
+    to.wish = receiver_wish::nothing;
+  ++counts_.delivered;
+  line_.count_delivery();
+  may_resume_ = returns <= limits::quorum_returns_max;
+  served_[~to.priority] = id;
+  due_.insert(id);
+  check_credit(id);
+  return true;
 }
 
 std::optional<int64_t>
@@ -340,12 +393,49 @@ queue_core::expiry_of(const message_line::body& x) const {
   return x.event.stored_at.value + ttl_ms;
 }
 
-std::optional<int64_t> queue_core::step(int64_t now_ms) {
-  if (!consumers_.empty() && !consumers_.contains(active_))
-    check_credit(active_ = *consumers_.begin());
-  std::optional<int64_t> next_ms;
-  for (auto head = line_.ready().first(); head && has_room();
-       head = line_.ready().first()) {
+/// In a classic queue, the oldest consumer becomes active, and stays so.
+void queue_core::choose_active() {
+  if (!rules_.has_single_consumer || consumers_.empty())
+    return;
+  auto best = *consumers_.begin();
+  auto before = active_;
+  if (active_ == 0 && !rules_.has_quorum_order)
+    best = std::ranges::min(consumers_, {}, &rank::second);
+  is_yielding_ = active_ != 0 && rules_.has_quorum_order
+                 && best.first < rank_of(active_).first;
+  if (active_ == 0 || (is_yielding_ && receivers_.at(active_).held.empty())) {
+    active_ = best.second;
+    is_yielding_ = false;
+  }
+  if (before != 0)
+    check_credit(before);
+  check_credit(active_);
+}
+
+void queue_core::resume(uint64_t offset) {
+  line_.put_back(offset, paused_.remove(offset).bytes);
+}
+
+/// A client that polls sets its own pace, so it need not wait.
+/// @returns when the next pause ends
+std::optional<int64_t> queue_core::end_pauses(int64_t now_ms) {
+  paused_.set_time(now_ms);
+  while (!paused_.all().empty()) {
+    auto [due_ms, offset] = *paused_.by_time().begin();
+    auto is_idle = line_.ready_count() == 0;
+    if (due_ms > now_ms && (!is_idle || getters_.empty()))
+      return due_ms;
+    if (!std::exchange(may_resume_, false) && !is_idle)
+      break;
+    resume(offset);
+    hand_out_all(now_ms);
+  }
+  return {};
+}
+
+/// @returns when the next message expires
+std::optional<int64_t> queue_core::hand_out_all(int64_t now_ms) {
+  for (auto head = line_.head(); head && has_room(); head = line_.head()) {
     if (with_credit_.empty())
       awaited_end_ = 0;
     const auto* x = line_.find(*head);
@@ -359,12 +449,24 @@ std::optional<int64_t> queue_core::step(int64_t now_ms) {
       line_.take(*head);
       kill(*head, has_expired ? death_reason::expired : death_reason::maxlen);
     } else if (x->event.empty() || !hand_out(*x)) {
-      next_ms = expiry_ms;
-      break;
+      return expiry_ms;
     }
   }
-  if (line_.ready().empty())
-    due_.insert(getters_.begin(), getters_.end());
+  return {};
+}
+
+std::optional<int64_t> queue_core::step(int64_t now_ms) {
+  choose_active();
+  auto next_ms = hand_out_all(now_ms);
+  if (!paused_.all().empty()) {
+    auto pause_ms = end_pauses(now_ms);
+    next_ms = hand_out_all(now_ms);
+    if (pause_ms)
+      next_ms = std::min(*pause_ms, next_ms.value_or(INT64_MAX));
+  }
+  if (!getters_.empty() && line_.ready_count() == 0)
+    for (auto [priority, id] : getters_)
+      due_.insert(id);
   if (std::exchange(has_lost_, false))
     counts_.lost_ms = now_ms;
   return next_ms;

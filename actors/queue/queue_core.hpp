@@ -12,6 +12,7 @@
 #include "actors/protocol/queues.hpp"
 #include "actors/queue/message.hpp"
 #include "actors/queue/message_line.hpp"
+#include "actors/queue/paused_messages.hpp"
 
 namespace eventd::limits {
 
@@ -42,16 +43,15 @@ struct dead_message {
 class queue_core {
 public:
   queue_core(queue_rules rules, bool has_log,
-             transient_memory::account* account = nullptr)
-    : rules_(std::move(rules)), line_(has_log, account) {}
+             transient_memory::account* account = nullptr,
+             size_t ranges_max = limits::listed_ranges_max)
+    : rules_(std::move(rules)), line_(has_log, account, rules_, ranges_max) {}
 
   void configure(queue_rules rules);
 
   /// Unless the cursor has a seal, all these messages count as redelivered.
-  void restore(const cursor& at, uint64_t start, uint64_t end);
-  void restore_aside(const cursor& at, uint64_t offset) {
-    line_.restore_aside(at, offset);
-  }
+  void restore(const cursor& at, uint64_t start, uint64_t end,
+               const std::map<uint64_t, event_batch>& aside = {});
 
   /// Takes back the deliveries that no receiver has fetched yet.
   void recall();
@@ -60,6 +60,9 @@ public:
   offset_set seen() const;
 
   const message_line& line() const { return line_; }
+  /// The messages that wait for a consumer, with those that pause.
+  uint64_t ready() const { return line_.ready_count() + paused_.all().size(); }
+  void note_failed_read() { line_.note_failed_read(); }
   void shed() { line_.shed(); }
   void forget_bodies() { line_.forget_bodies(); }
 
@@ -111,7 +114,7 @@ public:
   // -- the rest ---------------------------------------------------------------
 
   /// Hands messages out, and lets them expire or overflow.
-  /// @returns when the first message expires, if it does
+  /// @returns when the first message expires, or a pause ends
   std::optional<int64_t> step(int64_t now_ms);
 
   /// Whether dead letters wait for `take_dead`.
@@ -127,9 +130,12 @@ public:
   bool take_change() { return std::exchange(has_changed_, false); }
 
   /// Returns the offsets of the next ready messages, in the order of delivery.
-  std::vector<uint64_t> upcoming(size_t most) const;
+  /// @param unread gets the offset of a read after whose `load` there are more
+  std::vector<uint64_t> upcoming(size_t most, std::optional<uint64_t>* unread
+                                              = nullptr) const;
 
-  message_state state_of(uint64_t offset) const;
+  message_state state_of(uint64_t offset,
+                         std::optional<uint8_t> priority = {}) const;
   queue_report report() const;
 
 private:
@@ -141,6 +147,7 @@ private:
   struct receiver {
     receiver_wish wish = receiver_wish::nothing;
     uint64_t limit = 0;
+    int64_t priority = 0;
     std::map<uint64_t, open_message> held; ///< With those in the outbox.
     std::vector<queue_delivery> outbox;
     size_t outbox_bytes = 0;
@@ -150,6 +157,9 @@ private:
              || outbox_bytes >= limits::queue_batch_bytes;
     }
   };
+
+  /// The complement of a receiver's priority, and its id. The best is first.
+  using rank = std::pair<int64_t, uint64_t>;
 
   enum class outcome : uint8_t { acked, rejected, requeued, unseen };
 
@@ -161,7 +171,13 @@ private:
   void set_consumer(uint64_t id, bool is_consumer);
   void check_credit(uint64_t id);
   uint64_t credit_up_to(uint64_t enough) const;
-  bool can_hand_out() const;
+  rank rank_of(uint64_t id) const { return {~receivers_.at(id).priority, id}; }
+  void choose_active();
+  uint64_t next_receiver() const;
+  std::optional<uint64_t> missing_body(bool delivers, bool sends_dead) const;
+  void resume(uint64_t offset);
+  std::optional<int64_t> end_pauses(int64_t now_ms);
+  std::optional<int64_t> hand_out_all(int64_t now_ms);
   bool hand_out(const message_line::body& x);
   std::optional<int64_t> expiry_of(const message_line::body& x) const;
   bool is_too_long(uint64_t more, uint64_t more_bytes) const;
@@ -171,13 +187,14 @@ private:
   queue_rules rules_;
   message_line line_;
   std::map<uint64_t, receiver> receivers_;
-  std::set<uint64_t> consumers_;
-  std::set<uint64_t> with_credit_;
-  std::set<uint64_t> getters_; ///< They wish for `one`.
+  std::set<rank> consumers_;
+  std::set<rank> with_credit_;
+  std::set<rank> getters_; ///< They wish for `one`.
   std::set<uint64_t> due_;
   uint64_t exclusive_ = 0;
-  uint64_t active_ = 0;                  ///< The single active consumer.
-  uint64_t served_ = 0;                  ///< Who has got the last message.
+  uint64_t active_ = 0; ///< The single active consumer.
+  /// For each priority in a `rank`, who has got the last message.
+  std::map<int64_t, uint64_t> served_;
   std::map<uint64_t, uint64_t> returns_; ///< By offset; none is 0.
   uint64_t restored_end_ = 0;
   offset_set seen_earlier_; ///< An earlier QUEUE may have delivered these.
@@ -189,6 +206,11 @@ private:
   uint64_t awaited_end_ = 0;
   std::map<uint64_t, death_reason> dying_;
   std::vector<uint64_t> burying_;
+  paused_messages paused_;
+  /// Paused messages get at most every second delivery while others wait.
+  bool may_resume_ = true;
+  bool is_yielding_
+    = false; ///< `active_` makes way once it has acknowledged all.
   bool has_changed_ = false;
   bool has_lost_ = false; ///< The next step notes the time.
   queue_report counts_;

@@ -23,10 +23,13 @@ std::string_view queue_in_a_word(const queue_report& x, int64_t now_ms) {
     {"TooManyOpen", "Too many unacked"},
     {"DeadLetterFails", "Dead letters wait"},
     {"PublishFails", "Publishers wait"},
+    {"KeepsReturning", "Messages keep returning"},
     {"Damaged", "Damaged"},
     {"Unavailable", "Unavailable"}};
   if (auto found = stuck.find(x.reason); found != stuck.end())
     return found->second;
+  if (x.paused > 0)
+    return stuck.at("KeepsReturning");
   if (x.lost_ms > 0 && now_ms - x.lost_ms < queue_news_ms)
     return "Dropping messages";
   if (x.since_ms > 0 && now_ms - x.since_ms >= queue_news_ms)
@@ -45,8 +48,10 @@ json::object oldest_of(const queue_report& x) {
 
 } // namespace
 
-message_state queue_core::state_of(uint64_t offset) const {
-  if (offset >= line_.end() || line_.ready().contains(offset))
+message_state queue_core::state_of(uint64_t offset,
+                                   std::optional<uint8_t> priority) const {
+  if (offset >= line_.end() || line_.is_ready(offset, priority)
+      || paused_.all().contains(offset))
     return message_state::ready;
   if (!line_.unfinished().contains(offset))
     return message_state::done;
@@ -55,10 +60,12 @@ message_state queue_core::state_of(uint64_t offset) const {
 
 queue_report queue_core::report() const {
   auto made = counts_;
-  made.ready = line_.ready().size();
-  made.open = line_.unfinished().size() - made.ready - dying_.size();
+  made.ready = ready();
+  made.paused = paused_.all().size();
+  made.open = line_.unfinished().size() - line_.ready().size() - made.paused
+              - dying_.size();
   made.consumers = consumers_.size();
-  auto oldest = line_.unfinished().first();
+  auto oldest = line_.oldest();
   if (!oldest)
     return made;
   made.offset = *oldest;
@@ -67,7 +74,9 @@ queue_report queue_core::report() const {
   for (const auto& [id, x] : receivers_)
     if (auto open = x.held.find(*oldest); open != x.held.end())
       made.since_ms = open->second.stored_ms;
-  auto say = [&](const char* reason, const char* message) {
+  if (auto x = paused_.all().find(*oldest); x != paused_.all().end())
+    made.since_ms = x->second.stored_ms;
+  auto say = [&](const char* reason, const std::string& message) {
     made.reason = reason;
     made.message = message;
     return made;
@@ -76,11 +85,20 @@ queue_report queue_core::report() const {
     return say("TooManyOpen", "too many deliveries are not acknowledged");
   if (state_of(*oldest) == message_state::dying)
     return say("DeadLettering", "it is on its way to the dead letter exchange");
+  if (auto returns = returns_.find(*oldest);
+      returns != returns_.end() && returns->second > limits::quorum_returns_max
+      && !consumers_.empty())
+    return say("KeepsReturning", "consumers have given it back "
+                                   + std::to_string(returns->second)
+                                   + " times; a delivery limit and a dead "
+                                     "letter exchange would take it out");
   if (state_of(*oldest) == message_state::open)
     return say("Unacknowledged",
                "a client has it, and has not acknowledged it");
   if (consumers_.empty())
     return say("NoConsumers", "the queue has no consumer");
+  if (auto head = line_.head(); head && head != oldest)
+    return say("LowPriority", "messages of a higher priority go first");
   if (with_credit_.empty())
     return say("ConsumersBusy",
                "all consumers have reached their prefetch, or read slowly");
@@ -103,6 +121,8 @@ json::object queue_figures(const result<queue_report>& own,
                     {"dropped", x.dropped},
                     {"refused", x.refused},
                     {"delivery", queue_in_a_word(x, now_ms)}};
+  if (x.paused > 0)
+    made["paused"] = x.paused;
   if (!x.reason.empty())
     made["oldestWaiting"] = oldest_of(x);
   if (x.lost_ms > 0)

@@ -54,6 +54,7 @@ struct cursor {
   bool gone = false;                      ///< The subscriber answered 410.
   std::string history = {}; ///< A `cursor_history`; empty: there is none.
   int64_t written_ms = 0;   ///< Wall clock. Stored only with postponed events.
+  std::string levels = {};  ///< Of a queue: see `priority_levels`.
 
   /// Takes the time since `written_ms` off the waits of postponed events.
   /// Otherwise each restart would begin a wait of hours anew.
@@ -84,6 +85,8 @@ struct cursor {
 /// If events are postponed, a URL before those has a byte 2, [written ms], and
 /// for each [its index among the waiting - the previous index]. An older
 /// version takes them for ordinary retries.
+///
+/// The levels follow a byte 3 in a URL before all of these.
 std::string encode(const cursor& x);
 
 /// @errors `ec::corrupt_record`, `ec::format_too_new`

@@ -85,6 +85,10 @@ std::string moved_cursor_row(const storage::put_cursors::row& row,
     return row.cursor;
   if (!is_same || x->low > channel.row.end)
     x->history.clear();
+  // The levels begin with the end of the log that they describe.
+  if (!is_same
+      || storage::byte_reader{x->levels}.varint() > channel.row.end.value)
+    x->levels.clear();
   move_cursor(*x, channel, has_aside);
   move_listed(x->waiting, channel);
   move_listed(x->last_given_up, channel);

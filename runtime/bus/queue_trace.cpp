@@ -8,6 +8,7 @@
 #include "actors/queue/field_table.hpp"
 #include "actors/queue/hub.hpp"
 #include "actors/queue/message.hpp"
+#include "actors/queue/priority_levels.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/text/utf8.hpp"
 #include "storage/model/calendar.hpp"
@@ -181,6 +182,7 @@ fate_in_queue(const event_search& search, const traced_queue& queue,
   const auto& copy = copies.found[0];
   actors::queue_request what{queue.target, actors::queue_verb::trace};
   what.offset = copy.event.first_offset.value;
+  what.sync.priority = actors::priority_of(copy.event[0]);
   auto answer = co_await search.on.asks().ask_within(
     queue_trace_patience_s, hub.forwarder, actors::atom::call_v, what);
   auto made = fate_of_copy(answer, what.offset);

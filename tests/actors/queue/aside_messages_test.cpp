@@ -59,9 +59,7 @@ TEST_CASE(
 
   auto before = line_like(".o...o.o");
   message_line line{true};
-  line.restore(before.position(), 5, 8);
-  for (const auto& [offset, body] : stored.all())
-    line.restore_aside(before.position(), offset);
+  line.restore(before.position(), 5, 8, stored.all());
   CHECK(line.ready().ranges() == before.ready().ranges());
   CHECK(stored.first_in_log(line) == 7);
   CHECK(stored.keep_only(line.unfinished()));

@@ -14,13 +14,19 @@ namespace eventd::actors {
 
 /// Does for a `queue_core` what its actor does.
 struct queue_world {
+  /// So few that the levels of a short queue have tails.
+  static constexpr size_t ranges_max = 6;
+
   explicit queue_world(const queue_rules& given = {}, bool has_log = true)
-    : rules(given), core(given, has_log) {}
+    : rules(given), core(given, has_log, nullptr, ranges_max) {}
 
   void step() {
     due_ms = core.step(now_ms);
     while (auto from = core.missing()) {
-      core.load({log.at(*from)});
+      REQUIRE(*from < log.size());
+      auto end = std::min(*from + read_size, log.size());
+      core.load({log.begin() + *from, log.begin() + end});
+      ++reads;
       due_ms = core.step(now_ms);
     }
   }
@@ -64,8 +70,12 @@ struct queue_world {
   void fail_over(std::string seal = {}) {
     auto at = core.line().position();
     at.history = std::move(seal);
+    restore(at);
+  }
+
+  void restore(const cursor& at) {
     auto stored = decode_cursor(encode(at)).value();
-    core = {rules, true};
+    core = {rules, true, nullptr, ranges_max};
     core.restore(stored, 0, log.size());
     attached.clear();
   }
@@ -96,6 +106,8 @@ struct queue_world {
   queue_core core;
   std::vector<event_batch> log;
   std::set<uint64_t> attached;
+  size_t read_size = 1;
+  size_t reads = 0;
   int64_t now_ms = 1'000;
   std::optional<int64_t> due_ms;
 };

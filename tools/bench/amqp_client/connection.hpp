@@ -28,6 +28,7 @@ struct job {
   size_t open = 0;  ///< The most publishes that wait for their confirms.
   size_t body_bytes = 0;
   pid_t server = 0;
+  size_t priorities = 1; ///< The messages have them in turn.
 
   std::string body(size_t n) const {
     auto text = std::to_string(n);
@@ -111,12 +112,18 @@ public:
       add_frame(AMQP_FRAME_BODY, {}, body.substr(at, piece_bytes));
   }
 
-  /// Declares a quorum queue if it is durable, or else a classic one.
-  void declare(amqp_bytes_t queue, bool is_durable) {
+  /// Declares a quorum queue if it is durable, or else a classic one. Only a
+  /// classic one can have several priorities.
+  void declare(amqp_bytes_t queue, bool is_durable, size_t priorities = 1) {
     amqp_table_entry_t type{amqp_cstring_bytes("x-queue-type"), {}};
     type.value.kind = AMQP_FIELD_KIND_UTF8;
     type.value.value.bytes
       = amqp_cstring_bytes(is_durable ? "quorum" : "classic");
+    if (priorities > 1) {
+      type.key = amqp_cstring_bytes("x-max-priority");
+      type.value.kind = AMQP_FIELD_KIND_I32;
+      type.value.value.i32 = static_cast<int32_t>(priorities - 1);
+    }
     amqp_queue_declare_t fields{};
     fields.queue = queue;
     fields.durable = is_durable;

@@ -19,7 +19,7 @@
 namespace amqp_client {
 
 constexpr auto usage
-  = "amqp-client queue|exchange|call|idle|fanout|topics|binds "
+  = "amqp-client queue|exchange|priorities|call|idle|fanout|topics|binds "
     "HOST PORT COUNT OPEN BODY_BYTES [SERVER_PID]";
 constexpr int idle_ms = 2'000;
 constexpr size_t body_bytes_min = 20; ///< Holds the message's number.
@@ -49,11 +49,14 @@ void publish_confirmed(const job& x, connection& link, amqp_bytes_t exchange,
   link.ask(AMQP_CONFIRM_SELECT_METHOD, amqp_confirm_select_t{});
   amqp_basic_properties_t properties{};
   properties._flags = AMQP_BASIC_DELIVERY_MODE_FLAG;
+  if (x.priorities > 1)
+    properties._flags |= AMQP_BASIC_PRIORITY_FLAG;
   properties.delivery_mode = AMQP_DELIVERY_PERSISTENT;
   std::vector<uint64_t> open; // Sorted. Confirms may come in any order.
   stopwatch watch;
   for (size_t sent = 0; sent < x.count || !open.empty();) {
     while (sent < x.count && open.size() < x.open) {
+      properties.priority = sent % x.priorities;
       link.publish(exchange, key, properties, x.body(sent));
       open.push_back(++sent);
     }
@@ -70,7 +73,7 @@ void fill_and_drain(const job& x, bool has_exchange) {
   auto queue = amqp_cstring_bytes("backlog");
   auto exchange = amqp_cstring_bytes(has_exchange ? "bench" : "");
   connection link{x};
-  link.declare(queue, true);
+  link.declare(queue, true, x.priorities);
   if (has_exchange) {
     amqp_exchange_declare_t fields{};
     fields.exchange = exchange;
@@ -83,8 +86,9 @@ void fill_and_drain(const job& x, bool has_exchange) {
   publish_confirmed(x, link, exchange, queue);
   stopwatch watch;
   link.consume(queue);
-  for (size_t n = 0; n < x.count; ++n)
-    link.receive(x.body(n));
+  for (auto level = x.priorities; level > 0; --level)
+    for (auto n = level - 1; n < x.count; n += x.priorities)
+      link.receive(x.body(n));
   watch.report("consume", x.count / watch.seconds());
   link.remove(queue);
 }
@@ -221,7 +225,8 @@ int main(int argc, char** argv) {
                     && x.body_bytes <= client::body_bytes_max,
                   "BODY_BYTES must be from 20 to 1000000");
   std::string_view verb = argv[1];
-  if (verb == "queue" || verb == "exchange")
+  x.priorities = verb == "priorities" ? 10 : 1;
+  if (verb == "queue" || verb == "priorities" || verb == "exchange")
     client::fill_and_drain(x, verb == "exchange");
   else if (verb == "fanout")
     client::fan_out(x);

@@ -1,0 +1,52 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/queue/paused_messages.hpp"
+
+#include "tests/actors/queue/queue_world.hpp"
+
+namespace eventd::actors {
+
+TEST_CASE("a message that keeps returning pauses, and lets others pass",
+          "[queue]") {
+  queue_world x{{.has_quorum_order = true, .slows_returns = true}};
+  x.publish(4);
+  x.consume(1, 1);
+  for (uint64_t bad : {0, 1})
+    for (int i = 0; i < 21; ++i) {
+      REQUIRE(x.take(1).starts_with(std::to_string(bad)));
+      x.consume(1, 1, {.requeued = {bad}});
+    }
+  CHECK(x.take(1) == "2");
+  CHECK(x.due_ms == 1'250);
+  CHECK(x.core.report().ready == 3);
+  CHECK(x.core.report().paused == 2);
+  CHECK(x.core.report().reason == "KeepsReturning");
+
+  SECTION("even if each attempt takes longer than the pause") {
+    x.now_ms += 60'000;
+    x.step();
+    x.consume(1, 1, {.acked = {2}});
+    CHECK(x.take(1) == "0r");
+    x.consume(1, 1, {.requeued = {0}});
+    CHECK(x.take(1) == "3");
+    CHECK(x.due_ms == x.now_ms + 500);
+  }
+  SECTION("a get finds it if the queue has nothing else") {
+    for (const auto* next : {"3", "0r", "1r", ""}) {
+      REQUIRE(x.sync(2, {.wish = receiver_wish::one}));
+      CHECK(x.take(2) == next);
+    }
+  }
+  SECTION("a purge drops it") {
+    x.core.purge();
+    CHECK(x.core.report().ready == 0);
+    CHECK(x.core.line().position().low.value == 2);
+  }
+  SECTION("a crash does not") {
+    x.fail_over();
+    CHECK(x.core.report().ready == 4);
+  }
+}
+
+} // namespace eventd::actors
