@@ -17,6 +17,7 @@
 #include "actors/runner/core.hpp"
 #include "actors/runner/group_runner.hpp"
 #include "actors/runner/log_runner.hpp"
+#include "actors/runner/policy_runner.hpp"
 #include "actors/runner/queue_runner.hpp"
 #include "actors/runner/source_runner.hpp"
 #include "actors/runner/subscription_runner.hpp"
@@ -87,6 +88,7 @@ public:
   source_runner sources{core};
   group_runner groups{core};
   queue_runner queues{core, logs};
+  policy_runner policies{core, queues};
 
 private:
   struct waiting_watch {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/kind/core/core.hpp"
-#include "actors/kind/queues/queues.hpp"
+#include "actors/kind/queues/policy.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/registry/registry.hpp"
@@ -66,7 +66,8 @@ void effect_scope::add(const controller_core& core, const std::string& key,
   else if (is_looked_up(core, *kind))
     everywhere = true;
   // Each node routes messages by these.
-  if (kind == &queue_kind || (row && may_be_exchange(*row->object)))
+  if (kind == &queue_kind || kind == &queue_policy_kind
+      || (row && may_be_exchange(*row->object)))
     everywhere = true;
 }
 

@@ -507,6 +507,10 @@ result<void> reconciler::fit_members(const resource_kind& kind,
   if (&kind == &knative_service_kind)
     if (auto ok = workloads_.check_traffic(document); !ok)
       return ok;
+  if (&kind == &queue_kind
+      && find_path(document, "spec.arguments.x-max-priority"))
+    return core_.wiring.members.all_speak(deployments_protocol,
+                                          "x-max-priority");
   if (!annotation_of(document, copies_key).empty())
     return core_.wiring.members.all_speak(room_protocol, copies_key);
   if (annotation_of(document, exchange_key("type")) == delayed_exchange_type)
@@ -628,7 +632,8 @@ void reconciler::confirm(const step& what, const done_handler& then) {
         reach(node, uid, reached.expect());
       reached.close();
     };
-    if (what.is_new)
+    // Even a new policy changes what is running.
+    if (what.is_new && what.kind != &queue_policy_kind)
       ask({});
     else
       fence(shard, ask);

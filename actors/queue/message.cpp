@@ -357,6 +357,13 @@ event_batch dead_letter_of(const event_view& event, const queue_spec& queue,
     add_field(headers, {"x-first-death-queue", 'S', queue.name});
     add_field(headers, {"x-first-death-reason", 'S', word_of(why)});
   }
+  for (const table_field& x :
+       {table_field{"x-last-death-exchange", 'S', old.exchange},
+        {"x-last-death-queue", 'S', queue.name},
+        {"x-last-death-reason", 'S', word_of(why)}}) {
+    headers = without_field(headers, x.name);
+    add_field(headers, x);
+  }
   properties[property::headers] = headers;
   properties[property::expiration].reset();
   return with_envelope(

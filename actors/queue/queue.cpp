@@ -102,7 +102,14 @@ private:
       });
   }
 
-  void reconfigure() override { core_.configure(spec().rules); }
+  void reconfigure() override {
+    core_.configure(spec().rules);
+    // A new x-expires counts from now.
+    if (std::exchange(expires_ms_, spec().rules.expires_ms)
+        != spec().rules.expires_ms)
+      used_ms_ = now_ms();
+  }
+
   uint64_t known_end() const override { return core_.line().end(); }
   void grow(uint64_t end) override { core_.grow(end); }
 
@@ -509,6 +516,7 @@ private:
   std::map<uint64_t, lease> leases_; ///< By receiver.
   int64_t leases_due_ms_ = INT64_MAX;
   int64_t used_ms_ = now_ms();
+  std::optional<uint64_t> expires_ms_ = spec().rules.expires_ms;
   permit_ptr read_permit_;    ///< For the next read.
   permit_ptr letters_permit_; ///< For the next dead letters.
   int64_t letters_asked_ms_ = 0;

@@ -384,7 +384,7 @@ bool queue_core::hand_out(const message_line::body& x) {
 std::optional<int64_t>
 queue_core::expiry_of(const message_line::body& x) const {
   auto offset = x.event.first_offset.value;
-  auto ttl_ms = std::min(rules_.ttl_ms.value_or(UINT64_MAX),
+  auto ttl_ms = std::min(rules_.ttl_at(x.event.stored_at.value),
                          x.expiration_ms.value_or(UINT64_MAX));
   if (ttl_ms == UINT64_MAX
       || (offset < awaited_end_ && offset >= restored_end_

@@ -30,17 +30,29 @@ object_request request_about(const stored_object& x, object_verb verb) {
   return made;
 }
 
-const std::string* alternate_of(const route_target& x) {
-  return x.exchange && x.exchange->alternate ? &*x.exchange->alternate
-                                             : nullptr;
-}
-
 void drop_repeats(std::vector<target_ptr>& all) {
   std::sort(all.begin(), all.end());
   all.erase(std::unique(all.begin(), all.end()), all.end());
 }
 
 } // namespace
+
+const std::string* route_target::alternate() const {
+  if (!exchange)
+    return nullptr;
+  const auto& name = exchange->alternate || !policies.policy
+                       ? exchange->alternate
+                       : policies.policy->alternate;
+  return name ? &*name : nullptr;
+}
+
+target_ptr with_policies(const route_target& x, policy_choice chosen) {
+  auto copy = x;
+  if (copy.queue)
+    copy.queue->rules = rules_with(*copy.queue, chosen);
+  copy.policies = std::move(chosen);
+  return std::make_shared<route_target>(std::move(copy));
+}
 
 target_ptr read_target(const object_ptr& x, const target_ptr& before) {
   if (x->kind != &queue_kind && !may_be_exchange(*x))
@@ -160,7 +172,7 @@ void topology::replace(const target_ptr& before, const target_ptr& after) {
   if (before) {
     (before->queue ? queues_ : exchanges_)
       .erase({before->namespace_name, before->spec().name});
-    if (const auto* other = alternate_of(*before))
+    if (const auto* other = before->alternate())
       alternates_.erase({{before->namespace_name, *other}, before});
     if (auto old = abandoned_.extract(before);
         old && stays && after->spec().auto_deletes)
@@ -175,7 +187,7 @@ void topology::replace(const target_ptr& before, const target_ptr& after) {
   if (after) {
     (after->queue ? queues_ : exchanges_)
       .emplace(full_name{after->namespace_name, after->spec().name}, after);
-    if (const auto* other = alternate_of(*after))
+    if (const auto* other = after->alternate())
       alternates_.insert({{after->namespace_name, *other}, after});
     auto& to = by_uid_[after->uid];
     to.target = after;
@@ -382,8 +394,8 @@ void topology::visit(full_name exchange, routing& x) const {
       else
         x.ahead.push_back(to->target->spec().name);
     }
-  if (!has_matched && spec.alternate)
-    x.ahead.push_back(*spec.alternate);
+  if (const auto* other = has_matched ? nullptr : found->alternate())
+    x.ahead.push_back(*other);
 }
 
 std::vector<target_ptr> topology::route(std::string_view space,

@@ -13,7 +13,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "actors/kind/queues/queues.hpp"
+#include "actors/kind/queues/policy.hpp"
 #include "actors/protocol/objects.hpp"
 #include "actors/queue/route_index.hpp"
 
@@ -38,6 +38,7 @@ struct route_target {
   shard_id shard;
   std::optional<queue_spec> queue; ///< Exactly one of these two is set.
   std::optional<exchange_spec> exchange;
+  policy_choice policies;     ///< See `with_policies`.
   bool has_loss_mark = false; ///< See `loss_mark_of`.
   /// All versions of a queue in memory share it. Null for other targets.
   std::shared_ptr<std::atomic<bool>> loss;
@@ -46,6 +47,13 @@ struct route_target {
   bool is_lost() const { return loss && *loss; }
 
   bool is_tap() const { return queue && queue->is_tap; }
+
+  unsigned policy_type() const {
+    return queue ? policy_type_of(*queue) : policy_targets::exchanges;
+  }
+
+  /// Returns the name of the alternate exchange that is in effect, or null.
+  const std::string* alternate() const;
 
   const amqp_spec& spec() const {
     return queue ? static_cast<const amqp_spec&>(*queue) : exchange.value();
@@ -60,6 +68,9 @@ using target_ptr = std::shared_ptr<const route_target>;
 /// Returns null if the object is neither a queue nor an exchange.
 /// @param before the previous target with this key, if there is one
 target_ptr read_target(const object_ptr& x, const target_ptr& before = {});
+
+/// Returns a copy in which these policies are in effect.
+target_ptr with_policies(const route_target& x, policy_choice chosen);
 
 /// Returns the request that marks a queue in memory as lost. The mark tells all
 /// nodes to let its clients recover, and the leader to delete it.

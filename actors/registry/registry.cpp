@@ -14,7 +14,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/replay.hpp"
 #include "actors/kind/messaging/subscription.hpp"
-#include "actors/kind/queues/queues.hpp"
+#include "actors/kind/queues/policy.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/workloads.hpp"
@@ -74,6 +74,7 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &file_source_kind,
   &group_kind,
   &queue_kind,
+  &queue_policy_kind,
   &replay_kind,
   &rabbitmq_sink_kind,
   &github_source_kind,

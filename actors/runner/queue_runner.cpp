@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/cluster/fitness.hpp"
+#include "actors/kind/core/core.hpp"
 #include "actors/queue/queue.hpp"
 #include "actors/queue/queue_status.hpp"
 #include "actors/store/edit.hpp"
@@ -56,6 +57,19 @@ condition exchanges_condition(const topology& routes, std::string_view space,
   return made;
 }
 
+void add_settings(json::object& figures, const route_target& x) {
+  const auto& queue = x.queue.value();
+  figures["type"] = queue.is_quorum() ? "quorum" : "classic";
+  if (x.policies.policy)
+    figures["policy"] = to_stored(x.policies.policy->name);
+  if (x.policies.operator_policy)
+    figures["operatorPolicy"] = to_stored(x.policies.operator_policy->name);
+  for (const auto& [key, value] : settings_with(queue, x.policies))
+    ensure_object(figures["settings"])[key.substr(2)] = value;
+  if (auto names = ignored_arguments(queue.arguments); !names.empty())
+    figures["ignoredArguments"] = json::array(names.begin(), names.end());
+}
+
 /// The reports of some queues, and of the exchanges that they are bound to.
 struct queue_survey {
   object_figures figures;
@@ -64,6 +78,7 @@ struct queue_survey {
   std::map<channel_id, target_ptr> delayed; ///< The exchanges that delay.
   object_figures delayed_logs;
   std::map<std::string, size_t> bindings; ///< Of each queue.
+  std::map<std::string, target_ptr> queues;
 
   /// An EXCHANGE does not see a delayed message until it enters the log.
   void note_overdue() {
@@ -93,6 +108,7 @@ struct queue_survey {
           worst = *x;
       auto own = queue_figures(reports.at(uid), &worst, now_ms);
       own["bindings"] = bindings.at(uid);
+      add_settings(own, *queues.at(uid));
       figures.queues[uid] = json::serialize(own);
     }
   }
@@ -118,7 +134,7 @@ void queue_runner::set_reloading(bool x) {
 void queue_runner::changed(const stored_object& x, const table_row&) {
   auto before = target_at(x.key);
   const auto* row = core.table.find_live(x.key);
-  auto after = row ? read_target(row->object, before) : nullptr;
+  auto after = row ? read_with_policies(row->object, before) : nullptr;
   if (!before && !after)
     return;
   if (is_reloading_ && before && before->loss
@@ -156,6 +172,66 @@ void queue_runner::changed(const stored_object& x, const table_row&) {
     core.command(core.wiring.shards.at(before->shard.value), caf::infinite, {},
                  atom::commit_v,
                  cursor_commit{before->uid, before->channel, "", true});
+}
+
+// -- policies -----------------------------------------------------------------
+
+policy_choice queue_runner::choose(std::string_view space,
+                                   std::string_view name, unsigned type) const {
+  auto own = policies.find(space);
+  auto chosen = own == policies.end()
+                  ? policy_choice{}
+                  : choose_policies(own->second, name, type);
+  chosen.since_ms = static_cast<uint64_t>(core.now());
+  return chosen;
+}
+
+target_ptr queue_runner::read_with_policies(const object_ptr& x,
+                                            const target_ptr& before) const {
+  auto plain = read_target(x, before);
+  if (!plain)
+    return plain;
+  auto type = plain->policy_type();
+  auto stays
+    = before && before->uid == plain->uid && before->policy_type() == type;
+  return with_policies(
+    *plain, stays ? before->policies
+                  : choose(x->namespace_name(), plain->spec().name, type));
+}
+
+void queue_runner::choose_again(const std::string& key) {
+  auto& x = targets_.at(key);
+  auto before = x;
+  x = with_policies(
+    *x, choose(x->namespace_name, x->spec().name, x->policy_type()));
+  rows().replace(before, x);
+  if (auto actor = children.find(key))
+    core.self->anon_send(actor, atom::configure_v, x);
+  if (core.leader && x->queue && !x->queue.value().rules.ttl_periods.empty())
+    core.leader->mark(key);
+}
+
+json::array queue_runner::policy_ttls(const json::object& document,
+                                      const queue_spec& spec) const {
+  auto space = string_at(document, "metadata.namespace");
+  if (auto x = hub().routes.queue(space, spec.name))
+    return policy_ttls_with(spec, x->policies);
+  auto chosen = choose(space, spec.name, policy_type_of(spec));
+  chosen.since_ms = 0; // The queue is new.
+  return policy_ttls_with(spec, chosen);
+}
+
+bool queue_runner::starts_as_quorum(const json::object& document) const {
+  if (auto type = string_at(document, "spec.arguments.x-queue-type");
+      !type.empty())
+    return type == "quorum";
+  if (find_path(document, "spec.memory.node")
+      || is_true_at(document, "spec.autoDelete")
+      || find_path(document, "spec.arguments.x-max-priority"))
+    return false;
+  auto space = document_in(core.table.find(
+    namespace_kind.key("", string_at(document, "metadata.namespace"))));
+  return space && annotation_of(*space, default_type_annotation) == "quorum";
 }
 
 // -- actors -------------------------------------------------------------------
@@ -279,7 +355,12 @@ result<void> queue_runner::prepare(const resource_kind& kind,
   if (core.table.rows(kind.key_prefix()).size() >= most)
     return failure{ec::too_many, "there are " + std::to_string(most)
                                    + " queues already; remove some first"};
-  return logs_.prepare(kind, document);
+  auto ok = logs_.prepare(kind, document);
+  // Users cannot write here, so the order of a queue never changes.
+  if (ok && starts_as_quorum(document)
+      && hub().members.all_speak(deployments_protocol))
+    ensure_object(ensure_object(document["status"])["eventd"])["quorum"] = true;
+  return ok;
 }
 
 std::optional<json::object> queue_runner::status(const status_frame& in,
@@ -294,6 +375,9 @@ std::optional<json::object> queue_runner::status(const status_frame& in,
       rows().exchanges_of(string_at(document, "metadata.uid"))));
   if (const auto& own = object_at(document, "status.eventd"); !own.empty())
     made.status["eventd"] = own;
+  if (spec && !is_deleting(document))
+    if (auto ttls = policy_ttls(document, *spec); !ttls.empty())
+      ensure_object(made.status["eventd"])["policyTtls"] = std::move(ttls);
   return status_of(in, std::move(made),
                    in.kind.address(document, core.wiring.services));
 }
@@ -333,6 +417,7 @@ void queue_runner::reports(const object_query& what,
     auto& sources = all->exchanges[queue->uid];
     all->bindings[queue->uid]
       = queue->spec().bindings.size() + hub().routes.rows_of(*queue);
+    all->queues[queue->uid] = queue;
     ask(queue);
     for (const auto& source : hub().routes.upstream_of(queue)) {
       sources.insert(source->uid);

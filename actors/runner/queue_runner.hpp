@@ -31,6 +31,15 @@ public:
   /// Returns null unless the key is that of a live queue or exchange.
   target_ptr target_at(const std::string& key) const;
 
+  /// All live queues and exchanges, by key.
+  const std::map<std::string, target_ptr>& targets() const { return targets_; }
+
+  /// Lets a target follow `policies` as they are now.
+  void choose_again(const std::string& key);
+
+  /// By namespace, in the order of `outranks`. The `policy_runner` writes them.
+  std::map<std::string, std::vector<policy_ptr>, std::less<>> policies;
+
   binding_rows& rows() { return rows_ ? *rows_ : rows_.emplace(hub().routes); }
 
   /// Returns any object as users see it: see `binding_rows::shown`.
@@ -63,6 +72,13 @@ public:
 
 private:
   queue_hub& hub() const { return *core.wiring.queues; }
+  policy_choice choose(std::string_view space, std::string_view name,
+                       unsigned type) const;
+  target_ptr read_with_policies(const object_ptr& x,
+                                const target_ptr& before) const;
+  bool starts_as_quorum(const json::object& document) const;
+  json::array policy_ttls(const json::object& document,
+                          const queue_spec& spec) const;
   bool should_run(const route_target& x) const;
   void refresh(const std::string& key) override;
   spawned_child spawn(const std::string& key) override;

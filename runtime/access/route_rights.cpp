@@ -8,7 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/messaging/channel.hpp"
-#include "actors/kind/queues/queues.hpp"
+#include "actors/kind/queues/policy.hpp"
 
 namespace eventd::runtime::access {
 
@@ -29,11 +29,41 @@ struct route_right {
   }
 };
 
+/// A pattern can match any name, so these rights are those on all objects.
+std::set<route_right> policy_rights_in(const json::object& document) {
+  using actors::channel_kind, actors::queue_kind;
+  auto policy = actors::read_policy(document);
+  if (!policy)
+    return {};
+  std::set<route_right> rights;
+  auto route = json::serialize(actors::object_at(document, "spec"));
+  auto add_exit = [&](const auto& from, const std::string& exchange) {
+    rights.insert({"watch", &from, "", route});
+    if (exchange.empty())
+      rights.insert({"create", &queue_kind, "", route});
+    else
+      rights.insert(
+        {"create", &channel_kind, actors::object_name_for(exchange), route});
+  };
+  if (const auto& to = policy->dead_letter_exchange)
+    add_exit(queue_kind, *to);
+  if (const auto& to = policy->alternate)
+    add_exit(channel_kind, *to);
+  // The key also steers the queues that have declared another exchange.
+  if (policy->dead_letter_key) {
+    add_exit(queue_kind, "");
+    rights.insert({"create", &channel_kind, "", route});
+  }
+  return rights;
+}
+
 /// @param is_new then the caller is the owner, if the queue is exclusive
 std::set<route_right> route_rights_in(const actors::resource_kind& kind,
                                       const json::object& document,
                                       bool is_new) {
   using actors::channel_kind, actors::queue_kind, actors::object_name_for;
+  if (&kind == &actors::queue_policy_kind)
+    return policy_rights_in(document);
   std::set<route_right> made;
   std::string own{actors::string_at(document, "metadata.name")};
   auto add_bindings = [&](const actors::amqp_spec& spec) {
@@ -70,7 +100,8 @@ std::set<route_right> route_rights_in(const actors::resource_kind& kind,
 }
 
 bool has_routes(const actors::resource_kind& kind) {
-  return &kind == &actors::channel_kind || &kind == &actors::queue_kind;
+  return &kind == &actors::channel_kind || &kind == &actors::queue_kind
+         || &kind == &actors::queue_policy_kind;
 }
 
 } // namespace

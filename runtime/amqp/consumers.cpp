@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include <boost/json/serialize.hpp>
 #include <caf/send.hpp>
 
 #include "actors/queue/carried_message.hpp"
@@ -21,22 +22,45 @@ constexpr uint64_t channel_open_max = 65'535;
 
 constexpr size_t channel_receivers_max = 4'096;
 
-/// As in RabbitMQ: a delivery without an answer closes its channel then.
-constexpr uint64_t ack_timeout_ms = 1'800'000;
-
-/// Returns x-consumer-timeout, if it is there.
-outcome<std::optional<uint64_t>>
-read_consumer_arguments(std::string_view table) {
+struct consumer_arguments {
+  int64_t priority = 0;
   std::optional<uint64_t> timeout_ms;
+};
+
+outcome<consumer_arguments> read_consumer_arguments(const session& client,
+                                                    std::string_view table) {
+  consumer_arguments arguments;
   for (const auto& x : actors::fields_of(table)) {
-    if (x.name.starts_with("x-stream-")
-        || (x.name == "x-priority" && x.number() != 0))
+    if (x.name.starts_with("x-stream-"))
       return refusal{reply_code::precondition_failed,
                      std::string{x.name} + " is not supported by eventd"};
-    if (x.name == "x-consumer-timeout" && x.number() > 0)
-      timeout_ms = x.number();
+    if (x.name == "x-priority" && !x.number())
+      return refusal{reply_code::precondition_failed,
+                     "invalid arg x-priority: must be an integer"};
+    if (x.name == "x-priority")
+      arguments.priority = x.number().value_or(0);
+    else if (x.name == "x-consumer-timeout" && x.number() > 0)
+      arguments.timeout_ms = x.number();
+    else if (x.name != "x-cancel-on-ha-failover") // Consumers survive those.
+      client.worker().warn_rarely(
+        "an argument of an AMQP consumer has no effect",
+        boost::json::serialize(boost::json::string{actors::to_stored(x.name)}));
   }
-  return timeout_ms;
+  if (arguments.priority != 0)
+    if (auto ok = client.hub().members.all_speak(actors::deployments_protocol,
+                                                 "x-priority");
+        !ok)
+      return refusal::of(ok.error());
+  return arguments;
+}
+
+/// A delivery without an answer closes its channel after this time.
+uint64_t ack_timeout_of(const session& client, const receiver& x) {
+  auto queue = client.hub().routes.newest(*x.target);
+  const auto& rules = (queue ? queue : x.target)->queue.value().rules;
+  auto ms = x.own_timeout_ms.value_or(rules.consumer_timeout_ms.value_or(
+    client.bounds().amqp_consumer_timeout_ms));
+  return ms == 0 ? UINT64_MAX : ms;
 }
 
 std::string with_delivery_count(const actors::envelope& x, uint64_t count) {
@@ -86,7 +110,6 @@ consumers::add_receiver(actors::target_ptr queue) {
     return ok.error();
   receiver_owner& owner = *this;
   auto made = std::make_shared<receiver>(client_, owner, std::move(queue));
-  made->timeout_ms = made->target->queue.value().rules.consumer_timeout_ms;
   return receivers_.emplace_back(std::move(made));
 }
 
@@ -118,8 +141,8 @@ task<outcome<>> consumers::consume(const method& x, actors::target_ptr queue) {
   if (find(tag))
     co_return refusal{reply_code::not_allowed,
                       "attempt to reuse consumer tag '" + tag + "'"};
-  auto timeout_ms = read_consumer_arguments(x.table);
-  auto made = timeout_ms ? add_receiver(std::move(queue)) : timeout_ms.error();
+  auto arguments = read_consumer_arguments(client_, x.table);
+  auto made = arguments ? add_receiver(std::move(queue)) : arguments.error();
   if (!made)
     co_return made.error();
   auto& own = **made;
@@ -127,7 +150,8 @@ task<outcome<>> consumers::consume(const method& x, actors::target_ptr queue) {
   own.is_exclusive = x.exclusive;
   own.no_ack = x.no_ack;
   own.prefetch = prefetch_;
-  own.timeout_ms = *timeout_ms ? *timeout_ms : own.timeout_ms;
+  own.priority = arguments->priority;
+  own.own_timeout_ms = arguments->timeout_ms;
   own.ask_for_receipt();
   co_await client_.wait_until([&] { return !own.awaits_receipt(); });
   if (own.awaits_receipt() || own.has_ended() || !own.is_consumer)
@@ -262,6 +286,7 @@ uint64_t consumers::room() const {
 
 void consumers::state_wish(const receiver& x, actors::receiver_sync& out) {
   using enum actors::receiver_wish;
+  out.priority = x.priority;
   out.limit = x.no_ack || x.prefetch == 0 ? channel_open_max : x.prefetch;
   if (!x.no_ack && global_prefetch_ != 0)
     out.limit = std::min(out.limit, x.open + room());
@@ -370,12 +395,13 @@ task<> consumers::flush() {
 
 outcome<> consumers::pass_second() {
   auto now_s = client_.bus().now_s();
-  auto shortest_ms = ack_timeout_ms;
+  auto shortest_ms = UINT64_MAX;
   for (const auto& x : std::vector{receivers_}) {
     x->pass_second();
     if (!client_.is_live())
       return {};
-    shortest_ms = std::min(shortest_ms, x->timeout_ms.value_or(shortest_ms));
+    x->timeout_ms = x->open > 0 ? ack_timeout_of(client_, *x) : UINT64_MAX;
+    shortest_ms = std::min(shortest_ms, x->timeout_ms);
     if (!x->is_consumer && x->open == 0 && !x->is_getting
         && x->used_s + 1 < now_s)
       remove(*x);
@@ -385,15 +411,16 @@ outcome<> consumers::pass_second() {
   for (const auto* all : {&open_, &uncommitted_})
     for (const auto& [tag, x] : *all) {
       auto age_ms = (now_s - x.at_s) * 1'000;
-      auto most_ms = x.from->timeout_ms.value_or(ack_timeout_ms);
+      auto most_ms = x.from->timeout_ms;
       if (age_ms <= shortest_ms)
         break;
-      if (age_ms >= most_ms + 1'000)
+      if (age_ms - 1'000 >= most_ms)
         return refusal{reply_code::precondition_failed,
                        "delivery acknowledgement on channel "
                          + std::to_string(channel_) + " timed out after "
                          + std::to_string(most_ms)
-                         + " ms; x-consumer-timeout sets this time"};
+                         + " ms; x-consumer-timeout, a policy or "
+                           "--amqp-consumer-timeout sets this time"};
     }
   return {};
 }

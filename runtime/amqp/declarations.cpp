@@ -76,6 +76,11 @@ outcome<actors::exchange_spec> exchange_of(const method& x) {
                      "invalid arg 'alternate-exchange': must be a string"};
     made.alternate = other->value;
   }
+  auto arguments = actors::table_to_json(x.table);
+  arguments.erase("alternate-exchange");
+  if (made.is_delayed)
+    arguments.erase("x-delayed-type");
+  made.ignored_arguments = actors::arguments_to_store(arguments);
   return made;
 }
 

@@ -291,6 +291,9 @@ void put_content(std::string& out, uint16_t channel,
   storage::put_big_endian(out, uint64_t{body.size()});
   end_frame(out.append(properties), begin);
   auto piece = frame_bytes_max - frame_overhead;
+  if (body.size() > piece)
+    out.reserve(out.size() + body.size()
+                + (body.size() / piece + 1) * frame_overhead);
   for (size_t at = 0; at < body.size(); at += piece) {
     begin = begin_frame(out, frame_type::body, channel);
     end_frame(out.append(body.substr(at, piece)), begin);

@@ -24,6 +24,9 @@ constexpr int64_t parked_full_ms = 2'000;
 /// A message with more targets than a queue and its exchange is a fan-out.
 constexpr size_t plain_targets_max = 2;
 
+/// A large message that takes longer goes on, but no longer holds up others.
+constexpr uint64_t large_turn_s = 2;
+
 size_t bytes_of_item(const event_batch& x) {
   return x.records().size() + sizeof x;
 }
@@ -57,6 +60,9 @@ void outlets::publish(const std::shared_ptr<ledger>& from,
     if (!std::exchange(x.target, to))
       spawn(client_.bus().context(), run(x), client_.shared_from_this());
   }
+  if (large_ && bytes_of_item(events.for_queue) > limits::amqp_large_bytes)
+    for (auto turn = std::exchange(large_, nullptr); const auto& to : targets)
+      all_.at(to->uid).large = turn;
   confirm(*from);
 }
 
@@ -93,11 +99,17 @@ task<> outlets::run(outlet& x) {
     actors::permit_ptr permit;
     // A repeat goes first, because it has to arrive within the dedup window.
     if (is_fan_out)
-      permit = co_await wait_for_turn(client_.hub().demand_of(
-        batch, tries > 0 && !x.is_blocked ? 0 : queued_bytes_));
+      permit = co_await acquire(
+        client_.hub().copies,
+        client_.hub().demand_of(
+          batch, tries > 0 && !x.is_blocked ? 0 : queued_bytes_));
     auto done = co_await client_.bus().asks().ask(
       client_.hub().forwarder, actors::atom::call_v, std::move(batch));
     permit = nullptr;
+    // A target that takes no messages must not hold up those for others.
+    if (!done || count == x.items.size()
+        || bytes_of_item(x.items[count - 1].event) > limits::amqp_large_bytes)
+      x.large = nullptr;
     // A queue that is deleted takes its messages along.
     if (!done
         && (x.target->is_lost() || !client_.hub().routes.newest(*x.target)))
@@ -125,11 +137,34 @@ task<> outlets::run(outlet& x) {
   all_.erase(all_.find(x.target->uid));
 }
 
-task<actors::permit_ptr>
-outlets::wait_for_turn(actors::byte_semaphore::demand what) {
+task<outcome<>> outlets::admit_large() {
+  auto end_ms = client_.bus().now_ms() + limits::amqp_patience_ms;
+  auto turn = co_await acquire(client_.node.large_publishes,
+                               {std::exchange(expected_bytes_, 0)});
+  // Those who have lost their turn still hold memory.
+  auto is_crowded = [this] {
+    return client_.shared().session_bytes.used()
+           > client_.node.output_bytes.used() + session_bytes_max / 4;
+  };
+  for (uint64_t tries = 0;
+       is_crowded() && client_.is_live() && client_.bus().now_ms() < end_ms;
+       ++tries)
+    co_await session::pause(tries);
+  large_ = std::move(turn);
+  admitted_s_ = client_.bus().now_s();
+  co_return outcome<>{};
+}
+
+void outlets::pass_second() {
+  if (large_ && client_.bus().now_s() >= admitted_s_ + large_turn_s)
+    large_ = nullptr;
+}
+
+task<actors::permit_ptr> outlets::acquire(actors::byte_semaphore& from,
+                                          actors::byte_semaphore::demand what) {
   auto& context = client_.bus().context();
   auto granted = std::make_shared<wakeup>(context);
-  auto permit = client_.hub().copies.acquire(what, [&context, granted] {
+  auto permit = from.acquire(what, [&context, granted] {
     net::post(context, [granted] { granted->notify(); });
   });
   queued_bytes_ += what.bytes;

@@ -46,6 +46,15 @@ public:
                const std::vector<actors::target_ptr>& targets,
                const message_events& events);
 
+  /// The body of a large message follows. The connection reads it only after
+  /// `admit_large`, because storing it takes several copies.
+  void expect_large(size_t bytes) { expected_bytes_ = large_ ? 0 : bytes; }
+  bool awaits_admission() const { return expected_bytes_ > 0; }
+  task<outcome<>> admit_large();
+
+  /// Takes the turn away from a client that sends slowly.
+  void pass_second();
+
   /// Whether the connection must stop reading.
   bool is_full() const;
 
@@ -75,10 +84,12 @@ private:
     std::optional<int64_t> failing_since_ms = {};
     bool is_blocked = false;
     bool is_parked = false;
+    actors::permit_ptr large = {}; ///< The turn of a large item.
   };
 
   task<> run(outlet& x);
-  task<actors::permit_ptr> wait_for_turn(actors::byte_semaphore::demand what);
+  task<actors::permit_ptr> acquire(actors::byte_semaphore& from,
+                                   actors::byte_semaphore::demand what);
   void park(outlet& x);
   task<> park_or_give_up(outlet& x);
   bool should_repeat(outlet& x, const failure& why);
@@ -94,6 +105,9 @@ private:
   size_t queued_bytes_ = 0;  ///< Of the batches that wait for their turn.
   size_t entries_ = 0;
   size_t blocked_ = 0;
+  actors::permit_ptr large_; ///< The turn of the message that is being read.
+  uint64_t admitted_s_ = 0;
+  size_t expected_bytes_ = 0;
 };
 
 } // namespace eventd::runtime::amqp

@@ -26,6 +26,9 @@ constexpr size_t busy_read_bytes = size_t{64} << 10;
 /// Deliveries stop much earlier, so acks still get in.
 constexpr size_t unsent_bytes_max = size_t{4} << 20;
 
+/// The time for a large write, while other large deliveries wait for memory.
+constexpr uint64_t large_write_s = 30;
+
 /// When the node stops: how long publishes may take, and the client's close-ok.
 constexpr std::chrono::milliseconds drain_publishes{2'000};
 constexpr std::chrono::milliseconds drain_farewell{300};
@@ -57,6 +60,7 @@ public:
 
   void pass_second() override {
     progress.notify();
+    out_.pass_second();
     auto now_s = bus().now_s();
     if (is_closing_ || !opening_.is_done()) {
       if (now_s > deadline_s_)
@@ -71,9 +75,7 @@ public:
         || (out_.is_blocked() && !is_reading_
             && (has_left_ || socket_->has_ended())))
       return close();
-    if (unsent() > limits::small_body_bytes_max
-        && now_s - sent_s_ > slow_client_s
-        && shared().session_bytes.used() >= session_bytes_max) {
+    if (holds_scarce_memory(now_s - sent_s_)) {
       worker_.note_slow_client(caller_->address());
       return close();
     }
@@ -107,6 +109,14 @@ private:
   void on_room() override {
     for (auto& [number, x] : channels_)
       x.on_room();
+  }
+
+  bool holds_scarce_memory(uint64_t hung_s) const {
+    if (unsent() <= limits::small_body_bytes_max || hung_s <= slow_client_s)
+      return false;
+    return shared().session_bytes.used() >= session_bytes_max
+           || (hung_s > large_write_s && unsent() > limits::amqp_large_bytes
+               && bus().now_ms() - node.starved_at_ms < 1'000);
   }
 
   outcome<> check_rights() {
@@ -186,7 +196,7 @@ private:
   }
 
   bool is_clogged() const {
-    return unsent() > unsent_bytes_max + bounds().body_bytes_max;
+    return unsent() > unsent_bytes_max + limits::body_bytes_max;
   }
 
   bool may_go_on() const {
@@ -277,6 +287,8 @@ private:
     if (x.type != frame_type::method) {
       method_.id = basic_publish;
       auto done = found->second.take_content(x);
+      if (done && out_.awaits_admission())
+        return pending{out_.admit_large()};
       return done ? outcome<pending>{} : outcome<pending>{done.error()};
     }
     auto work = found->second.take(method_);

@@ -21,11 +21,6 @@ refusal precondition(std::string detail) {
   return {reply_code::precondition_failed, std::move(detail)};
 }
 
-refusal lack_of_memory() {
-  return {reply_code::resource_error,
-          "the node holds too many unfinished messages"};
-}
-
 /// Returns for how long one of these exchanges holds the message back.
 int64_t delay_on_the_way(const std::vector<actors::target_ptr>& targets,
                          std::string_view headers) {
@@ -87,17 +82,42 @@ outcome<actors::target_ptr> publisher::begin(const method& x) {
   return exchange_;
 }
 
+/// A publisher without confirms may never notice, so the operator must.
+refusal publisher::report(refusal why) const {
+  ++client_.shared().amqp_refused;
+  auto to = exchange_
+              ? exchange_->log_key
+              : client_.space + "/queues/" + actors::object_name_for(key_);
+  client_.worker().warn_rarely("an AMQP message was refused",
+                               "from "
+                                 + std::string{client_.caller()->address()}
+                                 + " to " + to + ": " + why.detail);
+  return why;
+}
+
+refusal publisher::too_large(uint64_t bytes) const {
+  return report(precondition(
+    "message size " + std::to_string(bytes) + " is larger than max size "
+    + std::to_string(client_.bounds().amqp_message_bytes_max)
+    + "; see --amqp-message-bytes-max"));
+}
+
+refusal publisher::lack_of_memory() const {
+  return report({reply_code::resource_error,
+                 "the node holds too many unfinished messages"});
+}
+
 outcome<> publisher::take_header(std::string_view payload) {
   auto x = decode_header(payload);
   if (!x)
     return x.error();
-  if (auto most = client_.bounds().body_bytes_max; x->body_bytes > most)
-    return precondition("message size " + std::to_string(x->body_bytes)
-                        + " is larger than max size " + std::to_string(most)
-                        + "; raise --body-bytes-max");
+  if (x->body_bytes > client_.bounds().amqp_message_bytes_max)
+    return too_large(x->body_bytes);
   if (payload.size() > free_message_bytes
       && !message_charge_.add(payload.size()))
     return lack_of_memory();
+  if (x->body_bytes > limits::amqp_large_bytes)
+    out_.expect_large(x->body_bytes);
   properties_ = x->properties;
   body_bytes_ = x->body_bytes;
   next_ = frame_type::body;
@@ -120,6 +140,9 @@ outcome<> publisher::take(const frame& x, const actors::route_target* replies) {
   } else if (x.payload.size() == body_bytes_) {
     body = x.payload;
   } else if (message_charge_.add(x.payload.size())) {
+    // A header alone must not claim the memory.
+    if (8 * body_.size() >= body_bytes_)
+      body_.reserve(body_bytes_);
     body = body_.append(x.payload);
   } else {
     return lack_of_memory();

@@ -48,6 +48,9 @@ private:
     bool is_mandatory = false;
   };
 
+  refusal report(refusal why) const;
+  refusal too_large(uint64_t bytes) const;
+  refusal lack_of_memory() const;
   outcome<> take_header(std::string_view payload);
   outcome<> check(actors::message_properties& x) const;
   outcome<> check_queues(std::string_view headers) const;

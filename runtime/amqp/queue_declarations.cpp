@@ -28,19 +28,12 @@ constexpr uint64_t lost_owner_pauses = 8;
 /// So many exclusive queues are deleted at a time, and share their syncs.
 constexpr size_t releases_max = 64;
 
-/// Returns the arguments to store. Like RabbitMQ, it ignores unknown ones.
-result<json::object> known_arguments(std::string_view table) {
+/// Returns the arguments to store. Like RabbitMQ, it keeps unknown ones.
+result<json::object> checked_arguments(std::string_view table) {
   auto given = actors::table_to_json(table);
   if (auto rules = actors::read_queue_rules(given, ""); !rules)
     return rules.error();
-  json::object made;
-  for (const auto& [key, value] : given)
-    if (!value.is_null()
-        && (std::ranges::count(actors::queue_arguments, std::string_view{key})
-              > 0
-            || key == "x-queue-type"))
-      made[key] = value;
-  return made;
+  return actors::arguments_to_store(given);
 }
 
 } // namespace
@@ -142,7 +135,7 @@ outcome<> declarations::check_own_queues() {
       continue;
     auto ok = client_.check_consumer(*queue);
     if (ok)
-      ok = check_dead_letters(queue->queue.value().rules);
+      ok = check_dead_letters(queue->queue.value().declared);
     if (ok)
       ok = client_.check_own_queue(!queue->is_tap());
     if (!ok)
@@ -229,7 +222,7 @@ task<outcome<>> declarations::remove_if_lost(target_ptr queue) {
 
 task<outcome<queue_answer>>
 declarations::declare_once(const method& x, const std::string& name) {
-  auto arguments = known_arguments(x.passive ? "" : x.table);
+  auto arguments = checked_arguments(x.passive ? "" : x.table);
   if (!arguments)
     co_return refusal{reply_code::precondition_failed,
                       "invalid arg " + arguments.error().detail + ", for "

@@ -78,9 +78,11 @@ public:
   uint64_t prefetch = 0;
   uint64_t open = 0; ///< Deliveries that the client has not settled.
   uint64_t used_s = 0;
-  std::optional<uint64_t> timeout_ms;
-  std::optional<failure> problem; ///< Why the last request has failed.
-  bool saw_retirement = false;    ///< The queue is deleting itself.
+  int64_t priority = 0;
+  std::optional<uint64_t> own_timeout_ms; ///< Its x-consumer-timeout.
+  uint64_t timeout_ms = UINT64_MAX; ///< In effect, while it has deliveries.
+  std::optional<failure> problem;   ///< Why the last request has failed.
+  bool saw_retirement = false;      ///< The queue is deleting itself.
 
 private:
   struct request {

@@ -84,6 +84,11 @@ bool session::takes_deliveries() const {
 }
 
 bool session::has_memory_for(size_t bytes) const {
+  if (bytes > limits::amqp_large_bytes && bytes > resumed_bytes_
+      && node.output_bytes.used() >= limits::amqp_large_output_bytes) {
+    node.starved_at_ms = bus().now_ms();
+    return false;
+  }
   return bytes <= limits::small_body_bytes_max || bytes <= resumed_bytes_
          || node.output_bytes.used() < node.output_bytes.bytes_max()
          || shared().session_bytes.used() < session_bytes_max;

@@ -23,6 +23,12 @@ inline constexpr uint32_t amqp_frame_bytes_max = 131'072;
 /// its queue through the bus. More are refused.
 inline constexpr size_t amqp_receivers_max = 24'576;
 
+/// Larger messages take turns on their way in. On their way out, they get only
+/// so much of the memory of all sessions, and otherwise stay in their queues.
+inline constexpr size_t amqp_large_bytes = size_t{1} << 20;
+inline constexpr size_t amqp_large_input_bytes = size_t{32} << 20;
+inline constexpr size_t amqp_large_output_bytes = size_t{96} << 20;
+
 /// How long a method or a publish waits for a queue that cannot be reached.
 inline constexpr int64_t amqp_patience_ms = 30'000;
 
@@ -39,6 +45,9 @@ struct node_state {
   /// What waits to be sent. Up to its limit, deliveries go on even if blocked
   /// publishers hold all `session_bytes`: only consumers can make room.
   byte_budget output_bytes{size_t{32} << 20};
+  actors::byte_semaphore large_publishes{limits::amqp_large_input_bytes};
+  /// When a large delivery last found no memory, by `bus::now_ms`.
+  std::atomic<int64_t> starved_at_ms{0};
   /// When the node last knew all bindings of the cluster, by `bus::now_ms`.
   std::atomic<int64_t> current_at_ms{0};
 };

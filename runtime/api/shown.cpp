@@ -82,6 +82,8 @@ void add_figures(json::object& document, kind_role role,
     else
       add_partitions_of_log(document, id, figures);
     add_figures_of_queue(document, figures);
+  } else if (role == kind_role::nothing) {
+    add_figures_of_queue(document, figures); // Those of a QueuePolicy.
   } else if (role == kind_role::subscription) {
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
     if (auto found = figures.subscriptions.find(uid);

@@ -57,7 +57,7 @@ std::vector<traced_queue> queues_behind(const actors::topology& routes,
       made.push_back({x});
       continue;
     }
-    if (const auto& other = x->exchange->alternate)
+    if (const auto* other = x->alternate())
       ahead.push_back(routes.exchange(x->namespace_name, *other));
     std::ranges::move(routes.bound_to(x->namespace_name, x->spec().name),
                       std::back_inserter(ahead));
@@ -150,6 +150,8 @@ task<result<std::vector<traced_queue>>> queues_of(bus& on,
   if (!hub || !found || found->objects.empty())
     co_return all;
   auto own = actors::read_target(found->objects[0]);
+  if (auto known = own ? hub->routes.newest(*own) : nullptr)
+    own = known; // It has the policies.
   all = queues_behind(hub->routes, own);
   if (!own || own->queue)
     co_return all;

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "actors/object/duration.hpp"
 #include "runtime/config/options.hpp"
 #include "storage/model/words.hpp"
 
@@ -39,6 +40,35 @@ std::string read_unit(unit of, std::string& text) {
   return {};
 }
 
+/// Turns "2h" and "off" into milliseconds.
+std::string read_consumer_timeout(std::string& text) {
+  // RabbitMQ's configuration says "undefined".
+  if (text == "off" || text == "undefined")
+    text = "0";
+  else if (auto ms = actors::parse_typed_duration(text);
+           ms && !parse_number(text))
+    text = std::to_string(*ms);
+  auto ms = parse_number(text);
+  return ms == 0U || ms >= 1'000U ? ""
+                                  : "must be off, or at least a second: write "
+                                    "a duration such as 2h, or milliseconds";
+}
+
+void add_amqp_limits(CLI::App& app, gateway_limits& x) {
+  add_setting(
+    app, "--amqp-consumer-timeout", x.amqp_consumer_timeout_ms,
+    "Time for an AMQP consumer's ack: a duration, milliseconds, or off")
+    ->transform(CLI::Validator(read_consumer_timeout, ""))
+    ->type_name("TIME")
+    ->default_str("30m");
+  const auto* own = app.get_option("--amqp-message-bytes-max");
+  app.get_option("--body-bytes-max")->each([own, &x](const std::string& text) {
+    if (own->count() == 0)
+      x.amqp_message_bytes_max
+        = parse_number(text).value_or(x.amqp_message_bytes_max);
+  });
+}
+
 } // namespace
 
 void add_gateway_options(CLI::App& app, gateway_limits& x) {
@@ -50,6 +80,11 @@ void add_gateway_options(CLI::App& app, gateway_limits& x) {
           "Fields of one request header"},
          {"body-bytes-max", x.body_bytes_max, 1, limits::body_bytes_max,
           "Largest request body, in bytes", unit::bytes},
+         {"amqp-message-bytes-max", x.amqp_message_bytes_max, 1,
+          limits::body_bytes_max,
+          "Largest body of an AMQP message; follows --body-bytes-max if only "
+          "that is given",
+          unit::bytes},
          {"batch-events-max", x.batch_events_max, 1, 10'000,
           "Events of one batch request"},
          {"json-depth-max", x.json_depth_max, 1, limits::json_depth_max,
@@ -85,6 +120,7 @@ void add_gateway_options(CLI::App& app, gateway_limits& x) {
       ->transform(CLI::Validator(
         [of = option.of](std::string& text) { return read_unit(of, text); },
         ""));
+  add_amqp_limits(app, x);
 }
 
 } // namespace eventd::runtime

@@ -10,7 +10,7 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/kind/queues/queues.hpp"
+#include "actors/kind/queues/policy.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "runtime/api/definitions.hpp"
 #include "runtime/api/shown.hpp"
@@ -253,7 +253,8 @@ actors::object_query query_of(const api_request& request,
   using actors::kind_role;
   auto role = x.kind->role;
   auto in_columns = role == kind_role::subscription || role == kind_role::group
-                    || x.kind == &actors::queue_kind;
+                    || x.kind == &actors::queue_kind
+                    || x.kind == &actors::queue_policy_kind;
   auto in_status
     = in_columns || role == kind_role::log || role == kind_role::source;
   x.figures = !options.watch && (options.is_table ? in_columns : in_status);

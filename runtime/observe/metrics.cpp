@@ -219,6 +219,9 @@ void process(metrics_page& out, const metrics_input& x) {
              "from one address.");
   out.sample("reason=\"total\"", x.refused_for_all);
   out.sample("reason=\"address\"", x.refused_for_address);
+  out.one("eventd_amqp_messages_refused_total",
+          "AMQP messages that were too large, or found no memory.",
+          x.amqp_refused);
   out.one("eventd_http_in_flight_bytes",
           "Bytes of request bodies being handled.", x.inflight_bytes);
 }

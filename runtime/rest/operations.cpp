@@ -128,6 +128,7 @@ task<std::string> metrics_text(http_session& session) {
   input.group_requests = shared.group_asks;
   input.refused_for_all = shared.clients.refused_for_all();
   input.refused_for_address = shared.clients.refused_for_address();
+  input.amqp_refused = shared.amqp_refused;
   input.inflight_bytes = shared.bodies.used();
   co_return render_metrics(input);
 }

@@ -114,6 +114,7 @@ struct server_shared : bus_shared {
   sampled<std::optional<disk_figures>> disk{
     std::bind_front(read_disk_figures, options.data_dir)};
   std::atomic<size_t> connections{0};
+  std::atomic<uint64_t> amqp_refused{0}; ///< Messages.
   delivery_load deliveries;
   byte_budget answers{limits::answers_bytes_max}; ///< Being read.
   byte_budget session_bytes{session_bytes_max};

@@ -75,6 +75,10 @@ feature_set features_of_state(std::string_view key, std::string_view value) {
   case state_row::resource:
     if (name.starts_with(binding_row_prefix))
       return queue_feature.bit;
+    if (name.starts_with("queuepolicies.eventd.dev/")
+        || (name.starts_with("queues.eventd.dev/")
+            && value.find(R"("x-max-priority":)") != value.npos))
+      return deployment_feature.bit;
     return has_topic(value) ? later_feature.bit : 0;
   case state_row::cursor: {
     constexpr size_t seal_bytes = 5;

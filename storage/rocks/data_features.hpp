@@ -37,8 +37,11 @@ inline constexpr data_feature queue_feature{
   4, 7, "messages that a queue has set aside, or more than 32 bindings"};
 inline constexpr data_feature timer_feature{
   8, 8, "events for later that were replaced or sent early"};
+inline constexpr data_feature deployment_feature{
+  16, 11, "queues with x-max-priority, or QueuePolicies"};
 inline constexpr std::array data_features{later_feature, source_feature,
-                                          queue_feature, timer_feature};
+                                          queue_feature, timer_feature,
+                                          deployment_feature};
 
 inline constexpr std::string_view feature_mark_prefix = "data of eventd ";
 

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "actors/kind/shapes.hpp"
 #include "actors/object/metadata.hpp"
 
@@ -39,6 +40,11 @@ constexpr auto columns = std::to_array<column>({
 /// channels.
 result<void> admit_namespace(const json::object& given, const json::object*) {
   auto name = std::string{string_at(given, "metadata.name")};
+  if (auto type = annotation_of(given, default_type_annotation);
+      !type.empty() && type != "classic" && type != "quorum")
+    return invalid_field(
+      path_to("metadata.annotations", default_type_annotation),
+      "must be classic or quorum");
   if (!is_reserved_namespace(name))
     return {};
   return invalid_field("metadata.name",

@@ -17,6 +17,8 @@ namespace {
 /// Older versions refuse a Channel with an unknown "eventd.dev/" annotation.
 constexpr std::string_view exchange_prefix = "amqp.eventd.dev/";
 
+constexpr auto ignored_arguments_key = "exchange.eventd.dev/ignored-arguments";
+
 exchange_spec exchange_in(strict_reader& own, std::string_view object_name) {
   auto flag = [&](std::string_view name, const char* absent) {
     auto text = own.string(exchange_key(name)).value_or(absent);
@@ -124,6 +126,9 @@ read_exchange(const json::object& document) {
   auto made = exchange_in(own, string_at(document, "metadata.name"));
   if (problem)
     return *problem;
+  if (auto text = annotation_of(document, ignored_arguments_key); !text.empty())
+    if (auto arguments = parse_document(text))
+      made.ignored_arguments = std::move(*arguments);
   return std::optional{std::move(made)};
 }
 
@@ -145,6 +150,9 @@ json::object exchange_annotations(const exchange_spec* given) {
   put("owns-channel", x.owns_channel, "true");
   if (!given) // Otherwise it stays as it is.
     made[copies_key] = nullptr;
+  made[ignored_arguments_key] = nullptr;
+  if (!x.ignored_arguments.empty())
+    made[ignored_arguments_key] = json::serialize(x.ignored_arguments);
   put("alternate-exchange", x.alternate.has_value(),
       to_stored(x.alternate.value_or("")));
   put("bindings", !x.bindings.empty(),

@@ -8,7 +8,7 @@
 
 #include "actors/kind/check.hpp"
 #include "actors/kind/messaging/channel.hpp"
-#include "actors/kind/queues/queues.hpp"
+#include "actors/kind/queues/policy.hpp"
 #include "actors/protocol/queues.hpp"
 #include "storage/model/words.hpp"
 
@@ -71,6 +71,7 @@ constexpr auto columns = std::to_array<column>({
   age_column,
   ready_column,
   reason_column,
+  {"Policy", "status.eventd.policy", "The policy that applies.", true},
   {"Queue", "spec.name", "The name in AMQP, if it differs.", true},
 });
 
@@ -110,15 +111,18 @@ result<void> admit_queue(const json::object& given,
   const auto& was = current ? object_at(*current, "spec.memory") : is;
   if (was != is)
     return immutable("spec.memory", json::serialize(was), json::serialize(is));
+  constexpr auto levels = "spec.arguments.x-max-priority";
+  if (current && number_at(*current, levels) != number_at(given, levels))
+    return immutable(levels, std::to_string(number_at(*current, levels)),
+                     std::to_string(number_at(given, levels)));
   return admit_log(given, current);
 }
 
 std::vector<std::string> warn(const json::object& document) {
   std::vector<std::string> made;
-  for (const auto& x : object_at(document, "spec.arguments"))
-    if (std::string_view key = x.key();
-        std::ranges::count(queue_arguments, key) == 0 && key != "x-queue-type")
-      made.push_back(path_to("spec.arguments", key) + " has no effect");
+  for (const auto& key :
+       ignored_arguments(object_at(document, "spec.arguments")))
+    made.push_back(path_to("spec.arguments", key) + " has no effect");
   auto all = objects_at(document, "spec.bindings");
   for (size_t i = 0; i < all.size(); ++i)
     if (const auto* key = all[i]->if_contains("routingKey");
@@ -152,20 +156,55 @@ resolution address(const json::object& document, const service_map& services) {
 }
 
 void refuse_unsupported(strict_reader& from) {
-  for (const auto* key :
-       {"x-max-priority", "x-max-age", "x-stream-max-segment-size-bytes",
-        "x-message-deduplication"})
+  for (const auto* key : {"x-max-age", "x-stream-max-segment-size-bytes",
+                          "x-message-deduplication"})
     if (from.has(key))
       from.refuse(key, "is not supported by eventd");
   auto type = from.string("x-queue-type").value_or("classic");
   if (type != "classic" && type != "quorum")
     from.refuse("x-queue-type", "eventd has no queues of the type '" + type
                                   + "'; use classic or quorum");
+  if (type == "quorum" && from.has("x-max-priority"))
+    from.refuse("x-max-priority", "is only for classic queues; a quorum queue "
+                                  "has two priorities without it");
+}
+
+bool has_effect(std::string_view argument) {
+  return std::ranges::count(queue_arguments, argument) > 0
+         || argument == "x-queue-type";
 }
 
 } // namespace queue_parts
 
 } // namespace
+
+std::vector<std::string> ignored_arguments(const json::object& arguments) {
+  std::vector<std::string> names;
+  for (const auto& x : arguments)
+    if (!queue_parts::has_effect(x.key()))
+      names.emplace_back(x.key());
+  return names;
+}
+
+json::object arguments_to_store(const json::object& given) {
+  json::object kept;
+  auto room = limits::ignored_arguments_bytes_max;
+  int64_t omitted = 0;
+  for (const auto& [key, value] : given) {
+    auto bytes = queue_parts::has_effect(key)
+                   ? 0
+                   : key.size() + json::serialize(value).size();
+    if (bytes > room) {
+      ++omitted;
+    } else if (!value.is_null()) {
+      room -= bytes;
+      kept[key] = value;
+    }
+  }
+  if (omitted > 0)
+    kept["x-eventd-omitted-arguments"] = omitted;
+  return kept;
+}
 
 result<queue_rules> read_queue_rules(const json::object& arguments,
                                      const std::string& path) {
@@ -187,6 +226,8 @@ result<queue_rules> read_queue_rules(const json::object& arguments,
   made.delivery_limit = number("x-delivery-limit", -1, INT64_MAX);
   made.consumer_timeout_ms
     = number("x-consumer-timeout", 1, limits::ttl_ms_max);
+  made.priority_max
+    = static_cast<uint8_t>(number("x-max-priority", 0, UINT8_MAX).value_or(0));
   auto overflow = from.string("x-overflow").value_or("drop-head");
   if (overflow == "reject-publish")
     made.overflow = queue_overflow::reject;
@@ -239,7 +280,10 @@ result<queue_spec> read_queue(const json::object& document) {
   auto rules = read_queue_rules(made.arguments, "spec.arguments");
   if (!rules)
     return rules.error();
-  made.rules = std::move(*rules);
+  made.declared = std::move(*rules);
+  made.declared.has_quorum_order = is_true_at(document, "status.eventd.quorum");
+  made.rules = rules_with(made, {});
+  made.policy_ttls = read_policy_ttls(document);
   auto all
     = read_bindings(array_at(document, "spec.bindings"), "spec.bindings");
   if (!all)

@@ -24,6 +24,10 @@ inline constexpr size_t taps_max = 4'096;
 /// The default of x-delivery-limit for a quorum queue, as in RabbitMQ 4.
 inline constexpr uint64_t quorum_returns_max = 20;
 
+/// The arguments without effect that a declare stores, as JSON. Further ones
+/// are only counted.
+inline constexpr size_t ignored_arguments_bytes_max = 4'096;
+
 /// Ten years, as in RabbitMQ.
 inline constexpr uint64_t ttl_ms_max = 315'360'000'000;
 
@@ -66,7 +70,13 @@ std::optional<std::string> read_short_string(strict_reader& from,
 
 enum class queue_overflow : uint8_t { drop_head, reject, reject_to_exchange };
 
-/// What the arguments of a queue mean.
+/// The TTL of the messages that were stored from this time on.
+struct ttl_period {
+  uint64_t since_ms = 0;
+  uint64_t ttl_ms = UINT64_MAX;
+};
+
+/// What the arguments and policies of a queue mean.
 struct queue_rules {
   std::optional<uint64_t> ttl_ms = {};
   std::optional<uint64_t> expires_ms = {};
@@ -86,6 +96,16 @@ struct queue_rules {
   /// A message pauses once it has more than `limits::quorum_returns_max`
   /// returns.
   bool slows_returns = false;
+  /// Empty unless a policy has ever set a TTL. The oldest comes first.
+  std::vector<ttl_period> ttl_periods = {};
+
+  /// Returns the TTL of a message that was stored then, or UINT64_MAX.
+  uint64_t ttl_at(uint64_t stored_ms) const {
+    for (auto i = ttl_periods.rbegin(); i != ttl_periods.rend(); ++i)
+      if (i->since_ms <= stored_ms)
+        return i->ttl_ms;
+    return ttl_ms.value_or(UINT64_MAX);
+  }
 };
 
 /// The arguments that have an effect. A queue that is declared again must have
@@ -93,7 +113,14 @@ struct queue_rules {
 inline constexpr auto queue_arguments = std::to_array<std::string_view>(
   {"x-message-ttl", "x-expires", "x-max-length", "x-max-length-bytes",
    "x-overflow", "x-dead-letter-exchange", "x-dead-letter-routing-key",
-   "x-delivery-limit", "x-single-active-consumer", "x-consumer-timeout"});
+   "x-delivery-limit", "x-single-active-consumer", "x-consumer-timeout",
+   "x-max-priority"});
+
+/// Returns the names of the arguments of a queue that have no effect.
+std::vector<std::string> ignored_arguments(const json::object& arguments);
+
+/// Returns what an object keeps of the arguments of a declare.
+json::object arguments_to_store(const json::object& given);
 
 /// @errors `ec::invalid_resource` with a field below `path`
 result<queue_rules> read_queue_rules(const json::object& arguments,
@@ -113,13 +140,24 @@ struct amqp_spec {
 /// before protocol 9 ignore the mark.
 inline constexpr std::string_view tap_annotation = "queue.eventd.dev/tap";
 
+/// On a Namespace: the type of its new durable queues that name none.
+inline constexpr std::string_view default_type_annotation
+  = "queue.eventd.dev/default-type";
+
 struct queue_spec : amqp_spec {
   json::object arguments;
-  queue_rules rules;
+  queue_rules declared;                ///< By its arguments alone.
+  queue_rules rules;                   ///< With its policies: see `rules_with`.
+  std::vector<ttl_period> policy_ttls; ///< As its status has them.
   uint64_t node = 0;      ///< It has the messages in memory. 0: a log has them.
   std::string run;        ///< The queue ends with this run of that node.
   std::string connection; ///< Set if the queue is exclusive.
   bool is_tap = false;    ///< See `tap_annotation`.
+
+  bool is_quorum() const {
+    return declared.has_quorum_order
+           || string_at(arguments, "x-queue-type") == "quorum";
+  }
 };
 
 /// @errors `ec::invalid_resource`
@@ -139,7 +177,8 @@ struct exchange_spec : amqp_spec {
   bool is_internal = false;
   bool owns_channel = false; ///< Deleting the exchange deletes the Channel.
   bool keeps_no_copies = false;
-  std::optional<std::string> alternate;
+  std::optional<std::string> alternate; ///< As declared.
+  json::object ignored_arguments = {};
 };
 
 /// Users of RabbitMQ expect consumed messages to free their room, so the

@@ -81,7 +81,8 @@ TEST_CASE("x-death counts the deaths for each queue and reason", "[queue]") {
     {"count": 1, "reason": "rejected", "queue": "b", "time": 5,
      "exchange": "dlx", "routing-keys": ["dead"]}],
     "x-first-death-exchange": "ex", "x-first-death-queue": "a",
-    "x-first-death-reason": "expired"})");
+    "x-first-death-reason": "expired", "x-last-death-exchange": "dlx",
+    "x-last-death-queue": "a", "x-last-death-reason": "expired"})");
   CHECK(table_to_json(die("a", death_reason::expired)) == wanted);
   CHECK(x[0].find_header("eventd-amqp-deaths").value().value == "3");
   CHECK(body_of(x[0]) == "body");

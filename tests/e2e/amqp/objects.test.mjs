@@ -113,7 +113,7 @@ it('manifests declare, change and delete queues and bindings', async (at, ch) =>
 
 it('a bad manifest is refused with the name of its field', async (at) => {
   for (const [kind, fields, detail] of [
-    ['Queue', { spec: { arguments: { 'x-max-priority': 3 } } }, /x-max-priority/],
+    ['Queue', { spec: { arguments: { 'x-max-priority': 256 } } }, /x-max-priority/],
     ['Queue', { spec: { durable: false } }, /spec.durable/],
     ['Queue', { spec: { name: 'Other.Name' } }, /metadata.name/],
     ['Queue', { spec: { bindings: [{ routingKey: 'a' }] } }, /exchange/],

@@ -28,15 +28,11 @@ const malformed = (code) => [501, 502].includes(code);
 
 // A row has the case, the code and text of the close, and what the client sends.
 const ChannelClose = [
-  ['x-max-priority', 406, /x-max-priority/, declare({ 'x-max-priority': 5 })],
-  ['a stream', 406, /stream/, declare({ 'x-queue-type': 'stream' })],
-  ['x-priority', 406, /x-priority/, consume({ arguments: { 'x-priority': 5 } })],
-  ['x-stream-offset', 406, /x-stream-offset/, consume({ arguments: { 'x-stream-offset': 'first' } })],
   ['the type of a plugin', 406, /x-consistent-hash/,
     on('ExchangeDeclare', { exchange: 'x', type: 'x-consistent-hash' })],
   ['a delayed exchange without its type', 406, /x-delayed-type/,
     on('ExchangeDeclare', { exchange: 'x', type: 'x-delayed-message' })],
-  ['too large a body', 406, /--body-bytes-max/, large(11)],
+  ['too large a body', 406, /--amqp-message-bytes-max/, begin, header(1, 2 ** 24 + 1)],
   ['too large a transaction', 406, /transaction/, on('TxSelect'), times(68, large(10))],
   ['too long a CC', 406, /CC/, publish({}, { headers: { CC: Array(1025).fill('a') } })],
   ['a negative TTL', 406, /x-message-ttl/, declare({ 'x-message-ttl': -1 })],

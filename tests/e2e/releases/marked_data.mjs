@@ -63,6 +63,13 @@ export const markedData = {
     check: async (at) => (await at.client()).counts('q', 1),
     remove: async (at) => has(texts(await (await at.client()).empty('q')), ['0']),
   },
+  'a queue with priorities': {
+    since: 11,
+    reason: /x-max-priority/,
+    fill: async (at) => (await at.client()).assertQueue('q', { maxPriority: 5 }),
+    check: (at) => at.shows('q', { settings: { 'max-priority': 5 } }),
+    remove: (at) => at.remove('Queue', 'q'),
+  },
   'many bindings': {
     since: 7,
     reason: /32 bindings/,

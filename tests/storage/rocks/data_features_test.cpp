@@ -85,6 +85,11 @@ TEST_CASE_METHOD(marked_database,
     {named_row(state_row::schedule, "1234"), later_feature},
     {named_row(state_row::cursor, "aside/uid"), queue_feature},
     {named_row(state_row::resource, "bindings.eventd.dev/a/b"), queue_feature},
+    {named_row(state_row::resource, "queuepolicies.eventd.dev/a/b"),
+     deployment_feature},
+    {put_row(state_key(state_row::resource, {}, "queues.eventd.dev/a/b"),
+             R"({"x-max-priority":5})"),
+     deployment_feature},
   }));
   REQUIRE(write_changes(*db, {row}, true));
   CHECK(marked() == feature.bit);
