@@ -199,6 +199,10 @@ void announce_ready(const config& settings, const std::string& url) {
   if (!settings.amqp_listen.empty())
     spdlog::info("clients of RabbitMQ connect to {}://{}",
                  settings.access.tls ? "amqps" : "amqp", settings.amqp_listen);
+  if (!settings.amqp_plain_listen.empty())
+    spdlog::info("clients of RabbitMQ connect to amqp://{}, which does not "
+                 "encrypt their passwords; eventctl create user adds a login",
+                 settings.amqp_plain_listen);
   std::printf("ready %s\n", url.c_str());
   std::fflush(stdout);
 }

@@ -16,6 +16,7 @@
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/queues/policy.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/kind/rbac/user.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/source/kinds.hpp"
@@ -77,6 +78,7 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &queue_policy_kind,
   &replay_kind,
   &rabbitmq_sink_kind,
+  &user_kind,
   &github_source_kind,
   &old_github_source_kind,
   &pubsub_source_kind,

@@ -22,7 +22,8 @@ constexpr std::array policy_kinds{&actors::role_kind,
                                   &actors::cluster_role_kind,
                                   &actors::cluster_role_binding_kind,
                                   &actors::service_account_kind,
-                                  &actors::secret_kind};
+                                  &actors::secret_kind,
+                                  &actors::user_kind};
 
 constexpr uint64_t policy_wait_ms = 60'000;
 constexpr int64_t policy_retry_ms = 100;
@@ -76,16 +77,22 @@ result<void> access_updater::open() {
   if (auto ok = access::check_issuers(oidc); !ok)
     return ok;
   issuers_.emplace(bus_.context(), node_, answers_, settings_.proxy);
-  return files_.refresh();
+  return has_files() ? files_.refresh() : result<void>{};
+}
+
+bool access_updater::has_files() const {
+  return node_.options.config.tls || node_.options.config.checks_callers;
 }
 
 void access_updater::start(uint16_t port) {
-  files_.serve_at(port);
-  if (auto done = files_.refresh(); !done)
-    spdlog::warn("{}", done.error().detail);
-  watch_.emplace("the keys and tokens", [this] { return files_.refresh(); });
-  spawn(bus_.context(), pass_seconds());
-  if (node_.options.config.checks_callers)
+  if (has_files()) {
+    files_.serve_at(port);
+    if (auto done = files_.refresh(); !done)
+      spdlog::warn("{}", done.error().detail);
+    watch_.emplace("the keys and tokens", [this] { return files_.refresh(); });
+    spawn(bus_.context(), pass_seconds());
+  }
+  if (node_.options.config.checks_callers || node_.options.config.has_amqp)
     spawn(bus_.context(), follow_objects());
 }
 
@@ -104,11 +111,11 @@ task<> access_updater::pass_seconds() {
 }
 
 task<> access_updater::publish_key() {
-  auto key = *node_.now().trusted->own_key;
-  if (keys_.contains(access::published_name(key))
+  auto key = node_.now().trusted->own_key;
+  if (!key || keys_.contains(access::published_name(*key))
       || std::exchange(is_publishing_, true))
     co_return;
-  auto request = publication_of(key, settings_.node_id);
+  auto request = publication_of(*key, settings_.node_id);
   auto done = co_await bus_.change_object(request);
   is_publishing_ = false;
   if (!done && done.error() != ec::already_exists

@@ -51,6 +51,7 @@ public:
   std::shared_ptr<const actors::local_tokens> tokens() const;
 
 private:
+  bool has_files() const;
   task<> pass_seconds();
   task<> follow_objects();
   task<> follow_changes(uint64_t version);

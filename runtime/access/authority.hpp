@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "runtime/access/audit_log.hpp"
+#include "runtime/access/password_checker.hpp"
 #include "runtime/access/policy.hpp"
 #include "runtime/access/trust.hpp"
 #include "runtime/net/target_guard.hpp"
@@ -73,6 +74,7 @@ public:
   const authority_options options;
   audit_log audit;
   rate_limit rates;
+  password_checker passwords;
 
 private:
   std::mutex trust_change_; ///< Held for the whole of `change_trust`.

@@ -3,9 +3,13 @@
 
 #include "runtime/access/caller.hpp"
 
+#include <boost/asio/ip/address.hpp>
 #include <openssl/crypto.h>
 #include <openssl/ssl.h>
+#include <spdlog/fmt/fmt.h>
 
+#include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "runtime/access/certificates.hpp"
 
 namespace eventd::runtime::access {
@@ -52,6 +56,14 @@ void caller::catch_up() {
     return;
   auto before = std::exchange(known_, node_.now());
   is_verified_ = is_verified_ && before.trusted == known_.trusted;
+  if (login_)
+    refresh_login();
+}
+
+bool caller::is_on_this_machine() const {
+  boost::system::error_code ignored;
+  return !is_forwarded_ && !fixed_
+         && net::ip::make_address(counted_as_, ignored).is_loopback();
 }
 
 result<void> caller::identify(const result<credentials>& shown) {
@@ -89,6 +101,11 @@ result<void> caller::identify(const result<credentials>& shown) {
 /// valid.
 result<void> caller::confirm() {
   catch_up();
+  if (login_ && login_->is_deleted) // AMQP closes with 320 for this code.
+    return failure{ec::shutting_down,
+                   "user '" + account()->name + "' is deleted"};
+  if (login_)
+    return {};
   result<identity_ptr> found;
   if (!is_verified_) {
     if (fixed_)
@@ -115,7 +132,7 @@ result<void> caller::confirm() {
                               + ", and that ServiceAccount does not exist"}
                   : unknown_caller(
                       "the token's ServiceAccount or Secret was deleted");
-  // Plain listeners are on loopback.
+  // The other plain listeners refuse it at the login.
   if (self_->is_local && (tls_ || is_forwarded_))
     return unknown_caller("the token of a source is only for its machine");
   return {};
@@ -137,7 +154,8 @@ const policy& caller::rights() const {
 }
 
 bool caller::may(const action& what) const {
-  return !is_checked() || rights().allows(who(), what);
+  return !is_checked()
+         || (login_ ? may_with_login(what) : rights().allows(who(), what));
 }
 
 bool caller::may_act_as(std::string_view user) const {
@@ -224,6 +242,116 @@ void caller::note_change(const action& what, unsigned status,
   entry.status = status;
   entry.reason = note;
   node_.audit.changed(entry, node_.options.wall_ms());
+}
+
+// -- callers with a password --------------------------------------------------
+
+result<void> caller::log_in(std::shared_ptr<const user_rights> user) {
+  forget_login();
+  catch_up();
+  self_ = std::make_shared<identity>(
+    identity{std::string{amqp_user_prefix} + user->user.name, {}});
+  login_ = std::make_unique<password_login>(password_login{std::move(user)});
+  is_checked_ = true;
+  refresh_login();
+  return confirm();
+}
+
+void caller::forget_login() {
+  login_ = nullptr;
+  self_ = anonymous();
+  as_ = nullptr;
+  token_.clear();
+  held_.clear();
+  is_verified_ = false;
+  is_checked_ = node_.options.config.checks_callers;
+}
+
+void caller::refresh_login() {
+  auto now = rights().login(account()->name);
+  login_->is_deleted = !now || now->uid != login_->rights->uid;
+  if (login_->is_deleted || now == login_->rights)
+    return;
+  login_->rights = std::move(now);
+  login_->allowed = {};
+}
+
+void caller::permit_all_names() {
+  if (login_)
+    login_->has_all_names = true;
+}
+
+bool caller::has_permission(std::string_view space) const {
+  return login_ && space != system_namespace
+         && (login_->has_all_names || login_->rights->in(space));
+}
+
+bool caller::may_with_login(const action& what) const {
+  auto is_about = [&](const actors::resource_kind& kind) {
+    return what.resource == kind.plural && what.group == kind.group;
+  };
+  return !login_->is_deleted
+         && (((is_about(actors::queue_kind) || is_about(actors::channel_kind))
+              && has_permission(what.namespace_name))
+             || rights().allows(who(), what));
+}
+
+bool caller::may_enter(std::string_view vhost) const {
+  if (!login_ || login_->has_all_names)
+    return true;
+  auto space = actors::namespace_of_vhost(vhost);
+  // A URL that ends with its slash names the empty virtual host.
+  if (const auto* own = login_->rights->in(space))
+    return has_permission(space) && own->vhost == (vhost.empty() ? "/" : vhost);
+  return !rights().rules_of(who(), space).empty();
+}
+
+/// Returns null if no patterns restrict the caller there.
+const vhost_rights* caller::patterns_in(std::string_view space) {
+  catch_up();
+  return login_ && !login_->has_all_names ? login_->rights->in(space) : nullptr;
+}
+
+result<void> caller::check_name(amqp_right right, std::string_view space,
+                                std::string_view kind, std::string_view name) {
+  const auto* own = patterns_in(space);
+  if (name.empty() && kind == "exchange")
+    name = "amq.default";
+  // `may` would refuse it too, unless a narrow permission arrives before that.
+  if (!own && login_ && !login_->has_all_names && !rights().has_binding(who()))
+    return refuse_name(right, space, fmt::format("{} '{}'", kind, name));
+  if (!own
+      || login_->allowed.allows(own->names.at(static_cast<size_t>(right)),
+                                name))
+    return {};
+  return refuse_name(
+    right, space, fmt::format("{} '{}' in vhost '{}'", kind, name, own->vhost));
+}
+
+result<void> caller::check_topic(amqp_right right, std::string_view space,
+                                 std::string_view exchange,
+                                 std::string_view key) {
+  const auto* own = patterns_in(space);
+  if (!own)
+    return {};
+  auto rules = own->topics.find(exchange);
+  if (rules == own->topics.end()
+      || login_->allowed.allows(rules->second.at(static_cast<size_t>(right)),
+                                key))
+    return {};
+  return refuse_name(right, space,
+                     fmt::format("topic '{}' in exchange '{}' in vhost '{}'",
+                                 key, exchange, own->vhost));
+}
+
+failure caller::refuse_name(amqp_right right, std::string_view space,
+                            const std::string& title) {
+  constexpr std::array verbs{"configure", "write", "read"};
+  const auto* verb = verbs.at(static_cast<size_t>(right));
+  return refuse(
+    {.verb = verb, .namespace_name = space, .path = "amqp"},
+    {ec::forbidden, fmt::format("{} access to {} refused for user '{}'", verb,
+                                title, account()->name)});
 }
 
 } // namespace eventd::runtime::access

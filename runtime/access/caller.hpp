@@ -14,8 +14,8 @@
 namespace eventd::runtime::access {
 
 /// The client of one connection: who it is in the current request, and what it
-/// may do. On a node that checks nobody, it may do everything. Every refusal
-/// goes to the audit log.
+/// may do. On a node that checks nobody, it may do everything, unless it has
+/// logged in as an AmqpUser. Every refusal goes to the audit log.
 /// Threads: the I/O thread.
 class caller final : public cloudevents::sender {
 public:
@@ -26,8 +26,11 @@ public:
   ///   calls of `identify` and `check_again`
   caller(authority& node, std::string from, std::string counted_as, SSL* tls);
 
-  bool is_checked() const { return node_.options.config.checks_callers; }
+  bool is_checked() const { return is_checked_; }
   const std::string& address() const { return from_; }
+  const std::string& counted_as() const { return counted_as_; }
+  /// Whether the client has come over loopback, and not through a proxy.
+  bool is_on_this_machine() const;
   const identity& who() const { return as_ ? *as_ : *self_; }
 
   /// Replaces the arguments of the constructor.
@@ -88,7 +91,55 @@ public:
   /// Takes the node's newest snapshot, and releases the old one.
   void catch_up();
 
+  // -- callers with a password ------------------------------------------------
+
+  /// Makes it the user whose password was checked, until `log_out`.
+  /// @errors as `check_again`, if that user was deleted meanwhile
+  result<void> log_in(std::shared_ptr<const user_rights> user);
+  void log_out() {
+    if (login_)
+      forget_login();
+  }
+
+  /// Returns null for other callers. It is valid until the next check.
+  const actors::amqp_user* account() const {
+    return login_ ? &login_->rights->user : nullptr;
+  }
+
+  /// Whether a permission lets it use the queues and exchanges there. `may`
+  /// allows all of them then, so `check_name` must pass as well.
+  bool has_permission(std::string_view space) const;
+
+  /// Whether it has a permission or a role there. Other callers need none.
+  bool may_enter(std::string_view vhost) const;
+
+  /// Checks the pattern of its permission, if it has one there.
+  /// @param kind "queue" or "exchange"
+  /// @errors `ec::forbidden`
+  result<void> check_name(amqp_right right, std::string_view space,
+                          std::string_view kind, std::string_view name);
+
+  /// The same for a routing key. @pre the exchange has the type topic
+  result<void> check_topic(amqp_right right, std::string_view space,
+                           std::string_view exchange, std::string_view key);
+
+  /// Gives it all permissions in all virtual hosts, until `log_out`.
+  void permit_all_names();
+
 private:
+  struct password_login {
+    std::shared_ptr<const user_rights> rights;
+    allowed_names allowed = {};
+    bool is_deleted = false;
+    bool has_all_names = false;
+  };
+
+  void forget_login();
+  void refresh_login();
+  bool may_with_login(const action& what) const;
+  const vhost_rights* patterns_in(std::string_view space);
+  failure refuse_name(amqp_right right, std::string_view space,
+                      const std::string& title);
   result<void> confirm();
   result<void> check_impersonation() const;
   audit_entry entry_for(const action& what) const;
@@ -98,6 +149,8 @@ private:
   std::string from_;
   std::string counted_as_;
   bool is_forwarded_ = false;
+  bool is_checked_ = node_.options.config.checks_callers;
+  std::unique_ptr<password_login> login_; ///< Null without a password.
   SSL* const tls_;
   access_snapshot known_;
   std::string token_;

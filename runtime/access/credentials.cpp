@@ -32,8 +32,10 @@ void read_authorization(std::string_view value, credentials& made) {
     made.bearer = value;
   } else if (ascii::iequals(scheme, "basic")) {
     auto both = from_base64(value).value_or("");
-    if (auto colon = both.find(':'); colon != both.npos)
+    if (auto colon = both.find(':'); colon != both.npos) {
+      made.user = both.substr(0, colon);
       made.decoded = both.substr(colon + 1);
+    }
   }
 }
 

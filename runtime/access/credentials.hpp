@@ -23,6 +23,7 @@ struct credentials {
   /// A bearer token in `Authorization`. Other forms are in `decoded`.
   std::string_view bearer;
   std::string decoded;
+  std::optional<std::string> user; ///< Of a Basic login.
   bool is_in_url = false;
   std::string_view as_user; ///< The user to impersonate.
   std::vector<std::string> as_groups;

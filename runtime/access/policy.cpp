@@ -22,6 +22,7 @@ using actors::string_at;
 struct policy_part {
   actors::object_ptr object;
   std::string uid; ///< For a Secret, the uid that its token names.
+  std::shared_ptr<const user_rights> login; ///< For an AmqpUser.
   // For a role:
   bool is_built_in = false;
   rule_list rules;
@@ -135,6 +136,8 @@ std::shared_ptr<const policy_part> read_part(actors::object_ptr object) {
   if (is_gone)
     return made;
   made->uid = string_at(*document, "metadata.uid");
+  if (made->object->kind == &actors::user_kind)
+    made->login = std::make_shared<user_rights>(*document);
   for (const auto* x :
        actors::objects_at(*document, "aggregationRule.clusterRoleSelectors")) {
     std::optional<failure> problem;
@@ -168,6 +171,8 @@ policy::policy(policy_parts parts) : parts_(std::move(parts)) {
     if (part->object->kind == &actors::service_account_kind) {
       accounts_.insert(part->uid);
       namespace_of[part->uid] = part->object->namespace_name();
+    } else if (part->login) {
+      logins_[part->login->user.name] = part.get();
     }
   std::unordered_map<std::string_view, roles> resolved;
   for (const auto& [key, part] : parts_) {
@@ -270,6 +275,11 @@ rule_list policy::rules_of(const identity& who,
     return false;
   });
   return made;
+}
+
+std::shared_ptr<const user_rights> policy::login(std::string_view name) const {
+  auto found = logins_.find(name);
+  return found == logins_.end() ? nullptr : found->second->login;
 }
 
 bool policy::has_binding(const identity& who) const {

@@ -13,10 +13,11 @@
 
 #include "actors/object/stored_object.hpp"
 #include "runtime/access/rule.hpp"
+#include "runtime/access/user_rights.hpp"
 
 namespace eventd::runtime::access {
 
-/// What a policy needs of a role, binding, ServiceAccount or token Secret. It
+/// What a policy needs of a role, binding, account or token Secret. It
 /// is read once, and shared by all policies until the object changes.
 struct policy_part;
 using policy_parts = std::map<std::string, std::shared_ptr<const policy_part>>;
@@ -46,6 +47,10 @@ public:
     return accounts_.contains(uid);
   }
 
+  bool has_logins() const { return !logins_.empty(); }
+  /// Returns null if there is no such AmqpUser.
+  std::shared_ptr<const user_rights> login(std::string_view name) const;
+
   /// Returns why the caller may not write this role or binding. It is empty if
   /// the object grants nothing that the caller lacks.
   std::string problem_of_grant(const identity& who,
@@ -67,6 +72,7 @@ private:
   std::unordered_map<std::string, grants> users_;
   std::unordered_map<std::string, grants> groups_;
   std::unordered_set<std::string_view> accounts_; ///< Their uids.
+  std::unordered_map<std::string_view, const policy_part*> logins_;
 };
 
 } // namespace eventd::runtime::access

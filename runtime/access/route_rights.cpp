@@ -99,6 +99,30 @@ std::set<route_right> route_rights_in(const actors::resource_kind& kind,
   return made;
 }
 
+/// Checks the patterns of an AmqpUser for a dead letter or alternate exchange.
+result<void> check_exit_names(caller& who, const actors::resource_kind& kind,
+                              const json::object& document) {
+  auto space = actors::string_at(document, "metadata.namespace");
+  auto check = [&](std::string_view word, const std::string& own,
+                   const std::optional<std::string>& to) -> result<void> {
+    if (!to)
+      return {};
+    auto ok = who.check_name(amqp_right::read, space, word, own);
+    return ok ? who.check_name(amqp_right::write, space, "exchange", *to) : ok;
+  };
+  if (&kind == &actors::queue_kind) {
+    auto x = actors::read_queue(document);
+    return x ? check("queue", x->name, x->rules.dead_letter_exchange)
+             : x.error();
+  }
+  auto x = actors::read_exchange(document);
+  if (!x)
+    return x.error();
+  const auto& exchange = *x;
+  return exchange ? check("exchange", exchange->name, exchange->alternate)
+                  : result<void>{};
+}
+
 bool has_routes(const actors::resource_kind& kind) {
   return &kind == &actors::channel_kind || &kind == &actors::queue_kind
          || &kind == &actors::queue_policy_kind;
@@ -135,7 +159,7 @@ result<void> check_routes(caller& who, const actors::resource_kind& kind,
         = who.check(x.in(actors::string_at(*now, "metadata.namespace")));
         !ok)
       return ok;
-  return {};
+  return who.account() ? check_exit_names(who, kind, *now) : result<void>{};
 }
 
 } // namespace eventd::runtime::access

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/text/token.hpp"
+#include "runtime/amqp/permissions.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -101,6 +102,8 @@ outcome<> channel::set_option(const method& x) {
 }
 
 task<outcome<>> channel::on_exchange(const method& x) {
+  if (auto ok = check_permission(client_, x); !ok)
+    co_return ok;
   auto done = co_await (x.id == exchange_declare  ? objects_.declare_exchange(x)
                         : x.id == exchange_delete ? objects_.delete_exchange(x)
                                                   : objects_.bind(x));
@@ -118,6 +121,9 @@ task<outcome<>> channel::on_queue(method& x) {
     x.queue = last_queue_;
     x.key = x.key.empty() ? x.queue : x.key;
   }
+  if (x.id != queue_declare) // That may have no name yet.
+    if (auto ok = check_permission(client_, x); !ok)
+      co_return ok;
   if (x.id == queue_bind || x.id == queue_unbind) {
     auto done = co_await objects_.bind(x);
     co_return done
@@ -148,6 +154,10 @@ task<outcome<>> channel::on_queue(method& x) {
 task<outcome<>> channel::declare(const method& x) {
   auto name = x.queue.empty() ? "amq.gen-" + actors::new_token().substr(0, 22)
                               : std::string{x.queue};
+  auto named = x;
+  named.queue = name;
+  if (auto ok = check_permission(client_, named); !ok)
+    co_return ok;
   auto found = co_await objects_.declare_queue(x, name);
   if (!found)
     co_return found.error();

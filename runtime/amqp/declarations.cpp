@@ -11,6 +11,7 @@
 
 #include "actors/kind/messaging/channel.hpp"
 #include "runtime/access/route_rights.hpp"
+#include "runtime/amqp/permissions.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -259,6 +260,9 @@ declarations::plan_exchange(actors::exchange_spec wanted,
         = check(channel_kind, wanted.name, channel ? "update" : "create");
         !ok)
       return ok.error();
+  if (channel && !read_target(channel))
+    if (auto ok = check_adoption(client_, *channel); !ok)
+      return ok.error();
   wanted.owns_channel = !channel;
   json::object document;
   auto& notes
@@ -310,7 +314,8 @@ task<outcome<>> declarations::declare_exchange(const method& x) {
     co_return refusal{reply_code::access_refused,
                       "exchange name '" + wanted->name
                         + "' contains reserved prefix 'amq.*'"};
-  co_return co_await ensure_exchange(*wanted);
+  ok = co_await check_shared_log(client_, wanted->name);
+  co_return ok ? co_await ensure_exchange(*wanted) : ok;
 }
 
 /// The queues and exchanges that have yet to leave an exchange.

@@ -57,30 +57,38 @@ task<outcome<>> handshake::take(const method& x) {
     co_return tune(x);
   if (x.id == connection_open)
     co_return co_await open(x);
-  auto before = client_.user;
-  auto done = co_await log_in({before, std::string{x.secret}});
-  if (done && client_.user != before)
-    co_return refusal{reply_code::not_allowed,
-                      "the new token is that of another user"};
+  auto done = co_await renew_token(std::string{x.secret});
   if (done)
     client_.send(0, connection_update_secret_ok);
   co_return done;
 }
 
-task<outcome<>> handshake::log_in(login given) {
-  auto& caller = *client_.caller();
+/// A login with a password does not expire, so it needs no new secret.
+task<outcome<>> handshake::renew_token(std::string token) {
+  const auto& caller = *client_.caller();
+  if (!caller.is_checked() || caller.account())
+    co_return outcome<>{};
   auto known = co_await find_owner<void>(
-    [&] { return client_.log_in(given.password, logging_in); });
-  if (known && caller.is_checked() && caller.who().is_anonymous())
-    known = caller.refuse(logging_in, access::unknown_caller("no password"));
+    [&] { return client_.log_in(token, logging_in); });
+  if (!known)
+    co_return refusal::of(known.error());
+  if (caller.who().user != client_.user)
+    co_return refusal{reply_code::not_allowed,
+                      "the new token is that of another user"};
+  co_return outcome<>{};
+}
+
+task<outcome<>> handshake::log_in(login given) {
+  const auto& caller = *client_.caller();
+  auto known = co_await client_.log_in(given.user, given.password, logging_in);
   if (known) {
-    client_.user = caller.is_checked() ? caller.who().user : given.user;
+    auto has_token = caller.is_checked() && !caller.account();
+    client_.user = has_token ? caller.who().user : given.user;
     co_return outcome<>{};
   }
   auto why = refusal::of(known.error());
   if (why.code == reply_code::access_refused)
-    why.detail
-      = "Login was refused. The password must be a token: " + why.detail;
+    why.detail = "Login was refused: " + why.detail;
   co_return why;
 }
 
@@ -124,15 +132,21 @@ outcome<> handshake::tune(const method& x) {
 
 task<outcome<>> handshake::open(const method& x) {
   client_.virtual_host = x.virtual_host;
-  // A URL that ends with its slash names the empty virtual host.
-  auto name = x.virtual_host.substr(x.virtual_host.starts_with('/') ? 1 : 0);
-  client_.space = name.empty() ? "default" : actors::object_name_for(name);
+  client_.space = actors::namespace_of_vhost(x.virtual_host);
   if (actors::is_reserved_namespace(client_.space))
     co_return refusal{reply_code::not_allowed,
                       "vhost " + client_.virtual_host
                         + " not found: that namespace is reserved"};
   if (auto done = co_await catch_up(); !done)
     co_return done;
+  auto& caller = *client_.caller();
+  caller.catch_up();
+  if (!caller.may_enter(client_.virtual_host)) {
+    failure why{ec::forbidden, "access to vhost '" + client_.virtual_host
+                                 + "' refused for user '" + client_.user + "'"};
+    co_return refusal{reply_code::not_allowed,
+                      caller.refuse(logging_in, why).detail};
+  }
   client_.send(0, connection_open_ok, "");
   next_ = connection_update_secret;
   co_return outcome<>{};

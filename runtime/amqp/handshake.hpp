@@ -37,6 +37,7 @@ public:
 
 private:
   task<outcome<>> log_in(login given);
+  task<outcome<>> renew_token(std::string token);
   task<outcome<>> start(const method& x);
   outcome<> tune(const method& x);
   task<outcome<>> open(const method& x);

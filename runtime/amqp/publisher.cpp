@@ -5,6 +5,7 @@
 
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/queue/carried_message.hpp"
+#include "runtime/amqp/permissions.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -19,6 +20,10 @@ constexpr size_t free_message_bytes = 1'024;
 
 refusal precondition(std::string detail) {
   return {reply_code::precondition_failed, std::move(detail)};
+}
+
+bool is_impersonator(const access::caller& who) {
+  return who.account() && who.account()->has_tag("impersonator");
 }
 
 /// Returns for how long one of these exchanges holds the message back.
@@ -66,6 +71,9 @@ outcome<actors::target_ptr> publisher::begin(const method& x) {
   next_ = frame_type::header;
   key_ = x.key;
   is_mandatory_ = x.mandatory;
+  if (client_.caller()->account())
+    if (auto ok = check_permission(client_, x); !ok)
+      return ok.error();
   if (x.exchange.empty())
     return exchange_ = nullptr;
   if (client_.caller()->is_checked())
@@ -164,7 +172,8 @@ void publisher::forget_message() {
 }
 
 outcome<> publisher::check(actors::message_properties& x) const {
-  if (auto user = x[property::user_id]; user && *user != client_.user)
+  if (auto user = x[property::user_id];
+      user && *user != client_.user && !is_impersonator(*client_.caller()))
     return precondition("user_id property set to '" + std::string{*user}
                         + "' but authenticated user was '" + client_.user
                         + "'");

@@ -154,8 +154,12 @@ void session::check_losses() {
 }
 
 outcome<> session::check(const access::action& what) {
-  if (auto ok = caller_->check(what); !ok)
-    return refusal::of(ok.error());
+  if (auto ok = caller_->check(what); !ok) {
+    // A deleted user loses its connection, and not only this channel.
+    auto is_there
+      = caller_->account() ? caller_->check_again(what) : result<void>{};
+    return refusal::of(is_there ? ok.error() : is_there.error());
+  }
   return {};
 }
 
@@ -164,6 +168,8 @@ bool session::may_somewhere(std::string_view verb) const {
   if (!caller_->is_checked())
     return true;
   caller_->catch_up();
+  if (caller_->has_permission(space))
+    return true;
   auto may = [&](const actors::resource_kind& kind, std::string_view below) {
     return caller_->rights().allows_some(
       caller_->who(), {verb, kind.group, kind.plural, below, space});
@@ -197,6 +203,10 @@ outcome<> session::check_consumer(const actors::route_target& queue) {
   auto now = caller_->is_checked() ? hub().routes.newest(queue) : nullptr;
   if (!now)
     return {};
+  if (auto ok = caller_->check_name(access::amqp_right::read, space, "queue",
+                                    now->spec().name);
+      !ok)
+    return refusal::of(ok.error());
   if (!owns(*now))
     return check(action_on(*now, "create", "consumers"));
   for (const auto& exchange : hub().routes.sources_of(*now))

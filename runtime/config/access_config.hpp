@@ -39,6 +39,11 @@ struct access_config {
   // `check_access` sets these:
   bool checks_callers = false;
   bool checks_targets = false;
+
+  // These follow from the flags for AMQP:
+  bool has_amqp = false; ///< It listens for AMQP or the management API.
+  bool has_definitions = false;
+  bool expects_passwords = false; ///< So it keeps an audit log.
 };
 
 /// Adds the options, which write into `x`. @pre `x` outlives `app`

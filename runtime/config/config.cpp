@@ -14,17 +14,16 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <boost/asio/ip/address.hpp>
 #include <yaml-cpp/yaml.h>
 
 #include "runtime/config/directories.hpp"
+#include "runtime/config/listen_config.hpp"
 #include "runtime/config/options.hpp"
 #include "runtime/config/resources.hpp"
 #include "runtime/text/unicode.hpp"
 #include "runtime/text/yaml.hpp"
 #include "runtime/text/yaml_brackets.hpp"
 #include "storage/model/limits.hpp"
-#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -35,14 +34,7 @@ failure bad_setting(std::string text, std::string field = {}) {
 }
 
 void add_options(CLI::App& app, config& x) {
-  add_setting(app, "--listen", x.listen, "HOST:PORT of the HTTP gateway");
-  add_setting(app, "--plain-listen", x.plain_listen,
-              "HOST:PORT on loopback for plain HTTP, beside TLS");
-  add_setting(app, "--amqp-listen", x.amqp_listen,
-              "HOST:PORT for clients of RabbitMQ; with TLS if --listen has it");
-  add_list_setting(app, "--amqp-no-copies", x.amqp_no_copies,
-                   "NAME or PREFIX* of new exchanges that keep no copies for a "
-                   "replay; may be repeated");
+  add_listen_options(app, x);
   add_setting(app, "--data-dir", x.data_dir, "Where the log is kept");
   add_reclaim_options(app, x.reclaim);
   add_setting(app, "--log-level", x.log_level,
@@ -146,76 +138,6 @@ result<void> read_file(CLI::App& app, const std::string& path) {
                          + yaml_hint(*text, e.mark.line),
                        path);
   }
-}
-
-/// Splits "HOST:PORT" or "[IPv6]:PORT".
-/// @returns whether it is on loopback
-result<bool> read_listen(const std::string& flag, const std::string& text,
-                         std::string& host, uint16_t& port) {
-  auto is_not = [&](const std::string& part, const char* what) {
-    return bad_option(flag, "'" + part + "' is not " + what);
-  };
-  auto colon = text.rfind(':');
-  if (colon == std::string::npos || colon == 0)
-    return is_not(text, "HOST:PORT");
-  host = text.substr(0, colon);
-  if (host.front() == '[' && host.back() == ']')
-    host = host.substr(1, host.size() - 2);
-  auto digits = text.substr(colon + 1);
-  auto number = parse_number(digits);
-  if (!number || *number > 65'535)
-    return is_not(digits, "a port (0 to 65535)");
-  port = static_cast<uint16_t>(*number);
-  if (host == "localhost")
-    host = "127.0.0.1";
-  boost::system::error_code code;
-  auto address = boost::asio::ip::make_address(host, code);
-  if (code)
-    return is_not(host, "an IP address");
-  return address.is_loopback();
-}
-
-result<void> check_amqp_listen(config& x) {
-  for (const auto& name : x.amqp_no_copies)
-    if (name.empty() || name.find('*') < name.size() - 1)
-      return bad_option("amqp-no-copies",
-                        "'" + name
-                          + "' must be a name, with * only at its end");
-  auto is_local
-    = read_listen("amqp-listen", x.amqp_listen, x.amqp_host, x.amqp_port);
-  if (!is_local)
-    return is_local.error();
-  if (!*is_local && !x.insecure && !x.access.tls)
-    return bad_option(
-      "amqp-listen", "this is not a loopback address; add --tls, or --tls-cert "
-                     "and --tls-key, or let everybody in with --insecure");
-  return {};
-}
-
-result<void> check_listen(config& x) {
-  if (auto sinks = read_listen("sink-listen", x.sources.sink_listen,
-                               x.sources.sink_host, x.sources.sink_port);
-      !sinks)
-    return sinks.error();
-  auto is_local = read_listen("listen", x.listen, x.host, x.port);
-  auto ok = is_local ? check_access(x.access, *is_local, x.insecure)
-                     : is_local.error();
-  if (ok && !x.amqp_listen.empty())
-    ok = check_amqp_listen(x);
-  if (!ok || x.plain_listen.empty())
-    return ok;
-  is_local
-    = read_listen("plain-listen", x.plain_listen, x.plain_host, x.plain_port);
-  if (!is_local)
-    return is_local.error();
-  if (!x.access.tls)
-    return bad_option(
-      "plain-listen",
-      "needs --tls or --tls-cert; without them, --listen is plain");
-  if (!*is_local && !x.insecure)
-    return bad_option("plain-listen", "must be a loopback address, or tokens "
-                                      "would cross the network in plain text");
-  return {};
 }
 
 /// Whether a variable of our prefix is for somebody else, or from somebody

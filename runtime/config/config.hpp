@@ -26,7 +26,10 @@ namespace eventd::runtime {
 struct config {
   std::string listen = "127.0.0.1:8080";
   std::string plain_listen; ///< Beside a `listen` with TLS.
-  std::string amqp_listen;  ///< Empty: no AMQP.
+  std::string amqp_listen;  ///< With TLS if `listen` has it.
+  std::string amqp_plain_listen;
+  std::string amqp_management_listen;
+  std::string amqp_definitions; ///< The path of a file.
   std::vector<std::string> amqp_no_copies;
   std::string data_dir = "./eventd-data";
   std::string log_level = "info";  ///< trace debug info warn error
@@ -44,13 +47,18 @@ struct config {
   actors::engine_flags engines; ///< The same on all nodes. Never log it.
   uint32_t io_threads = 1;
   uint32_t open_tables_max = 0; ///< From the limit of open files.
-  // From `listen`, `plain_listen` and `amqp_listen`:
+  // From the settings that end with `listen`:
   std::string host;
   uint16_t port = 0;
   std::string plain_host = "127.0.0.1";
   uint16_t plain_port = 0;
   std::string amqp_host;
   uint16_t amqp_port = 0;
+  std::string amqp_plain_host;
+  uint16_t amqp_plain_port = 0;
+  std::string amqp_management_host;
+  uint16_t amqp_management_port = 0;
+  bool is_management_local = true;
   std::optional<cluster_config> cluster; ///< None: a node of its own.
 };
 

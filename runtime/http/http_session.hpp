@@ -97,6 +97,11 @@ public:
              : caller_->address();
   }
 
+  /// Identifies the caller of a route `for_everybody`, for this request. Only
+  /// here does HTTP take the password of an AmqpUser.
+  /// @errors as `log_in`
+  task<result<void>> log_in_with_password();
+
   /// Returns the request in the terms that roles use.
   const access::action& action() const { return action_; }
 

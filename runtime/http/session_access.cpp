@@ -101,6 +101,21 @@ result<void> http_session::identify() {
   return known;
 }
 
+task<result<void>> http_session::log_in_with_password() {
+  action_ = {.verb = "login", .path = request().path};
+  auto shown = access::read_credentials(fields(), {});
+  if (!shown)
+    shown = access::credentials{};
+  if (!shown->as_user.empty() || !shown->as_groups.empty())
+    co_return failure{ec::invalid_request, "this route has no impersonation"};
+  auto known = co_await log_in(shown->user.value_or(""),
+                               std::string{shown->token()}, action_);
+  if (known)
+    known = caller_->count(action_, 0);
+  is_admitted_ = known.has_value();
+  co_return known;
+}
+
 /// Returns true if a browser's request may go on to its handler. Otherwise it
 /// has answered the request.
 task<bool> http_session::admit_page() {

@@ -76,7 +76,7 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
     for (auto& url : spec.protocol->urls_of(made.here(), spec.kind))
       self->shared_.own_urls.push_back(std::move(url));
   }
-  if (x.access.tls || x.access.checks_callers) {
+  if (x.access.tls || x.access.checks_callers || x.access.has_amqp) {
     self->updater_ = std::make_unique<access_updater>(
       peers[0]->bus(), self->shared_.authority, self->shared_.answers,
       access_updater::options{x.data_dir, x.listeners[0].host, x.web.public_url,
@@ -105,7 +105,8 @@ result<void> gateway::open_checks() {
     return allowed.error();
   if (x.checks_targets)
     shared_.authority.guard_targets(std::move(*allowed));
-  if (!x.checks_callers && !x.checks_targets && x.audit_dir.empty())
+  if (!x.checks_callers && !x.checks_targets && !x.expects_passwords
+      && x.audit_dir.empty())
     return {};
   return shared_.authority.audit.open(
     x.audit_dir.empty() ? shared_.options.data_dir + "/audit" : x.audit_dir);
@@ -288,6 +289,7 @@ void gateway::stop() {
     thread.join();
   threads_.clear();
   shared_.pool->stop(); // Its jobs use what belongs to the workers.
+  shared_.authority.passwords.stop();
 }
 
 } // namespace eventd::runtime

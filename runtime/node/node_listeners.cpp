@@ -36,6 +36,14 @@ std::vector<std::string> own_names_of(const config& settings) {
   return made;
 }
 
+[[maybe_unused]] listener_kind management_kind(const config& x) {
+  if (x.access.tls && x.amqp_plain_listen.empty())
+    return listener_kind::tls;
+  auto is_open
+    = x.is_management_local || (x.insecure && x.amqp_plain_listen.empty());
+  return is_open ? listener_kind::plain : listener_kind::exposed;
+}
+
 } // namespace
 
 /// A new protocol adds its rows at the end.
@@ -50,9 +58,12 @@ std::vector<listener_spec> node::listeners() const {
     rows.push_back({x.plain_host, x.plain_port, plain, web});
   if (!x.sources.container_runtime.empty())
     rows.push_back({x.sources.sink_host, x.sources.sink_port, containers, web});
+  auto queues = amqp::make_protocol(x.amqp_no_copies);
   if (!x.amqp_listen.empty())
-    rows.push_back({x.amqp_host, x.amqp_port, x.access.tls ? tls : plain,
-                    amqp::make_protocol(x.amqp_no_copies)});
+    rows.push_back(
+      {x.amqp_host, x.amqp_port, x.access.tls ? tls : plain, queues});
+  if (!x.amqp_plain_listen.empty())
+    rows.push_back({x.amqp_plain_host, x.amqp_plain_port, exposed, queues});
   return rows;
 }
 

@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 
 #include "runtime/access/access_updater.hpp"
+#include "runtime/bus/owner.hpp"
 #include "runtime/net/deadline.hpp"
 #include "runtime/podnet/neighbours.hpp"
 #include "runtime/server/proxy_headers.hpp"
@@ -199,6 +200,13 @@ result<void> client_connection::check_no_proxy_preface(std::string_view bytes) {
 
 task<result<void>> client_connection::log_in(std::string token,
                                              access::action what) {
+  auto known = co_await try_token(std::move(token));
+  if (!known && known.error() != ec::shutting_down)
+    co_return caller_->refuse(what, known.error());
+  co_return known;
+}
+
+task<result<void>> client_connection::try_token(std::string token) {
   if (!shared().serving)
     co_return shared().not_yet();
   if (shared().is_cut_off())
@@ -213,11 +221,92 @@ task<result<void>> client_connection::log_in(std::string token,
     if (has_news)
       known = caller_->identify(shown);
   }
-  if (!known)
-    co_return caller_->refuse(what, known.error());
+  if (known && caller_->who().is_local && listener_ == listener_kind::exposed)
+    co_return access::unknown_caller(
+      "the token of a source is not for this port");
   if (shared().lacks_roles_for(caller_->who()))
     co_return server_shared::stale_roles();
   co_return known;
+}
+
+/// Like `try_token`, but fails with `ec::unauthorized` unless that has
+/// identified the caller. The node knows its users then.
+task<result<void>> client_connection::try_login(std::string password) {
+  auto known = co_await try_token(std::move(password));
+  if (!known || (caller_->is_checked() && !caller_->who().is_anonymous()))
+    co_return known;
+  if (shared().options.access.has_amqp && !shared().authority.now().rights)
+    co_return failure{ec::not_ready, "the node does not know the users yet"};
+  caller_->catch_up();
+  co_return access::unknown_caller("there is no token");
+}
+
+/// Whether this login needs no check. As in a new RabbitMQ, guest stays when
+/// users are added, or a script would lock itself out with its first one.
+bool client_connection::is_open_to(std::string_view user,
+                                   std::string_view password) const {
+  if (caller_->is_checked() || listener_ == listener_kind::exposed)
+    return false;
+  const auto& rights = caller_->rights();
+  return !rights.has_logins()
+         || (user == "guest" && password == "guest" && !rights.login(user)
+             && !shared().options.access.has_definitions);
+}
+
+task<result<void>> client_connection::try_password(std::string user,
+                                                   std::string password) {
+  if (shared().lacks_roles_for({}))
+    co_return server_shared::stale_roles();
+  auto account = caller_->rights().login(user);
+  access::password_checker::attempt attempt{
+    caller_->counted_as(), std::move(user), std::move(password), {}};
+  const auto* problem = "the password is wrong";
+  if (!account)
+    problem = "there is no such user";
+  else if (account->user.is_loopback_only && !caller_->is_on_this_machine())
+    problem = "the user may log in only over loopback (spec.loopbackOnly)";
+  else
+    attempt.stored = account->user.password_hash;
+  auto is_right = co_await shared().authority.passwords.check(
+    std::move(attempt), shared().draining);
+  if (!is_right)
+    co_return is_right.error();
+  co_return *is_right ? caller_->log_in(account)
+                      : access::unknown_caller(problem);
+}
+
+task<result<void>> client_connection::log_in(std::string user,
+                                             std::string password,
+                                             access::action what) {
+  auto known = co_await find_owner<void>([&] { return try_login(password); });
+  if (known || known.error() != ec::unauthorized)
+    co_return known;
+  if (is_open_to(user, password))
+    co_return result<void>{};
+  auto as_token
+    = caller_->is_checked() ? "; as a token: " + known.error().detail : "";
+  // Many HTTP clients send their login only after a 401, so this is quick.
+  if (user.empty() && password.empty())
+    co_return access::unknown_caller(
+      "this needs a login"
+      + shared().authority.refused({.what = what,
+                                    .from = caller_->address(),
+                                    .reason = known.error().detail}));
+  known = co_await try_password(user, std::move(password));
+  if (known)
+    co_return known;
+  auto name = std::string{access::amqp_user_prefix} + user;
+  auto reason = known.error().detail + as_token;
+  auto hint = shared().authority.refused(
+    {.what = what, .user = name, .from = caller_->address(), .reason = reason});
+  if (!shared().authority.audit.is_open())
+    worker_.warn_rarely("a login was refused",
+                        caller_->address() + ": " + reason
+                          + "; --audit-dir records each refusal");
+  if (known.error() != ec::unauthorized)
+    co_return known;
+  co_return access::unknown_caller(
+    "the user and password, or the token, are not accepted" + hint);
 }
 
 } // namespace eventd::runtime

@@ -55,6 +55,12 @@ public:
   ///   `ec::shutting_down`: it is cut off
   task<result<void>> log_in(std::string token, access::action what);
 
+  /// The same, but the password may also be that of an AmqpUser. It waits for a
+  /// node that is starting, and refuses a caller that stays anonymous.
+  /// @errors also `ec::overloaded`
+  task<result<void>> log_in(std::string user, std::string password,
+                            access::action what);
+
 protected:
   /// Takes the address that a trusted proxy has passed on as the caller's, and
   /// counts it. Without one, the proxy's own address stands for its client.
@@ -80,6 +86,10 @@ protected:
   const std::shared_ptr<access::caller> caller_;
 
 private:
+  task<result<void>> try_token(std::string token);
+  task<result<void>> try_login(std::string password);
+  bool is_open_to(std::string_view user, std::string_view password) const;
+  task<result<void>> try_password(std::string user, std::string password);
   task<> run_behind_proxy(wire_protocol& protocol);
   task<result<void>> take_proxy_preface();
   task<> turn_away(wire_protocol& protocol, failure why);

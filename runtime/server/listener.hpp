@@ -21,6 +21,7 @@ enum class listener_kind : uint8_t {
   plain,
   tls,
   containers, ///< Plain, and for the containers of workloads.
+  exposed,    ///< Plain, and needs a login even if the node checks nobody.
 };
 
 /// A socket that was let in, and the I/O thread that it belongs to.

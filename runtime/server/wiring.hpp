@@ -108,7 +108,7 @@ struct server_shared : bus_shared {
   const server_options options;
   access::authority authority;
   const access::sink_tokens sinks = {};
-  access_updater* updater = nullptr; ///< Null: no TLS, and nobody is checked.
+  access_updater* updater = nullptr; ///< Null without TLS, checks and AMQP.
   connection_counter clients;
   sampled<process_figures> process{read_process_figures};
   sampled<std::optional<disk_figures>> disk{

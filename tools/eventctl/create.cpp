@@ -377,6 +377,7 @@ void add_create(tools::command app, const globals& shared) {
            "Create a user for a program",
            "  eventctl create serviceaccount shop", [](creation&) {});
   add_token(parent, shared);
+  add_create_user(parent, shared);
 }
 
 } // namespace eventd::eventctl

@@ -60,7 +60,7 @@ result<std::string> stored_name(const kind& of, std::string_view text,
   if (has_ns && !of.is_namespaced)
     return failure{ec::invalid_config,
                    of.plural + " are in no namespace: write only the NAME"};
-  return of.name == "Queue" || of.name == "Channel"
+  return of.name == "Queue" || of.name == "Channel" || of.name == "AmqpUser"
            ? actors::object_name_for(text)
            : std::string{text};
 }

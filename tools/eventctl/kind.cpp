@@ -54,7 +54,8 @@ std::string kind::path(std::string_view ns) const {
 
 bool kind::is_called(std::string_view word) const {
   return word == plural || word == singular || word == ascii::lower(name)
-         || contains(short_names, word);
+         || contains(short_names, word)
+         || (word == "users" && name == "AmqpUser");
 }
 
 std::vector<kind> read_kinds(const json::value& list) {

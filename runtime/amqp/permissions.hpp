@@ -1,0 +1,25 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "runtime/amqp/session.hpp"
+
+/// What a client with a password needs besides the usual rights. All other
+/// clients pass. Threads: the I/O thread.
+namespace eventd::runtime::amqp {
+
+/// Checks the names in a method against the user's patterns, as RabbitMQ does.
+/// @pre an empty name of a queue is replaced by the one that it stands for
+outcome<> check_permission(session& client, const method& x);
+
+/// A permission covers only exchanges. To turn a log of events into one, the
+/// user needs a role.
+/// @param log a Channel, or an object that would share its log with one
+outcome<> check_adoption(session& client, const actors::stored_object& log);
+
+/// Does that check for the objects of other kinds, such as an InMemoryChannel,
+/// whose log a new exchange of this name would get.
+task<outcome<>> check_shared_log(session& client, std::string exchange);
+
+} // namespace eventd::runtime::amqp
