@@ -9,7 +9,7 @@ imagePullSecrets: [{name: pull}]
 allowTargets: ["*"]
 publicUrl: https://events.example.com
 service: {type: LoadBalancer, annotations: {a: b}}
-amqp: {enabled: true}
+amqp: {enabled: true, plain: true, management: true}
 secrets: {tokens: eventd-tokens}
 certManager: {enabled: true, issuerRef: {kind: ClusterIssuer, name: company}}
 monitoring: {enabled: true, labels: {a: b}, disabledAlerts: [EventdDown]}

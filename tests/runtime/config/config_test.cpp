@@ -287,6 +287,16 @@ TEST_CASE("AMQP is off, and open to others only with TLS or --insecure",
           != std::string::npos);
 }
 
+TEST_CASE("passwords cross the network without TLS only by choice",
+          "[runtime][config][amqp]") {
+  const auto* plain = "--amqp-plain-listen=0.0.0.0:5673";
+  const auto* management = "--amqp-management-listen=0.0.0.0:15673";
+  CHECK(parse({plain}).value().settings.amqp_plain_port == 5673);
+  CHECK_FALSE(parse({management}).has_value());
+  for (const auto* flag : {plain, "--tls", "--insecure"})
+    CHECK(parse({management, flag}).has_value());
+}
+
 TEST_CASE("the operator chooses when a node erases", "[runtime][config]") {
   CHECK(parse({})->settings.reclaim.times.interval_ms
         == actors::erasure_times{}.interval_ms);

@@ -53,6 +53,7 @@ RUN apt-get update \
   && groupmod --gid 10001 eventd && usermod --uid 10001 eventd \
   && install -d -o eventd -g eventd -m 700 \
     /var/lib/eventd /var/lib/eventd-cluster
+COPY --chmod=755 tools/deploy/docker/start /usr/bin/eventd-start
 LABEL org.opencontainers.image.title="eventd" \
   org.opencontainers.image.description="An event bus with a persistent log" \
   org.opencontainers.image.authors="The eventd authors" \
@@ -61,6 +62,6 @@ USER 10001:10001
 ENV PATH=/usr/bin EVENTD_CONFIG=/etc/eventd/eventd.yaml
 WORKDIR /var/lib/eventd
 VOLUME /var/lib/eventd
-EXPOSE 8443
-ENTRYPOINT ["eventd"]
+EXPOSE 8443 5672 15672
+ENTRYPOINT ["eventd-start"]
 CMD ["--tls", "--listen=0.0.0.0:8443"]

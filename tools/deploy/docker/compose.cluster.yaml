@@ -31,7 +31,7 @@ x-node: &node
           -newkey ec -pkeyopt ec_paramgen_curve:P-256 \
           -subj "/CN=eventd cluster" -keyout tls.key -out tls.crt
       ) 9</var/lib/eventd-cluster
-      exec eventd "$$@"
+      exec eventd-start "$$@"
     - eventd
   command: ["--listen=0.0.0.0:8080", "--amqp-listen=0.0.0.0:5672"]
   healthcheck:

@@ -22,7 +22,11 @@ storage: {size: 20Gi, className: ""}
 allowTargets: []
 publicUrl: ""  # The default is https://NAME.NAMESPACE.svc.
 service: {type: ClusterIP, annotations: {}}
-amqp: {enabled: false}
+amqp:
+  enabled: false  # Port 5671, with TLS.
+  plain: false  # Port 5672. It checks logins, but does not encrypt them.
+  management: false  # RabbitMQ's API at 15672; with TLS, unless plain is on.
+  definitionsSecret: ""  # A Secret with the key definitions.json.
 
 # The names of your Secrets, if they are not NAME-tls and so on.
 secrets:

@@ -116,6 +116,15 @@ spec:
             {{- if .Values.amqp.enabled }}
             - --amqp-listen=0.0.0.0:5671
             {{- end }}
+            {{- with .Values.amqp.plain }}
+            - --amqp-plain-listen=0.0.0.0:5672
+            {{- end }}
+            {{- with .Values.amqp.management }}
+            - --amqp-management-listen=0.0.0.0:15672
+            {{- end }}
+            {{- with .Values.amqp.definitionsSecret }}
+            - --amqp-definitions=/run/eventd/amqp/definitions.json
+            {{- end }}
             {{- range .Values.allowTargets }}
             - {{ print "--allow-target=" . | quote }}
             {{- end }}
@@ -138,6 +147,12 @@ spec:
             - {name: cluster, containerPort: 7001}
             {{- if .Values.amqp.enabled }}
             - {name: amqps, containerPort: 5671}
+            {{- end }}
+            {{- with .Values.amqp.plain }}
+            - {name: amqp, containerPort: 5672}
+            {{- end }}
+            {{- with .Values.amqp.management }}
+            - {name: management, containerPort: 15672}
             {{- end }}
           # Opening large data takes its time, so this waits for ten minutes.
           startupProbe:
@@ -172,6 +187,9 @@ spec:
             {{- range compact $secrets }}
             - {name: {{ . }}, mountPath: /run/eventd/{{ . }}, readOnly: true}
             {{- end }}
+            {{- with .Values.amqp.definitionsSecret }}
+            - {name: amqp, mountPath: /run/eventd/amqp, readOnly: true}
+            {{- end }}
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -186,6 +204,10 @@ spec:
             secretName: {{ include "eventd.secret" (list $ .) }}
             defaultMode: 288
             optional: true
+        {{- end }}
+        {{- with .Values.amqp.definitionsSecret }}
+        - name: amqp
+          secret: {secretName: {{ quote . }}, defaultMode: 288, optional: true}
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}

@@ -21,6 +21,12 @@ spec:
     {{- if .Values.amqp.enabled }}
     - {name: amqps, port: 5671, targetPort: amqps}
     {{- end }}
+    {{- with .Values.amqp.plain }}
+    - {name: amqp, port: 5672, targetPort: amqp}
+    {{- end }}
+    {{- with .Values.amqp.management }}
+    - {name: management, port: 15672, targetPort: management}
+    {{- end }}
 ---
 # This one gives each node a name, such as eventd-1.eventd-nodes.
 apiVersion: v1

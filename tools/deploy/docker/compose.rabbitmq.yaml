@@ -1,0 +1,38 @@
+# Copyright 2026 The eventd authors.
+# SPDX-License-Identifier: Apache-2.0
+#
+# One secured node in the place of RabbitMQ: AMQP at 5672 and the management API
+# at 15672, with a password but without TLS. See docs/how-to/containers.md.
+name: eventd-rabbitmq
+
+services:
+  rabbitmq:
+    image: localhost/eventd
+    pull_policy: never
+    build:
+      context: ../../..
+      dockerfile: tools/deploy/docker/Dockerfile
+    environment:
+      RABBITMQ_DEFAULT_USER: ${RABBITMQ_DEFAULT_USER:-admin}
+      RABBITMQ_DEFAULT_PASS: ${RABBITMQ_DEFAULT_PASS:?choose a password}
+      # All clients on the host seem to come from one address.
+      EVENTD_CONNECTIONS_PER_ADDRESS_MAX: "16384"
+      # For your own users and queues, add this line and the second volume.
+      # EVENTD_AMQP_DEFINITIONS: /etc/eventd/definitions.json
+    ports:
+      - "127.0.0.1:5672:5672"
+      - "127.0.0.1:15672:15672"
+    volumes:
+      - data:/var/lib/eventd
+      # - ./definitions.json:/etc/eventd/definitions.json:ro
+    healthcheck:
+      test: eventctl --kubeconfig access/admin.kubeconfig get users -o name
+      interval: 5s
+      timeout: 5s
+      start_period: 60s
+    stop_grace_period: 30s
+    restart: unless-stopped
+    cap_drop: [ALL]
+
+volumes:
+  data:
