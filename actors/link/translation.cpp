@@ -12,6 +12,7 @@
 #include "actors/link/wire_verbs.hpp"
 #include "actors/link/workload_fields.hpp"
 #include "actors/protocol/admission.hpp"
+#include "actors/protocol/connections.hpp"
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/named_fields.hpp"
 #include "actors/protocol/node_interfaces.hpp"
@@ -248,6 +249,10 @@ constexpr auto call_forms = std::to_array<call_form>({
    queues_protocol,
    as_text<queue_request>,
    as_text<queue_answer>},
+  {{call_target::queue, atom::inquire::value},
+   deployments_protocol,
+   as_text<connection_query>,
+   as_text<connection_page>},
 });
 
 const call_form* form_of(call_name call) {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,13 @@ enum class queue_verb : uint8_t {
   purge,
   retire, ///< The queue takes no more requests, and deletes its object.
   trace,  ///< Answers the state of the message at `offset`.
+  // Since `deployments_protocol`:
+  peek, ///< See `peek_query`.
+  /// Ends the claim `sync.id`, and removes the messages in `sync.acked`.
+  release,
+  /// Like `publish`, but it displaces no message. If only some fit, it refuses
+  /// all, and answers their number as `count`.
+  offer,
 };
 
 /// What a receiver waits for. Nodes send the numbers.
@@ -38,6 +46,30 @@ enum class receiver_wish : uint8_t {
   messages, ///< As many as its limit allows, whenever they come.
   one,      ///< One message, or word that there is none.
   leave,    ///< All that it holds goes back to the queue.
+};
+
+/// Tells people which process has a connection. The texts may be any bytes.
+struct client_name {
+  std::string connection = {}; ///< Its id.
+  std::string name = {};       ///< The client's own `connection_name`.
+  std::string user = {};
+  std::string host = {};
+  uint16_t port = 0; ///< 0 behind a proxy.
+  uint64_t node = 0;
+};
+
+struct receiver_name {
+  client_name client = {};
+  std::string tag = {}; ///< Empty for basic.get.
+  uint16_t channel = 0;
+  uint64_t prefetch = 0;
+  bool no_ack = false;
+};
+
+struct receiver_intro {
+  receiver_name who = {};
+  /// When the client got each message of `receiver_sync::held`.
+  std::vector<uint64_t> held_ms = {};
 };
 
 /// A receiver is a consumer, or somebody who still has open deliveries. It
@@ -62,6 +94,17 @@ struct receiver_sync {
   std::vector<uint64_t> unseen = {}; ///< They never reached the client.
   bool is_forced = false;            ///< It leaves only because its node stops.
   int64_t priority = 0;              ///< A consumer's x-priority.
+  /// With `attaches`: a `receiver_intro`. As text, it costs the others little.
+  std::string intro = {};
+};
+
+/// Selects ready messages in the order of delivery, except `sync.unseen`. With
+/// a `sync.id`, the caller claims them: no consumer gets them until `release`.
+struct peek_query {
+  uint64_t count = 0; ///< For `inspect`: how many receivers to list.
+  uint64_t skip = 0;
+  std::optional<uint64_t> before = {}; ///< Only lower offsets count.
+  std::optional<uint64_t> only = {};   ///< This one, even if it is open.
 };
 
 struct queue_request {
@@ -73,6 +116,7 @@ struct queue_request {
   bool if_empty = false;
   uint64_t offset = 0;
   bool is_accepted = false; ///< The events come from a queue or an exchange.
+  peek_query peek = {};
 };
 
 struct queue_delivery {
@@ -80,6 +124,18 @@ struct queue_delivery {
   event_batch event;
   uint64_t returns = 0; ///< How often it has come back to this QUEUE.
   bool is_redelivered = false;
+};
+
+struct receiver_report {
+  receiver_name who = {}; ///< An older node tells only `client.node`.
+  bool is_consumer = false;
+  bool is_exclusive = false;
+  bool is_active = false; ///< False while another is the single active one.
+  int64_t priority = 0;
+  uint64_t open = 0;
+  // The message in question, or else the one that it has held longest:
+  uint64_t offset = 0;
+  int64_t since_ms = 0; ///< 0 if that is not known.
 };
 
 /// Where a queue stands.
@@ -100,12 +156,26 @@ struct queue_report {
   std::string reason = {}; ///< "NoConsumers". Empty if there is no message.
   std::string message = {};
   uint64_t offset = 0;
-  int64_t since_ms = 0; ///< When it was stored; 0 if that is not known yet.
-  uint64_t paused = 0;  ///< Ready messages that have come back too often.
+  int64_t since_ms = 0;   ///< When it was stored; 0 if that is not known yet.
+  uint64_t paused = 0;    ///< Ready messages that have come back too often.
+  uint64_t published = 0; ///< Since the actor started.
+  int64_t idle_ms = 0;    ///< Since the last publish, delivery or ack.
+  // Messages in 1 000 s, at the pace of the last 5 s:
+  uint64_t publish_rate = 0;
+  uint64_t deliver_rate = 0;
+  uint64_t ack_rate = 0;
+  /// Without `peek.count`, only the holder of the oldest or traced message.
+  std::vector<receiver_report> receivers = {};
 };
 
 /// Nodes send the numbers.
 enum class message_state : uint8_t { done, ready, open, dying };
+
+struct peeked_message {
+  queue_delivery delivery;
+  int64_t stored_ms = 0;
+  message_state state = message_state::done; ///< Before a claim.
+};
 
 struct queue_answer {
   std::vector<queue_delivery> deliveries = {};
@@ -116,14 +186,62 @@ struct queue_answer {
   message_state state = message_state::done;
   queue_report report = {};
   bool lacks_memory = false; ///< That, and not x-overflow, has refused them.
+  std::vector<peeked_message> messages = {};
+  uint64_t end = 0; ///< After a peek: the offset of the next new message.
 };
 
 constexpr bool is_valid(queue_verb x) {
-  return x <= queue_verb::trace;
+  return x <= queue_verb::offer;
 }
 
 constexpr bool is_valid(receiver_wish x) {
   return x <= receiver_wish::leave;
+}
+
+void each_field(auto& f, client_name& x) {
+  f("connection", x.connection);
+  f("name", x.name);
+  f("user", x.user);
+  f("host", x.host);
+  f("port", x.port);
+  f("node", x.node);
+}
+
+void each_field(auto& f, receiver_name& x) {
+  f("client", x.client);
+  f("tag", x.tag);
+  f("channel", x.channel);
+  f("prefetch", x.prefetch);
+  f("no_ack", x.no_ack);
+}
+
+void each_field(auto& f, receiver_intro& x) {
+  f("who", x.who);
+  f("held", x.held_ms);
+}
+
+void each_field(auto& f, receiver_report& x) {
+  f("who", x.who);
+  f("consumer", x.is_consumer);
+  f("exclusive", x.is_exclusive);
+  f("active", x.is_active);
+  f("priority", x.priority);
+  f("open", x.open);
+  f("offset", x.offset);
+  f("since", x.since_ms);
+}
+
+void each_field(auto& f, peek_query& x) {
+  f("count", x.count);
+  f("skip", x.skip);
+  f("before", x.before);
+  f("only", x.only);
+}
+
+void each_field(auto& f, peeked_message& x) {
+  f("delivery", x.delivery);
+  f("stored", x.stored_ms);
+  f("state", x.state);
 }
 
 void each_field(auto& f, receiver_sync& x) {
@@ -141,6 +259,7 @@ void each_field(auto& f, receiver_sync& x) {
   f("requeued", x.requeued);
   f("unseen", x.unseen);
   f("forced", x.is_forced);
+  f("intro", x.intro);
   f("priority", x.priority);
 }
 
@@ -151,6 +270,7 @@ void each_field(auto& f, queue_request& x) {
   f("unused", x.if_unused);
   f("empty", x.if_empty);
   f("dead", x.is_accepted);
+  f("peek", x.peek);
   f("offset", x.offset);
 }
 
@@ -178,6 +298,12 @@ void each_field(auto& f, queue_report& x) {
   f("offset", x.offset);
   f("since", x.since_ms);
   f("paused", x.paused);
+  f("published", x.published);
+  f("idle", x.idle_ms);
+  f("publish_rate", x.publish_rate);
+  f("deliver_rate", x.deliver_rate);
+  f("ack_rate", x.ack_rate);
+  f("receivers", x.receivers);
 }
 
 void each_field(auto& f, queue_answer& x) {
@@ -188,6 +314,8 @@ void each_field(auto& f, queue_answer& x) {
   f("state", x.state);
   f("report", x.report);
   f("memory", x.lacks_memory);
+  f("messages", x.messages);
+  f("end", x.end);
 }
 
 /// QUEUE, EXCHANGE, and the FORWARDER that leads to all of them.

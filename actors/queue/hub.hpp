@@ -12,6 +12,7 @@
 #include "actors/protocol/byte_semaphore.hpp"
 #include "actors/protocol/queues.hpp"
 #include "actors/protocol/storage_meter.hpp"
+#include "actors/queue/connection_table.hpp"
 #include "actors/queue/topology.hpp"
 #include "actors/queue/transient_memory.hpp"
 
@@ -74,6 +75,8 @@ struct queue_hub {
   /// The FORWARDER for all QUEUEs and EXCHANGEs.
   const queue_actor forwarder;
   topology routes;
+  const std::shared_ptr<connection_table> connections
+    = std::make_shared<connection_table>();
 
   // The memory for messages (decision 46).
   transient_memory transient;

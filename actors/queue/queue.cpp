@@ -7,6 +7,7 @@
 
 #include "actors/queue/aside_keeper.hpp"
 #include "actors/queue/intake.hpp"
+#include "actors/queue/queue_peek.hpp"
 #include "actors/queue/seal.hpp"
 #include "actors/queue/target_actor.hpp"
 #include "storage/model/limits.hpp"
@@ -85,6 +86,7 @@ private:
   void begin(const channel_status& log, std::optional<cursor> stored) override {
     auto at = stored.value_or(cursor{});
     core_.restore(at, log.earliest.value, log.end.value, aside_.all());
+    meter_ = traffic_meter{now_ms(), log.end.value};
     aside_.watch();
     // Even a cursor without a seal may still be on its way to the disk.
     seal_ = stored ? seal_state::sealed : seal_state::none;
@@ -156,6 +158,10 @@ private:
       return publish(x, number);
     case queue_verb::sync:
       return sync(x.sync, number);
+    case queue_verb::peek:
+    case queue_verb::release:
+    case queue_verb::offer:
+      return serve_operator(x, number);
     case queue_verb::purge:
       // Open deliveries are not purged, but they are not known yet.
       if (is_in_grace_)
@@ -177,13 +183,40 @@ private:
       made.state
         = core_.state_of(x.offset, static_cast<uint8_t>(x.sync.priority));
       made.report = report();
+      made.report.receivers
+        = x.peek.count > 0
+            ? inspector_.receivers(x.peek.count)
+            : inspector_.holder_of(
+                x.verb == queue_verb::trace ? x.offset : made.report.offset);
       made.is_retired = target_->is_lost();
     }
     answer(number, std::move(made));
   }
 
+  void serve_operator(queue_request& x, ticket number) {
+    // In the grace, messages that consumers hold still look ready.
+    if (is_in_grace_ || is_resting())
+      return answer(number, failure{ec::not_leader, "it is moving"});
+    if (x.verb == queue_verb::peek)
+      return std::make_shared<queue_peek>(*this, core_, aside_, std::move(x),
+                                          number)
+        ->start();
+    if (x.verb == queue_verb::release) {
+      inspector_.release(x.sync.id, x.sync.acked);
+      return store_and_answer(number, {.count = ready()});
+    }
+    queue_answer full{.count
+                      = inspector_.room_for(x.events, intake_.arriving())};
+    if (full.count == x.events.size())
+      return publish(x, number);
+    for (size_t i = 0; i < x.events.size(); ++i)
+      full.refused.push_back(i);
+    answer(number, std::move(full));
+  }
+
   queue_report report() {
     auto made = core_.report();
+    meter_.add_to(made, now_ms());
     auto say = [&](const char* reason, const std::string& message) {
       made.reason = reason;
       made.message = message;
@@ -254,6 +287,8 @@ private:
     }
     if (!ok)
       return answer(number, ok.error());
+    if (x.attaches)
+      inspector_.introduce(x);
     last_heard_node_ = x.node;
     auto& own = leases_[x.id] = {x.node, number};
     set_end(own, times_of(own).poll_ms);
@@ -344,6 +379,7 @@ private:
       step(now);
     else
       letters_permit_ = nullptr;
+    meter_.note(now, inspector_.totals());
     last_read_.reset();
     limit_cache();
     read_missing(delivers);
@@ -512,6 +548,8 @@ private:
                     .account_of(target_->namespace_name);
   queue_core core_{spec().rules, has_log(), account_.get()};
   intake intake_{core_};
+  queue_inspector inspector_{core_};
+  traffic_meter meter_{now_ms()};
   aside_keeper aside_{*this, core_.line()};
   std::map<uint64_t, lease> leases_; ///< By receiver.
   int64_t leases_due_ms_ = INT64_MAX;

@@ -239,7 +239,7 @@ void queue_core::hold(receiver& x, uint64_t offset) {
   const auto* body = line_.find(offset);
   auto stored_ms = body ? static_cast<int64_t>(body->event.stored_at.value) : 0;
   x.held.emplace_hint(x.held.end(), offset,
-                      open_message{line_.take(offset), stored_ms});
+                      open_message{line_.take(offset), stored_ms, step_ms_});
   line_.forget_body(offset);
 }
 
@@ -456,6 +456,7 @@ std::optional<int64_t> queue_core::hand_out_all(int64_t now_ms) {
 }
 
 std::optional<int64_t> queue_core::step(int64_t now_ms) {
+  step_ms_ = now_ms;
   choose_active();
   auto next_ms = hand_out_all(now_ms);
   if (!paused_.all().empty()) {

@@ -139,9 +139,12 @@ public:
   queue_report report() const;
 
 private:
+  friend class queue_inspector;
+
   struct open_message {
     std::optional<uint64_t> bytes;
     int64_t stored_ms = 0;
+    int64_t taken_ms = 0;
   };
 
   struct receiver {
@@ -151,6 +154,7 @@ private:
     std::map<uint64_t, open_message> held; ///< With those in the outbox.
     std::vector<queue_delivery> outbox;
     size_t outbox_bytes = 0;
+    std::optional<receiver_name> who; ///< None for the claim of a move.
 
     bool is_outbox_full() const {
       return outbox.size() >= limits::queue_batch_max
@@ -196,6 +200,7 @@ private:
   /// For each priority in a `rank`, who has got the last message.
   std::map<int64_t, uint64_t> served_;
   std::map<uint64_t, uint64_t> returns_; ///< By offset; none is 0.
+  int64_t step_ms_ = 0;                  ///< The time of the last step.
   uint64_t restored_end_ = 0;
   offset_set seen_earlier_; ///< An earlier QUEUE may have delivered these.
   /// Open messages whose time has to be read from the log, with their

@@ -7,6 +7,7 @@
 
 #include "actors/queue/queue_core.hpp"
 #include "actors/text/utf8.hpp"
+#include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
@@ -42,11 +43,61 @@ json::object oldest_of(const queue_report& x) {
   if (x.since_ms > 0)
     made["since"] = format_time(x.since_ms);
   made["reason"] = x.reason;
-  made["message"] = readable(x.message);
+  made["message"] = readable(x.message) + holder_in_words(x);
+  if (!x.receivers.empty())
+    made["holder"] = receiver_to_json(x.receivers.front());
   return made;
 }
 
+std::string address_of_client(const client_name& client) {
+  if (client.port == 0)
+    return client.host;
+  auto is_v6 = client.host.find(':') != std::string::npos;
+  return (is_v6 ? '[' + client.host + ']' : client.host) + ':'
+         + std::to_string(client.port);
+}
+
+/// A sentence may reach a terminal, so it has no control characters.
+std::string quoted_client_text(const std::string& bytes) {
+  auto is_plain = is_utf8(bytes) && is_clean_string(bytes);
+  return '\'' + (is_plain ? bytes : "base64:" + to_base64(bytes)) + '\'';
+}
+
 } // namespace
+
+json::object client_to_json(const client_name& client) {
+  return {{"connection", client.connection},
+          {"connectionName", to_stored(client.name)},
+          {"user", to_stored(client.user)},
+          {"address", address_of_client(client)},
+          {"node", client.node}};
+}
+
+json::object receiver_to_json(const receiver_report& receiver) {
+  auto item = client_to_json(receiver.who.client);
+  item["tag"] = to_stored(receiver.who.tag);
+  item["channel"] = receiver.who.channel;
+  item["unacknowledged"] = receiver.open;
+  if (receiver.since_ms > 0)
+    item["heldSince"] = format_time(receiver.since_ms);
+  return item;
+}
+
+std::string holder_in_words(const queue_report& report) {
+  if (report.receivers.empty() || report.receivers[0].who.client.host.empty())
+    return {};
+  const auto& holder = report.receivers[0];
+  const auto& client = holder.who.client;
+  auto text = holder.who.tag.empty()
+                ? "; basic.get"
+                : "; consumer " + quoted_client_text(holder.who.tag);
+  text += " of connection " + client.connection + " (";
+  if (!client.name.empty())
+    text += quoted_client_text(client.name) + ", ";
+  text += address_of_client(client) + ") got it";
+  return holder.since_ms > 0 ? text + " at " + format_time(holder.since_ms)
+                             : text;
+}
 
 message_state queue_core::state_of(uint64_t offset,
                                    std::optional<uint8_t> priority) const {
@@ -114,6 +165,7 @@ json::object queue_figures(const result<queue_report>& own,
   json::object made{{"messages", x.ready},
                     {"unacknowledged", x.open},
                     {"consumers", x.consumers},
+                    {"published", x.published},
                     {"delivered", x.delivered},
                     {"acknowledged", x.acked},
                     {"requeued", x.requeued},

@@ -15,4 +15,11 @@ namespace eventd::actors {
 json::object queue_figures(const result<queue_report>& own,
                            const queue_report* exchange, int64_t now_ms);
 
+json::object client_to_json(const client_name& client);
+json::object receiver_to_json(const receiver_report& receiver);
+
+/// Returns "; consumer 'a' of connection … got it at …", or an empty text if
+/// the report names no holder.
+std::string holder_in_words(const queue_report& report);
+
 } // namespace eventd::actors

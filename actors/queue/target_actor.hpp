@@ -32,6 +32,7 @@ public:
 
 protected:
   friend class aside_keeper;
+  friend class queue_peek;
 
   /// Stands for a request that is not answered yet. 0 stands for none.
   using ticket = uint64_t;

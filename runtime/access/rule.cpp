@@ -57,6 +57,8 @@ rule rule_for(const actors::resource_kind& kind,
   rule made{verbs, {std::string{kind.group}}};
   for (const auto* part : parts)
     made.resources.push_back(std::string{kind.plural} + part);
+  if (&kind == &actors::queue_kind)
+    made.resources.emplace_back("connections");
   return made;
 }
 

@@ -110,6 +110,7 @@ consumers::add_receiver(actors::target_ptr queue) {
     return ok.error();
   receiver_owner& owner = *this;
   auto made = std::make_shared<receiver>(client_, owner, std::move(queue));
+  made->channel = channel_;
   return receivers_.emplace_back(std::move(made));
 }
 
@@ -147,6 +148,7 @@ task<outcome<>> consumers::consume(const method& x, actors::target_ptr queue) {
     co_return made.error();
   auto& own = **made;
   own.is_consumer = true;
+  own.shown_tag = tag;
   own.is_exclusive = x.exclusive;
   own.no_ack = x.no_ack;
   own.prefetch = prefetch_;
@@ -345,13 +347,16 @@ bool consumers::deliver(receiver& x, const actors::queue_delivery& what,
   return true;
 }
 
-std::vector<uint64_t> consumers::offsets_of(const receiver& x) const {
-  std::vector<uint64_t> made;
+void consumers::list_open(const receiver& x, std::vector<uint64_t>& offsets,
+                          std::vector<uint64_t>& times_ms) const {
+  auto start_ms = static_cast<uint64_t>(client_.hub().wall_ms())
+                  - client_.bus().now_s() * 1'000;
   for (const auto* all : {&open_, &uncommitted_})
-    for (auto i = all->begin(); i != all->end() && made.size() < x.open; ++i)
-      if (i->second.from.get() == &x)
-        made.push_back(i->second.offset);
-  return made;
+    for (auto i = all->begin(); i != all->end() && offsets.size() < x.open; ++i)
+      if (i->second.from.get() == &x) {
+        offsets.push_back(i->second.offset);
+        times_ms.push_back(start_ms + i->second.at_s * 1'000);
+      }
 }
 
 outcome<> consumers::settle(uint64_t tag, bool multiple, verdict how,

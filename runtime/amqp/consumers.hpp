@@ -72,7 +72,8 @@ private:
   void state_wish(const receiver& x, actors::receiver_sync& out) override;
   bool deliver(receiver& x, const actors::queue_delivery& what,
                uint64_t ready) override;
-  std::vector<uint64_t> offsets_of(const receiver& x) const override;
+  void list_open(const receiver& x, std::vector<uint64_t>& offsets,
+                 std::vector<uint64_t>& times_ms) const override;
   void ended(receiver& x) override;
 
   outcome<receiver_ptr> add_receiver(actors::target_ptr queue);

@@ -11,6 +11,7 @@
 
 #include "runtime/amqp/channel.hpp"
 #include "runtime/amqp/handshake.hpp"
+#include "runtime/amqp/listed_connection.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -45,6 +46,7 @@ public:
         co_await take_frames();
       while (!is_over_ && co_await read());
     begin_closing();
+    listed_.remove();
     channels_.clear();
     co_await objects_.release_queues();
     co_await wait_until([this] { return unsent() == 0; });
@@ -85,6 +87,7 @@ public:
       x.pass_second();
     losses.pass_second(hub().routes);
     check_losses();
+    show_state();
   }
 
   void drain() override {
@@ -140,7 +143,21 @@ private:
     deadline_s_ = bus().now_s() + limits::linger_timeout_s;
     for (auto& [number, x] : channels_)
       x.end();
+    show_state();
     progress.notify();
+  }
+
+  void show_state() {
+    std::string_view state = "running";
+    if (is_closing_)
+      state = "closing";
+    else if (out_.is_blocked())
+      state = "blocked";
+    else if (is_throttled_ || !may_go_on())
+      state = "flow";
+    listed_.update(state, std::ranges::count_if(channels_, [](const auto& x) {
+                     return !x.second.has_ended();
+                   }));
   }
 
   task<> say_goodbye() {
@@ -241,8 +258,8 @@ private:
         own->second.refuse(done.error(), method_.id);
       else if (!done)
         abort(done.error(), method_.id);
-      else if (method_.id == channel_close)
-        channels_.erase(x.channel);
+      else if (method_.id == channel_close && channels_.erase(x.channel) > 0)
+        show_state();
     }
     input_.consume(input_.size() - rest.size());
   }
@@ -266,11 +283,23 @@ private:
       return {};
     }
     if (x.channel == 0 && x.type == frame_type::method)
-      return pending{opening_.take(method_)};
+      return pending{shake_hands()};
     if (x.channel == 0 || !opening_.is_done())
       return refusal{reply_code::unexpected_frame,
                      "expected a method of the connection"};
     return take_on_channel(x);
+  }
+
+  task<outcome<>> shake_hands() {
+    auto done = co_await opening_.take(method_);
+    if (done && method_.id == connection_start_ok)
+      listed_.set_properties(method_.table);
+    if (done && method_.id == connection_open)
+      listed_.add(peer_, opening_.heartbeat_s, [this](const std::string& why) {
+        if (is_live())
+          lock_out({reply_code::connection_forced, why});
+      });
+    co_return done;
   }
 
   /// A channel that the server has closed stays until it is opened again. The
@@ -311,6 +340,7 @@ private:
                      "the number of channels has reached channel_max, which is "
                        + std::to_string(opening_.channels_max)};
     channels_.try_emplace(number, *this, out_, objects_, number);
+    show_state();
     send(number, channel_open_ok, long_bytes{});
     return {};
   }
@@ -329,6 +359,7 @@ private:
   }
 
   handshake opening_{*this};
+  listed_connection listed_{*this};
   outlets out_{*this};
   declarations objects_{*this};
   std::map<uint16_t, channel> channels_;

@@ -5,6 +5,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "actors/protocol/named_fields.hpp"
 #include "actors/queue/queue.hpp"
 
 namespace eventd::runtime::amqp {
@@ -101,12 +102,8 @@ void receiver::flush() {
   x.is_exclusive = is_exclusive;
   x.is_forced = client_->is_dismissed();
   x.attaches = !is_attached_;
-  if (x.attaches) {
-    if (owner_)
-      x.held = owner_->offsets_of(*this);
-    for (const auto* more : {&x.acked, &x.rejected, &x.unseen})
-      add_offsets(x.held, *more);
-  }
+  if (x.attaches)
+    introduce(x);
   sent_.push_back({++requests_, x, client_->bus().now_ms()});
   asked_node_ = client_->hub().node_of(*target);
   client_->bus().asks().ask_then(
@@ -116,6 +113,20 @@ void receiver::flush() {
     client_->hub().forwarder, actors::atom::call_v,
     actors::queue_request{
       target, actors::queue_verb::sync, {}, std::exchange(next_, {})});
+}
+
+void receiver::introduce(actors::receiver_sync& sync) const {
+  auto name = client_->hub()
+                .connections->name_of(client_->id)
+                .value_or(actors::client_name{client_->id, "", client_->user,
+                                              client_->caller()->address()});
+  actors::receiver_intro intro{
+    {std::move(name), shown_tag, channel, prefetch, no_ack}};
+  if (owner_)
+    owner_->list_open(*this, sync.held, intro.held_ms);
+  for (const auto* more : {&sync.acked, &sync.rejected, &sync.unseen})
+    add_offsets(sync.held, *more);
+  sync.intro = actors::to_fields(intro);
 }
 
 void receiver::take(uint64_t number, const result<actors::queue_answer>& x) {

@@ -24,8 +24,11 @@ public:
   virtual bool deliver(receiver& x, const actors::queue_delivery& what,
                        uint64_t ready)
     = 0;
-  /// Returns the offsets that the client has got from it, and not settled.
-  virtual std::vector<uint64_t> offsets_of(const receiver& x) const = 0;
+  /// Adds the offsets that the client has got from it and not settled, and the
+  /// time of each delivery.
+  virtual void list_open(const receiver& x, std::vector<uint64_t>& offsets,
+                         std::vector<uint64_t>& times_ms) const
+    = 0;
   virtual void ended(receiver& x) = 0;
 };
 
@@ -68,7 +71,9 @@ public:
   bool was_displaced() const;
 
   const actors::target_ptr target;
-  std::string tag; ///< Set from consume-ok until the cancel.
+  std::string tag;       ///< Set from consume-ok until the cancel.
+  std::string shown_tag; ///< The same, but also before and afterwards.
+  uint16_t channel = 0;
   bool is_consumer = false;
   bool is_exclusive = false;
   bool no_ack = false;
@@ -93,6 +98,7 @@ private:
     bool is_stale = false;
   };
 
+  void introduce(actors::receiver_sync& sync) const;
   void take(uint64_t number, const result<actors::queue_answer>& x);
   void remember_acks(const std::vector<uint64_t>& offsets);
   void fail(const failure& why);

@@ -9,6 +9,7 @@
 #include "actors/queue/hub.hpp"
 #include "actors/queue/message.hpp"
 #include "actors/queue/priority_levels.hpp"
+#include "actors/queue/queue_status.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/text/utf8.hpp"
 #include "storage/model/calendar.hpp"
@@ -108,7 +109,8 @@ queue_fate fate_of_copy(const result<actors::queue_answer>& x,
     return {"done", "it was acknowledged, purged or dropped; the queue does "
                     "not record which"};
   if (x->state == message_state::open)
-    return {"unacknowledged", "a client has it, and has not acknowledged it"};
+    return {"unacknowledged", "a client has it, and has not acknowledged it"
+                                + actors::holder_in_words(x->report)};
   if (x->report.offset == offset && !x->report.message.empty())
     return {"waiting", actors::readable(x->report.message)};
   if (x->state == message_state::dying)

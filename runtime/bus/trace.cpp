@@ -231,6 +231,9 @@ private:
     auto fate = co_await fate_in_queue(search_, x, from.at, reader_.may_read);
     boost::json::object made;
     made["name"] = x.target->object->name();
+    if (const auto& name = x.target->spec().name;
+        name != x.target->object->name())
+      made["amqpName"] = actors::to_stored(name);
     made["kind"] = x.target->object->kind->name;
     made["state"] = fate.state;
     made["detail"] = fate.detail;

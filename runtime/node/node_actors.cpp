@@ -303,6 +303,8 @@ void node::spawn_controller() {
       = actors::member_versions{[x = cluster_.get()] { return x->nodes(); }};
   wiring.queues = queues_ = std::make_shared<actors::queue_hub>(
     *system_, forwarding, wiring.members, wall_ms, usable_memory());
+  locals_->set(actors::call_target::queue, actors::connections_name,
+               actors::serve_connections(*system_, queues_->connections));
   controller_ = system_->spawn(actors::controller, std::move(wiring));
   watch(controller_, "the controller");
   caf::anon_send(directory_, actors::atom::consult_v,

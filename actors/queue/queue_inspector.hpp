@@ -1,0 +1,67 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/queue/queue_core.hpp"
+#include "actors/queue/traffic_meter.hpp"
+
+namespace eventd::limits {
+
+/// A peek sees only so many of the next messages of a queue.
+inline constexpr uint64_t peek_depth_max = 131'072;
+
+/// Its answer ends at `queue_batch_max` messages, or once it has these bytes.
+inline constexpr uint64_t peek_bytes = uint64_t{1} << 20;
+
+} // namespace eventd::limits
+
+namespace eventd::actors {
+
+/// An operator's access to a `queue_core`: who has which message, and claims
+/// for a move. Nothing here counts as a delivery. Pure.
+class queue_inspector {
+public:
+  explicit queue_inspector(queue_core& core) : core_(core) {}
+
+  traffic_meter::totals totals() const {
+    return {core_.line_.end(), core_.counts_.delivered, core_.counts_.acked};
+  }
+
+  /// Call it when the core has accepted an attach.
+  void introduce(const receiver_sync& sync);
+
+  /// Returns the receiver that has the message, or an empty list.
+  std::vector<receiver_report> holder_of(uint64_t offset) const;
+
+  /// The receiver that has held a message longest comes first.
+  std::vector<receiver_report> receivers(size_t most) const;
+
+  /// Returns the offsets that a peek asks for.
+  /// @param except ascending
+  /// @param unread as for `queue_core::upcoming`
+  std::vector<uint64_t> select(const peek_query& query,
+                               const std::vector<uint64_t>& except,
+                               std::optional<uint64_t>& unread) const;
+
+  /// @param event has its offset and time
+  peeked_message describe(const event_batch& event) const;
+
+  /// Keeps these messages from consumers, as far as they are ready.
+  void claim(uint64_t id, const std::vector<uint64_t>& offsets);
+
+  /// Removes `done`, even if an earlier QUEUE had the claim. The rest of the
+  /// claim returns to its place.
+  void release(uint64_t id, const std::vector<uint64_t>& done = {});
+
+  /// Returns how many of the first events stay within the length limits.
+  size_t room_for(const std::vector<event_batch>& events,
+                  uint64_t arriving) const;
+
+private:
+  receiver_report report_of(uint64_t id, uint64_t offset) const;
+
+  queue_core& core_;
+};
+
+} // namespace eventd::actors
