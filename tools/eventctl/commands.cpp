@@ -55,7 +55,7 @@ void add_commands(tools::command app, globals& shared) {
   add_subscription(app, shared);
   add_failed(app, shared);
   add_scheduled(app, shared);
-  add_purge(app, shared);
+  add_queue_commands(app, shared);
   add_trace(app, shared);
   add_cluster(app, shared);
   add_backup(app, shared);

@@ -66,8 +66,15 @@ void add_cluster(tools::command app, const globals& shared);
 /// Adds `backup`, which saves the data of a running node in a file.
 void add_backup(tools::command app, const globals& shared);
 
-/// Adds `purge`, which drops the messages that wait in a queue.
-void add_purge(tools::command app, const globals& shared);
+/// Adds `connections`, `consumers`, `messages` and `purge`.
+void add_queue_commands(tools::command app, const globals& shared);
+
+/// Runs `connections`, which `get connections` means too.
+tools::exit_code list_connections(const globals& shared, bool all_namespaces);
+
+/// Returns the first consumers of a queue for `describe`, or an empty text.
+std::string describe_consumers(tools::http_client& server,
+                               const tools::object_ref& queue);
 
 /// Adds `reclaim`, which erases removed data from the files of all nodes.
 void add_reclaim(tools::command app, const globals& shared);

@@ -99,11 +99,13 @@ exit_code describe(const globals& shared,
     if (!events)
       std::cerr << "warning: its Events cannot be read: "
                 << tools::one_line(events.error()) << '\n';
-    auto failures = failures_of(*server, x.kind, *found);
+    auto more = x.kind.name == "Queue"
+                  ? describe_consumers(*server, {x.ns, "queues", x.name})
+                  : failures_of(*server, x.kind, *found);
     std::cout << std::exchange(separator, "\n")
               << description_of(*found, events ? *events : nullptr,
                                 runtime::wall_ms(), colors_of(shared))
-              << failures << std::flush;
+              << more << std::flush;
   }
   return outcome.code();
 }

@@ -156,6 +156,7 @@ std::string description_of(const json::value& object, const json::value& events,
       facts.push_back({title, std::move(text)});
   };
   add("Name:", text_at(object, {"metadata", "name"}));
+  add("AMQP name:", amqp_name_of(object));
   add("Namespace:", text_at(object, {"metadata", "namespace"}));
   add("Kind:", text_at(object, {"kind"}));
   add("API version:", text_at(object, {"apiVersion"}));

@@ -65,7 +65,7 @@ listings_of(discovery& kinds, const globals& shared, const get_options& x) {
 
 row_style style_of(const globals& shared, const listing& x, bool with_kind) {
   return {x.ns.empty() && x.kind.is_namespaced, with_kind,
-          format_of(shared) == output_format::wide};
+          format_of(shared) == output_format::wide, shared.output.empty()};
 }
 
 /// The objects of all answers as one value.
@@ -156,6 +156,9 @@ exit_code watch_one(const globals& shared, const get_options& x,
 }
 
 exit_code show(const globals& shared, const get_options& x) {
+  if (x.words == std::vector<std::string>{"connections"} && !x.watch
+      && x.labels.empty() && x.fields.empty())
+    return list_connections(shared, x.all_namespaces);
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());

@@ -99,9 +99,24 @@ void row_reader::read_columns(const json::array& definitions) {
     if (style_.wide || priority.empty() || priority == "0") {
       columns_.push_back({cell, name == "NAME"});
       header_.push_back(std::move(name));
+    } else if (kind_.name == "Queue" && name == "QUEUE") {
+      amqp_cell_ = cell;
     }
     ++cell;
   }
+}
+
+void row_reader::name_row(table_row& row, const std::string& amqp_name) {
+  auto& cell = row.at(style_.with_namespace ? 1 : 0);
+  auto name = (style_.with_kind ? kind_.qualified() + "/" : "") + amqp_name;
+  if (amqp_name.empty() || name == cell)
+    return;
+  if (style_.for_person) {
+    cell = std::move(name);
+    return;
+  }
+  row.push_back(amqp_name);
+  header_.resize(row.size(), kind_.name == "Queue" ? "QUEUE" : "EXCHANGE");
 }
 
 std::vector<table_row> row_reader::read_table(const json::value& answer) {
@@ -119,6 +134,8 @@ std::vector<table_row> row_reader::read_table(const json::value& answer) {
                       ? kind_.qualified() + "/" + text
                       : text);
     }
+    if (amqp_cell_ < cells.size())
+      name_row(row, text_of(cells[amqp_cell_]));
   }
   return out;
 }
@@ -127,13 +144,15 @@ std::vector<table_row> row_reader::read(const json::value& answer,
                                         int64_t now_ms) {
   if (text_at(answer, {"kind"}) == "Table")
     return read_table(answer);
-  auto rows
-    = rows_of(kind_.name, objects_in(answer), style_.with_namespace, now_ms);
+  auto objects = objects_in(answer);
+  auto rows = rows_of(kind_.name, objects, style_.with_namespace, now_ms);
   header_ = std::move(rows.front());
   rows.erase(rows.begin());
   if (style_.with_kind)
     for (auto& x : rows)
       x[style_.with_namespace ? 1 : 0].insert(0, kind_.qualified() + "/");
+  for (size_t i = 0; i < rows.size(); ++i)
+    name_row(rows[i], amqp_name_of(objects[i]));
   return rows;
 }
 

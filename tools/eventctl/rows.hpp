@@ -28,6 +28,9 @@ struct row_style {
   bool with_namespace = false; ///< In the first column.
   bool with_kind = false; ///< "channel.messaging.knative.dev/orders" as NAME.
   bool wide = false;      ///< All columns that the server has.
+  /// NAME is the name in AMQP. Otherwise that comes last, because scripts count
+  /// the columns, and pass NAME to kubectl.
+  bool for_person = false;
 };
 
 /// Turns the server's answers into rows. They may be Tables, lists or single
@@ -51,11 +54,13 @@ private:
 
   void read_columns(const boost::json::array& definitions);
   std::vector<table_row> read_table(const boost::json::value& answer);
+  void name_row(table_row& row, const std::string& amqp_name);
 
   kind kind_;
   row_style style_;
   table_row header_;
   std::vector<column> columns_; ///< Those that are shown.
+  size_t amqp_cell_ = SIZE_MAX; ///< A hidden column with the name in AMQP.
 };
 
 } // namespace eventd::eventctl

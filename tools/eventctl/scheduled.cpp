@@ -20,8 +20,7 @@ namespace {
 namespace json = boost::json;
 using tools::exit_code;
 
-/// The most that the server puts on one page.
-constexpr int64_t scheduled_page_max = 10'000;
+constexpr int64_t scheduled_limit_default = 10'000;
 
 struct scheduled_options {
   std::string channel;
@@ -29,31 +28,6 @@ struct scheduled_options {
   std::string source = "/eventctl";
   std::optional<int64_t> limit;
 };
-
-result<json::value> fetch_scheduled(tools::http_client& server,
-                                    const std::string& path, int64_t limit) {
-  json::array items;
-  for (std::string from;;) {
-    auto left = limit - static_cast<int64_t>(items.size());
-    auto page = fetch(
-      server,
-      path
-        + tools::query_of(
-          {{"limit", std::to_string(std::min(left, scheduled_page_max))},
-           {"from", from}}));
-    if (!page)
-      return page;
-    if (!page->is_object())
-      return failure{ec::internal, "the server's answer is not an object"};
-    const auto& more = array_at(*page, {"items"});
-    items.insert(items.end(), more.begin(), more.end());
-    from = text_at(*page, {"next", "from"});
-    if (from.empty() || more.empty() || std::ssize(items) >= limit) {
-      page->get_object()["items"] = std::move(items);
-      return page;
-    }
-  }
-}
 
 void print_scheduled(const json::value& list, const std::string& channel) {
   std::vector<table_row> rows{
@@ -104,10 +78,10 @@ exit_code run_scheduled(const globals& shared, const scheduled_options& x,
     return tools::report(channel.error());
   auto path = channel->events_path();
   path.replace(path.rfind('/'), path.npos, "/scheduled");
-  auto said
-    = verb == "list"
-        ? fetch_scheduled(*server, path, x.limit.value_or(scheduled_page_max))
-        : act_on_one(*server, path, x, verb);
+  auto said = verb == "list"
+                ? fetch_pages(*server, path, "from",
+                              x.limit.value_or(scheduled_limit_default))
+                : act_on_one(*server, path, x, verb);
   if (!said) {
     auto why = said.error();
     if (why.field == "source")

@@ -89,6 +89,14 @@ std::string to_text(std::vector<table_row> rows, bool colors,
   return out;
 }
 
+std::string amqp_name_of(const json::value& resource) {
+  auto name = text_at(resource, {"kind"}) == "Queue"
+                ? text_at(resource, {"spec", "name"})
+                : text_at(resource,
+                          {"metadata", "annotations", "amqp.eventd.dev/name"});
+  return name == text_at(resource, {"metadata", "name"}) ? "" : name;
+}
+
 std::string short_age(int64_t ms) {
   auto s = std::max<int64_t>(ms / 1'000, 0);
   if (s < 120)

@@ -40,6 +40,9 @@ const boost::json::value* find_at(const boost::json::value& from,
 const boost::json::array& array_at(const boost::json::value& from,
                                    std::initializer_list<const char*> path);
 
+/// The name of a queue or exchange in AMQP, or "" if it is that of the object.
+std::string amqp_name_of(const boost::json::value& resource);
+
 /// 90 s as "90s", 3 h as "3h", as kubectl shows ages.
 std::string short_age(int64_t ms);
 

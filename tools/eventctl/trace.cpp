@@ -68,8 +68,9 @@ branch follower_branch(const json::value& x, const std::string& identity,
                : attempts == "1" ? "1 attempt" + phrase(", at ", x, "at")
                                  : phrase("", x, "attempts", " attempts")
                                      + phrase(", the last at ", x, "at");
-  branch out{phrase("", x, "kind", " ") + phrase("", x, "name") + ": "
-               + state_text(x, colors) + phrase(", offset ", x, "offset"),
+  branch out{phrase("", x, "kind", " ") + phrase("", x, "name")
+               + phrase(" (", x, "amqpName", ")") + ": " + state_text(x, colors)
+               + phrase(", offset ", x, "offset"),
              {phrase("", x, "detail"),
               is_filtered ? "" : phrase("subscriber: ", x, "subscriber"), tried,
               phrase("error: ", x, "error"), phrase("answer: ", x, "answer")}};

@@ -12,6 +12,7 @@ import { useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from '
 
 import { type ApiError, json, root, token } from './api';
 import { Cluster } from './cluster';
+import { Connections } from './connections';
 import { Flow } from './flow';
 import { count } from './format';
 import { objectsMax } from './listing';
@@ -36,6 +37,7 @@ const pages: { id: string; label: string; icon: IconName; Body: FunctionComponen
   { id: 'channels', label: 'Channels', icon: 'log', Body: Channels },
   { id: 'subscriptions', label: 'Subscriptions', icon: 'subscription', Body: Subscriptions },
   { id: 'queues', label: 'Queues', icon: 'queue', Body: Queues },
+  { id: 'connections', label: 'Connections', icon: 'connection', Body: Connections },
   { id: 'groups', label: 'Groups', icon: 'group', Body: Groups },
   { id: 'objects', label: 'Objects', icon: 'objects', Body: Objects },
   { id: 'cluster', label: 'Cluster', icon: 'cluster', Body: Cluster },

@@ -8,15 +8,26 @@ import { type Binding, type Item, type Reference, keyOf, keyOfLog, shownName } f
 
 const setting = (x: Item, name: string) => x.object.metadata.annotations?.[`amqp.eventd.dev/${name}`];
 
-let index = { items: [] as Item[], names: new Map<string, string>() };
+let index = { items: [] as Item[], objects: new Map<string, string>(), shown: new Map<string, string>() };
+
+function names() {
+  const { items } = world;
+  if (index.items !== items) {
+    const renamed = items.filter((x) => shownName(x) !== x.name);
+    index = {
+      items, objects: new Map(renamed.map((x) => [keyOf(x.ns, x.kind.name, shownName(x)), x.name])),
+      shown: new Map(renamed.map((x) => [keyOf(x.ns, x.kind.name, x.name), shownName(x)])),
+    };
+  }
+  return index;
+}
 
 /** Finds the object for a name in AMQP. */
-export function amqpRef(ns: string, name: string, kind = 'Channel'): Reference {
-  const { items } = world;
-  if (index.items !== items)
-    index = { items, names: new Map(items.map((x) => [keyOf(x.ns, x.kind.name, shownName(x)), x.name])) };
-  return { kind, name: index.names.get(keyOf(ns, kind, name)) ?? name };
-}
+export const amqpRef = (ns: string, name: string, kind = 'Channel'): Reference => (
+  { kind, name: names().objects.get(keyOf(ns, kind, name)) ?? name });
+
+/** The reverse. Any other object keeps its name. */
+export const amqpNameOf = (ns: string, to: Reference) => names().shown.get(keyOf(to.namespace || ns, to.kind, to.name)) ?? to.name;
 
 /** Returns the bindings that lead to a queue or an exchange. */
 export const bindingsOf = (x: Item): Binding[] => (
@@ -28,8 +39,8 @@ export function alternateOf(x: Item) {
 }
 
 /** The default exchange leads to the queue that the key names. */
-export function deadLettersOf({ ns, object: { spec } }: Item) {
-  const { 'x-dead-letter-exchange': exchange, 'x-dead-letter-routing-key': key } = spec?.arguments ?? {};
+export function deadLettersOf({ ns, figures, object: { spec } }: Item) {
+  const [exchange, key] = ['dead-letter-exchange', 'dead-letter-routing-key'].map((x) => figures.settings?.[x] ?? spec?.arguments?.[`x-${x}`]);
   return exchange ? amqpRef(ns, String(exchange)) : key ? amqpRef(ns, String(key), 'Queue') : undefined;
 }
 

@@ -8,7 +8,7 @@ import { Events } from './events';
 import { bytes, count, perSecond } from './format';
 import { CreateLink, ItemList, columns, storedEvents } from './lists';
 import { historyOf, rateOf, world } from './live';
-import { type Item, keyOfItem } from './model';
+import { type Item, keyOfItem, shownName } from './model';
 import type { View } from './object';
 import { Scheduled } from './scheduled';
 import { canCall, canOnKind, kindById } from './session';
@@ -36,7 +36,7 @@ async function publish(log: Item, { data, contentType, ...attributes }: Values) 
 }
 
 const Publish = ({ item, action }: { item: Item; action: Action<string> }) => (
-  <Ask label="Publish an event" title={`Publish to ${item.name}`} verb="Publish" look="primary"
+  <Ask label="Publish an event" title={`Publish to ${shownName(item)}`} verb="Publish" look="primary"
     may={canCall(item, 'create', 'events')} action={action} work={(values) => publish(item, values)}>
     <p class="muted">Subscribers get it like any other event.</p>
     <div class="pair">

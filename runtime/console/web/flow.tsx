@@ -52,7 +52,7 @@ function boxOf(x: Item): Box {
     longestNote: x.kind.role === 'log' || x.kind.role === 'subscription' || x.kind.role === 'queue'
       ? `${x.kind.name} · ${urgency(x.health) < 2 ? label.replace(/\d/g, '0') : '00000/s'}` : undefined,
     note: [x.kind.name, urgency(x.health) < 2 ? label : figure].filter(Boolean).join(' · '),
-    title: `${x.kind.name} ${x.ns}/${x.name}: ${label}. ${detail ?? ''}`,
+    title: `${x.kind.name} ${x.ns}/${shownName(x)}: ${label}. ${detail ?? ''}`,
   };
 }
 

@@ -46,7 +46,7 @@ const rate = (title: string, name: 'endOffset' | 'delivered'): Column<Item> => (
 export const storedEvents = ({ figures: x }: Item) => x.endOffset && x.endOffset - (x.earliestOffset ?? 0);
 
 export const columns = {
-  name: { title: 'Name', value: (x) => `${x.ns} ${x.name}`, cell: (x) => <Name of={x} /> },
+  name: { title: 'Name', value: (x) => `${x.ns} ${shownName(x)}`, cell: (x) => <Name of={x} /> },
   kind: { title: 'Kind', value: (x) => x.kind.name, cell: (x) => x.kind.name, look: 'extra' },
   state: { title: 'State', value: (x) => urgency(x.health), cell: (x) => <Badge {...x.health} /> },
   published: rate('Published', 'endOffset'),

@@ -33,15 +33,21 @@ type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'parti
   | 'deadLettered' | 'givenUp' | 'skipped' | 'failed' | 'failedLacking' | 'failuresInRow'
   | 'filterPassed' | 'filterRejected' | 'filterErrors' | 'events' | 'corruptOffset'
   | 'pending' | 'retrying' | 'refused' | 'messages' | 'unacknowledged' | 'consumers' | 'bindings' | 'acknowledged'
-  | 'requeued' | 'dropped' | 'scheduled' | 'members' | 'senders';
+  | 'requeued' | 'dropped' | 'scheduled' | 'members' | 'senders' | 'published';
 type Texts = 'engine' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
-  | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue';
+  | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue' | 'type' | 'policy' | 'operatorPolicy';
+
+export interface Client { connection: string; connectionName: string; user: string; address: string; node: number }
+export interface Holder extends Client { tag: string; channel: number; unacknowledged: number; heldSince?: string }
 
 /** `status.eventd` of any kind. */
 export interface Figures
   extends Partial<Record<Counters, number>>, Partial<Record<Texts, string>> {
-  paused?: boolean;
-  oldestWaiting?: { offset: number; partition?: number; since?: string; reason: string; message: string };
+  /** A queue counts its messages that pause. */
+  paused?: boolean | number;
+  settings?: Record<string, unknown>;
+  ignoredArguments?: string[];
+  oldestWaiting?: { offset: number; partition?: number; since?: string; reason: string; message: string; holder?: Holder };
   oldestUnrouted?: Figures['oldestWaiting'];
   lastLoss?: { at: string; message: string };
   byPartition?: Figures[];
@@ -124,8 +130,9 @@ function healthOfQueue(x: Figures): Health | undefined {
   const pending = messages + unacknowledged;
   const detail = sentences(x.lastError, x.oldestUnrouted?.message,
     pending ? waitingOf({ ...x, pending }, 'message') : x.oldestWaiting?.message,
+    x.paused && `Consumers keep giving back ${counted(+x.paused, 'message')}, so others go first`,
     ageMs(x.lastLoss?.at) < 2 * minuteMs && x.lastLoss!.message);
-  return label === 'OK' ? undefined : { tone: /^(No|Behind|Waiting|Dropping)/.test(label) ? 'warn' : 'bad', label, detail };
+  return label === 'OK' ? undefined : { tone: /^(No|Behind|Waiting|Dropping|Messages)/.test(label) ? 'warn' : 'bad', label, detail };
 }
 
 /** A source stays Ready while single events fail. One that its sink has refused is lost. */

@@ -12,7 +12,7 @@ import { Edit, Warnings, drafts, toYaml, warnedAtCreation } from './editor';
 import { count, moment } from './format';
 import { groupView } from './group';
 import { record } from './live';
-import { type Condition, type Item, type Kind, type Manifest, itemOf, linkTo, pathOf } from './model';
+import { type Condition, type Item, type Kind, type Manifest, itemOf, linkTo, pathOf, shownName } from './model';
 import { queueView } from './queue';
 import { canCall, canOnKind, kindById } from './session';
 import { type Action, everywhere, go, link, route, useAction, usePoll } from './state';
@@ -80,7 +80,7 @@ function listOf(kind: Kind, ns: string) {
   return link(page ? [ns, page] : [ns, 'objects', kind.id]);
 }
 
-function Delete({ item: { kind, ns, name, object } }: { item: Item }) {
+function Delete({ item, item: { kind, ns, name, object } }: { item: Item }) {
   async function remove() {
     await request(pathOf(kind, ns, name), { method: 'DELETE' });
     drafts.delete(object.metadata.uid);
@@ -91,7 +91,7 @@ function Delete({ item: { kind, ns, name, object } }: { item: Item }) {
     : kind.role === 'queue' ? 'Its messages are deleted with it. '
       : kind.name === 'Namespace' ? 'All its objects and events are deleted with it. ' : '';
   return (
-    <Ask label="Delete" title={`Delete ${kind.name} ${name}?`} verb="Delete" look="danger"
+    <Ask label="Delete" title={`Delete ${kind.name} ${shownName(item)}?`} verb="Delete" look="danger"
       may={canOnKind(ns, 'delete', kind, name)} action={useAction()} work={remove}>
       <p>{loses}You cannot undo this.</p>
     </Ask>);
@@ -110,7 +110,8 @@ function Loaded({ item, above, error }: { item: Item; above: preact.ComponentChi
   const { health, object: { metadata: { uid } } } = item;
   useEffect(() => () => void warnedAtCreation.delete(uid), [uid]);
   return (
-    <Page title={item.name} above={above} badge={health.tone !== 'idle' && <Badge {...health} />}
+    <Page title={shownName(item)} above={<>{above}{shownName(item) !== item.name && ` · object ${item.name}`}</>}
+      badge={health.tone !== 'idle' && <Badge {...health} />}
       actions={<><Delete item={item} />{Actions && <Actions item={item} action={action} />}</>}>
       <PollProblem error={error} />
       <Warnings of={warnedAtCreation.get(uid)} />

@@ -6,6 +6,7 @@
 import { useState } from 'preact/hooks';
 
 import { Pace } from './api';
+import { amqpNameOf } from './bindings';
 import { Create } from './editor';
 import { count } from './format';
 import { type Table, asTable, objectsMax } from './listing';
@@ -31,18 +32,19 @@ function Rows({ kind, ns }: { kind: Kind; ns: string }) {
   const listing = usePoll<Listing>('', async (last) => last && !pace.isDue ? last
     : JSON.parse(await pace.read(pathOf(kind, ns), { query: { limit: objectsMax }, headers: asTable })), 3000);
   const linkOf = ({ object: { metadata } }: Row) => link([metadata.namespace ?? ns, kind.id, metadata.name]);
+  const nameOf = (x: Row) => amqpNameOf(x.object.metadata.namespace ?? ns, { kind: kind.name, name: String(x.cells[0]) });
   function show({ columnDefinitions, rows, metadata }: Listing) {
     const columns: Column<Row>[] = columnDefinitions.flatMap(({ name: title, type, priority }, i) => priority ? [] : {
       title: title.replaceAll('_', ' '), look: type === 'integer' ? 'number' : '',
       value: (x) => title === 'Age' ? -Date.parse(x.object.metadata.creationTimestamp ?? '') || 0 : x.cells[i] ?? '',
-      cell: (x) => i === 0 ? <a class="name" href={linkOf(x)}>{x.cells[i]}</a> : <Cell title={title} text={String(x.cells[i] ?? '')} />,
+      cell: (x) => i === 0 ? <a class="name" href={linkOf(x)}>{nameOf(x)}</a> : <Cell title={title} text={String(x.cells[i] ?? '')} />,
     });
     const namespaceOf = (x: Row) => x.object.metadata.namespace;
     if (kind.isNamespaced && ns === everywhere)
       columns.unshift({ title: 'Namespace', value: namespaceOf, cell: namespaceOf });
     return <>
       {metadata.continue && <Notice tone="warn">These are only the first {count(objectsMax)}.</Notice>}
-      <List rows={rows ?? []} columns={columns} linkOf={linkOf} keyOf={linkOf} textOf={(x) => `${namespaceOf(x) ?? ''}/${x.cells.join(' ')}`}
+      <List rows={rows ?? []} columns={columns} linkOf={linkOf} keyOf={linkOf} textOf={(x) => `${namespaceOf(x) ?? ''}/${x.cells.join(' ')} ${nameOf(x)}`}
         empty={<Empty icon="objects" title={`No ${kind.plural} here`}><CreateLink kind={kind.id} /></Empty>} />
     </>;
   }

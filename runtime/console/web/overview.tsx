@@ -5,7 +5,7 @@ import { Chart } from './chart';
 import { bytes, compact, count, counted, sum } from './format';
 import { CreateLink, columns, scopeAndAge } from './lists';
 import { logs, metric, node, rateOf, withRole, world } from './live';
-import { type Health, type Item, linkTo, urgency } from './model';
+import { type Health, type Item, linkTo, urgency, shownName } from './model';
 import { canOnKind, kindById } from './session';
 import { link, route } from './state';
 import { type Column, Table } from './table';
@@ -41,7 +41,7 @@ function findingsOfNodes() {
 
 function Attention() {
   const found = [...findingsOfNodes(), ...[...world.others, ...world.items].filter((x) => urgency(x.health) < 2).map((x) => (
-    { ...x.health, what: `${x.kind.name} ${x.ns}/${x.name}`, href: linkTo(x, { tab: x.health.tab }) }))]
+    { ...x.health, what: `${x.kind.name} ${x.ns}/${shownName(x)}`, href: linkTo(x, { tab: x.health.tab }) }))]
     .sort((a, b) => urgency(a) - urgency(b));
   const limit = route().query.all ? 1000 : findingsShown;
   if (found.length === 0)

@@ -6,10 +6,12 @@
 import { amqpRef, bindingsOf, deadLettersOf } from './bindings';
 import { channelView } from './channel';
 import { Chart } from './chart';
+import { Consumers, HeldBy } from './connections';
 import { count, moment, perSecond } from './format';
 import { RolePage, columns, number } from './lists';
 import { historyOf, rateOf } from './live';
-import { type Item, shownName } from './model';
+import { Messages } from './messages';
+import type { Item } from './model';
 import type { View } from './object';
 import { Table } from './table';
 import { Card, Facts, ObjectLink, Tile } from './ui';
@@ -26,7 +28,7 @@ export const Queues = () => (
 
 const Summary = ({ item, item: { figures: x } }: { item: Item }) => (
   <div class="tiles">
-    <Tile label="Messages" value={count(x.messages)} note="wait for a consumer" />
+    <Tile label="Messages" value={count(x.messages)} note={x.paused ? `${count(+x.paused)} paused after many returns` : 'wait for a consumer'} />
     <Tile label="Unacknowledged" value={count(x.unacknowledged)} />
     <Tile label="Consumers" value={count(x.consumers)} />
     <Tile label="Delivered" value={perSecond(rateOf(item, 'delivered'))} note={`${count(x.delivered)} in all`} />
@@ -44,16 +46,19 @@ function Delivery({ item }: { item: Item }) {
       <Chart title="Depth" history={historyOf(item)} lines={[{ name: 'lag', label: 'messages', colour: 'amber' }]} />
       <Card title="Queue">
         <Facts rows={{
-          'Name in AMQP': shownName(item),
-          'Type': typeOf(item) + (spec?.autoDelete ? ', auto-delete' : ''),
-          'Messages are': spec?.memory && `in the memory of node ${spec.memory.node}, so you cannot browse or trace them`,
+          'Type': [typeOf(item), x.type, spec?.autoDelete && 'auto-delete'].filter(Boolean).join(', '),
+          'Messages are': spec?.memory && `in the memory of node ${spec.memory.node}, so you cannot replay or trace them`,
           'Dead letters': dead && <ObjectLink ns={ns} to={dead} />,
           'Arguments': given.length > 0 && given,
+          'Policy': x.policy, 'Operator policy': x.operatorPolicy,
+          'In effect': (x.policy ?? x.operatorPolicy) && pairs(x.settings),
+          'Without effect': x.ignoredArguments?.join(', '),
         }} />
       </Card>
       <Card title="Outcomes">
         <Facts rows={{
-          'Oldest message': oldest && `offset ${oldest.offset}, since ${moment(oldest.since)}: ${oldest.message}`,
+          'Oldest message': oldest && `offset ${oldest.offset}, since ${moment(oldest.since)}${oldest.holder ? '' : `: ${oldest.message}`}`,
+          'Held by': oldest?.holder && <HeldBy ns={ns} of={oldest.holder} />,
           'Acknowledged': count(x.acknowledged), 'Requeued': count(x.requeued), 'Dead letters': count(x.deadLettered),
           'Dropped': count(x.dropped), 'Refused': count(x.refused),
           'Last loss': x.lastLoss && `${moment(x.lastLoss.at)}: ${x.lastLoss.message}`,
@@ -69,8 +74,12 @@ function Delivery({ item }: { item: Item }) {
   </>;
 }
 
+const tabs = [
+  { id: 'delivery', label: 'Delivery', Body: Delivery }, { id: 'messages', label: 'Messages', Body: Messages },
+  { id: 'consumers', label: 'Consumers', Body: Consumers }];
+
 /** A queue with a log also has the tabs of a channel. */
 export function queueView(item: Item): View {
   const log = item.object.spec?.memory ? { tabs: [] } : channelView;
-  return { ...log, Summary, tabs: [{ id: 'delivery', label: 'Delivery', Body: Delivery }, ...log.tabs.filter((x) => x.id !== 'subscribers')] };
+  return { ...log, Summary, tabs: [...tabs, ...log.tabs.filter((x) => x.id !== 'subscribers')] };
 }

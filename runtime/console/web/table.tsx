@@ -29,7 +29,7 @@ interface Props<T> {
 
 export function Table<T>({ rows, columns, keyOf, linkOf, heading = (x) => x.head ?? x.title }: Props<T>) {
   function open(event: MouseEvent, row: T) {
-    if (linkOf && !(event.target as Element).closest('a, button') && !String(getSelection()))
+    if (linkOf && !(event.target as Element).closest('a, button, dialog') && !String(getSelection()))
       go(linkOf(row));
   }
   return (

@@ -4,6 +4,7 @@
 // Where an event went, as a tree.
 
 import { json } from './api';
+import { amqpNameOf } from './bindings';
 import { PartitionField } from './events';
 import { counted, cut, moment } from './format';
 import { type Item, type Tone, callPath, linkTo } from './model';
@@ -48,7 +49,7 @@ function Branch({ of, ns }: { of: Delivery; ns: string }) {
         <div>
           <div class="row">
             <a class="name" href={link([ns, `${of.kind.toLowerCase()}s`, of.name], { tab: of.state === 'failed' ? 'failed' : '' })}>
-              <span class="muted">{of.kind}</span> {of.name}
+              <span class="muted">{of.kind}</span> {amqpNameOf(ns, of)}
             </a>
             <Badge tone={tone} label={of.state.replace('-', ' ')} />
             {of.through && <span class="muted">through {of.through.replace(/^triggers\//, '')}</span>}
@@ -72,6 +73,7 @@ function Branch({ of, ns }: { of: Delivery; ns: string }) {
 function Stored({ step: { event: x, subscriptions = [], hiddenQueues, via = '', target, unknown } }: { step: Step }) {
   if (!x)
     return <li><div class="step idle"><Icon name="idle" /><p><b>{target}</b> <span class="muted">({via}) is not followed: {unknown}</span></p></div></li>;
+  const log = `${x.namespace}/${amqpNameOf(x.namespace, { kind: x.resource === 'queues' ? 'Queue' : 'Channel', name: x.channel })}`;
   const place = link([x.namespace, x.resource, x.channel], { tab: 'events', event: x.offset, in: x.partition });
   return (
     <li>
@@ -83,8 +85,8 @@ function Stored({ step: { event: x, subscriptions = [], hiddenQueues, via = '', 
             {x.subject && <><span class="muted">about</span><code>{cut(x.subject, 80)}</code></>}
           </div>
           <p class="muted">
-            {x.deliverAt ? `It is scheduled, and enters ${x.namespace}/${x.channel} at ${moment(x.deliverAt)}.` : <>
-              {ways[via] ?? 'It is'} stored in <a href={place}>{x.namespace}/{x.channel} at offset {x.offset}
+            {x.deliverAt ? `It is scheduled, and enters ${log} at ${moment(x.deliverAt)}.` : <>
+              {ways[via] ?? 'It is'} stored in <a href={place}>{log} at offset {x.offset}
                 {x.partition !== undefined && ` of partition ${x.partition}`}</a>{x.storedAt && `, since ${moment(x.storedAt)}`}.
             </>}
             {!via && x.cause && ` It came from ${x.cause.namespace}/${x.cause.subscription}, for its offset ${x.cause.offset}.`}

@@ -7,6 +7,7 @@ import type { ComponentChildren as Children } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 import type { ApiError } from './api';
+import { amqpNameOf } from './bindings';
 import { count } from './format';
 import { type Destination, type Health, type Reference, type Tone, referenceOf } from './model';
 import { kindByName } from './session';
@@ -18,6 +19,7 @@ export const icons = {
   log: 'M12 3l9 4.5-9 4.5-9-4.5zM3 12l9 4.5 9-4.5M3 16.5l9 4.5 9-4.5',
   subscription: 'M21 3L10 14M21 3l-7 18-4-7-7-4z',
   queue: 'M2 6h20v12H2zM9 10v4M13 10v4M17 10v4',
+  connection: 'M9 2v5M15 2v5M6 7h12v4a6 6 0 01-12 0zM12 17v5',
   group: 'M9 11a4 4 0 100-8 4 4 0 000 8M2 21v-1a5 5 0 015-5h4a5 5 0 015 5v1M16 3.2a4 4 0 010 7.6M22 21v-1a5 5 0 00-3-4.6',
   objects: 'M12 2l9 5v10l-9 5-9-5V7zM3 7l9 5 9-5M12 12v10',
   cluster: 'M3 4h18v6H3zM3 14h18v6H3zM7 7h.01M7 17h.01',
@@ -199,7 +201,7 @@ export function Ask({ label, title, verb, may, look, isSmall, action, work, chil
 
 export function ObjectLink({ ns, to }: { ns: string; to: Reference }) {
   const kind = kindByName(to.kind, to.apiVersion);
-  const text = <><span class="muted">{to.kind}</span> {to.namespace && to.namespace !== ns && `${to.namespace}/`}{to.name}</>;
+  const text = <><span class="muted">{to.kind}</span> {to.namespace && to.namespace !== ns && `${to.namespace}/`}{amqpNameOf(ns, to)}</>;
   return kind ? <a href={link([to.namespace || ns, kind.id, to.name])}>{text}</a> : text;
 }
 

@@ -152,7 +152,8 @@ TEST_CASE("a command line that is not understood is told in the user's words",
   CHECK(refusal_of({"aply", "-f", "x"})
         == "eventctl: 'aply' is not a command; there are apply, create, get, "
            "describe, delete, publish, read, watch, members, call, work, "
-           "drain, subscription, trigger, failed, scheduled, purge, trace, "
+           "drain, subscription, trigger, failed, scheduled, connections, "
+           "consumers, messages, purge, trace, "
            "cluster, backup, reclaim, "
            "kubeconfig");
   CHECK(refusal_of({"sub", "stop", "billing"})
