@@ -38,10 +38,19 @@ TEST_CASE_METHOD(tests::actor_fixture,
        {&sync.held, &sync.acked, &sync.rejected, &sync.requeued, &sync.unseen})
     *x = {++offset};
   queue_report report{1, 2, 3, 4, 5, 6, 7, 8, 9, "l", 10, "r", "m", 11, 12};
+  sync.priority = -1;
+  report.paused = 13;
+  sync.intro = "i";
+  report.published = report.publish_rate = 14;
+  report.deliver_rate = report.ack_rate = 15;
+  report.idle_ms = 16;
+  receiver_name who{{"c", "n", "u", "h", 1, 2}, "t", 3, 4, true};
+  report.receivers = {{who, true, true, true, -5, 6, 7, 8}};
   CHECK(every_field::fully_set(sync));
   CHECK(every_field::fully_set(report));
   for (const auto& x : {queue_request{},
                         {nullptr, queue_verb::sync, {}, {.acked = {0}}},
+                        {.verb = queue_verb::peek, .peek = {1, 2, 0, 0}},
                         {nullptr,
                          queue_verb::trace,
                          {event, event},
@@ -54,6 +63,7 @@ TEST_CASE_METHOD(tests::actor_fixture,
   std::vector<queue_delivery> deliveries{{0, event}, {1, event, 2, true}};
   for (const auto& x :
        {queue_answer{},
+        {.messages = {{{0, event}, 1, message_state::open}}, .end = 2},
         {deliveries, {0, 1}, 3, true, message_state::dying, report, true}})
     check(call_part::answer, x);
   queue_request unknown{nullptr, queue_verb{99}};

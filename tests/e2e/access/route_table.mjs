@@ -64,6 +64,11 @@ export const table = [
   [`POST ${v1}/channels/c/scheduled/send?id=missing&source=s`, 404, 'edit', [publish, 'delete channels/events c']],
   [`GET ${v1}/channels/c/scheduled/event?id=missing&source=s`, 404, 'view', 'get channels/events c'],
   [`POST ${v1}/queues/missing/purge`, 404, 'edit', 'create queues/consumers missing'],
+  [`POST ${v1}/queues/missing/move?all=true`, 404, 'edit', 'create queues/consumers missing'],
+  [`GET ${v1}/queues/missing/consumers`, 404, 'view', 'get queues/consumers missing'],
+  ...['', '/0', '/0/body'].map((x) => [`GET ${v1}/queues/missing/messages${x}`, 404, 'view', 'get queues/events missing']),
+  [`GET ${v1}/connections`, 200, 'view', 'get connections'],
+  [`DELETE ${v1}/connections/missing`, 404, 'edit', 'delete connections missing'],
   // They share their names with the channel and the subscription, but not their rights.
   ['POST /npm/brokers/c', 202, 'edit', 'create brokers/events c', event(1)],
   [`GET ${v1}/brokers/c/events`, 200, 'view', 'get brokers/events c'],
@@ -168,6 +173,7 @@ export const table = [
 
   ['POST /v1/backup?wrong', 400, 'right', 'create backups'],
   ['POST /v1/backup/confirm?wrong', 400, 'right', 'create backups'],
+  ['GET /v1/connections', 200, 'right', 'get connections'],
   ['POST /v1/reclaim?wrong', 400, 'right', 'create reclaims'],
   // The node is not part of a cluster.
   ['GET /v1/cluster', 404, 'right', 'get cluster'],

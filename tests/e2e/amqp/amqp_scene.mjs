@@ -122,9 +122,9 @@ export class AmqpScene extends User {
    * Returns a channel on a new connection, which is its `link`. Its inbox `news` gets
    * `return`, `blocked`, `unblocked`, and `closed` with a `scope`, `code` and `message`.
    */
-  async client({ confirms = true, credentials, ...login } = {}) {
+  async client({ confirms = true, credentials, clientProperties, ...login } = {}) {
     const link = await inTime(
-      amqp.connect(this.amqpUrl(login), { noDelay: true, credentials }), 'the login');
+      amqp.connect(this.amqpUrl(login), { noDelay: true, credentials, clientProperties }), 'the login');
     const cut = () => void link.connection.stream.destroy(new Error('cut by the test'));
     this.t.after(cut);
     const news = new Inbox();

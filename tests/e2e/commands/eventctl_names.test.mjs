@@ -32,7 +32,7 @@ const commands = {
     ['watch % --from 99', { err: /beyond the end/ }],
     ['scheduled cancel % --id x', { err: /waits for case\d+\/c/ }],
     ['create channel %', { err: /exists already/ }]],
-  'queue invoice_jobs': [...logCommands, 'get queue %', 'purge %'],
+  'queue invoice_jobs': [...logCommands, 'get queue %', 'purge %', 'consumers %', 'messages list %'],
   'subscription s': ['sub pause %', 'sub resume %', 'sub seek % --to latest', 'failed list %',
     'failed retry %', 'failed drop subscription %', 'describe subscription %'],
   'trigger t': ['trigger pause %', 'trigger resume %', 'trigger seek % --to latest', 'failed list %'],
@@ -50,7 +50,7 @@ it('takes each form of a name in each command', async (s) => {
   for (const [object, rows] of Object.entries(commands)) {
     const [kind, name] = object.split(' ');
     for (const [command, outcome = { code: 0 }] of rows.map((x) => [x].flat())) {
-      const isStrict = /^(create|delete|get|describe|purge|sub|trigger) /.test(command);
+      const isStrict = /^(create|delete|get|describe|purge|consumers|messages|sub|trigger) /.test(command);
       for (const [form, wanted] of [[`${name} -n ${ns}`, outcome], [`${ns}/${name}`, outcome],
         [`${kind}/${name} -n ${ns}`, outcome], [`${ns}/${kind}s/${name}`, outcome],
         [`${ns}/${name} -n other`, isStrict ? { code: 2, err: /different namespaces/ } : outcome]]) {

@@ -43,7 +43,7 @@ const viewsOf = (pod) => [
   ['npm/subscriptions/failed?tab=status', 'Events about'], ['npm/subscriptions/fine?tab=failed', 'No failed events'],
   ['npm/subscriptions/fine?tab=yaml', 'subscriber object'], ['npm/objects/triggers?new=1', 'broker string', ['Dry run', 'would accept']],
   ['npm/channels/c?from=0', 'Following', ['Replay', 'Through']], ['npm/subscriptions/failed?tab=replays', 'Done'], ['npm/replays/again', 'Remaining'],
-  ['npm/queues', 'in all'], ['npm/queues/q', 'Routing key'],
+  ['npm/queues', 'in all'], ['npm/queues/q', 'Routing key'], ['npm/connections', 'No client'],
   ['npm/groups', 'in all'], ['npm/groups/g', 'Holder', ['Call', '200 from m']], ['npm/objects/subscriptions', 'in all'],
   [`npm/pods/${pod}?tab=log`, 'hello'], ['-/cluster', 'Leader'], ['empty/overview', 'No events flow'], ['npm/nothing', 'no such page'],
 ];
