@@ -66,9 +66,9 @@ public:
   const priority_levels* levels() const {
     return levels_ ? &*levels_ : nullptr;
   }
-  void count_delivery() {
+  void end_turn() {
     if (levels_)
-      levels_->count_delivery();
+      levels_->end_turn();
   }
 
   /// Returns the offset of the next read, which serves either the priorities or

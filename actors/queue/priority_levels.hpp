@@ -73,7 +73,7 @@ public:
   std::vector<place> upcoming(size_t most) const;
 
   /// A quorum queue lets its levels take turns.
-  void count_delivery() { ++turn_; }
+  void end_turn() { ++turn_; }
 
   // -- reading ----------------------------------------------------------------
 

@@ -373,7 +373,7 @@ bool queue_core::hand_out(const message_line::body& x) {
   if (to.wish == receiver_wish::one)
     to.wish = receiver_wish::nothing;
   ++counts_.delivered;
-  line_.count_delivery();
+  line_.end_turn();
   may_resume_ = returns <= limits::quorum_returns_max;
   served_[~to.priority] = id;
   due_.insert(id);
@@ -447,6 +447,7 @@ std::optional<int64_t> queue_core::hand_out_all(int64_t now_ms) {
         || (rules_.overflow == queue_overflow::drop_head && with_credit_.empty()
             && is_too_long(0, 0))) {
       line_.take(*head);
+      line_.end_turn();
       kill(*head, has_expired ? death_reason::expired : death_reason::maxlen);
     } else if (x->event.empty() || !hand_out(*x)) {
       return expiry_ms;

@@ -88,7 +88,7 @@ test('consumers keep what they hold of a mixed backlog when its node is killed',
     ch.ack(got.at(-1), true);
     await ch.close();
     await node.start();
-    await settled(scenes.map((x) => x.node));
+    await settled(node);
   }
   const ch = await scenes[0].client();
   has(texts(await arrived(await ch.inbox('q', { noAck: true }), order.length)), order);
