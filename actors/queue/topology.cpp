@@ -296,6 +296,26 @@ std::vector<target_ptr> topology::queues() const {
   return made;
 }
 
+std::vector<target_ptr> topology::targets(std::string_view space,
+                                          size_t most) const {
+  std::shared_lock guard{mutex_};
+  std::vector<target_ptr> found;
+  for (const auto* all : {&queues_, &exchanges_})
+    for (auto i = all->lower_bound({space, ""});
+         i != all->end() && i->first.first == space && found.size() < most; ++i)
+      found.push_back(i->second);
+  return found;
+}
+
+std::vector<binding_ptr> topology::bindings_of(const route_target& x) const {
+  std::shared_lock guard{mutex_};
+  std::vector<binding_ptr> found;
+  if (auto to = by_uid_.find(x.uid); to != by_uid_.end())
+    for (const auto& [name, bindings] : to->second.bindings)
+      found.insert(found.end(), bindings.begin(), bindings.end());
+  return found;
+}
+
 target_ptr topology::newest(const route_target& x) const {
   auto found = x.queue ? queue(x.namespace_name, x.spec().name)
                        : exchange(x.namespace_name, x.spec().name);

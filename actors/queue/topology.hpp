@@ -128,6 +128,17 @@ public:
 
   std::vector<target_ptr> queues() const;
 
+  /// Returns the queues of a namespace by name, and then its exchanges that
+  /// have a Channel.
+  std::vector<target_ptr> targets(std::string_view space,
+                                  size_t most = SIZE_MAX) const;
+  bool has_targets(std::string_view space) const {
+    return !targets(space, 1).empty();
+  }
+
+  /// Returns all bindings that lead to it, in any order.
+  std::vector<binding_ptr> bindings_of(const route_target& x) const;
+
   /// Returns the newest version of the same object, or null if it is gone.
   target_ptr newest(const route_target& x) const;
 

@@ -393,6 +393,8 @@ public:
     return out;
   }
 
+  node_state& state() { return node_; }
+
 private:
   node_state node_;
 };
@@ -402,6 +404,10 @@ private:
 std::shared_ptr<wire_protocol>
 make_protocol(std::vector<std::string> without_copies) {
   return std::make_shared<protocol>(std::move(without_copies));
+}
+
+node_state& state_of(wire_protocol& made) {
+  return dynamic_cast<protocol&>(made).state();
 }
 
 } // namespace eventd::runtime::amqp

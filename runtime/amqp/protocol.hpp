@@ -14,4 +14,9 @@ namespace eventd::runtime::amqp {
 std::shared_ptr<wire_protocol>
 make_protocol(std::vector<std::string> without_copies = {});
 
+struct node_state;
+
+/// @pre `made` comes from `make_protocol`
+node_state& state_of(wire_protocol& made);
+
 } // namespace eventd::runtime::amqp

@@ -37,6 +37,13 @@ session::session(accepted_socket x, node_state& of_node)
     id(actors::new_token().substr(0, 20)), progress(bus().context()),
     output_charge_(shared().session_bytes) {}
 
+session::session(io_worker& worker, std::shared_ptr<access::caller> caller,
+                 node_state& of_node)
+  : client_connection(worker, std::move(caller)), node(of_node),
+    id(actors::new_token().substr(0, 20)), progress(bus().context()),
+    output_charge_(shared().session_bytes), is_writing_(true),
+    is_open_locally_(true) {}
+
 std::string& session::output() {
   if (!std::exchange(is_writing_, true))
     net::post(bus().context(), [self = shared_from_this()] { self->write(); });
@@ -132,6 +139,7 @@ task<> session::resume_receivers() {
 }
 
 void session::close() {
+  is_open_locally_ = false;
   client_connection::close();
   progress.notify();
 }
@@ -229,7 +237,7 @@ task<> session::pause(uint64_t tries) {
 task<bool> session::wait_until(std::function<bool()> is_over) {
   // The connection notifies once a second, so no timer has to be set.
   auto end_ms = bus().now_ms() + limits::amqp_patience_ms;
-  while (!is_over() && socket_->is_open() && bus().now_ms() < end_ms)
+  while (!is_over() && is_open() && bus().now_ms() < end_ms)
     co_await progress.wait();
   co_return is_over();
 }

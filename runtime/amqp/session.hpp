@@ -94,11 +94,14 @@ class session : public client_connection,
                 public std::enable_shared_from_this<session> {
 public:
   session(accepted_socket x, node_state& of_node);
+  /// For a `local_client`, which takes the frames from `output` itself.
+  session(io_worker& worker, std::shared_ptr<access::caller> caller,
+          node_state& of_node);
 
   actors::queue_hub& hub() const { return *shared().wiring.queues; }
 
   /// Whether neither side has begun to close the connection.
-  bool is_live() const { return !is_closing_ && socket_->is_open(); }
+  bool is_live() const { return !is_closing_ && is_open(); }
 
   bool is_in_cluster() const { return static_cast<bool>(hub().wiring.link); }
 
@@ -207,6 +210,7 @@ protected:
   uint64_t sent_s_ = 0;   ///< When the last write began, by `bus::now_s`.
 
 private:
+  bool is_open() const { return socket_->is_open() || is_open_locally_; }
   void write();
   void charge_output();
   task<> resume_receivers();
@@ -221,6 +225,7 @@ private:
   uint64_t ids_ = 0;
   std::string last_id_ = id + '-';
   bool is_writing_ = false;
+  bool is_open_locally_ = false;
   bool is_resuming_ = false;
   bool was_full_ = false;
 };

@@ -36,7 +36,8 @@ struct http_protocol final : wire_protocol {
 
   const router& routes;
   const service_hosts services;
-  request_stats requests; ///< All but publishes.
+  std::shared_ptr<wire_protocol> amqp; ///< For its management API.
+  request_stats requests;              ///< All but publishes.
   answer_budget unsent_answers{unsent_answers_bytes_max};
   std::atomic<size_t> metrics_bytes{usual_answer_bytes}; ///< Of the last page.
   std::atomic<size_t> websockets{0};

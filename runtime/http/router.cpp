@@ -14,6 +14,7 @@
 #include "actors/registry/registry.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/words.hpp"
 
@@ -227,6 +228,14 @@ bool decode(path_segments& path, api_request& out) {
   return true;
 }
 
+/// Kubernetes has only /api and versions below it, such as /api/v1.
+bool is_other_api(std::string_view path) {
+  constexpr std::string_view prefix = "/api/v";
+  if (path.starts_with(prefix) && path.size() > prefix.size())
+    return !ascii::is_digit(path[prefix.size()]);
+  return path.starts_with("/api/") && path != "/api/";
+}
+
 void refuse(const http_route& row, routed& out) {
   clear_names(out.request);
   out.row = &row;
@@ -253,7 +262,8 @@ router::router(const std::vector<std::span<const http_route>>& tables,
     no_object_(for_identified({"", "", fallbacks.no_object})),
     no_channel_(for_identified({"", "", fallbacks.no_channel})),
     nothing_(for_identified({"", "", fallbacks.nothing})),
-    root_(for_everybody({"", "", fallbacks.root})) {
+    root_(for_everybody({"", "", fallbacks.root})),
+    other_api_(fallbacks.other_api) {
   for (auto table : tables) {
     for (const auto& row : table) {
       auto parts = read_pattern(row.pattern);
@@ -262,6 +272,9 @@ router::router(const std::vector<std::span<const http_route>>& tables,
     }
   }
 }
+
+router::router(const http_route& only)
+  : no_object_(only), no_channel_(only), nothing_(only), root_(only) {}
 
 router::~router() = default;
 
@@ -275,7 +288,7 @@ void router::route_by_host(std::string_view method, std::string_view host,
                            routed& out) const {
   auto key = actors::channel_of_host(host);
   // A name with a space would be that of a partition.
-  if (!key || key->find(' ') != key->npos)
+  if (!key || !takes_events() || key->find(' ') != key->npos)
     return refuse(
       method == "GET" && out.request.path == "/" ? root_ : fallback_for(method),
       out);
@@ -323,6 +336,10 @@ routed router::route(std::string_view method, std::string_view target,
   auto path = split_path(x.path);
   auto is_reserved = actors::is_reserved_namespace(path.parts[0]);
   auto is_object = path.parts[0] == "apis";
+  if (is_object && other_api_ && is_other_api(x.path)) {
+    refuse(*other_api_, out);
+    return out;
+  }
   if (is_object && !decode(path, x)) {
     refuse(no_object_, out);
     return out;

@@ -132,6 +132,8 @@ struct fallback_handlers {
   http_handler no_channel = nullptr; ///< It looks like a publish.
   http_handler nothing = nullptr;    ///< All others.
   http_handler root = nullptr;       ///< GET of "/", if the host names nothing.
+  /// If set, it gets all below /api/ that does not begin with a version.
+  const http_route* other_api = nullptr;
 };
 
 /// A request and its route.
@@ -151,7 +153,11 @@ public:
   /// @pre one of the rows is `for_publishers`
   router(const std::vector<std::span<const http_route>>& tables,
          const fallback_handlers& fallbacks);
+  /// Gives all requests to one row.
+  explicit router(const http_route& only);
   ~router();
+
+  bool takes_events() const { return !in_namespace_.empty(); }
 
   /// Describes the request and returns it with its route. `POST /prod/orders`
   /// is the same as `POST /` to `orders-kn-channel.prod.svc.cluster.local`.
@@ -179,6 +185,7 @@ private:
   const http_route no_channel_;
   const http_route nothing_;
   const http_route root_;
+  const http_route* const other_api_ = nullptr;
 };
 
 } // namespace eventd::runtime

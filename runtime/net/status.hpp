@@ -28,6 +28,7 @@ inline constexpr auto known_statuses = std::to_array<status_words>({
   {200, "OK"},
   {201, "Created"},
   {202, "Accepted"},
+  {204, "No Content"},
   {304, "Not Modified"},
   {400, "Bad Request", "BadRequest"},
   {401, "Unauthorized", "Unauthorized"},

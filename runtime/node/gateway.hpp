@@ -71,6 +71,9 @@ public:
   /// Runs long work, also for actors. It refuses all after `stop`.
   std::shared_ptr<compute_pool> pool() const { return shared_.pool; }
 
+  /// For long work that belongs to no connection.
+  io_worker& first_worker() const { return *workers_.front(); }
+
   /// The port that the first listener has bound.
   uint16_t port() const;
   /// That of the first one without TLS.

@@ -22,12 +22,14 @@
 #include "runtime/config/directories.hpp"
 #include "runtime/config/node_address.hpp"
 #include "runtime/config/resources.hpp"
+#include "runtime/management/definitions.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/net/url.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/kube_files.hpp"
 #include "runtime/observe/metrics.hpp"
 #include "runtime/schedule/scheduler.hpp"
+#include "runtime/server/worker.hpp"
 #include "storage/raft/server_id.hpp"
 #include "storage/rocks/set_aside.hpp"
 #include "storage/state/identity.hpp"
@@ -112,6 +114,11 @@ node::start(const config& settings, const std::function<bool()>& interrupted,
             const std::vector<listener_spec>& more) {
   spdlog::info("eventd {} starts", EVENTD_VERSION);
   spdlog::info("I/O threads: {}", settings.io_threads);
+  result<management::definitions> to_import;
+  if (!settings.amqp_definitions.empty())
+    to_import = management::read_definitions_file(settings.amqp_definitions);
+  if (!to_import)
+    return to_import.error();
   auto bounds = settings.bounds;
   auto files = raise_file_limit();
   auto connections = connections_for(files, bounds.connections_max);
@@ -155,6 +162,10 @@ node::start(const config& settings, const std::function<bool()>& interrupted,
     std::this_thread::sleep_for(1ms);
   self->spawn_eraser();
   self->serve();
+  if (auto& worker = self->gateway_->first_worker();
+      worker.shared().is_importing)
+    spawn(worker.context(),
+          import_at_start(worker, *self->amqp_, std::move(*to_import)));
   return self;
 }
 
@@ -319,6 +330,8 @@ result<void> node::has_started() const {
 result<void> node::has_roles() const {
   if (settings_.access.checks_callers && !gateway_->authority().now().rights)
     return failure{ec::not_ready, "the node does not know the roles yet"};
+  if (gateway_->first_worker().shared().is_importing)
+    return server_shared::still_importing();
   return {};
 }
 

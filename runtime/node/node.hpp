@@ -82,7 +82,7 @@ public:
 private:
   explicit node(const config& settings);
 
-  std::vector<listener_spec> listeners() const;
+  std::vector<listener_spec> listeners();
   /// Unlike `is_ready`, it may be called after the gateway is gone.
   result<void> has_its_shards() const;
   result<void> has_leaders() const;
@@ -133,6 +133,7 @@ private:
     = std::make_shared<actors::served_hosts>(settings_.sources.domain);
   system_config caf_config_;
   std::unique_ptr<caf::actor_system> system_;
+  std::shared_ptr<wire_protocol> amqp_;
   std::unique_ptr<gateway> gateway_;
   std::unique_ptr<host_thread> host_;
   std::shared_ptr<backup_maker> backups_;

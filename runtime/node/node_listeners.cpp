@@ -36,7 +36,7 @@ std::vector<std::string> own_names_of(const config& settings) {
   return made;
 }
 
-[[maybe_unused]] listener_kind management_kind(const config& x) {
+listener_kind management_kind(const config& x) {
   if (x.access.tls && x.amqp_plain_listen.empty())
     return listener_kind::tls;
   auto is_open
@@ -47,23 +47,31 @@ std::vector<std::string> own_names_of(const config& settings) {
 } // namespace
 
 /// A new protocol adds its rows at the end.
-std::vector<listener_spec> node::listeners() const {
+std::vector<listener_spec> node::listeners() {
   using enum listener_kind;
   const auto& x = settings_;
   auto web = std::make_shared<http_protocol>(
-    all_routes(), service_hosts{hosts_, x.sources.domain, own_names_of(x)});
+    all_routes(x.access.has_amqp),
+    service_hosts{hosts_, x.sources.domain, own_names_of(x)});
   std::vector<listener_spec> rows{
     {x.host, x.port, x.access.tls ? tls : plain, web}};
   if (x.access.tls)
     rows.push_back({x.plain_host, x.plain_port, plain, web});
   if (!x.sources.container_runtime.empty())
     rows.push_back({x.sources.sink_host, x.sources.sink_port, containers, web});
-  auto queues = amqp::make_protocol(x.amqp_no_copies);
+  web->amqp = amqp_ = amqp::make_protocol(x.amqp_no_copies);
   if (!x.amqp_listen.empty())
     rows.push_back(
-      {x.amqp_host, x.amqp_port, x.access.tls ? tls : plain, queues});
+      {x.amqp_host, x.amqp_port, x.access.tls ? tls : plain, amqp_});
   if (!x.amqp_plain_listen.empty())
-    rows.push_back({x.amqp_plain_host, x.amqp_plain_port, exposed, queues});
+    rows.push_back({x.amqp_plain_host, x.amqp_plain_port, exposed, amqp_});
+  if (!x.amqp_management_listen.empty()) {
+    static const router only_management{management::api_route};
+    auto api = std::make_shared<http_protocol>(only_management);
+    api->amqp = amqp_;
+    rows.push_back({x.amqp_management_host, x.amqp_management_port,
+                    management_kind(x), api});
+  }
   return rows;
 }
 

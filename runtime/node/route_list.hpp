@@ -5,6 +5,7 @@
 
 #include "runtime/console/routes.hpp"
 #include "runtime/kube/routes.hpp"
+#include "runtime/management/routes.hpp"
 #include "runtime/rancher/routes.hpp"
 #include "runtime/rest/routes.hpp"
 #include "runtime/serving/routes.hpp"
@@ -14,14 +15,17 @@ namespace eventd::runtime {
 
 /// Returns the router for every address at which a node answers. A new dialect
 /// of HTTP adds its table here.
-inline const router& all_routes() {
-  // A WebSocket on a channel's events has the path of a read, so it is first.
-  static const router made{{session_routes, rest_routes, kube_routes,
-                            rancher::rancher_routes, serving_routes,
-                            console_routes},
-                           {handle_service, handle_no_object, handle_no_channel,
-                            handle_nothing, handle_root}};
-  return made;
+inline const router& all_routes(bool has_amqp = false) {
+  auto make = [](const http_route* other_api) {
+    // A WebSocket on a channel's events has the path of a read, so it is first.
+    return router{{session_routes, rest_routes, kube_routes,
+                   rancher::rancher_routes, serving_routes, console_routes},
+                  {handle_service, handle_no_object, handle_no_channel,
+                   handle_nothing, handle_root, other_api}};
+  };
+  static const auto plain = make(nullptr);
+  static const auto with_amqp = make(&management::api_route);
+  return has_amqp ? with_amqp : plain;
 }
 
 } // namespace eventd::runtime

@@ -60,8 +60,19 @@ client_connection::client_connection(accepted_socket x)
   }
 }
 
+client_connection::client_connection(io_worker& worker,
+                                     std::shared_ptr<access::caller> caller)
+  : worker_(worker), proxy_header_(proxy_header::none),
+    listener_(listener_kind::plain),
+    socket_(std::make_shared<server_socket>(
+      tcp_socket{worker.context().get_executor()}, nullptr)),
+    caller_(std::move(caller)) {
+  ++shared().connections;
+  worker_.enter(this);
+}
+
 client_connection::~client_connection() {
-  if (!ticket_)
+  if (is_abandoned_)
     shared().abandoned_waits.give_back(1);
   worker_.leave(this);
   --(pod_ ? shared().pod_connections : shared().connections);
@@ -80,6 +91,7 @@ void client_connection::abandon() {
   close();
   if (!ticket_ || !shared().abandoned_waits.take(1))
     return;
+  is_abandoned_ = true;
   ticket_.reset();
   forwarded_ticket_.reset();
 }
@@ -232,6 +244,8 @@ task<result<void>> client_connection::try_token(std::string token) {
 /// Like `try_token`, but fails with `ec::unauthorized` unless that has
 /// identified the caller. The node knows its users then.
 task<result<void>> client_connection::try_login(std::string password) {
+  if (shared().is_importing)
+    co_return server_shared::still_importing();
   auto known = co_await try_token(std::move(password));
   if (!known || (caller_->is_checked() && !caller_->who().is_anonymous()))
     co_return known;

@@ -14,6 +14,8 @@ namespace eventd::runtime {
 class client_connection {
 public:
   explicit client_connection(accepted_socket x);
+  /// For work inside the node in the name of a caller. Its socket is closed.
+  client_connection(io_worker& worker, std::shared_ptr<access::caller> caller);
   virtual ~client_connection();
   client_connection(const client_connection&) = delete;
   client_connection& operator=(const client_connection&) = delete;
@@ -96,6 +98,7 @@ private:
 
   connection_ticket ticket_;           ///< Null once it is abandoned.
   connection_ticket forwarded_ticket_; ///< Of the client behind a proxy.
+  bool is_abandoned_ = false;
 };
 
 } // namespace eventd::runtime

@@ -99,6 +99,10 @@ struct server_shared : bus_shared {
                            "the current roles; use another node"};
   }
 
+  static failure still_importing() {
+    return {ec::not_ready, "the node is still importing --amqp-definitions"};
+  }
+
   bool is_quiet() const { return connections == 0 && deliveries.attempts == 0; }
 
   /// A container may need its neighbours to finish its work. So the node serves
@@ -120,6 +124,8 @@ struct server_shared : bus_shared {
   byte_budget session_bytes{session_bytes_max};
   byte_budget abandoned_waits{abandoned_waits_max}; ///< Each takes 1.
   std::atomic<bool> was_ready{false};
+  /// Logins of AMQP and its management API wait while it is set.
+  std::atomic<bool> is_importing{options.access.has_definitions};
   /// Until then, by `mono_us`, a balancer may rely on its last probe.
   std::atomic<int64_t> balanced_until_us{0};
   std::mutex mutex;

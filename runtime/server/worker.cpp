@@ -89,7 +89,7 @@ void io_worker::adopt(wire_protocol& protocol, accepted_socket socket) {
   if (socket.pod ? !work_.owns_work() : shared_.draining.load())
     return;
   auto x = protocol.adopt(std::move(socket));
-  connections_.insert(x.get());
+  enter(x.get());
   net::co_spawn(context_, x->start(protocol),
                 [x](const std::exception_ptr& thrown) {
                   log_exception(thrown);

@@ -42,6 +42,7 @@ public:
 
   /// Lets the protocol make a connection, and runs that until it ends.
   void adopt(wire_protocol& protocol, accepted_socket socket);
+  void enter(client_connection* x) { connections_.insert(x); }
   void leave(client_connection* x) { connections_.erase(x); }
 
   /// Logs "topic: detail", at most once a minute for each topic.

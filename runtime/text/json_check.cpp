@@ -31,6 +31,7 @@ struct key_watcher {
   std::string key;                         ///< So far.
   std::string complaint;
   size_t values = 0;
+  size_t values_max = 0;
 
   bool stop(std::string why, error_code& error) {
     complaint = std::move(why);
@@ -39,11 +40,9 @@ struct key_watcher {
   }
 
   bool count(error_code& error) {
-    if (++values <= limits::manifest_values_max)
+    if (++values <= values_max)
       return true;
-    return stop("more than " + std::to_string(limits::manifest_values_max)
-                  + " values",
-                error);
+    return stop("more than " + std::to_string(values_max) + " values", error);
   }
 
   bool on_document_begin(error_code&) { return true; }
@@ -91,10 +90,11 @@ struct key_watcher {
 
 } // namespace
 
-result<json::value> parse_json(std::string_view text) {
+result<json::value> parse_json(std::string_view text, size_t values_max) {
   json::parse_options options;
   options.max_depth = limits::json_depth_max;
   json::basic_parser<key_watcher> watcher{options};
+  watcher.handler().values_max = values_max;
   error_code error;
   auto read = watcher.write_some(false, text.data(), text.size(), error);
   if (!watcher.handler().complaint.empty())

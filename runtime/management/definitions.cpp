@@ -1,0 +1,173 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Reads definitions. import.cpp carries them out.
+
+#include "runtime/management/definitions.hpp"
+
+#include <fstream>
+
+#include "runtime/text/json_check.hpp"
+#include "runtime/text/unicode.hpp"
+
+namespace eventd::runtime::management {
+
+using actors::string_at;
+
+namespace {
+
+bool has_items(const json::value* x) {
+  return x
+         && ((x->is_array() && !x->get_array().empty())
+             || (x->is_object() && !x->get_object().empty()));
+}
+
+/// Moves the members of an inner object to the top, unless they are there.
+void lift(json::object& entry, std::string_view key) {
+  for (const auto& [name, value] : json::object{actors::object_at(entry, key)})
+    entry.emplace(name, value);
+}
+
+/// @errors `ec::invalid_request`, which begins with the member's key
+result<void> add_entry(definitions& out, const definition_list& list,
+                       json::object given) {
+  if (list.key == "parameters" && given["component"] != "operator_policy") {
+    out.left_out.push_back(
+      title_of(bytes_at(given, "component") + " parameter", given)
+      + ": eventd does not have this component");
+    return {};
+  }
+  if (has_items(given.if_contains("limits")))
+    out.left_out.push_back("the limits of " + title_of(list.noun, given)
+                           + ": eventd has quotas instead");
+  lift(given, list.key == "vhosts" ? "metadata" : "value");
+  if (actors::is_true_at(given, "protected_from_deletion"))
+    out.left_out.push_back("the protection from deletion of "
+                           + title_of(list.noun, given) + ": eventd has none");
+  given.emplace("durable", true);
+  auto entry = read_shape(given, list.fields);
+  if (!entry)
+    return entry.error();
+  if (auto to = string_at(*entry, "destination_type");
+      !to.empty() && to != "queue" && to != "exchange")
+    return failure{ec::invalid_request,
+                   "destination_type must be queue or exchange"};
+  // rabbitmqctl writes the type beside the arguments.
+  if (auto type = string_at(*entry, "type");
+      list.key == "queues"
+      && (type == "classic" || type == "quorum" || type == "stream"))
+    entry->at("arguments").get_object().emplace("x-queue-type", type);
+  out.lists[list.key].push_back(std::move(*entry));
+  return {};
+}
+
+result<void> add_list(definitions& out, const definition_list& list,
+                      json::object& all, std::string_view host) {
+  std::string key{list.key};
+  out.lists[list.key];
+  auto* given = all.if_contains(key);
+  if (!given || given->is_null())
+    return {};
+  if (!given->is_array())
+    return failure{ec::invalid_request, key + " must be a list"};
+  if (!host.empty() && !list.is_in_vhost) {
+    if (has_items(given))
+      out.left_out.push_back("all " + key
+                             + ": the import is for one virtual host");
+    return {};
+  }
+  for (size_t i = 0; auto& item : given->get_array()) {
+    auto place = key + '[' + std::to_string(i++) + ']';
+    auto* entry = item.if_object();
+    if (!entry)
+      return failure{ec::invalid_request, place + " must be an object"};
+    if (!host.empty())
+      (*entry)["vhost"] = actors::to_stored(host);
+    else if (list.is_in_vhost && !all.contains("vhosts"))
+      entry->emplace("vhost", "/");
+    if (auto ok = add_entry(out, list, std::move(*entry)); !ok)
+      return failure{ec::invalid_request, place + '.' + ok.error().detail};
+  }
+  return {};
+}
+
+/// Names the members that are not in `definition_lists`, if they could matter.
+void name_the_rest(definitions& out, const json::object& all) {
+  for (const auto* x : actors::objects_at(all, "global_parameters"))
+    if (auto name = string_at(*x, "name");
+        name != "internal_cluster_id" && name != "cluster_name"
+        && name != "cluster_tags" && name != "imported_definition_hash_value")
+      out.left_out.push_back(title_of("global parameter", *x)
+                             + ": eventd has none");
+  if (string_at(all, "metadata.default_queue_type") == "quorum")
+    out.left_out.emplace_back(
+      "metadata.default_queue_type: set it with PUT /api/vhosts/NAME");
+  for (const auto& [key, value] : all)
+    if (!out.lists.contains(key) && key != "global_parameters"
+        && key != "metadata" && has_items(&value))
+      out.left_out.push_back("all of '" + std::string{key}
+                             + "': eventd does not know this key");
+}
+
+} // namespace
+
+std::string title_of(std::string_view noun, const json::object& entry) {
+  auto title = "the " + std::string{noun};
+  for (auto [key, words] : {std::pair{"name", ""},
+                            {"user", " of"},
+                            {"exchange", " for"},
+                            {"routing_key", ""},
+                            {"source", " from"},
+                            {"destination", " to"},
+                            {"vhost", " in the virtual host"}})
+    if (entry.contains(key))
+      title.append(words).append(" '").append(string_at(entry, key)) += '\'';
+  return title;
+}
+
+result<definitions> read_definitions(std::string_view bytes,
+                                     std::string_view host) {
+  std::string memory;
+  auto text = decoded(bytes, memory);
+  auto all
+    = text ? parse_json(*text, limits::definitions_values_max) : text.error();
+  if (!all)
+    return all.error();
+  if (!all->is_object())
+    return failure{ec::invalid_request, "definitions must be a JSON object"};
+  // Without --fail, curl saves a refusal in place of the export.
+  if (auto error = string_at(all->get_object(), "error"); !error.empty())
+    return failure{ec::invalid_request,
+                   "these are no definitions, but the error "
+                     + std::string{error}};
+  definitions out;
+  for (const auto& list : definition_lists)
+    if (auto ok = add_list(out, list, all->get_object(), host); !ok)
+      return ok.error();
+  name_the_rest(out, all->get_object());
+  return out;
+}
+
+result<definitions> read_definitions_file(const std::string& path) {
+  auto refuse = [&](const std::string& why) {
+    return failure{ec::invalid_config,
+                   "--amqp-definitions: " + path + ": " + why};
+  };
+  std::ifstream in{path, std::ios::binary}; // It may be a pipe.
+  std::string bytes;
+  for (std::array<char, 4'096> piece{};
+       in && bytes.size() <= limits::definitions_bytes_max;)
+    bytes.append(piece.data(), static_cast<size_t>(
+                                 in.read(piece.data(), piece.size()).gcount()));
+  if (bytes.size() > limits::definitions_bytes_max)
+    return refuse("the file has more than "
+                  + std::to_string(limits::definitions_bytes_max) + " bytes");
+  if (!in.eof())
+    return refuse(std::generic_category().message(errno));
+  auto given = read_definitions(bytes);
+  if (!given)
+    return refuse(given.error().detail);
+  return given;
+}
+
+} // namespace eventd::runtime::management

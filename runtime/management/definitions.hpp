@@ -1,0 +1,86 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <map>
+
+#include "runtime/management/shapes.hpp"
+#include "runtime/net/net.hpp"
+
+namespace eventd::limits {
+
+/// Room for about 200 000 queues and bindings. Larger definitions are refused.
+inline constexpr size_t definitions_bytes_max = size_t{32} << 20;
+inline constexpr size_t definitions_values_max = 2'000'000;
+
+} // namespace eventd::limits
+
+namespace eventd::runtime {
+class io_worker;
+class wire_protocol;
+} // namespace eventd::runtime
+
+/// RabbitMQ's definitions.json.
+namespace eventd::runtime::management {
+
+class broker;
+
+struct definition_list {
+  std::string_view key;
+  std::string_view noun;
+  shape fields;
+  bool is_in_vhost = true; ///< The export of one virtual host has it.
+};
+
+inline constexpr auto definition_lists = std::to_array<definition_list>({
+  {"vhosts", "virtual host", vhost_shape, false},
+  {"policies", "policy", policy_shape},
+  {"parameters", "operator policy", policy_shape},
+  {"exchanges", "exchange", exchange_shape},
+  {"queues", "queue", queue_shape},
+  {"bindings", "binding", binding_shape},
+  {"users", "user", user_shape, false},
+  {"permissions", "permission", permission_shape, false},
+  {"topic_permissions", "topic permission", topic_shape, false},
+});
+
+struct definitions {
+  /// Has each key of `definition_lists`. The entries have passed `read_shape`.
+  std::map<std::string_view, std::vector<json::object>> lists;
+  std::vector<std::string> left_out; ///< What eventd does not have.
+};
+
+/// Pure.
+/// @param host if it is set, all goes into this virtual host
+/// @errors `ec::invalid_request`, with the place
+result<definitions> read_definitions(std::string_view bytes,
+                                     std::string_view host = {});
+
+/// "the queue 'jobs' in the virtual host '/'"
+std::string title_of(std::string_view noun, const json::object& entry);
+
+struct import_report {
+  std::vector<std::string> left_out; ///< Each names the thing, and says why.
+  /// The first of them that refers to something that the definitions lack.
+  std::string broken = {};
+  bool has_all_users = true;
+};
+
+/// Adds and updates, and deletes nothing. It logs what it leaves out. Users
+/// come last, so that a new one finds all in place.
+/// @param keeps_passwords users that exist have those of `given` already
+/// @errors only those after which the same import may succeed
+task<result<import_report>> import_definitions(broker& to,
+                                               const definitions& given,
+                                               bool keeps_passwords = false);
+
+/// Blocks. @errors `ec::invalid_config`
+result<definitions> read_definitions_file(const std::string& path);
+
+/// Imports with all rights, and tries again until it succeeds or the node
+/// stops. It resets `server_shared::is_importing`.
+task<> import_at_start(io_worker& worker, wire_protocol& amqp,
+                       definitions given);
+
+} // namespace eventd::runtime::management

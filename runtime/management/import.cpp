@@ -1,0 +1,340 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <fstream>
+
+#include <boost/json/serialize.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/registry/registry.hpp"
+#include "actors/text/utf8.hpp"
+#include "runtime/config/directories.hpp"
+#include "runtime/management/broker.hpp"
+#include "runtime/management/definitions.hpp"
+
+namespace eventd::runtime::management {
+
+using actors::amqp_user, actors::string_at, amqp::method_id;
+
+namespace {
+
+/// Of what is left out, so many are named. The rest is counted.
+constexpr size_t named_omissions_max = 10'000;
+
+/// After so many failed imports, clients may log in although a part is missing.
+constexpr uint64_t holding_tries_max = 5;
+
+/// One import. Threads: the I/O thread.
+class importer {
+public:
+  importer(broker& to, const definitions& given, bool keeps_passwords)
+    : to_(to), given_(given), keeps_passwords_(keeps_passwords) {}
+
+  task<result<import_report>> run() {
+    for (const auto& text : given_.left_out)
+      note(text);
+    auto ok = co_await add_vhosts();
+    for (const auto& list : definition_lists) {
+      const auto& entries = given_.lists.at(list.key);
+      if (ok && list.is_in_vhost)
+        ok = co_await for_each_index(
+          to_.bus(), entries.size(), [&](size_t i) -> task<result<void>> {
+            co_return judge(list.noun, entries[i],
+                            co_await add(list.key, entries[i]));
+          });
+    }
+    if (ok)
+      ok = co_await add_users();
+    if (!ok)
+      co_return ok.error();
+    for (const auto& text : std::exchange(to_.warnings, {}))
+      note(text);
+    if (unnamed_ > 0)
+      report_.left_out.push_back(std::to_string(unnamed_) + " more");
+    co_return std::move(report_);
+  }
+
+private:
+  struct account {
+    const json::object* login = nullptr;
+    std::vector<const json::object*> grants;
+    std::set<std::string_view> barred; ///< Virtual hosts with a bad pattern.
+  };
+
+  void note(const std::string& text) {
+    if (report_.left_out.size() < named_omissions_max)
+      report_.left_out.push_back(actors::readable(text));
+    else
+      ++unnamed_;
+  }
+
+  /// Notes a failure as an omission, unless another try may help.
+  template <class T>
+  result<void> judge(std::string_view noun, const json::object& entry,
+                     const result<T>& done) {
+    if (done)
+      return {};
+    auto why = done.error();
+    why.detail = title_of(noun, entry) + ": " + why.detail;
+    if (is_retryable(why) && why != ec::no_space)
+      return why;
+    note(why.detail);
+    auto host = string_at(entry, "vhost");
+    auto follows
+      = omitted_.contains({"", host})
+        || omitted_.contains({host, string_at(entry, "source")})
+        || omitted_.contains({host, string_at(entry, "destination")});
+    if (why == ec::not_found && !follows && report_.broken.empty())
+      report_.broken = actors::readable(why.detail);
+    if (entry.contains("name"))
+      omitted_.emplace(host, string_at(entry, "name"));
+    return {};
+  }
+
+  /// If two need the same namespace, the one with more in it gets that.
+  task<result<void>> add_vhosts() {
+    std::map<std::string_view, size_t> uses;
+    for (const auto* key : {"queues", "exchanges", "permissions"})
+      for (const auto& entry : given_.lists.at(key))
+        ++uses[string_at(entry, "vhost")];
+    std::multimap<size_t, const json::object*, std::greater<>> ranked;
+    for (const auto& entry : given_.lists.at("vhosts"))
+      ranked.emplace(uses[string_at(entry, "name")], &entry);
+    for (const auto& [count, entry] : ranked)
+      if (auto ok
+          = judge("virtual host", *entry, co_await to_.put_vhost(*entry));
+          !ok)
+        co_return ok;
+    co_return result<void>{};
+  }
+
+  /// The first spelling of a namespace that had no name holds for the rest.
+  result<const vhost*> host_of(const json::object& entry) {
+    auto name = bytes_at(entry, "vhost");
+    auto found = to_.find_host(name);
+    if (found && !(*found)->is_named)
+      to_.hosts[(*found)->space] = {(*found)->space, name, true};
+    return found;
+  }
+
+  task<result<void>> add(std::string_view list, const json::object& entry) {
+    auto host = host_of(entry);
+    if (!host)
+      co_return host.error();
+    if (list == "queues")
+      co_return co_await add_queue((*host)->space, entry);
+    if (list == "exchanges")
+      co_return co_await add_exchange((*host)->space, entry);
+    if (list == "bindings")
+      co_return co_await to_.declare(entry.at("destination_type") == "queue"
+                                       ? method_id::queue_bind
+                                       : method_id::exchange_bind,
+                                     entry);
+    auto done = co_await to_.put_policy(entry, list == "parameters");
+    co_return done ? result<void>{} : done.error();
+  }
+
+  task<result<void>> add_queue(std::string space, const json::object& entry) {
+    const auto& arguments = actors::object_at(entry, "arguments");
+    // A declare would wait until the queue has read its log.
+    auto known = to_.hub().routes.queue(space, bytes_at(entry, "name"));
+    if (known && known->node() == 0 && entry.at("durable") == true
+        && entry.at("auto_delete") == known->spec().auto_deletes
+        && known->queue.value().arguments == arguments)
+      co_return result<void>{};
+    auto ok = co_await to_.declare(method_id::queue_declare, entry);
+    if (ok)
+      for (const auto& name : actors::ignored_arguments(arguments))
+        note("the argument " + name + " of " + title_of("queue", entry)
+             + ": it has no effect");
+    co_return ok;
+  }
+
+  /// A declare would adopt a Channel, and so open its events to the users.
+  task<result<void>> add_exchange(std::string space,
+                                  const json::object& entry) {
+    auto name = bytes_at(entry, "name");
+    if (name.empty())
+      co_return result<void>{};
+    auto is_there
+      = [&] { return to_.hub().routes.exchange(space, name) != nullptr; };
+    for (const auto* kind : actors::kinds()) {
+      if (kind->role != actors::kind_role::log || kind->has_own_names
+          || is_there())
+        continue;
+      auto found = co_await to_.bus().find_objects(
+        {kind, space, actors::object_name_for(name), false});
+      if (!found)
+        co_return found.error();
+      if (!found->objects.empty() && !actors::read_target(found->objects[0]))
+        co_return failure{ec::conflict,
+                          "a " + std::string{kind->name}
+                            + " of that name has other events; to share them, "
+                              "give it the annotation amqp.eventd.dev/type"};
+    }
+    co_return co_await to_.declare(method_id::exchange_declare, entry);
+  }
+
+  result<void> check_grant(const json::object& entry, account& owner) {
+    if (auto host = host_of(entry); !host)
+      return host.error();
+    auto host = string_at(entry, "vhost");
+    for (std::string right : {"configure", "write", "read"}) {
+      std::string text{string_at(entry, right)};
+      if (entry.contains("exchange"))
+        text
+          = actors::expand_topic_pattern(text, string_at(entry, "user"), host);
+      if (auto pattern = actors::name_pattern::compile(text); !pattern) {
+        owner.barred.insert(host);
+        return failure{ec::invalid_request,
+                       right + ": " + pattern.error().detail
+                         + "; so the user gets no permission there"};
+      }
+    }
+    return {};
+  }
+
+  /// It writes the user once, so no permission is there before its limits.
+  task<result<void>> add_user(std::string name, account& wanted) {
+    std::erase_if(wanted.grants, [&](const json::object* entry) {
+      auto ok = check_grant(*entry, wanted);
+      judge(entry->contains("exchange") ? "topic permission" : "permission",
+            *entry, ok)
+        .value();
+      return !ok;
+    });
+    if (!wanted.login && wanted.grants.empty() && wanted.barred.empty())
+      co_return result<void>{};
+    auto done = co_await to_.edit_user(
+      name, [&](amqp_user& user, bool is_new) -> task<result<void>> {
+        for (const auto* entry : wanted.grants)
+          grant(user, *entry);
+        std::erase_if(user.permissions, [&](const auto& x) {
+          return wanted.barred.contains(x.vhost);
+        });
+        if (wanted.login)
+          co_return co_await to_.set_login(user, is_new, *wanted.login,
+                                           keeps_passwords_);
+        co_return is_new ? failure{ec::not_found, "there is no such user"}
+                         : result<void>{};
+      });
+    report_.has_all_users &= done || !wanted.login;
+    co_return wanted.login
+      ? judge("user", *wanted.login, done)
+      : judge("permissions", {{"user", actors::to_stored(name)}}, done);
+  }
+
+  task<result<void>> add_users() {
+    std::map<std::string, account> all;
+    for (const auto& entry : given_.lists.at("users"))
+      all[bytes_at(entry, "name")].login = &entry;
+    for (const auto* key : {"permissions", "topic_permissions"})
+      for (const auto& entry : given_.lists.at(key))
+        all[bytes_at(entry, "user")].grants.push_back(&entry);
+    // The caller comes last, because it may lose its own tag.
+    auto own = all.extract(to_.user());
+    auto next = all.begin();
+    auto ok = co_await for_each_index(to_.bus(), all.size(), [&](size_t) {
+      auto& [name, wanted] = *next++;
+      return add_user(name, wanted);
+    });
+    co_return ok&& own ? co_await add_user(own.key(), own.mapped()) : ok;
+  }
+
+  broker& to_;
+  const definitions& given_;
+  const bool keeps_passwords_;
+  import_report report_;
+  size_t unnamed_ = 0;
+  /// By virtual host and name. A virtual host itself is in "".
+  std::set<std::pair<std::string_view, std::string_view>> omitted_;
+};
+
+/// Returns one slow hash of the given passwords and the stored hashes. It is
+/// `before` if none has changed, which saves a slow hash for each user.
+task<result<std::string>> digest_of_logins(broker& to, const definitions& given,
+                                           std::string before) {
+  auto stored = co_await to.users();
+  if (!stored)
+    co_return stored.error();
+  std::string text;
+  for (const auto& entry : given.lists.at("users")) {
+    text += json::serialize(entry);
+    for (const auto& user : std::ranges::equal_range(
+           *stored, bytes_at(entry, "name"), {}, &amqp_user::name))
+      text += user.password_hash;
+  }
+  co_return co_await to.shared().authority.passwords.hash_for({text}, before);
+}
+
+task<result<void>> import_file(broker& to, const definitions& given) {
+  constexpr auto off_this_thread = 2 * actors::filter_turn_steps;
+  // The file is only a cache, so an error does not matter.
+  auto path = to.shared().options.data_dir + "/IMPORTED_LOGINS";
+  std::string before;
+  co_await to.bus().compute(
+    off_this_thread, [&] { std::ignore = read_whole_file(path, before); });
+  auto is_same = false;
+  if (!before.empty())
+    if (auto digest = co_await digest_of_logins(to, given, before))
+      is_same = *digest == before;
+  auto report = co_await import_definitions(to, given, is_same);
+  if (!report)
+    co_return report.error();
+  if (!is_same && report->has_all_users && given.lists.at("users").size() > 2)
+    if (auto digest = co_await digest_of_logins(to, given, {}))
+      co_await to.bus().compute(off_this_thread,
+                                [&] { std::ofstream{path} << *digest; });
+  co_return result<void>{};
+}
+
+} // namespace
+
+task<result<import_report>>
+import_definitions(broker& to, const definitions& given, bool keeps_passwords) {
+  if (auto ok
+      = to.hub().members.all_speak(actors::deployments_protocol, "definitions");
+      !ok)
+    co_return ok.error();
+  auto report = co_await importer{to, given, keeps_passwords}.run();
+  if (!report)
+    co_return report;
+  for (const auto& text : report->left_out)
+    spdlog::warn("definitions: left out {}", text);
+  std::string counts;
+  for (const auto& [key, entries] : given.lists)
+    if (!entries.empty())
+      counts += fmt::format("{}: {}, ", key, entries.size());
+  spdlog::info("definitions are imported; {}left out: {}", counts,
+               report->left_out.size());
+  co_return report;
+}
+
+task<> import_at_start(io_worker& worker, wire_protocol& amqp,
+                       definitions given) {
+  auto& node = worker.shared();
+  auto caller = std::make_shared<access::caller>(node.authority, "local",
+                                                 "local", nullptr);
+  caller->fix_identity(access::identity_of(
+    "system:definitions", {std::string{access::masters_group}}));
+  caller->identify(access::credentials{}).value();
+  for (uint64_t failures = 0; !node.draining; co_await sleep_ms(1'000)) {
+    broker to{worker, caller, amqp, ""};
+    // Nobody can log in without a leader, so waiting for one does not count.
+    auto done = co_await to.load_hosts();
+    if (done) {
+      done = co_await import_file(to, given);
+      if (done || ++failures == holding_tries_max)
+        node.is_importing = false;
+    }
+    if (done || node.draining)
+      co_return;
+    worker.warn_rarely(node.is_importing
+                         ? "the import of --amqp-definitions waits"
+                         : "--amqp-definitions is not fully imported; clients "
+                           "may log in, and eventd tries again",
+                       done.error().detail);
+  }
+}
+
+} // namespace eventd::runtime::management
