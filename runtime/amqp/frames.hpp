@@ -138,15 +138,15 @@ enum class method_id : uint32_t {
 /// point into its frame.
 struct method {
   method_id id = method_id::none;
-  std::string_view queue;
-  std::string_view exchange;
-  std::string_view destination; ///< The exchange that is bound to `exchange`.
-  std::string_view key;
-  std::string_view consumer_tag;
-  std::string_view type; ///< Of an exchange, or the mechanism of a login.
-  std::string_view secret;
-  std::string_view virtual_host;
-  std::string_view table; ///< The arguments, or the client's properties. Valid.
+  std::string_view queue = {};
+  std::string_view exchange = {};
+  std::string_view destination = {}; ///< An exchange to bind to `exchange`.
+  std::string_view key = {};
+  std::string_view consumer_tag = {};
+  std::string_view type = {}; ///< Of an exchange, or a login's mechanism.
+  std::string_view secret = {};
+  std::string_view virtual_host = {};
+  std::string_view table = {}; ///< Valid arguments or client properties.
   uint64_t delivery_tag = 0;
   uint32_t size = 0;  ///< frame-max or prefetch-size.
   uint16_t count = 0; ///< channel-max or prefetch-count.

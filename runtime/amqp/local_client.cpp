@@ -29,7 +29,7 @@ failure failure_of(const refusal& why) {
 /// Returns the frames that the server has written.
 std::vector<frame> frames_in(std::string_view bytes) {
   std::vector<frame> frames;
-  while (auto next = take_frame(bytes, SIZE_MAX).value())
+  while (auto next = *take_frame(bytes, SIZE_MAX))
     frames.push_back(*next);
   return frames;
 }

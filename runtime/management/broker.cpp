@@ -329,7 +329,7 @@ task<result<void>> broker::delete_vhost(const vhost& host) {
   if (auto ok = co_await revoke_all(host); !ok)
     co_return ok;
   auto policies
-    = co_await bus().find_objects({&actors::queue_policy_kind, host.space});
+    = co_await bus().find_objects({&actors::queue_policy_kind, host.space, ""});
   if (!policies)
     co_return policies.error();
   auto targets = hub().routes.targets(host.space);

@@ -335,9 +335,13 @@ answering call::send_first(const rows& items) {
 }
 
 answering call::write(std::string_view text) {
-  if (session.method() == "HEAD"
-      || (unsent_ += text).size() < small_answer_bytes_max / 2)
+  if ((unsent_ += text).size() < small_answer_bytes_max / 2)
     co_return result<void>{};
+  if (session.method() == "HEAD") {
+    unsent_.clear();
+    co_await net::post(bus().context(), use_task);
+    co_return result<void>{};
+  }
   auto is_open = true;
   if (session.status() == 0) {
     begin(200);

@@ -68,6 +68,12 @@ private:
       ++unnamed_;
   }
 
+  void note_ignored(std::string_view argument, std::string_view noun,
+                    const json::object& entry) {
+    note("the argument " + std::string{argument} + " of "
+         + title_of(noun, entry) + ": it has no effect");
+  }
+
   /// Notes a failure as an omission, unless another try may help.
   template <class T>
   result<void> judge(std::string_view noun, const json::object& entry,
@@ -145,8 +151,7 @@ private:
     auto ok = co_await to_.declare(method_id::queue_declare, entry);
     if (ok)
       for (const auto& name : actors::ignored_arguments(arguments))
-        note("the argument " + name + " of " + title_of("queue", entry)
-             + ": it has no effect");
+        note_ignored(name, "queue", entry);
     co_return ok;
   }
 
@@ -172,7 +177,11 @@ private:
                             + " of that name has other events; to share them, "
                               "give it the annotation amqp.eventd.dev/type"};
     }
-    co_return co_await to_.declare(method_id::exchange_declare, entry);
+    auto ok = co_await to_.declare(method_id::exchange_declare, entry);
+    if (auto now = to_.hub().routes.exchange(space, name); ok && now)
+      for (const auto& x : now->exchange.value().ignored_arguments)
+        note_ignored(x.key(), "exchange", entry);
+    co_return ok;
   }
 
   result<void> check_grant(const json::object& entry, account& owner) {

@@ -1,0 +1,203 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// What the management API and definitions do beyond that which moved.test.mjs compares.
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { run } from '../support/client_tools.mjs';
+import { alsoInSoak, binDir, freePort, launch, soakOnly } from '../support/fixture.mjs';
+import { has, pluck, range, until } from '../support/inbox.mjs';
+import { launchChecking, launchSecured, newFolder, startSecuredCluster, textOf } from '../support/secured.mjs';
+
+import { stop, withAmqp } from './amqp_scene.mjs';
+import { apiAt, codeAt, everything, importing, launchManaged } from './management_client.mjs';
+
+/** Calls with the scene's token. V in a path stands for its virtual host. */
+const apiOf = (at) => (line, ...more) =>
+  apiAt(at.node.url, `any:${at.token}`)(line.replace('/V', `/${at.namespace}`), ...more);
+
+const shop = (count) => ({
+  vhosts: [{ name: '/shop', metadata: { default_queue_type: 'quorum' } }],
+  users: ['ann', 'bob', 'cy'].map((name) => ({ name, password: 'pässword', tags: 'administrator' }))
+    .concat({ name: 'shop', password: 'secret', tags: ['administrator'] }),
+  permissions: [{ user: 'shop', vhost: '/shop', ...everything }],
+  policies: [{ vhost: '/shop', name: 'Short', pattern: '', definition: { 'max-length': 9 } }],
+  exchanges: [{ vhost: '/shop', name: 'orders', type: 'topic', durable: true }],
+  queues: range(count).map((i) => ({ vhost: '/shop', name: `q.${i}`, durable: true })),
+  bindings: range(count).flatMap((i) => [0, i].map((to) =>
+    ({ vhost: '/shop', source: 'orders', destination: `q.${to}`, destination_type: 'queue', routing_key: `k${i}` }))),
+});
+
+const it = withAmqp('the management API', [], launchSecured);
+
+it('KEDA and Flower get the figures of queues, and people see who consumes', async (at, ch) => {
+  const api = apiOf(at);
+  await Promise.all(['a job', 'other'].map((x) => ch.assertQueue(x)));
+  await ch.fill('a job', ['1', '2', '3']);
+  await ch.prefetch(1);
+  await (await ch.inbox('a job', { consumerTag: 'me' })).next({ text: '1' });
+  const figures = { name: 'a job', messages: 3, messages_ready: 2, messages_unacknowledged: 1, consumers: 1 };
+  has((await api('GET queues/V/a%20job')).body, { ...figures, consumer_details: [{ consumer_tag: 'me' }],
+    message_stats: { publish: 3, publish_details: { rate: (x) => x >= 0 } } });
+  has((await api('GET queues/V?page=1&use_regex=true&pagination=false&name=%5Ea+j.%2B&page_size=100')).body,
+    { items: [figures], page_count: 1, total_count: 2 });
+  has((await api('GET queues/V//?sort=messages')).body, [{ name: 'other' }, figures]);
+  has((await api('GET vhosts/V')).body, { messages: 3 });
+  has((await api('GET overview')).body, { rabbitmq_version: /^4/, disable_stats: false, queue_totals: { messages: (x) => x >= 3 } });
+  const [{ name }] = has((await api('GET vhosts/V/connections')).body, [{ state: 'running', peer_host: '127.0.0.1' }]);
+  has((await api('GET consumers/V')).body, [{ channel_details: { connection_name: name } }]);
+  has(await api(`DELETE connections/${encodeURIComponent(name)}`, undefined, { 'x-reason': 'stuck' }), { status: 204 });
+  has(await ch.news.next('closed'), { code: 320, message: /stuck/ });
+});
+
+it('the Location of a binding leads to it, whatever its key and arguments', async (at, ch) => {
+  const api = apiOf(at);
+  await ch.assertQueue('a/b');
+  for (const binding of [{}, { routing_key: '~' }, { routing_key: 'é +%\r\n/' }, { arguments: { a: 0.1, b: [null] } }]) {
+    const { headers } = has(await api('POST bindings/V/e/amq.match/q/a%2Fb', binding), { status: 201 });
+    has(await api(`DELETE bindings/V/e/amq.match/q/${headers.location}`), { status: 204 });
+    has((await api('GET bindings/V')).body, [{ source: '' }]);
+  }
+});
+
+it('a get carries large messages, and a full queue refuses a publish', async (at, ch) => {
+  const api = apiOf(at);
+  await ch.assertQueue('q', { maxLength: 2, overflow: 'reject-publish' });
+  await ch.fill('q', [Buffer.alloc(16 << 20, 'a'), 'next']);
+  has(await api('POST exchanges/V//publish', { routing_key: 'q', payload: '' }), { status: 400 });
+  has((await api('POST queues/V/q/get', { count: 9, ackmode: 'reject_requeue_true', truncate: 2 })).body,
+    [{ payload: 'aa' }, { payload: 'ne' }]);
+  has((await api('POST queues/V/q/get', { count: 9, ackmode: 'ack_requeue_false' })).body,
+    [{ payload: (x) => x.length === 16 << 20, message_count: 1 }]);
+  await ch.counts('q', 1);
+});
+
+it('bad requests get a reason', async (at, ch) => {
+  await ch.assertQueue(`${'a'.repeat(60)}!`);
+  for (const [line, body, status, reason] of [
+    ['GET shovels', undefined, 404, /does not have this route/],
+    ['DELETE queues/V/', undefined, 404, /does not have this route/],
+    ['DELETE queues/V', undefined, 405, /GET/],
+    ['PUT queues/V/q', Buffer.from('{'), 400, /line 1/],
+    ['PUT queues/V/q', { durable: 'yes' }, 400, /durable must be/],
+    ['PUT vhosts/api', {}, 400, /reserved/],
+    ['PUT users/%FF%0A', { tags: '' }, 400, /./],
+    ['POST exchanges/V//publish', { routing_key: '', payload: '', properties: { user_id: 'boss' } }, 400, /user_id/],
+    ['GET queues/V?page=1&use_regex=true&name=%5E(a%2B)%2B%24', undefined, 400, /too costly/],
+  ])
+    has(await apiOf(at)(line, body), { status, body: { reason } });
+});
+
+it('a token has the rights of its roles, and a foreign page has none', async (at, ch) => {
+  await ch.assertQueue('q');
+  const api = apiOf(await at.account('reader', ['get,list queues']));
+  has(await api('GET queues'), { body: [{ name: 'q' }] });
+  has(await api('GET connections'), { body: [] });
+  const body = { ...everything, tags: '', routing_key: 'q', payload: '', count: 1, ackmode: 'ack_requeue_true',
+    pattern: '', definition: { expires: 1 } };
+  for (const line of ['GET queues/%2F', 'GET exchanges/V', 'GET users', 'GET permissions', 'GET nodes', 'GET definitions/V',
+    'POST definitions', 'PUT queues/V/n', 'DELETE queues/V/q', 'DELETE queues/V/q/contents', 'POST queues/V/q/get',
+    'POST exchanges/V//publish', 'POST bindings/V/e/amq.topic/q/q', 'PUT policies/V/p', 'PUT users/me',
+    'PUT permissions/V/me', 'PUT vhosts/V', 'DELETE vhosts/V'])
+    has([line, await api(line, line[0] === 'P' ? body : undefined)], [line, { status: 401 }]);
+  has(await apiAt(at.node.url, '')('GET queues'), { status: 401, headers: { 'www-authenticate': /^Basic/ } });
+  has(await apiOf(at)('POST queues/V/q/get', body, { origin: 'https://other.example' }), { status: 403 });
+});
+
+it('deleting a virtual host leaves what is not of AMQP', async (at, ch) => {
+  const api = apiOf(at);
+  await Promise.all(['events', 'shared'].map((x) => at.createChannel(x)));
+  await Promise.all(['own', 'shared'].map((x) => ch.assertExchange(x, 'topic')));
+  await Promise.all([ch.bound('q', 'own'), ch.bound('', 'amq.topic', '#', { exclusive: true })]);
+  has(await api('PUT vhosts/V', { description: 'ours' }), { status: 204 });
+  has(await api('PUT policies/V/p', { pattern: '', definition: { 'max-length': 1 } }), { status: 201 });
+  has(await api('DELETE vhosts/V'), { status: 204 });
+  has(await api('GET vhosts/V'), { status: 404 });
+  has(pluck(pluck((await at.get(at.pathOf('Channel'))).items, 'metadata'), 'name'), ['events', 'shared']);
+  await at.audited({ verb: 'delete', resource: /queuepolicies/ }, 'changes');
+});
+
+it('an import names what it leaves out, and widens no right', async (at) => {
+  const [api, vhost] = [apiOf(at), at.namespace];
+  await at.createChannel('payroll');
+  const { body } = has(await api('POST definitions', {
+    vhosts: [`/${vhost}`, vhost, 'eventd-system'].map((name) => ({ name })),
+    users: [...['twin', 'topic', 'good'].map((name) => ({ name, password: 'x' })),
+      { name: 'odd', password_hash: 'AAAA', hashing_algorithm: 'rot13' }],
+    permissions: [['twin', `/${vhost}`], ['topic', vhost], ['good', vhost]].map(([user, x]) => ({ user, vhost: x, ...everything })),
+    topic_permissions: [{ user: 'topic', vhost, exchange: 'amq.topic', write: '(', read: '' }],
+    parameters: [{ component: 'shovel', vhost, name: 'out', value: { 'src-uri': 'amqp://a:hidden@b' } }],
+    policies: [{ vhost, name: 'ha', pattern: '', definition: { 'ha-mode': 'all' } }],
+    exchanges: [{ vhost, name: 'payroll' }, { vhost, name: 'ring', type: 'x-consistent-hash' }],
+    queues: [{ vhost, name: 'log', type: 'stream' }, { vhost, name: 'q' }],
+    bindings: [{ vhost, source: 'payroll', destination: 'q', destination_type: 'queue' }],
+  }), { status: 200 });
+  for (const named of [/^the virtual host '\//, /reserved/, /user 'odd'/, /of 'twin'/, /of 'topic'/, /shovel/, /ha-mode/,
+    /^the exchange 'payroll'/, /'ring'/, /'log'/, /^the binding/])
+    has(body.left_out, (all) => all.some((x) => named.test(x)));
+  assert.doesNotMatch(body.left_out.join(), /hidden/);
+  has((await api('GET permissions')).body, [{ user: 'good' }]);
+  has(await api('POST definitions', { queues: [{ vhost: 'none', name: 'q' }] }), { status: 400, body: { reason: /no virtual host/ } });
+});
+
+test('its own port has nothing else, and kubectl keeps its routes', async (t) => {
+  const node = await launchManaged(t);
+  for (const path of ['/api', '/api/', '/api/v1', '/api/v1/namespaces', '/metrics'])
+    has(await Promise.all([node.url, node.apiUrl].map((url) => fetch(url + path))), [{ status: 200 }, { status: 404 }]);
+  has(await fetch(`${node.apiUrl}/default/c`, { method: 'POST' }), { status: 404 });
+  has(await apiAt((await launch(t)).url)('GET overview'), { status: 404 });
+});
+
+test('a bad file ends the start, and says where', async (t) => {
+  const flags = ['--listen', '127.0.0.1:0', '--amqp-listen', `127.0.0.1:${await freePort()}`, '--data-dir', newFolder(t)];
+  for (const [more, stderr] of [
+    [importing(t, Buffer.from('{\n"users": [,]}')), /line 2/],
+    [importing(t, { queues: [{ name: 'a' }, { name: 5 }] }), /queues\[1\].name must be/],
+    [importing(t, { error: 'not_authorised' }), /no definitions/],
+    [['--amqp-definitions', newFolder(t)], /directory/],
+  ])
+    await assert.rejects(run(`${binDir}/eventd`, [...flags, ...more]), { code: 2, stderr });
+});
+
+test('the first client finds all, a restart writes nothing, and an export imports', alsoInSoak, async (t) => {
+  const count = soakOnly.skip ? 200 : 5000;
+  const port = await freePort();
+  const file = importing(t, Buffer.from(`\ufeff${JSON.stringify(shop(count))}\r\n`, 'utf16le'));
+  const starting = launch(t, ['--amqp-listen', `127.0.0.1:${port}`, ...file]);
+  const first = (...how) => until(() => codeAt(port, ...how), (code) => code < 541);
+  has(await Promise.all([first('guest:guest', '/'), first('shop:secret', '/shop', (ch) => ch.checkQueue(`q.${count - 1}`))]),
+    [403, 200]);
+  const node = await starting;
+  const api = (...words) => apiAt(node.url, 'shop:secret')(...words);
+  has((await api('GET queues')).body, range(count).map(() => ({ type: 'quorum', policy: 'Short', messages: 0 })));
+  const { body } = await api('GET definitions');
+  has(body.bindings.length, 2 * count - 1);
+  const restart = () => stop(node, 'SIGTERM').then(node.start);
+  const changes = () => textOf(`${node.dir}/audit/changes.log`);
+  await restart();
+  const before = changes();
+  await restart();
+  assert.equal(changes(), before);
+  assert.deepEqual((await api('GET definitions')).body, body);
+  has(await api('PUT users/shop', { password: 'other', tags: '' }), { status: 204 });
+  await restart();
+  has(await api('GET whoami'), { status: 200 });
+  const copy = await launchManaged(t, importing(t, body));
+  assert.deepEqual((await apiAt(copy.apiUrl, 'shop:secret')('GET definitions')).body, body);
+});
+
+test('three secured nodes may all have the file, and two of them still answer', async (t) => {
+  const { nodes } = await startSecuredCluster(t, ['--log-level', 'warn', ...importing(t, shop(40))],
+    (_, flags, prepare) => launchManaged(t, flags, (__, all) => launchChecking(t, all, prepare)));
+  const apis = nodes.map((x) => apiAt(x.apiUrl, 'shop:secret'));
+  for (const [i, api] of apis.entries()) {
+    assert.doesNotMatch(nodes[i].log, /left out/);
+    has(await api('POST exchanges/%2Fshop/orders/publish', { routing_key: 'k39', payload: 'x' }), { body: { routed: true } });
+    has((await api('GET bindings')).body.length, 119);
+  }
+  await stop(nodes[0]);
+  await until(() => apis[1]('GET overview'), { body: { queue_totals: { messages: 6 } } });
+  has((await apis[2]('POST queues/%2Fshop/q.39/get', { count: 9, ackmode: 'ack_requeue_false' })).body.length, 3);
+});
