@@ -101,16 +101,20 @@ std::string show_message(const amqp::local_client::message& got,
     = std::ranges::count_if(body, [](unsigned char c) { return c < ' '; });
   auto is_text = wanted.at("encoding") == "auto" && actors::is_utf8(body)
                  && std::cmp_less(6 * controls, got_bytes_max);
-  return json::serialize(json::object{
-    {"payload_bytes", got.body.size()},
-    {"redelivered", got.is_redelivered},
-    {"exchange", actors::to_stored(got.exchange)},
-    {"routing_key", actors::to_stored(got.key)},
-    {"message_count", got.left},
-    {"properties",
-     properties_to_json(actors::envelope{{}, {}, got.properties}.parsed())},
-    {"payload", is_text ? std::string{body} : to_base64(body)},
-    {"payload_encoding", is_text ? "string" : "base64"}});
+  json::value properties
+    = properties_to_json(actors::envelope{{}, {}, got.properties}.parsed());
+  // As in RabbitMQ. With {}, the tables of rabbitmqadmin lack a column.
+  if (properties.get_object().empty())
+    properties.emplace_array();
+  return json::serialize(
+    json::object{{"payload_bytes", got.body.size()},
+                 {"redelivered", got.is_redelivered},
+                 {"exchange", actors::to_stored(got.exchange)},
+                 {"routing_key", actors::to_stored(got.key)},
+                 {"message_count", got.left},
+                 {"properties", properties},
+                 {"payload", is_text ? std::string{body} : to_base64(body)},
+                 {"payload_encoding", is_text ? "string" : "base64"}});
 }
 
 /// Returns the method that settles all messages of a get.

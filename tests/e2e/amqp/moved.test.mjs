@@ -174,7 +174,9 @@ test('eventd with the export of a RabbitMQ', needsRabbit, async (t) => {
       const { status, headers, body } = await apiAt(server.apiUrl, login)(line.replace('/V', '/my_shop'), given);
       if (line === 'GET permissions' && status === 200)
         body.sort((x, y) => (x.user + x.vhost).localeCompare(y.user + y.vhost));
-      return status < 400 ? [status, headers.location, body] : status;
+      if (status < 400)
+        return [status, headers.location, body];
+      return line.endsWith('publish') ? 'refused' : status; // Version 3 always says 400.
     }));
 
   await t.test('gives rabbitmqadmin the same output', () => compare([
