@@ -122,6 +122,12 @@ result<std::string> hash_password(const given_password& given,
   return wrap_fast_hash(given, head, current);
 }
 
+std::string fast_hash_of(std::string_view stored, const given_password& given) {
+  if (!given.password.empty())
+    return fast_digest(head_of_hash(stored), given.password);
+  return from_base64(given.hash).value_or("").erase(0, fast_salt_bytes);
+}
+
 bool is_password_of(std::string_view stored, std::string_view password) {
   auto head = head_of_hash(stored);
   auto hash = slow_hash(head, fast_digest(head, password));

@@ -47,8 +47,12 @@ std::optional<bool> password_checker::recall(const std::string& key) {
   return wrong_.contains(key) ? std::optional{false} : std::nullopt;
 }
 
-bool password_checker::verify(const std::string& key, const attempt& login) {
-  auto is_right = is_password_of(login.stored, login.password);
+std::string password_checker::key_of(const std::string& stored,
+                                     const given_password& given) const {
+  return digest_of(secret_ + stored + ':' + fast_hash_of(stored, given));
+}
+
+bool password_checker::remember(const std::string& key, bool is_right) {
   std::lock_guard guard{mutex_};
   auto& known = is_right ? right_ : wrong_;
   if (known.size() >= remembered_logins_max)
@@ -73,7 +77,9 @@ task<result<bool>>
 password_checker::check(attempt login, const std::atomic<bool>& is_stopping) {
   using clock = std::chrono::steady_clock;
   auto user = digest_of(login.user);
-  auto key = digest_of(secret_ + user + login.stored + ':' + login.password);
+  // Unknown users share no result, or they would get quicker answers.
+  auto key
+    = key_of(login.stored.empty() ? user : login.stored, {login.password});
   auto verdict = recall(key);
   if (verdict == true)
     co_return true;
@@ -83,7 +89,7 @@ password_checker::check(attempt login, const std::atomic<bool>& is_stopping) {
   std::function<void()> work = [&] {
     verdict = recall(key); // A crowd with one password needs only one hash.
     if (!verdict && !is_stopping && clock::now() < start + hash_wait_max)
-      verdict = verify(key, login);
+      verdict = remember(key, is_password_of(login.stored, login.password));
   };
   // The pool prefers short jobs, so other addresses and users pass a guesser.
   if (!verdict)
@@ -107,6 +113,8 @@ task<result<std::string>> password_checker::hash_for(given_password given,
   result<std::string> hash = failure{ec::shutting_down, "the node is stopping"};
   std::function<void()> work = [&] { hash = hash_password(given, current); };
   co_await run_on(pool_, hash_steps, 0, work);
+  if (hash && *hash != given.hash)
+    remember(key_of(*hash, given), true);
   co_return hash;
 }
 

@@ -37,7 +37,7 @@ public:
   /// @errors `ec::overloaded`
   task<result<bool>> check(attempt login, const std::atomic<bool>& is_stopping);
 
-  /// Runs `hash_password`.
+  /// Runs `hash_password`. Logins with that password then need no slow hash.
   task<result<std::string>> hash_for(given_password given,
                                      std::string current = {});
 
@@ -46,7 +46,9 @@ public:
 
 private:
   std::optional<bool> recall(const std::string& key);
-  bool verify(const std::string& key, const attempt& login);
+  bool remember(const std::string& key, bool is_right);
+  std::string key_of(const std::string& stored,
+                     const given_password& given) const;
   size_t enter(const std::string& group);
   void leave(const std::string& group);
 

@@ -76,6 +76,7 @@ feature_set features_of_state(std::string_view key, std::string_view value) {
     if (name.starts_with(binding_row_prefix))
       return queue_feature.bit;
     if (name.starts_with("queuepolicies.eventd.dev/")
+        || name.starts_with("amqpusers.eventd.dev/")
         || (name.starts_with("queues.eventd.dev/")
             && value.find(R"("x-max-priority":)") != value.npos))
       return deployment_feature.bit;

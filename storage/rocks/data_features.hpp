@@ -38,7 +38,7 @@ inline constexpr data_feature queue_feature{
 inline constexpr data_feature timer_feature{
   8, 8, "events for later that were replaced or sent early"};
 inline constexpr data_feature deployment_feature{
-  16, 11, "queues with x-max-priority, or QueuePolicies"};
+  16, 11, "queues with x-max-priority, AmqpUsers, or QueuePolicies"};
 inline constexpr std::array data_features{later_feature, source_feature,
                                           queue_feature, timer_feature,
                                           deployment_feature};

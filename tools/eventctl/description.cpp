@@ -81,7 +81,7 @@ void add_own_fields(std::string& out, const json::value& object) {
     auto is_known = x.key() == "apiVersion" || x.key() == "kind"
                     || x.key() == "metadata" || x.key() == "status";
     auto is_hidden = is_secret && x.value().is_object();
-    if (!is_known)
+    if (!is_known && x.key() != "passwordHash")
       add_section(out, title_of(x.key()),
                   is_hidden ? sizes_of(x.value()) : x.value());
   }

@@ -7,11 +7,13 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import test from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 import amqp from 'amqplib';
 
-import { binDir, freePort, launch } from '../support/fixture.mjs';
+import { startServer } from '../../../tools/bench/launcher.mjs';
+import { binDir, freePort, inFolder, launch } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { bindingOf, launchChecking, launchSecured, named, startSecuredCluster } from '../support/secured.mjs';
 
@@ -208,6 +210,26 @@ test('at a plain port alone', async (t) => {
     await greet();
     has(await greet(), { replyCode: 530, replyText: /--connections-per-address-max/ });
   });
+});
+
+test('the entry point of the image makes the administrator of RabbitMQ\'s variables', async (t) => {
+  const [port, api] = [await freePort(), await freePort()];
+  const password = 'a "b" \\ $HOME:ü';
+  const node = await inFolder(t, (dir) => startServer(t, '/usr/bin/env', [`PATH=${binDir}:/usr/bin`,
+    'RABBITMQ_DEFAULT_USER=guest', `RABBITMQ_DEFAULT_PASS=${password}`, 'RABBITMQ_DEFAULT_VHOST=my_app',
+    `EVENTD_AMQP_PLAIN_LISTEN=127.0.0.1:${port}`, `EVENTD_AMQP_MANAGEMENT_LISTEN=127.0.0.1:${api}`,
+    fileURLToPath(new URL('../../../tools/deploy/docker/start', import.meta.url)),
+    '--tls', '--listen=127.0.0.1:0', '--shards=1', `--data-dir=${dir}`,
+    '--trusted-proxy=127.0.0.1', '--proxy-header=proxy-protocol'], /^ready (.*)/, {}));
+  const remote = `PROXY TCP4 192.0.2.1 127.0.0.1 1000 ${port}\r\n`;
+  await new Wire(t, port).send(remote).login('my_app', { password: Buffer.from(password).toString('latin1') });
+  // These share a connection, which must not keep the login.
+  for (const [given, status] of [[password, 200], ['', 401], ['guest', 401], [password, 200]]) {
+    const headers = given ? { authorization: `Basic ${Buffer.from(`guest:${given}`).toString('base64')}` } : {};
+    const answer = await fetch(`http://127.0.0.1:${api}/api/users`, { headers });
+    assert.equal(answer.status, status, await answer.text());
+  }
+  assert(!node.log.includes('HOME'));
 });
 
 test('on three secured nodes, a user is made, changed, deleted and made again', async (t) => {

@@ -22,6 +22,7 @@ TEST_CASE("a stored hash fits only its password, in whichever form that came",
          {"", "c2FsdNQqD3Qv/Bvk4cwIRcJCnJc=", rabbit + "md5"}}) {
     auto stored = hash_password(given).value();
     CHECK(is_password_of(stored, "secret"));
+    CHECK(fast_hash_of(stored, given) == fast_hash_of(stored, {"secret"}));
     CHECK_FALSE(is_password_of(stored, "Secret"));
     CHECK(hash_password(given).value() != stored);
     CHECK(hash_password(given, stored).value() == stored);
