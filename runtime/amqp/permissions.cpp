@@ -4,6 +4,7 @@
 #include "runtime/amqp/permissions.hpp"
 
 #include "actors/kind/messaging/channel.hpp"
+#include "actors/queue/message.hpp"
 #include "actors/registry/registry.hpp"
 
 namespace eventd::runtime::amqp {
@@ -11,6 +12,9 @@ namespace eventd::runtime::amqp {
 namespace {
 
 using access::amqp_right;
+
+/// Of one message. Each may need a match on the I/O thread.
+constexpr size_t checked_keys_max = 256;
 
 /// Makes several checks, and keeps the first refusal.
 struct name_checks {
@@ -22,14 +26,15 @@ struct name_checks {
       ok = client.caller()->check_name(right, client.space, kind, text);
   }
 
-  /// Checks the exchange and the routing key of a publish or a binding.
-  void route(amqp_right right, const method& x) {
-    name(right, "exchange", x.exchange);
+  /// Checks the exchange and the routing key of a binding.
+  void source(const method& x) {
+    name(amqp_right::read, "exchange", x.exchange);
     if (!ok || client.caller()->account()->topics.empty())
       return;
     auto found = client.hub().routes.exchange(client.space, x.exchange);
     if (!found || found->exchange.value().type == actors::exchange_type::topic)
-      ok = client.caller()->check_topic(right, client.space, x.exchange, x.key);
+      ok = client.caller()->check_topic(amqp_right::read, client.space,
+                                        x.exchange, x.key);
   }
 };
 
@@ -42,7 +47,7 @@ outcome<> check_permission(session& client, const method& x) {
   name_checks needs{client};
   switch (x.id) {
   case basic_publish:
-    needs.route(amqp_right::write, x);
+    needs.name(amqp_right::write, "exchange", x.exchange);
     break;
   case queue_declare:
     if (!x.passive && !x.queue.starts_with(actors::reply_queue))
@@ -59,12 +64,12 @@ outcome<> check_permission(session& client, const method& x) {
   case queue_bind:
   case queue_unbind:
     needs.name(amqp_right::write, "queue", x.queue);
-    needs.route(amqp_right::read, x);
+    needs.source(x);
     break;
   case exchange_bind:
   case exchange_unbind:
     needs.name(amqp_right::write, "exchange", x.destination);
-    needs.route(amqp_right::read, x);
+    needs.source(x);
     break;
   case basic_consume:
   case basic_get:
@@ -76,6 +81,25 @@ outcome<> check_permission(session& client, const method& x) {
     break;
   }
   return needs.ok ? outcome<>{} : refusal::of(needs.ok.error());
+}
+
+outcome<> check_topics(session& client, const actors::exchange_spec& exchange,
+                       std::string_view key, std::string_view headers) {
+  auto& caller = *client.caller();
+  if (!caller.account() || caller.account()->topics.empty()
+      || exchange.type != actors::exchange_type::topic)
+    return {};
+  auto keys = actors::routing_keys(key, headers);
+  if (keys.size() > checked_keys_max)
+    return refusal{reply_code::precondition_failed,
+                   "a user with topic permissions may give a message "
+                     + std::to_string(checked_keys_max) + " routing keys"};
+  for (auto each : keys)
+    if (auto ok = caller.check_topic(amqp_right::write, client.space,
+                                     exchange.name, each);
+        !ok)
+      return refusal::of(ok.error());
+  return {};
 }
 
 outcome<> check_adoption(session& client, const actors::stored_object& log) {

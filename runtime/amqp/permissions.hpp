@@ -13,6 +13,10 @@ namespace eventd::runtime::amqp {
 /// @pre an empty name of a queue is replaced by the one that it stands for
 outcome<> check_permission(session& client, const method& x);
 
+/// Checks the routing key of a message, and those in CC and BCC.
+outcome<> check_topics(session& client, const actors::exchange_spec& exchange,
+                       std::string_view key, std::string_view headers);
+
 /// A permission covers only exchanges. To turn a log of events into one, the
 /// user needs a role.
 /// @param log a Channel, or an object that would share its log with one

@@ -179,6 +179,9 @@ outcome<> publisher::check(actors::message_properties& x) const {
                         + "'");
   if (auto problem = actors::problem_with_properties(x); !problem.empty())
     return precondition(std::move(problem));
+  if (exchange_ && client_.caller()->account())
+    return check_topics(client_, exchange_->exchange.value(), key_,
+                        x.get(property::headers));
   return exchange_ ? outcome<>{} : check_queues(x.get(property::headers));
 }
 

@@ -109,7 +109,8 @@ it('a topic permission limits keys, and the name in it is no pattern', async (at
   has(await Promise.all([
     (x) => x.post('amq.topic', 'a.*'), (x) => x.post('amq.topic', 'ann'), (x) => x.post('amq.direct', 'ann'),
     (x) => x.bindQueue('q', 'amq.topic', 'news.#'), (x) => x.bindQueue('q', 'amq.topic', '#'),
-  ].map((act) => at.codeOf(act, user))), [200, 403, 200, 200, 403]);
+    (x) => x.post('amq.topic', 'a.*', '', { BCC: ['ann'] }),
+  ].map((act) => at.codeOf(act, user))), [200, 403, 200, 200, 403, 403]);
 });
 
 it('user_id is the name of the login, unless that is an impersonator', async (at) => {
