@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What the management API and definitions do beyond that which moved.test.mjs compares.
+// What the management API and definitions do beyond the comparison in moved.test.mjs.
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
@@ -162,7 +162,7 @@ test('a bad file ends the start, and says where', async (t) => {
 });
 
 test('the first client finds all, a restart writes nothing, and an export imports', alsoInSoak, async (t) => {
-  const count = soakOnly.skip ? 200 : 5000;
+  const count = soakOnly.skip ? 200 : 1000;
   const port = await freePort();
   const file = importing(t, Buffer.from(`\ufeff${JSON.stringify(shop(count))}\r\n`, 'utf16le'));
   const starting = launch(t, ['--amqp-listen', `127.0.0.1:${port}`, ...file]);

@@ -130,6 +130,18 @@ function entriesOf(definitions) {
     .flatMap((list) => definitions[list].map((x) => JSON.stringify(x, plain))).sort();
 }
 
+/** Runs `ask(server, item)` for each item, and expects the same from both. */
+async function compareOn(servers, items, ask) {
+  const [ours, theirs] = await Promise.all(servers.map(async (server) => {
+    const answers = [];
+    for (const item of items)
+      answers.push([String(item), await ask(server, item)]);
+    return answers;
+  }));
+  const differs = (_, i) => !isDeepStrictEqual(ours[i], theirs[i]);
+  assert.deepEqual(ours.filter(differs), theirs.filter(differs));
+}
+
 test('eventd with the export of a RabbitMQ', needsRabbit, async (t) => {
   const apiPort = await freePort();
   const { port } = await startRabbit(t, ['management.tcp.ip = 127.0.0.1', `management.tcp.port = ${apiPort}`]);
@@ -142,18 +154,7 @@ test('eventd with the export of a RabbitMQ', needsRabbit, async (t) => {
   await rabbitmqadmin(rabbit, `export ${file}`);
   const node = await launchManaged(t, ['--amqp-definitions', file]);
   const api = apiAt(node.apiUrl, admin);
-
-  /** Runs `ask(server, item)` for each item, and expects the same from both. */
-  async function compare(items, ask) {
-    const [ours, theirs] = await Promise.all([node, rabbit].map(async (server) => {
-      const answers = [];
-      for (const item of items)
-        answers.push([String(item), await ask(server, item)]);
-      return answers;
-    }));
-    const differs = (_, i) => !isDeepStrictEqual(ours[i], theirs[i]);
-    assert.deepEqual(ours.filter(differs), theirs.filter(differs));
-  }
+  const compare = (items, ask) => compareOn([node, rabbit], items, ask);
 
   await t.test('leaves nothing out, and exports the same', async () => {
     const exported = JSON.parse(textOf(file));
