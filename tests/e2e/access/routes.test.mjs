@@ -22,7 +22,7 @@ function rowsIn(file, name) {
 }
 
 const foldersWithRoutes = () => [...textOf(join(root, 'runtime/node/route_list.hpp'))
-  .match(/router made\{([^]*?)\},/)[1].matchAll(/(\w+)_routes/g)].map((x) => x[1]);
+  .match(/return router\{([^]*?)\},/)[1].matchAll(/(\w+)_routes/g)].map((x) => x[1]);
 
 /** The server's own lists, in the order in which it looks. An odd row throws. */
 const routesOfServer = () => [
