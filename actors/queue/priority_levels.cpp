@@ -182,7 +182,7 @@ priority_levels::upcoming(size_t most) const {
 
 uint8_t priority_levels::reader_at(uint64_t offset) const {
   auto next = head().value_or(place{});
-  if (next.offset == offset)
+  if (!next.is_listed && next.offset == offset)
     return next.level;
   for (const auto& [number, x] : levels_)
     if (!x.tail.empty() && x.tail.first == offset)
