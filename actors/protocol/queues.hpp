@@ -98,13 +98,15 @@ struct receiver_sync {
   std::string intro = {};
 };
 
-/// Selects ready messages in the order of delivery, except `sync.unseen`. With
-/// a `sync.id`, the caller claims them: no consumer gets them until `release`.
+/// Selects ready messages in the order of delivery. With a `sync.id`, the
+/// caller claims them: no consumer gets them until `release`.
 struct peek_query {
   uint64_t count = 0; ///< For `inspect`: how many receivers to list.
   uint64_t skip = 0;
-  std::optional<uint64_t> before = {}; ///< Only lower offsets count.
-  std::optional<uint64_t> only = {};   ///< This one, even if it is open.
+  /// If it is set, they come in the order of their offsets, up to `before`.
+  std::optional<uint64_t> from = {};
+  std::optional<uint64_t> before = {};
+  std::optional<uint64_t> only = {}; ///< This one, even if it is open.
 };
 
 struct queue_request {
@@ -188,6 +190,7 @@ struct queue_answer {
   bool lacks_memory = false; ///< That, and not x-overflow, has refused them.
   std::vector<peeked_message> messages = {};
   uint64_t end = 0; ///< After a peek: the offset of the next new message.
+  bool may_have_more = false; ///< Even if `messages` is empty.
 };
 
 constexpr bool is_valid(queue_verb x) {
@@ -234,6 +237,7 @@ void each_field(auto& f, receiver_report& x) {
 void each_field(auto& f, peek_query& x) {
   f("count", x.count);
   f("skip", x.skip);
+  f("from", x.from);
   f("before", x.before);
   f("only", x.only);
 }
@@ -316,6 +320,7 @@ void each_field(auto& f, queue_answer& x) {
   f("memory", x.lacks_memory);
   f("messages", x.messages);
   f("end", x.end);
+  f("more", x.may_have_more);
 }
 
 /// QUEUE, EXCHANGE, and the FORWARDER that leads to all of them.

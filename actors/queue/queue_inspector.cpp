@@ -63,33 +63,38 @@ std::vector<receiver_report> queue_inspector::receivers(size_t most) const {
 }
 
 std::vector<uint64_t>
-queue_inspector::select(const peek_query& query,
-                        const std::vector<uint64_t>& except,
-                        std::optional<uint64_t>& unread) const {
-  if (query.only)
-    return std::vector<uint64_t>(*query.only < core_.line_.end() ? 1 : 0,
-                                 *query.only);
-  auto skip = std::min(query.skip, limits::peek_depth_max);
-  auto wanted
-    = skip + std::clamp<uint64_t>(query.count, 1, limits::queue_batch_max);
-  // Newer messages of a higher priority may stand before those that count.
-  for (auto depth = wanted + except.size();; depth *= 4) {
-    auto offsets
-      = core_.upcoming(std::min(depth, limits::peek_depth_max), &unread);
-    auto is_all = offsets.size() < depth;
-    std::erase_if(offsets, [&](uint64_t x) {
-      return x >= query.before.value_or(UINT64_MAX)
-             || std::ranges::binary_search(except, x);
-    });
-    if (!is_all && offsets.size() < wanted)
-      continue;
-    auto at = [&](uint64_t index) {
-      return offsets.begin()
-             + static_cast<ptrdiff_t>(
-               std::min<uint64_t>(index, offsets.size()));
-    };
-    return {at(skip), at(wanted)};
+queue_inspector::ready_between(uint64_t from, uint64_t end, size_t most) const {
+  std::vector<uint64_t> offsets;
+  const auto& paused = core_.paused_.all();
+  while (offsets.size() < most) {
+    auto next = core_.line_.ready().first(from).value_or(end);
+    if (auto other = paused.lower_bound(from); other != paused.end())
+      next = std::min(next, other->first);
+    if (next >= end)
+      break;
+    from = offsets.emplace_back(next) + 1;
   }
+  return offsets;
+}
+
+std::vector<uint64_t>
+queue_inspector::select(const peek_query& query,
+                        std::optional<uint64_t>& unread) const {
+  auto end = std::min(core_.line_.end(), query.before.value_or(UINT64_MAX));
+  if (query.only)
+    return *query.only < end ? std::vector{*query.only}
+                             : std::vector<uint64_t>{};
+  auto count = std::min<uint64_t>(query.count, limits::queue_batch_max);
+  if (query.from) {
+    auto listed_end = std::min(end, core_.line_.first_unlisted());
+    auto offsets = ready_between(*query.from, listed_end, count);
+    if (offsets.size() < count && listed_end < end)
+      unread = listed_end;
+    return offsets;
+  }
+  auto offsets = core_.upcoming(query.skip + count, &unread);
+  auto skipped = std::min<uint64_t>(query.skip, offsets.size());
+  return {offsets.begin() + static_cast<ptrdiff_t>(skipped), offsets.end()};
 }
 
 peeked_message queue_inspector::describe(const event_batch& event) const {

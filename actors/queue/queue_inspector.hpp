@@ -8,8 +8,9 @@
 
 namespace eventd::limits {
 
-/// A peek sees only so many of the next messages of a queue.
-inline constexpr uint64_t peek_depth_max = 131'072;
+/// A list begins within so many messages. A queue with priorities has to keep
+/// all before it in its cursor.
+inline constexpr uint64_t peek_depth_max = 10'000;
 
 /// Its answer ends at `queue_batch_max` messages, or once it has these bytes.
 inline constexpr uint64_t peek_bytes = uint64_t{1} << 20;
@@ -38,10 +39,9 @@ public:
   std::vector<receiver_report> receivers(size_t most) const;
 
   /// Returns the offsets that a peek asks for.
-  /// @param except ascending
   /// @param unread as for `queue_core::upcoming`
   std::vector<uint64_t> select(const peek_query& query,
-                               const std::vector<uint64_t>& except,
+
                                std::optional<uint64_t>& unread) const;
 
   /// @param event has its offset and time
@@ -59,6 +59,8 @@ public:
                   uint64_t arriving) const;
 
 private:
+  std::vector<uint64_t> ready_between(uint64_t from, uint64_t end,
+                                      size_t most) const;
   receiver_report report_of(uint64_t id, uint64_t offset) const;
 
   queue_core& core_;

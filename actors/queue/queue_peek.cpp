@@ -17,7 +17,6 @@ constexpr int64_t peek_claim_ms = 30'000;
 } // namespace
 
 void queue_peek::start() {
-  std::ranges::sort(request_.sync.unseen);
   // The answer to an earlier try may have been lost.
   if (request_.sync.id != 0)
     inspector_.release(request_.sync.id);
@@ -50,10 +49,10 @@ void queue_peek::select() {
   if (reads_ > 0)
     core_.load(last_read_->batches);
   std::optional<uint64_t> unread;
-  wanted_ = inspector_.select(request_.peek, request_.sync.unseen, unread);
-  if (unread && wanted_.size() < request_.peek.count
-      && reads_ < peek_searches_max)
+  wanted_ = inspector_.select(request_.peek, unread);
+  if (unread && reads_ < peek_searches_max)
     return read(*unread, limits::read_ahead_events_max, &queue_peek::select);
+  may_have_more_ = unread || !wanted_.empty();
   reads_ = 0;
   collect();
 }
@@ -102,7 +101,9 @@ void queue_peek::collect() {
 }
 
 void queue_peek::finish() {
-  queue_answer answer{.count = core_.ready(), .end = core_.line().end()};
+  queue_answer answer{.count = core_.ready(),
+                      .end = core_.line().end(),
+                      .may_have_more = may_have_more_};
   std::vector<uint64_t> ready;
   for (const auto& event : found_) {
     auto message = inspector_.describe(event);

@@ -41,6 +41,7 @@ private:
   uint64_t reads_ = 0; ///< For `select`, or for the next message.
   std::vector<event_batch> found_;
   uint64_t bytes_ = 0;
+  bool may_have_more_ = false;
 };
 
 } // namespace eventd::actors

@@ -48,17 +48,10 @@ task<result<actors::queue_answer>> call_queue(bus& on,
     co_return why;
   }
   if (auto only = request.peek.only; only && answer->messages.empty())
-    co_return failure{ec::not_found, title + " has no message at offset "
-                                       + std::to_string(*only)};
+    co_return failure{
+      ec::not_found,
+      title + " has no message at offset " + std::to_string(*only), "offset"};
   co_return answer;
-}
-
-task<result<actors::queue_answer>> peek_queue(bus& on, actors::target_ptr queue,
-                                              actors::peek_query query) {
-  query.count = std::max<uint64_t>(query.count, 1);
-  return call_queue(
-    on,
-    {.to = std::move(queue), .verb = actors::queue_verb::peek, .peek = query});
 }
 
 boost::json::object properties_to_json(actors::message_properties properties) {

@@ -18,14 +18,10 @@ task<result<actors::target_ptr>> look_up_queue(bus& on, std::string space,
 
 /// Waits for a leader. Its errors name the queue.
 /// @errors those of the QUEUE; `ec::conflict` for a purge or peek of an
-///   exclusive queue; those of `member_versions::all_speak`
+///   exclusive queue; those of `member_versions::all_speak`;
+///   `ec::not_found` if the queue lacks the message `peek.only`
 task<result<actors::queue_answer>> call_queue(bus& on,
                                               actors::queue_request request);
-
-/// Consumes nothing, and counts no delivery.
-/// @errors those of `call_queue`; `ec::not_found` if `query.only` is not there
-task<result<actors::queue_answer>> peek_queue(bus& on, actors::target_ptr queue,
-                                              actors::peek_query query);
 
 /// The keys are those of RabbitMQ's management API, such as "content_type".
 boost::json::object properties_to_json(actors::message_properties properties);

@@ -14,6 +14,9 @@ namespace {
 /// After this long, a move ends, and tells its caller how to go on.
 constexpr int64_t move_turn_ms = 3'000;
 
+/// If nothing has moved by then, it keeps trying for this long.
+constexpr int64_t move_overtime_ms = 20'000;
+
 /// A move gives up when so many messages have stayed.
 constexpr size_t move_stayed_max = 10'000;
 
@@ -54,6 +57,7 @@ class message_mover {
 public:
   message_mover(bus& on, move_order order) : on_(on), order_(std::move(order)) {
     order_.which.count = limits::queue_batch_max;
+    order_.which.from = 0;
   }
 
   task<move_outcome> run() {
@@ -96,7 +100,7 @@ private:
       co_return true;
     auto queue = co_await find_target(order_.to);
     if (!queue)
-      co_return queue.error();
+      co_return failure{queue.error().code, queue.error().detail, "to"};
     order_.to = (*queue)->spec().name;
     co_return true;
   }
@@ -124,8 +128,7 @@ private:
   /// @returns whether there may be more to move
   task<result<bool>> round() {
     actors::queue_request request{order_.from, actors::queue_verb::peek};
-    request.sync
-      = {.id = on_.shared().wiring.queues->new_receiver(), .unseen = stayed_};
+    request.sync.id = on_.shared().wiring.queues->new_receiver();
     request.peek = order_.which;
     auto claimed = co_await call_queue(on_, request);
     if (!claimed)
@@ -137,8 +140,10 @@ private:
     if (by_target.empty() && order_.which.only)
       co_return failure{ec::conflict, "the message is not ready; if a consumer "
                                       "holds it, close its connection first"};
+    if (!claimed->messages.empty())
+      order_.which.from = claimed->messages.back().delivery.offset + 1;
     if (by_target.empty())
-      co_return !claimed->messages.empty();
+      co_return claimed->may_have_more ? may_go_on() : result<bool>{false};
     claimed->messages.clear();
     for (auto& [name, events] : by_target)
       co_await send_to(name, events);
@@ -156,12 +161,14 @@ private:
   }
 
   result<bool> may_go_on() const {
-    const auto& problem = outcome_.targets.begin()->second.problem;
-    if (problem && (order_.which.only || !order_.to.empty()))
-      return *problem;
-    if (stayed_.size() >= move_stayed_max)
+    for (const auto& [name, tally] : outcome_.targets)
+      if (tally.problem && (order_.which.only || !order_.to.empty()))
+        return *tally.problem;
+    if (outcome_.moved == 0 && on_.now_ms() >= end_ms_ + move_overtime_ms)
+      return failure{ec::timeout, "found no message that can move; try again"};
+    if (stayed_ >= move_stayed_max)
       return failure{ec::conflict,
-                     "the first " + std::to_string(stayed_.size())
+                     "the first " + std::to_string(stayed_)
                        + " messages cannot move back; name a queue for them"};
     return !order_.which.only;
   }
@@ -175,8 +182,7 @@ private:
     if (!tally.problem)
       co_return;
     tally.stayed += events.size();
-    for (const auto& event : events)
-      stayed_.push_back(event.first_offset.value);
+    stayed_ += events.size();
   }
 
   /// Takes the stored ones out of `events`.
@@ -219,9 +225,8 @@ private:
   move_order order_;
   const int64_t end_ms_ = on_.now_ms() + move_turn_ms;
   move_outcome outcome_;
-  std::vector<uint64_t>
-    stored_; ///< The offsets whose copies this round stored.
-  std::vector<uint64_t> stayed_;
+  std::vector<uint64_t> stored_; ///< Offsets, in this round.
+  size_t stayed_ = 0;
 };
 
 } // namespace

@@ -34,7 +34,7 @@ struct parameters {
   std::map<std::string, std::string> texts;
 };
 
-/// Refuses all other names: who sends a bound or dryRun does not mean all.
+/// Refuses other names. A caller who sends dryRun does not want a real move.
 result<parameters> parse(const http_session& session,
                          std::initializer_list<std::string_view> numbers,
                          std::initializer_list<std::string_view> texts = {}) {
@@ -146,7 +146,7 @@ task<result<object>> list_messages(http_session& session) {
   for (const auto& message : found->messages)
     items.push_back(message_to_json(message, listed_body_bytes));
   if (auto next = query.skip + items.size();
-      !items.empty() && next < found->count)
+      !items.empty() && next < std::min(found->count, limits::peek_depth_max))
     page["next"] = object{{"skip", next}};
   page["total"] = found->count;
   co_return page;

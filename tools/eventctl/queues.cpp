@@ -68,7 +68,8 @@ result<exit_code> on_queue(const context& in) {
   result<exit_code> code;
   auto found = tools::first_found(*candidates, [&](const auto& queue) {
     code = What({in.shared, in.given, in.server, queue});
-    return code ? result<void>{} : code.error();
+    // If only a message or the target is missing, the queue was the right one.
+    return code || !code.error().field.empty() ? result<void>{} : code.error();
   });
   return found ? code : found.error();
 }
@@ -288,7 +289,7 @@ struct builder {
     add_for_queue<messages>(parent, "list", "List them, the next one first")
       .add_option("--limit", &given->limit, "At most so many")
       .show_default()
-      .between(1, 100'000);
+      .between(1, 10'000);
     auto get = add_for_queue<show_message>(
       parent, "get", "Show one with all its properties and headers");
     get.add_option("--offset", &given->offset, "Offset of the message")

@@ -3,7 +3,7 @@
 
 // The messages that wait in a queue.
 
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 
 import { json, parseExactly, request } from './api';
 import { HeldBy } from './connections';
@@ -34,6 +34,7 @@ function deathOf(x: Message) {
 
 function Move({ item, of, action }: { item: Item; of?: Message; action: Action<string> }) {
   const [progress, setProgress] = useState(0);
+  const dialogText = useRef<HTMLParagraphElement>(null);
   async function move({ to }: Values) {
     let moved = 0, last: Moved | undefined;
     do {
@@ -41,7 +42,7 @@ function Move({ item, of, action }: { item: Item; of?: Message; action: Action<s
       const query = { to, ...of ? { offset: of.offset } : { all: 'true' }, ...last?.next };
       last = await json<Moved>(callPath(item, 'move'), { method: 'POST', query });
       moved += last.moved;
-    } while (last.next);
+    } while (last.next && dialogText.current); // Cancel closes the dialog.
     const text = `Moved ${counted(moved, 'message')}, ${count(last.left)} left`;
     const errors = [...new Set([last, ...last.targets].flatMap((x) => x.error ?? []))];
     if (errors.length > 0)
@@ -55,7 +56,7 @@ function Move({ item, of, action }: { item: Item; of?: Message; action: Action<s
       <Field label="To the queue">
         <input name="to" autocomplete="off" required={needsName} placeholder={needsName ? '' : 'Leave empty to move back'} />
       </Field>
-      <p>Without a name, a dead letter goes back to the queue in which it died. It leaves this queue only when its copy is stored.</p>
+      <p ref={dialogText}>Without a name, a dead letter goes back to the queue in which it died. It leaves this queue only when its copy is stored.</p>
       {action.isBusy && progress > 0 && <Notice tone="info">Moved {count(progress)} so far.</Notice>}
     </Ask>);
 }
@@ -103,7 +104,7 @@ function Pages({ item }: { item: Item }) {
   const { skip, offset } = route().query;
   const action = useAction();
   // A page may cost the read of a large message, so it is loaded again only if the queue has changed.
-  const [now] = useState({ version: '' });
+  const now = useRef({ version: '' }).current;
   now.version = [item.object.metadata.uid, item.figures.messages, item.figures.published, item.figures.delivered].join();
   const loaded = usePoll<Page & typeof now>(`${skip}`, async (last) => last?.version === now.version ? last
     : { ...now, ...await json<Page>(callPath(item, 'messages'), { query: { skip, limit: 50 } }) }, 500);

@@ -50,7 +50,7 @@ TEST_CASE_METHOD(tests::actor_fixture,
   CHECK(every_field::fully_set(report));
   for (const auto& x : {queue_request{},
                         {nullptr, queue_verb::sync, {}, {.acked = {0}}},
-                        {.verb = queue_verb::peek, .peek = {1, 2, 0, 0}},
+                        {.verb = queue_verb::peek, .peek = {1, 2, 0, 0, 0}},
                         {nullptr,
                          queue_verb::trace,
                          {event, event},
@@ -63,7 +63,9 @@ TEST_CASE_METHOD(tests::actor_fixture,
   std::vector<queue_delivery> deliveries{{0, event}, {1, event, 2, true}};
   for (const auto& x :
        {queue_answer{},
-        {.messages = {{{0, event}, 1, message_state::open}}, .end = 2},
+        {.messages = {{{0, event}, 1, message_state::open}},
+         .end = 2,
+         .may_have_more = true},
         {deliveries, {0, 1}, 3, true, message_state::dying, report, true}})
     check(call_part::answer, x);
   queue_request unknown{nullptr, queue_verb{99}};

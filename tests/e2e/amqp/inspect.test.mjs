@@ -68,7 +68,7 @@ for (const [kind, options] of Object.entries({ durable: {}, transient: { durable
   });
 
   it(`a long ${kind} queue moves once and in order, though its messages die again`, async (at, ch) => {
-    const all = numbered(usualOrLong(1200, 60_000));
+    const all = numbered(usualOrLong(3000, 60_000));
     await ch.assertQueue('dead', options);
     await ch.assertQueue('q', { ...options, ...deadTo('dead') });
     await Promise.all(all.map((x) => ch.post('', 'dead', x, { priority: x % 2, ...diedIn('q') })));
