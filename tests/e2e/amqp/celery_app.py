@@ -1,7 +1,7 @@
 # Copyright 2026 The eventd authors.
 # SPDX-License-Identifier: Apache-2.0
 
-"""A Celery application. Usage: celery_app.py URL worker|client"""
+"""A Celery application. Usage: celery_app.py URL worker|client|ranked"""
 
 import json
 import sys
@@ -9,11 +9,22 @@ import sys
 from celery import Celery  # type: ignore
 
 app = Celery("shop", broker=sys.argv[1], backend="rpc://")
+app.conf.task_queue_max_priority = 10
 
 
 @app.task(name="divide")
 def divide(a, b):
     return a / b
+
+
+@app.task(name="note")
+def note(text):
+    print(f"note {text[:8]} {len(text)}")
+
+
+def ranked():
+    for text, priority in [("first", 1), ("large" * 500_000, 1), ("urgent", 9)]:
+        note.apply_async((text,), priority=priority)
 
 
 def client():
@@ -36,4 +47,4 @@ if __name__ == "__main__":
         app.worker_main(["worker", "--pool=solo", "--concurrency=1",
                          "--hostname=w1@test", "--loglevel=info"])
     else:
-        client()
+        {"client": client, "ranked": ranked}[sys.argv[2]]()

@@ -3,11 +3,15 @@
 
 // Debian's pika and Celery, with only their URL changed.
 
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import test from 'node:test';
 
 import { root, run, startProgram } from '../support/client_tools.mjs';
-import { patienceMs } from '../support/fixture.mjs';
+import { freePort, launch, patienceMs } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
+import { newFolder } from '../support/secured.mjs';
 
 import { withAmqp } from './amqp_scene.mjs';
 
@@ -39,4 +43,21 @@ it('Celery returns results and answers a ping, and countdown tasks hold up no ot
   worker.kill('SIGKILL');
   await ch.counts('celery', (n) => n >= 6);
   await at.lacks('w1@test.celery.pidbox');
+});
+
+test('Celery logs in with a password, and runs the urgent task first', async (t) => {
+  const file = join(newFolder(t), 'definitions.json');
+  writeFileSync(file, JSON.stringify({
+    users: [{ name: 'shop', password: 'secret', tags: [] }],
+    vhosts: [{ name: 'prod' }],
+    permissions: [{ user: 'shop', vhost: 'prod', configure: '.*', write: '.*', read: '.*' }],
+  }));
+  const host = `127.0.0.1:${await freePort()}`;
+  await launch(t, ['--amqp-definitions', file, '--amqp-plain-listen', host]);
+  const as = (password) => ({ amqpUrl: () => `amqp://shop:${password}@${host}/prod` });
+  await assert.rejects(finish(as('guess'), 'celery_app.py', 'ranked'), /ACCESS_REFUSED/);
+  await finish(as('secret'), 'celery_app.py', 'ranked');
+  const worker = startProgram(t, ...python(as('secret'), 'celery_app.py', 'worker'));
+  has(await until(() => worker.lines.filter((x) => x.includes('] note ')), (all) => all.length === 3),
+    [/urgent 6$/, /first 5$/, /largelar 2500000$/]);
 });
