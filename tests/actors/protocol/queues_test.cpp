@@ -48,17 +48,18 @@ TEST_CASE_METHOD(tests::actor_fixture,
   report.receivers = {{who, true, true, true, -5, 6, 7, 8}};
   CHECK(every_field::fully_set(sync));
   CHECK(every_field::fully_set(report));
-  for (const auto& x : {queue_request{},
-                        {nullptr, queue_verb::sync, {}, {.acked = {0}}},
-                        {.verb = queue_verb::peek, .peek = {1, 2, 0, 0, 0}},
-                        {nullptr,
-                         queue_verb::trace,
-                         {event, event},
-                         sync,
-                         true,
-                         true,
-                         4,
-                         true}})
+  for (const auto& x :
+       {queue_request{},
+        {nullptr, queue_verb::sync, {}, {.acked = {0}}},
+        {.to = {}, .verb = queue_verb::peek, .peek = {1, 2, 0, 0, 0}},
+        {nullptr,
+         queue_verb::trace,
+         {event, event},
+         sync,
+         true,
+         true,
+         4,
+         true}})
     check(call_part::request, x, atom::call_v);
   std::vector<queue_delivery> deliveries{{0, event}, {1, event, 2, true}};
   for (const auto& x :
