@@ -14,7 +14,7 @@ namespace eventd::limits {
 /// The memory of one queue without a log, and of a reply queue. Beyond it, the
 /// queue refuses messages.
 inline constexpr uint64_t queue_memory_max = uint64_t{256} << 20;
-inline constexpr uint64_t replies_memory_max = uint64_t{16} << 20;
+inline constexpr uint64_t replies_memory_max = uint64_t{64} << 20;
 
 /// A QUEUE drops a receiver on another node that is silent for so long.
 inline constexpr int64_t receiver_lease_ms = 5'000;

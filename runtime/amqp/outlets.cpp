@@ -97,8 +97,10 @@ task<> outlets::run(outlet& x) {
       is_fan_out = is_fan_out || x.items[count].shared;
     }
     actors::permit_ptr permit;
+    auto is_large
+      = bytes_of_item(batch.events.back()) > limits::amqp_large_bytes;
     // A repeat goes first, because it has to arrive within the dedup window.
-    if (is_fan_out)
+    if (is_fan_out || (is_large && client_.is_in_cluster()))
       permit = co_await acquire(
         client_.hub().copies,
         client_.hub().demand_of(
@@ -107,8 +109,7 @@ task<> outlets::run(outlet& x) {
       client_.hub().forwarder, actors::atom::call_v, std::move(batch));
     permit = nullptr;
     // A target that takes no messages must not hold up those for others.
-    if (!done || count == x.items.size()
-        || bytes_of_item(x.items[count - 1].event) > limits::amqp_large_bytes)
+    if (!done || is_large)
       x.large = nullptr;
     // A queue that is deleted takes its messages along.
     if (!done
@@ -150,6 +151,10 @@ task<outcome<>> outlets::admit_large() {
        is_crowded() && client_.is_live() && client_.bus().now_ms() < end_ms;
        ++tries)
     co_await session::pause(tries);
+  if (client_.bus().now_ms() >= end_ms)
+    client_.worker().warn_rarely(
+      "large AMQP messages wait long for memory",
+      "there are many, or publishers are slow, blocked, or in a transaction");
   large_ = std::move(turn);
   admitted_s_ = client_.bus().now_s();
   co_return outcome<>{};

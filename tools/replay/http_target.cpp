@@ -236,6 +236,8 @@ private:
   std::string problem_of(const tools::http_answer& answer) const {
     return options_.into
              ? tools::one_line(tools::failure_of(answer.status, answer.body))
+                 + (answer.status == 413 ? "; see eventd's --body-bytes-max"
+                                         : "")
              : sink_problem(answer);
   }
 

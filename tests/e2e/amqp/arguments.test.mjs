@@ -11,7 +11,7 @@ import { has, until } from '../support/inbox.mjs';
 
 import { withAmqp } from './amqp_scene.mjs';
 
-const it = withAmqp('arguments');
+const it = withAmqp('arguments', ['--log-level', 'warn']);
 const page = readFileSync(new URL('../../../docs/reference/amqp-arguments.md', import.meta.url), 'utf8');
 const [works, refused, ignored] = ['works', 'is refused', 'has no effect'];
 

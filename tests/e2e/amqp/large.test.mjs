@@ -54,7 +54,7 @@ test('the flags set the limit, and the operator hears of a refusal', (t) => Prom
   [['--body-bytes-max', '2Ki'], 2048],
   [['--amqp-message-bytes-max', '4Ki', '--body-bytes-max', '2Ki'], 4096],
 ].map(async ([flags, most]) => {
-  const at = new AmqpScene(t, await launchAmqp(t, flags));
+  const at = new AmqpScene(t, await launchAmqp(t, ['--log-level', 'warn', ...flags]));
   const ch = await at.client();
   has(await ch.post('', 'q', Buffer.alloc(most)), true);
   has(await ch.refusal(() => ch.post('', 'q', Buffer.alloc(most + 1))), { code: 406 });
@@ -140,9 +140,6 @@ for (const [way, act] of Object.entries(ways)) {
 
 test('large messages go through three nodes in bounded memory', slow, async (t) => {
   const scenes = await startScenes(t);
-  const terms = async () => (await scenes[0].get('/metrics')).match(/^eventd_\w*term\b.*/gm).map((x) => x.split(' ')[1]);
-  const before = await terms();
   await crowd(scenes[0], scenes[1]);
-  t.diagnostic(`the terms were ${before}, and are ${await terms()}`);
   scenes.forEach(checkPeak);
 });
