@@ -99,10 +99,28 @@ std::set<route_right> route_rights_in(const actors::resource_kind& kind,
   return made;
 }
 
+result<void> check_policy_names(caller& who, std::string_view space,
+                                const json::object& document) {
+  auto policy = actors::read_policy(document);
+  if (!policy)
+    return {}; // Admission refuses it.
+  // With the default exchange, a key can name any queue.
+  auto by_key
+    = policy->dead_letter_key ? std::optional<std::string>{""} : std::nullopt;
+  result<void> ok;
+  for (const auto& to :
+       {policy->dead_letter_exchange, policy->alternate, by_key})
+    if (ok && to)
+      ok = who.check_name(amqp_right::write, space, "exchange", *to);
+  return ok;
+}
+
 /// Checks the patterns of an AmqpUser for a dead letter or alternate exchange.
 result<void> check_exit_names(caller& who, const actors::resource_kind& kind,
                               const json::object& document) {
   auto space = actors::string_at(document, "metadata.namespace");
+  if (&kind == &actors::queue_policy_kind)
+    return check_policy_names(who, space, document);
   auto check = [&](std::string_view word, const std::string& own,
                    const std::optional<std::string>& to) -> result<void> {
     if (!to)

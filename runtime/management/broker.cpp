@@ -177,7 +177,7 @@ task<result<bool>> broker::edit(std::string_view tag,
       request.verb = actors::object_verb::replace;
       request.version_wanted = std::to_string(current->version);
     }
-    if (!has_tag(tag))
+    if (!has_tag(administrator))
       ok = access::check_routes(*caller_, kind, request.body, current.get());
     if (ok)
       ok = co_await store(request, what);

@@ -102,6 +102,18 @@ it('a policy routes messages only where its author may', async (at) => {
   has(await ann.patch('QueuePolicy', 'other', { spec: { pattern: '' } }), { status: 403 });
 });
 
+it('so does that of a policymaker', async (at) => {
+  const host = at.namespace;
+  await at.http('PUT', `/api/vhosts/${host}`, {});
+  await at.http('PUT', '/api/users/maker', { password: 'secret', tags: 'policymaker' });
+  await at.http('PUT', `/api/permissions/${host}/maker`, { configure: '.*', read: '.*', write: '^mine$' });
+  const authorization = `Basic ${Buffer.from('maker:secret').toString('base64')}`;
+  const ask = (definition) => at.http('PUT', `/api/policies/${host}/p`, { pattern: '', definition }, { authorization });
+  has(await ask({ 'dead-letter-exchange': 'mine' }), { status: 201 });
+  for (const key of ['dead-letter-exchange', 'alternate-exchange', 'dead-letter-routing-key'])
+    has(await ask({ [key]: 'other' }), { body: { reason: /write access/ } });
+});
+
 it('the order of a queue is fixed when it is created', async (at, ch) => {
   await ch.assertQueue('old', { maxPriority: 3 });
   has(await at.patch('Queue', 'old', { spec: { arguments: null } }), { status: 422 });
