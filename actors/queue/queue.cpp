@@ -430,9 +430,11 @@ private:
     // idle queues, which all read after a start.
     if (!read_permit_) {
       reads_for_node_ = leases_.empty() ? 0 : last_heard_node_;
+      const auto* known = core_.line().find(*from);
+      auto bytes = std::max(known ? known->bytes : last_entry_bytes_,
+                            limits::entry_bytes_max);
       read_permit_
-        = acquire(hub().queue_reads,
-                  {limits::entry_bytes_max, std::to_string(reads_for_node_)});
+        = acquire(hub().queue_reads, {bytes, std::to_string(reads_for_node_)});
     }
     if (!read_permit_->is_granted())
       return;
@@ -475,6 +477,8 @@ private:
     read_bytes_ = 0;
     for (const auto& batch : read->batches)
       read_bytes_ += batch.buffer()->size();
+    if (!read->batches.empty())
+      last_entry_bytes_ = read->batches.back().records().size();
     permit->resize(read_bytes_);
     last_read_ = permit;
     read_events_ = std::min(2 * read_events_, limits::read_ahead_events_max);
@@ -564,6 +568,7 @@ private:
   std::weak_ptr<byte_semaphore::permit> last_read_;
   uint64_t read_bytes_ = 0;   ///< The entries that the last read keeps alive.
   uint64_t cached_bytes_ = 0; ///< Its part of `queue_hub::cached_bytes`.
+  uint64_t last_entry_bytes_ = 0; ///< The next one may be as large.
   uint32_t read_events_ = limits::read_ahead_events_max;
   std::optional<failure> read_problem_;
   std::string seal_problem_;

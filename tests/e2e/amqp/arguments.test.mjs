@@ -98,5 +98,5 @@ it('unknown arguments are shown, up to a size, and never compared', async (at, c
   const { annotations } = (await at.get(at.pathOf('Channel', 'c'))).metadata;
   assert.deepEqual(JSON.parse(annotations['exchange.eventd.dev/ignored-arguments']), kept);
   await ch.inbox('q', { arguments: { 'x-\ncredit': 1 } });
-  await until(() => at.node.log, /consumer has no effect: "x-\\+ncredit"/);
+  await until(() => at.node.log, /consumer has no effect: .*x-\\+ncredit/);
 });

@@ -29,7 +29,7 @@ it('a policy cuts old and later queues, and no declare sees it', async (at, ch) 
   has(await ch.one('dead'), { text: '0', headers: { 'x-last-death-reason': 'maxlen', 'x-last-death-queue': 'q' } });
   has(await ch.assertQueue('q'), { messageCount: 1 });
   has(await at.codeOf((x) => x.assertQueue('q', { maxLength: 1 })), 406);
-  await ch.assertQueue('q2', { exclusive: true });
+  await ch.assertQueue('q2', { exclusive: true, arguments: quorum });
   await ch.fill('q2', ['a', 'b']);
   await ch.counts('q2', 1);
   await at.shows('q', { policy: 'p', settings: { 'max-length': 1 } });
