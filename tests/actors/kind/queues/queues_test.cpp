@@ -80,7 +80,9 @@ TEST_CASE("these annotations make a Channel an exchange", "[kind][queue]") {
     "amqp.eventd.dev/name": "Jobs", "amqp.eventd.dev/durable": "false",
     "amqp.eventd.dev/auto-delete": "true", "amqp.eventd.dev/internal": "true",
     "amqp.eventd.dev/owns-channel": "true",
-    "amqp.eventd.dev/alternate-exchange": "rest", "amqp.eventd.dev/bindings":
+    "amqp.eventd.dev/alternate-exchange": "rest",
+    "exchange.eventd.dev/ignored-arguments": "{\"own\":1}",
+    "amqp.eventd.dev/bindings":
     "[{\"exchange\":\"a\",\"routingKey\":\"#\"}]"})");
   good["metadata"].at("name") = object_name_for("Jobs");
   CHECK(tests::admitted(channel_kind, good).has_value());
