@@ -3,6 +3,7 @@
 
 #include "actors/queue/aside_messages.hpp"
 
+#include "actors/queue/message.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
@@ -49,13 +50,7 @@ bool aside_messages::add(const event_batch& events, uint64_t room) {
   auto first = events.slice(0, 1);
   if (aside_bytes_of(first) > room)
     return false;
-  // A slice would keep its whole log entry in memory.
-  auto copy = event_batch::reopen(
-                std::make_shared<const std::string>(first.records()), 0, 1)
-                .value();
-  copy.first_offset = events.first_offset;
-  copy.stored_at = events.stored_at;
-  if (all_.emplace(events.first_offset.value, std::move(copy)).second)
+  if (all_.emplace(events.first_offset.value, own_copy(first)).second)
     bytes_ += aside_bytes_of(first);
   return true;
 }

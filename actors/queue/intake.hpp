@@ -29,9 +29,11 @@ public:
   /// One call of `finish` must follow.
   arrival admit(std::vector<event_batch> events, const queue_rules& rules,
                 bool lacks_memory, int64_t now_ms) {
+    const auto* levels = core_.line().levels();
     auto keeps_surplus = !lacks_memory && rules.dead_letter_exchange
                          && rules.overflow == queue_overflow::reject_to_exchange
-                         && core_.has_room();
+                         && core_.has_room()
+                         && (!levels || levels->takes_holes());
     arrival made{.answer = {.lacks_memory = lacks_memory}};
     made.events.reserve(events.size());
     for (size_t i = 0; i < events.size(); ++i) {

@@ -140,6 +140,14 @@ std::string headers_to_match(const event_view& event, const envelope& x);
 /// Returns one event that `event_writer` has written.
 event_batch lone_event(std::string record);
 
+/// Copies one event. A slice would keep its whole log entry in memory.
+inline event_batch own_copy(const event_batch& slice) {
+  auto copy = lone_event(std::string{slice.records()});
+  copy.first_offset = slice.first_offset;
+  copy.stored_at = slice.stored_at;
+  return copy;
+}
+
 /// Returns a copy of the event with this envelope and body.
 /// @param token unless it is 0, a log takes the copy for a duplicate only of
 ///   one with the same token

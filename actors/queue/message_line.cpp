@@ -19,15 +19,6 @@ uint64_t memory_of(const event_batch& x) {
   return x.empty() ? 0 : x.records().size() + message_overhead_bytes;
 }
 
-/// The messages of one level may be few in each entry of the log. A slice would
-/// keep the whole entry in memory.
-event_batch own_copy(const event_batch& slice) {
-  auto copy = lone_event(std::string{slice.records()});
-  copy.first_offset = slice.first_offset;
-  copy.stored_at = slice.stored_at;
-  return copy;
-}
-
 } // namespace
 
 message_line::message_line(bool has_log, transient_memory::account* account,
@@ -98,6 +89,11 @@ bool message_line::is_ready(uint64_t offset,
              && levels_->is_unlisted(offset, priority));
 }
 
+std::optional<uint64_t> message_line::unlisted_head() const {
+  auto next = levels_ ? levels_->head() : std::nullopt;
+  return next && !next->is_listed ? std::optional{next->offset} : std::nullopt;
+}
+
 std::optional<uint64_t> message_line::listed_head() const {
   if (!levels_ || levels_->sorted_end() < sort_until_)
     return {};
@@ -109,8 +105,7 @@ std::optional<uint64_t>
 message_line::next_read(std::optional<uint64_t> other) const {
   if (!levels_)
     return other;
-  if (auto next = levels_->head(); !other && next && !next->is_listed)
-    other = next->offset;
+
   auto unsorted = levels_->first_claim().value_or(levels_->sorted_end());
   return unsorted < end_ && (sorts_next_ || !other) ? unsorted : other;
 }

@@ -62,6 +62,9 @@ public:
     return levels_ ? listed_head() : ready_.first();
   }
 
+  /// Returns where that read begins.
+  std::optional<uint64_t> unlisted_head() const;
+
   /// Returns null for a queue without priorities.
   const priority_levels* levels() const {
     return levels_ ? &*levels_ : nullptr;

@@ -27,6 +27,7 @@ public:
 
   /// By offset.
   const std::map<uint64_t, message>& all() const { return all_; }
+  uint64_t bytes() const { return bytes_; }
 
   /// The due time and the offset of each, the earliest first.
   const std::set<std::pair<int64_t, uint64_t>>& by_time() const {
@@ -56,17 +57,20 @@ public:
   message remove(uint64_t offset) {
     auto x = all_.extract(offset).mapped();
     by_time_.erase({x.due_ms, offset});
+    bytes_ -= x.bytes.value_or(0);
     return x;
   }
 
 private:
   void insert(uint64_t offset, const message& x) {
     all_.emplace(offset, x);
+    bytes_ += x.bytes.value_or(0);
     by_time_.emplace(x.due_ms, offset);
   }
 
   std::map<uint64_t, message> all_;
   std::set<std::pair<int64_t, uint64_t>> by_time_;
+  uint64_t bytes_ = 0;
 };
 
 } // namespace eventd::actors

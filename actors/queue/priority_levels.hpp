@@ -18,6 +18,10 @@ namespace eventd::limits {
 /// They only count further messages, and find them in the log later.
 inline constexpr size_t listed_ranges_max = 2'048;
 
+/// The gaps that refused messages leave in the tails. Beyond it,
+/// reject-publish-dlx acts as reject-publish.
+inline constexpr size_t tail_holes_max = 16'384;
+
 } // namespace eventd::limits
 
 namespace eventd::actors {
@@ -54,6 +58,9 @@ public:
   uint64_t unlisted(uint64_t end) const;
   uint64_t first_unlisted() const;
   uint64_t tail_bytes() const;
+  bool takes_holes() const {
+    return holes_.ranges().size() < limits::tail_holes_max;
+  }
 
   /// Whether this is such a message. Without its priority, whether it may be.
   bool is_unlisted(uint64_t offset, std::optional<uint8_t> priority) const;

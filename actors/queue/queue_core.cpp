@@ -53,8 +53,8 @@ offset_set queue_core::seen() const {
 // -- messages -----------------------------------------------------------------
 
 bool queue_core::is_too_long(uint64_t more, uint64_t more_bytes) const {
-  return line_.ready_count() + more > rules_.length_max.value_or(UINT64_MAX)
-         || line_.ready_bytes() + more_bytes
+  return ready() + more > rules_.length_max.value_or(UINT64_MAX)
+         || line_.ready_bytes() + paused_.bytes() + more_bytes
               > rules_.bytes_max.value_or(UINT64_MAX);
 }
 
@@ -64,7 +64,8 @@ bool queue_core::admits(uint64_t count, uint64_t bytes) const {
   // What a consumer waits for takes no room. Its bytes are an estimate.
   auto ready = line_.ready_count();
   auto left = count - (std::max(credit_up_to(ready + count), ready) - ready);
-  return left == 0 || !is_too_long(left, bytes * left / count);
+  return (left == 0 && paused_.all().empty())
+         || !is_too_long(left, bytes * left / count);
 }
 
 void queue_core::note_refusal(std::string why, int64_t now_ms) {
@@ -113,6 +114,8 @@ std::optional<uint64_t> queue_core::missing_body(bool delivers,
       && (!line_.find(*head)
           || (delivers && has_room() && next_receiver() != 0)))
     return head;
+  if (auto tail = line_.unlisted_head())
+    return tail;
   // The status needs the time of the oldest message.
   if (auto oldest = line_.unfinished().first();
       oldest
@@ -124,6 +127,9 @@ std::optional<uint64_t> queue_core::missing_body(bool delivers,
 }
 
 void queue_core::load(const std::vector<event_batch>& batches) {
+  // The cursor can store a claimed message only once its level is known.
+  if (const auto* levels = line_.levels(); levels && levels->first_claim())
+    has_changed_ = true;
   line_.load_ready(batches);
   if (dying_.empty() && undated_.empty())
     return;
@@ -412,6 +418,22 @@ void queue_core::choose_active() {
   check_credit(active_);
 }
 
+/// A message that a consumer is about to take does not overflow.
+bool queue_core::must_drop() const {
+  return rules_.overflow == queue_overflow::drop_head
+         && (with_credit_.empty() || line_.ready_count() == 0)
+         && is_too_long(0, 0);
+}
+
+/// Paused messages are the oldest, so they overflow first.
+void queue_core::drop_paused() {
+  while (!paused_.all().empty() && must_drop()) {
+    auto offset = paused_.all().begin()->first;
+    paused_.remove(offset);
+    kill(offset, death_reason::maxlen);
+  }
+}
+
 void queue_core::resume(uint64_t offset) {
   line_.put_back(offset, paused_.remove(offset).bytes);
 }
@@ -419,10 +441,11 @@ void queue_core::resume(uint64_t offset) {
 /// A client that polls sets its own pace, so it need not wait.
 /// @returns when the next pause ends
 std::optional<int64_t> queue_core::end_pauses(int64_t now_ms) {
+  drop_paused();
   paused_.set_time(now_ms);
   while (!paused_.all().empty()) {
     auto [due_ms, offset] = *paused_.by_time().begin();
-    auto is_idle = line_.ready_count() == 0;
+    auto is_idle = line_.ready_count() == 0 || !has_room();
     if (due_ms > now_ms && (!is_idle || getters_.empty()))
       return due_ms;
     if (!std::exchange(may_resume_, false) && !is_idle)
@@ -443,9 +466,8 @@ std::optional<int64_t> queue_core::hand_out_all(int64_t now_ms) {
       break;
     auto expiry_ms = expiry_of(*x);
     auto has_expired = expiry_ms && *expiry_ms <= now_ms;
-    if (has_expired
-        || (rules_.overflow == queue_overflow::drop_head && with_credit_.empty()
-            && is_too_long(0, 0))) {
+    drop_paused();
+    if (has_expired || must_drop()) {
       line_.take(*head);
       line_.end_turn();
       kill(*head, has_expired ? death_reason::expired : death_reason::maxlen);

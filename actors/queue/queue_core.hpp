@@ -179,6 +179,8 @@ private:
   void choose_active();
   uint64_t next_receiver() const;
   std::optional<uint64_t> missing_body(bool delivers, bool sends_dead) const;
+  bool must_drop() const;
+  void drop_paused();
   void resume(uint64_t offset);
   std::optional<int64_t> end_pauses(int64_t now_ms);
   std::optional<int64_t> hand_out_all(int64_t now_ms);

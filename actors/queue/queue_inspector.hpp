@@ -58,6 +58,12 @@ public:
   size_t room_for(const std::vector<event_batch>& events,
                   uint64_t arriving) const;
 
+  /// Without this, a claim would make the queue measure all messages again.
+  void note_size(const event_batch& event) {
+    if (core_.line_.ready().contains(event.first_offset.value))
+      core_.line_.load(event, false);
+  }
+
 private:
   std::vector<uint64_t> ready_between(uint64_t from, uint64_t end,
                                       size_t most) const;

@@ -69,11 +69,7 @@ std::optional<event_batch> queue_peek::find(uint64_t offset) const {
       auto event = batch.slice(i, i + 1);
       if (2 * event.records().size() >= batch.buffer()->size())
         return event;
-      // A slice would keep its whole log entry in memory.
-      auto copy = lone_event(std::string{event.records()});
-      copy.first_offset = event.first_offset;
-      copy.stored_at = event.stored_at;
-      return copy;
+      return own_copy(event);
     }
   return {};
 }
@@ -113,6 +109,8 @@ void queue_peek::finish() {
       answer.messages.push_back(std::move(message));
   }
   if (auto id = request_.sync.id; id != 0 && !ready.empty()) {
+    for (const auto& event : found_)
+      inspector_.note_size(event);
     inspector_.claim(id, ready);
     queue_.after(peek_claim_ms,
                  [own = inspector_, id]() mutable { own.release(id); });

@@ -38,6 +38,30 @@ TEST_CASE("a message that keeps returning pauses, and lets others pass",
       CHECK(x.take(2) == next);
     }
   }
+  SECTION("it counts for the length, and overflows first") {
+    x.rules.length_max = 2;
+    x.core.configure(x.rules);
+    x.step();
+    CHECK(x.core.upcoming(9) == std::vector<uint64_t>{3, 1});
+    x.rules.overflow = queue_overflow::reject;
+    x.core.configure(x.rules);
+    CHECK(!x.core.admits(1, 0));
+  }
+  SECTION("it comes back even if it fills the last room of the queue") {
+    x.now_ms += 250;
+    x.consume(1, 1, {.acked = {2}});
+    CHECK(x.take(1) == "3");
+    x.consume(1, 1, {.acked = {3}});
+    CHECK(x.take(1) == "0r");
+    x.core.grow(limits::queue_open_max + 9);
+    receiver_sync other{.id = 2, .attaches = true};
+    while (other.held.size() < limits::queue_open_max - 2)
+      other.held.push_back(other.held.size() + 4);
+    REQUIRE(x.core.sync(other));
+    REQUIRE(x.core.sync({.id = 1, .requeued = {0}}));
+    x.core.step(x.now_ms);
+    CHECK(x.core.line().head() == 1);
+  }
   SECTION("a purge drops it") {
     x.core.purge();
     CHECK(x.core.report().ready == 0);
