@@ -142,10 +142,14 @@ task<outcome<>> outlets::admit_large() {
   auto end_ms = client_.bus().now_ms() + limits::amqp_patience_ms;
   auto turn = co_await acquire(client_.node.large_publishes,
                                {std::exchange(expected_bytes_, 0)});
-  // Those who have lost their turn still hold memory.
+  // Those who have lost their turn still hold memory. And when all memory is
+  // nearly used, a wait is better than a refusal.
   auto is_crowded = [this] {
-    return client_.shared().session_bytes.used()
-           > client_.node.output_bytes.used() + session_bytes_max / 4;
+    const auto& partial = client_.node.partial_bytes;
+    return partial.used() > partial.bytes_max()
+           || client_.shared().session_bytes.used()
+                  + limits::amqp_large_input_bytes
+                > session_bytes_max;
   };
   for (uint64_t tries = 0;
        is_crowded() && client_.is_live() && client_.bus().now_ms() < end_ms;

@@ -152,6 +152,7 @@ outcome<> publisher::take(const frame& x, const actors::route_target* replies) {
     if (8 * body_.size() >= body_bytes_)
       body_.reserve(body_bytes_);
     body = body_.append(x.payload);
+    partial_charge_.set(body.size());
   } else {
     return lack_of_memory();
   }
@@ -169,6 +170,7 @@ void publisher::forget_message() {
   std::string{}.swap(body_);
   std::string{}.swap(properties_);
   message_charge_.set(0);
+  partial_charge_.set(0);
 }
 
 outcome<> publisher::check(actors::message_properties& x) const {

@@ -72,6 +72,7 @@ private:
   std::string body_; ///< Only if it has several frames.
   uint64_t body_bytes_ = 0;
   charge message_charge_;
+  charge partial_charge_{client_.node.partial_bytes};
   /// Each with its exchange, or null for the default one.
   std::vector<std::pair<routed, actors::target_ptr>> uncommitted_;
   charge uncommitted_charge_;

@@ -45,6 +45,8 @@ struct node_state {
   /// What waits to be sent. Up to its limit, deliveries go on even if blocked
   /// publishers hold all `session_bytes`: only consumers can make room.
   byte_budget output_bytes{size_t{32} << 20};
+  /// Bodies that have arrived in part. Beyond its limit, large messages wait.
+  byte_budget partial_bytes{size_t{64} << 20};
   actors::byte_semaphore large_publishes{limits::amqp_large_input_bytes};
   /// When a large delivery last found no memory, by `bus::now_ms`.
   std::atomic<int64_t> starved_at_ms{0};

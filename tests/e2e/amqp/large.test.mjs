@@ -71,6 +71,9 @@ async function crowd(at, other = at) {
   await many(24, async (i) => receive(await other.client(), `q${i}`));
 }
 
+const whole = () => bytes(method(1, 'BasicPublish', { routingKey: 'q' }), header(1, body.length),
+  ...range(256, 0).map((i) => frame(3, 1, body.subarray(i << 16, (i + 1) << 16))));
+
 const ways = {
   'between many clients': (at) => crowd(at),
   async 'through a fan-out and a restart'(at, ch) {
@@ -89,15 +92,24 @@ const ways = {
   },
   async 'in transactions'(at, ch) {
     await ch.assertQueue('q');
-    const whole = bytes(method(1, 'BasicPublish', { routingKey: 'q' }), header(1, body.length),
-      ...range(256, 0).map((i) => frame(3, 1, body.subarray(i << 16, (i + 1) << 16))));
     await many(10, async () => {
       const wire = await new Wire(at.t, at.node.amqpPort).login(at.namespace);
       await wire.ask(1, 'TxSelect');
-      range(2).forEach(() => wire.socket.write(whole));
+      range(2).forEach(() => wire.socket.write(whole()));
       has(await wire.ask(1, 'TxCommit'), { op: 'TxCommitOk' });
     });
     await receive(ch, 'q', 20);
+  },
+  async 'beside open transactions'(at, ch) {
+    await ch.assertQueue('q');
+    await many(5, async () => {
+      const wire = await new Wire(at.t, at.node.amqpPort).login(at.namespace);
+      await wire.ask(1, 'TxSelect');
+      wire.socket.write(whole());
+      await wire.ask(2, 'ChannelOpen');
+    });
+    await send(ch, '', 'q');
+    has(at.node.log.includes('wait long for memory'), false);
   },
   async 'through a transient exchange and queue'(at, ch) {
     await ch.assertExchange('x', 'fanout', { durable: false });
@@ -132,7 +144,7 @@ const ways = {
 
 for (const [way, act] of Object.entries(ways)) {
   test(`large messages go ${way} in bounded memory`, slow, async (t) => {
-    const at = new AmqpScene(t, await launchAmqp(t));
+    const at = new AmqpScene(t, await launchAmqp(t, ['--log-level', 'warn']));
     await act(at, await at.client());
     checkPeak(at);
   });
