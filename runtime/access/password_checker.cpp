@@ -31,13 +31,27 @@ constexpr size_t refusal_pause_ms_min = 500;
 constexpr size_t refusal_pause_step_ms = 100;
 constexpr size_t refusal_pause_ms_max = 8'000;
 
+/// New passwords from one address for one user. The pauses alone keep an
+/// address with the usual limit of connections below this.
+constexpr uint64_t guesses_per_s_max = 50;
+
+double steady_seconds() {
+  return std::chrono::duration<double>{
+    std::chrono::steady_clock::now().time_since_epoch()}
+    .count();
+}
+
+failure too_many_passwords() {
+  return {ec::overloaded, "too many passwords wait to be checked; try again"};
+}
+
 /// Only the ratios between jobs matter to the pool.
 constexpr size_t hash_steps = 1'000;
 
 } // namespace
 
 password_checker::password_checker()
-  : secret_(actors::new_token()),
+  : secret_(actors::new_token()), guesses_(0, guesses_per_s_max),
     pool_(std::clamp<size_t>(usable_cores() / 2, 1, hash_threads_max)) {}
 
 std::optional<bool> password_checker::recall(const std::string& key) {
@@ -73,19 +87,36 @@ void password_checker::leave(const std::string& group) {
     open_.erase(group);
 }
 
+task<bool> password_checker::await_turn(const std::string& group,
+                                        const std::atomic<bool>& is_stopping) {
+  auto end = std::chrono::steady_clock::now() + hash_wait_max;
+  while (!guesses_.admit(group, 0, steady_seconds())) {
+    if (is_stopping || std::chrono::steady_clock::now() >= end)
+      co_return false;
+    co_await sleep_ms(refusal_pause_step_ms);
+  }
+  co_return true;
+}
+
 task<result<bool>>
 password_checker::check(attempt login, const std::atomic<bool>& is_stopping) {
   using clock = std::chrono::steady_clock;
   auto user = digest_of(login.user);
+  auto group = login.address + user;
+  auto start = clock::now();
+  if (auto has_turn = co_await await_turn(group, is_stopping); !has_turn)
+    co_return too_many_passwords();
   // Unknown users share no result, or they would get quicker answers.
   auto key
     = key_of(login.stored.empty() ? user : login.stored, {login.password});
   auto verdict = recall(key);
   if (verdict == true)
     co_return true;
-  auto start = clock::now();
+  // Many clients with one old password must not slow those with the new one.
+  if (enter(key) == 0 && !verdict)
+    guesses_.add(group, 1, steady_seconds());
   auto of_address = enter(login.address);
-  auto of_user = enter(login.address + user);
+  auto of_user = enter(group);
   std::function<void()> work = [&] {
     verdict = recall(key); // A crowd with one password needs only one hash.
     if (!verdict && !is_stopping && clock::now() < start + hash_wait_max)
@@ -100,11 +131,11 @@ password_checker::check(attempt login, const std::atomic<bool>& is_stopping) {
              refusal_pause_ms_min + of_address * refusal_pause_step_ms)};
   while (verdict != true && clock::now() < start + pause && !is_stopping)
     co_await sleep_ms(refusal_pause_step_ms);
-  leave(login.address + user);
+  leave(key);
+  leave(group);
   leave(login.address);
   if (!verdict)
-    co_return failure{ec::overloaded,
-                      "too many passwords wait to be checked; try again"};
+    co_return too_many_passwords();
   co_return *verdict;
 }
 

@@ -11,6 +11,7 @@
 #include <unordered_set>
 
 #include "runtime/access/password.hpp"
+#include "runtime/access/rate_limit.hpp"
 #include "runtime/net/net.hpp"
 #include "runtime/schedule/compute_pool.hpp"
 
@@ -32,7 +33,8 @@ public:
 
   /// Returns whether the password is right. Any other answer comes after a
   /// pause, in which a guesser's connection counts against its address, even if
-  /// the guesser hangs up.
+  /// the guesser hangs up. While an address guesses too fast at a user, even
+  /// the right password waits, or its quick answer would give it away.
   /// @param is_stopping ends that pause
   /// @errors `ec::overloaded`
   task<result<bool>> check(attempt login, const std::atomic<bool>& is_stopping);
@@ -45,6 +47,8 @@ public:
   void stop() { pool_.stop(); }
 
 private:
+  task<bool> await_turn(const std::string& group,
+                        const std::atomic<bool>& is_stopping);
   std::optional<bool> recall(const std::string& key);
   bool remember(const std::string& key, bool is_right);
   std::string key_of(const std::string& stored,
@@ -57,8 +61,9 @@ private:
   /// Two sets, so that guesses cannot displace the right passwords.
   std::unordered_set<std::string> right_;
   std::unordered_set<std::string> wrong_;
-  /// Unanswered attempts by address, and by address and user.
+  /// Unanswered attempts by address, by address and user, and by password.
   std::map<std::string, size_t> open_;
+  rate_limit guesses_; ///< By address and user. A new password is one byte.
   compute_pool pool_;
 };
 

@@ -173,6 +173,8 @@ policy::policy(policy_parts parts) : parts_(std::move(parts)) {
       namespace_of[part->uid] = part->object->namespace_name();
     } else if (part->login) {
       logins_[part->login->user.name] = part.get();
+      for (const auto& [space, rights] : part->login->by_namespace)
+        vhosts_.try_emplace(space, rights.vhost);
     }
   std::unordered_map<std::string_view, roles> resolved;
   for (const auto& [key, part] : parts_) {

@@ -50,6 +50,8 @@ public:
   bool has_logins() const { return !logins_.empty(); }
   /// Returns null if there is no such AmqpUser.
   std::shared_ptr<const user_rights> login(std::string_view name) const;
+  /// The virtual hosts in which some user has a permission, by namespace.
+  const auto& vhosts() const { return vhosts_; }
 
   /// Returns why the caller may not write this role or binding. It is empty if
   /// the object grants nothing that the caller lacks.
@@ -73,6 +75,7 @@ private:
   std::unordered_map<std::string, grants> groups_;
   std::unordered_set<std::string_view> accounts_; ///< Their uids.
   std::unordered_map<std::string_view, const policy_part*> logins_;
+  std::unordered_map<std::string_view, std::string_view> vhosts_;
 };
 
 } // namespace eventd::runtime::access

@@ -133,7 +133,7 @@ outcome<> declarations::check_own_queues() {
     auto queue = routes().queue(client_.space, name);
     if (!queue || !client_.owns(*queue))
       continue;
-    auto ok = client_.check_consumer(*queue);
+    auto ok = client_.check_sources(*queue);
     if (ok)
       ok = check_dead_letters(queue->queue.value().declared);
     if (ok)

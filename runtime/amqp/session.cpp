@@ -215,9 +215,12 @@ outcome<> session::check_consumer(const actors::route_target& queue) {
                                     now->spec().name);
       !ok)
     return refusal::of(ok.error());
-  if (!owns(*now))
-    return check(action_on(*now, "create", "consumers"));
-  for (const auto& exchange : hub().routes.sources_of(*now))
+  return owns(*now) ? check_sources(*now)
+                    : check(action_on(*now, "create", "consumers"));
+}
+
+outcome<> session::check_sources(const actors::route_target& queue) {
+  for (const auto& exchange : hub().routes.sources_of(queue))
     if (auto ok = check(access::on_events(
           "watch", space + '/' + actors::object_name_for(exchange)));
         !ok)

@@ -168,6 +168,9 @@ public:
   /// own, that is the right to watch the exchanges.
   outcome<> check_consumer(const actors::route_target& queue);
 
+  /// Whether roles let the client read the exchanges that fill this queue.
+  outcome<> check_sources(const actors::route_target& queue);
+
   /// "queue 'jobs' in vhost '/'"
   std::string title(std::string_view kind, std::string_view name) const;
 

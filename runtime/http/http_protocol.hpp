@@ -21,6 +21,12 @@ inline constexpr size_t small_answer_bytes_max = size_t{64} << 10;
 /// Most large answers, or one piece of them, are built within this much memory.
 inline constexpr size_t usual_answer_bytes = size_t{1} << 20;
 
+/// A node has one for all its ports.
+struct http_load {
+  request_stats requests; ///< All but publishes.
+  answer_budget unsent_answers{unsent_answers_bytes_max};
+};
+
 /// HTTP/1.1, and what its connections share. A listener for containers serves
 /// only the routes that are `for_containers`. From its own network, a container
 /// can only call Services and publish.
@@ -37,8 +43,7 @@ struct http_protocol final : wire_protocol {
   const router& routes;
   const service_hosts services;
   std::shared_ptr<wire_protocol> amqp; ///< For its management API.
-  request_stats requests;              ///< All but publishes.
-  answer_budget unsent_answers{unsent_answers_bytes_max};
+  std::shared_ptr<http_load> load = std::make_shared<http_load>();
   std::atomic<size_t> metrics_bytes{usual_answer_bytes}; ///< Of the last page.
   std::atomic<size_t> websockets{0};
   std::atomic<uint64_t> pages_silent_until_s{0}; ///< No log line before.

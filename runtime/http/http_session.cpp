@@ -142,8 +142,8 @@ task<> http_session::run() {
     co_await std::move(answering);
     // Publishes are counted by channel. The status is 0 if the client has gone.
     if (status_ != 0 && routed_.row && !routed_.row->takes_events)
-      protocol_.requests.count(routed_.row->pattern,
-                               word_of(routed_.request.verb), status_);
+      protocol_.load->requests.count(routed_.row->pattern,
+                                     word_of(routed_.request.verb), status_);
     end_request();
   } while (keep_alive_ && socket_->is_open());
   if (lingers_ && socket_->is_open())

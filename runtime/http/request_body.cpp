@@ -103,7 +103,7 @@ bool http_session::holds_scarce_room() const {
   return (reserved_bytes_ > limits::small_body_bytes_max
           && node.bodies.was_short_lately()
           && node.bodies.used() + spare > limits::large_bodies_bytes_max)
-         || (answer_.bytes > 0 && protocol_.unsent_answers.is_scarce());
+         || (answer_.bytes > 0 && protocol_.load->unsent_answers.is_scarce());
 }
 
 task<result<void>> http_session::continue_if_asked() {

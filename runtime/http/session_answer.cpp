@@ -82,7 +82,7 @@ bool http_session::hold_answer(size_t bytes, answer_stage stage) {
     answer_.caller = who.is_anonymous() ? caller_->address() : who.user;
     answer_.route = routed_.row ? routed_.row->pattern : "";
   }
-  return protocol_.unsent_answers.resize(answer_, bytes, stage);
+  return protocol_.load->unsent_answers.resize(answer_, bytes, stage);
 }
 
 task<result<void>> http_session::reserve_answer(size_t bytes) {
@@ -102,7 +102,7 @@ task<result<void>> http_session::reserve_answer(size_t bytes) {
 }
 
 bool http_session::may_extend_answer(size_t bytes) {
-  auto& budget = protocol_.unsent_answers;
+  auto& budget = protocol_.load->unsent_answers;
   if (bytes <= small_answer_bytes_max
       || (hold_answer(bytes) && budget.built() < full_pages_bytes_max))
     return true;

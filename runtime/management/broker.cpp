@@ -24,6 +24,9 @@ constexpr size_t parallel_steps_max = 64;
 /// How often a change is planned if others keep changing the object.
 constexpr uint64_t edit_tries_max = 100;
 
+/// What reading a user costs, for `bus::compute`.
+constexpr size_t user_steps = 1'024;
+
 // The annotations of a Namespace.
 constexpr std::string_view name_note = "vhost.eventd.dev/name";
 constexpr std::string_view description_note = "vhost.eventd.dev/description";
@@ -217,16 +220,16 @@ task<result<void>> broker::load_hosts(std::string space) {
   if (hosts.contains(space) && hosts[space].is_named
       && !is_closed_to_amqp(space))
     co_return result<void>{};
-  auto logins = co_await users();
   auto policies = co_await bus().find_objects(
     {&actors::queue_policy_kind, space, "", false});
-  if (!logins || !policies)
-    co_return logins ? policies.error() : logins.error();
-  for (const auto& login : *logins)
-    for (const auto& x : login.permissions)
-      if (auto& host = hosts[namespace_of_vhost(x.vhost)];
-          !std::exchange(host.is_named, true))
-        host.name = x.vhost;
+  if (!policies)
+    co_return policies.error();
+  if (auto rights = shared().authority.now().rights)
+    for (auto [key, name] : rights->vhosts())
+      if (space.empty() || key == space)
+        if (auto& host = hosts[std::string{key}];
+            !std::exchange(host.is_named, true))
+          host.name = name;
   std::set<std::string_view> used{"default"};
   for (const auto& x : policies->objects)
     used.insert(x->namespace_name());
@@ -368,11 +371,13 @@ task<result<std::vector<amqp_user>>> broker::users(std::string_view name) {
   if (!found)
     co_return found.error();
   std::vector<amqp_user> all;
-  for (const auto& document : *found)
-    if (auto user = actors::read_user(document);
-        name.empty() || user.name == name)
-      all.push_back(std::move(user));
-  std::ranges::sort(all, {}, &amqp_user::name);
+  co_await bus().compute(found->size() * user_steps, [&] {
+    for (const auto& document : *found)
+      if (auto user = actors::read_user(document);
+          name.empty() || user.name == name)
+        all.push_back(std::move(user));
+    std::ranges::sort(all, {}, &amqp_user::name);
+  });
   co_return all;
 }
 

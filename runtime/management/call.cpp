@@ -282,12 +282,10 @@ answering call::send_list(rows items) {
 // -- the answer ---------------------------------------------------------------
 
 json::object call::with_columns(json::object fields) const {
-  auto columns = option("columns");
   if (columns.empty())
     return fields;
   json::object chosen;
-  while (!columns.empty()) {
-    auto column = take_word(columns, ',');
+  for (auto column : columns) {
     if (const auto* value = actors::find_path(fields, column)) {
       auto* place = &chosen[take_word(column, '.')];
       while (!column.empty())

@@ -82,7 +82,8 @@ public:
   http_session& session;
   json::object path; ///< The names in it, by the keys of its pattern.
   std::vector<query_parameter> query;
-  const vhost* host = nullptr; ///< Set if the path names one.
+  std::set<std::string_view> columns; ///< From `query`.
+  const vhost* host = nullptr;        ///< Set if the path names one.
 
 private:
   using row_handler = std::function<answering(json::object)>;

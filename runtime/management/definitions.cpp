@@ -141,6 +141,7 @@ result<definitions> read_definitions(std::string_view bytes,
                    "these are no definitions, but the error "
                      + std::string{error}};
   definitions out;
+  out.is_seed = actors::is_true_at(all->get_object(), "eventd_seed");
   for (const auto& list : definition_lists)
     if (auto ok = add_list(out, list, all->get_object(), host); !ok)
       return ok.error();

@@ -49,6 +49,7 @@ struct definitions {
   /// Has each key of `definition_lists`. The entries have passed `read_shape`.
   std::map<std::string_view, std::vector<json::object>> lists;
   std::vector<std::string> left_out; ///< What eventd does not have.
+  bool is_seed = false; ///< Only for a start with data that never had users.
 };
 
 /// Pure.
@@ -68,12 +69,10 @@ struct import_report {
 };
 
 /// Adds and updates, and deletes nothing. It logs what it leaves out. Users
-/// come last, so that a new one finds all in place.
-/// @param keeps_passwords users that exist have those of `given` already
+/// come last, so that a new one finds all in place, but also after a failure.
 /// @errors only those after which the same import may succeed
 task<result<import_report>> import_definitions(broker& to,
-                                               const definitions& given,
-                                               bool keeps_passwords = false);
+                                               const definitions& given);
 
 /// Blocks. @errors `ec::invalid_config`
 result<definitions> read_definitions_file(const std::string& path);

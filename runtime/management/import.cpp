@@ -24,34 +24,70 @@ constexpr size_t named_omissions_max = 10'000;
 /// After so many failed imports, clients may log in although a part is missing.
 constexpr uint64_t holding_tries_max = 5;
 
+/// How long an import waits for this node to read the users.
+constexpr int64_t uptake_ms_max = 3'000;
+
+/// Waits until this node checks logins against the stored users. A write does
+/// that by itself, but the same import on another node may have come first.
+task<result<void>> await_users(broker& to) {
+  auto end_ms = to.bus().now_ms() + uptake_ms_max;
+  for (uint64_t tries = 0; to.shared().options.access.has_amqp; ++tries) {
+    auto stored = co_await to.users();
+    if (!stored)
+      co_return stored.error();
+    auto rights = to.shared().authority.now().rights;
+    auto is_known = [&](const amqp_user& user) {
+      auto known = rights->login(user.name);
+      return known && known->user == user;
+    };
+    // If others keep changing users, the two may never be equal.
+    if ((rights && std::ranges::all_of(*stored, is_known))
+        || to.bus().now_ms() >= end_ms)
+      break;
+    co_await amqp::session::pause(tries);
+  }
+  co_return result<void>{};
+}
+
 /// One import. Threads: the I/O thread.
 class importer {
 public:
-  importer(broker& to, const definitions& given, bool keeps_passwords)
-    : to_(to), given_(given), keeps_passwords_(keeps_passwords) {}
-
-  task<result<import_report>> run() {
+  importer(broker& to, const definitions& given) : to_(to), given_(given) {
     for (const auto& text : given_.left_out)
       note(text);
-    auto ok = co_await add_vhosts();
-    for (const auto& list : definition_lists) {
-      const auto& entries = given_.lists.at(list.key);
-      if (ok && list.is_in_vhost)
-        ok = co_await for_each_index(
-          to_.bus(), entries.size(), [&](size_t i) -> task<result<void>> {
-            co_return judge(list.noun, entries[i],
-                            co_await add(list.key, entries[i]));
-          });
-    }
+  }
+
+  /// After a failure, the next call does only the rest. So it does not undo
+  /// what an operator has changed since.
+  /// @param keeps_passwords users that exist have the given ones already
+  task<result<import_report>> run(bool keeps_passwords) {
+    keeps_passwords_ = keeps_passwords;
+    auto ok = to_.hub().members.all_speak(actors::deployments_protocol,
+                                          "definitions");
     if (ok)
-      ok = co_await add_users();
+      ok = co_await add_vhosts();
     if (!ok)
       co_return ok.error();
+    ok = co_await add_contents();
+    // One stuck queue must not leave old, wider permissions in force.
+    if (auto users = co_await add_users(); ok)
+      ok = users;
     for (const auto& text : std::exchange(to_.warnings, {}))
       note(text);
-    if (unnamed_ > 0)
+    if (ok && unnamed_ > 0)
       report_.left_out.push_back(std::to_string(unnamed_) + " more");
-    co_return std::move(report_);
+    while (logged_ < report_.left_out.size())
+      spdlog::warn("definitions: left out {}", report_.left_out[logged_++]);
+    if (!ok) {
+      report_.has_all_users = false; // They may change before the next call.
+      co_return ok.error();
+    }
+    std::string counts;
+    for (const auto& [key, entries] : given_.lists)
+      if (!entries.empty())
+        counts += fmt::format("{}: {}, ", key, entries.size());
+    spdlog::info("definitions are imported; {}left out: {}", counts, logged_);
+    co_return report_;
   }
 
 private:
@@ -107,11 +143,31 @@ private:
     for (const auto& entry : given_.lists.at("vhosts"))
       ranked.emplace(uses[string_at(entry, "name")], &entry);
     for (const auto& [count, entry] : ranked)
-      if (auto ok
-          = judge("virtual host", *entry, co_await to_.put_vhost(*entry));
-          !ok)
+      if (auto ok = co_await add_once(definition_lists.front(), *entry); !ok)
         co_return ok;
     co_return result<void>{};
+  }
+
+  task<result<void>> add_contents() {
+    result<void> ok;
+    for (const auto& list : definition_lists) {
+      const auto& entries = given_.lists.at(list.key);
+      if (ok && list.is_in_vhost)
+        ok = co_await for_each_index(to_.bus(), entries.size(), [&](size_t i) {
+          return add_once(list, entries[i]);
+        });
+    }
+    co_return ok;
+  }
+
+  task<result<void>> add_once(const definition_list& list,
+                              const json::object& entry) {
+    if (finished_.contains(&entry))
+      co_return result<void>{};
+    auto ok = judge(list.noun, entry, co_await add(list.key, entry));
+    if (ok)
+      finished_.insert(&entry);
+    co_return ok;
   }
 
   /// The first spelling of a namespace that had no name holds for the rest.
@@ -124,6 +180,10 @@ private:
   }
 
   task<result<void>> add(std::string_view list, const json::object& entry) {
+    if (list == "vhosts") {
+      auto done = co_await to_.put_vhost(entry);
+      co_return done ? result<void>{} : done.error();
+    }
     auto host = host_of(entry);
     if (!host)
       co_return host.error();
@@ -204,7 +264,13 @@ private:
   }
 
   /// It writes the user once, so no permission is there before its limits.
-  task<result<void>> add_user(std::string name, account& wanted) {
+  task<result<bool>> write_user(std::string name, account& wanted) {
+    // Admission has the exact limit, but the work before it is quadratic.
+    if (wanted.grants.size() > 2 * limits::user_permissions_max)
+      co_return failure{
+        ec::invalid_request,
+        fmt::format("a user may have {} permissions, and as many for topics",
+                    limits::user_permissions_max)};
     std::erase_if(wanted.grants, [&](const json::object* entry) {
       auto ok = check_grant(*entry, wanted);
       judge(entry->contains("exchange") ? "topic permission" : "permission",
@@ -213,8 +279,8 @@ private:
       return !ok;
     });
     if (!wanted.login && wanted.grants.empty() && wanted.barred.empty())
-      co_return result<void>{};
-    auto done = co_await to_.edit_user(
+      co_return false;
+    co_return co_await to_.edit_user(
       name, [&](amqp_user& user, bool is_new) -> task<result<void>> {
         for (const auto* entry : wanted.grants)
           grant(user, *entry);
@@ -227,10 +293,20 @@ private:
         co_return is_new ? failure{ec::not_found, "there is no such user"}
                          : result<void>{};
       });
+  }
+
+  task<result<void>> add_user(std::string name, account& wanted) {
+    const auto* first = wanted.login ? wanted.login : wanted.grants.front();
+    if (finished_.contains(first))
+      co_return result<void>{};
+    auto done = co_await write_user(name, wanted);
     report_.has_all_users &= done || !wanted.login;
-    co_return wanted.login
-      ? judge("user", *wanted.login, done)
-      : judge("permissions", {{"user", actors::to_stored(name)}}, done);
+    auto ok = wanted.login ? judge("user", *wanted.login, done)
+                           : judge("permissions",
+                                   {{"user", actors::to_stored(name)}}, done);
+    if (ok)
+      finished_.insert(first);
+    co_return ok;
   }
 
   task<result<void>> add_users() {
@@ -252,7 +328,9 @@ private:
 
   broker& to_;
   const definitions& given_;
-  const bool keeps_passwords_;
+  bool keeps_passwords_ = false;
+  std::set<const json::object*> finished_; ///< Imported or left out.
+  size_t logged_ = 0;
   import_report report_;
   size_t unnamed_ = 0;
   /// By virtual host and name. A virtual host itself is in "".
@@ -266,7 +344,7 @@ task<result<std::string>> digest_of_logins(broker& to, const definitions& given,
   auto stored = co_await to.users();
   if (!stored)
     co_return stored.error();
-  std::string text;
+  std::string text = given.is_seed ? "seed" : ""; // It may have been skipped.
   for (const auto& entry : given.lists.at("users")) {
     text += json::serialize(entry);
     for (const auto& user : std::ranges::equal_range(
@@ -276,9 +354,10 @@ task<result<std::string>> digest_of_logins(broker& to, const definitions& given,
   co_return co_await to.shared().authority.passwords.hash_for({text}, before);
 }
 
-task<result<void>> import_file(broker& to, const definitions& given) {
+task<result<void>> import_file(broker& to, const definitions& given,
+                               importer& work) {
   constexpr auto off_this_thread = 2 * actors::filter_turn_steps;
-  // The file is only a cache, so an error does not matter.
+  // An error only costs time, or lets a seed return once all users are deleted.
   auto path = to.shared().options.data_dir + "/IMPORTED_LOGINS";
   std::string before;
   co_await to.bus().compute(
@@ -287,36 +366,31 @@ task<result<void>> import_file(broker& to, const definitions& given) {
   if (!before.empty())
     if (auto digest = co_await digest_of_logins(to, given, before))
       is_same = *digest == before;
-  auto report = co_await import_definitions(to, given, is_same);
+  auto rights = to.shared().authority.now().rights;
+  if (given.is_seed && !rights)
+    co_return failure{ec::not_ready, "the node does not know the users yet"};
+  result<import_report> report;
+  if (given.is_seed && (!before.empty() || rights->has_logins()))
+    spdlog::info(
+      "the default user is only for new data, so users stay as they are");
+  else
+    report = co_await work.run(is_same);
   if (!report)
     co_return report.error();
-  if (!is_same && report->has_all_users && given.lists.at("users").size() > 2)
+  if (!is_same && report->has_all_users
+      && (given.is_seed || given.lists.at("users").size() > 2))
     if (auto digest = co_await digest_of_logins(to, given, {}))
       co_await to.bus().compute(off_this_thread,
                                 [&] { std::ofstream{path} << *digest; });
-  co_return result<void>{};
+  co_return co_await await_users(to);
 }
 
 } // namespace
 
-task<result<import_report>>
-import_definitions(broker& to, const definitions& given, bool keeps_passwords) {
-  if (auto ok
-      = to.hub().members.all_speak(actors::deployments_protocol, "definitions");
-      !ok)
-    co_return ok.error();
-  auto report = co_await importer{to, given, keeps_passwords}.run();
-  if (!report)
-    co_return report;
-  for (const auto& text : report->left_out)
-    spdlog::warn("definitions: left out {}", text);
-  std::string counts;
-  for (const auto& [key, entries] : given.lists)
-    if (!entries.empty())
-      counts += fmt::format("{}: {}, ", key, entries.size());
-  spdlog::info("definitions are imported; {}left out: {}", counts,
-               report->left_out.size());
-  co_return report;
+task<result<import_report>> import_definitions(broker& to,
+                                               const definitions& given) {
+  importer work{to, given};
+  co_return co_await work.run(false);
 }
 
 task<> import_at_start(io_worker& worker, wire_protocol& amqp,
@@ -327,12 +401,16 @@ task<> import_at_start(io_worker& worker, wire_protocol& amqp,
   caller->fix_identity(access::identity_of(
     "system:definitions", {std::string{access::masters_group}}));
   caller->identify(access::credentials{}).value();
+  node.expects_users = !given.lists.at("users").empty();
+  broker to{worker, caller, amqp, ""};
+  importer work{to, given};
   for (uint64_t failures = 0; !node.draining; co_await sleep_ms(1'000)) {
-    broker to{worker, caller, amqp, ""};
     // Nobody can log in without a leader, so waiting for one does not count.
-    auto done = co_await to.load_hosts();
+    auto done = co_await await_users(to);
+    if (done)
+      done = co_await to.load_hosts();
     if (done) {
-      done = co_await import_file(to, given);
+      done = co_await import_file(to, given, work);
       if (done || ++failures == holding_tries_max)
         node.is_importing = false;
     }

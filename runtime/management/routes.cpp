@@ -85,6 +85,14 @@ constexpr auto all_routes = std::to_array<route>({
   {"POST", "definitions/:vhost", post_definitions},
 });
 
+/// These do not look at `broker::hosts`.
+constexpr std::array without_hosts{
+  get_health, get_whoami,  get_nodes,       get_feature_flags, get_users,
+  put_user,   delete_user, get_connections, delete_connection};
+
+/// Each is looked up in each row.
+constexpr size_t columns_max = 128;
+
 /// Returns the names in the path. Without a choice, "list" is its first word.
 std::optional<json::object> match(std::string_view pattern,
                                   std::string_view path) {
@@ -124,6 +132,12 @@ result<const route*> find_route(call& request) {
   if (!parameters)
     return parameters.error();
   request.query = std::move(*parameters);
+  for (auto text = request.option("columns"); !text.empty();)
+    request.columns.insert(take_word(text, ','));
+  if (request.columns.size() > columns_max)
+    return failure{ec::invalid_request, "columns may have at most "
+                                          + std::to_string(columns_max)
+                                          + " names"};
   // A script that has left out a name must not delete more than it means.
   while (path.ends_with('/') && method != "DELETE")
     path.remove_suffix(1);
@@ -196,7 +210,7 @@ answering serve(http_session& session) {
     ok = session.admit_change();
   if (ok && request.path.contains("vhost"))
     ok = co_await enter_host(request, way);
-  else if (ok && way.answer != get_health && way.answer != get_whoami)
+  else if (ok && std::ranges::count(without_hosts, way.answer) == 0)
     ok = co_await request.load_hosts();
   co_return ok ? co_await way.answer(request) : ok;
 }

@@ -69,6 +69,7 @@ std::vector<listener_spec> node::listeners() {
     static const router only_management{management::api_route};
     auto api = std::make_shared<http_protocol>(only_management);
     api->amqp = amqp_;
+    api->load = web->load;
     rows.push_back({x.amqp_management_host, x.amqp_management_port,
                     management_kind(x), api});
   }

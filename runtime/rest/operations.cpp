@@ -98,7 +98,7 @@ task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
 task<std::string> metrics_text(http_session& session) {
   auto& shared = session.shared();
   metrics_input input{EVENTD_VERSION, shared.publishes, *shared.options.stats};
-  input.requests = session.protocol().requests.snapshot();
+  input.requests = session.protocol().load->requests.snapshot();
   input.cluster.leaders.resize(shared.options.shards);
   if (shared.serving) { // Until then there is nobody to ask.
     input.version = shared.wiring.version;

@@ -35,6 +35,18 @@ bool began_without_tls(tls_session& tls) {
          || reason == SSL_R_PACKET_LENGTH_TOO_LONG;
 }
 
+/// Whether a user name must stay out of logs. A token that this node refuses
+/// may hold elsewhere, so a long unknown name counts too.
+bool may_be_token(access::authority& node, const std::string& name) {
+  constexpr size_t token_bytes_min = 32;
+  auto known = node.now();
+  if (name.empty() || (known.rights && known.rights->login(name)))
+    return false;
+  return name.size() >= token_bytes_min
+         || (node.options.config.checks_callers
+             && node.identify(*known.trusted, name));
+}
+
 } // namespace
 
 client_connection::client_connection(accepted_socket x)
@@ -259,7 +271,8 @@ task<result<void>> client_connection::try_login(std::string password) {
 /// users are added, or a script would lock itself out with its first one.
 bool client_connection::is_open_to(std::string_view user,
                                    std::string_view password) const {
-  if (caller_->is_checked() || listener_ == listener_kind::exposed)
+  if (caller_->is_checked() || listener_ == listener_kind::exposed
+      || shared().expects_users)
     return false;
   const auto& rights = caller_->rights();
   return !rights.has_logins()
@@ -309,7 +322,8 @@ task<result<void>> client_connection::log_in(std::string user,
   known = co_await try_password(user, std::move(password));
   if (known)
     co_return known;
-  auto name = std::string{access::amqp_user_prefix} + user;
+  auto name = std::string{access::amqp_user_prefix}
+              + (may_be_token(shared().authority, user) ? "(hidden)" : user);
   auto reason = known.error().detail + as_token;
   auto hint = shared().authority.refused(
     {.what = what, .user = name, .from = caller_->address(), .reason = reason});

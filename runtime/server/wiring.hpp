@@ -126,6 +126,8 @@ struct server_shared : bus_shared {
   std::atomic<bool> was_ready{false};
   /// Logins of AMQP and its management API wait while it is set.
   std::atomic<bool> is_importing{options.access.has_definitions};
+  /// The definitions have users, so logins are checked even if none is stored.
+  std::atomic<bool> expects_users{false};
   /// Until then, by `mono_us`, a balancer may rely on its last probe.
   std::atomic<int64_t> balanced_until_us{0};
   std::mutex mutex;

@@ -62,16 +62,21 @@ bool policy_choice::mentions(std::string_view object_name) const {
 policy_choice choose_policies(std::span<const policy_ptr> ranked,
                               std::string_view name, unsigned type) {
   policy_choice chosen;
+  size_t costly_of_operator = 0;
+  size_t costly_of_others = 0;
   for (const auto& x : ranked) {
     auto& winner = x->is_operator ? chosen.operator_policy : chosen.policy;
-    if (winner || (x->targets & type) == 0)
+    // Ordinary policies must not keep the operator's from being tried.
+    auto& costly = x->is_operator ? costly_of_operator : costly_of_others;
+    if (winner || (x->targets & type) == 0
+        || costly == limits::costly_patterns_max)
       continue;
-    if (auto matches = x->pattern.matches(name); !matches)
+    if (auto matches = x->pattern.matches(name); !matches) {
       chosen.too_costly.push_back(x);
-    else if (*matches)
+      ++costly;
+    } else if (*matches) {
       winner = x;
-    if (chosen.too_costly.size() == limits::costly_patterns_max)
-      break;
+    }
   }
   return chosen;
 }

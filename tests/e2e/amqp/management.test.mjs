@@ -44,6 +44,7 @@ it('KEDA and Flower get the figures of queues, and people see who consumes', asy
   has((await api('GET queues/V?page=1&use_regex=true&pagination=false&name=%5Ea+j.%2B&page_size=100')).body,
     { items: [figures], page_count: 1, total_count: 2 });
   has((await api('GET queues/V//?sort=messages')).body, [{ name: 'other' }, figures]);
+  has((await api(`GET queues/V/other?columns=${'name,'.repeat(200)}`)).body, { name: 'other' });
   has((await api('GET vhosts/V')).body, { messages: 3 });
   has((await api('GET overview')).body, { rabbitmq_version: /^4/, disable_stats: false, queue_totals: { messages: (x) => x >= 3 } });
   const [{ name }] = has((await api('GET vhosts/V/connections')).body, [{ state: 'running', peer_host: '127.0.0.1' }]);
@@ -82,6 +83,7 @@ it('bad requests get a reason', async (at, ch) => {
     ['DELETE queues/V', undefined, 405, /GET/],
     ['PUT queues/V/q', Buffer.from('{'), 400, /line 1/],
     ['PUT queues/V/q', { durable: 'yes' }, 400, /durable must be/],
+    [`GET queues/V?columns=${range(129)}`, undefined, 400, /at most 128/],
     ['PUT vhosts/api', {}, 400, /reserved/],
     ['PUT users/%FF%0A', { tags: '' }, 400, /./],
     ['POST exchanges/V//publish', { routing_key: '', payload: '', properties: { user_id: 'boss' } }, 400, /user_id/],
@@ -144,10 +146,21 @@ it('an import names what it leaves out, and widens no right', async (at) => {
 
 test('its own port has nothing else, and kubectl keeps its routes', async (t) => {
   const node = await launchManaged(t);
+  has(await apiAt(node.apiUrl)('PUT vhosts/new'), { status: 201 });
+  await until(async () => (await fetch(`${node.url}/metrics`)).text(), /\{management\}.*code="201"/);
   for (const path of ['/api', '/api/', '/api/v1', '/api/v1/namespaces', '/metrics'])
     has(await Promise.all([node.url, node.apiUrl].map((url) => fetch(url + path))), [{ status: 200 }, { status: 404 }]);
   has(await fetch(`${node.apiUrl}/default/c`, { method: 'POST' }), { status: 404 });
   has(await apiAt((await launch(t)).url)('GET overview'), { status: 404 });
+});
+
+test('a node is not open because all its users were left out', async (t) => {
+  const node = await launchManaged(t, importing(t, {
+    users: [{ name: 'shop', password: 'secret' }],
+    topic_permissions: range(20_000).map((i) => ({ user: 'shop', vhost: '/', exchange: `x${i}`, write: '', read: '' })),
+  }));
+  has(await Promise.all([codeAt(node.amqpPort, 'any:body', '/'), apiAt(node.apiUrl)('GET users')]), [403, { status: 401 }]);
+  has(node.log, /left out the user 'shop': a user may have 2048/);
 });
 
 test('a bad file ends the start, and says where', async (t) => {
@@ -196,6 +209,17 @@ test('three secured nodes may all have the file, and two of them still answer', 
     assert.doesNotMatch(nodes[i].log, /left out/);
     has(await api('POST exchanges/%2Fshop/orders/publish', { routing_key: 'k39', payload: 'x' }), { body: { routed: true } });
     has((await api('GET bindings')).body.length, 119);
+  }
+  // Each change holds on all nodes as soon as it is answered.
+  for (const i of range(9)) {
+    for (const [line, body, status] of [
+      ['PUT users/new', { password: 'x', tags: 'management' }, 404], [`PUT vhosts/v${i}`, {}, 401],
+      [`PUT permissions/v${i}/new`, everything, 200],
+    ]) {
+      has(await apis[i % 3](line, body), { status: 201 });
+      has(await Promise.all(nodes.map((x) => apiAt(x.apiUrl, 'new:x')(`GET queues/v${i}`))), nodes.map(() => ({ status })));
+    }
+    has(await apis[i % 3]('DELETE users/new'), { status: 204 });
   }
   await stop(nodes[0]);
   await until(() => apis[1]('GET overview'), { body: { queue_totals: { messages: 6 } } });

@@ -89,6 +89,14 @@ it('the status names a missing exchange, and a costly pattern', async (at, ch) =
   await until(async () => (await statusOf(at, 'p')).conditions.at(-1), { status: 'True' });
 });
 
+it('costly patterns do not keep an operator policy away', async (at, ch) => {
+  await ch.assertQueue(`${'a'.repeat(40)}-`);
+  for (const name of ['a', 'b', 'c'])
+    await put(at, name, { 'max-length': 9 }, { pattern: '^(a+)+$', priority: 9 });
+  await put(at, 'limit', { 'max-length': 1 }, { pattern: '', operator: true });
+  has(await statusOf(at, 'limit'), { eventd: { queues: 1 } });
+});
+
 it('a policy routes messages only where its author may', async (at) => {
   const own = { verbs: ['*'], apiGroups: ['eventd.dev'], resources: ['queuepolicies'] };
   const ann = await at.account('ann', [own, 'watch queues/events', 'create channels/events mine']);

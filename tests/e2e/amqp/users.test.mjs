@@ -5,6 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -15,9 +16,10 @@ import amqp from 'amqplib';
 import { startServer } from '../../../tools/bench/launcher.mjs';
 import { binDir, freePort, inFolder, launch } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
-import { bindingOf, launchChecking, launchSecured, named, startSecuredCluster } from '../support/secured.mjs';
+import { bindingOf, launchChecking, launchSecured, named, newFolder, startSecuredCluster } from '../support/secured.mjs';
 
-import { AmqpScene, deadTo, launchAmqp, withAmqp } from './amqp_scene.mjs';
+import { AmqpScene, deadTo, launchAmqp, stop, withAmqp } from './amqp_scene.mjs';
+import { apiAt, importing } from './management_client.mjs';
 import { Wire, bytes, greeting, method } from './wire.mjs';
 
 const users = '/apis/eventd.dev/v1/amqpusers';
@@ -64,6 +66,8 @@ it('a wrong password looks like an unknown user, and only the audit log tells', 
   has(texts, [/403/, texts[0], texts[0]]);
   await at.audited({ verb: 'login', user: 'amqp:My App', reason: /password is wrong/ });
   await at.audited({ verb: 'login', user: 'amqp:nobody', reason: /no such user/ });
+  await assert.rejects(at.client(login(at.token, '')), /403/);
+  await at.audited({ verb: 'login', user: 'amqp:(hidden)' });
   assert.doesNotMatch(JSON.stringify([at.node.audit(), await at.get(users)]), /guess|secret/);
   await ctl(at, ['delete', 'user', 'My App']);
 });
@@ -127,10 +131,11 @@ it('a narrower permission holds for open channels', async (at) => {
   const [reader, writer] = [await at.client(user), await at.client(user)];
   await reader.assertQueue('q');
   await reader.inbox('q');
+  await reader.assertQueue('q.own', { exclusive: true }); // To keep it needs no `read`.
   await writer.fill('q', ['a']);
   await permit(at, {});
   has(await writer.refusal((ch) => ch.post('', 'q')), { code: 403, message: /write access to exchange 'amq.default'/ });
-  has(await reader.news.next('closed'), { code: 403 });
+  has(await reader.news.next('closed'), { scope: 'channel', code: 403 });
 });
 
 it('neither its name nor its tag gives a user more than its permissions', async (at) => {
@@ -211,17 +216,40 @@ test('at a plain port alone', async (t) => {
     await greet();
     has(await greet(), { replyCode: 530, replyText: /--connections-per-address-max/ });
   });
+
+  await t.test('in a flood of guesses, the right password is no quicker', async () => {
+    const waits = await Promise.all(range(150).map(async (i) => {
+      tryLogin(t, port, 'shop', `flood ${i}`).catch(() => {});
+      const start = performance.now();
+      has(await tryLogin(t, port, 'shop', 'secret'), 200);
+      return performance.now() - start;
+    }));
+    assert(Math.max(...waits) >= 1000);
+  });
+});
+
+const startImage = (t, variables, ...flags) => inFolder(t, (dir) => startServer(t, '/usr/bin/env', [
+  `PATH=${binDir}:/usr/bin`, ...variables, fileURLToPath(new URL('../../../tools/deploy/docker/start', import.meta.url)),
+  '--tls', '--listen=127.0.0.1:0', '--shards=1', `--data-dir=${dir}`, ...flags], /^ready (.*)/, {}));
+
+test('RabbitMQ\'s variables open no port, and the YAML file beats them', async (t) => {
+  const [port, file] = [await freePort(), join(newFolder(t), 'eventd.yaml')];
+  const variables = ['RABBITMQ_DEFAULT_PASS=secret', `EVENTD_CONFIG=${file}`];
+  writeFileSync(file, '# amqp-listen: 127.0.0.1:1\namqp-plain-listen: ""\n');
+  has((await startImage(t, variables)).log, /AMQP is off/);
+  const [, definitions] = importing(t, { users: [{ name: 'shop', password: 'secret' }] });
+  writeFileSync(file, `amqp-plain-listen: 127.0.0.1:${port}\namqp-definitions: ${definitions}\n`);
+  await startImage(t, variables);
+  has([await tryLogin(t, port, 'shop', 'secret'), await tryLogin(t, port, 'guest', 'secret')], [200, 403]);
 });
 
 test('the entry point of the image makes the administrator of RabbitMQ\'s variables', async (t) => {
   const [port, api] = [await freePort(), await freePort()];
   const password = 'a "b" \\ $HOME:ü';
-  const node = await inFolder(t, (dir) => startServer(t, '/usr/bin/env', [`PATH=${binDir}:/usr/bin`,
+  const node = await startImage(t, [
     'RABBITMQ_DEFAULT_USER=guest', `RABBITMQ_DEFAULT_PASS=${password}`, 'RABBITMQ_DEFAULT_VHOST=my_app',
-    `EVENTD_AMQP_PLAIN_LISTEN=127.0.0.1:${port}`, `EVENTD_AMQP_MANAGEMENT_LISTEN=127.0.0.1:${api}`,
-    fileURLToPath(new URL('../../../tools/deploy/docker/start', import.meta.url)),
-    '--tls', '--listen=127.0.0.1:0', '--shards=1', `--data-dir=${dir}`,
-    '--trusted-proxy=127.0.0.1', '--proxy-header=proxy-protocol'], /^ready (.*)/, {}));
+    `EVENTD_AMQP_PLAIN_LISTEN=127.0.0.1:${port}`, `EVENTD_AMQP_MANAGEMENT_LISTEN=127.0.0.1:${api}`],
+  '--trusted-proxy=127.0.0.1', '--proxy-header=proxy-protocol');
   const remote = `PROXY TCP4 192.0.2.1 127.0.0.1 1000 ${port}\r\n`;
   await new Wire(t, port).send(remote).login('my_app', { password: Buffer.from(password).toString('latin1') });
   // These share a connection, which must not keep the login.
@@ -231,6 +259,15 @@ test('the entry point of the image makes the administrator of RabbitMQ\'s variab
     assert.equal(answer.status, status, await answer.text());
   }
   assert(!node.log.includes('HOME'));
+  const as = (text) => apiAt(`http://127.0.0.1:${api}`, Buffer.from(`guest:${text}`).toString('latin1'));
+  // A restart brings back neither its password nor the user.
+  for (const [given, line, body] of [
+    [password, 'PUT users/guest', { password: 'new', tags: 'administrator' }], ['new', 'DELETE users/guest'],
+  ]) {
+    has(await as(given)(line, body), { status: 204 });
+    await stop(node, 'SIGTERM').then(node.start);
+    has(await as(password)('GET whoami'), { status: 401 });
+  }
 });
 
 test('on three secured nodes, a user is made, changed, deleted and made again', async (t) => {

@@ -15,6 +15,8 @@ services:
     environment:
       RABBITMQ_DEFAULT_USER: ${RABBITMQ_DEFAULT_USER:-admin}
       RABBITMQ_DEFAULT_PASS: ${RABBITMQ_DEFAULT_PASS:?choose a password}
+      EVENTD_AMQP_PLAIN_LISTEN: 0.0.0.0:5672
+      EVENTD_AMQP_MANAGEMENT_LISTEN: 0.0.0.0:15672
       # All clients on the host seem to come from one address.
       EVENTD_CONNECTIONS_PER_ADDRESS_MAX: "16384"
       # For your own users and queues, add this line and the second volume.
