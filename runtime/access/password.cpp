@@ -79,16 +79,20 @@ result<std::string> slow_hash(std::string head, std::string_view digest) {
 /// @param head has a new salt
 result<std::string> wrap_fast_hash(const given_password& given,
                                    std::string head, std::string_view current) {
+  auto bytes = from_base64(given.hash).value_or("");
+  // RabbitMQ 3.5 had only MD5, and did not name it.
+  const auto& md5 = fast_hashings.back();
+  const auto* usual
+    = bytes.size() == fast_salt_bytes + md5.bytes ? &md5 : fast_hashings.data();
   const auto* how
     = given.algorithm.empty()
-        ? fast_hashings.begin()
+        ? usual
         : std::ranges::find(fast_hashings, std::string_view{given.algorithm},
                             &fast_hashing::name);
   if (how == fast_hashings.end())
     return failure{ec::invalid_request,
                    "hashing_algorithm must be rabbit_password_hashing_sha256, "
                    "_sha512 or _md5"};
-  auto bytes = from_base64(given.hash).value_or("");
   if (bytes.size() != fast_salt_bytes + how->bytes)
     return failure{ec::invalid_request,
                    "password_hash is not a hash of " + std::string{how->name}};

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/kind/messaging/channel.hpp"
+#include "actors/text/utf8.hpp"
 #include "runtime/amqp/declarations.hpp"
 
 namespace eventd::runtime::amqp {
@@ -97,9 +98,15 @@ outcome<> declarations::compare(const actors::route_target& x,
                         spec.auto_deletes);
   auto given = arguments;
   auto current = spec.arguments;
-  for (auto key : actors::queue_arguments)
-    if (given[key] != current[key])
+  for (auto key : actors::queue_arguments) {
+    if (given[key] == current[key])
+      continue;
+    if (key != "x-consumer-timeout") // RabbitMQ does not compare this one.
       return inequivalent(x, key, given[key], current[key]);
+    client_.worker().warn_rarely(
+      "a declare has another x-consumer-timeout",
+      actors::readable(client_.title("queue", spec.name)) + " keeps its own");
+  }
   return {};
 }
 

@@ -150,6 +150,10 @@ json::object exported(const row& item, const definition_list& list) {
     parameter["value"] = std::move(fields);
     return parameter;
   }
+  // RabbitMQ refuses a user with both a password and a hash. It would store our
+  // hash, which it cannot check, and so lock that user out.
+  if (list.key == "users")
+    fields["password"] = "";
   if (!item.target)
     return fields;
   if (item.is_queue())
@@ -323,6 +327,9 @@ answering get_definitions(call& request) {
                  {"product_name", "eventd"},
                  {"product_version", request.shared().wiring.version}});
   text.pop_back();
+  if (request.host)
+    text
+      += R"(,"original_vhost_name":)" + json::serialize(request.path["vhost"]);
   if (auto ok = check_definitions(request, "list"); !ok)
     co_return ok;
   for (const auto& list : definition_lists) {

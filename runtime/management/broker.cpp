@@ -10,6 +10,7 @@
 #include "actors/object/metadata.hpp"
 #include "runtime/access/route_rights.hpp"
 #include "runtime/amqp/protocol.hpp"
+#include "runtime/management/definitions.hpp"
 
 namespace eventd::runtime::management {
 
@@ -141,12 +142,7 @@ task<result<void>> broker::store(const actors::object_request& request,
                          : done->created ? 201
                                          : 200,
                          "by the management API");
-  if (!done)
-    co_return done.error();
-  for (const auto& warning : done->warnings)
-    warnings.push_back(request.plural + ' ' + request.namespace_name + '/'
-                       + request.name + ": " + warning);
-  co_return result<void>{};
+  co_return done ? result<void>{} : done.error();
 }
 
 task<result<bool>> broker::edit(std::string_view tag,
@@ -452,15 +448,22 @@ task<result<bool>> broker::put_policy(const json::object& entry,
   actors::object_query which{
     &actors::queue_policy_kind, namespace_of_vhost(bytes_at(entry, "vhost")),
     actors::policy_object_name(bytes_at(entry, "name"), is_operator)};
-  co_return co_await edit(
+  json::object stored;
+  auto done = co_await edit(
     is_operator ? administrator : policymaker, which,
     [&](json::object& document, bool is_new) -> task<result<void>> {
       if (!is_new
           && actors::is_true_at(document, "spec.operator") != is_operator)
         co_return failure{ec::conflict, "its object belongs to another policy"};
       document["spec"] = spec;
+      stored = document;
       co_return result<void>{};
     });
+  if (done)
+    for (const auto& text : actors::queue_policy_kind.warn(stored))
+      warnings.push_back("a part of " + title_of("policy", entry) + ": "
+                         + text);
+  co_return done;
 }
 
 // -- queues and exchanges -----------------------------------------------------

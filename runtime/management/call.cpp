@@ -43,7 +43,10 @@ result<void> filter_by_name(rows& items, std::string_view text,
     });
     return {};
   }
-  auto pattern = actors::name_pattern::compile("(?i)" + std::string{text});
+  // First as it is, so that an error names the right byte.
+  auto pattern = actors::name_pattern::compile(text);
+  if (pattern)
+    pattern = actors::name_pattern::compile("(?i)" + std::string{text});
   if (!pattern)
     return pattern.error();
   auto end = std::chrono::steady_clock::now() + filter_timeout;
@@ -95,6 +98,9 @@ std::string_view call::option(std::string_view key) const {
 
 task<result<json::object>> call::read(shape wanted) {
   auto body = co_await session.read_body(session.bounds().body_bytes_max);
+  if (!body && body.error() == ec::payload_too_large)
+    co_return failure{ec::payload_too_large,
+                      body.error().detail + " (--body-bytes-max)"};
   if (!body)
     co_return body.error();
   result<json::object> entry

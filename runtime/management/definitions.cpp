@@ -6,6 +6,7 @@
 #include "runtime/management/definitions.hpp"
 
 #include <fstream>
+#include <set>
 
 #include "runtime/text/json_check.hpp"
 #include "runtime/text/unicode.hpp"
@@ -26,6 +27,33 @@ bool has_items(const json::value* x) {
 void lift(json::object& entry, std::string_view key) {
   for (const auto& [name, value] : json::object{actors::object_at(entry, key)})
     entry.emplace(name, value);
+}
+
+/// Names the first field and the first tag that may be misspelt.
+void name_unknown(definitions& out, const definition_list& list,
+                  const json::object& given, const json::object& entry) {
+  static const std::set<std::string_view> other_fields{
+    "component", "durable",        "limits",
+    "metadata",  "properties_key", "protected_from_deletion",
+    "tracing",   "value"};
+  static const std::set<std::string_view> known_tags{
+    "",           "administrator", "impersonator", "management",
+    "monitoring", "none",          "None",         "policymaker"};
+  auto note = [&](const std::string& what, std::string_view name) {
+    out.left_out.push_back(what + " '" + std::string{name} + "' of "
+                           + title_of(list.noun, entry)
+                           + ": eventd does not know it");
+  };
+  for (const auto& [key, value] : given)
+    if (!value.is_null() && !entry.contains(key)
+        && !other_fields.contains(key)) {
+      note("the field", key);
+      break;
+    }
+  if (list.key == "users")
+    for (const auto& tag : actors::strings_in(entry.if_contains("tags")))
+      if (!known_tags.contains(tag))
+        return note("the rights for the tag", tag);
 }
 
 /// @errors `ec::invalid_request`, which begins with the member's key
@@ -57,12 +85,14 @@ result<void> add_entry(definitions& out, const definition_list& list,
       list.key == "queues"
       && (type == "classic" || type == "quorum" || type == "stream"))
     entry->at("arguments").get_object().emplace("x-queue-type", type);
+  name_unknown(out, list, given, *entry);
   out.lists[list.key].push_back(std::move(*entry));
   return {};
 }
 
 result<void> add_list(definitions& out, const definition_list& list,
-                      json::object& all, std::string_view host) {
+                      json::object& all, std::string_view host,
+                      std::string_view fallback) {
   std::string key{list.key};
   out.lists[list.key];
   auto* given = all.if_contains(key);
@@ -83,12 +113,28 @@ result<void> add_list(definitions& out, const definition_list& list,
       return failure{ec::invalid_request, place + " must be an object"};
     if (!host.empty())
       (*entry)["vhost"] = actors::to_stored(host);
-    else if (list.is_in_vhost && !all.contains("vhosts"))
-      entry->emplace("vhost", "/");
+    else if (list.is_in_vhost && !fallback.empty()
+             && entry->emplace("vhost", fallback).second)
+      out.assumed_vhost = fallback;
     if (auto ok = add_entry(out, list, std::move(*entry)); !ok)
       return failure{ec::invalid_request, place + '.' + ok.error().detail};
   }
   return {};
+}
+
+/// Returns the virtual host for entries that name none, or an empty text. If
+/// this is the export of one, it adds that to the list of virtual hosts.
+std::string settle_vhost(json::object& all) {
+  if (all.contains("vhosts"))
+    return {};
+  std::string name{string_at(all, "original_vhost_name")};
+  if (name.empty())
+    return "/";
+  json::object entry{{"name", name},
+                     {"metadata", actors::object_at(all, "metadata")}};
+  all.erase("metadata");
+  all["vhosts"].emplace_array().emplace_back(std::move(entry));
+  return name;
 }
 
 /// Names the members that are not in `definition_lists`, if they could matter.
@@ -142,8 +188,9 @@ result<definitions> read_definitions(std::string_view bytes,
                      + std::string{error}};
   definitions out;
   out.is_seed = actors::is_true_at(all->get_object(), "eventd_seed");
+  auto fallback = host.empty() ? settle_vhost(all->get_object()) : "";
   for (const auto& list : definition_lists)
-    if (auto ok = add_list(out, list, all->get_object(), host); !ok)
+    if (auto ok = add_list(out, list, all->get_object(), host, fallback); !ok)
       return ok.error();
   name_the_rest(out, all->get_object());
   return out;

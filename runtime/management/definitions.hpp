@@ -49,6 +49,7 @@ struct definitions {
   /// Has each key of `definition_lists`. The entries have passed `read_shape`.
   std::map<std::string_view, std::vector<json::object>> lists;
   std::vector<std::string> left_out; ///< What eventd does not have.
+  std::string assumed_vhost; ///< For entries that name none, if there are any.
   bool is_seed = false; ///< Only for a start with data that never had users.
 };
 

@@ -49,6 +49,55 @@ task<result<void>> await_users(broker& to) {
   co_return result<void>{};
 }
 
+/// Returns the first few names, for one line of the log.
+std::string some_of(const std::set<std::string>& names) {
+  constexpr size_t shown_max = 20;
+  std::string text;
+  for (size_t i = 0; const auto& name : names) {
+    if (i == shown_max)
+      return fmt::format("{}, and {} more", text, names.size() - i);
+    text.append(i++ == 0 ? "" : ", ").append(actors::readable(name));
+  }
+  return text;
+}
+
+/// Warns of users, permissions and policies that the file lacks, because its
+/// author may think that they are gone.
+task<> warn_of_others(broker& to, const definitions& given) {
+  auto users = co_await to.users();
+  auto policies = co_await to.documents(actors::queue_policy_kind);
+  if (!users || !policies)
+    co_return;
+  auto path = [](std::string_view host, std::string_view name) {
+    return (host.empty() ? "" : percent_encoded(host) + '/')
+           + percent_encoded(name);
+  };
+  std::map<std::string_view, std::set<std::string>> others;
+  if (!given.lists.at("users").empty())
+    for (const auto& user : *users) {
+      others["users"].insert(path("", user.name));
+      for (const auto& x : user.permissions)
+        others["permissions"].insert(path(x.vhost, user.name));
+    }
+  for (const auto& document : *policies) {
+    auto host = to.hosts.find(string_at(document, "metadata.namespace"));
+    if (auto x = actors::read_policy(document); x && host != to.hosts.end())
+      others[x->is_operator ? "parameters" : "policies"].insert(
+        path(host->second.name, x->name));
+  }
+  for (auto& [list, names] : others) {
+    for (const auto& entry : given.lists.at(list))
+      names.erase(
+        path(bytes_at(entry, "vhost"),
+             bytes_at(entry, list == "permissions" ? "user" : "name")));
+    if (!names.empty())
+      spdlog::warn("definitions: these {0} are not in the file, but stay until "
+                   "a DELETE of /api/{0}/NAME: {1}",
+                   list == "parameters" ? "operator-policies" : list,
+                   some_of(names));
+  }
+}
+
 /// One import. Threads: the I/O thread.
 class importer {
 public:
@@ -82,11 +131,7 @@ public:
       report_.has_all_users = false; // They may change before the next call.
       co_return ok.error();
     }
-    std::string counts;
-    for (const auto& [key, entries] : given_.lists)
-      if (!entries.empty())
-        counts += fmt::format("{}: {}, ", key, entries.size());
-    spdlog::info("definitions are imported; {}left out: {}", counts, logged_);
+    log_summary();
     co_return report_;
   }
 
@@ -94,8 +139,23 @@ private:
   struct account {
     const json::object* login = nullptr;
     std::vector<const json::object*> grants;
+    bool is_changed = false;
     std::set<std::string_view> barred; ///< Virtual hosts with a bad pattern.
   };
+
+  void log_summary() {
+    if (!given_.assumed_vhost.empty())
+      spdlog::info("definitions: entries without a virtual host went into '{}'",
+                   actors::readable(given_.assumed_vhost));
+    for (const auto& [verb, names] : written_users_)
+      spdlog::info("definitions: {} the users {}", verb, some_of(names));
+    std::string counts;
+    for (const auto& [key, entries] : given_.lists)
+      if (!entries.empty())
+        counts
+          += fmt::format("{}: {} of {}, ", key, imported_[key], entries.size());
+    spdlog::info("definitions are imported; {}left out: {}", counts, logged_);
+  }
 
   void note(const std::string& text) {
     if (report_.left_out.size() < named_omissions_max)
@@ -164,7 +224,9 @@ private:
                               const json::object& entry) {
     if (finished_.contains(&entry))
       co_return result<void>{};
-    auto ok = judge(list.noun, entry, co_await add(list.key, entry));
+    auto done = co_await add(list.key, entry);
+    imported_[list.key] += done ? 1 : 0;
+    auto ok = judge(list.noun, entry, done);
     if (ok)
       finished_.insert(&entry);
     co_return ok;
@@ -204,14 +266,20 @@ private:
     const auto& arguments = actors::object_at(entry, "arguments");
     // A declare would wait until the queue has read its log.
     auto known = to_.hub().routes.queue(space, bytes_at(entry, "name"));
-    if (known && known->node() == 0 && entry.at("durable") == true
-        && entry.at("auto_delete") == known->spec().auto_deletes
-        && known->queue.value().arguments == arguments)
-      co_return result<void>{};
-    auto ok = co_await to_.declare(method_id::queue_declare, entry);
-    if (ok)
-      for (const auto& name : actors::ignored_arguments(arguments))
-        note_ignored(name, "queue", entry);
+    result<void> ok;
+    if (!known || known->node() != 0 || entry.at("durable") != true
+        || entry.at("auto_delete") != known->spec().auto_deletes
+        || known->queue.value().arguments != arguments)
+      ok = co_await to_.declare(method_id::queue_declare, entry);
+    if (!ok)
+      co_return ok;
+    for (const auto& name : actors::ignored_arguments(arguments))
+      note_ignored(name, "queue", entry);
+    if (auto type = string_at(arguments, "x-queue-type");
+        known && !type.empty()
+        && (type == "quorum") != known->queue.value().is_quorum())
+      note("the x-queue-type of " + title_of("queue", entry)
+           + ": the queue exists, and keeps its type");
     co_return ok;
   }
 
@@ -282,16 +350,20 @@ private:
       co_return false;
     co_return co_await to_.edit_user(
       name, [&](amqp_user& user, bool is_new) -> task<result<void>> {
+        auto before = user;
         for (const auto* entry : wanted.grants)
           grant(user, *entry);
         std::erase_if(user.permissions, [&](const auto& x) {
           return wanted.barred.contains(x.vhost);
         });
+        result<void> ok;
         if (wanted.login)
-          co_return co_await to_.set_login(user, is_new, *wanted.login,
-                                           keeps_passwords_);
-        co_return is_new ? failure{ec::not_found, "there is no such user"}
-                         : result<void>{};
+          ok = co_await to_.set_login(user, is_new, *wanted.login,
+                                      keeps_passwords_);
+        else if (is_new)
+          ok = failure{ec::not_found, "there is no such user"};
+        wanted.is_changed = is_new || user != before;
+        co_return ok;
       });
   }
 
@@ -300,6 +372,13 @@ private:
     if (finished_.contains(first))
       co_return result<void>{};
     auto done = co_await write_user(name, wanted);
+    if (done && wanted.is_changed)
+      written_users_[*done ? "created" : "changed"].insert(name);
+    imported_["users"] += done && wanted.login ? 1 : 0;
+    for (const auto* x : wanted.grants)
+      if (done && !wanted.barred.contains(string_at(*x, "vhost")))
+        ++imported_[x->contains("exchange") ? "topic_permissions"
+                                            : "permissions"];
     report_.has_all_users &= done || !wanted.login;
     auto ok = wanted.login ? judge("user", *wanted.login, done)
                            : judge("permissions",
@@ -331,6 +410,9 @@ private:
   bool keeps_passwords_ = false;
   std::set<const json::object*> finished_; ///< Imported or left out.
   size_t logged_ = 0;
+  std::map<std::string_view, size_t> imported_; ///< By list.
+  std::map<std::string_view, std::set<std::string>>
+    written_users_; ///< By verb.
   import_report report_;
   size_t unnamed_ = 0;
   /// By virtual host and name. A virtual host itself is in "".
@@ -382,6 +464,8 @@ task<result<void>> import_file(broker& to, const definitions& given,
     if (auto digest = co_await digest_of_logins(to, given, {}))
       co_await to.bus().compute(off_this_thread,
                                 [&] { std::ofstream{path} << *digest; });
+  if (!given.is_seed)
+    co_await warn_of_others(to, given);
   co_return co_await await_users(to);
 }
 

@@ -23,10 +23,18 @@ struct route {
   answering (*answer)(call&);
 };
 
+/// Terraform would take a 404 to mean that the virtual host is gone.
+answering without_limits(call& request) {
+  return request.session.method() == "DELETE" ? request.confirm(false)
+                                              : request.send_list({});
+}
+
 constexpr auto all_routes = std::to_array<route>({
   {"GET", "overview", get_overview},
   {"GET", "whoami", get_whoami},
   {"GET", "nodes", get_nodes},
+  {"GET", "nodes/:name", get_nodes},
+  {"GET", "cluster-name", [](call& x) { return x.send({{"name", "eventd"}}); }},
   {"GET", "feature-flags", get_feature_flags},
   {"GET", "aliveness-test/:vhost", get_health},
   {"GET", "healthchecks/node", get_health},
@@ -34,6 +42,7 @@ constexpr auto all_routes = std::to_array<route>({
   {"GET", "health/checks/is-in-service|ready-to-serve-clients", get_health},
 
   {"GET", "queues|exchanges|bindings", list_targets},
+  {"GET", "queues/detailed", list_targets},
   {"GET", "queues|exchanges|bindings/:vhost", list_targets},
   {"GET", "queues|exchanges/:vhost/:name", get_target},
   {"PUT", "queues|exchanges/:vhost/:name", put_target},
@@ -78,6 +87,12 @@ constexpr auto all_routes = std::to_array<route>({
   {"GET", "policies|operator-policies/:vhost/:name", get_policies},
   {"PUT", "policies|operator-policies/:vhost/:name", put_policy},
   {"DELETE", "policies|operator-policies/:vhost/:name", delete_policy},
+
+  {"GET", "vhost-limits|user-limits", without_limits},
+  {"GET", "vhost-limits/:vhost", without_limits},
+  {"GET", "user-limits/:user", without_limits},
+  {"DELETE", "vhost-limits/:vhost/:name", without_limits},
+  {"DELETE", "user-limits/:user/:name", without_limits},
 
   {"GET", "definitions", get_definitions},
   {"GET", "definitions/:vhost", get_definitions},
@@ -195,6 +210,10 @@ std::string name_of_caller(const http_session& session) {
 }
 
 answering serve(http_session& session) {
+  if (session.request().path == "/") // RabbitMQ has its web page there.
+    co_return failure{ec::not_found,
+                      "this port has only /api/; eventd's web page is /console "
+                      "at the port of --listen"};
   auto ok = co_await session.log_in_with_password();
   if (!ok)
     co_return ok;

@@ -176,10 +176,14 @@ answering get_nodes(call& request) {
   auto nodes = request.shared().wiring.figures().peers;
   nodes[request.hub().node()] = true;
   rows items;
+  auto name = request.part("name");
   for (auto [node, is_connected] : nodes)
-    items.push_back({json::object{{"name", node_title(node)},
-                                  {"type", "disc"},
-                                  {"running", is_connected}}});
+    if (name.empty() || name == node_title(node))
+      items.push_back({json::object{{"name", node_title(node)},
+                                    {"type", "disc"},
+                                    {"running", is_connected}}});
+  if (!name.empty())
+    co_return co_await request.send_first(items);
   co_return co_await request.send_list(std::move(items));
 }
 

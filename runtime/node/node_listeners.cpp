@@ -3,6 +3,7 @@
 
 #include <array>
 
+#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include "runtime/amqp/protocol.hpp"
@@ -72,7 +73,14 @@ std::vector<listener_spec> node::listeners() {
     api->load = web->load;
     rows.push_back({x.amqp_management_host, x.amqp_management_port,
                     management_kind(x), api});
+    spdlog::info("the management API is at {}://{}/api/",
+                 rows.back().kind == tls ? "https" : "http",
+                 x.amqp_management_listen);
   }
+  if (x.access.expects_passwords && x.amqp_listen.empty()
+      && x.amqp_plain_listen.empty())
+    spdlog::warn(
+      "there is no port for AMQP; add --amqp-listen or --amqp-plain-listen");
   return rows;
 }
 

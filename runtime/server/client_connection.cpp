@@ -95,7 +95,9 @@ void client_connection::after_run() {
   if (proxy_header_ != proxy_header::proxy_protocol && socket_->tls()
       && began_without_tls(*socket_->tls()))
     worker_.warn_rarely("a client has not begun with TLS",
-                        "if it is a proxy, " + flags_for_preface(peer_));
+                        "it must use https:// or amqps:// here, and amqp:// "
+                        "needs --amqp-plain-listen; if it is a proxy, "
+                          + flags_for_preface(peer_));
   close();
 }
 

@@ -156,14 +156,14 @@ resolution address(const json::object& document, const service_map& services) {
 }
 
 void refuse_unsupported(strict_reader& from) {
-  for (const auto* key : {"x-max-age", "x-stream-max-segment-size-bytes",
-                          "x-message-deduplication"})
-    if (from.has(key))
-      from.refuse(key, "is not supported by eventd");
   auto type = from.string("x-queue-type").value_or("classic");
   if (type != "classic" && type != "quorum")
     from.refuse("x-queue-type", "eventd has no queues of the type '" + type
                                   + "'; use classic or quorum");
+  for (const auto* key : {"x-max-age", "x-stream-max-segment-size-bytes",
+                          "x-message-deduplication"})
+    if (from.has(key))
+      from.refuse(key, "is not supported by eventd");
   if (type == "quorum" && from.has("x-max-priority"))
     from.refuse("x-max-priority", "is only for classic queues; a quorum queue "
                                   "has two priorities without it");

@@ -86,6 +86,12 @@ for (const [name, value, code] of [
   });
 }
 
+it('a new declare may have another x-consumer-timeout', async (at, ch) => {
+  for (const timeout of [5, 6, undefined])
+    await ch.assertQueue('q', { arguments: { 'x-consumer-timeout': timeout } });
+  await at.shows('q', { settings: { 'consumer-timeout': 5 } });
+});
+
 it('unknown arguments are shown, up to a size, and never compared', async (at, ch) => {
   const own = { 'own': { list: [1, null] }, '': 1, '$patch': 'delete' };
   for (const given of [{ ...own, long: 'x'.repeat(5000) }, {}]) {

@@ -84,6 +84,10 @@ it('bad requests get a reason', async (at, ch) => {
     ['PUT queues/V/q', Buffer.from('{'), 400, /line 1/],
     ['PUT queues/V/q', { durable: 'yes' }, 400, /durable must be/],
     [`GET queues/V?columns=${range(129)}`, undefined, 400, /at most 128/],
+    ['GET queues/V?page=1&use_regex=true&name=*', undefined, 400, /byte [01]/],
+    ['PUT queues/V/q', { arguments: { 'x-queue-type': 'stream', 'x-max-age': '1h' } }, 400, /type 'stream'/],
+    ['POST exchanges/V//publish', { payload: 'a'.repeat(1 << 20) }, 413, /--body-bytes-max/],
+    ['PUT vhost-limits/V/max-queues', { value: 1 }, 405, /DELETE/],
     ['PUT vhosts/api', {}, 400, /reserved/],
     ['PUT users/%FF%0A', { tags: '' }, 400, /./],
     ['POST exchanges/V//publish', { routing_key: '', payload: '', properties: { user_id: 'boss' } }, 400, /user_id/],
@@ -144,21 +148,50 @@ it('an import names what it leaves out, and widens no right', async (at) => {
   has(await api('POST definitions', { queues: [{ vhost: 'none', name: 'q' }] }), { status: 400, body: { reason: /no virtual host/ } });
 });
 
+it('Terraform finds no limits, and scripts find the node', async (at) => {
+  const api = apiOf(at);
+  await api('PUT vhosts/V');
+  const [{ name }] = (await api('GET nodes')).body;
+  has(await Promise.all(['GET vhost-limits/V', 'DELETE vhost-limits/V/max-queues', `GET nodes/${name}`, 'GET cluster-name',
+    'GET queues/detailed'].map((x) => api(x))),
+  [{ body: [] }, { status: 204 }, { body: { name } }, { body: { name: 'eventd' } }, { status: 200 }]);
+});
+
+test('each import tells of typos, and a start of what the file lacks', async (t) => {
+  const node = await launchManaged(t, ['--log-level', 'warn', ...importing(t, {
+    original_vhost_name: 'prod', queues: [{ name: 'q' }],
+    users: [{ name: 'old', password_hash: 'c2FsdNQqD3Qv/Bvk4cwIRcJCnJc=', tags: 'administrator' }], // MD5
+  })]);
+  const post = () => apiAt(node.apiUrl, 'old:secret')('POST definitions', {
+    original_vhost_name: 'prod',
+    users: [{ name: 'new', tags: 'adminstrator' }],
+    permissions: [{ user: 'new', vhost: '/', ...everything }],
+    policies: [{ name: 'My HA', pattern: '', definition: { 'ha-mode': 'all' } }],
+    queues: [{ name: 'q', type: 'quorum', argument: {} }],
+  });
+  for (const { body } of [await post(), await post()])
+    has(body.left_out, [/field 'argument'/, /tag 'adminstrator'/, /x-queue-type/, /policy 'My HA'.*ha-mode/, /quorum/]);
+  await stop(node, 'SIGTERM').then(node.start);
+  for (const line of [/users\/NAME: new"/, /permissions\/NAME: %2F\/new"/, /policies\/NAME: prod\/My%20HA"/])
+    await until(() => node.log, line);
+});
+
 test('its own port has nothing else, and kubectl keeps its routes', async (t) => {
   const node = await launchManaged(t);
   has(await apiAt(node.apiUrl)('PUT vhosts/new'), { status: 201 });
   await until(async () => (await fetch(`${node.url}/metrics`)).text(), /\{management\}.*code="201"/);
   for (const path of ['/api', '/api/', '/api/v1', '/api/v1/namespaces', '/metrics'])
     has(await Promise.all([node.url, node.apiUrl].map((url) => fetch(url + path))), [{ status: 200 }, { status: 404 }]);
+  has(await (await fetch(node.apiUrl)).json(), { reason: /console/ });
   has(await fetch(`${node.apiUrl}/default/c`, { method: 'POST' }), { status: 404 });
   has(await apiAt((await launch(t)).url)('GET overview'), { status: 404 });
 });
 
 test('a node is not open because all its users were left out', async (t) => {
-  const node = await launchManaged(t, importing(t, {
+  const node = await launchManaged(t, ['--log-level', 'warn', ...importing(t, {
     users: [{ name: 'shop', password: 'secret' }],
     topic_permissions: range(20_000).map((i) => ({ user: 'shop', vhost: '/', exchange: `x${i}`, write: '', read: '' })),
-  }));
+  })]);
   has(await Promise.all([codeAt(node.amqpPort, 'any:body', '/'), apiAt(node.apiUrl)('GET users')]), [403, { status: 401 }]);
   has(node.log, /left out the user 'shop': a user may have 2048/);
 });
@@ -213,11 +246,11 @@ test('three secured nodes may all have the file, and two of them still answer', 
   // Each change holds on all nodes as soon as it is answered.
   for (const i of range(9)) {
     for (const [line, body, status] of [
-      ['PUT users/new', { password: 'x', tags: 'management' }, 404], [`PUT vhosts/v${i}`, {}, 401],
-      [`PUT permissions/v${i}/new`, everything, 200],
+      ['PUT users/new', { password: 'x', tags: 'management' }, 404], [`PUT vhosts/host${i}`, {}, 401],
+      [`PUT permissions/host${i}/new`, everything, 200],
     ]) {
       has(await apis[i % 3](line, body), { status: 201 });
-      has(await Promise.all(nodes.map((x) => apiAt(x.apiUrl, 'new:x')(`GET queues/v${i}`))), nodes.map(() => ({ status })));
+      has(await Promise.all(nodes.map((x) => apiAt(x.apiUrl, 'new:x')(`GET queues/host${i}`))), nodes.map(() => ({ status })));
     }
     has(await apis[i % 3]('DELETE users/new'), { status: 204 });
   }

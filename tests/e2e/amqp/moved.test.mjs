@@ -122,7 +122,7 @@ const methods = [
 /** Returns each entry of an export as a text, without what may differ. */
 function entriesOf(definitions) {
   const plain = (key, x) => {
-    if (/^(password_hash|hashing_algorithm|limits|loopback_only)$/.test(key) || x === 'classic')
+    if (/^(password|password_hash|hashing_algorithm|limits|loopback_only)$/.test(key) || x === 'classic')
       return undefined;
     return x?.constructor === Object ? Object.fromEntries(Object.entries(x).sort()) : x;
   };
@@ -140,6 +140,12 @@ async function compareOn(servers, items, ask) {
   }));
   const differs = (_, i) => !isDeepStrictEqual(ours[i], theirs[i]);
   assert.deepEqual(ours.filter(differs), theirs.filter(differs));
+}
+
+async function moveBack(ours, theirs) {
+  const { body } = await ours('GET definitions');
+  has(await theirs('POST definitions', body), { status: 400 });
+  has(await theirs('POST definitions', { ...body, users: undefined }), { status: 204 });
 }
 
 test('eventd with the export of a RabbitMQ', needsRabbit, async (t) => {
@@ -161,6 +167,8 @@ test('eventd with the export of a RabbitMQ', needsRabbit, async (t) => {
     has(await api('POST definitions', exported), { status: 204 });
     assert.deepEqual(entriesOf((await api('GET definitions')).body), entriesOf(exported));
   });
+
+  await t.test('exports no hash that would lock the users of RabbitMQ out', () => moveBack(api, apiAt(rabbit.apiUrl, admin)));
 
   await t.test('refuses the same logins', () => compare(
     [['guest:guest', '/'], ['shop:secret', '/'], ['shop:secret', '/my_shop'], ['ops:secret', 'default'], [admin, 'none']],
