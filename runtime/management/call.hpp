@@ -15,13 +15,13 @@ using answering = task<result<void>>;
 
 /// One request of a caller who has logged in, and its answer.
 /// Threads: the I/O thread.
-class call : public broker {
+class call : public backend {
 public:
   using report_handler
     = std::function<void(size_t, const result<actors::queue_report>&)>;
 
   call(http_session& over, std::string user)
-    : broker(over.worker(), over.caller(), *over.protocol().amqp,
+    : backend(over.worker(), over.caller(), *over.protocol().amqp,
              std::move(user)),
       session(over) {}
 

@@ -24,7 +24,7 @@ class wire_protocol;
 /// RabbitMQ's definitions.json.
 namespace eventd::runtime::management {
 
-class broker;
+class backend;
 
 struct definition_list {
   std::string_view key;
@@ -72,7 +72,7 @@ struct import_report {
 /// Adds and updates, and deletes nothing. It logs what it leaves out. Users
 /// come last, so that a new one finds all in place, but also after a failure.
 /// @errors only those after which the same import may succeed
-task<result<import_report>> import_definitions(broker& to,
+task<result<import_report>> import_definitions(backend& to,
                                                const definitions& given);
 
 /// Blocks. @errors `ec::invalid_config`

@@ -9,7 +9,7 @@
 #include "actors/registry/registry.hpp"
 #include "actors/text/utf8.hpp"
 #include "runtime/config/directories.hpp"
-#include "runtime/management/broker.hpp"
+#include "runtime/management/backend.hpp"
 #include "runtime/management/definitions.hpp"
 
 namespace eventd::runtime::management {
@@ -29,7 +29,7 @@ constexpr int64_t uptake_ms_max = 3'000;
 
 /// Waits until this node checks logins against the stored users. A write does
 /// that by itself, but the same import on another node may have come first.
-task<result<void>> await_users(broker& to) {
+task<result<void>> await_users(backend& to) {
   auto end_ms = to.bus().now_ms() + uptake_ms_max;
   for (uint64_t tries = 0; to.shared().options.access.has_amqp; ++tries) {
     auto stored = co_await to.users();
@@ -63,7 +63,7 @@ std::string some_of(const std::set<std::string>& names) {
 
 /// Warns of users, permissions and policies that the file lacks, because its
 /// author may think that they are gone.
-task<> warn_of_others(broker& to, const definitions& given) {
+task<> warn_of_others(backend& to, const definitions& given) {
   auto users = co_await to.users();
   auto policies = co_await to.documents(actors::queue_policy_kind);
   if (!users || !policies)
@@ -101,7 +101,7 @@ task<> warn_of_others(broker& to, const definitions& given) {
 /// One import. Threads: the I/O thread.
 class importer {
 public:
-  importer(broker& to, const definitions& given) : to_(to), given_(given) {
+  importer(backend& to, const definitions& given) : to_(to), given_(given) {
     for (const auto& text : given_.left_out)
       note(text);
   }
@@ -405,7 +405,7 @@ private:
     co_return ok&& own ? co_await add_user(own.key(), own.mapped()) : ok;
   }
 
-  broker& to_;
+  backend& to_;
   const definitions& given_;
   bool keeps_passwords_ = false;
   std::set<const json::object*> finished_; ///< Imported or left out.
@@ -421,7 +421,7 @@ private:
 
 /// Returns one slow hash of the given passwords and the stored hashes. It is
 /// `before` if none has changed, which saves a slow hash for each user.
-task<result<std::string>> digest_of_logins(broker& to, const definitions& given,
+task<result<std::string>> digest_of_logins(backend& to, const definitions& given,
                                            std::string before) {
   auto stored = co_await to.users();
   if (!stored)
@@ -436,7 +436,7 @@ task<result<std::string>> digest_of_logins(broker& to, const definitions& given,
   co_return co_await to.shared().authority.passwords.hash_for({text}, before);
 }
 
-task<result<void>> import_file(broker& to, const definitions& given,
+task<result<void>> import_file(backend& to, const definitions& given,
                                importer& work) {
   constexpr auto off_this_thread = 2 * actors::filter_turn_steps;
   // An error only costs time, or lets a seed return once all users are deleted.
@@ -471,7 +471,7 @@ task<result<void>> import_file(broker& to, const definitions& given,
 
 } // namespace
 
-task<result<import_report>> import_definitions(broker& to,
+task<result<import_report>> import_definitions(backend& to,
                                                const definitions& given) {
   importer work{to, given};
   co_return co_await work.run(false);
@@ -486,7 +486,7 @@ task<> import_at_start(io_worker& worker, wire_protocol& amqp,
     "system:definitions", {std::string{access::masters_group}}));
   caller->identify(access::credentials{}).value();
   node.expects_users = !given.lists.at("users").empty();
-  broker to{worker, caller, amqp, ""};
+  backend to{worker, caller, amqp, ""};
   importer work{to, given};
   for (uint64_t failures = 0; !node.draining; co_await sleep_ms(1'000)) {
     // Nobody can log in without a leader, so waiting for one does not count.

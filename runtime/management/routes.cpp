@@ -100,7 +100,7 @@ constexpr auto all_routes = std::to_array<route>({
   {"POST", "definitions/:vhost", post_definitions},
 });
 
-/// These do not look at `broker::hosts`.
+/// These do not look at `backend::hosts`.
 constexpr std::array without_hosts{
   get_health, get_whoami,  get_nodes,       get_feature_flags, get_users,
   put_user,   delete_user, get_connections, delete_connection};

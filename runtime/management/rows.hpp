@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "runtime/management/broker.hpp"
+#include "runtime/management/backend.hpp"
 
 /// Shows queues, exchanges and the rest as RabbitMQ does. Threads: any.
 namespace eventd::runtime::management {

@@ -23,9 +23,12 @@ struct name_scope {
   /// For the commands that scripts use with one -n for several namespaces.
   name_scope lenient() const { return {flag, context, false}; }
 
-  std::string ns() const {
-    return !flag.empty() ? flag : context.empty() ? "default" : context;
-  }
+  /// The flag may also name a virtual host of AMQP, such as "/" or "my_app".
+  std::string ns() const;
+
+  /// For a command that may create the namespace: refuses a virtual host,
+  /// because it may be a typo.
+  result<void> check_exact() const;
 
   /// Refuses a namespace in `text` that is malformed, or differs from -n.
   result<void> check(std::string_view given, std::string_view text) const;

@@ -7,8 +7,10 @@
 
 namespace eventd::actors {
 
-TEST_CASE("a message that keeps returning pauses, and lets others pass",
-          "[queue]") {
+namespace {
+
+/// The messages 0 and 1 pause, the consumer holds 2, and 3 waits.
+queue_world with_two_paused() {
   queue_world x{{.has_quorum_order = true, .slows_returns = true}};
   x.publish(4);
   x.consume(1, 1);
@@ -18,7 +20,14 @@ TEST_CASE("a message that keeps returning pauses, and lets others pass",
       x.consume(1, 1, {.requeued = {bad}});
     }
   CHECK(x.take(1) == "2");
-  CHECK(x.due_ms == 1'250);
+  return x;
+}
+
+} // namespace
+
+TEST_CASE("a message that keeps returning pauses, and lets others pass", "[queue]") {
+auto x = with_two_paused();
+CHECK(x.due_ms == 1'250);
   CHECK(x.core.report().ready == 3);
   CHECK(x.core.report().paused == 2);
   CHECK(x.core.report().reason == "KeepsReturning");

@@ -45,6 +45,15 @@ it('the holder of a message has a name, and closing its connection frees the mes
   await until(() => at.get('connections'), { total: 1 });
 });
 
+it('eventctl takes the name of a virtual host, but creates no namespace from a typo', async (at) => {
+  const host = at.in('My_app');
+  await (await host.client(named('biller'))).assertQueue('due_jobs');
+  has(await ctl(host, 'connections -o table'), { out: /biller/ });
+  has(await ctl(host, 'get queues -o table'), { out: /due_jobs/ });
+  has(await ctl(host, 'purge due_jobs'), { code: 0 });
+  has(await ctl(host, 'create channel c'), { code: 2, err: /write -n my-app-/ });
+});
+
 for (const [kind, options] of Object.entries({ durable: {}, transient: { durable: false }, priority: { maxPriority: 3 } })) {
   it(`a dead letter in a ${kind} queue is read without a delivery, and moves back whole`, async (at, ch) => {
     await ch.assertExchange('shop.x', 'topic');

@@ -174,7 +174,7 @@ export class Scene {
   pathOf(kind, name) {
     const api = apiOf(kind);
     const space = /^Cluster|^Namespace/.test(kind) ? '' : `/namespaces/${this.namespace}`;
-    return `/${api === 'v1' ? 'api' : 'apis'}/${api}${space}/${kind.toLowerCase().replace(/y$/, 'ie')}s`
+    return `/${api === 'v1' ? 'api' : 'apis'}/${api}${space}/${kind.toLowerCase().replace(/(?<!a)y$/, 'ie')}s`
       + (name ? `/${name}` : '');
   }
 

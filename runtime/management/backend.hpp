@@ -39,12 +39,12 @@ for_each_index(bus& on, size_t count,
 /// Shows eventd's objects to one caller as those of RabbitMQ, and changes them.
 /// An `entry` has passed `read_shape`. Each `put_` returns whether the thing is
 /// new, and writes nothing if nothing changes. Threads: the I/O thread.
-class broker {
+class backend {
 public:
   using user_change
     = std::function<task<result<void>>(actors::amqp_user&, bool is_new)>;
 
-  broker(io_worker& worker, std::shared_ptr<access::caller> caller,
+  backend(io_worker& worker, std::shared_ptr<access::caller> caller,
          wire_protocol& amqp, std::string user)
     : worker_(worker), caller_(std::move(caller)), amqp_(amqp),
       user_(std::move(user)) {}

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/management/broker.hpp"
+#include "runtime/management/backend.hpp"
 
 #include <boost/asio/post.hpp>
 #include <boost/json/serialize.hpp>
@@ -95,13 +95,13 @@ for_each_index(bus& on, size_t count,
 
 // -- rights -------------------------------------------------------------------
 
-bool broker::may(std::string_view tag, const access::action& what) const {
+bool backend::may(std::string_view tag, const access::action& what) const {
   return has_tag(administrator)
          || (has_tag(tag) && caller_->has_permission(what.namespace_name))
          || caller_->may(what);
 }
 
-result<void> broker::check(std::string_view tag,
+result<void> backend::check(std::string_view tag,
                            const access::action& what) const {
   caller_->catch_up();
   if (may(tag, what))
@@ -115,7 +115,7 @@ result<void> broker::check(std::string_view tag,
 // -- objects ------------------------------------------------------------------
 
 task<result<std::vector<json::object>>>
-broker::documents(const actors::resource_kind& kind, std::string space,
+backend::documents(const actors::resource_kind& kind, std::string space,
                   std::string name) {
   auto found
     = co_await bus().find_objects({&kind, std::move(space), std::move(name)});
@@ -133,7 +133,7 @@ broker::documents(const actors::resource_kind& kind, std::string space,
   co_return all;
 }
 
-task<result<void>> broker::store(const actors::object_request& request,
+task<result<void>> backend::store(const actors::object_request& request,
                                  const access::action& what) {
   auto done = co_await bus().change_object(request);
   if (done || done.error() == ec::timeout) // It may be stored then, too.
@@ -145,7 +145,7 @@ task<result<void>> broker::store(const actors::object_request& request,
   co_return done ? result<void>{} : done.error();
 }
 
-task<result<bool>> broker::edit(std::string_view tag,
+task<result<bool>> backend::edit(std::string_view tag,
                                 actors::object_query which,
                                 document_change change) {
   const auto& kind = *which.kind;
@@ -191,7 +191,7 @@ task<result<bool>> broker::edit(std::string_view tag,
   }
 }
 
-task<result<void>> broker::remove(std::string_view tag,
+task<result<void>> backend::remove(std::string_view tag,
                                   const actors::resource_kind& kind,
                                   std::string space, std::string name) {
   auto request = creation_of(kind, space, {});
@@ -204,7 +204,7 @@ task<result<void>> broker::remove(std::string_view tag,
 
 // -- virtual hosts ------------------------------------------------------------
 
-task<result<void>> broker::load_hosts(std::string space) {
+task<result<void>> backend::load_hosts(std::string space) {
   auto spaces = co_await documents(namespace_kind, "", space);
   if (!spaces)
     co_return spaces.error();
@@ -247,7 +247,7 @@ task<result<void>> broker::load_hosts(std::string space) {
   co_return result<void>{};
 }
 
-result<const vhost*> broker::find_host(std::string_view name) const {
+result<const vhost*> backend::find_host(std::string_view name) const {
   auto found = hosts.find(namespace_of_vhost(name));
   if (found != hosts.end()
       && (found->second.name == name
@@ -259,7 +259,7 @@ result<const vhost*> broker::find_host(std::string_view name) const {
       + (found == hosts.end() ? "" : ": " + taken_by(found->second))};
 }
 
-task<result<bool>> broker::put_vhost(const json::object& entry) {
+task<result<bool>> backend::put_vhost(const json::object& entry) {
   auto name = bytes_at(entry, "name");
   auto space = namespace_of_vhost(name);
   if (is_closed_to_amqp(space))
@@ -297,7 +297,7 @@ task<result<bool>> broker::put_vhost(const json::object& entry) {
   co_return is_new;
 }
 
-task<result<void>> broker::revoke_all(const vhost& host) {
+task<result<void>> backend::revoke_all(const vhost& host) {
   auto all = co_await users();
   if (!all)
     co_return all.error();
@@ -323,7 +323,7 @@ task<result<void>> broker::revoke_all(const vhost& host) {
   co_return result<void>{};
 }
 
-task<result<void>> broker::delete_vhost(const vhost& host) {
+task<result<void>> backend::delete_vhost(const vhost& host) {
   // First, so that its clients declare nothing again.
   if (auto ok = co_await revoke_all(host); !ok)
     co_return ok;
@@ -361,7 +361,7 @@ task<result<void>> broker::delete_vhost(const vhost& host) {
 
 // -- users and policies -------------------------------------------------------
 
-task<result<std::vector<amqp_user>>> broker::users(std::string_view name) {
+task<result<std::vector<amqp_user>>> backend::users(std::string_view name) {
   auto found = co_await documents(
     actors::user_kind, "", name.empty() ? "" : actors::object_name_for(name));
   if (!found)
@@ -377,7 +377,7 @@ task<result<std::vector<amqp_user>>> broker::users(std::string_view name) {
   co_return all;
 }
 
-task<result<bool>> broker::edit_user(std::string name, user_change change) {
+task<result<bool>> backend::edit_user(std::string name, user_change change) {
   co_return co_await edit(
     administrator, {&actors::user_kind, "", actors::object_name_for(name)},
     [&](json::object& document, bool is_new) -> task<result<void>> {
@@ -395,7 +395,7 @@ task<result<bool>> broker::edit_user(std::string name, user_change change) {
     });
 }
 
-task<result<void>> broker::set_login(amqp_user& user, bool is_new,
+task<result<void>> backend::set_login(amqp_user& user, bool is_new,
                                      const json::object& entry,
                                      bool keeps_password) const {
   user.tags = actors::strings_in(entry.if_contains("tags"));
@@ -436,7 +436,7 @@ bool grant(amqp_user& user, const json::object& entry) {
              [](const auto& x) { return std::tie(x.vhost); });
 }
 
-task<result<bool>> broker::put_policy(const json::object& entry,
+task<result<bool>> backend::put_policy(const json::object& entry,
                                       bool is_operator) {
   json::object spec{{"name", entry.at("name")},
                     {"pattern", entry.at("pattern")},
@@ -468,11 +468,11 @@ task<result<bool>> broker::put_policy(const json::object& entry,
 
 // -- queues and exchanges -----------------------------------------------------
 
-amqp::local_client broker::connect(std::string_view host) const {
+amqp::local_client backend::connect(std::string_view host) const {
   return {worker_, caller_, amqp::state_of(amqp_), host, user_};
 }
 
-task<result<void>> broker::declare(amqp::method_id what,
+task<result<void>> backend::declare(amqp::method_id what,
                                    const json::object& entry) const {
   using actors::is_true_at;
   auto table = encode_table(actors::object_at(entry, "arguments"));
