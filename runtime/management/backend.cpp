@@ -102,7 +102,7 @@ bool backend::may(std::string_view tag, const access::action& what) const {
 }
 
 result<void> backend::check(std::string_view tag,
-                           const access::action& what) const {
+                            const access::action& what) const {
   caller_->catch_up();
   if (may(tag, what))
     return {};
@@ -116,7 +116,7 @@ result<void> backend::check(std::string_view tag,
 
 task<result<std::vector<json::object>>>
 backend::documents(const actors::resource_kind& kind, std::string space,
-                  std::string name) {
+                   std::string name) {
   auto found
     = co_await bus().find_objects({&kind, std::move(space), std::move(name)});
   if (!found)
@@ -134,7 +134,7 @@ backend::documents(const actors::resource_kind& kind, std::string space,
 }
 
 task<result<void>> backend::store(const actors::object_request& request,
-                                 const access::action& what) {
+                                  const access::action& what) {
   auto done = co_await bus().change_object(request);
   if (done || done.error() == ec::timeout) // It may be stored then, too.
     caller_->note_change(what,
@@ -146,8 +146,8 @@ task<result<void>> backend::store(const actors::object_request& request,
 }
 
 task<result<bool>> backend::edit(std::string_view tag,
-                                actors::object_query which,
-                                document_change change) {
+                                 actors::object_query which,
+                                 document_change change) {
   const auto& kind = *which.kind;
   for (uint64_t tries = 1;; ++tries) {
     auto found = co_await bus().find_objects(which);
@@ -192,8 +192,8 @@ task<result<bool>> backend::edit(std::string_view tag,
 }
 
 task<result<void>> backend::remove(std::string_view tag,
-                                  const actors::resource_kind& kind,
-                                  std::string space, std::string name) {
+                                   const actors::resource_kind& kind,
+                                   std::string space, std::string name) {
   auto request = creation_of(kind, space, {});
   request.verb = actors::object_verb::remove;
   request.name = name;
@@ -396,8 +396,8 @@ task<result<bool>> backend::edit_user(std::string name, user_change change) {
 }
 
 task<result<void>> backend::set_login(amqp_user& user, bool is_new,
-                                     const json::object& entry,
-                                     bool keeps_password) const {
+                                      const json::object& entry,
+                                      bool keeps_password) const {
   user.tags = actors::strings_in(entry.if_contains("tags"));
   if (const auto* flag = entry.if_contains("loopback_only"))
     user.is_loopback_only = flag->get_bool();
@@ -437,7 +437,7 @@ bool grant(amqp_user& user, const json::object& entry) {
 }
 
 task<result<bool>> backend::put_policy(const json::object& entry,
-                                      bool is_operator) {
+                                       bool is_operator) {
   json::object spec{{"name", entry.at("name")},
                     {"pattern", entry.at("pattern")},
                     {"applyTo", entry.at("apply-to")},
@@ -473,7 +473,7 @@ amqp::local_client backend::connect(std::string_view host) const {
 }
 
 task<result<void>> backend::declare(amqp::method_id what,
-                                   const json::object& entry) const {
+                                    const json::object& entry) const {
   using actors::is_true_at;
   auto table = encode_table(actors::object_at(entry, "arguments"));
   if (!table)

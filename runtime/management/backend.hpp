@@ -45,7 +45,7 @@ public:
     = std::function<task<result<void>>(actors::amqp_user&, bool is_new)>;
 
   backend(io_worker& worker, std::shared_ptr<access::caller> caller,
-         wire_protocol& amqp, std::string user)
+          wire_protocol& amqp, std::string user)
     : worker_(worker), caller_(std::move(caller)), amqp_(amqp),
       user_(std::move(user)) {}
 

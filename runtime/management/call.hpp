@@ -22,7 +22,7 @@ public:
 
   call(http_session& over, std::string user)
     : backend(over.worker(), over.caller(), *over.protocol().amqp,
-             std::move(user)),
+              std::move(user)),
       session(over) {}
 
   /// Returns a name from the path, or an empty text.

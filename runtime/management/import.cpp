@@ -421,8 +421,8 @@ private:
 
 /// Returns one slow hash of the given passwords and the stored hashes. It is
 /// `before` if none has changed, which saves a slow hash for each user.
-task<result<std::string>> digest_of_logins(backend& to, const definitions& given,
-                                           std::string before) {
+task<result<std::string>>
+digest_of_logins(backend& to, const definitions& given, std::string before) {
   auto stored = co_await to.users();
   if (!stored)
     co_return stored.error();

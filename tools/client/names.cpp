@@ -84,20 +84,24 @@ result<void> look_at(http_client& server, const std::string& path) {
 } // namespace
 
 std::string name_scope::ns() const {
-  if (!flag.empty()) return actors::namespace_of_vhost(flag);
+  if (!flag.empty())
+    return actors::namespace_of_vhost(flag);
   return context.empty() ? "default" : context;
 }
 
 result<void> name_scope::check_exact() const {
-  if (flag.empty() || is_label(flag)) return {};
-  return bad_name(flag, "is not a namespace: it " + std::string{label_rule} + ". For that virtual host, write -n " + ns());
+  if (flag.empty() || is_label(flag))
+    return {};
+  return bad_name(flag, "is not a namespace: it " + std::string{label_rule}
+                          + ". For that virtual host, write -n " + ns());
 }
 
 result<void> name_scope::check(std::string_view given,
                                std::string_view text) const {
   if (!is_label(given))
     return bad_name(text, "is not a name: its namespace '" + std::string{given}
-                            + "' " + std::string{label_rule} + ". Name a virtual host with -n");
+                            + "' " + std::string{label_rule}
+                            + ". Name a virtual host with -n");
   if (!flag.empty() && given != ns())
     return bad_name(text,
                     "and -n " + flag
@@ -107,7 +111,8 @@ result<void> name_scope::check(std::string_view given,
 
 void add_namespace_flag(command to, name_scope& out) {
   to.add_option("-n,--namespace", &out.flag,
-                "Namespace or virtual host of the names that have none; default: that of the "
+                "Namespace or virtual host of the names that have none; "
+                "default: that of the "
                 "kubeconfig, or default");
 }
 

@@ -77,8 +77,9 @@ exit_code apply_all(const globals& shared, const apply_options& x) {
   auto manifests = load_manifests(x.files);
   if (!manifests)
     return tools::report(manifests.error());
-  if (auto ok = shared.scope.check_exact(); !ok) return tools::report(ok.error());
-auto server = client_of(shared);
+  if (auto ok = shared.scope.check_exact(); !ok)
+    return tools::report(ok.error());
+  auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
   // Others may stand in them.

@@ -108,8 +108,9 @@ manifest_flags::path setting(const std::string& name) {
 }
 
 result<json::object> manifest_of(const globals& shared, creation& x) {
-  if (auto ok = shared.scope.check_exact(); !ok) return ok.error();
-auto names = tools::parse_name(x.name, shared.scope, {{x.what.plural}});
+  if (auto ok = shared.scope.check_exact(); !ok)
+    return ok.error();
+  auto names = tools::parse_name(x.name, shared.scope, {{x.what.plural}});
   if (!names)
     return names.error();
   const auto& own = names->front();

@@ -60,7 +60,8 @@ result<std::string> stored_name(const kind& of, std::string_view text,
   if (has_ns && !of.is_namespaced)
     return failure{ec::invalid_config,
                    of.plural + " are in no namespace: write only the NAME"};
-  return of.name == "Queue" || of.name == "Channel" || of.name == "AmqpUser" || (of.name == "QueuePolicy" && !is_subdomain(text))
+  return of.name == "Queue" || of.name == "Channel" || of.name == "AmqpUser"
+             || (of.name == "QueuePolicy" && !is_subdomain(text))
            ? actors::object_name_for(text)
            : std::string{text};
 }
@@ -131,7 +132,8 @@ result<std::vector<kind>> discovery::find_word(std::string_view word) {
 
 failure discovery::unknown_word(std::string_view word) {
   if (word.starts_with("exchange") || word.starts_with("vhost"))
-    return {ec::invalid_config, "exchanges are channels here, and virtual hosts are namespaces"};
+    return {ec::invalid_config,
+            "exchanges are channels here, and virtual hosts are namespaces"};
   std::vector<std::string> known;
   for (auto& x : versions_) {
     if (auto loaded = load_kinds(x); !loaded)

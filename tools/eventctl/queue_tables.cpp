@@ -45,13 +45,12 @@ uint64_t count_at(const json::value& from, const char* key) {
 }
 
 std::string connection_table(const json::value& list, const std::string& ns) {
-  std::vector<table_row> rows{{"VHOST", "CONNECTION", "USER", "ADDRESS",
-                               "NODE", "STATE", "CHANNELS", "AGE", "NAME",
-                               "CLIENT"}};
+  std::vector<table_row> rows{{"VHOST", "CONNECTION", "USER", "ADDRESS", "NODE",
+                               "STATE", "CHANNELS", "AGE", "NAME", "CLIENT"}};
   for (const auto& x : array_at(list, {"items"})) {
     auto& row = rows.emplace_back();
-    for (const auto* key : {"vhost", "connection", "user", "address",
-                            "node", "state", "channels"})
+    for (const auto* key : {"vhost", "connection", "user", "address", "node",
+                            "state", "channels"})
       row.push_back(text_at(x, {key}));
     row.insert(row.end(),
                {age_at(x, "connectedAt"), text_at(x, {"connectionName"}),

@@ -25,9 +25,10 @@ queue_world with_two_paused() {
 
 } // namespace
 
-TEST_CASE("a message that keeps returning pauses, and lets others pass", "[queue]") {
-auto x = with_two_paused();
-CHECK(x.due_ms == 1'250);
+TEST_CASE("a message that keeps returning pauses, and lets others pass",
+          "[queue]") {
+  auto x = with_two_paused();
+  CHECK(x.due_ms == 1'250);
   CHECK(x.core.report().ready == 3);
   CHECK(x.core.report().paused == 2);
   CHECK(x.core.report().reason == "KeepsReturning");

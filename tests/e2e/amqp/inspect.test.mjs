@@ -47,7 +47,7 @@ it('the holder of a message has a name, and closing its connection frees the mes
 
 it('eventctl takes the name of a virtual host, but creates no namespace from a typo', async (at) => {
   const host = at.in('My_app');
-  await (await host.client(named('biller'))).assertQueue('due_jobs');
+  await (await at.client({ namespace: 'My_app', ...named('biller') })).assertQueue('due_jobs');
   has(await ctl(host, 'connections -o table'), { out: /biller/ });
   has(await ctl(host, 'get queues -o table'), { out: /due_jobs/ });
   has(await ctl(host, 'purge due_jobs'), { code: 0 });
