@@ -186,11 +186,17 @@ struct queue_answer {
   uint64_t count = 0;
   bool is_retired = false;
   message_state state = message_state::done;
-  queue_report report = {};
+  /// None or one. Most answers have none, and so they are cheap to move.
+  std::vector<queue_report> reports = {};
   bool lacks_memory = false; ///< That, and not x-overflow, has refused them.
   std::vector<peeked_message> messages = {};
   uint64_t end = 0; ///< After a peek: the offset of the next new message.
   bool may_have_more = false; ///< Even if `messages` is empty.
+
+  const queue_report& report() const {
+    static const queue_report none;
+    return reports.empty() ? none : reports.front();
+  }
 };
 
 constexpr bool is_valid(queue_verb x) {
@@ -316,7 +322,7 @@ void each_field(auto& f, queue_answer& x) {
   f("count", x.count);
   f("retired", x.is_retired);
   f("state", x.state);
-  f("report", x.report);
+  f("report", x.reports);
   f("memory", x.lacks_memory);
   f("messages", x.messages);
   f("end", x.end);

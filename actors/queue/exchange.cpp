@@ -55,7 +55,8 @@ private:
 
   void serve(queue_request& x, ticket number) override {
     if (x.verb != queue_verb::publish)
-      return answer(number, queue_answer{.report = with_publishers(report())});
+      return answer(number,
+                    queue_answer{.reports = {with_publishers(report())}});
     // It is answered at the first failure, or when all parts are stored.
     auto open = std::make_shared<size_t>(0);
     auto end_part = [this, number, open](const auto& done) {

@@ -56,7 +56,7 @@ void message_line::restore_aside(const cursor& at, uint64_t offset) {
 uint64_t message_line::finished_end() const {
   auto end = levels_ ? levels_->sorted_end() : end_;
   auto last = unfinished_.ranges().find(end);
-  return last == unfinished_.ranges().end() ? end : last->second;
+  return last == unfinished_.ranges().end() ? end : last->first;
 }
 
 cursor message_line::position() const {
@@ -179,11 +179,13 @@ void message_line::load_ready(const std::vector<event_batch>& batches) {
     shed();
   sorts_next_ = !sorts_next_;
   auto from = batches.empty() ? 0 : batches.front().first_offset.value;
+  auto unlisted = first_unlisted();
   auto reader = levels_ ? levels_->reader_at(from) : uint8_t{0};
   for (const auto& batch : batches)
     for (size_t i = 0; i < batch.size(); ++i) {
       auto offset = batch.first_offset.value + i;
-      sort(batch, i, reader);
+      if (offset >= unlisted)
+        sort(batch, i, reader);
       if (!ready_.contains(offset))
         continue;
       if (!levels_ || !levels_->is_mixed())

@@ -5,26 +5,36 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <optional>
+#include <set>
 
 namespace eventd::actors {
 
 /// A set of offsets that takes memory only for each gap.
 class offset_set {
 public:
+  /// A range grows and shrinks in place, which keeps the order.
+  struct range {
+    mutable uint64_t end;
+    mutable uint64_t first;
+
+    bool operator==(const range&) const = default;
+    bool operator<(const range& x) const { return end < x.end; }
+    auto operator<=>(uint64_t x) const { return end <=> x; }
+  };
+
   uint64_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
 
-  /// The first offset of each range, by the end of that range.
-  const std::map<uint64_t, uint64_t>& ranges() const { return ranges_; }
+  /// A search compares their ends.
+  const std::set<range, std::less<>>& ranges() const { return ranges_; }
 
   /// Returns the lowest offset that is not below `from`.
   std::optional<uint64_t> first(uint64_t from = 0) const {
     auto x = ranges_.upper_bound(from);
     if (x == ranges_.end())
       return {};
-    return std::max(from, x->second);
+    return std::max(from, x->first);
   }
 
   bool contains(uint64_t x) const { return first(x) == x; }
@@ -34,15 +44,17 @@ public:
     if (begin >= end)
       return;
     size_ += end - begin;
-    auto before = ranges_.extract(begin);
-    auto after = ranges_.upper_bound(end);
-    if (after != ranges_.end() && after->second == end) {
-      after->second = before ? before.mapped() : begin;
-    } else if (before) {
-      before.key() = end;
-      ranges_.insert(after, std::move(before));
+    auto before = ranges_.lower_bound(begin);
+    auto joins_before = before != ranges_.end() && before->end == begin;
+    auto after = joins_before ? std::next(before) : before;
+    if (after != ranges_.end() && after->first == end) {
+      after->first = joins_before ? before->first : begin;
+      if (joins_before)
+        ranges_.erase(before);
+    } else if (joins_before) {
+      before->end = end;
     } else {
-      ranges_.emplace_hint(after, end, begin);
+      ranges_.insert(after, {end, begin});
     }
   }
 
@@ -50,16 +62,16 @@ public:
   void remove(uint64_t begin, uint64_t end) {
     size_ -= end - begin;
     auto x = ranges_.upper_bound(begin);
-    if (x->second < begin)
-      ranges_.emplace_hint(x, begin, x->second);
-    if (x->first == end)
+    if (x->first < begin)
+      ranges_.insert(x, {begin, x->first});
+    if (x->end == end)
       ranges_.erase(x);
     else
-      x->second = end;
+      x->first = end;
   }
 
 private:
-  std::map<uint64_t, uint64_t> ranges_;
+  std::set<range, std::less<>> ranges_;
   uint64_t size_ = 0;
 };
 

@@ -33,8 +33,8 @@ offset_set take_offsets(storage::byte_reader& in, const offset_set& within) {
     auto first = std::max(end, end + in.varint());
     end = std::max(first, first + in.varint());
     for (auto i = within.ranges().upper_bound(first);
-         i != within.ranges().end() && i->second < end; ++i)
-      offsets.add(std::max(first, i->second), std::min(end, i->first));
+         i != within.ranges().end() && i->first < end; ++i)
+      offsets.add(std::max(first, i->first), std::min(end, i->end));
   }
   return offsets;
 }
@@ -94,7 +94,7 @@ offset_set priority_levels::restore(std::string_view stored,
     holes_ = {};
     auto last = unfinished.ranges().find(end);
     sorted_end_
-      = last == unfinished.ranges().end() ? end : std::max(start, last->second);
+      = last == unfinished.ranges().end() ? end : std::max(start, last->first);
     auto rest = unfinished;
     if (sorted_end_ < end)
       rest.remove(sorted_end_, end);

@@ -182,12 +182,12 @@ private:
     case queue_verb::trace:
       made.state
         = core_.state_of(x.offset, static_cast<uint8_t>(x.sync.priority));
-      made.report = report();
-      made.report.receivers
+      auto& own = made.reports.emplace_back(report());
+      own.receivers
         = x.peek.count > 0
             ? inspector_.receivers(x.peek.count)
-            : inspector_.holder_of(
-                x.verb == queue_verb::trace ? x.offset : made.report.offset);
+            : inspector_.holder_of(x.verb == queue_verb::trace ? x.offset
+                                                               : own.offset);
       made.is_retired = target_->is_lost();
     }
     answer(number, std::move(made));
@@ -272,7 +272,8 @@ private:
   }
 
   void sync(const receiver_sync& x, ticket number) {
-    if (auto old = leases_.find(x.id); old != leases_.end())
+    if (auto old = leases_.find(x.id);
+        old != leases_.end() && old->second.waiting != 0)
       answer(std::exchange(old->second.waiting, 0),
              queue_answer{.count = ready()});
     // The receiver keeps its acks for the next QUEUE.

@@ -352,7 +352,9 @@ uint64_t queue_core::next_receiver() const {
   const auto& all = getters_.empty() ? with_credit_ : getters_;
   if (all.empty())
     return 0;
-  auto best = all.begin()->first;
+  auto [best, id] = *all.begin();
+  if (all.size() == 1)
+    return receivers_.at(id).is_outbox_full() ? 0 : id;
   auto last = served_.find(best);
   auto next = all.upper_bound({best, last == served_.end() ? 0 : last->second});
   for (auto left = all.size(); left > 0; --left, ++next) {
@@ -383,7 +385,8 @@ bool queue_core::hand_out(const message_line::body& x) {
   may_resume_ = returns <= limits::quorum_returns_max;
   served_[~to.priority] = id;
   due_.insert(id);
-  check_credit(id);
+  if (to.wish != receiver_wish::messages || to.held.size() >= to.limit)
+    check_credit(id);
   return true;
 }
 
@@ -420,7 +423,8 @@ void queue_core::choose_active() {
 
 /// A message that a consumer is about to take does not overflow.
 bool queue_core::must_drop() const {
-  return rules_.overflow == queue_overflow::drop_head
+  return (rules_.length_max || rules_.bytes_max)
+         && rules_.overflow == queue_overflow::drop_head
          && (with_credit_.empty() || line_.ready_count() == 0)
          && is_too_long(0, 0);
 }

@@ -116,7 +116,8 @@ void queue_peek::finish() {
                  [own = inspector_, id]() mutable { own.release(id); });
   }
   if (request_.peek.only)
-    answer.report.receivers = inspector_.holder_of(*request_.peek.only);
+    answer.reports.emplace_back().receivers
+      = inspector_.holder_of(*request_.peek.only);
   queue_.answer(ticket_, std::move(answer));
 }
 

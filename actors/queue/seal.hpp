@@ -28,7 +28,7 @@ inline std::string encode_seal(const offset_set& seen, incarnation epoch) {
   auto room = seal_ranges_max;
   for (auto [end, first] : seen.ranges()) {
     storage::put_varint(out, first - position);
-    position = --room > 0 ? end : seen.ranges().rbegin()->first;
+    position = --room > 0 ? end : seen.ranges().rbegin()->end;
     storage::put_varint(out, position - first);
     if (room == 0)
       break;

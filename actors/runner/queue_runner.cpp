@@ -406,7 +406,7 @@ void queue_runner::reports(const object_query& what,
     };
     core.self
       ->request(hub().forwarder, queue_patience, atom::call_v, queue_request{x})
-      .then([take](const queue_answer& y) { take(y.report); },
+      .then([take](const queue_answer& y) { take(y.report()); },
             [take](const caf::error& why) { take(from_caf(why)); });
   };
   for (const auto& x :

@@ -164,7 +164,7 @@ task<outcome<>> channel::declare(const method& x) {
   last_queue_ = name;
   co_return reply(x, queue_declare_ok, name,
                   static_cast<uint32_t>(found->count),
-                  static_cast<uint32_t>(found->report.consumers));
+                  static_cast<uint32_t>(found->report().consumers));
 }
 
 /// As from RabbitMQ, delete-ok comes before the basic.cancel that it causes.

@@ -272,9 +272,10 @@ outcome<login> decode_login(std::string_view mechanism,
 }
 
 size_t begin_frame(std::string& out, frame_type type, uint16_t channel) {
-  out.push_back(static_cast<char>(type));
-  storage::put_big_endian(out, channel);
-  return out.append(4, '\0').size();
+  std::array<char, 7> head{static_cast<char>(type),
+                           static_cast<char>(channel >> 8U),
+                           static_cast<char>(channel)};
+  return out.append(head.data(), head.size()).size();
 }
 
 void end_frame(std::string& out, size_t begin) {

@@ -263,7 +263,7 @@ declarations::declare_once(const method& x, const std::string& name) {
 task<outcome<queue_answer>> declarations::declare_queue(const method& x,
                                                         std::string name) {
   if (name == actors::reply_queue)
-    co_return queue_answer{.report = {.consumers = 1}};
+    co_return queue_answer{.reports = {{.consumers = 1}}};
   if (name.starts_with(actors::reply_queue))
     if (auto replies = routes().queue(client_.space, name))
       co_return co_await ask({replies});

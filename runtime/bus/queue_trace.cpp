@@ -110,16 +110,16 @@ queue_fate fate_of_copy(const result<actors::queue_answer>& x,
                     "not record which"};
   if (x->state == message_state::open)
     return {"unacknowledged", "a client has it, and has not acknowledged it"
-                                + actors::holder_in_words(x->report)};
-  if (x->report.offset == offset && !x->report.message.empty())
-    return {"waiting", actors::readable(x->report.message)};
+                                + actors::holder_in_words(x->report())};
+  if (x->report().offset == offset && !x->report().message.empty())
+    return {"waiting", actors::readable(x->report().message)};
   if (x->state == message_state::dying)
     return {"waiting", "it is on its way to the dead letter exchange"};
   return {"waiting",
-          x->report.consumers == 0
+          x->report().consumers == 0
             ? "the queue has no consumer"
             : "the consumers are busy with earlier messages, from offset "
-                + std::to_string(x->report.offset) + " on"};
+                + std::to_string(x->report().offset) + " on"};
 }
 
 /// Returns the queue or exchange that would get the dead letter, or null.

@@ -173,7 +173,7 @@ task<result<actors::queue_report>> call::report_of(actors::target_ptr queue,
     auto answer = co_await bus().asks().ask_within(
       report_timeout_s, hub().forwarder, actors::atom::call_v, request);
     if (answer)
-      co_return std::move(answer->report);
+      co_return answer->report();
     if (!hub().routes.newest(*queue) || hub().has_ended(*queue))
       co_return no_such_object();
     if (answer.error() == ec::timeout)

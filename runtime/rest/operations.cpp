@@ -59,7 +59,7 @@ task<bool> ask_queues(bus& on, metrics_input& out) {
       scrape_patience_s, hub->forwarder, actors::atom::call_v, what);
     if (answer)
       out.queues.push_back(
-        {std::move(answer->report),
+        {answer->report(),
          x->namespace_name + '/' + std::string{x->object->name()}});
     else if (!can_be_found_later(answer.error()))
       co_return false;

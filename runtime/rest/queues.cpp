@@ -168,7 +168,7 @@ task<result<object>> show_message(http_session& session) {
   if (!found)
     co_return found.error();
   auto item = message_to_json(found->messages.front(), single_body_bytes);
-  for (const auto& holder : found->report.receivers)
+  for (const auto& holder : found->report().receivers)
     item["holder"] = actors::receiver_to_json(holder);
   co_return item;
 }
@@ -251,7 +251,7 @@ task<result<object>> list_consumers(http_session& session) {
   if (!found)
     co_return found.error();
   boost::json::array items;
-  for (const auto& x : found->report.receivers) {
+  for (const auto& x : found->report().receivers) {
     auto item = actors::receiver_to_json(x);
     if (x.is_consumer)
       item["state"] = x.is_active ? "active" : "standby";
@@ -265,7 +265,7 @@ task<result<object>> list_consumers(http_session& session) {
       item["heldOffset"] = x.offset;
     items.push_back(std::move(item));
   }
-  auto total = std::max<uint64_t>(found->report.consumers, items.size());
+  auto total = std::max<uint64_t>(found->report().consumers, items.size());
   co_return object{{"items", std::move(items)}, {"total", total}};
 }
 

@@ -67,7 +67,7 @@ TEST_CASE_METHOD(tests::actor_fixture,
         {.messages = {{{0, event}, 1, message_state::open}},
          .end = 2,
          .may_have_more = true},
-        {deliveries, {0, 1}, 3, true, message_state::dying, report, true}})
+        {deliveries, {0, 1}, 3, true, message_state::dying, {report}, true}})
     check(call_part::answer, x);
   queue_request unknown{nullptr, queue_verb{99}};
   CHECK_FALSE(from_fields(to_fields(unknown), unknown));
