@@ -20,6 +20,8 @@ using enum method_id;
 namespace {
 
 /// A connection reads little at a time, unless its last read was that long.
+/// Many send only acks and heartbeats, and keep the first size.
+constexpr size_t first_read_bytes = size_t{1} << 10;
 constexpr size_t quiet_read_bytes = size_t{4} << 10;
 constexpr size_t busy_read_bytes = size_t{64} << 10;
 
@@ -180,9 +182,11 @@ private:
       input_.shrink_to_fit();
     is_reading_ = true;
     auto [failed, bytes] = co_await socket_->async_read_some(
-      input_.prepare(is_busy_ ? busy_read_bytes : quiet_read_bytes), frameless);
+      input_.prepare(is_busy_ ? busy_read_bytes : read_bytes_), frameless);
     is_reading_ = false;
-    auto was_busy = std::exchange(is_busy_, bytes >= quiet_read_bytes);
+    auto was_busy = std::exchange(is_busy_, bytes >= read_bytes_);
+    if (is_busy_)
+      read_bytes_ = quiet_read_bytes;
     silent_s_ = 0;
     input_.commit(bytes);
     // A burst that is read in two parts would need two syncs, and so would each
@@ -368,6 +372,7 @@ private:
   /// For the handshake, and later for the close.
   uint64_t deadline_s_ = bus().now_s() + bounds().header_timeout_s;
   uint64_t silent_s_ = 0;
+  size_t read_bytes_ = first_read_bytes;
   bool is_reading_ = false;
   bool is_busy_ = false;
   bool is_throttled_ = false;
