@@ -233,7 +233,7 @@ TEST_CASE("a seal has fixed bytes, and errs only towards seen", "[queue]") {
   auto coarse = decode_seal(encode_seal(seen, epoch), epoch).value();
   CHECK(coarse.ranges().size() == seal_ranges_max);
   CHECK(std::ranges::all_of(
-    seen.ranges(), [&](const auto& x) { return coarse.contains(x.second); }));
+    seen.ranges(), [&](const auto& x) { return coarse.contains(x.first); }));
 }
 
 TEST_CASE_METHOD(queue_world,
