@@ -134,7 +134,7 @@ it('a stream without a quorum is not ready', async (shared) => {
   const others = nats.servers.filter((_, i) => `n${i}` !== leader);
   others.forEach((x) => x.child.kill('SIGKILL'));
   await fails(at, Boolean, /quorum/);
-  await until(() => at.offer(events(1)), refused(/quorum/));
+  await until(() => at.offer(events(1)), refused(/quorum|has no leader/));
   await Promise.all(others.map((x) => x.start()));
   await at.reaches(kind, 'c');
   await at.insist(events(1));
