@@ -129,7 +129,10 @@ exit_code print_kubeconfig(const globals& shared, const kubeconfig_options& x) {
   }
   if (!token.empty())
     make_stdout_private();
-  auto config = kubeconfig_of(*server, shared.scope.ns(), token);
+  // The file gets the namespace as it was typed.
+  const auto& scope = shared.scope;
+  auto config = kubeconfig_of(
+    *server, scope.flag.empty() ? scope.ns() : scope.flag, token);
   std::cout << (shared.output == "json" ? to_pretty_json(config)
                                         : to_yaml(config))
             << std::flush;

@@ -164,7 +164,8 @@ test('three secured nodes check both queues of a move, and know the holder after
   await (await ch.inbox('q', { consumerTag: 'slow' })).take(1);
   const { shard, oldestWaiting: { holder } } = await at.shows('q', { unacknowledged: 1 });
   nodes[shard].child.kill('SIGSTOP');
-  const { items } = has(await at.get('connections'), { total: 2, missingNodes: [{ node: shard + 1 }] });
+  // The node may still answer until all its threads have stopped.
+  const { items } = await until(() => at.get('connections'), { total: 2, missingNodes: [{ node: shard + 1 }] });
   await stop(nodes[shard]);
   const heldSince = (x) => Math.abs(Date.parse(x) - Date.parse(holder.heldSince)) <= 2000;
   await at.shows('q', { delivered: 0, oldestWaiting: { holder: { ...holder, heldSince } } });
