@@ -17,8 +17,8 @@
 
 namespace eventd::runtime::access {
 
-/// What a policy needs of a role, binding, account or token Secret. It
-/// is read once, and shared by all policies until the object changes.
+/// The parsed form of a role, binding, account, user or token Secret. All
+/// policies share it until the object changes.
 struct policy_part;
 using policy_parts = std::map<std::string, std::shared_ptr<const policy_part>>;
 

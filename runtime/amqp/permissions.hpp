@@ -5,7 +5,7 @@
 
 #include "runtime/amqp/session.hpp"
 
-/// What a client with a password needs besides the usual rights. All other
+/// Checks RabbitMQ's permissions for clients with a password. All other
 /// clients pass. Threads: the I/O thread.
 namespace eventd::runtime::amqp {
 

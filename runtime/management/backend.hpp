@@ -113,7 +113,7 @@ public:
                              const json::object& entry) const;
 
   std::map<std::string, vhost, std::less<>> hosts; ///< By namespace.
-  std::vector<std::string> warnings; ///< What was stored, but has no effect.
+  std::vector<std::string> warnings; ///< Stored settings without an effect.
 
 private:
   using document_change

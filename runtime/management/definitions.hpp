@@ -48,7 +48,7 @@ inline constexpr auto definition_lists = std::to_array<definition_list>({
 struct definitions {
   /// Has each key of `definition_lists`. The entries have passed `read_shape`.
   std::map<std::string_view, std::vector<json::object>> lists;
-  std::vector<std::string> left_out; ///< What eventd does not have.
+  std::vector<std::string> left_out; ///< Entries that eventd cannot import.
   std::string assumed_vhost; ///< For entries that name none, if there are any.
   bool is_seed = false; ///< Only for a start with data that never had users.
 };

@@ -18,7 +18,7 @@ using actors::amqp_user, actors::string_at, amqp::method_id;
 
 namespace {
 
-/// Of what is left out, so many are named. The rest is counted.
+/// The report names this many omitted entries, and counts the rest.
 constexpr size_t named_omissions_max = 10'000;
 
 /// After so many failed imports, clients may log in although a part is missing.
@@ -402,7 +402,9 @@ private:
       auto& [name, wanted] = *next++;
       return add_user(name, wanted);
     });
-    co_return ok&& own ? co_await add_user(own.key(), own.mapped()) : ok;
+    if (ok && own)
+      ok = co_await add_user(own.key(), own.mapped());
+    co_return ok;
   }
 
   backend& to_;

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What an operator does with queues and AMQP connections.
+// The routes that inspect and change queues and AMQP connections.
 
 #include <boost/json/serialize.hpp>
 

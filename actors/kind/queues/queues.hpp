@@ -76,7 +76,7 @@ struct ttl_period {
   uint64_t ttl_ms = UINT64_MAX;
 };
 
-/// What the arguments and policies of a queue mean.
+/// The settings of a queue, from its arguments and policies.
 struct queue_rules {
   std::optional<uint64_t> ttl_ms = {};
   std::optional<uint64_t> expires_ms = {};
