@@ -141,7 +141,8 @@ target_link_options(eventd_faulty PRIVATE
 eventd_files(system_files system)
 add_executable(test_system ${system_files})
 target_link_libraries(test_system PRIVATE
-  eventd_rules eventd::client eventd::runtime Catch2::Catch2WithMain)
+  eventd_rules eventd::client eventd::runtime eventd::bench_tool
+  Catch2::Catch2WithMain)
 target_compile_definitions(test_system PRIVATE
   EVENTD_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}"
   EVENTD_SAMPLES_DIR="${CMAKE_SOURCE_DIR}/docs/examples/sources")

@@ -10,9 +10,9 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "tests/fixtures/soak.hpp"
-#include "tests/system/delay_proxy.hpp"
 #include "tests/system/leader_watch.hpp"
 #include "tests/system/trial.hpp"
+#include "tools/bench/delay_proxy.hpp"
 #include "tools/client/address.hpp"
 
 namespace eventd::tests {
@@ -143,7 +143,7 @@ void disturb(const std::string& name, size_t share,
 
 /// Proxies stand between any two nodes.
 struct delayed_links {
-  std::vector<std::unique_ptr<delay_proxy>> proxies = {};
+  std::vector<std::unique_ptr<bench::delay_proxy>> proxies = {};
 
   void put_between(cluster& nodes) {
     for (size_t n = 1; n <= nodes.size(); ++n) {
@@ -152,8 +152,10 @@ struct delayed_links {
       for (auto other : all_but(nodes, n)) {
         link_end at{"127.0.0." + std::to_string(n),
                     free_port(static_cast<uint32_t>(n))};
-        proxies.push_back(
-          std::make_unique<delay_proxy>(at, nodes.link(other), 100ms, 50ms));
+        auto to = nodes.link(other);
+        proxies.push_back(std::make_unique<bench::delay_proxy>(
+          runtime::node_address{to.host, to.port}, 100ms, 50ms));
+        REQUIRE(proxies.back()->listen({at.host, at.port}));
         peers += "," + std::to_string(other) + "=" + at.host + ":"
                  + std::to_string(at.port);
       }

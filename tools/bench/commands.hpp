@@ -34,4 +34,10 @@ void add_session(tools::command app);
 /// Adds `peer`: the same measurements of Redis, NATS and RabbitMQ.
 void add_peer(tools::command app);
 
+/// Adds `spread`: publishing through all nodes of eventd, NATS or RabbitMQ.
+void add_spread(tools::command app);
+
+/// Adds `delay`: a proxy that stands for the network between nodes.
+void add_delay(tools::command app);
+
 } // namespace eventd::bench

@@ -16,6 +16,8 @@ int main(int argc, char** argv) {
     bench::add_verify(app);
     bench::add_session(app);
     bench::add_peer(app);
+    bench::add_spread(app);
+    bench::add_delay(app);
   };
   return eventd::tools::run_program(
     "eventd-bench",

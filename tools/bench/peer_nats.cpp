@@ -113,8 +113,9 @@ result<std::optional<nats_message>> parse_nats(std::string_view& input) {
   return std::optional{x};
 }
 
-nats_dialect::nats_dialect(std::string stream, std::string inbox)
-  : stream_(std::move(stream)), inbox_(std::move(inbox)),
+nats_dialect::nats_dialect(std::string stream, std::string inbox,
+                           size_t replicas)
+  : stream_(std::move(stream)), inbox_(std::move(inbox)), replicas_(replicas),
     publish_head_("PUB " + stream_ + " " + inbox_ + std::string{stored} + " ") {
 }
 
@@ -133,11 +134,14 @@ std::string nats_dialect::call(std::string_view what, std::string_view answer,
 
 std::string nats_dialect::prepare() {
   // There may be none to delete; what counts is that the new one is made.
-  return call("STREAM.DELETE", dropped, "")
+  // A cluster could do the two in the wrong order, so it keeps an old stream.
+  return (replicas_ == 1 ? call("STREAM.DELETE", dropped, "") : "")
          + call("STREAM.CREATE", done,
                 R"({"name":")" + stream_ + R"(","subjects":[")" + stream_
                   + R"("],"storage":"file","retention":"limits",)"
-                    R"("num_replicas":1,"max_consumers":-1,"max_msgs":-1,)"
+                    R"("num_replicas":)"
+                  + std::to_string(replicas_)
+                  + R"(,"max_consumers":-1,"max_msgs":-1,)"
                     R"("max_bytes":-1})");
 }
 

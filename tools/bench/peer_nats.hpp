@@ -30,7 +30,7 @@ result<std::optional<nats_message>> parse_nats(std::string_view& input);
 class nats_dialect final : public peer_dialect {
 public:
   /// `inbox` is the connection's own: what comes has subjects below it.
-  nats_dialect(std::string stream, std::string inbox);
+  nats_dialect(std::string stream, std::string inbox, size_t replicas = 1);
 
   std::string hello() override;
   std::string prepare() override;
@@ -45,6 +45,7 @@ private:
 
   std::string stream_;
   std::string inbox_;
+  size_t replicas_;
   std::string publish_head_; ///< PUB up to the event's length.
 };
 

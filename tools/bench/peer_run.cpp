@@ -24,7 +24,8 @@ using tools::exit_code;
 /// Called with what came; answers whether to read on.
 using taker = std::function<bool(const peer_news&)>;
 
-net::awaitable<result<void>> prepare(peer_link& link) {
+net::awaitable<result<void>> prepare(net::io_context& context, peer to) {
+  peer_link link{context, std::move(to)};
   if (auto opened = co_await link.open(); !opened)
     co_return opened;
   co_return co_await link.ask(link.dialect().prepare());
@@ -52,12 +53,6 @@ result<void> run(net::io_context& context,
                 [&out](std::exception_ptr, result<void> x) { out = x; });
   context.run();
   return out;
-}
-
-result<void> make_stream(const peer& to) {
-  net::io_context context{1};
-  peer_link link{context, to};
-  return run(context, prepare(link));
 }
 
 /// The time that an event carries: ,"benchsent":"123",
@@ -111,8 +106,21 @@ void describe_peer(const publish_plan& plan, const peer& to, measurement& out) {
   out.parameters.emplace_back("rate", plan.rate_per_s);
 }
 
+result<void> make_streams(const std::vector<peer>& streams) {
+  net::io_context context{1};
+  result<void> out;
+  for (const auto& to : streams)
+    net::co_spawn(context, prepare(context, to),
+                  [&out](std::exception_ptr, result<void> done) {
+                    if (!done)
+                      out = done;
+                  });
+  context.run();
+  return out;
+}
+
 exit_code run_peer_publish(const publish_plan& plan, const peer& to) {
-  if (auto made = make_stream(to); !made)
+  if (auto made = make_streams({to}); !made)
     return tools::report(made.error());
   auto outcome = publish(plan, {}, peer_wires(to));
   outcome.figures.name = "publish";
@@ -121,7 +129,7 @@ exit_code run_peer_publish(const publish_plan& plan, const peer& to) {
 }
 
 exit_code run_peer_latency(publish_plan plan, const peer& to) {
-  if (auto made = make_stream(to); !made)
+  if (auto made = make_streams({to}); !made)
     return tools::report(made.error());
   plan.stamp = true;
   arrivals seen;

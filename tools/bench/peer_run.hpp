@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "tools/bench/peer_link.hpp"
 #include "tools/bench/publisher.hpp"
@@ -13,6 +14,11 @@ namespace eventd::bench {
 
 /// Names what was asked for in a measurement.
 void describe_peer(const publish_plan& plan, const peer& to, measurement& out);
+
+/// Creates the streams, all at the same time. Blocking: until all have
+/// answered.
+/// @errors one of those of `peer_link`
+result<void> make_streams(const std::vector<peer>& streams);
 
 /// Publishes to a new stream of the peer: `connections` clients, each of which
 /// sends `batch` events and waits until all are acknowledged.

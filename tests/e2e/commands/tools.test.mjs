@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { root, run } from '../support/client_tools.mjs';
-import { binDir, launch, patientServer } from '../support/fixture.mjs';
+import { binDir, launch, patientServer, soakOnly } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { channelRef, events, onOneNode } from '../support/scene.mjs';
 import { newFolder, replaceFile } from '../support/secured.mjs';
@@ -97,6 +97,12 @@ it('eventd-bench measures sessions, and says what it cannot measure', async (at)
   has(await bench(`publish --batch 5 ${briefly}`), { stderr: /^warning: .* without --mode batch/ });
   has(await bench(`publish --pid 99999999 ${briefly}`), { stderr: /^warning: there is no process 99999999.*\n$/ });
   has(await bench('verify --acked /dev/null --channel default/bench'), { stderr: /^warning: .* no events/ });
+});
+
+test('tools/bench/cluster measures three nodes through delayed links', soakOnly, async () => {
+  const flags = '--only eventd replay --round-trips 2 --runs 1 --seconds 1 --warmup 0 --events 1000';
+  has(await run(join(root, 'tools/bench/cluster'), ['--bin', binDir, '--dir', '/var/tmp', ...flags.split(' ')]),
+    { stdout: /the leader: [1-9].*\n.*round trip of 2 ms \| \d/ });
 });
 
 test('the eventd.yaml of the package has every option, with a default that works', async (t) => {

@@ -1,10 +1,15 @@
 # Copyright 2026 The eventd authors.
 # SPDX-License-Identifier: Apache-2.0
-"""Medians, ratios and the table."""
+"""Runs, medians, ratios and the table."""
 
 import dataclasses
+import json
+import os
 import statistics
+import sys
 import typing
+
+from .stage import Failed, NotInstalled
 
 RATE, MS, S, MB, BYTES, CPU, TIMES = (
     "/s", " ms", " s", " MB", " B", " s/M", "")
@@ -89,6 +94,43 @@ class Results:
         ours, others = self.values(row.eventd), self.values(row.reference)
         return [ours[run] / others[run] for run in ours
                 if others.get(run, 0) > 0]
+
+
+def run_all(rows, runs, output, results):
+    """Measures each work once a run, and writes each line as it comes.
+    Returns whether a work has failed."""
+    figures = [x for row in rows for x in (row.eventd, row.reference) if x]
+    works = list(dict.fromkeys(x.work for x in figures))
+    absent, failed = set(), False
+    for run in range(1, runs + 1):
+        for work in works if run % 2 else reversed(works):
+            if work.name in absent:
+                continue
+            note(f"run {run} of {runs}: {work.name}")
+            try:
+                line = results.lines[work.name, run] = work.measure()
+            except NotInstalled as why:
+                absent.add(work.name)
+                line = {"missing": str(why)}
+            except Failed as why:
+                failed = True
+                line = {"failed": str(why)}
+            wrong = line.keys() & {"missing", "failed", "partial"}
+            for word in wrong:
+                note(f"  {line[word]}")
+                results.missing[work.name] = line[word]
+            write_line(output, {"work": work.name, "run": run, **line})
+    return failed
+
+
+def write_line(output, line):
+    output.write(json.dumps(line, ensure_ascii=False) + "\n")
+    output.flush()
+
+
+def note(text):
+    script = os.path.basename(sys.argv[0])
+    print(f"{script}: {text}", file=sys.stderr, flush=True)
 
 
 def load_targets(path):

@@ -12,7 +12,8 @@ import signal
 import socket
 import subprocess
 
-from .stage import Failed, NotInstalled, free_port, wait_for
+from .stage import (CONNECTED, LISTENING, Failed, NotInstalled, free_port,
+                    sockets, wait_for)
 
 API = "/apis/messaging.knative.dev/v1/namespaces"
 
@@ -203,24 +204,59 @@ def eventd(stage, bin_dir, io_threads=1):
     return server
 
 
-def cluster_nodes(stage, bin_dir, count, io_threads=1, more=()):
-    """Starts a cluster, and returns its nodes by their ids."""
-    hosts = {n: f"127.0.0.{n}" for n in range(1, count + 1)}
-    links = {n: f"{host}:{free_port(host)}" for n, host in hosts.items()}
-    peers = ",".join(f"{n}={links[n]}" for n in links)
-    nodes = {n: Eventd(stage, bin_dir, io_threads, hosts[n], f"eventd{n}",
-                       ["--node-id", n, "--cluster-listen", links[n],
-                        "--peers", peers, *more]) for n in hosts}
-    for node in nodes.values():
+class Network:
+    """The links of a cluster. Node n listens at `own[n]`, and the others dial
+    `dialed[n]`. With a round trip, a proxy there delays their bytes."""
+
+    def __init__(self, stage, bin_dir, round_trip_ms=0, count=3):
+        self.stage, self.bin_dir = stage, bin_dir
+        self.round_trip_ms = round_trip_ms
+        # The proxy has the node's port, because Erlang cannot name another.
+        self.host = "127.0.0.2" if round_trip_ms else "127.0.0.1"
+        self.ports = {n: free_port() for n in range(1, count + 1)}
+        self.own = {n: f"{self.host}:{x}" for n, x in self.ports.items()}
+        self.dialed = {n: f"127.0.0.1:{x}" for n, x in self.ports.items()}
+
+    def launch(self, n, node):
+        """RabbitMQ would not start if the proxy had its port first."""
         node.launch()
+        if self.round_trip_ms:
+            wait_for(node.name, lambda: sockets(self.own[n], LISTENING),
+                     lambda: node.process.poll() is None, pause_s=0.05)
+            Server(self.stage, "delay", self.dialed[n], [
+                self.bin_dir / "eventd-bench", "delay", "--listen",
+                self.dialed[n], "--to", self.own[n], "--round-trip",
+                self.round_trip_ms]).start()
+
+    def check(self):
+        """Fails unless all links between the nodes pass the proxies."""
+        def links(addresses):
+            return sum(sockets(x, CONNECTED) for x in addresses.values())
+
+        wait_for("the delay of all links between the nodes",
+                 lambda: links(self.own) == links(self.dialed) > 0, limit_s=5)
+
+
+def cluster_nodes(stage, bin_dir, count, io_threads=1, more=(), network=None,
+                  kind=Eventd):
+    """Starts a cluster, and returns its nodes by their ids."""
+    network = network or Network(stage, bin_dir, count=count)
+    nodes = {}
+    for n, own in network.own.items():
+        peers = ",".join(f"{k}={x}"
+                         for k, x in {**network.dialed, n: own}.items())
+        nodes[n] = kind(stage, bin_dir, io_threads, f"127.0.0.{n}",
+                        f"eventd{n}", ["--node-id", n, "--cluster-listen", own,
+                                       "--peers", peers, *more])
+        network.launch(n, nodes[n])
     for node in nodes.values():
         node.wait_ready()
     return nodes
 
 
-def cluster(stage, bin_dir, io_threads=1):
+def cluster(stage, bin_dir, io_threads=1, network=None):
     """Three nodes with the channel default/bench; its leader comes first."""
-    nodes = cluster_nodes(stage, bin_dir, 3, io_threads)
+    nodes = cluster_nodes(stage, bin_dir, 3, io_threads, network=network)
     nodes[1].apply([channel()])
     wait_for("the channel's leader",
              lambda: nodes[1].leader("default/bench") > 0, pause_s=0.1)
@@ -290,21 +326,25 @@ def redis(stage):
 
 
 NATS = """listen: {address}
-jetstream {{ store_dir: "{folder}/nats" {sync} }}
+jetstream {{ store_dir: "{folder}" {sync} }}
+"""
+NATS_CLUSTER = """server_name: n{n}
+cluster {{ name: bench, listen: "{own}", advertise: "{dialed}"
+          routes: {routes} }}
 """
 
 
 class Nats(Server):
     """NATS JetStream; `synced` where its version can sync each message."""
 
-    def __init__(self, stage):
+    def __init__(self, stage, name="nats", more=""):
         path = program("nats-server", "nats-server")
-        self.data = stage.path / "nats"
+        self.data = stage.path / name
         address = f"127.0.0.1:{free_port()}"
-        file = stage.path / "nats.conf"
+        file = stage.path / f"{name}.conf"
         for sync in (", sync_interval: always", ""):
-            file.write_text(NATS.format(address=address, folder=stage.path,
-                                        sync=sync))
+            file.write_text(NATS.format(address=address, folder=self.data,
+                                        sync=sync) + more)
             check = subprocess.run([path, "-t", "-c", str(file)], check=False,
                                    stdout=subprocess.DEVNULL,
                                    stderr=subprocess.DEVNULL)
@@ -316,6 +356,23 @@ class Nats(Server):
 
 def nats(stage):
     return Nats(stage).start()
+
+
+def nats_cluster(stage, network):
+    nodes = []
+    for n, own in network.own.items():
+        routes = [f"nats://{x}" for k, x in network.dialed.items() if k != n]
+        node = Nats(stage, f"nats{n}", NATS_CLUSTER.format(
+            n=n, own=own, dialed=network.dialed[n], routes=json.dumps(routes)))
+        if not node.synced:
+            raise NotInstalled("needs nats-server 2.10, as in Debian 13")
+        network.launch(n, node)
+        nodes.append(node)
+    # Until then, a request for a new stream may get no answer at all.
+    log = stage.path / "nats.log"
+    wait_for("JetStream", lambda: log.read_text().count("metadata leader")
+             >= len(nodes), pause_s=0.1)
+    return nodes
 
 
 def versions():

@@ -5,14 +5,17 @@
 import ctypes
 import os
 import pathlib
+import re
 import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 
 PR_SET_PDEATHSIG = 1
+CONNECTED, LISTENING = "01", "0A"  # States in /proc/net/tcp.
 LIBC = ctypes.CDLL(None)
 
 
@@ -32,6 +35,16 @@ def free_port(host="127.0.0.1"):
     with socket.socket() as probe:
         probe.bind((host, 0))
         return probe.getsockname()[1]
+
+
+def sockets(address, state):
+    """Counts the TCP sockets that have this local address and state."""
+    host, port = address.split(":")
+    number = int.from_bytes(socket.inet_aton(host), sys.byteorder)
+    local = f"{number:08X}:{int(port):04X}"
+    with open("/proc/net/tcp", encoding="ascii") as file:
+        return sum(x[1] == local and x[3] == state
+                   for x in map(str.split, file))
 
 
 def wait_for(what, ready, alive=lambda: True, limit_s=120, pause_s=0.005):
@@ -151,6 +164,25 @@ def cpu_s(pid: int) -> float:
     if LIBC.clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
         raise Failed(f"the process {pid} has ended")
     return time.clock_gettime(clock.value)
+
+
+def system_calls(stage, pids, work):
+    """Returns the result of `work`, and the system calls and syncs that the
+    processes have made meanwhile. It needs perf, and the right to trace."""
+    file = stage.path / "calls"
+    file.write_text("")
+    perf = stage.start(
+        ["perf", "stat", "-x,", "-o", file, "-p", ",".join(map(str, pids)),
+         "-e", "raw_syscalls:sys_enter,syscalls:sys_enter_fsync,"
+         "syscalls:sys_enter_fdatasync"], "perf.log")
+    time.sleep(0.5)  # perf does not say when it has begun.
+    result = work()
+    stage.stop(perf, signal.SIGINT)
+    counts = re.findall(r"^\d+", file.read_text(), re.MULTILINE)
+    if len(counts) != 3:
+        raise Failed("perf: " + (stage.path / "perf.log").read_text().strip())
+    calls, *syncs = map(int, counts)
+    return result, calls, sum(syncs)
 
 
 def rss_bytes(pid):

@@ -9,21 +9,24 @@
 #include <thread>
 #include <vector>
 
-#include "tests/system/network.hpp"
+#include "runtime/config/node_address.hpp"
 
-namespace eventd::tests {
+namespace eventd::bench {
 
-/// Passes connections on to another address and delays what they say, each way,
-/// by `delay` and up to `jitter` more or less; order is kept. At most 4 MiB
-/// wait on each way of a connection; past that its sender waits. Threads: one
-/// for each way of a connection; its calls, the test's own.
+/// Passes connections on to another IPv4 address. It delays the bytes of each
+/// direction by `delay`, and up to `jitter` more or less, and keeps their
+/// order. Threads: one for each direction of a connection.
 class delay_proxy {
 public:
-  delay_proxy(link_end listen, link_end to, std::chrono::milliseconds delay,
-              std::chrono::milliseconds jitter);
+  delay_proxy(runtime::node_address to, std::chrono::microseconds delay,
+              std::chrono::microseconds jitter = {});
   delay_proxy(const delay_proxy&) = delete;
   delay_proxy& operator=(const delay_proxy&) = delete;
   ~delay_proxy();
+
+  /// Starts to accept connections. Call it once.
+  /// @errors `ec::invalid_config`, `ec::address_in_use`
+  result<void> listen(const runtime::node_address& at);
 
   /// Connections passed on, until now.
   size_t connections() const { return connections_; }
@@ -32,9 +35,9 @@ private:
   void accept_all();
   void pass(int from, int to, uint32_t seed);
 
-  const link_end to_;
-  const std::chrono::milliseconds delay_;
-  const std::chrono::milliseconds jitter_;
+  const runtime::node_address to_;
+  const std::chrono::microseconds delay_;
+  const std::chrono::microseconds jitter_;
   int listener_ = -1;
   std::atomic<bool> done_ = false;
   std::atomic<size_t> connections_ = 0;
@@ -43,4 +46,4 @@ private:
   std::thread acceptor_;
 };
 
-} // namespace eventd::tests
+} // namespace eventd::bench

@@ -1,37 +1,40 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "tests/system/delay_proxy.hpp"
+#include "tools/bench/delay_proxy.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <deque>
 #include <random>
 #include <string>
+#include <system_error>
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <catch2/catch_test_macros.hpp>
-
-namespace eventd::tests {
+namespace eventd::bench {
 
 namespace {
 
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-constexpr size_t waiting_bytes_max = size_t{4} << 20;
-constexpr size_t connections_max = 1'000;
-constexpr auto poll_interval = 20ms;
+/// Beyond it the sender waits. It allows 1.3 GB/s at a round trip of 50 ms.
+constexpr size_t waiting_bytes_max = size_t{32} << 20;
+constexpr size_t passed_max = 1'000;
+constexpr clock::duration poll_interval = 20ms;
 
-sockaddr_in address_of(const link_end& x) {
+/// The family stays unset if the host is no IPv4 address.
+sockaddr_in address_of(const runtime::node_address& x) {
   sockaddr_in out{};
-  out.sin_family = AF_INET;
-  ::inet_pton(AF_INET, x.host.c_str(), &out.sin_addr);
+  if (::inet_pton(AF_INET, x.host.c_str(), &out.sin_addr) == 1)
+    out.sin_family = AF_INET;
   out.sin_port = htons(x.port);
   return out;
 }
@@ -49,9 +52,10 @@ int make_socket() {
   return fd;
 }
 
-bool is_readable(int fd, std::chrono::milliseconds limit) {
+bool is_readable(int fd, std::chrono::nanoseconds limit) {
   pollfd x{fd, POLLIN, 0};
-  return ::poll(&x, 1, static_cast<int>(limit.count())) > 0;
+  timespec timeout{0, limit.count()};
+  return ::ppoll(&x, 1, &timeout, nullptr) > 0;
 }
 
 bool forward_all(int fd, std::string_view bytes) {
@@ -71,20 +75,29 @@ struct piece {
 
 } // namespace
 
-delay_proxy::delay_proxy(link_end listen, link_end to,
-                         std::chrono::milliseconds delay,
-                         std::chrono::milliseconds jitter)
+delay_proxy::delay_proxy(runtime::node_address to,
+                         std::chrono::microseconds delay,
+                         std::chrono::microseconds jitter)
   : to_(std::move(to)), delay_(delay), jitter_(jitter),
-    listener_(make_socket()) {
-  auto at = address_of(listen);
-  REQUIRE(::bind(listener_, reinterpret_cast<sockaddr*>(&at), sizeof at) == 0);
-  REQUIRE(::listen(listener_, SOMAXCONN) == 0);
+    listener_(make_socket()) {}
+
+result<void> delay_proxy::listen(const runtime::node_address& at) {
+  for (const auto& x : {at, to_})
+    if (address_of(x).sin_family != AF_INET)
+      return failure{ec::invalid_config, x.text() + " is no IPv4 address"};
+  auto own = address_of(at);
+  if (::bind(listener_, reinterpret_cast<sockaddr*>(&own), sizeof own) != 0
+      || ::listen(listener_, SOMAXCONN) != 0)
+    return failure{ec::address_in_use,
+                   at.text() + ": " + std::generic_category().message(errno)};
   acceptor_ = std::thread{[this] { accept_all(); }};
+  return {};
 }
 
 delay_proxy::~delay_proxy() {
   done_ = true;
-  acceptor_.join();
+  if (acceptor_.joinable())
+    acceptor_.join();
   for (auto fd : sockets_)
     ::shutdown(fd, SHUT_RDWR);
   for (auto& x : threads_)
@@ -95,7 +108,7 @@ delay_proxy::~delay_proxy() {
 }
 
 void delay_proxy::accept_all() {
-  while (!done_ && connections_ < connections_max) {
+  while (!done_ && connections_ < passed_max) {
     if (!is_readable(listener_, poll_interval))
       continue;
     int from = ::accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC);
@@ -104,18 +117,21 @@ void delay_proxy::accept_all() {
     send_at_once(from);
     int to = make_socket();
     auto at = address_of(to_);
-    sockets_.insert(sockets_.end(), {from, to});
     if (::connect(to, reinterpret_cast<sockaddr*>(&at), sizeof at) != 0) {
-      ::shutdown(from, SHUT_RDWR);
+      ::close(from);
+      ::close(to);
       continue;
     }
+    sockets_.insert(sockets_.end(), {from, to});
     auto seed = static_cast<uint32_t>(2 * connections_++);
     threads_.emplace_back([this, from, to, seed] { pass(from, to, seed); });
     threads_.emplace_back([this, from, to, seed] { pass(to, from, seed + 1); });
   }
+  ::shutdown(listener_, SHUT_RDWR); // Refuses further connections.
 }
 
 void delay_proxy::pass(int from, int to, uint32_t seed) {
+  ::prctl(PR_SET_TIMERSLACK, 1UL); // By default, a timer may be 50 µs late.
   std::mt19937 dice{seed};
   std::uniform_int_distribution<int64_t> around{-jitter_.count(),
                                                 jitter_.count()};
@@ -125,11 +141,9 @@ void delay_proxy::pass(int from, int to, uint32_t seed) {
   std::string buffer(size_t{64} << 10, '\0');
   bool open = true;
   while (!done_ && (open || !waiting.empty())) {
-    auto limit = std::chrono::milliseconds{poll_interval};
+    auto limit = poll_interval;
     if (!waiting.empty())
-      limit = std::clamp(std::chrono::ceil<std::chrono::milliseconds>(
-                           waiting.front().due - clock::now()),
-                         0ms, limit);
+      limit = std::clamp(waiting.front().due - clock::now(), 0ns, limit);
     if (!open || waiting_bytes >= waiting_bytes_max) {
       std::this_thread::sleep_for(limit);
     } else if (is_readable(from, limit)) {
@@ -137,7 +151,7 @@ void delay_proxy::pass(int from, int to, uint32_t seed) {
       open = n > 0;
       // None before what was said before.
       last = std::max(last, clock::now() + delay_
-                              + std::chrono::milliseconds{around(dice)});
+                              + std::chrono::microseconds{around(dice)});
       if (open)
         waiting.push_back({last, buffer.substr(0, static_cast<size_t>(n))});
       waiting_bytes += open ? static_cast<size_t>(n) : 0;
@@ -153,4 +167,4 @@ void delay_proxy::pass(int from, int to, uint32_t seed) {
   ::shutdown(to, SHUT_RDWR);
 }
 
-} // namespace eventd::tests
+} // namespace eventd::bench
