@@ -71,6 +71,7 @@ eventd_test(NAME test_simulation QUICK SOAK
     simulation/workload_group.cpp
     simulation/workload_later.cpp
     simulation/workload_queue.cpp
+    simulation/workload_read.cpp
     simulation/workload_rollout.cpp
     simulation/workload_source.cpp
     simulation/workload_watch.cpp

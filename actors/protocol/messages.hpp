@@ -71,6 +71,8 @@ struct stored_read_request {
   channel_info channel;
   read_request what;
   log_offset end; ///< Committed end; nothing at or beyond it is answered.
+  /// Another node leads, so this one may lack the events. That is no damage.
+  bool may_lag = false;
 };
 
 /// The events from `from` up to `next`. An engine's offsets may have holes:

@@ -119,6 +119,7 @@ struct node_stats {
   counter dead_letters{0};      ///< Events handed to a dead letter sink.
   counter undelivered{0};       ///< Events given up without a sink.
   counter events_trimmed{0};    ///< Events hidden by retention.
+  counter follower_reads{0};    ///< Events read here, though another leads.
   counter dedup_bytes{0};       ///< Memory of the CHANNELs' dedup windows.
   counter dedup_loads{0};       ///< Windows that were read from the log.
   counter flawed_messages{0};   ///< That channels have read from engines.

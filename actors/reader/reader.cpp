@@ -38,18 +38,28 @@ result<T> count_damage(node_stats& stats, result<T> x) {
 } // namespace
 
 result<read_result> reader_state::read(const stored_read_request& x) {
+  std::optional<raft_index> applied;
+  if (x.may_lag) {
+    auto index = storage::load_index(*database, storage::state_row::applied,
+                                     x.channel.shard);
+    if (!index)
+      return index.error();
+    applied = *index;
+  }
   storage::channel_reader from{*database, x.channel.shard, x.channel.id,
                                channel_label(x.channel)};
   read_result y;
   y.epoch = x.channel.epoch;
   y.end = x.end;
   auto done = from.read(x.what.from, x.end, x.what.events_max, x.what.bytes_max,
-                        y.batches);
+                        y.batches, applied);
   if (!done)
     return done.error();
   for (auto& batch : y.batches)
     entries.share(batch);
   y.next = y.batches.empty() ? x.what.from : y.batches.back().end_offset();
+  if (x.may_lag)
+    stats->follower_reads += y.next - x.what.from;
   return y;
 }
 

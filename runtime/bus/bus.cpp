@@ -21,6 +21,9 @@ namespace {
 /// The pause after a read that got no further, though the log goes on.
 constexpr int64_t stalled_read_pause_ms = 100;
 
+/// How long a follower waits for its own disk before it asks the leader.
+constexpr int64_t own_copy_timeout_ms = 100;
+
 /// A WORKLOAD keeps the deadline of each request itself. This one only ends the
 /// wait for an answer that was lost.
 constexpr uint64_t service_answer_timeout_s
@@ -187,13 +190,52 @@ task<result<found_log>> bus::find_log(std::string channel,
     co_return status.error();
   found_log made{std::move(key), *status,
                  actors::partition_in(status->info.name)};
+  const auto& map = shared_.wiring.map;
+  if (map && !map->is_own(status->info.shard) && !shared_.wiring.readers.empty()
+      && actors::read_index::is_replicated(status->info))
+    made.index = std::make_shared<actors::read_index>(*status, now_ms());
   co_return made;
 }
 
-task<result<actors::read_result>> bus::read(std::string channel,
-                                            actors::read_request what) {
+task<actors::read_result> bus::read_own_copy(actors::stored_read_request what) {
+  struct open_read {
+    wakeup answered;
+    std::optional<actors::read_result> page = {};
+    bool is_overdue = false;
+  };
+  auto open = std::make_shared<open_read>(wakeup{context_});
+  const auto& readers = shared_.wiring.readers;
+  const auto& reader = readers[what.channel.id.value % readers.size()];
+  bridge_.ask_then(
+    [this, open](result<actors::read_result> page) {
+      if (open->is_overdue)
+        --overdue_reads_;
+      open->page = page ? std::move(*page) : actors::read_result{};
+      open->answered.notify();
+    },
+    reader, actors::atom::read_v, std::move(what));
+  co_await open->answered.wait_ms(own_copy_timeout_ms);
+  if (open->page)
+    co_return std::move(*open->page);
+  open->is_overdue = true;
+  ++overdue_reads_;
+  co_return actors::read_result{};
+}
+
+task<result<actors::read_result>>
+bus::read(std::string channel, actors::read_request what,
+          std::shared_ptr<actors::read_index> index) {
+  auto local = index ? index->local_request(what, now_ms()) : std::nullopt;
+  if (local && overdue_reads_ == 0) {
+    auto page = co_await read_own_copy(std::move(*local));
+    page.earliest = index->earliest();
+    if (!page.batches.empty())
+      co_return page;
+  }
   auto found = co_await ask_channel<actors::read_result>(
     std::move(channel), actors::atom::read_v, what);
+  if (index)
+    index->renew(found, now_ms());
   // No wait for events would hold the reader up, so it would spin.
   if (found && found->next <= what.from && what.from < found->end)
     co_await sleep_ms(stalled_read_pause_ms);

@@ -48,6 +48,8 @@ struct found_log {
   std::string key; ///< What to ask for its events. It is never shown.
   actors::channel_status status;
   std::optional<uint32_t> partition; ///< None: no engine has the events.
+  /// Null unless another node leads, and this one has a copy.
+  std::shared_ptr<actors::read_index> index = nullptr;
 };
 
 /// What any protocol can do with a node. Each I/O thread has one bus. It knows
@@ -175,8 +177,10 @@ public:
   task<result<found_log>> find_log(std::string channel,
                                    std::optional<uint32_t> partition);
 
-  task<result<actors::read_result>> read(std::string channel,
-                                         actors::read_request what);
+  /// With the `index` of `find_log`, it tries this node's copy first.
+  task<result<actors::read_result>>
+  read(std::string channel, actors::read_request what,
+       std::shared_ptr<actors::read_index> index = nullptr);
 
   /// Returns the offset that a position means in a channel with this status. It
   /// does not check whether that offset can be read.
@@ -255,6 +259,9 @@ private:
     }
   };
 
+  /// Returns no events if the copy lacks them, fails, or takes too long.
+  task<actors::read_result> read_own_copy(actors::stored_read_request what);
+
   void on_deliver(actors::delivery_request&& request,
                   delivery_promise promise) override;
   void on_route(const std::string& key,
@@ -267,6 +274,7 @@ private:
   std::unordered_map<std::string, channel_route, text_hash, std::equal_to<>>
     routes_;
   uint64_t now_s_ = 0;
+  size_t overdue_reads_ = 0; ///< While there are any, all reads go to leaders.
   const caf::strong_actor_ptr bridge_handle_;
   bridge& bridge_;
   caf::strong_actor_ptr groups_;

@@ -76,6 +76,7 @@ struct bus_wiring {
   /// Returns the ERASERs of this node and of the other members, by node.
   std::function<std::map<uint64_t, actors::eraser_actor>()> erasers;
   std::vector<actors::shard_actor> replicas; ///< Of this node, by shard.
+  std::vector<actors::reader_actor> readers; ///< Of this node.
   std::function<cluster_figures()> figures;
   /// Returns why the node cannot serve, if it cannot.
   std::function<result<void>()> ready;

@@ -119,7 +119,7 @@ task<> channel_feed::run(feed_place at) {
 
 task<result<channel_feed::page_ptr>> channel_feed::read(const feed_place& at) {
   actors::read_request what{at.next, page_events_max, page_bytes_max};
-  auto found = co_await bus_.read(at.channel, what);
+  auto found = co_await bus_.read(at.channel, what, at.index);
   if (!found)
     co_return found.error();
   if (found->epoch != at.epoch)

@@ -13,7 +13,7 @@
 
 #include <boost/intrusive/list.hpp>
 
-#include "actors/protocol/messages.hpp"
+#include "actors/reader/read_index.hpp"
 #include "runtime/net/wakeup.hpp"
 
 namespace eventd::runtime {
@@ -69,6 +69,8 @@ struct feed_place {
   incarnation epoch;
   log_offset next;
   std::optional<uint32_t> partition = {};
+  /// As in `found_log`. Readers at one place use that of the first.
+  std::shared_ptr<actors::read_index> index = nullptr;
 
   friend bool operator<(const feed_place& x, const feed_place& y) {
     return std::tie(x.next.value, x.epoch.value, x.channel, x.partition)

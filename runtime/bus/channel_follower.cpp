@@ -62,7 +62,7 @@ task<result<void>> channel_follower::open(position from,
     co_return beyond_the_end(*next, status.end);
   filter_.forget();
   at_ = {log->key, status.info.epoch, gap_.empty() ? *next : status.earliest,
-         log->partition};
+         log->partition, log->index};
   co_return result<void>{};
 }
 

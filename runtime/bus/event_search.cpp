@@ -51,7 +51,7 @@ task<result<void>> visit_events(const event_search& search, const found_log& in,
                               static_cast<uint32_t>(std::min<uint64_t>(
                                 end - from, limits::read_events_max)),
                               limits::read_bytes_max};
-    auto read = co_await search.on.read(in.key, what);
+    auto read = co_await search.on.read(in.key, what, in.index);
     if (!read && read.error() == ec::offset_trimmed
         && read.error().offset > from.value) {
       from = log_offset{read.error().offset.value_or(0)};

@@ -383,6 +383,7 @@ void node::serve() {
       = actors::member_versions{[x = cluster_.get()] { return x->nodes(); }};
   wiring.map = cluster_ ? map_ : nullptr;
   wiring.replicas = shards_;
+  wiring.readers = readers_;
   wiring.figures = [this] { return figures_of(*map_, cluster_.get()); };
   wiring.backups = backups_ = std::make_shared<backup_maker>(backup_wiring{
     settings_.data_dir, database_.get(), system_.get(), shards_,

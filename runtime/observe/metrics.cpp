@@ -90,6 +90,9 @@ void node_figures(metrics_page& out, const actors::node_stats& x) {
           "Events given up without a dead letter sink.", value(x.undelivered));
   out.one("eventd_events_trimmed_total", "Events hidden by retention.",
           value(x.events_trimmed));
+  out.one("eventd_follower_read_events_total",
+          "Events read from this node's copy while another node leads.",
+          value(x.follower_reads));
   out.one("eventd_dedup_window_bytes", "Memory of the dedup windows.",
           value(x.dedup_bytes));
   out.one("eventd_dedup_window_loads_total",

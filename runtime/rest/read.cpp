@@ -77,6 +77,7 @@ private:
   actors::paced_filter filter_{query_.filter};
   std::string channel_; ///< As `found_log::key`.
   std::optional<uint32_t> partition_;
+  std::shared_ptr<actors::read_index> index_;
   incarnation epoch_;
   log_offset earliest_;
   log_offset end_;
@@ -98,6 +99,7 @@ task<result<void>> read_job::resolve() {
   const auto& status = log->status;
   channel_ = log->key;
   partition_ = log->partition;
+  index_ = log->index;
   epoch_ = status.info.epoch;
   earliest_ = status.earliest;
   end_ = status.end;
@@ -142,7 +144,8 @@ task<result<void>> read_job::resolve() {
 
 /// Reads one piece more into `text_`; answers whether there was any.
 task<result<bool>> read_job::next_piece() {
-  if (is_full())
+  // Events that have come since the read began are not worth a round trip.
+  if (is_full() || (index_ && next_ == end_ && query_.wait_ms == 0))
     co_return false;
   actors::read_request what;
   what.from = next_;
@@ -150,7 +153,7 @@ task<result<bool>> read_job::next_piece() {
     std::min<uint64_t>({query_.filter.takes_all() ? left_ : stop_.value,
                         stop_ - next_, limits::read_events_max}));
   what.bytes_max = limits::read_chunk_bytes_max;
-  auto page = co_await bus_.read(channel_, what);
+  auto page = co_await bus_.read(channel_, what, index_);
   if (!page) {
     // Retention went by between the look and the read: "earliest" moves on.
     if (page.error() == ec::offset_trimmed && page.error().offset
@@ -378,7 +381,7 @@ task<> read_job::stream_lines() {
 task<> read_job::stream_events() {
   event_stream out{session_};
   channel_follower follower{bus_, channel_, query_.filter};
-  follower.take_over({channel_, epoch_, next_, partition_}, stop_,
+  follower.take_over({channel_, epoch_, next_, partition_, index_}, stop_,
                      told_ != next_);
   const auto& next = follower.place().next;
   auto epoch = std::to_string(epoch_.value) + ':';

@@ -187,19 +187,26 @@ result<event_batch> channel_reader::open_entry(const idx_place& place,
 
 result<void> channel_reader::read(log_offset from, log_offset end,
                                   uint32_t events_max, uint64_t bytes_max,
-                                  std::vector<event_batch>& out) {
+                                  std::vector<event_batch>& out,
+                                  std::optional<raft_index> applied) {
   if (auto done = look_up_start(); !done)
     return done;
   idx_place place;
   auto found = find(from, place);
   if (!found)
     return found.error();
+  // While a follower fetches a snapshot, the new rows may lead to entries of
+  // its own that were never committed.
+  auto has_entry
+    = [&] { return *found && (!applied || place.row.index <= *applied); };
+  if (applied && !has_entry())
+    return {};
   if (from < end && (!*found || place.first > from))
     return missing(
       from, end,
       damaged_row(from, {ec::corrupt_record, "its row in idx is missing"}));
   uint64_t bytes = 0;
-  while (*found && from < end && events_max > 0) {
+  while (has_entry() && from < end && events_max > 0) {
     // The next read says why something is missing in between.
     if (place.first > from)
       return {};

@@ -46,10 +46,13 @@ public:
   /// events and bytes, one event at least. With entries of 100 events, reading
   /// from 150 with `events_max` 60 gives 150-199 and 200-209.
   /// A damaged block of `idx` is passed by as far as newer rows shadow it.
+  /// @param applied for a follower: how far its disk was before this object was
+  ///   made. The read ends before later entries, and may then append nothing
   /// @errors `ec::offset_trimmed` with the earliest offset,
   ///   `ec::corrupt_record` with the damaged offset, and what is damaged
   result<void> read(log_offset from, log_offset end, uint32_t events_max,
-                    uint64_t bytes_max, std::vector<event_batch>& out);
+                    uint64_t bytes_max, std::vector<event_batch>& out,
+                    std::optional<raft_index> applied = {});
 
   /// First offset from `first` on stored at or after a wall time; `end` if none
   /// below it is.

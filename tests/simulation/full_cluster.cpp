@@ -373,6 +373,13 @@ void full_cluster::read(size_t i, const std::string& channel, log_offset from,
     unpacked(std::move(then)));
 }
 
+void full_cluster::read_copy(size_t i, stored_read_request what,
+                             then_with<read_result> then) {
+  ask(i, &full_node::disk_reader,
+      caf::make_message(atom::read_v, std::move(what)), request_patience_ms,
+      unpacked(std::move(then)));
+}
+
 void full_cluster::status(size_t i, const std::string& channel,
                           then_with<channel_status> then) {
   ask_channel(i, channel, caf::make_message(atom::status_v),

@@ -105,6 +105,8 @@ public:
                 then_with<actors::schedule_answer> then);
   void read(size_t i, const std::string& channel, log_offset from,
             then_with<actors::read_result> then);
+  void read_copy(size_t i, actors::stored_read_request what,
+                 then_with<actors::read_result> then);
   void status(size_t i, const std::string& channel,
               then_with<actors::channel_status> then);
 

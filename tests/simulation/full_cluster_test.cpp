@@ -137,6 +137,15 @@ TEST_CASE("a watch is complete, whatever happens", "[simulation][full][slow]") {
   run_full_seeds({1, 6}, {make_watch_workload});
 }
 
+TEST_CASE("a read at a follower is current, whatever happens",
+          "[simulation][full][slow]") {
+  run_full_seeds({1, 12}, {make_read_workload});
+}
+
+TEST_CASE("fresh seeds of reads are current", "[simulation][.soak]") {
+  run_full_seeds(fresh_seeds(usual_or_long(20, 300)), {make_read_workload});
+}
+
 TEST_CASE("a change holds once it is answered, whatever happens",
           "[simulation][full][slow]") {
   run_full_seeds({1, 6}, {make_filter_workload});

@@ -96,6 +96,7 @@ public:
 
   caf::actor controller() const { return untyped(controller_); }
   caf::actor directory() const { return untyped(directory_); }
+  caf::actor disk_reader() const { return untyped(reader_); }
   caf::actor membership() const { return untyped(membership_); }
   caf::actor groups() const { return untyped(group_forwarder_); }
   caf::actor queues() const { return untyped(hub_->forwarder); }

@@ -57,6 +57,10 @@ protected:
 /// and the watch on each node is complete, in order, and prompt.
 std::unique_ptr<workload> make_watch_workload(full_cluster& cluster);
 
+/// Reads a channel at each node, from its own copy if it can. A read has all
+/// that was acknowledged before it began, and nothing that was not committed.
+std::unique_ptr<workload> make_read_workload(full_cluster& cluster);
+
 /// Changes the filter of a Subscription. It applies to all later events.
 std::unique_ptr<workload> make_filter_workload(full_cluster& cluster);
 

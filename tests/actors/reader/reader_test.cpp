@@ -8,6 +8,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/reader/read_index.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/state/schedule_rows.hpp"
@@ -75,6 +76,46 @@ TEST_CASE_METHOD(reader_world, "a reader gives nothing at or beyond the end",
   REQUIRE(at_end.code() == ec::none);
   CHECK(at_end.value().batches.empty());
   CHECK(at_end.value().next == log_offset{5});
+}
+
+TEST_CASE_METHOD(reader_world, "a copy that lags is not damaged",
+                 "[actors][reader]") {
+  read_index index{{orders, log_offset{0}, log_offset{30}, 0, 0, 0, {}}, 0};
+  for (uint64_t from : {16U, 20U}) {
+    auto page = ask<read_result>(
+      reader, atom::read_v,
+      index.local_request({log_offset{from}, 100, 10'000}, 0).value());
+    REQUIRE(page.code() == ec::none);
+    CHECK(page.value().next == log_offset{20});
+  }
+  CHECK(stats->follower_reads == 4);
+  CHECK(stats->corrupt_records == 0);
+  CHECK(read_disk(20, 100, 30).code() == ec::corrupt_record);
+}
+
+TEST_CASE("a read index covers only what the leader has just confirmed",
+          "[actors][reader]") {
+  read_index index{{{}, log_offset{2}, log_offset{4}, 0, 0, 0, {}}, 0};
+  auto covered_at = [&](int64_t now_ms) {
+    std::string offsets;
+    for (uint64_t i = 0; i < 9; ++i)
+      if (index.local_request({log_offset{i}, 1, 1}, now_ms))
+        offsets += std::to_string(i);
+    return offsets;
+  };
+  CHECK(covered_at(999) == "23");
+  CHECK(covered_at(1'000).empty());
+  read_result page{{}, {}, log_offset{3}, log_offset{6}, {}};
+  index.renew(page, 1'000);
+  CHECK(covered_at(1'000) == "345");
+  page.epoch = incarnation{7};
+  SECTION("the channel was created again") {
+    index.renew(page, 1'000);
+  }
+  SECTION("the leader refuses") {
+    index.renew(failure{ec::not_found}, 1'000);
+  }
+  CHECK(covered_at(1'000).empty());
 }
 
 TEST_CASE_METHOD(reader_world, "a reader says when an offset was trimmed",

@@ -3,6 +3,7 @@
 
 #include "runtime/bus/bus.hpp"
 
+#include "actors/cluster/forwarder.hpp"
 #include "tests/runtime/bus/bus_fixture.hpp"
 
 using namespace eventd;
@@ -21,6 +22,31 @@ TEST_CASE_METHOD(bus_fixture,
   CHECK(page.batches[0][0].id() == "b");
   CHECK(publish("c", "prod/none").error() == ec::not_found);
   CHECK(run(bus.status_of("prod/none")).error() == ec::not_found);
+}
+
+TEST_CASE_METHOD(bus_fixture,
+                 "the leader answers if a follower's disk hangs or fails",
+                 "[bus]") {
+  std::vector<actors::routed_message> held;
+  shared.wiring.map = std::make_shared<actors::shard_map>(1, 1);
+  shared.wiring.readers = {caf::actor_cast<actors::reader_actor>(
+    actors::make_forwarder(system, {}, [&](actors::routed_message& x) {
+      held.push_back(std::move(x));
+    }))};
+  CHECK(publish("a"));
+  auto found = run(bus.find_log("prod/orders", {})).value();
+  auto read
+    = [&] { return bus.read(found.key, {log_offset{0}, 1, 1}, found.index); };
+  auto broken = caf::make_message(to_caf(failure{ec::io_error}));
+  CHECK(run(read())->batches.size() == 1);
+  CHECK(run(read())->batches.size() == 1);
+  REQUIRE(held.size() == 1); // No second read waits behind the first.
+  held[0].answer(broken);
+  CHECK(publish("b")); // The bus handles its answers in order.
+  auto third = start(read());
+  run_until([&] { return held.size() == 2; });
+  held[1].answer(broken);
+  CHECK(finish(third)->batches.size() == 1);
 }
 
 TEST_CASE_METHOD(bus_fixture, "a publish is counted if its channel exists",
