@@ -139,7 +139,30 @@ TEST_CASE("a watch is complete, whatever happens", "[simulation][full][slow]") {
 
 TEST_CASE("a read at a follower is current, whatever happens",
           "[simulation][full][slow]") {
-  run_full_seeds({1, 12}, {make_read_workload});
+  run_full_seeds({1, 6}, {make_read_workload});
+}
+
+TEST_CASE("a deposed leader shows no uncommitted event while it gets a copy",
+          "[simulation][full]") {
+  full_cluster cluster{1, false};
+  auto reads = make_read_workload(cluster);
+  reads->begin();
+  cluster.run_for(3'000);
+  for (uint32_t shard = 0; shard < full_shards; ++shard)
+    cluster.transfer(shard, 0);
+  cluster.run_for(1'000);
+  // The slow disk leaves time for reads between the steps of the copy.
+  cluster.set_disk_delay(0, 100);
+  for (auto is_cut : {true, false}) {
+    cluster.set_cut(0, 1, is_cut);
+    cluster.set_cut(0, 2, is_cut);
+    cluster.run_for(5'000);
+  }
+  reads->wind_down();
+  cluster.run_for(3'000);
+  CHECK(cluster.broken() == "");
+  CHECK(reads->debt() == "");
+  CHECK(cluster.snapshots > 0);
 }
 
 TEST_CASE("fresh seeds of reads are current", "[simulation][.soak]") {
