@@ -46,7 +46,9 @@ def start_node(stage, network, n, names):
         f"listeners.tcp.1 = {address}\n",
         *(f"cluster_formation.classic_config.nodes.{k} = rabbit{k}@localhost\n"
           for k in range(1, n + 1))]))
-    host = network.host.replace(".", ",")
+    # The others dial localhost, where the proxy is if there is one.
+    own = network.own[n] if network.round_trip_ms else address
+    host = own.split(":")[0].replace(".", ",")
     environment = {
         "HOME": stage.path,  # Erlang keeps its cookie there.
         "ERL_CRASH_DUMP_SECONDS": 0,

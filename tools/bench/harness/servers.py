@@ -211,11 +211,11 @@ class Network:
     def __init__(self, stage, bin_dir, round_trip_ms=0, count=3):
         self.stage, self.bin_dir = stage, bin_dir
         self.round_trip_ms = round_trip_ms
-        # The proxy has the node's port, because Erlang cannot name another.
-        self.host = "127.0.0.2" if round_trip_ms else "127.0.0.1"
         self.ports = {n: free_port() for n in range(1, count + 1)}
-        self.own = {n: f"{self.host}:{x}" for n, x in self.ports.items()}
-        self.dialed = {n: f"127.0.0.1:{x}" for n, x in self.ports.items()}
+        self.own = {n: f"127.0.1.{n}:{x}" for n, x in self.ports.items()}
+        # The proxy has the node's port, because Erlang cannot name another.
+        proxies = {n: f"127.0.0.1:{x}" for n, x in self.ports.items()}
+        self.dialed = proxies if round_trip_ms else self.own
 
     def launch(self, n, node):
         """RabbitMQ would not start if the proxy had its port first."""
@@ -234,7 +234,8 @@ class Network:
             return sum(sockets(x, CONNECTED) for x in addresses.values())
 
         wait_for("the delay of all links between the nodes",
-                 lambda: links(self.own) == links(self.dialed) > 0, limit_s=5)
+                 lambda: not self.round_trip_ms
+                 or links(self.own) == links(self.dialed) > 0, limit_s=5)
 
 
 def cluster_nodes(stage, bin_dir, count, io_threads=1, more=(), network=None,
@@ -254,9 +255,21 @@ def cluster_nodes(stage, bin_dir, count, io_threads=1, more=(), network=None,
     return nodes
 
 
+def wait_for_balance(nodes):
+    """In its first seconds, a cluster moves each shard to its usual leader."""
+    def is_balanced(node):
+        status, body = http_get(node.address, "/v1/cluster")
+        return status == 200 and all(x["leader"] == x["shard"] % len(nodes) + 1
+                                     for x in json.loads(body)["shards"])
+
+    wait_for("the balance of leaders",
+             lambda: all(map(is_balanced, nodes.values())), pause_s=0.1)
+
+
 def cluster(stage, bin_dir, io_threads=1, network=None):
     """Three nodes with the channel default/bench; its leader comes first."""
     nodes = cluster_nodes(stage, bin_dir, 3, io_threads, network=network)
+    wait_for_balance(nodes)
     nodes[1].apply([channel()])
     wait_for("the channel's leader",
              lambda: nodes[1].leader("default/bench") > 0, pause_s=0.1)

@@ -167,22 +167,24 @@ def cpu_s(pid: int) -> float:
 
 
 def system_calls(stage, pids, work):
-    """Returns the result of `work`, and the system calls and syncs that the
-    processes have made meanwhile. It needs perf, and the right to trace."""
-    file = stage.path / "calls"
-    file.write_text("")
-    perf = stage.start(
-        ["perf", "stat", "-x,", "-o", file, "-p", ",".join(map(str, pids)),
-         "-e", "raw_syscalls:sys_enter,syscalls:sys_enter_fsync,"
-         "syscalls:sys_enter_fdatasync"], "perf.log")
+    """Returns the result of `work`, and the system calls and syncs of each
+    process meanwhile. It needs perf, and the right to trace."""
+    def finish(pid, perf):
+        stage.stop(perf, signal.SIGINT)
+        log = stage.path / f"perf{pid}.log"
+        text = log.read_text().replace("<not counted>", "0")  # It has slept.
+        log.unlink()
+        counts = [*map(int, re.findall(r"^\d+", text, re.MULTILINE))]
+        if len(counts) != 3:
+            raise Failed("perf: " + " ".join(text.split()))
+        return counts[0], sum(counts[1:])
+
+    running = [stage.start(
+        ["perf", "stat", "-x,", "-p", pid, "-e", "raw_syscalls:sys_enter,"
+         "syscalls:sys_enter_fsync,syscalls:sys_enter_fdatasync"],
+        f"perf{pid}.log") for pid in pids]
     time.sleep(0.5)  # perf does not say when it has begun.
-    result = work()
-    stage.stop(perf, signal.SIGINT)
-    counts = re.findall(r"^\d+", file.read_text(), re.MULTILINE)
-    if len(counts) != 3:
-        raise Failed("perf: " + (stage.path / "perf.log").read_text().strip())
-    calls, *syncs = map(int, counts)
-    return result, calls, sum(syncs)
+    return work(), list(map(finish, pids, running))
 
 
 def rss_bytes(pid):
