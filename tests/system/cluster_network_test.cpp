@@ -155,7 +155,7 @@ struct delayed_links {
         auto to = nodes.link(other);
         proxies.push_back(std::make_unique<bench::delay_proxy>(
           runtime::node_address{to.host, to.port}, 100ms, 50ms));
-        REQUIRE(proxies.back()->listen({at.host, at.port}));
+        REQUIRE(proxies.back()->listen({at.host, at.port}).has_value());
         peers += "," + std::to_string(other) + "=" + at.host + ":"
                  + std::to_string(at.port);
       }
