@@ -24,6 +24,11 @@ public:
   log_offset next_offset() const { return next_; }
   log_offset proposed_end() const { return proposed_end_; }
   size_t waiting_bytes() const { return parked_.bytes() + placed_.bytes(); }
+  /// The bytes that a quota must expect. If the shard wants more, appends do
+  /// not wait here, but in flight.
+  size_t expected_bytes() const {
+    return waiting_bytes() + (wants_more_ ? bytes_in_flight_ : 0);
+  }
 
   bool has_room_for(const pending_append& x) const {
     auto waiting = parked_.requests() + placed_.requests() + copies_.requests();
@@ -34,7 +39,7 @@ public:
   /// @pre every append that had offsets is answered
   void continue_at(log_offset end) {
     EVENTD_ASSERT(placed_.empty() && proposed_.empty() && copies_.empty());
-    EVENTD_ASSERT(entries_in_flight_ == 0);
+    EVENTD_ASSERT(entries_in_flight_ == 0 && bytes_in_flight_ == 0);
     next_ = proposed_end_ = end;
   }
 
@@ -49,9 +54,13 @@ public:
 
   /// Each entry costs a sync, so a small entry behind a large one would only
   /// delay the next. It needs as many requests as the last one, or many bytes.
+  /// But if the shard wants more, waiting would cost a whole round trip.
   bool should_propose() const {
     if (placed_.empty())
       return false;
+    if (wants_more_ && entries_in_flight_ < far_entries_max
+        && bytes_in_flight_ < limits::channel_inflight_bytes_max)
+      return true;
     return entries_in_flight_ == 0
            || (entries_in_flight_ < limits::channel_inflight_entries_max
                && (placed_.requests() >= last_entry_requests_
@@ -92,13 +101,16 @@ public:
         proposed_.push_back(std::move(x.reply));
       });
     ++entries_in_flight_;
+    bytes_in_flight_ += entry.size();
     return entry;
   }
 
-  /// Notes that the shard has committed or refused an entry.
-  void settle_entry() {
+  /// Notes that the shard has committed or refused an entry of this size.
+  void settle_entry(size_t bytes, bool wants_more = false) {
     EVENTD_ASSERT(entries_in_flight_ > 0);
     --entries_in_flight_;
+    bytes_in_flight_ -= bytes;
+    wants_more_ = wants_more;
   }
 
   /// Answers the appends whose events are all below `end`.
@@ -135,6 +147,10 @@ public:
   }
 
 private:
+  /// One channel leaves room in its shard for the others.
+  static constexpr size_t far_entries_max
+    = limits::shard_inflight_entries_max / 4;
+
   template <class F>
   void each_queue(F visit) {
     visit(proposed_);
@@ -150,7 +166,9 @@ private:
   log_offset proposed_end_;
   log_offset next_;
   size_t entries_in_flight_ = 0;
+  size_t bytes_in_flight_ = 0;
   size_t last_entry_requests_ = 0;
+  bool wants_more_ = false; ///< As in the last `proposed`.
 };
 
 } // namespace eventd::actors

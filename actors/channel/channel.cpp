@@ -157,15 +157,14 @@ private:
   }
 
   result<void> find_room(const pending_append& x, work_kind kind) {
-    auto pending = appends_.waiting_bytes();
     auto admit_with = [&](overdraft allowed) {
       if (x.batch.empty())
         allowed.quota = UINT64_MAX;
       return host_.room().admit(host_.info().namespace_name, allowed, x.bytes(),
-                                pending);
+                                appends_.expected_bytes());
     };
     auto ok = admit_with({});
-    auto bytes = log_.bytes() + pending;
+    auto bytes = log_.bytes() + appends_.waiting_bytes();
     least_bytes_ = ok ? UINT64_MAX : std::min(least_bytes_, bytes);
     if (ok || kind == work_kind::publish)
       return ok;
@@ -220,15 +219,22 @@ private:
       if (overdraft_bytes_ != 0 && appends_.waiting_bytes() == 0)
         overdraft_bytes_ = 0;
       auto end = appends_.proposed_end();
-      log_.count_bytes(entry.data->size());
+      auto bytes = entry.data->size();
+      log_.count_bytes(bytes);
       host_.ask(host_.shard(), atom::propose_v, std::move(entry))
-        .then([this, end](const proposed&) { committed(end); },
-              [this, first](const caf::error& why) { refused(first, why); });
+        .then(
+          [this, end, bytes](const proposed& x) {
+            appends_.settle_entry(bytes, x.wants_more);
+            committed(end);
+          },
+          [this, first, bytes](const caf::error& why) {
+            appends_.settle_entry(bytes);
+            refused(first, why);
+          });
     }
   }
 
   void committed(log_offset end) {
-    appends_.settle_entry();
     log_.commit(end);
     answer_durable();
     followers_.wake_for_events();
@@ -244,7 +250,6 @@ private:
   /// Takes back all offsets from `first` on, and asks the shard where to
   /// continue. Earlier entries may still be committed.
   void refused(log_offset first, const caf::error& why) {
-    appends_.settle_entry();
     if (!is_ready_)
       return; // Its appends were refused with an earlier entry.
     appends_.refuse_from(first, retryable_if_safe(why));

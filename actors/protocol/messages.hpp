@@ -193,6 +193,9 @@ struct shared_bytes {
 struct proposed {
   raft_index index;
   log_time stored_at; ///< Wall time written in the entry.
+  /// Commits wait for the network, and the shard has room for more entries.
+  /// Never sent to another node.
+  bool wants_more = false;
 };
 
 /// Where a channel stands in its shard's applied state.

@@ -28,8 +28,9 @@ public:
   const storage::shard_state& state() const { return state_; }
 
   /// Takes the committed entries out of the log, and answers their proposers.
+  /// @param wants_more for the answers, as in `proposed`
   /// @returns whether the state has changed, and the actor goes on
-  bool apply_committed(entry_window& log) {
+  bool apply_committed(entry_window& log, bool wants_more) {
     std::vector<storage::row_change> rows;
     if (log.below() < driver_.visible())
       rows.reserve(driver_.visible() - log.below() + 1);
@@ -37,7 +38,7 @@ public:
     while (log.below() < driver_.visible()) {
       auto x = log.pop();
       if (state_.applied() < log.below())
-        apply(log, x, rows);
+        apply(log, x, rows, wants_more);
       if (host_.has_failed())
         return false;
     }
@@ -178,7 +179,7 @@ private:
   }
 
   void apply(entry_window& log, entry_window::entry& x,
-             std::vector<storage::row_change>& rows) {
+             std::vector<storage::row_change>& rows, bool wants_more) {
     auto index = log.below();
     const auto& payload = *x.record.payload;
     note_garbage(payload);
@@ -197,7 +198,7 @@ private:
     if (x.promise) {
       stats_.commit_duration.record(
         static_cast<uint64_t>(host_.now_us() - x.proposed_us));
-      log.answer(x, proposed{index, stored_at});
+      log.answer(x, proposed{index, stored_at, wants_more});
     }
   }
 

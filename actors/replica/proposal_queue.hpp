@@ -62,11 +62,13 @@ public:
   }
 
   /// Takes out as many as the log has room for.
-  std::vector<entry_window::entry> take(const entry_window& log) {
+  std::vector<entry_window::entry> take(const entry_window& log,
+                                        size_t entries_max
+                                        = limits::shard_inflight_entries_max) {
     std::vector<entry_window::entry> next;
     auto bytes = log.inflight_bytes();
     for (auto n = log.last() - log.below();
-         !empty() && n < limits::shard_inflight_entries_max
+         !empty() && n < entries_max
          && (n == 0 || bytes < limits::shard_inflight_bytes_max);
          ++n) {
       auto& [payload, promise] = queue_.front();

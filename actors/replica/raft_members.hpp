@@ -40,8 +40,8 @@ public:
     if (is_alone() || driver_.role() != storage::raft_role::leader)
       return target;
     // A voter for which the full disk has no room gets a copy instead.
-    auto distance = is_disk_full ? limits::shard_inflight_entries_max
-                                 : wiring_.start_distance;
+    auto distance
+      = is_disk_full ? limits::shard_newest_entries : wiring_.start_distance;
     for (const auto& x : servers()) {
       if (x.id == wiring_.server)
         continue;

@@ -48,13 +48,34 @@ public:
     for (; !x.parts.empty() && x.parts.front().last <= match;
          x.parts.pop_front())
       x.unconfirmed_bytes -= x.parts.front().bytes;
-    // A window that is mostly unused says nothing about the link.
-    if (stamp_us != 0 && (x.sent < x.end || before >= x.window.bytes() / 2))
-      x.window.on_arrival(before - x.unconfirmed_bytes,
-                          (clock_us(*self_) - static_cast<int64_t>(stamp_us))
-                            / 1'000);
+    if (stamp_us != 0) {
+      auto round_trip_us = clock_us(*self_) - static_cast<int64_t>(stamp_us);
+      // A late answer to entries may have waited for the disk, or behind
+      // others.
+      if (before == 0 || round_trip_us < far_round_trip_us)
+        x.is_near = round_trip_us < far_round_trip_us;
+      // A window that is mostly unused says nothing about the link.
+      if (x.sent < x.end || before >= x.window.bytes() / 2)
+        x.window.on_arrival(before - x.unconfirmed_bytes,
+                            round_trip_us / 1'000);
+    }
     x.sent = std::max(x.sent, match);
     send_more(x);
+  }
+
+  /// Whether a commit waits mostly for the network.
+  bool is_majority_far(const std::vector<storage::raft_server>& servers) const {
+    size_t voters = 0;
+    size_t far = 0;
+    for (const auto& server : servers) {
+      if (server.role != storage::raft_server_role::voter)
+        continue;
+      ++voters;
+      auto x = feeds_.find(server.id);
+      if (x != feeds_.end() && (!x->second.is_near || x->second.is_broken))
+        ++far;
+    }
+    return 2 * far >= voters;
   }
 
   void step_down() { feeds_.clear(); }
@@ -77,6 +98,8 @@ private:
   static constexpr uint64_t entry_overhead_bytes = 64;
   /// With several parts, the link stays busy while the first is confirmed.
   static constexpr uint64_t parts_per_window = 8;
+  /// Several syncs of a good disk fit into this time.
+  static constexpr int64_t far_round_trip_us = 1'500;
 
   /// The entries for one follower since libraft has last gone back in the log.
   struct feed {
@@ -93,6 +116,7 @@ private:
     uint64_t unconfirmed_bytes = 0;
     bool is_broken = true; ///< It begins again with the driver's next append.
     bool is_reading = false;
+    bool is_near = false;
   };
 
   bool can_continue(const feed& x) const {
@@ -217,10 +241,9 @@ private:
       stamp = contact_.stamp_us;
     else if (message.kind == raft_message_kind::vote)
       message.flag = message.flag && message.term <= asked_to_lead_in_ + 1;
-    auto bytes
-      = std::make_shared<std::string>(1, static_cast<char>(peer_message::raft));
-    bytes->append(storage::encode(
-      {wiring_.shard, wiring_.server, to, stamp, std::move(message)}));
+    auto bytes = std::make_shared<std::string>(storage::encode(
+      {wiring_.shard, wiring_.server, to, stamp, std::move(message)},
+      {static_cast<char>(peer_message::raft)}));
     return wiring_.outlet->send(storage::node_of(to), std::move(bytes));
   }
 

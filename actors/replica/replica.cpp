@@ -5,6 +5,7 @@
 
 #include "actors/replica/replica_state.hpp"
 
+#include "actors/cluster/fitness.hpp"
 #include "actors/replica/trim_pause.hpp"
 
 namespace eventd::actors {
@@ -70,9 +71,15 @@ bool replica_state::are_trims_paused() const {
   });
 }
 
+size_t replica_state::inflight_entries_max() const {
+  static_assert(limits::shard_inflight_entries_max < caught_up_lag_max);
+  return host_.is_disk_full() ? limits::shard_newest_entries
+                              : limits::shard_inflight_entries_max;
+}
+
 void replica_state::pump() {
   if (!queue_.empty() && !is_handing_over())
-    if (auto next = queue_.take(log_); !next.empty())
+    if (auto next = queue_.take(log_, inflight_entries_max()); !next.empty())
       submit(std::move(next));
 }
 
@@ -139,7 +146,9 @@ caf::result<caf::unit_t> replica_state::commit_cursor(cursor_commit x) {
 void replica_state::advance() {
   if (host_.has_failed() || loading_)
     return;
-  if (applier_.apply_committed(log_)) {
+  auto wants_more = sender_.is_majority_far(members_.servers())
+                    && log_.last() - log_.below() < inflight_entries_max() / 2;
+  if (applier_.apply_committed(log_, wants_more)) {
     if (!ready_ && barrier_.value != 0 && state_.applied() >= barrier_) {
       ready_ = true;
       renew_lease();

@@ -30,6 +30,7 @@ private:
   // -- replica.cpp: requests, and committed entries
   caf::result<proposed> propose(shared_bytes payload);
   bool are_trims_paused() const;
+  size_t inflight_entries_max() const;
   void pump();
   /// What the driver refuses is answered to the promise, too.
   result<void> submit(std::vector<entry> xs);

@@ -56,7 +56,7 @@ public:
                             : std::max(reclaim_bytes_min,
                                        live_bytes_ / reclaim_live_divisor);
     if (garbage_bytes_ >= worth
-        || (is_full && applied - start >= limits::shard_inflight_entries_max))
+        || (is_full && applied - start >= limits::shard_newest_entries))
       return move{applied, true};
     if (applied - start > distance_ + distance_ / start_step_divisor)
       return move{raft_index{applied.value - distance_}};
@@ -88,7 +88,7 @@ private:
 
   /// The Raft start moves in steps of this share of its distance, so that its
   /// synced row is not written for every entry. On a full disk it follows the
-  /// end itself, in steps of `limits::shard_inflight_entries_max`.
+  /// end itself, in steps of `limits::shard_newest_entries`.
   static constexpr uint64_t start_step_divisor = 8;
 
   /// Bytes between two marks that find the index at a distance in bytes.

@@ -29,8 +29,12 @@ inline constexpr size_t entry_bytes_max = size_t{1} << 20;
 
 /// Entries proposed and not yet committed, per shard. libraft counts entries,
 /// not bytes, so both are ours. Past it a proposal waits in the shard's queue.
-inline constexpr size_t shard_inflight_entries_max = 64;
+inline constexpr size_t shard_inflight_entries_max = 512;
 inline constexpr size_t shard_inflight_bytes_max = size_t{16} << 20;
+
+/// The end of a log that a full disk leaves alone, because a healthy follower
+/// may still need it. So no more entries are in flight then.
+inline constexpr size_t shard_newest_entries = 64;
 
 /// Proposals that wait in one shard's queue. Past it: `ec::overloaded`.
 inline constexpr size_t shard_queue_bytes_max = size_t{64} << 20;
@@ -48,8 +52,10 @@ inline constexpr size_t joined_bytes_max = size_t{128} << 10;
 inline constexpr size_t joined_body_bytes_max = size_t{16} << 10;
 
 /// Entries one channel has proposed at a time; while they are on their way the
-/// requests that arrive are joined into the next.
+/// requests that arrive are joined into the next. While the followers are far
+/// away, further entries may follow up to these bytes.
 inline constexpr size_t channel_inflight_entries_max = 4;
+inline constexpr size_t channel_inflight_bytes_max = size_t{4} << 20;
 
 /// Events just written that readers find in memory, per node. Past it the
 /// oldest leave; RocksDB has them.

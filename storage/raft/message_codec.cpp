@@ -42,10 +42,9 @@ bool is_known_entry(uint8_t type) {
 
 } // namespace
 
-std::string encode(const raft_packet& x) {
+std::string encode(const raft_packet& x, std::string out) {
   const auto& m = x.message;
-  std::string out;
-  out.reserve(size_of(x));
+  out.reserve(out.size() + size_of(x));
   put_varint(out, x.shard.value);
   put_fixed(out, x.from);
   put_fixed(out, x.to);

@@ -24,7 +24,8 @@ struct raft_packet {
 };
 
 /// Bytes of protocol version 1. The link below checks them against damage.
-std::string encode(const raft_packet& x);
+/// @param out the bytes that go before it
+std::string encode(const raft_packet& x, std::string out = {});
 
 /// `message.peer` is the sender. The payloads are copied.
 /// @errors `ec::corrupt_record`: not what `encode` makes

@@ -15,7 +15,7 @@ namespace {
 
 /// A file is worth rewriting even if its last few entries, fewer than so many,
 /// lie above the Raft start: the newest file always has some.
-constexpr uint64_t last_entries = limits::shard_inflight_entries_max;
+constexpr uint64_t last_entries = limits::shard_newest_entries;
 
 /// Removes log records that `reclaim_rules` gives up.
 class log_filter : public rocksdb::CompactionFilter {

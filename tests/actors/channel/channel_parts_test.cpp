@@ -120,8 +120,35 @@ TEST_CASE_METHOD(pipeline_world,
     push(append_of("d"));
   }
   SECTION("until the other is settled") {
-    appends.settle_entry();
+    appends.settle_entry(0);
   }
+  CHECK(appends.should_propose());
+}
+
+TEST_CASE_METHOD(pipeline_world,
+                 "bytes limit the entries in flight while the shard wants more",
+                 "[actors][channel]") {
+  auto [wants_more, data_bytes, most]
+    = GENERATE(table<bool, size_t, size_t>({{false, 1, 4},
+                                            {true, 1, 128},
+                                            {true, 256 << 10, 16},
+                                            {true, 2 << 20, 4}}));
+  CAPTURE(wants_more, data_bytes);
+  auto offer = [&] {
+    window.forget_from(log_offset{0});
+    push(append_of("a", data_bytes));
+    return appends.should_propose();
+  };
+  REQUIRE(offer());
+  auto bytes = appends.next_entry({}).size();
+  appends.settle_entry(bytes, wants_more);
+  size_t entries = 0;
+  for (; entries <= most && offer(); ++entries)
+    propose();
+  CHECK(entries == most);
+  CHECK(appends.expected_bytes() - appends.waiting_bytes()
+        == (wants_more ? most * bytes : 0));
+  appends.settle_entry(bytes, wants_more);
   CHECK(appends.should_propose());
 }
 

@@ -75,3 +75,44 @@ TEST_CASE_METHOD(
   CHECK(longest_wait_ms < 400);
   check_alive();
 }
+
+TEST_CASE_METHOD(replica_group,
+                 "a shard wants more entries while its majority is far away",
+                 "[actors][replica][group]") {
+  auto& leader = elect();
+  std::deque<storage::raft_packet> link;
+  std::vector<replica_node*> far;
+  passes = [&](const storage::raft_packet& x) {
+    auto is_near = std::ranges::count(far, x.from, &replica_node::id) == 0;
+    if (!is_near)
+      link.push_back(x);
+    return is_near;
+  };
+  auto pass_round_trips = [&] {
+    for (int i = 0; i < 40; ++i) {
+      auto arriving = std::exchange(link, {});
+      advance(10);
+      for (const auto& x : arriving)
+        leader.receive(x);
+    }
+  };
+  auto wants_more = [&](size_t entries) {
+    pass_round_trips();
+    auto first = put(leader, "k");
+    while (--entries > 0)
+      put(leader, "k");
+    pass_round_trips();
+    REQUIRE(first.code() == ec::none);
+    return first.value().wants_more;
+  };
+  CHECK_FALSE(wants_more(1));
+  far.push_back(&other(leader));
+  CHECK_FALSE(wants_more(1));
+  far.push_back(&other(leader, 1));
+  CHECK(wants_more(1));
+  CHECK_FALSE(wants_more(limits::shard_inflight_entries_max / 2));
+  far.clear();
+  CHECK_FALSE(wants_more(1));
+  passes = nullptr;
+  check_alive();
+}
