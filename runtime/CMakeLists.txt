@@ -26,6 +26,7 @@ eventd_module(NAME runtime
   PRECOMPILED
   HOT "(text|cloudevents)/|bus/(append_joiner|bridge|bus)\\.cpp"
     "(http|server)/|net/(server_socket|request_head|response|framing|io_actor)"
+    "schedule/(io_loop|run_queue)|cluster/(acceptor|dialer|frame|link_stream|outbox)"
   JOIN "(config|observe|api|access|backup)/" "(engine|file|podnet|program)/"
     "(schedule|net|delivery|host|cluster)/"
     "(bus|serving|console|websocket|session|rancher)/" "(rest|kube)/")

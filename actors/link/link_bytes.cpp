@@ -11,6 +11,7 @@
 #include <caf/binary_deserializer.hpp>
 #include <caf/binary_serializer.hpp>
 
+#include "actors/link/short_forms.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -47,6 +48,8 @@ failure unreadable_message(const char* what) {
 
 bool put_message(caf::actor_system& system, std::string& out, call_name call,
                  call_part part, caf::message x, uint32_t version) {
+  if (version >= short_forms_protocol && put_short_form(out, x))
+    return true;
   auto tail = to_wire(call, part, x, version);
   std::vector<char> bytes;
   caf::binary_serializer sink{system, bytes};
@@ -58,6 +61,10 @@ bool put_message(caf::actor_system& system, std::string& out, call_name call,
 
 result<caf::message> read_message(caf::actor_system& system,
                                   std::string_view& bytes) {
+  if (auto known = read_short_form(bytes)) {
+    bytes = {};
+    return std::move(*known);
+  }
   caf::message x;
   caf::binary_deserializer source{system, bytes.data(), bytes.size()};
   // `source(x)` swallows all errors in CAF 0.17.6.

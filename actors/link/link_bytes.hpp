@@ -23,7 +23,7 @@ failure unreadable_message(const char* what);
 bool put_message(caf::actor_system& system, std::string& out, call_name call,
                  call_part part, caf::message x, uint32_t version);
 
-/// Reads what CAF has written, and leaves the tail in `bytes`.
+/// Reads what `put_message` has written, and leaves the tail in `bytes`.
 /// @errors `ec::corrupt_record`
 result<caf::message> read_message(caf::actor_system& system,
                                   std::string_view& bytes);

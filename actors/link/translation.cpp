@@ -345,6 +345,9 @@ std::string to_wire(call_name call, call_part part, caf::message& x,
 
 result<void> from_wire(call_name call, call_part part, caf::message& x,
                        std::string_view tail) {
+  // The most frequent call needs no translation.
+  if (call.target == call_target::channel && call.verb == atom::append::value)
+    return {};
   if (const auto* verb = wire_verb_of(call); verb && part == call_part::request)
     x.get_mutable_as<caf::atom_value>(0) = verb->own;
   if (auto codec = codec_of(call, part); codec.read != nullptr)

@@ -18,7 +18,7 @@
 
 namespace eventd::runtime {
 
-constexpr uint32_t current_protocol = 11;
+constexpr uint32_t current_protocol = 12;
 const uint32_t protocol_version_max = EVENTD_PROTOCOL_MAX;
 const uint32_t protocol_version_min = EVENTD_PROTOCOL_MIN;
 

@@ -10,11 +10,13 @@
 
 #include "actors/link/link_bytes.hpp"
 #include "actors/link/older_nodes.hpp"
+#include "actors/link/short_forms.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/workload_interfaces.hpp"
 #include "storage/model/bytes.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 #include "tests/fixtures/print.hpp"
+#include "tests/fixtures/test_events.hpp"
 
 namespace eventd::actors {
 
@@ -419,6 +421,35 @@ TEST_CASE_METHOD(wire_world, "a renamed verb keeps its name between nodes",
   CHECK(check(reader, atom::fetch_v, caf::atom("fetch"),
               state_request{shard_id{1}, 2, 3})
         == released(atom::fetch_v, shard_id{1}, uint64_t{2}, uint64_t{3}));
+}
+
+TEST_CASE_METHOD(wire_world,
+                 "a publish and its answer are short, except for older nodes",
+                 "[actors][link][versions]") {
+  using namespace std::string_literals;
+  call = {call_target::channel, atom::append::value};
+  std::string records;
+  tests::add_event(records, "a", "1");
+  tests::add_event(records, "b", "2");
+  auto check
+    = [&](call_part part, const caf::message& x, const std::string& form) {
+        CHECK(bytes(part, x, short_forms_protocol) == form);
+        auto old = bytes(part, x, short_forms_protocol - 1);
+        CHECK(old.starts_with('\0'));
+        CHECK(bytes(part, read_short_form(form).value(), 1) == old);
+        CHECK_FALSE(read_short_form(form + 'x').has_value());
+        for (size_t n = 0; n < form.size(); ++n) {
+          std::string_view cut{form.data(), n};
+          CHECK(read_message(system, cut).error() == ec::corrupt_record);
+        }
+      };
+  joined_append both{tests::open_events(records, 2), {1, 1}};
+  check(call_part::request, caf::make_message(atom::append_v, both),
+        "\xf0\2" + wire_text({records}) + "\2\1\1");
+  std::vector<append_result> results{{log_offset{129}, 2, 3},
+                                     {{}, 0, 1, {}, false}};
+  check(call_part::answer, caf::make_message(results),
+        "\xf1\2\x81\1\2\3\1\0\0\1\0"s);
 }
 
 } // namespace eventd::actors

@@ -1,0 +1,32 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <caf/message.hpp>
+
+/// A forwarded publish and its answer do not go through CAF's serialiser, which
+/// writes and looks up the name of each type. All numbers are varints:
+///
+///     append:  [byte 0xf0][events][records, as a string][size of a request]...
+///     results: [byte 0xf1]([first][stored][duplicates][has an offset])...
+///
+/// Each list begins with its length. CAF begins a message with the byte 0.
+/// Threads: any.
+namespace eventd::actors {
+
+/// The first protocol version that reads them.
+inline constexpr uint32_t short_forms_protocol = 12;
+
+/// Returns false, and appends nothing, if the message has no short form.
+bool put_short_form(std::string& out, const caf::message& x);
+
+/// Returns nothing unless the bytes are exactly one short form.
+std::optional<caf::message> read_short_form(std::string_view bytes);
+
+} // namespace eventd::actors
