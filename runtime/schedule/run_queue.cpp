@@ -25,8 +25,10 @@ constexpr std::chrono::microseconds quick_disk_time_max{1'000};
 constexpr size_t messages_per_turn = 64;
 
 /// Other actors go before the blocker, because they may add to its write, and
-/// because they would need another thread afterwards. But only so many.
-constexpr size_t overtakers_max = 16;
+/// because they would need another thread afterwards. So many always may, and
+/// further ones for this time, which is enough for a hundred channels.
+constexpr size_t overtakers_min = 16;
+constexpr std::chrono::microseconds overtaking_time_max{500};
 
 /// Workers beyond the width: one for the blocker, and one to replace a thread
 /// that is late.
@@ -133,10 +135,16 @@ void run_queue::work(lock& held, runner me) {
     watchdog_.notify_all();
 }
 
+bool run_queue::admit_overtaker() {
+  if (++overtakers_ == overtakers_min)
+    overtaking_ends_ = clock::now() + overtaking_time_max;
+  return overtakers_ <= overtakers_min || clock::now() < overtaking_ends_;
+}
+
 caf::resumable* run_queue::take(runner& me) {
   if (stops_)
     return nullptr;
-  if (blocking_job_ && (jobs_.empty() || ++overtakers_ > overtakers_max)) {
+  if (blocking_job_ && (jobs_.empty() || !admit_overtaker())) {
     if (!std::exchange(me.may_block, me.guest == nullptr))
       return nullptr;
     overtakers_ = 0;

@@ -95,6 +95,7 @@ private:
 
   void serve();
   void work(lock& held, runner me);
+  bool admit_overtaker();
   caf::resumable* take(runner& me);
   void run(lock& held, runner& me, caf::resumable* job);
   void push(caf::resumable* job);
@@ -116,7 +117,8 @@ private:
   std::deque<caf::resumable*> jobs_;
   caf::resumable* blocking_job_ = nullptr; ///< The blocker, if it is runnable.
   size_t overtakers_ = 0;                  ///< Jobs taken while it has waited.
-  clock::duration disk_time_{};            ///< Its longest recent turn.
+  clock::time_point overtaking_ends_;
+  clock::duration disk_time_{}; ///< Its longest recent turn.
   size_t running_ = 0; ///< Threads that will soon take a job if there is one.
   std::vector<runner*> runners_;
   std::vector<sleeper*> sleepers_; ///< The last has the warmest cache.

@@ -221,6 +221,31 @@ TEST_CASE("a turn without a sync does not make a slow disk count as quick",
   queue->stop();
 }
 
+TEST_CASE("actors that never rest go before a write, but not for ever",
+          "[schedule]") {
+  struct busy_job final : caf::resumable {
+    resume_result resume(caf::execution_unit*, size_t) override {
+      ++turns;
+      return resume_later;
+    }
+    void intrusive_ptr_add_ref_impl() override {}
+    void intrusive_ptr_release_impl() override {}
+    int turns = 0;
+  } busy;
+  auto queue = std::make_shared<run_queue>(nullptr, 1);
+  idle_volunteer me;
+  one_job write;
+  int turns_before = -1;
+  write.work = [&] { turns_before = busy.turns; };
+  queue->let_block(&write);
+  queue->exec_later(&write);
+  queue->exec_later(&busy);
+  for (int i = 0; i < 100 && turns_before < 0; ++i)
+    queue->help(me, true);
+  CHECK(turns_before >= 16);
+  queue->stop();
+}
+
 TEST_CASE("a stopped queue hands back the actors that did not run",
           "[schedule]") {
   auto queue = std::make_shared<run_queue>(nullptr, 1);
