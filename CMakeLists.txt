@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.24)
-project(eventd VERSION 0.11.0 LANGUAGES C CXX)
+project(eventd VERSION 0.12.0 LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -11,6 +11,8 @@ set(CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/tools/cmake)
 
 option(EVENTD_WARNINGS_AS_ERRORS "Treat warnings as errors" ON)
 option(EVENTD_UNITY "Compile several sources as one" ON)
+set(EVENTD_PROFILE "" CACHE STRING
+  "For tools/build-with-profile: generate, or the path of a profile")
 set(EVENTD_SANITIZE "" CACHE STRING "Sanitizers: address,undefined or thread")
 
 # Without the sloppiness, ccache stores nothing that uses a precompiled header.

@@ -40,6 +40,12 @@ function(eventd_hot target)
   target_compile_options(${target} PRIVATE
     $<$<CONFIG:Dev>:-O1>
     $<${eventd_has_lto}:-flto=thin>)
+  if(EVENTD_PROFILE STREQUAL "generate")
+    target_compile_options(${target} PRIVATE -fprofile-generate)
+    target_link_options(eventd_rules INTERFACE -fprofile-generate)
+  elseif(EVENTD_PROFILE)
+    target_compile_options(${target} PRIVATE -fprofile-use=${EVENTD_PROFILE})
+  endif()
 endfunction()
 
 # eventd_hot_first(TARGET MODULE…): for the programs that link TARGET.
