@@ -194,8 +194,7 @@ struct proposed {
   raft_index index;
   log_time stored_at; ///< Wall time written in the entry.
   /// Commits wait for the network, and the shard has room for more entries.
-  /// Never sent to another node.
-  bool wants_more = false;
+  bool wants_more = false; ///< Not sent to the other nodes.
 };
 
 /// Where a channel stands in its shard's applied state.

@@ -117,14 +117,24 @@ task<> channel_feed::run(feed_place at) {
   add(at, staying);
 }
 
+result<void> check_same_log(const result<actors::read_result>& page,
+                            incarnation epoch,
+                            std::optional<uint32_t> partition) {
+  // Only an engine's log can become shorter within an epoch.
+  if (page ? page->epoch != epoch
+           : page.error() == ec::offset_out_of_range && !partition)
+    return failure{ec::epoch_mismatch, "the channel was created again",
+                   "epoch"};
+  return {};
+}
+
 task<result<channel_feed::page_ptr>> channel_feed::read(const feed_place& at) {
   actors::read_request what{at.next, page_events_max, page_bytes_max};
   auto found = co_await bus_.read(at.channel, what, at.index);
+  if (auto same = check_same_log(found, at.epoch, at.partition); !same)
+    co_return same.error();
   if (!found)
     co_return found.error();
-  if (found->epoch != at.epoch)
-    co_return failure{ec::epoch_mismatch, "the channel was created again",
-                      "epoch"};
   co_return std::make_shared<feed_page>(std::move(*found), at.partition);
 }
 

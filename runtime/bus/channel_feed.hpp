@@ -63,6 +63,12 @@ private:
   size_t bytes_ = 0;
 };
 
+/// Checks the answer to a read from an offset that was valid in `epoch`.
+/// @errors `ec::epoch_mismatch` if another incarnation has answered
+result<void> check_same_log(const result<actors::read_result>& page,
+                            incarnation epoch,
+                            std::optional<uint32_t> partition);
+
 /// The position of a live reader.
 struct feed_place {
   std::string channel; ///< As `found_log::key`.

@@ -81,7 +81,8 @@ private:
   incarnation epoch_;
   log_offset earliest_;
   log_offset end_;
-  log_offset next_; ///< First offset not yet answered.
+  log_offset first_end_; ///< When the read began.
+  log_offset next_;      ///< First offset not yet answered.
   log_offset stop_{~uint64_t{0}};
   uint64_t left_ = ~uint64_t{0}; ///< Events that may still be answered.
   std::string text_;
@@ -102,7 +103,7 @@ task<result<void>> read_job::resolve() {
   index_ = log->index;
   epoch_ = status.info.epoch;
   earliest_ = status.earliest;
-  end_ = status.end;
+  first_end_ = end_ = status.end;
   known_ = true;
   auto begin = query_.from;
   if (resumes_ && status.info.in_memory && *query_.epoch != epoch_.value) {
@@ -144,8 +145,9 @@ task<result<void>> read_job::resolve() {
 
 /// Reads one piece more into `text_`; answers whether there was any.
 task<result<bool>> read_job::next_piece() {
-  // Events that have come since the read began are not worth a round trip.
-  if (is_full() || (index_ && next_ == end_ && query_.wait_ms == 0))
+  // Far from the leader, a read would never catch up with steady publishers.
+  // The status of an engine's log may be old, so such a read goes on.
+  if (is_full() || (next_ >= first_end_ && query_.wait_ms == 0 && !partition_))
     co_return false;
   actors::read_request what;
   what.from = next_;
@@ -154,18 +156,18 @@ task<result<bool>> read_job::next_piece() {
                         stop_ - next_, limits::read_events_max}));
   what.bytes_max = limits::read_chunk_bytes_max;
   auto page = co_await bus_.read(channel_, what, index_);
+  if (auto same = check_same_log(page, epoch_, partition_); !same)
+    co_return same.error();
   if (!page) {
     // Retention went by between the look and the read: "earliest" moves on.
     if (page.error() == ec::offset_trimmed && page.error().offset
         && query_.from.what == position::kind::earliest && next_ == earliest_) {
       earliest_ = next_ = log_offset{*page.error().offset};
+      first_end_ = std::max(first_end_, next_ + 1);
       co_return co_await next_piece();
     }
     co_return page.error();
   }
-  if (page->epoch != epoch_)
-    co_return failure{ec::epoch_mismatch, "the channel was created again",
-                      "epoch"};
   auto moved = page->next > next_;
   auto is_taken = co_await take_all(*page);
   if (!is_taken)

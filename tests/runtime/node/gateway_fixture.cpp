@@ -97,6 +97,10 @@ fake_channel(fake_channel_self self, std::shared_ptr<fake_log> log) {
       out.earliest = log_offset{log->earliest};
       out.end = log_offset{log->end()};
       out.epoch = incarnation{log->epoch};
+      if (log->late_events > 0) {
+        --log->late_events;
+        log->events.emplace_back(make_event("late")).first_offset = out.end;
+      }
       return out;
     },
     [log](atom::locate, log_time at) -> caf::result<log_offset> {

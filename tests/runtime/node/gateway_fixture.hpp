@@ -55,6 +55,7 @@ struct fake_log {
   bool in_memory = false;
   std::optional<failure> refusal; ///< Answer every append with it.
   std::optional<failure> read_refusal;
+  size_t late_events = 0; ///< One of them arrives after each read.
   uint32_t duplicates = 0;
   std::promise<void> waiting; ///< Set when the first waiter came.
   bool has_waiter = false;

@@ -39,6 +39,22 @@ TEST_CASE_METHOD(gateway_fixture,
   CHECK(out.header("eventd-epoch") == "7");
 }
 
+TEST_CASE_METHOD(gateway_fixture, "a read does not chase steady publishers",
+                 "[gateway][read]") {
+  store(5);
+  log->late_events = 100;
+  CHECK(count(get(events).body) == 5);
+}
+
+TEST_CASE_METHOD(gateway_fixture,
+                 "a log that becomes shorter during a read is another log",
+                 "[gateway][read]") {
+  store(5);
+  log->read_refusal = failure{ec::offset_out_of_range, "beyond the end"};
+  CHECK(get(events + "?from=3").status == 410);
+  CHECK(get(events + "?from=6").status == 416);
+}
+
 TEST_CASE_METHOD(gateway_fixture, "limit, from and to choose the events",
                  "[gateway][read]") {
   store(1'500);
