@@ -81,8 +81,8 @@ private:
   incarnation epoch_;
   log_offset earliest_;
   log_offset end_;
-  log_offset first_end_; ///< When the read began.
-  log_offset next_;      ///< First offset not yet answered.
+  std::optional<log_offset> enough_; ///< No piece begins here or later.
+  log_offset next_;                  ///< First offset not yet answered.
   log_offset stop_{~uint64_t{0}};
   uint64_t left_ = ~uint64_t{0}; ///< Events that may still be answered.
   std::string text_;
@@ -103,7 +103,11 @@ task<result<void>> read_job::resolve() {
   index_ = log->index;
   epoch_ = status.info.epoch;
   earliest_ = status.earliest;
-  first_end_ = end_ = status.end;
+  end_ = status.end;
+  // Far from the leader, a read would never catch up with steady publishers.
+  // The status of an engine's log may be old, so such a read goes on.
+  if (query_.wait_ms == 0 && format_ != read_format::sse && !partition_)
+    enough_ = end_;
   known_ = true;
   auto begin = query_.from;
   if (resumes_ && status.info.in_memory && *query_.epoch != epoch_.value) {
@@ -145,9 +149,7 @@ task<result<void>> read_job::resolve() {
 
 /// Reads one piece more into `text_`; answers whether there was any.
 task<result<bool>> read_job::next_piece() {
-  // Far from the leader, a read would never catch up with steady publishers.
-  // The status of an engine's log may be old, so such a read goes on.
-  if (is_full() || (next_ >= first_end_ && query_.wait_ms == 0 && !partition_))
+  if (is_full() || (enough_ && next_ >= *enough_))
     co_return false;
   actors::read_request what;
   what.from = next_;
@@ -163,7 +165,8 @@ task<result<bool>> read_job::next_piece() {
     if (page.error() == ec::offset_trimmed && page.error().offset
         && query_.from.what == position::kind::earliest && next_ == earliest_) {
       earliest_ = next_ = log_offset{*page.error().offset};
-      first_end_ = std::max(first_end_, next_ + 1);
+      if (enough_)
+        enough_ = std::max(*enough_, next_ + 1);
       co_return co_await next_piece();
     }
     co_return page.error();

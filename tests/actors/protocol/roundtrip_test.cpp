@@ -71,6 +71,8 @@ T with_local_fields(T x) {
     x.replay = replay_spec{filled<replay_range>(), "through"};
     x.retention_age_ms = 1;
   }
+  if constexpr (requires { x.wants_more; })
+    x.wants_more = true;
   if constexpr (requires { x.needed; })
     x.needed = log_offset{1};
   if constexpr (requires { x.keep_from; }) {
