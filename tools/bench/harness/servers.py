@@ -58,9 +58,14 @@ class Server:
     def launch(self):
         self.process = self.stage.start(self.argv, f"{self.name}.log")
 
+    def check_alive(self):
+        if self.process.poll() is None:
+            return True
+        log = (self.stage.path / f"{self.name}.log").read_text(errors="replace")
+        raise Failed(f"{self.name} ended before it was ready: {log[-600:]!r}")
+
     def wait_ready(self):
-        wait_for(self.name, self.is_ready,
-                 lambda: self.process.poll() is None, limit_s=600,
+        wait_for(self.name, self.is_ready, self.check_alive, limit_s=600,
                  pause_s=0.002)
 
     def start(self):
@@ -222,7 +227,7 @@ class Network:
         node.launch()
         if self.round_trip_ms:
             wait_for(node.name, lambda: sockets(self.own[n], LISTENING),
-                     lambda: node.process.poll() is None, pause_s=0.05)
+                     node.check_alive, pause_s=0.05)
             Server(self.stage, "delay", self.dialed[n], [
                 self.bin_dir / "eventd-bench", "delay", "--listen",
                 self.dialed[n], "--to", self.own[n], "--round-trip",

@@ -2,9 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Processes and folders of one measurement: nothing of them outlives it."""
 
+import contextlib
 import ctypes
+import itertools
 import os
 import pathlib
+import random
 import re
 import shutil
 import signal
@@ -17,6 +20,9 @@ import time
 PR_SET_PDEATHSIG = 1
 CONNECTED, LISTENING = "01", "0A"  # States in /proc/net/tcp.
 LIBC = ctypes.CDLL(None)
+# Below the ports that Linux gives to outgoing connections, which could take one
+# before its server has started.
+PORTS = itertools.cycle(random.sample(range(28_000, 32_000), 4_000))
 
 
 class Failed(Exception):
@@ -32,9 +38,11 @@ def _die_with_parent():
 
 
 def free_port(host="127.0.0.1"):
-    with socket.socket() as probe:
-        probe.bind((host, 0))
-        return probe.getsockname()[1]
+    for port in itertools.islice(PORTS, 1_000):
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind((host, port))
+            return port
+    raise Failed(f"there is no free port at {host}")
 
 
 def sockets(address, state):
