@@ -225,6 +225,7 @@ TEST_CASE_METHOD(gateway_fixture,
 TEST_CASE_METHOD(gateway_fixture,
                  "an EventSource that may come again is told when",
                  "[gateway][read]") {
+  store(1);
   for (auto code : {ec::not_leader, ec::unreachable, ec::timeout,
                     ec::overloaded, ec::shutting_down}) {
     INFO(name_of(code));
