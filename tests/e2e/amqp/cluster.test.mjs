@@ -10,11 +10,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ledWithout, settled } from '../support/cluster.mjs';
 import { soakOnly, usualOrLong } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 import { numbered, startScenes, stop, texts } from './amqp_scene.mjs';
 
 const pause = (ms) => async (node) => {
-  node.child.kill('SIGSTOP');
+  sendSignal(node.child, 'SIGSTOP');
   await sleep(ms);
   return () => node.child.kill('SIGCONT');
 };

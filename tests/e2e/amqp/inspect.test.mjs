@@ -11,6 +11,7 @@ import { run } from '../commands/command_tools.mjs';
 import { soakOnly, usualOrLong } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 import { launchChecking, startSecuredCluster } from '../support/secured.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 import { AmqpScene, deadTo, launchAmqp, numbered, startScenes, stop, texts, withAmqp } from './amqp_scene.mjs';
 
@@ -163,7 +164,7 @@ test('three secured nodes check both queues of a move, and know the holder after
 
   await (await ch.inbox('q', { consumerTag: 'slow' })).take(1);
   const { shard, oldestWaiting: { holder } } = await at.shows('q', { unacknowledged: 1 });
-  nodes[shard].child.kill('SIGSTOP');
+  sendSignal(nodes[shard].child, 'SIGSTOP');
   // The node may still answer until all its threads have stopped.
   const { items } = await until(() => at.get('connections'), { total: 2, missingNodes: [{ node: shard + 1 }] });
   await stop(nodes[shard]);

@@ -9,6 +9,7 @@ import { eventctl } from '../support/client_tools.mjs';
 import { ledWithout, settled } from '../support/cluster.mjs';
 import { soakOnly } from '../support/fixture.mjs';
 import { has, pluck, range } from '../support/inbox.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 import { numbered, startScenes, stop, texts } from './amqp_scene.mjs';
 
@@ -39,7 +40,7 @@ async function consumerOf(at, queue, options, declarer) {
 /** Stops the third node while `act` runs. */
 async function duringPause(scenes, act) {
   const { child } = scenes[2].node;
-  child.kill('SIGSTOP');
+  sendSignal(child, 'SIGSTOP');
   await act().finally(() => child.kill('SIGCONT'));
 }
 
@@ -51,7 +52,7 @@ for (const [signal, options] of [['SIGKILL', {}], ['SIGTERM', soakOnly], ['SIGST
     await sender.assertQueue('elsewhere', autoDelete);
     await old.inbox('elsewhere', exclusive);
     const bystander = await consumerOf(scenes[0], 'calls', autoDelete, old);
-    scenes[2].node.child.kill(signal);
+    sendSignal(scenes[2].node.child, signal);
     try {
       if (signal !== 'SIGSTOP')
         await old.news.next('closed');

@@ -16,6 +16,7 @@ import { has, until } from '../support/inbox.mjs';
 import { startMock } from '../support/kafka_server.mjs';
 import { Scene } from '../support/scene.mjs';
 import { newFolder, startSecured } from '../support/secured.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const client = join(root, 'tools/client-go');
 
@@ -73,7 +74,7 @@ test('the ingress builds outside the checkout, and goes on when its parts fail',
   for (const line of [/a1 has 1 routes/, /a2 has 1 routes/, /a3 failed: .*port 80 is in use/])
     await says(c1, line);
 
-  a2.kill('SIGSTOP');
+  sendSignal(a2, 'SIGSTOP');
   c1.kill('SIGKILL');
   await says(c2, /c2 sees \[a[13] a[13]\] a2 lease-expired/);
   await says(c2, /c2 leads/);

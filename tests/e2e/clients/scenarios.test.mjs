@@ -20,6 +20,7 @@ import { alsoInSoak, freePort, launch, notInSoak, soakOnly } from '../support/fi
 import { has, pluck, range, until } from '../support/inbox.mjs';
 import { channelRef } from '../support/scene.mjs';
 import { User, launchSecured, newFolder, replaceFile } from '../support/secured.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const oneNode = async (t) => [await launch(t)];
 
@@ -54,7 +55,7 @@ const nodeFails = (signal, victim, order) => async (trial, nodes, together) => {
   const { call } = await trial.keepBusy();
   await together(async () => {
     await settled(nodes[2]);
-    nodes[victim - 1].child.kill(signal);
+    sendSignal(nodes[victim - 1].child, signal);
   });
   await trial.flows();
   await trial.worker.ask('release');
@@ -224,7 +225,7 @@ const nodesRestart = (signal) => async (trial, nodes, together) => {
   if (!hasSession)
     await trial.join(standby, 'w2');
   const restart = (node) => together(async () => {
-    node.child.kill(signal);
+    sendSignal(node.child, signal);
     await node.ended;
     await node.start();
     if (nodes.length > 1)

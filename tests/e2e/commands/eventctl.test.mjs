@@ -13,6 +13,7 @@ import { text } from 'node:stream/consumers';
 import test from 'node:test';
 
 import { binDir, EventdNode, freePort, inTime, launch, startNode } from '../support/fixture.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const eventctl = (node, words) =>
   spawn(join(binDir, 'eventctl'), ['--server', node.url, ...words]);
@@ -83,7 +84,7 @@ test('watch and members --watch miss nothing in a restart', async (t) => {
 
   // They sleep through it, so that they must catch up afterwards.
   const both = [events.child, changes.child];
-  both.forEach((child) => child.kill('SIGSTOP'));
+  both.forEach((child) => sendSignal(child, 'SIGSTOP'));
   server.child.kill('SIGKILL');
   await server.ended;
   await server.start();

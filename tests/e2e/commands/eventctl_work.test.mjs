@@ -15,6 +15,7 @@ import { binDir, freePort, inTime, launch } from '../support/fixture.mjs';
 import { fits, has, pluck, until } from '../support/inbox.mjs';
 import { Scene, channelRef, event, events, onOneNode } from '../support/scene.mjs';
 import { newFolder, startSecured } from '../support/secured.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 /** A program whose `prints(pattern)` waits for a line, and `ends()` for its exit code. */
 function start(t, ...how) {
@@ -210,7 +211,7 @@ it('joins again after its lease has ended', async (s) => {
   await queue(s, events(1));
   const worker = await work(s, 'hold', '--lease 2');
   const pid = await worker.held();
-  worker.kill('SIGSTOP');
+  sendSignal(worker, 'SIGSTOP');
   await until(() => s.members(), { members: [] });
   worker.kill('SIGCONT');
   await stopped(pid);
@@ -270,7 +271,7 @@ test('eventctl work moves on from a frozen node within its lease', async (t) => 
   await queue(s, events(1));
   await worker.prints('done 0');
   const { revision } = await s.members();
-  nodes[0].child.kill('SIGSTOP');
+  sendSignal(nodes[0].child, 'SIGSTOP');
   await worker.prints(/trying another node/);
   await s.publish(events(1, 1));
   await worker.prints('done 1');

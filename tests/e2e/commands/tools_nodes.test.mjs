@@ -13,6 +13,7 @@ import { freePort, inTime, launch } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 import { Scene, event, events } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const closed = async () => ({ url: `http://127.0.0.1:${await freePort()}` });
 const listOf = (...nodes) => `--server ${pluck(nodes, 'url').join(',')}`;
@@ -42,7 +43,7 @@ test('a watch that lists again prints what was deleted meanwhile', async (t) => 
     `eventctl ${listOf(node)} get secrets -n npm -w --output-watch-events -o ${format}`));
   for (const watch of watches) {
     await watch.next({ line: /ADDED.*stays/ });
-    watch.child.kill('SIGSTOP');
+    sendSignal(watch.child, 'SIGSTOP');
   }
   // A restart makes the node forget its changes. The first one ends the streams.
   const restart = async (old) => {
@@ -159,7 +160,7 @@ test('commands that run move on when their node freezes', async (t) => {
   const replay = follow(t, 'replay', servers, '--channel npm/c --to 20 --into npm/copy --speed 10/s');
   await until(() => scene.get('channels/copy/events'), (x) => x.length > 0);
 
-  cluster.nodes[0].child.kill('SIGSTOP');
+  sendSignal(cluster.nodes[0].child, 'SIGSTOP');
   t.after(() => cluster.nodes[0].child.kill('SIGKILL'));
   const file = join(newFolder(t), 'events');
   writeFileSync(file, JSON.stringify(event(20)));

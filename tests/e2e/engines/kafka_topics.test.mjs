@@ -8,6 +8,7 @@ import { ids, idsOf, keyed, ofClass, unavailable, withEngine } from '../support/
 import { has, until } from '../support/inbox.mjs';
 import { realKafkaOnly, startKafka, startMock } from '../support/kafka_server.mjs';
 import { event, events } from '../support/scene.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const it = withEngine('Topics of Kafka', startKafka);
 
@@ -30,7 +31,7 @@ for (const [when, signal, before, after] of [
     const sink = await at.follow({ start: 'latest' });
     await at.publish(keyed(12, 100));
     await at.figures({ delivered: 12 });
-    at.node.child.kill(signal);
+    sendSignal(at.node.child, signal);
     if (signal !== 'SIGSTOP')
       await at.node.ended;
     await kafka.ask('delete', at.topic);

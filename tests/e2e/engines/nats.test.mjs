@@ -10,6 +10,7 @@ import { has, pluck, until } from '../support/inbox.mjs';
 import { newCredentials, startNats, startSecuredNats } from './nats_server.mjs';
 import { event, events } from '../support/scene.mjs';
 import { User, launchSecured, newFolder } from '../support/secured.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const it = withEngine('NATS', startNats);
 
@@ -177,7 +178,7 @@ for (const signal of ['SIGSTOP', 'SIGKILL']) {
     await Promise.all([at.channelIn(), at.createChannel('local')]);
     const sink = await at.follow();
     await at.publish(events(1));
-    server.child.kill(signal);
+    sendSignal(server.child, signal);
     const refused = at.offer([event(1)]);
     await at.publish(events(1), 'local');
     await at.holds('local', events(1));

@@ -12,6 +12,7 @@ import { ledWithout, settled, startCluster } from '../support/cluster.mjs';
 import { alsoInSoak, notInSoak, soakOnly } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 import { Scene, event, events } from '../support/scene.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const modes = ['shared', 'by-key', 'exclusive'];
 const keys = 5;
@@ -157,7 +158,7 @@ async function failOver(t, signal, names) {
 
   await settled(at.node);
   balanced.node = at.node;
-  victim.node.child.kill(signal);
+  sendSignal(victim.node.child, signal);
   if (signal !== 'SIGSTOP')
     await victim.node.ended;
   const id = Number(new URL(victim.node.url).hostname.at(-1));
@@ -199,7 +200,7 @@ async function wakeWithBacklog(t) {
   await at.publish(events(20));
   await at.share({ mode: 'exclusive', 'max-in-flight': 4 });
   const held = await worker.take(4, 'event');
-  victim.node.child.kill('SIGSTOP');
+  sendSignal(victim.node.child, 'SIGSTOP');
   held.forEach((x) => worker.ack(x));
   const [confirmed, again] = [new Set(), []];
   worker.each('acked', ({ id }) => confirmed.add(id)).each('event', (x) => {

@@ -12,6 +12,7 @@ import { has, pluck, range, sorted, until } from '../support/inbox.mjs';
 import { Poller, fenced, finished, gone, prepare, retries } from './member_kinds.mjs';
 import { Scene, events } from '../support/scene.mjs';
 import { briefly, onSecuredNode } from '../support/secured.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const it = onSecuredNode('pollers with rights');
 const rights = ['create groups/members g'];
@@ -95,7 +96,7 @@ async function restart(t, signal) {
   const work = await startWork(at);
   const { answer } = await work.a.waiting({ wait: 300 });
   const outcome = answer.then((x) => x.status, () => 'broken');
-  at.node.child.kill(signal);
+  sendSignal(at.node.child, signal);
   has(await outcome, signal === 'SIGTERM' ? 503 : 'broken');
   has(await inTime(at.node.ended, 'the stop'), signal === 'SIGTERM' ? [0, null] : [null, signal]);
   await at.node.start();
@@ -160,7 +161,7 @@ async function failOver(t, signal) {
   await settled(leader.node);
   const outcome = takeOnce(idle);
   await idle.at.members();
-  leader.node.child.kill(signal);
+  sendSignal(leader.node.child, signal);
   await checkWork(third, work);
   // A take that waited through the change has ended, or is served by the new leader.
   await idle.leave();

@@ -22,6 +22,7 @@ import { event } from '../support/scene.mjs';
 import {
   User, launchChecking, launchSecured, newFolder, replaceFile, startSecuredCluster, textOf,
 } from '../support/secured.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const manual = textOf(join(root, 'docs/how-to/production.md'));
 const block = (language) => manual.split(`\`\`\`${language}\n`)[1].split('```')[0];
@@ -164,7 +165,7 @@ test('a node that is cut off lets all clients go, and takes them back', soakOnly
     Promise.allSettled(streams.map((x) => x.text())),
   ]);
 
-  others.forEach((x) => x.child.kill('SIGSTOP'));
+  others.forEach((x) => sendSignal(x.child, 'SIGSTOP'));
   has(await inTime(ends, 'the end of all connections', 30_000), [
     { code: 320, message: /cut off/ },
     sockets.map(() => ({ code: 1013, reason: /cut off/ })),

@@ -11,6 +11,7 @@ import { startSink } from '../support/fixture.mjs';
 import { has, pluck, range, sorted, until } from '../support/inbox.mjs';
 import { publishLater, scheduled } from '../support/later.mjs';
 import { Scene, channelRef, event, events } from '../support/scene.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 /** The others count on a frozen node for 8 s, and a 503 is not asked again. */
 async function startSlowToElect(t) {
@@ -39,7 +40,7 @@ test('while a node is frozen', async (t) => {
     const sink = await startSink(t);
     const create = () => third.post('Subscription', 's',
       { spec: { channel: channelRef(channel), subscriber: { uri: sink.url } } });
-    second.node.child.kill('SIGSTOP');
+    sendSignal(second.node.child, 'SIGSTOP');
     const answer = await create();
     second.node.child.kill('SIGCONT');
     has(answer, { status: 503, body: { detail: /stored, but not in effect yet/ } });
@@ -49,7 +50,7 @@ test('while a node is frozen', async (t) => {
   });
 
   await t.test('only objects need its shard 0', async () => {
-    first.node.child.kill('SIGSTOP');
+    sendSignal(first.node.child, 'SIGSTOP');
     const change = third.post('Channel', 'new');
     await third.publish([event('b')], channel);
     has(await third.get(`channels/${channel}/events`), [{ id: 'a' }, { id: 'b' }]);

@@ -15,6 +15,7 @@ import { has, pluck, range, until } from '../support/inbox.mjs';
 import { cancel, inMs, publishLater, scheduled, waits } from '../support/later.mjs';
 import { Scene, event, events, onOneNode } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 const it = onOneNode('events for later');
 const withIds = (n, from) => range(n, from).map((id) => ({ id: String(id) }));
@@ -122,7 +123,7 @@ test('a node that was paused drops a publish for later whose client has gone', a
   const { host, hostname, port } = new URL(at.node.url);
   const request = (id) => `POST /${at.channel} HTTP/1.1\r\nHost: ${host}\r\nEventd-Delay: 10m\r\nce-specversion: 1.0\r\n`
     + `ce-id: ${id}\r\nce-source: /test\r\nce-type: a\r\nContent-Length: 0\r\n\r\n`;
-  at.node.child.kill('SIGSTOP');
+  sendSignal(at.node.child, 'SIGSTOP');
   const [gone, patient] = range(2).map(() => connect(Number(port), hostname).setEncoding('utf8'));
   patient.write(request('patient'));
   await once(gone.end(request('gone')), 'finish');

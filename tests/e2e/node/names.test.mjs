@@ -16,6 +16,7 @@ import { newAuthority } from '../support/issuers.mjs';
 import { event, manifest } from '../support/scene.mjs';
 import { newFolder, replaceFile } from '../support/secured.mjs';
 import { asRoot } from '../support/small_disk.mjs';
+import { sendSignal } from '../support/threads.mjs';
 
 import { enterPrivateNetwork, newMachine, startNameServer } from './named_network.mjs';
 
@@ -133,7 +134,7 @@ for (const [state, fail] of Object.entries({ silent: (dns) => dns.ignored = name
   test(`nodes connect again while the name server is ${state}`, inSoak, async (t) => {
     const { dns, nodes: [alpha, beta, gamma], works } = await startNamed(t);
     fail(dns);
-    gamma.server.child.kill('SIGSTOP');
+    sendSignal(gamma.server.child, 'SIGSTOP');
     await Promise.all([alpha.reaches(3, 0), beta.reaches(3, 0)]);
     gamma.server.child.kill('SIGCONT');
     await works();

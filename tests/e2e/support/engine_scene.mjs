@@ -4,7 +4,6 @@
 // A namespace whose channels are in an engine, such as Kafka or NATS.
 
 import { randomBytes } from 'node:crypto';
-import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { BrokerScene } from './broker_scene.mjs';
@@ -12,6 +11,7 @@ import { run } from './client_tools.mjs';
 import { binDir, launch } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { event, manifest, onOneNode } from './scene.mjs';
+import { readThreads, sendSignal } from './threads.mjs';
 
 /** All namespaces begin with this, because runs may share their Kafka. */
 export const ownPrefix = `e${randomBytes(4).toString('hex')}`;
@@ -37,17 +37,7 @@ export const keyed = (n, from, keys = 12) => range(n, from)
   .map((id) => event(id, { partitionkey: `key${id % keys}` }));
 
 /** Returns the names of the threads of a node that belong to an engine's library. */
-export function engineThreads({ pid }) {
-  const tasks = `/proc/${pid}/task`;
-  const nameOf = (task) => {
-    try {
-      return readFileSync(`${tasks}/${task}/comm`, 'utf8');
-    } catch {
-      return ''; // It has just ended.
-    }
-  };
-  return readdirSync(tasks).map(nameOf).filter((x) => /rdk|kafka|nats|rabbit/i.test(x));
-}
+export const engineThreads = ({ pid }) => readThreads(pid, 'comm').filter((x) => /rdk|kafka|nats|rabbit/i.test(x));
 
 /** Returns the ids of each key, in the order of their first arrival. */
 export function byKey(list) {
@@ -90,7 +80,7 @@ export class EngineScene extends BrokerScene {
   }
 
   async restart(signal = 'SIGKILL') {
-    this.node.child.kill(signal);
+    sendSignal(this.node.child, signal);
     await this.node.ended;
     await this.node.start();
   }
