@@ -64,6 +64,8 @@ public:
   void continue_copy() {
     if (host_.has_failed() || !copy_ || copy_->asking || copy_->installing)
       return;
+    if (has_offered_state())
+      return install();
     auto& x = *copy_;
     x.catch_up(driver_.last(), copied_to_, state_.applied());
     if (wiring_.map)
@@ -119,6 +121,12 @@ private:
     bool is_held_up = false; ///< By a full disk; said once.
     std::string logged_problem;
   };
+
+  /// An earlier copy may have brought the state and its entries past the offer.
+  /// A new leader may be unable to apply as much without this replica.
+  bool has_offered_state() const {
+    return state_.applied() >= copy_->offer().index;
+  }
 
   void note_copy(const std::string& what) const {
     host_.note(what + " of node " + std::to_string(source()));
@@ -176,7 +184,7 @@ private:
                  state_part part) {
     state_request what{.shard = wiring_.shard,
                        .part = part,
-                       .applied_min = std::max(copy_->end(), state_.applied()),
+                       .applied_min = copy_->end(),
                        .from = copy_->next_page().value_or(""),
                        .bytes_max = window_.bytes()};
     fetch_state(self_, wiring_.link, source(), state_pieces{std::move(what)},
@@ -261,10 +269,21 @@ private:
         retry_copy();
       return install_(std::move(jobs), std::nullopt);
     }
-    note_copy(
-      "takes the snapshot at entry " + std::to_string(x.offer().index.value)
-      + ", with the state at entry " + std::to_string(x.state_applied().value));
-    auto& job = jobs.back();
+    auto what
+      = "takes the snapshot at entry " + std::to_string(x.offer().index.value);
+    if (has_offered_state()) {
+      host_.note(what + ", and keeps its own state");
+    } else {
+      note_copy(what + ", with the state at entry "
+                + std::to_string(x.state_applied().value));
+      add_copy(jobs.back(), last);
+    }
+    x.installing = true;
+    install_(std::move(jobs), x.offer().index);
+  }
+
+  /// @param last the end of our log before the snapshot
+  void add_copy(storage::write_job& job, raft_index last) {
     // The other node may have given back to its disk what stands at one of
     // these places. Then our own entry was perhaps never committed.
     for (auto index = log_.below() + 1; index <= last; ++index)
@@ -272,12 +291,10 @@ private:
                           storage::log_family(wiring_.shard),
                           storage::log_key(index),
                           {}});
-    x.move_into(job);
+    copy_->move_into(job);
     // What was copied beyond the snapshot stays, and is applied already.
-    copied_to_ = x.next();
+    copied_to_ = copy_->next();
     job.rows.push_back(storage::copied_row(wiring_.shard, copied_to_));
-    x.installing = true;
-    install_(std::move(jobs), x.offer().index);
   }
 
   replica_host& host_;

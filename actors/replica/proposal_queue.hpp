@@ -63,8 +63,7 @@ public:
 
   /// Takes out as many as the log has room for.
   std::vector<entry_window::entry> take(const entry_window& log,
-                                        size_t entries_max
-                                        = limits::shard_inflight_entries_max) {
+                                        size_t entries_max) {
     std::vector<entry_window::entry> next;
     auto bytes = log.inflight_bytes();
     for (auto n = log.last() - log.below();
