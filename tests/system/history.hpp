@@ -79,18 +79,19 @@ size_t zero_resets(const std::vector<std::string>& delivered,
 /// there are none.
 std::string double_elections(const std::vector<std::string>& logs);
 
-/// What the checkers found. All but the first three must be 0.
+/// What the checkers found. All but the first four must be 0.
 struct verdict {
   size_t acknowledged = 0;
-  size_t unknown = 0; ///< Never got a definite answer.
-  size_t refused = 0; ///< Got one that says no.
+  size_t unknown = 0;      ///< Never got a definite answer.
+  size_t refused = 0;      ///< Got one that says no.
+  size_t late_repeats = 0; ///< Stored again after the dedup window had ended.
 
   /// Acknowledged and not in the log: before all, between and after those of
   /// the same publisher that are there.
   size_t lost_prefix = 0;
   size_t lost_middle = 0;
   size_t lost_postfix = 0;
-  size_t duplicates = 0; ///< In the log more than once.
+  size_t duplicates = 0; ///< Stored again within the dedup window.
   size_t inconsistent
     = 0;                 ///< Offsets with two values, events with two offsets.
   size_t unexpected = 0; ///< In the log, and nobody sent it.
