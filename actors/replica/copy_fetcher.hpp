@@ -64,10 +64,10 @@ public:
   void continue_copy() {
     if (host_.has_failed() || !copy_ || copy_->asking || copy_->installing)
       return;
-    if (has_offered_state())
-      return install();
     auto& x = *copy_;
     x.catch_up(driver_.last(), copied_to_, state_.applied());
+    if (keeps_own_state())
+      x.forget_state();
     if (wiring_.map)
       wiring_.map->set_copied(wiring_.shard, x.next());
     auto needs_entries = x.next() <= x.end();
@@ -81,7 +81,7 @@ public:
       return retry_copy(turn_retry_ms);
     if (needs_entries)
       ask_entries();
-    else if (!x.has_state())
+    else if (!x.has_state() && !keeps_own_state())
       ask_state(&copy_fetcher::take_state, state_part::resident);
     else if (x.next_page())
       ask_state(&copy_fetcher::take_page, state_part::waiting);
@@ -122,10 +122,12 @@ private:
     std::string logged_problem;
   };
 
-  /// An earlier copy may have brought the state and its entries past the offer.
-  /// A new leader may be unable to apply as much without this replica.
-  bool has_offered_state() const {
-    return state_.applied() >= copy_->offer().index;
+  /// An earlier copy may have brought the state past the offer. A new leader
+  /// may be unable to apply as much without this replica. But if the snapshot
+  /// cuts off entries of our log, the state would lack them.
+  bool keeps_own_state() const {
+    auto offered = copy_->offer().index;
+    return driver_.last() <= offered && offered <= state_.applied();
   }
 
   void note_copy(const std::string& what) const {
@@ -184,7 +186,7 @@ private:
                  state_part part) {
     state_request what{.shard = wiring_.shard,
                        .part = part,
-                       .applied_min = copy_->end(),
+                       .applied_min = std::max(copy_->end(), state_.applied()),
                        .from = copy_->next_page().value_or(""),
                        .bytes_max = window_.bytes()};
     fetch_state(self_, wiring_.link, source(), state_pieces{std::move(what)},
@@ -271,19 +273,12 @@ private:
     }
     auto what
       = "takes the snapshot at entry " + std::to_string(x.offer().index.value);
-    if (has_offered_state()) {
-      host_.note(what + ", and keeps its own state");
-    } else {
+    if (x.has_state())
       note_copy(what + ", with the state at entry "
                 + std::to_string(x.state_applied().value));
-      add_copy(jobs.back(), last);
-    }
-    x.installing = true;
-    install_(std::move(jobs), x.offer().index);
-  }
-
-  /// @param last the end of our log before the snapshot
-  void add_copy(storage::write_job& job, raft_index last) {
+    else
+      host_.note(what + ", and keeps its own state");
+    auto& job = jobs.back();
     // The other node may have given back to its disk what stands at one of
     // these places. Then our own entry was perhaps never committed.
     for (auto index = log_.below() + 1; index <= last; ++index)
@@ -291,10 +286,12 @@ private:
                           storage::log_family(wiring_.shard),
                           storage::log_key(index),
                           {}});
-    copy_->move_into(job);
+    x.move_into(job);
     // What was copied beyond the snapshot stays, and is applied already.
-    copied_to_ = copy_->next();
+    copied_to_ = x.next();
     job.rows.push_back(storage::copied_row(wiring_.shard, copied_to_));
+    x.installing = true;
+    install_(std::move(jobs), x.offer().index);
   }
 
   replica_host& host_;

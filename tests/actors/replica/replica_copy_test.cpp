@@ -206,6 +206,37 @@ TEST_CASE_METHOD(copying_group, "a replica can start from each write of a copy",
   }
 }
 
+TEST_CASE_METHOD(
+  copying_group,
+  "a replica whose state is ahead of its new leader's catches up",
+  "[actors][replica][copy]") {
+  auto& leader = elect();
+  auto& away = other(leader);
+  auto& third = other(leader, 1);
+  crash(away);
+  put_many(leader, 40);
+  auto start = status(third).applied;
+  REQUIRE(ask<raft_index>(third, atom::move_start_v, start, true).value()
+          == start);
+  // The third stores one more entry, but never hears that it is committed.
+  REQUIRE(put(leader, "k" + std::to_string(keys++)).code() == ec::none);
+  crash(third);
+  // The other gets the state with that entry, but not the log up to it.
+  away.disk().written = [&](const storage::write_job&) {
+    if (applied_on(away.disk().content()) > start)
+      isolate(leader);
+  };
+  away.start(7);
+  advance(2'000);
+  away.disk().written = nullptr;
+  REQUIRE(status(away).last < start);
+  REQUIRE(status(away).applied > start);
+  third.start(8);
+  REQUIRE(&elect() == &third);
+  put_many(third, 1);
+  check_equal(away, third);
+}
+
 TEST_CASE_METHOD(copying_group, "a replica votes while it copies",
                  "[actors][replica][copy]") {
   auto& leader = elect();
