@@ -4,7 +4,7 @@
 
 import functools
 
-from . import servers
+from . import peers
 from .report import BYTES, CPU, MB, MS, RATE, S, TIMES, Figure, Row, Work
 
 PARTS = range(1, 13)
@@ -118,9 +118,9 @@ class Plan:
                              "events_per_s", self.works.rocksdb_packed))
 
     def p3(self):
-        peers = (("redis", "Redis always, XADD to XREAD", servers.redis),
-                 ("nats", "NATS JetStream, to a push consumer", servers.nats))
-        for name, label, start in peers:
+        others = (("redis", "Redis always, XADD to XREAD", peers.redis),
+                  ("nats", "NATS JetStream, to a push consumer", peers.nats))
+        for name, label, start in others:
             for part in ("p50", "p99"):
                 field = f"{part}_ms"
                 yield Row(f"P3.{part}.{name}",
@@ -159,8 +159,8 @@ class Plan:
                   self.as_other(self.redis_stored("rss_bytes"),
                                 f"Redis with {self.options.events} events"))
         idle = self.ours("eventd idle", "rss_bytes", self.works.eventd_idle)
-        for name, label, start in (("redis", "Redis", servers.redis),
-                                   ("nats", "NATS", servers.nats)):
+        for name, label, start in (("redis", "Redis", peers.redis),
+                                   ("nats", "NATS", peers.nats)):
             yield Row(f"P6.idle.{name}", "RSS idle", MB, idle,
                       self.other(label, f"{name} idle", "rss_bytes",
                                  self.works.peer_idle, start))

@@ -8,7 +8,7 @@ import os
 import signal
 import time
 
-from . import access, rabbitmq, servers
+from . import access, peers, rabbitmq, servers
 from .stage import (Failed, Stage, peak_rss_bytes, rss_bytes, settled_bytes,
                     wait_for, written_bytes)
 
@@ -116,11 +116,11 @@ class Works:
 
     def nginx_single(self, connections):
         with self.stage() as stage:
-            return self.single(stage, servers.nginx(stage), connections)
+            return self.single(stage, peers.nginx(stage), connections)
 
     def redis_publish(self, clients, pipeline):
         with self.stage() as stage:
-            return self.peer(stage, servers.redis(stage), "publish",
+            return self.peer(stage, peers.redis(stage), "publish",
                              "--clients", clients, "--pipeline", pipeline,
                              "--size", SIZE, *self.times())
 
@@ -207,7 +207,7 @@ class Works:
 
     def redis_stored(self, events):
         with self.stage() as stage:
-            server = servers.redis(stage)
+            server = peers.redis(stage)
             before = written_bytes(server.pid)
             load = self.peer(
                 stage, server, "publish", "--clients", CLIENTS, "--pipeline",
@@ -335,7 +335,7 @@ class Works:
 
     def redis_pipeline(self, in_flight=UNANSWERED):
         with self.stage() as stage:
-            return self.peer(stage, servers.redis(stage), "pipeline", "--size",
+            return self.peer(stage, peers.redis(stage), "pipeline", "--size",
                              SIZE, "--in-flight", in_flight, *self.times())
 
     def eventd_ws_call(self, in_flight=CLIENTS):
@@ -345,7 +345,7 @@ class Works:
 
     def nats_call(self, in_flight=CLIENTS):
         with self.stage() as stage:
-            return self.peer(stage, servers.nats(stage), "call", "--size",
+            return self.peer(stage, peers.nats(stage), "call", "--size",
                              CALL, "--in-flight", in_flight, *self.times())
 
     def eventd_ws_crowd(self, sessions=10_000):
@@ -357,7 +357,7 @@ class Works:
     def nats_crowd(self, subscribers=10_000):
         with self.stage() as stage:
             # It pings each new client after 2 s, which is not to be measured.
-            return self.peer(stage, servers.nats(stage), "crowd", "--size",
+            return self.peer(stage, peers.nats(stage), "crowd", "--size",
                              SIZE, "--clients", subscribers, "--duration",
                              self.seconds, "--warmup", max(self.warmup, 2.5))
 
