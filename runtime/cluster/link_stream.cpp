@@ -7,8 +7,10 @@
 
 #include <boost/asio/ssl/error.hpp>
 #include <boost/asio/write.hpp>
+#include <netinet/in.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <sys/socket.h>
 
 #include "runtime/cluster/tls.hpp"
 
@@ -30,6 +32,16 @@ constexpr size_t tls_record_bytes = size_t{16} << 10;
 /// What is taken of who speaks otherwise, before it is answered.
 constexpr size_t passed_over_bytes = size_t{64} << 10;
 
+/// By default, TCP waits at least 200 ms before it repeats a lost packet, and
+/// two losses in a row can start an election. Linux before 6.15 refuses the
+/// option.
+void shorten_retransmission(tcp_socket& socket) {
+  constexpr int tcp_rto_min_us = 45; // Debian's headers lack TCP_RTO_MIN_US.
+  constexpr int wait_us = 20'000;
+  ::setsockopt(socket.native_handle(), IPPROTO_TCP, tcp_rto_min_us, &wait_us,
+               sizeof wait_us);
+}
+
 } // namespace
 
 boost::system::error_code tls_mismatch() {
@@ -49,6 +61,7 @@ task<link_stream::error_code> link_stream::begin(role as) {
   socket().set_option(tcp::no_delay{true}, failed);
   if (failed)
     co_return failed;
+  shorten_retransmission(socket());
   if (as == role::server) {
     bool differs = co_await is_mismatch();
     if (differs)

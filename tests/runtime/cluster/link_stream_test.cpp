@@ -75,6 +75,20 @@ TEST_CASE_METHOD(stream_pair, "a stream carries bytes of several buffers",
   CHECK(!near->is_expired());
 }
 
+TEST_CASE_METHOD(stream_pair, "a stream repeats a lost packet after 20 ms",
+                 "[runtime][link_stream]") {
+  net::co_spawn(context, near->begin(link_stream::role::client), net::detached);
+  context.run();
+  constexpr int tcp_rto_min_us = 45;
+  int wait_us = 0;
+  socklen_t size = sizeof wait_us;
+  if (::getsockopt(near->socket().native_handle(), IPPROTO_TCP, tcp_rto_min_us,
+                   &wait_us, &size)
+      != 0)
+    SKIP("NOT RUN: needs Linux 6.15 or newer");
+  CHECK(wait_us == 20'000);
+}
+
 TEST_CASE_METHOD(stream_pair, "a deadline closes a stream that waits",
                  "[runtime][link_stream]") {
   near->expire_after(milliseconds{30});
