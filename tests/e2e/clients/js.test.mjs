@@ -138,6 +138,23 @@ test('a member that was replaced stays out', limit, async (t) => {
   assert.equal((await far.call('g')).data, 'new');
 });
 
+test('a drain succeeds if it ends while the member is away', limit, async (t) => {
+  const { proxy, near, far } = await setUp(t);
+  let members;
+  let isBusy = false;
+  await near.watch('g', (x) => { members = x; }).ready;
+  const member = far.join('g', { onCall: () => new Promise(() => { isBusy = true; }) });
+  await member.ready;
+  near.call('g', 1, { timeoutMs: 60_000 }).catch(() => {});
+  await becomes(() => isBusy);
+  const drained = member.drain();
+  await becomes(() => members[0]?.draining);
+  proxy.cut();
+  await becomes(() => members, []);
+  proxy.mend();
+  await drained;
+});
+
 test('a handler runs again after a throw, not a lost ack', limit, async (t) => {
   const { proxy, near, far } = await setUp(t);
   const runs = [];

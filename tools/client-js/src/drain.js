@@ -33,7 +33,10 @@ export function trackDrain(opening, resign) {
     settle = (error) => {
       clearInterval(repeat);
       clearTimeout(timer);
-      return error.type === 'left' ? resolve() : reject(error);
+      // After a lost connection, it hears of the end when it joins again.
+      const isDone = error.type === 'left'
+        || error.message === `${opening.member} was drained`;
+      return isDone ? resolve() : reject(error);
     };
     // If it has to join again, it must not get new work.
     opening.credit = opening.calls = 0;
