@@ -79,7 +79,7 @@ size_t zero_resets(const std::vector<std::string>& delivered,
 /// there are none.
 std::string double_elections(const std::vector<std::string>& logs);
 
-/// What the checkers found. All but the first four must be 0.
+/// The result of `judge`. Each count from `lost_prefix` on must be 0.
 struct verdict {
   size_t acknowledged = 0;
   size_t unknown = 0;      ///< Never got a definite answer.
