@@ -53,7 +53,11 @@ public:
   log_time log_time_at(int64_t ms) const { return clock_.now(ms); }
   log_time log_now() const { return clock_.now(now_ms()); }
   void start_clock(log_time last) {
-    clock_ = storage::log_clock{last, wiring_.wall_ms(), now_ms()};
+    // Retention must not hurry to catch up with a clock that may be wrong.
+    auto goal_ms = last.value == 0 || knows_time(wiring_.map.get())
+                     ? wiring_.wall_ms()
+                     : 0;
+    clock_ = storage::log_clock{last, goal_ms, now_ms()};
   }
 
   /// Makes sure that a tick comes within this time. Rounds it up, so that few

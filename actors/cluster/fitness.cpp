@@ -64,10 +64,13 @@ result<uint64_t> working_voter(uint64_t node, const shard_status& shard,
     return no("is stopping");
   if (view.disk == disk_state::stalled)
     return no("has a stalled disk");
+  if (fitness.has(node, fault_kind::diverged))
+    return no("has diverged");
   auto copy
     = std::ranges::find(shard.servers, view.server, &server_status::server);
   if (copy == shard.servers.end() || !is_voter(*copy) || copy->match.value == 0
       || copy->match + caught_up_lag_max < shard.last
+      || fitness.has(node, fault_kind::rolled_back, bit_of(shard.shard))
       || fitness.has(node, fault_kind::behind, bit_of(shard.shard)))
     return no("has not caught up");
   return copy->server;
@@ -117,8 +120,8 @@ size_t most_linked(const std::vector<uint64_t>& nodes,
 
 std::string_view reason_of(fault_kind kind) {
   constexpr std::array<std::string_view, fault_kinds + 1> words{
-    "unproven", "cordoned",  "clock",        "damaged", "link",
-    "behind",   "disk-full", "disk-stalled", "unknown"};
+    "unproven",  "cordoned",     "clock",       "damaged",  "link",   "behind",
+    "disk-full", "disk-stalled", "rolled-back", "diverged", "unknown"};
   return words[std::min(static_cast<size_t>(kind), fault_kinds)];
 }
 
@@ -243,24 +246,28 @@ bool is_isolated(const shard_status& first, const cluster_fitness& fitness) {
             });
 }
 
-std::string why_unsafe_to_stop(uint64_t node,
-                               const std::vector<shard_status>& shards,
-                               const cluster_fitness& fitness) {
+std::string why_needed(uint64_t node, const std::vector<shard_status>& shards,
+                       const cluster_fitness& fitness, departure how) {
   for (size_t i = 0; i < shards.size(); ++i) {
     const auto& shard = shards[i];
     auto label = "shard " + std::to_string(i);
     if (!shard.ready)
       return label + " has no leader that answers this node";
+    auto voters = voting_nodes(shard);
+    if (how == departure::removal && std::erase(voters, node) == 0)
+      continue;
     if (shard.changing)
       return "the nodes of " + label + " are being changed";
-    auto voters = voting_nodes(shard);
+    // A shard loses nothing with a dead voter, even if the others' disks are
+    // full.
+    auto is_dead = how == departure::removal && !fitness.reaches(node);
     std::vector<uint64_t> left;
     std::string reasons;
     for (auto other : voters) {
       if (other == node)
         continue;
       if (auto why = why_no_substitute(other, node, shard, fitness);
-          why.empty())
+          why.empty() || (is_dead && working_voter(other, shard, fitness)))
         left.push_back(other);
       else
         reasons += "; node " + std::to_string(other) + ' ' + why;
@@ -271,6 +278,29 @@ std::string why_unsafe_to_stop(uint64_t node,
       return label.append(" would lose its majority").append(reasons);
     if (2 * most_linked(left, fitness) <= voters.size())
       return "the other nodes lack links to each other";
+  }
+  return {};
+}
+
+std::string why_majority_is_lost(const std::vector<shard_status>& shards,
+                                 const cluster_fitness& fitness) {
+  for (const auto& shard : shards) {
+    size_t lost = 0;
+    std::string names;
+    for (const auto& voter : shard.servers) {
+      auto node = storage::node_of(voter.server);
+      auto view = std::ranges::find(fitness.nodes, node, &node_view::node);
+      if (is_voter(voter) && fitness.reaches(node)
+          && view->server != voter.server)
+        names += (lost++ > 0 ? " and node " : "node ") + std::to_string(node);
+    }
+    if (shard.leader == 0 && lost > 0 && 2 * lost >= voting_nodes(shard).size())
+      return "shard " + std::to_string(shard.shard.value)
+             + " has lost its majority with the data of " + names
+             + ". Unless you still have that data, run 'eventctl backup "
+               "--without-majority FILE' against node "
+             + std::to_string(fitness.self)
+             + ", and restore the cluster from that file";
   }
   return {};
 }

@@ -31,8 +31,10 @@ enum class fault_kind : uint8_t {
   behind,
   full_disk,
   stalled_disk,
+  rolled_back,
+  diverged,
 };
-inline constexpr size_t fault_kinds = 8;
+inline constexpr size_t fault_kinds = 10;
 
 /// Returns the word that the API and the metrics use.
 std::string_view reason_of(fault_kind kind);
@@ -64,6 +66,8 @@ struct node_report {
   bool is_starting = false; ///< It does not serve clients yet.
   bool is_stopping = false; ///< It still serves them, for the balancer's sake.
   std::optional<uint64_t> free_bytes = {}; ///< Older versions do not tell.
+  int64_t agreed_ms = 0; ///< The cluster's time; 0: it does not know that.
+  int64_t election_ms = 0;
 };
 
 void each_field(auto& f, node_fault& x) {
@@ -84,6 +88,8 @@ void each_field(auto& f, node_report& x) {
   f("starting", x.is_starting);
   f("stopping", x.is_stopping);
   f("free", x.free_bytes);
+  f("agreed", x.agreed_ms);
+  f("election", x.election_ms);
 }
 
 /// All that one node knows about the fitness of the cluster's nodes.
@@ -130,10 +136,19 @@ voters_room room_of_voters(const shard_status& shard,
 /// leaders that this one does, and more.
 bool is_isolated(const shard_status& first, const cluster_fitness& fitness);
 
+/// A node that stops stays a voter, so the majority is larger than without it.
+enum class departure : uint8_t { stop, removal };
+
 /// Returns an empty text if, without the node, each shard keeps a connected
 /// majority that has caught up. `shards` is what their leaders say.
-std::string why_unsafe_to_stop(uint64_t node,
-                               const std::vector<shard_status>& shards,
-                               const cluster_fitness& fitness);
+std::string why_needed(uint64_t node, const std::vector<shard_status>& shards,
+                       const cluster_fitness& fitness,
+                       departure how = departure::stop);
+
+/// Returns the reason and the way out if a shard can never elect a leader
+/// again, because too many of its voters have lost their data. Otherwise it is
+/// empty.
+std::string why_majority_is_lost(const std::vector<shard_status>& shards,
+                                 const cluster_fitness& fitness);
 
 } // namespace eventd::actors

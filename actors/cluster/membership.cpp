@@ -45,6 +45,7 @@ void membership_state::init(pointer self, membership_wiring wiring) {
   wiring_ = std::move(wiring);
   self_check_ = self_check{wiring_.map->self()};
   standings_.resize(wiring_.shards.size());
+  compare_clocks(wiring_.nodes());
   self_->delayed_send(self_, milliseconds(membership_tick_ms), atom::tick_v);
 }
 
@@ -150,6 +151,8 @@ void membership_state::tick() {
   if (ticks_++ % (self_check::interval_ms / membership_tick_ms) == 0)
     look(sources::own_replicas,
          [this](const auto& shards) { check_fitness(shards); });
+  else // A node that has just started needs the time before its first election.
+    send_report(wiring_.nodes());
   if (looking_)
     return;
   auto changes = wiring_.map->changes();
@@ -232,11 +235,72 @@ void membership_state::announce_stop() {
 }
 
 void membership_state::hear(uint64_t node, const std::string& report) {
-  if (node_report parsed; from_fields(report, parsed))
-    self_check_.hear(node, std::move(parsed), clock_ms(self_));
-  else if (unreadable_nodes_.insert(node).second)
-    wiring_.warn("cannot read the fitness report of node "
-                 + std::to_string(node) + ", so it counts as unreachable");
+  node_report parsed;
+  if (!from_fields(report, parsed)) {
+    if (unreadable_nodes_.insert(node).second)
+      wiring_.warn("cannot read the fitness report of node "
+                   + std::to_string(node) + ", so it counts as unreachable");
+    return;
+  }
+  auto nodes = wiring_.nodes();
+  if (auto sender = std::ranges::find(nodes, node, &node_view::node);
+      sender != nodes.end() && sender->member) {
+    wiring_.map->clock().hear(node, parsed.wall_ms, parsed.agreed_ms,
+                              clock_ms(self_));
+    compare_clocks(nodes);
+    compare_timeout(node, parsed.election_ms);
+  }
+  self_check_.hear(node, std::move(parsed), clock_ms(self_));
+}
+
+void membership_state::compare_clocks(const std::vector<node_view>& nodes) {
+  size_t members = std::ranges::count_if(nodes, [](const node_view& x) {
+    return x.member && (x.version.empty() || x.protocol >= fitness_protocol);
+  });
+  // A node that knows no members yet must not confirm its own clock.
+  wiring_.map->clock().compare(wiring_.wall_ms(), clock_ms(self_),
+                               members == 0 ? SIZE_MAX : members);
+}
+
+void membership_state::compare_timeout(uint64_t node, int64_t election_ms) {
+  if (std::exchange(timeouts_ms_[node], election_ms) != election_ms
+      && election_ms != 0 && election_ms != wiring_.election_ms)
+    wiring_.warn("node " + std::to_string(node) + " has --election-timeout-ms "
+                 + std::to_string(election_ms) + ", and this node has "
+                 + std::to_string(wiring_.election_ms)
+                 + "; that is safe, but a failover may take the longer time");
+}
+
+/// Sends the newest report to the connected nodes that lack it.
+void membership_state::send_report(const std::vector<node_view>& nodes) {
+  if (!report_)
+    return;
+  auto& report = *report_;
+  report.wall_ms = wiring_.wall_ms();
+  if (const auto& clock = wiring_.map->clock(); clock.is_known())
+    report.agreed_ms = clock.now_ms(report.wall_ms, clock_ms(self_));
+  for (const auto& peer : nodes)
+    if (peer.node == wiring_.map->self() || !peer.connected
+        || wiring_.peers->version(peer.node) < fitness_protocol)
+      informed_nodes_.erase(peer.node);
+    else if (informed_nodes_.insert(peer.node).second)
+      wiring_.peers->send_control(
+        peer.node,
+        std::make_shared<const std::string>(
+          static_cast<char>(peer_message::report) + to_fields(report)));
+}
+
+void membership_state::look_for_lost_majority(
+  const std::vector<shard_status>& shards, const cluster_fitness& fitness) {
+  // A node that was away may not know the current voters yet.
+  constexpr int checks_min = 5;
+  auto why = why_majority_is_lost(shards, fitness);
+  lost_majority_checks_
+    = why.empty() ? 0 : std::min(lost_majority_checks_ + 1, checks_min);
+  if (lost_majority_checks_ < checks_min || place_ != belonging::member)
+    lost_majority_.clear();
+  else if (std::exchange(lost_majority_, why) != why)
+    wiring_.warn(why);
 }
 
 void membership_state::check_fitness(const std::vector<shard_status>& shards) {
@@ -261,18 +325,21 @@ void membership_state::check_fitness(const std::vector<shard_status>& shards) {
     if (map.is_damaged(shard))
       facts.damaged_shards |= bit_of(shard);
   }
-  const auto& own = self_check_.check(facts);
-  auto message = std::make_shared<const std::string>(
-    static_cast<char>(peer_message::report) + to_fields(own));
-  for (const auto& x : facts.nodes)
-    if (x.node != map.self()
-        && wiring_.peers->version(x.node) >= fitness_protocol)
-      wiring_.peers->send(x.node, message);
-  log_faults(own);
+  if (const auto& ledger = map.ledger()) {
+    facts.rolled_back_shards = ledger->rolled_back_shards();
+    facts.has_diverged = ledger->has_diverged();
+  }
+  compare_clocks(facts.nodes);
+  facts.knows_time = map.clock().is_known();
+  facts.election_ms = wiring_.election_ms;
+  log_faults(report_.emplace(self_check_.check(facts)));
+  informed_nodes_.clear();
+  send_report(facts.nodes);
 
   auto fitness
     = std::make_shared<const cluster_fitness>(self_check_.fitness(facts.nodes));
   map.set_fitness(fitness);
+  look_for_lost_majority(shards, *fitness);
   auto room = room_of_voters(shards[0], *fitness);
   wiring_.reserve->note_cluster(room.least, room.majority);
   map.set_lacks_room(lacks_room(shards[0], *fitness));
@@ -354,22 +421,35 @@ void membership_state::coordinate(const std::vector<shard_status>& shards) {
   auto nodes = wiring_.nodes();
   refuse_if_too_old(nodes);
   std::optional<member_change> asked;
-  if (asked_)
+  auto fitness = self_check_.fitness(nodes);
+  if (may_go_on(shards, fitness) && asked_)
     asked = asked_->what;
   if (asked)
     if (auto step = next_cordon_step(shards[0], *asked);
         step.what != member_step::kind::done)
       return carry_out(shards[0], step);
   auto wanted = wanted_voters(servers_of(shards[0]), nodes, asked);
+  auto is_complete = true;
   for (const auto& x : shards) {
     if (x.servers.empty() || wiring_.map->owner(x.shard) == 0)
       return pass_on();
     auto step = next_member_step(x, wanted);
     if (step.what == member_step::kind::done)
       continue;
-    return carry_out(x, step);
+    // Another node may have failed since shard 0 removed this one.
+    auto node = storage::node_of(step.server);
+    auto leaves = has_a_server(node, {x}) && !has_a_server(node, {shards[0]});
+    auto why
+      = leaves ? why_needed(node, shards, fitness, departure::removal) : "";
+    if (std::exchange(delayed_step_, why) != why && !why.empty())
+      wiring_.note("cluster: the removal of node " + std::to_string(node)
+                   + " waits: " + why);
+    if (why.empty())
+      return carry_out(x, step);
+    is_complete = false;
   }
-  finish(shards, nodes);
+  if (is_complete)
+    finish(shards, nodes);
 }
 
 /// A node that is not in all shards can not coordinate: one that is can.

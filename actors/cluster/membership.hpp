@@ -55,10 +55,11 @@ struct membership_wiring {
     may_dial;
   std::function<void(const std::string&)> note; ///< A line for the log.
   std::function<void(const std::string&)> warn;
-  std::function<int64_t()> wall_ms;
+  std::function<int64_t()> wall_ms; ///< The machine's own clock.
   std::shared_ptr<storage::disk_reserve> reserve;
   /// Why this node does not take events at the moment; empty: it does.
   std::function<std::string()> waits_for = {};
+  int64_t election_ms = 400;
 };
 
 /// Keeps the servers of all shards as they shall be. The node that leads shard
@@ -91,6 +92,9 @@ private:
     int64_t deadline_ms = 0;
     bool changed = false;   ///< Something had to be done.
     bool handed_on = false; ///< Others may have done it.
+    /// For a removal: when this node first checked it, and last found it safe.
+    std::optional<int64_t> checked_ms = {};
+    int64_t safe_ms = 0;
 
     void answer(const result<cluster_view>& done);
   };
@@ -107,6 +111,8 @@ private:
                        std::function<void(result<cluster_view>)> then);
   void take_on(asked_change x);
   void refuse_if_too_old(const std::vector<node_view>& nodes);
+  bool may_go_on(const std::vector<shard_status>& shards,
+                 const cluster_fitness& fitness);
   void hand_on();
   void answer_when_done(asked_change x);
   /// Whom `look` asks. Our own replica stands in for a leader that is silent.
@@ -135,6 +141,11 @@ private:
   void set_place(belonging x);
   void answer_status();
   void check_fitness(const std::vector<shard_status>& shards);
+  void send_report(const std::vector<node_view>& nodes);
+  void compare_clocks(const std::vector<node_view>& nodes);
+  void compare_timeout(uint64_t node, int64_t election_ms);
+  void look_for_lost_majority(const std::vector<shard_status>& shards,
+                              const cluster_fitness& fitness);
   void log_faults(const node_report& own);
   cluster_fitness possible_heirs(const std::vector<shard_status>& shards) const;
   void offer(shard_id shard, const leader_choice& heir);
@@ -163,12 +174,18 @@ private:
   std::vector<standing> standings_; ///< By shard.
   belonging place_ = belonging::member;
   int64_t asked_others_ms_ = 0;
-  int lost_ticks_ = 0; ///< In which a shard had no leader that is known.
+  std::string delayed_step_; ///< The reason that was logged last.
+  int lost_ticks_ = 0;       ///< In which a shard had no leader that is known.
   lead_balancer balancer_;
   /// These wait for the next look. Anybody may probe, so one runs at a time.
   std::vector<caf::typed_response_promise<cluster_view>> status_askers_;
   bool is_answering_status_ = false;
   self_check self_check_;
+  std::optional<node_report> report_;       ///< This node's newest.
+  std::set<uint64_t> informed_nodes_;       ///< They have been sent `report_`.
+  std::map<uint64_t, int64_t> timeouts_ms_; ///< Of elections, by node.
+  std::string lost_majority_;               ///< See `why_majority_is_lost`.
+  int lost_majority_checks_ = 0;
   std::set<uint64_t> unreadable_nodes_; ///< The log has named them.
   bool is_stopping_ = false;
   int64_t ticks_ = 0;

@@ -20,6 +20,12 @@ namespace {
 
 /// A change may copy all data of a shard.
 constexpr int64_t change_patience_ms = 600'000;
+/// A removal begins only after this time, in which a silent node is noticed.
+constexpr int64_t removal_delay_ms = 1'500;
+
+/// It is refused if it stays unsafe for this long. An election ends sooner.
+constexpr int64_t removal_refusal_ms = 3'000;
+
 /// So many wait for the end of one change.
 constexpr size_t askers_max = 64;
 
@@ -126,6 +132,34 @@ void membership_state::refuse_if_too_old(const std::vector<node_view>& nodes) {
   asked_.reset();
 }
 
+/// Returns whether the next step of the asked change may be taken now. Refuses
+/// a removal that would leave a shard without a working majority.
+bool membership_state::may_go_on(const std::vector<shard_status>& shards,
+                                 const cluster_fitness& fitness) {
+  if (!asked_ || asked_->what.what != member_change::kind::remove)
+    return true;
+  auto& asked = *asked_;
+  auto node = asked.what.node;
+  // Once shard 0 has lost the node, the other shards follow when they can.
+  if (!is_member(node))
+    return true;
+  auto now = clock_ms(self_);
+  if (!asked.checked_ms)
+    asked.checked_ms = asked.safe_ms = now;
+  auto why = why_needed(node, shards, fitness, departure::removal);
+  if (why.empty()) {
+    asked.safe_ms = now;
+    return now >= *asked.checked_ms + removal_delay_ms;
+  }
+  if (now >= asked.safe_ms + removal_refusal_ms) {
+    why = "cannot remove " + node_label(node) + ": " + why;
+    wiring_.note("cluster: " + why);
+    asked.answer(failure{ec::conflict, why});
+    asked_.reset();
+  }
+  return false;
+}
+
 caf::result<cluster_view> membership_state::change(const member_change& x) {
   if (x.what == member_change::kind::cordon
       || x.what == member_change::kind::uncordon)
@@ -134,6 +168,8 @@ caf::result<cluster_view> membership_state::change(const member_change& x) {
         !known)
       return to_caf(known.error());
   auto owner = wiring_.map->owner(shard_id{0});
+  if (!lost_majority_.empty())
+    return to_caf(failure{ec::conflict, lost_majority_});
   if (owner == 0)
     return to_caf(
       failure{ec::not_leader, place_ == belonging::member
@@ -142,16 +178,16 @@ caf::result<cluster_view> membership_state::change(const member_change& x) {
   if (owner != wiring_.map->self()) {
     // Its leader coordinates.
     auto promise = self_->make_response_promise<cluster_view>();
-    ask_coordinator(
-      owner, x, change_patience_ms,
-      [this, x, promise](result<cluster_view> done) mutable {
-        if (done)
-          promise.deliver(std::move(*done));
-        else if (done.error() == ec::unreachable)
-          take_on({x, {promise}, clock_ms(self_) + change_patience_ms});
-        else
-          promise.deliver(to_caf(done.error()));
-      });
+    ask_coordinator(owner, x, change_patience_ms,
+                    [this, x, promise](result<cluster_view> done) mutable {
+                      if (done)
+                        promise.deliver(std::move(*done));
+                      else if (done.error() == ec::unreachable)
+                        take_on(
+                          {x, {promise}, clock_ms(self_) + change_patience_ms});
+                      else
+                        promise.deliver(to_caf(done.error()));
+                    });
     return promise;
   }
   if (asked_ && asked_->what == x && asked_->promises.size() < askers_max) {
@@ -187,6 +223,7 @@ void membership_state::ask_coordinator(
 /// have come back to this node on another way, too.
 void membership_state::take_on(asked_change x) {
   x.handed_on = true;
+  x.checked_ms.reset();
   if (!asked_)
     asked_ = std::move(x);
   else if (asked_->what == x.what && asked_->promises.size() < askers_max)

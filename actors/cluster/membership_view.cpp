@@ -89,8 +89,11 @@ void add_fitness(json::object& row, uint64_t node,
       {"reason", std::string{reason_of(x.kind)}},
       {"message", x.message + (has_ended ? " (this has just ended)" : "")}});
   }
+  if (auto report = fitness.reports.find(node);
+      report != fitness.reports.end() && report->second.election_ms != 0)
+    row["electionTimeoutMs"] = report->second.election_ms;
   row["unfit"] = std::move(faults);
-  auto why = is_member ? why_unsafe_to_stop(node, shards, fitness) : "";
+  auto why = is_member ? why_needed(node, shards, fitness) : "";
   row["safeToStop"] = why.empty();
   if (!why.empty())
     row["neededBecause"] = why;
@@ -147,7 +150,9 @@ cluster_view membership_state::render(const std::vector<shard_status>& shards,
     add_fitness(nodes.back().get_object(), x.node, shards, fitness);
     if (x.disk == disk_state::stalled)
       nodes.back().get_object()["waitsFor"] = "the disk is stalled";
-    if (x.node == wiring_.map->self() && wiring_.waits_for)
+    if (x.node == wiring_.map->self() && !lost_majority_.empty())
+      nodes.back().get_object()["waitsFor"] = lost_majority_;
+    else if (x.node == wiring_.map->self() && wiring_.waits_for)
       if (auto why = wiring_.waits_for(); !why.empty())
         nodes.back().get_object()["waitsFor"] = why;
   }

@@ -12,6 +12,10 @@ namespace eventd::actors {
 /// Syncs that keep taking this long are worth a change of leader.
 inline constexpr int64_t very_slow_disk_ms = 1'000;
 
+/// The protocol version that brought control connections, keepalives, surveys
+/// and sync counts.
+inline constexpr uint32_t control_protocol = 13;
+
 /// The way to the other nodes.
 class peer_outlet {
 public:
@@ -22,6 +26,13 @@ public:
   /// Blocking: never.
   virtual bool send(uint64_t node, std::shared_ptr<const std::string> message)
     = 0;
+  /// The same for a small message that must not wait behind bulk data. It keeps
+  /// no order with other messages.
+  virtual bool send_control(uint64_t node,
+                            std::shared_ptr<const std::string> message) {
+    return send(node, std::move(message));
+  }
+
   virtual bool connected(uint64_t node) const { return version(node) != 0; }
 
   /// The protocol version that this node and another one have agreed on; 0:

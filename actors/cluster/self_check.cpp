@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "actors/cluster/self_check.hpp"
+#include "actors/cluster/shard_map.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -20,8 +21,6 @@ constexpr int fault_level_step = 2;
 constexpr int fault_level_max = 6;
 /// A node is behind if it lacks what others had so many checks ago.
 constexpr size_t lag_checks = 3;
-/// Far more than a report needs to arrive.
-constexpr int64_t clock_skew_ms_max = 5'000;
 /// The wait for leads doubles between these each time that a fault returns.
 constexpr int64_t probation_checks_min = 10;
 constexpr int64_t probation_checks_max = 300;
@@ -63,6 +62,7 @@ const node_report& self_check::check(const node_facts& facts) {
   own.is_starting = !has_served_;
   own.is_stopping = facts.is_stopping;
   own.free_bytes = facts.free_bytes;
+  own.election_ms = facts.election_ms;
   for (auto& seen : find_faults(facts))
     own.faults.push_back(follow(std::move(seen)));
   own.faults.push_back(probation());
@@ -88,6 +88,12 @@ std::vector<node_fault> self_check::find_faults(const node_facts& facts) {
     return x.node == fitness_.self && x.disk == disk_state::stalled;
   });
   return {
+    fault_if(facts.has_diverged, fault_kind::diverged,
+             std::string{why_diverged}),
+    {fault_kind::rolled_back, facts.rolled_back_shards,
+     "its disk was rolled back, so its vote does not count in "
+       + list_of_shards(facts.rolled_back_shards)
+       + " until it has caught up; for that, the other nodes must be running"},
     fault_if(is_stalled, fault_kind::stalled_disk, "its disk is stalled"),
     fault_if(facts.is_disk_full, fault_kind::full_disk, "its disk is full"),
     find_lag(facts),
@@ -121,8 +127,10 @@ node_fault self_check::find_clock_skew(const node_facts& facts) {
   auto is_confirmed
     = confirmed_epoch_ms_
       && std::abs(epoch_ms - *confirmed_epoch_ms_) <= clock_skew_ms_max;
-  return fault_if(far > 0 && !is_confirmed, fault_kind::clock,
-                  std::move(message));
+  if (!facts.knows_time)
+    message.append("; ").append(why_time_is_unknown);
+  return fault_if(far > 0 && !(is_confirmed && facts.knows_time),
+                  fault_kind::clock, std::move(message));
 }
 
 /// A node that nobody reaches is dead, which is not the fault of this one.
@@ -172,9 +180,10 @@ node_fault self_check::find_lag(const node_facts& facts) {
 }
 
 node_fault self_check::follow(node_fault seen) {
-  // A cordon is no accident, and a stall has lasted for seconds by definition.
+  // A cordon is no accident, a stall has lasted for seconds by definition, and
+  // the worse faults are proven.
   if (seen.kind == fault_kind::cordoned
-      || seen.kind == fault_kind::stalled_disk) {
+      || seen.kind >= fault_kind::stalled_disk) {
     seen.is_lasting = true;
     return seen;
   }

@@ -28,6 +28,10 @@ struct node_facts {
   bool is_cordoned = false;
   bool is_serving = true;
   bool is_stopping = false;
+  uint64_t rolled_back_shards = 0;
+  bool has_diverged = false;
+  bool knows_time = true;
+  int64_t election_ms = 0;
 };
 
 /// Finds a node's own faults, by comparing it with the reports of the others.

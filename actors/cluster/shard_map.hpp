@@ -12,7 +12,9 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/cluster/cluster_clock.hpp"
 #include "storage/model/units.hpp"
+#include "storage/state/sync_ledger.hpp"
 
 namespace eventd::actors {
 
@@ -43,12 +45,22 @@ constexpr std::string_view why_outside(belonging x) {
 inline constexpr std::string_view why_no_room
   = "too many nodes have a full disk or are away; eventctl cluster names them";
 
+inline constexpr std::string_view why_diverged
+  = "this node has committed entries that its cluster has lost, probably "
+    "because "
+    "another node's disk was rolled back. It takes no more part in the "
+    "cluster. "
+    "Keep its data directory: to recover the entries, run 'eventctl backup "
+    "--without-majority FILE' against this node, and 'eventd --restore FILE' "
+    "elsewhere. Then start this node with an empty directory";
+
 /// Who leads each shard, as this node's replicas know it. Threads: any; what
 /// is read may be old a moment later.
 class shard_map {
 public:
-  shard_map(uint64_t self, uint32_t shards)
-    : self_(self), shards_(shards),
+  shard_map(uint64_t self, uint32_t shards,
+            std::shared_ptr<storage::sync_ledger> ledger = nullptr)
+    : self_(self), shards_(shards), ledger_(std::move(ledger)),
       owners_(std::make_unique<std::atomic<uint64_t>[]>(shards)),
       served_(std::make_unique<std::atomic<uint64_t>[]>(shards)),
       terms_(std::make_unique<std::atomic<uint64_t>[]>(shards)),
@@ -57,6 +69,12 @@ public:
 
   uint64_t self() const { return self_; }
   uint32_t shards() const { return shards_; }
+  /// Returns null on a single node.
+  const std::shared_ptr<storage::sync_ledger>& ledger() const {
+    return ledger_;
+  }
+  cluster_clock& clock() { return clock_; }
+  const cluster_clock& clock() const { return clock_; }
 
   /// The node that leads the shard; this node only once it serves. 0: none
   /// that is known.
@@ -129,6 +147,8 @@ public:
 
   /// Returns why this node serves no shard at all, or an empty text.
   std::string_view why_unavailable() const {
+    if (ledger_ && ledger_->has_diverged())
+      return why_diverged;
     return is_behind() ? "this node has missed changes of objects while its "
                          "disk was stalled or full; use another node"
                        : why_outside(place());
@@ -179,6 +199,8 @@ public:
 private:
   uint64_t self_;
   uint32_t shards_;
+  std::shared_ptr<storage::sync_ledger> ledger_;
+  cluster_clock clock_;
   std::unique_ptr<std::atomic<uint64_t>[]> owners_;
   std::unique_ptr<std::atomic<uint64_t>[]> served_;
   std::unique_ptr<std::atomic<uint64_t>[]> terms_;
@@ -196,5 +218,10 @@ private:
   std::shared_ptr<const cluster_fitness> fitness_;
   std::atomic<belonging> place_{belonging::member};
 };
+
+/// Whether timers may fire and messages may expire. `map` may be null.
+inline bool knows_time(const shard_map* map) {
+  return map == nullptr || map->clock().is_known();
+}
 
 } // namespace eventd::actors

@@ -810,7 +810,7 @@ void reconciler::tick() {
     for (const auto& key : std::exchange(retry_, {}))
       mark(key);
   sweep_rows();
-  if (ticks % (60 * ticks_a_second) == 0)
+  if (ticks % (60 * ticks_a_second) == 0 && knows_time(core_.wiring.map.get()))
     for (const auto& key : events_.outdated(core_.table, core_.now()))
       core_.propose(shard_id{0}, storage::remove_resource{key},
                     [](const result<void>&) {});

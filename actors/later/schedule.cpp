@@ -265,6 +265,11 @@ void schedule_impl::serve() {
 /// Gives a publish its time. One for now needs to wait only behind events that
 /// are due, because it may have the same time as those.
 bool schedule_impl::answer_at_once(queued& x) {
+  if (!knows_time(wiring_.map.get())) {
+    x.promise.deliver(
+      to_caf(failure{ec::not_leader, std::string{why_time_is_unknown}}));
+    return true;
+  }
   auto now_ms = wiring_.wall_ms();
   auto& [events, request, hashes, answer] = x.job;
   auto due_ms = due_time(request.when, now_ms);
@@ -430,7 +435,7 @@ schedule_actor spawn_schedule(caf::actor_system& system,
 // -- events that are due ------------------------------------------------------
 
 bool schedule_impl::is_due() {
-  if (totals_.count == 0 || is_at_engine_)
+  if (totals_.count == 0 || is_at_engine_ || !knows_time(wiring_.map.get()))
     return false;
   if (cursor_.has_skipped() && clock_ms(this) >= rewind_ms_)
     cursor_.rewind();
@@ -581,6 +586,8 @@ void schedule_impl::hold_back(const failure& why) {
 // -- between rounds -----------------------------------------------------------
 
 std::string schedule_impl::why_overdue() const {
+  if (!knows_time(wiring_.map.get()))
+    return std::string{why_time_is_unknown};
   if (!problem_.empty())
     return problem_;
   if (cursor_.has_skipped())
@@ -592,7 +599,8 @@ std::string schedule_impl::why_overdue() const {
 void schedule_impl::report() {
   schedule_report made;
   if (totals_.count > 0) {
-    if (!has_looked_ && problem_.empty() && cursor_.read_ms() == 0)
+    if (!has_looked_ && problem_.empty() && cursor_.read_ms() == 0
+        && knows_time(wiring_.map.get()))
       return;
     made = {totals_.count, totals_.bytes,
             std::max(cursor_.first(), totals_.floor).due_ms};
@@ -618,8 +626,10 @@ void schedule_impl::sleep() {
     return;
   auto now_ms = clock_ms(this);
   // While it waits for an answer, it wakes only to report.
-  auto wait_ms = is_busy_ || is_at_engine_ || permit_ ? schedule_sleep_ms_max
-                 : now_ms < resume_ms_                ? resume_ms_ - now_ms
+  auto waits
+    = is_busy_ || is_at_engine_ || permit_ || !knows_time(wiring_.map.get());
+  auto wait_ms = waits                 ? schedule_sleep_ms_max
+                 : now_ms < resume_ms_ ? resume_ms_ - now_ms
                                        : cursor_.read_ms() - wiring_.wall_ms();
   wait_ms = std::clamp<int64_t>(wait_ms, 1, schedule_sleep_ms_max);
   if (!wakes_.empty() && *wakes_.begin() <= now_ms + wait_ms)

@@ -90,6 +90,7 @@ void each_field(auto& f, state_request& x) {
   f("applied", x.applied_min.value);
   f("from", x.from);
   f("bytes", x.bytes_max);
+  f("term", x.term_max.value);
 }
 
 namespace {

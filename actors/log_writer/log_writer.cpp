@@ -12,9 +12,13 @@ result<void> log_writer_state::flush() {
     return {};
   auto started = steady_us();
   stats->disk.begin_write(started / 1'000);
+  if (ledger)
+    ledger->stage(*batch, needs_sync);
   if (auto done = database->write(*batch, needs_sync); !done)
     return done;
   if (needs_sync) {
+    if (ledger)
+      ledger->note_synced();
     stats->fsyncs.fetch_add(1, std::memory_order_relaxed);
     auto ended = steady_us();
     stats->fsync_duration.record(static_cast<uint64_t>(ended - started));
@@ -46,6 +50,7 @@ log_writer_actor::behavior_type
 log_writer(log_writer_actor::stateful_pointer<log_writer_state> self,
            log_writer_wiring wiring) {
   self->state.database = wiring.database;
+  self->state.ledger = std::move(wiring.ledger);
   self->state.stats = std::move(wiring.stats);
   self->state.steady_us = std::move(wiring.steady_us);
   self->state.note = std::move(wiring.note);

@@ -16,6 +16,7 @@
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/state/sync_ledger.hpp"
 
 namespace eventd::actors {
 
@@ -32,6 +33,7 @@ struct log_writer_state {
   log_writer_state() = default;
 
   storage::database* database = nullptr;
+  std::shared_ptr<storage::sync_ledger> ledger;
   std::shared_ptr<node_stats> stats;
   std::function<int64_t()> steady_us;
   std::unique_ptr<storage::write_batch> batch; ///< Staged, not yet written.
@@ -59,6 +61,7 @@ struct log_writer_wiring {
   /// it only hears that it died. May be empty.
   std::function<void(const failure&)> fatal = {};
   std::function<void(const std::string&)> note = {}; ///< A line for the log.
+  std::shared_ptr<storage::sync_ledger> ledger = {}; ///< Null: alone.
 };
 
 /// Blocking: waits for the disk, so the scheduler must know it.

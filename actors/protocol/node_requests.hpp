@@ -55,6 +55,9 @@ struct state_request {
   raft_index applied_min = {}; ///< A state before this entry is of no use.
   std::string from = {};       ///< The key at which a page begins.
   uint64_t bytes_max = 0;      ///< Of a page.
+  /// The asker's term; 0: any. With a state from a later term, it could still
+  /// follow a deposed leader, which would overwrite the copied entries.
+  raft_term term_max = {};
 };
 
 } // namespace eventd::actors

@@ -75,7 +75,7 @@ byte_semaphore::demand queue_hub::demand_of(const queue_request& publish,
   byte_semaphore::demand all{0, std::to_string(node_of(*publish.to)), backlog};
   for (const auto& event : publish.events)
     all.bytes += event.records().size() + message_overhead_bytes;
-  // But heartbeats wait behind a huge copy, so a node sends one at a time.
+  // But other calls wait behind a huge copy, so a node sends one at a time.
   if (all.bytes > limits::fan_out_bytes_max)
     all.key = "huge";
   return all;

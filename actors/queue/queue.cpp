@@ -396,6 +396,7 @@ private:
   }
 
   void step(int64_t now) {
+    core_.hold_expiry(!knows_time(hub().wiring.map.get()));
     auto wall_ms = hub().wall_ms();
     if (auto due_ms = core_.step(wall_ms))
       wake_at(now + *due_ms - wall_ms);

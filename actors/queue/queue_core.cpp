@@ -469,6 +469,8 @@ std::optional<int64_t> queue_core::hand_out_all(int64_t now_ms) {
     if (!x)
       break;
     auto expiry_ms = expiry_of(*x);
+    if (expiry_ms && holds_expiry_)
+      expiry_ms = now_ms + 1'000; // Looks again then.
     auto has_expired = expiry_ms && *expiry_ms <= now_ms;
     drop_paused();
     if (has_expired || must_drop()) {

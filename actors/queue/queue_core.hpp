@@ -116,6 +116,8 @@ public:
   /// Hands messages out, and lets them expire or overflow.
   /// @returns when the first message expires, or a pause ends
   std::optional<int64_t> step(int64_t now_ms);
+  /// No message expires while the time is unknown.
+  void hold_expiry(bool is_held) { holds_expiry_ = is_held; }
 
   /// Whether dead letters wait for `take_dead`.
   bool has_dead() const { return burying_.empty() && !dying_.empty(); }
@@ -202,7 +204,8 @@ private:
   /// For each priority in a `rank`, who has got the last message.
   std::map<int64_t, uint64_t> served_;
   std::map<uint64_t, uint64_t> returns_; ///< By offset; none is 0.
-  int64_t step_ms_ = 0;                  ///< The time of the last step.
+  bool holds_expiry_ = false;
+  int64_t step_ms_ = 0; ///< The time of the last step.
   uint64_t restored_end_ = 0;
   offset_set seen_earlier_; ///< An earlier QUEUE may have delivered these.
   /// Open messages whose time has to be read from the log, with their

@@ -219,6 +219,14 @@ result<state_chunk> reader_state::fetch_state(const state_request& what) {
       self->send(mender, atom::report_v, what.shard);
     if (!made)
       return made.error();
+    // The row of the vote begins with the term, which no applied entry exceeds.
+    auto term = storage::load_index(*database, storage::state_row::hard_state,
+                                    what.shard);
+    if (!term)
+      return term.error();
+    if (what.term_max.value != 0 && term->value > what.term_max.value)
+      return failure{ec::conflict,
+                     "the other node's state is from a later term"};
     if (auto size = made->bytes.size(); is_page)
       return state_chunk{0, made->applied, size, std::move(made->bytes)};
     copies.push_back({next_token++, what.shard, std::move(*made), {}});

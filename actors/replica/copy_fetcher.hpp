@@ -40,6 +40,7 @@ public:
     if (copy_)
       return copy_->renew(std::move(*offer));
     copy_.emplace(std::move(*offer), log_.below() + 1);
+    copy_->joint = driver_.position_at(log_.below());
     note_copy("copies entries " + std::to_string(copy_->next().value) + " to "
               + std::to_string(copy_->end().value));
     continue_copy();
@@ -64,6 +65,8 @@ public:
   void continue_copy() {
     if (host_.has_failed() || !copy_ || copy_->asking || copy_->installing)
       return;
+    if (const auto* ledger = host_.ledger(); ledger && ledger->has_diverged())
+      return finish();
     auto& x = *copy_;
     x.catch_up(driver_.last(), copied_to_, state_.applied());
     if (keeps_own_state())
@@ -98,6 +101,26 @@ public:
     wiring_.rules->set_copied(wiring_.shard, {});
   }
 
+  /// Returns how many of the first entries are on the disk already, in the log
+  /// or from a copy. A full follower takes them, because the shard may need its
+  /// ack.
+  ptrdiff_t count_held(const storage::raft_message& append) const {
+    ptrdiff_t count = 0;
+    uint64_t bytes = 0;
+    auto index = append.index;
+    for (const auto& record : append.records) {
+      ++index;
+      if (index > log_.below() && driver_.known_term(index) != record.term) {
+        bytes += record.payload->size();
+        if ((index >= copied_to_ && index > state_.applied())
+            || !host_.can_rewrite(bytes))
+          break;
+      }
+      ++count;
+    }
+    return count;
+  }
+
   bool is_installing() const { return copy_ && copy_->installing; }
 
   /// Gives up the copied entries that the leader's state at `applied` hides.
@@ -117,6 +140,8 @@ private:
     using log_copy::log_copy;
     bool asking = false; ///< An answer or a write is on its way.
     int64_t asked_ms = 0;
+    /// Our last committed entry, until it has been compared with the leader's.
+    storage::log_position joint;
     bool installing = false;
     bool is_held_up = false; ///< By a full disk; said once.
     std::string logged_problem;
@@ -172,11 +197,14 @@ private:
   uint64_t source() const { return storage::node_of(copy_->offer().peer); }
 
   void ask_entries() {
+    auto joint = copy_->joint.index;
+    auto from
+      = joint.value != 0 && joint + 1 == copy_->next() ? joint : copy_->next();
     auto then = await_answer<log_chunk>(&copy_fetcher::take_entries);
     self_
       ->request(wiring_.link, caf::infinite, atom::call_v,
                 reader_at(source(), wiring_.shard),
-                caf::make_message(atom::fetch_v, wiring_.shard, copy_->next(),
+                caf::make_message(atom::fetch_v, wiring_.shard, from,
                                   copy_->end(), window_.bytes()))
       .then([then](log_chunk& part) { then(std::move(part)); },
             [then](const caf::error& why) { then(from_caf(why)); });
@@ -188,7 +216,8 @@ private:
                        .part = part,
                        .applied_min = std::max(copy_->end(), state_.applied()),
                        .from = copy_->next_page().value_or(""),
-                       .bytes_max = window_.bytes()};
+                       .bytes_max = window_.bytes(),
+                       .term_max = driver_.term()};
     fetch_state(self_, wiring_.link, source(), state_pieces{std::move(what)},
                 await_answer<storage::copied_state>(take));
   }
@@ -221,8 +250,25 @@ private:
     });
   }
 
+  /// Removes the entry that was fetched only to compare it with ours.
+  /// @returns false if the leader has another entry there
+  bool continues_log(log_chunk& part) {
+    auto joint = std::exchange(copy_->joint, {});
+    if (part.indexes.empty() || part.records.empty()
+        || part.indexes[0] != joint.index)
+      return true;
+    auto theirs = storage::decode_record(part.records[0]);
+    part.indexes.erase(part.indexes.begin());
+    part.records.erase(part.records.begin());
+    return !theirs || theirs->term == joint.term;
+  }
+
   void take_entries(log_chunk& part) {
     auto& x = *copy_;
+    if (!continues_log(part)) {
+      host_.diverge(x.offer().peer, driver_.last());
+      return finish();
+    }
     uint64_t bytes = 0;
     for (const auto& record : part.records)
       bytes += record.size();

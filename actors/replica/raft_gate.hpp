@@ -26,13 +26,14 @@ public:
   /// network had lost the rest: it knows its leader, and what frees space
   /// passes as long as no events wait before it. The leader answers at once, so
   /// it hears of it no more often than by heartbeats.
+  /// @param held how many of the first entries pass in any case
   /// @returns false: the message is dropped
-  bool cut_events(storage::raft_message& x, bool also_commands,
-                  int64_t now_ms) {
+  bool cut_events(storage::raft_message& x, bool also_commands, int64_t now_ms,
+                  ptrdiff_t held = 0) {
     auto first
       = also_commands
-          ? x.records.begin()
-          : std::find_if(x.records.begin(), x.records.end(),
+          ? x.records.begin() + held
+          : std::find_if(x.records.begin() + held, x.records.end(),
                          [](const storage::log_record& record) {
                            return record.type == storage::entry_type::command
                                   && storage::needs_room(*record.payload);

@@ -28,6 +28,10 @@ public:
 
   void send_messages() {
     for (auto& x : driver_.take_messages()) {
+      if ((x.kind == raft_message_kind::append
+           || x.kind == raft_message_kind::install)
+          && driver_.leads_in(x.term))
+        keep_alive(x.peer);
       if (x.kind == raft_message_kind::append && driver_.leads_in(x.term))
         take_append(std::move(x));
       else if (x.n_records == 0)
@@ -35,9 +39,58 @@ public:
     }
   }
 
+  /// Returns false if the message is lost, which Raft allows any network.
+  bool send(storage::raft_message message) {
+    using enum storage::raft_message_kind;
+    auto kind = message.kind;
+    if (wiring_.outlet == nullptr || !may_send(kind))
+      return false;
+    auto to = message.peer;
+    auto node = storage::node_of(to);
+    // A server that was asked to take over may disrupt the leader only with its
+    // first election. libraft would claim that right for later ones too.
+    if (kind == vote)
+      message.flag = message.flag && message.term <= asked_to_lead_in_ + 1;
+    auto stamp_us = stamp_for(message);
+    storage::raft_packet packet{wiring_.shard, wiring_.server, to, stamp_us,
+                                std::move(message)};
+    if (wiring_.outlet->version(node) >= control_protocol) {
+      packet.election_ms = static_cast<uint32_t>(wiring_.election_ms);
+      if (wiring_.map && wiring_.map->ledger())
+        wiring_.map->ledger()->sign(packet);
+    } else if (kind >= keepalive) {
+      return false;
+    }
+    auto bytes = std::make_shared<std::string>(
+      storage::encode(packet, {static_cast<char>(peer_message::raft)}));
+    return kind == append || kind == append_answer || kind == install
+             ? wiring_.outlet->send(node, std::move(bytes))
+             : wiring_.outlet->send_control(node, std::move(bytes));
+  }
+
+  /// Which messages it sends besides surveys. A follower asks for no votes.
+  enum class voice : uint8_t { silent, follower, full };
+  void set_voice(voice allowed) { voice_ = allowed; }
+
+  int64_t heartbeat_ms() const { return heartbeat_ms_; }
+
+  /// A leader's heartbeats must suit the follower with the shortest timeout.
+  void heard_timeout(uint64_t server, int64_t election_ms) {
+    if (election_ms == 0
+        || std::exchange(peers_[server].election_ms, election_ms)
+             == election_ms)
+      return;
+    heartbeat_ms_ = wiring_.heartbeat_ms;
+    for (const auto& [id, peer] : peers_)
+      if (peer.election_ms < wiring_.election_ms)
+        heartbeat_ms_ = std::min(heartbeat_ms_, (peer.election_ms + 4) / 5);
+    driver_.set_heartbeat(heartbeat_ms_);
+  }
+
   /// Call it after the driver has taken the answer, and before `send_messages`.
   /// @param lacked the first entry that a rejection says is missing, or 0
   void heard_follower(uint64_t server, raft_index lacked, uint64_t stamp_us) {
+    peers_[server].answered_ms = static_cast<int64_t>(stamp_us / 1'000);
     auto found = feeds_.find(server);
     if (found == feeds_.end())
       return;
@@ -78,13 +131,25 @@ public:
     return 2 * far >= voters;
   }
 
-  void step_down() { feeds_.clear(); }
+  void step_down() {
+    feeds_.clear();
+    peers_.clear();
+  }
 
   /// Answers carry the leader's newest time back, for its read lease.
-  void heard_leader(uint64_t server, raft_term term, uint64_t stamp_us) {
-    auto known = contact_.server == server && contact_.term == term;
-    contact_
-      = {server, term, std::max(known ? contact_.stamp_us : 0, stamp_us)};
+  void heard_leader(uint64_t server, raft_term term, uint64_t stamp_us,
+                    bool is_keepalive) {
+    if (contact_.server != server || contact_.term != term)
+      contact_ = {server, term};
+    auto& newest = is_keepalive ? contact_.keepalive_us : contact_.stamp_us;
+    newest = std::max(newest, stamp_us);
+  }
+
+  /// Whether a later message of the leader has arrived first.
+  bool is_overtaken(const storage::raft_packet& packet) const {
+    return packet.stamp_us != 0 && contact_.term == packet.message.term
+           && packet.stamp_us
+                < std::max(contact_.stamp_us, contact_.keepalive_us);
   }
 
   void asked_to_lead(raft_term term) { asked_to_lead_in_ = term; }
@@ -225,37 +290,60 @@ private:
       x.is_broken = x.is_broken || !send(std::move(part));
   }
 
-  /// What can not be sent is lost, as on any network. Who was asked to take
-  /// over needs no time-out to pass for its first election only: libraft says
-  /// so of the later ones, too, which another leader has not agreed to.
-  bool send(raft_message message) {
-    if (wiring_.outlet == nullptr)
-      return false;
-    auto to = message.peer;
-    uint64_t stamp = 0;
-    if (message.kind == raft_message_kind::append
-        || message.kind == raft_message_kind::install)
-      stamp = static_cast<uint64_t>(clock_us(*self_));
-    else if (message.kind == raft_message_kind::append_answer
-             && contact_.server == to && contact_.term == message.term)
-      stamp = contact_.stamp_us;
-    else if (message.kind == raft_message_kind::vote)
-      message.flag = message.flag && message.term <= asked_to_lead_in_ + 1;
-    auto bytes = std::make_shared<std::string>(storage::encode(
-      {wiring_.shard, wiring_.server, to, stamp, std::move(message)},
-      {static_cast<char>(peer_message::raft)}));
-    return wiring_.outlet->send(storage::node_of(to), std::move(bytes));
+  /// Heartbeats keep their order with the entries, so bulk data can delay them.
+  /// A follower whose answers are late also gets keepalives, which overtake it.
+  void keep_alive(uint64_t server) {
+    auto& peer = peers_[server];
+    auto now_ms = clock_us(*self_) / 1'000;
+    auto timeout_ms = std::min(peer.election_ms, wiring_.election_ms);
+    if (now_ms + heartbeat_ms_ <= peer.answered_ms + timeout_ms / 2
+        || now_ms < peer.kept_alive_ms + heartbeat_ms_ / 2)
+      return;
+    peer.kept_alive_ms = now_ms;
+    raft_message keepalive;
+    keepalive.kind = raft_message_kind::keepalive;
+    keepalive.peer = server;
+    keepalive.term = driver_.term();
+    send(std::move(keepalive));
   }
+
+  uint64_t stamp_for(const raft_message& message) const {
+    using enum raft_message_kind;
+    auto kind = message.kind;
+    if (kind == append || kind == install || kind == keepalive
+        || kind == timeout_now)
+      return static_cast<uint64_t>(clock_us(*self_));
+    if (contact_.server != message.peer || contact_.term != message.term)
+      return 0;
+    if (kind == keepalive_answer)
+      return contact_.keepalive_us;
+    return kind == append_answer ? contact_.stamp_us : 0;
+  }
+
+  bool may_send(raft_message_kind kind) const {
+    return voice_ == voice::full || kind >= raft_message_kind::survey
+           || (voice_ == voice::follower && kind != raft_message_kind::vote);
+  }
+
+  struct peer_times {
+    int64_t election_ms = INT64_MAX;
+    int64_t answered_ms = 0; ///< When the newest answered append was sent.
+    int64_t kept_alive_ms = 0;
+  };
 
   shard_actor::pointer self_;
   const replica_wiring& wiring_;
   storage::raft_driver& driver_;
   const entry_window& log_;
-  std::map<uint64_t, feed> feeds_; ///< By server, while this one leads.
+  std::map<uint64_t, feed> feeds_;       ///< By server, while this one leads.
+  std::map<uint64_t, peer_times> peers_; ///< By server.
+  int64_t heartbeat_ms_ = wiring_.heartbeat_ms;
+  voice voice_ = voice::full;
   struct {
     uint64_t server = 0;
     raft_term term;
     uint64_t stamp_us = 0;
+    uint64_t keepalive_us = 0;
   } contact_;                  ///< The leader's newest append that was taken.
   raft_term asked_to_lead_in_; ///< This replica was; 0: it was not.
 };

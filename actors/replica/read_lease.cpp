@@ -10,13 +10,15 @@
 namespace eventd::actors {
 
 void read_lease::restart() {
-  heard_us_.clear();
+  ends_us_.clear();
   heirs_.clear();
 }
 
-void read_lease::heard(uint64_t server, int64_t sent_us) {
-  auto& known = heard_us_[server];
-  known = std::max(known, sent_us);
+void read_lease::heard(uint64_t server, int64_t sent_us, int64_t election_ms) {
+  if (election_ms == 0 || election_ms > election_ms_)
+    election_ms = election_ms_;
+  auto& known = ends_us_[server];
+  known = std::max(known, sent_us + election_ms * (1'000 - margin_permille));
   auto heir = heirs_.find(server);
   if (heir != heirs_.end() && sent_us > heir->second)
     heirs_.erase(heir);
@@ -47,8 +49,8 @@ int64_t read_lease::end_us(const std::vector<storage::raft_server>& servers,
       votes = true;
       continue;
     }
-    auto found = heard_us_.find(x.id);
-    others.push_back(found == heard_us_.end() ? 0 : found->second);
+    auto found = ends_us_.find(x.id);
+    others.push_back(found == ends_us_.end() ? 0 : found->second);
   }
   auto majority = (others.size() + (votes ? 1 : 0)) / 2 + 1;
   auto needed = majority - (votes ? 1 : 0);
@@ -57,8 +59,7 @@ int64_t read_lease::end_us(const std::vector<storage::raft_server>& servers,
   if (needed > others.size())
     return 0;
   std::sort(others.begin(), others.end(), std::greater<>{});
-  auto oldest = others[needed - 1];
-  return oldest == 0 ? 0 : oldest + length_us_;
+  return others[needed - 1];
 }
 
 } // namespace eventd::actors

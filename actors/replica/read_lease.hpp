@@ -24,14 +24,14 @@ namespace eventd::actors {
 /// kept back for clocks that do not run alike.
 class read_lease {
 public:
-  explicit read_lease(int64_t election_ms = 400)
-    : length_us_(election_ms * (1'000 - margin_permille)) {}
+  explicit read_lease(int64_t election_ms = 400) : election_ms_(election_ms) {}
 
   /// A new term begins: nobody has answered yet.
   void restart();
 
   /// A server has answered what was sent at this time.
-  void heard(uint64_t server, int64_t sent_us);
+  /// @param election_ms that server's timeout; 0: it does not tell
+  void heard(uint64_t server, int64_t sent_us, int64_t election_ms = 0);
 
   /// The server was asked to take over, whatever the others have promised: no
   /// lease until it, and each other that was asked, answers something that was
@@ -51,9 +51,9 @@ public:
 private:
   static constexpr int64_t margin_permille = 100;
 
-  int64_t length_us_;
-  std::map<uint64_t, int64_t> heard_us_; ///< By server.
-  std::map<uint64_t, int64_t> heirs_;    ///< When each was asked to lead.
+  int64_t election_ms_;
+  std::map<uint64_t, int64_t> ends_us_; ///< Of each server's promise.
+  std::map<uint64_t, int64_t> heirs_;   ///< When each was asked to lead.
 };
 
 } // namespace eventd::actors

@@ -45,9 +45,10 @@ struct replica_wiring {
   std::function<void(const std::string&)> note; ///< A line for the log.
   /// Told how far it has applied, before anybody hears of it. May be empty.
   std::function<void(raft_index)> applied = {};
-  int64_t election_ms = 400; ///< The driver's, and that of all other servers.
+  int64_t election_ms = 400; ///< The driver's.
   int64_t heartbeat_ms = 80; ///< The driver's.
   std::function<int64_t()> wall_ms = [] { return 0; };
+  std::function<void(const std::string&)> warn = {};
 };
 
 inline int64_t clock_us(caf::local_actor& self) {

@@ -5,6 +5,7 @@
 
 #include "actors/cluster/room_gauge.hpp"
 #include "actors/replica/replica.hpp"
+#include "storage/raft/server_id.hpp"
 
 namespace eventd::actors {
 
@@ -34,6 +35,10 @@ public:
     return wiring_.reserve->is_below(reclaim_room_bytes)
            || (wiring_.shard != shard_id{0} && !is_needed() && !frees_room);
   }
+  /// Whether there is space to write entries again that a copy has brought.
+  bool can_rewrite(uint64_t bytes) const {
+    return !wiring_.reserve->is_below(vote_room_bytes + bytes);
+  }
   /// Whether it takes no entry at all, because the next write may fail.
   bool refuses_commands() const {
     return wiring_.reserve->is_below(vote_room_bytes) && wiring_.map
@@ -50,6 +55,27 @@ public:
     if (wiring_.note)
       wiring_.note("shard " + std::to_string(wiring_.shard.value) + ": "
                    + what);
+  }
+
+  void warn(const std::string& what) const {
+    if (wiring_.warn)
+      wiring_.warn(what);
+  }
+
+  storage::sync_ledger* ledger() const {
+    return wiring_.map ? wiring_.map->ledger().get() : nullptr;
+  }
+
+  /// Takes the whole node out of its cluster, so that its data stays as it is.
+  void diverge(uint64_t leader, raft_index log_end) {
+    auto what = "the log of node " + std::to_string(storage::node_of(leader))
+                + " contradicts shard " + std::to_string(wiring_.shard.value)
+                + ": " + std::string{why_diverged};
+    if (ledger() == nullptr)
+      return fail({ec::raft_failed, what});
+    warn(what);
+    ledger()->note_diverged();
+    store(new_job(log_end, true), [](uint64_t) {});
   }
 
   void fail(const failure& why) {

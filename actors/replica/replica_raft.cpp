@@ -80,7 +80,8 @@ void replica_state::write(storage::raft_driver::jobs jobs) {
 bool replica_state::fit_to_disk(storage::raft_message& append) {
   if (host_.refuses_events()) {
     auto commit = append.commit;
-    if (!gate_.cut_events(append, host_.refuses_commands(), host_.now_ms()))
+    if (!gate_.cut_events(append, host_.refuses_commands(), host_.now_ms(),
+                          fetcher_.count_held(append)))
       return false;
     auto taken = append.index <= driver_.last() ? append.n_records : 0;
     if (commit > driver_.last() + taken) {
@@ -94,37 +95,61 @@ bool replica_state::fit_to_disk(storage::raft_message& append) {
   return true;
 }
 
-void replica_state::receive(storage::raft_packet packet) {
-  // To or from another life of a data directory.
-  if (host_.has_failed() || packet.to != wiring_.server
-      || packet.shard != shard_)
-    return;
-  if (packet.message.kind == storage::raft_message_kind::append
-      && !fit_to_disk(packet.message))
-    return;
-  if (packet.message.kind == storage::raft_message_kind::vote
-      && gate_.is_too_early(packet.message, host_.now_ms()))
-    return;
-  // Whoever asks has not heard yet that this node stops, and goes on to lead.
-  if (packet.message.kind == storage::raft_message_kind::timeout_now) {
-    if (!members_.may_lead(wiring_.server, host_.is_stalled()))
-      return;
-    sender_.asked_to_lead(packet.message.term);
+/// Returns whether the driver gets the packet, perhaps with fewer entries.
+bool replica_state::admit(storage::raft_packet& packet) {
+  auto& message = packet.message;
+  if (!guard_.admit(packet)) {
+    advance_guard();
+    return false;
   }
+  if (driver_.is_contradicted_by(message, log_.below())) {
+    host_.diverge(packet.from, driver_.last());
+    return false;
+  }
+  if (message.kind == storage::raft_message_kind::append)
+    return fit_to_disk(message);
+  if (message.kind == storage::raft_message_kind::vote)
+    return !gate_.is_too_early(message, host_.now_ms());
+  if (message.kind != storage::raft_message_kind::timeout_now)
+    return true;
+  // The leader has not heard yet that this node stops, or has got its lease
+  // back from the answer to a later message. It goes on leading.
+  if (!members_.may_lead(wiring_.server, host_.is_stalled())
+      || sender_.is_overtaken(packet))
+    return false;
+  sender_.asked_to_lead(message.term);
+  return true;
+}
+
+void replica_state::advance_guard() {
+  if (auto jobs = guard_.advance(); !jobs.empty())
+    end_step(std::move(jobs));
+}
+
+void replica_state::receive(storage::raft_packet packet) {
+  if (host_.has_failed() || packet.shard != shard_)
+    return;
+  sender_.heard_timeout(packet.from, packet.election_ms);
+  if (!admit(packet))
+    return arm_timer();
   storage::raft_driver::jobs jobs;
   auto kind = packet.message.kind;
   auto committed = packet.message.commit;
   auto term = packet.message.term;
   auto lacked = std::min(packet.message.rejected, packet.message.index + 1);
-  if (!host_.check(
-        driver_.receive(std::move(packet.message), host_.now_ms(), jobs)))
+  if (!host_.check(driver_.receive(std::exchange(packet.message, {}),
+                                   host_.now_ms(), jobs)))
     return;
-  note_contact(kind, term, packet.from, packet.stamp_us);
+  note_contact(kind, term, packet);
   if (kind == storage::raft_message_kind::append_answer
       && term == driver_.term())
     sender_.heard_follower(packet.from, lacked, packet.stamp_us);
   if (!catch_up_to_ && kind == storage::raft_message_kind::append)
     catch_up_to_ = committed;
+  if (kind == storage::raft_message_kind::append
+      && driver_.visible() >= committed
+      && driver_.known_term(committed) == driver_.term())
+    guard_.note_caught_up();
   tell_progress();
   end_step(std::move(jobs));
   hand_over_when_equal();
@@ -133,16 +158,20 @@ void replica_state::receive(storage::raft_packet packet) {
 
 /// What the read leases of leaders, this or another one, are made of.
 void replica_state::note_contact(storage::raft_message_kind kind,
-                                 raft_term term, uint64_t server,
-                                 uint64_t stamp_us) {
+                                 raft_term term,
+                                 const storage::raft_packet& packet) {
   using kinds = storage::raft_message_kind;
-  if (term != driver_.term() || stamp_us == 0)
+  if (term != driver_.term() || packet.stamp_us == 0)
     return;
-  if (kind == kinds::append_answer && leads())
-    lease_.heard(server, static_cast<int64_t>(stamp_us));
-  else if ((kind == kinds::append || kind == kinds::install)
-           && driver_.leader() == server)
-    sender_.heard_leader(server, term, stamp_us);
+  if ((kind == kinds::append_answer || kind == kinds::keepalive_answer)
+      && leads())
+    lease_.heard(packet.from, static_cast<int64_t>(packet.stamp_us),
+                 packet.election_ms);
+  else if ((kind == kinds::append || kind == kinds::install
+            || kind == kinds::keepalive)
+           && driver_.leader() == packet.from)
+    sender_.heard_leader(packet.from, term, packet.stamp_us,
+                         kind == kinds::keepalive);
 }
 
 void replica_state::renew_lease() {
@@ -159,7 +188,7 @@ void replica_state::renew_lease() {
 int64_t replica_state::deadline_ms() const {
   auto due = driver_.deadline_ms();
   if (leads())
-    return heartbeat_time_ms(due, wiring_.heartbeat_ms);
+    return heartbeat_time_ms(due, sender_.heartbeat_ms());
   auto delay_ms = wiring_.stats->disk.delay_ms(host_.now_ms());
   if (!driver_.is_electing() && delay_ms < disk_health::stall_ms)
     return due;
@@ -179,6 +208,8 @@ void replica_state::arm_timer() {
   auto due = std::clamp(deadline_ms(), now + 1, now + 2 * wiring_.election_ms);
   if (!leads())
     due = election_check_ms(due, wiring_.heartbeat_ms, now);
+  if (guard_.is_busy())
+    due = std::min(due, now + rollback_guard::survey_ms);
   if (timer_ms_ != 0 && timer_ms_ <= due)
     return;
   timer_ms_ = due;
@@ -195,6 +226,7 @@ void replica_state::tick() {
   if (host_.has_failed() || host_.now_ms() < timer_ms_)
     return;
   timer_ms_ = 0;
+  advance_guard();
   if (host_.now_ms() >= deadline_ms()) {
     // A leader's asks all followers, as a probe does.
     probe_again_ms_ = host_.now_ms() + probe_interval_ms;
@@ -215,6 +247,7 @@ void replica_state::tick() {
 /// time than an answer takes, the second would make libraft take the follower
 /// for silent, and wait for it.
 void replica_state::probe() {
+  advance_guard();
   if (host_.has_failed() || probe_waits_ || !leads())
     return;
   if (auto wait_ms = probe_again_ms_ - host_.now_ms(); wait_ms > 0) {

@@ -10,6 +10,7 @@
 #include "actors/replica/open_requests.hpp"
 #include "actors/replica/raft_gate.hpp"
 #include "actors/replica/raft_sender.hpp"
+#include "actors/replica/rollback_guard.hpp"
 #include "actors/replica/room_maker.hpp"
 
 namespace eventd::actors {
@@ -56,6 +57,8 @@ private:
   shard_status status() const;
   // -- replica_raft.cpp: steps of the driver, and who leads
   void receive(storage::raft_packet packet);
+  bool admit(storage::raft_packet& packet);
+  void advance_guard();
   bool fit_to_disk(storage::raft_message& append);
   /// Carries out what a step of the driver asks for.
   void take(storage::raft_driver::jobs jobs);
@@ -63,7 +66,7 @@ private:
   void drop_from(raft_index first);
   void write(storage::raft_driver::jobs jobs);
   void note_contact(storage::raft_message_kind kind, raft_term term,
-                    uint64_t server, uint64_t stamp_us);
+                    const storage::raft_packet& packet);
   void renew_lease();
   void go_on();
   void check_role();
@@ -105,6 +108,7 @@ private:
   room_maker room_{host_, applier_, fetcher_};
   cursor_writer cursors_{self_};
   raft_sender sender_{self_, wiring_, driver_, log_};
+  rollback_guard guard_{host_, driver_, sender_};
   raft_members members_{wiring_, driver_};
   raft_gate gate_{host_.now_ms(), wiring_.election_ms};
   read_lease lease_{wiring_.election_ms};

@@ -9,9 +9,9 @@
 
 namespace eventd::actors {
 
-/// How many bytes of one shard may be on their way to another node. Heartbeats
-/// and calls wait behind them, so the window grows only while round trips take
-/// little longer than the shortest one. A value.
+/// How many bytes of one shard may be on their way to another node. Other
+/// shards and calls wait behind them, so the window grows only while round
+/// trips take little longer than the shortest one. A value.
 class send_window {
 public:
   static constexpr uint64_t bytes_min = uint64_t{64} << 10;

@@ -300,6 +300,7 @@ spawned_child source_runner::spawn(const std::string& uid) {
   wiring.host = core.wiring.outlets.host;
   wiring.watcher = source_watcher_actor{core.self};
   wiring.wall_ms = core.wiring.wall_ms;
+  wiring.map = core.wiring.map;
   wiring.warn = core.wiring.warn;
   x.actor = core.self->spawn(source, std::move(wiring), *x.order);
   return {caf::actor_cast<caf::actor>(x.actor),

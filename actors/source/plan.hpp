@@ -117,6 +117,9 @@ public:
   /// @param now_ms ms since 1970
   virtual source_step next(int64_t now_ms) = 0;
 
+  /// Whether its events are made by the clock, which must then be right.
+  virtual bool is_timer() const { return false; }
+
   /// Gets the answer if the last step was a `host_request`.
   virtual void take(host_answer answer) = 0;
 

@@ -255,6 +255,8 @@ void source_state::go_on(size_t i) {
   x.due_ms.reset();
   if (!x.lane)
     return;
+  if (x.lane->is_timer() && !knows_time(wiring_.map.get()))
+    return fail(i, {"ClocksDisagree", std::string{why_time_is_unknown}});
   auto step = x.lane->next(wall_ms());
   warn(x.lane->take_warnings());
   if (auto note = x.lane->note() + x.lane->obstacle(); note != x.note) {

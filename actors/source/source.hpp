@@ -18,6 +18,7 @@
 #include <caf/typed_response_promise.hpp>
 
 #include "actors/cluster/member_versions.hpp"
+#include "actors/cluster/shard_map.hpp"
 #include "actors/host/host_actor.hpp"
 #include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/delivery_router.hpp"
@@ -93,6 +94,7 @@ struct source_wiring {
   /// position.
   std::vector<replica_actor> shards = {};
   member_versions members = {};
+  std::shared_ptr<const shard_map> map = {}; ///< May be null in tests.
 };
 
 /// Runs the lanes of a plan, and keeps their position. It sends one payload at

@@ -141,7 +141,8 @@ result<void> backup_maker::take_checkpoint(bool without_majority) {
 result<void> backup_maker::save_cursors_and_catch_up() {
   // The other half is for clocks that differ.
   auto end_us = steady_us() + int64_t{actors::trim_pause_ms} / 2 * 1'000;
-  auto done = pause_trims(std::to_string(wall_ms()));
+  auto done = pause_trims(std::to_string(
+    wiring_.map->clock().now_ms(wall_ms(), steady_us() / 1'000)));
   if (done)
     done = catch_up();
   if (done)

@@ -45,6 +45,7 @@ struct link_acceptor::connection {
   frame_reader reader;
   hello theirs;
   bool greeted = false;
+  int64_t pong_ms = 0; ///< When the last was sent; 0: never.
 };
 
 link_acceptor::link_acceptor(link_context& context)
@@ -133,10 +134,10 @@ task<> link_acceptor::serve(connection_ptr x) {
   x->stream->close();
   if (!x->greeted)
     --strangers_;
-  if (auto found = by_node_.find(x->theirs.node);
+  if (auto found = by_node_.find({x->theirs.node, x->theirs.is_control});
       found != by_node_.end() && found->second == x) {
     by_node_.erase(found);
-    if (acceptor_.is_open())
+    if (acceptor_.is_open() && !x->theirs.is_control)
       context_.options.on.unheard(x->theirs.node);
   }
   connections_.erase(x);
@@ -203,8 +204,13 @@ task<bool> link_acceptor::take(const connection_ptr& x,
     if (x->stream->is_closed())
       co_return false;
   }
-  if (!pinged)
+  // On a slow link, the next ping may be seconds behind in the data.
+  auto now_ms = steady_us() / 1'000;
+  if (!pinged
+      && (x->pong_ms == 0
+          || now_ms < x->pong_ms + context_.options.timeout_ms / 3))
     co_return true;
+  x->pong_ms = now_ms;
   // One for all: what it says is that we read up to here.
   auto pong = encode_frame(frame_pong);
   std::vector<net::const_buffer> buffers{net::buffer(pong)};
@@ -234,7 +240,7 @@ task<bool> link_acceptor::greet(const connection_ptr& x,
     x->theirs = std::move(*theirs);
     x->greeted = true;
     --strangers_;
-    auto& current = by_node_[node];
+    auto& current = by_node_[{node, x->theirs.is_control}];
     if (current)
       current->stream->close();
     current = x;
@@ -250,8 +256,10 @@ task<bool> link_acceptor::greet(const connection_ptr& x,
   auto frame = encode_frame(frame_hello, encode(answer));
   std::vector<net::const_buffer> buffers{net::buffer(frame)};
   auto failed = co_await x->stream->write(buffers);
-  if (welcome && !failed && !x->stream->is_closed())
+  if (welcome && !failed && !x->stream->is_closed() && !x->theirs.is_control) {
     context_.options.on.heard(node);
+    context_.dial_now(node);
+  }
   co_return welcome && !failed;
 }
 

@@ -25,9 +25,9 @@ inline constexpr int64_t link_hello_ms_max = 5'000;
 
 namespace eventd::runtime {
 
-/// Takes connections of other nodes, and their messages. A second connection
-/// of one node replaces the first.
-/// Threads: `open` before the context runs; all else the transport's.
+/// Takes connections of other nodes, and their messages. A node's new
+/// connection replaces its earlier one of the same kind. Threads: `open` before
+/// the context runs; all else the transport's.
 class link_acceptor {
 public:
   explicit link_acceptor(link_context& context);
@@ -63,7 +63,8 @@ private:
   tcp_acceptor acceptor_;
   steady_timer pause_;
   std::set<connection_ptr> connections_;
-  std::map<uint64_t, connection_ptr> by_node_;
+  /// By node, and by whether it is the control connection.
+  std::map<std::pair<uint64_t, bool>, connection_ptr> by_node_;
   size_t strangers_ = 0; ///< Connections that have not said hello.
   uint16_t port_ = 0;
 };

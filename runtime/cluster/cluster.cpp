@@ -98,6 +98,7 @@ transport_options cluster::options() {
   x.tls_cert = settings_.tls_cert;
   x.tls_key = settings_.tls_key;
   x.tls_ca = settings_.tls_ca;
+  x.control_version = actors::control_protocol;
   x.on.own = [this] { return own(); };
   x.on.admit = [this](const hello& theirs, uint32_t) { return admit(theirs); };
   x.on.connected = [this](uint64_t node, const hello& theirs,

@@ -74,6 +74,8 @@ public:
   result<void> may_dial(uint64_t node, const std::string& address) const;
 
   bool send(uint64_t node, std::shared_ptr<const std::string> message) override;
+  bool send_control(uint64_t node,
+                    std::shared_ptr<const std::string> message) override;
   bool is_leaving(uint64_t node) const override;
   uint32_t version(uint64_t node) const override;
   int64_t disk_delay_ms(uint64_t node) const override;

@@ -38,6 +38,8 @@ void cluster::serve(std::vector<actors::shard_actor> replicas,
   std::lock_guard guard{mutex_};
   replicas_ = std::move(replicas);
   link_ = std::move(link);
+  for (const auto& x : replicas_)
+    caf::anon_send(x, actors::atom::connected_v);
 }
 
 void cluster::receive(uint64_t node, const hello& theirs,
@@ -84,6 +86,11 @@ void cluster::receive(uint64_t node, const hello& theirs,
 
 bool cluster::send(uint64_t node, std::shared_ptr<const std::string> message) {
   return transport_->send(node, std::move(message));
+}
+
+bool cluster::send_control(uint64_t node,
+                           std::shared_ptr<const std::string> message) {
+  return transport_->send_control(node, std::move(message));
 }
 
 uint32_t cluster::version(uint64_t node) const {

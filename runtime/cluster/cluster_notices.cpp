@@ -23,7 +23,7 @@ std::shared_ptr<const std::string> cluster::notice(actors::peer_message kind,
 void cluster::broadcast(const std::shared_ptr<const std::string>& message) {
   for (uint64_t node = 1; node <= node_id_max; ++node)
     if (connected(node))
-      send(node, message);
+      send_control(node, message);
 }
 
 void cluster::leave() {

@@ -84,8 +84,8 @@ struct dialer::connection {
   std::string why; ///< Why it ended.
 };
 
-dialer::dialer(link_context& context, peer_address peer)
-  : context_(context), peer_(std::move(peer)),
+dialer::dialer(link_context& context, peer_address peer, bool is_control)
+  : context_(context), peer_(std::move(peer)), is_control_(is_control),
     name_("node " + std::to_string(peer_.node) + " at " + peer_.host + ':'
           + std::to_string(peer_.port)),
     addresses_(context.io, peer_.host, peer_.port),
@@ -106,6 +106,8 @@ void dialer::close() {
 }
 
 void dialer::check_trust() {
+  if (control_)
+    control_->check_trust();
   if (!current_ || current_->stream->is_trusted_by(context_.tls.get()))
     return;
   if (current_->usable)
@@ -121,6 +123,20 @@ bool dialer::send(link_bytes message) {
   return pushed != outbox::pushed::refused;
 }
 
+bool dialer::send_control(link_bytes message) {
+  std::lock_guard lock{control_mutex_};
+  return (control_ && control_->send(message)) || send(std::move(message));
+}
+
+void dialer::replace_control(const std::shared_ptr<dialer>& next) {
+  std::lock_guard lock{control_mutex_};
+  if (control_)
+    control_->close();
+  control_ = next;
+  if (next)
+    net::post(context_.io, [next] { next->start(); });
+}
+
 task<> dialer::run([[maybe_unused]] std::shared_ptr<dialer> self) {
   while (!closed_) {
     auto x = std::make_shared<connection>(context_.io, context_.tls.get());
@@ -129,15 +145,19 @@ task<> dialer::run([[maybe_unused]] std::shared_ptr<dialer> self) {
     x->stream->close();
     current_ = nullptr;
     outbox_.close();
-    if (x->usable)
+    replace_control(nullptr);
+    if (x->usable && !is_control_)
       context_.options.on.disconnected(peer_.node);
     // Whoever accepts us and says no more is not dialed any faster for it.
     if (x->heard)
       redial_.reset();
     if (closed_)
       break;
-    report_end(*x);
-    pause_.expires_after(redial_.next());
+    auto pause = redial_.next();
+    // A peer that goes away ends both connections, which needs only one line.
+    if (!is_control_ || pause.count() >= redial_ms_max / 2)
+      report_end(*x);
+    pause_.expires_after(pause);
     co_await pause_.async_wait(no_throw);
   }
 }
@@ -161,7 +181,11 @@ task<> dialer::talk(const connection_ptr& x) {
   x->stream->expire_after(context_.timeout());
   x->usable = true;
   outbox_.open();
-  context_.options.on.connected(peer_.node, x->theirs, x->version);
+  if (!is_control_) {
+    if (x->version >= context_.options.control_version)
+      replace_control(std::make_shared<dialer>(context_, peer_, true));
+    context_.options.on.connected(peer_.node, x->theirs, x->version);
+  }
   net::co_spawn(context_.io, read_pongs(shared_from_this(), x), net::detached);
   co_await write(*x);
 }
@@ -209,6 +233,7 @@ task<bool> dialer::connect(connection& x) {
 
 task<bool> dialer::greet(connection& x) {
   auto own = context_.options.on.own();
+  own.is_control = is_control_;
   auto frame = encode_frame(frame_hello, encode(own));
   std::vector<net::const_buffer> buffers{net::buffer(frame)};
   auto failed = co_await x.stream->write(buffers);
@@ -339,7 +364,9 @@ void dialer::report_end(connection& x) {
                               + " ms");
   x.fail(trouble::lost, "it was closed");
   auto state = x.usable ? " was lost: " : " cannot be used: ";
-  context_.report(x.kind, name_, "the connection to " + name_ + state + x.why);
+  const auto* which
+    = is_control_ ? "the control connection to " : "the connection to ";
+  context_.report(x.kind, name_, which + name_ + state + x.why);
 }
 
 } // namespace eventd::runtime

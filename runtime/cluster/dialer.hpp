@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <random>
 #include <string>
 #include <vector>
@@ -58,16 +59,19 @@ private:
   int short_ones_left_ = 0;
 };
 
-/// Keeps one outgoing connection to one peer, and what waits for it.
-/// Threads: any for `send` and `queued_bytes`, the transport's for the rest.
+/// Keeps one outgoing connection to one peer, and what waits for it. While that
+/// connection is up, a second dialer keeps the control connection.
+/// Threads: any for sending and `queued_bytes`, the transport's for the rest.
 class dialer : public std::enable_shared_from_this<dialer> {
 public:
   /// `context` outlives everything that runs on it.
-  dialer(link_context& context, peer_address peer);
+  dialer(link_context& context, peer_address peer, bool is_control = false);
 
   const peer_address& peer() const { return peer_; }
 
   void start();
+  /// Ends the pause before the next attempt.
+  void dial_now() { pause_.cancel(); }
 
   /// Cuts the connection for good; `disconnected` is still called.
   void close();
@@ -76,6 +80,7 @@ public:
   void check_trust();
 
   bool send(link_bytes message);
+  bool send_control(link_bytes message);
   size_t queued_bytes() const { return outbox_.bytes(); }
 
 private:
@@ -94,10 +99,12 @@ private:
   task<bool> read_answer(connection& x, std::string& into);
   task<bool> take_answer(connection& x, const hello& own,
                          const std::string& bytes);
+  void replace_control(const std::shared_ptr<dialer>& next);
   void report_end(connection& x);
 
   link_context& context_;
   const peer_address peer_;
+  const bool is_control_;
   const std::string name_; ///< For log lines: "node 2 at 10.0.0.2:7001".
   peer_name addresses_;
   redial_pause redial_;
@@ -107,6 +114,9 @@ private:
   steady_timer wake_;  ///< The writer sleeps on it.
   connection_ptr current_;
   bool closed_ = false;
+  std::mutex
+    control_mutex_; ///< Only the transport's thread changes `control_`.
+  std::shared_ptr<dialer> control_;
 };
 
 } // namespace eventd::runtime

@@ -18,7 +18,7 @@
 
 namespace eventd::runtime {
 
-constexpr uint32_t current_protocol = 12;
+constexpr uint32_t current_protocol = 13;
 const uint32_t protocol_version_max = EVENTD_PROTOCOL_MAX;
 const uint32_t protocol_version_min = EVENTD_PROTOCOL_MIN;
 
@@ -77,7 +77,8 @@ std::string encode(const hello& x) {
   storage::put_varint(out, x.boots.size());
   for (auto id : x.boots)
     storage::put_fixed(out, id);
-  storage::put_fixed(out, static_cast<uint8_t>(x.join_only));
+  storage::put_fixed(
+    out, static_cast<uint8_t>((x.join_only ? 1 : 0) | (x.is_control ? 2 : 0)));
   storage::put_fixed(out, x.shards);
   // As the next version will do.
   if constexpr (protocol_version_max > current_protocol)
@@ -117,8 +118,9 @@ result<hello> decode_hello(std::string_view bytes) {
   if (!read_boots(in, x))
     return bad("too many boots");
   // A node that does not know of these sends none.
-  if (in.ok() && !in.at_end())
-    x.join_only = (in.fixed<uint8_t>() & 1) != 0;
+  auto flags = in.ok() && !in.at_end() ? in.fixed<uint8_t>() : 0;
+  x.join_only = (flags & 1) != 0;
+  x.is_control = (flags & 2) != 0;
   if (in.ok() && !in.at_end())
     x.shards = in.fixed<uint32_t>();
   if (!in.ok())

@@ -50,6 +50,8 @@ struct link_context {
   net::io_context io{1}; ///< One thread runs it.
   std::shared_ptr<SSL_CTX> tls;
   trouble_log troubles;
+  /// Called when a node has connected, so that it need not wait for answers.
+  std::function<void(uint64_t node)> dial_now;
   net::thread_pool admissions{1}; ///< Has at most one job for each connection.
 };
 

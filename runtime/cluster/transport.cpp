@@ -25,7 +25,13 @@ namespace eventd::runtime {
 struct cluster_transport::impl {
   explicit impl(transport_options options)
     : context(std::move(options)), acceptor(context),
-      work(context.io.get_executor()) {}
+      work(context.io.get_executor()) {
+    context.dial_now = [this](uint64_t node) {
+      std::lock_guard lock{mutex};
+      if (auto found = dialers.find(node); found != dialers.end())
+        found->second->dial_now();
+    };
+  }
 
   result<void> open_tls(const tls_files& files) {
     file_changes changes;
@@ -148,6 +154,14 @@ bool cluster_transport::send(uint64_t node,
   auto found = impl_->dialers.find(node);
   return found != impl_->dialers.end()
          && found->second->send(std::move(message));
+}
+
+bool cluster_transport::send_control(
+  uint64_t node, std::shared_ptr<const std::string> message) {
+  std::lock_guard lock{impl_->mutex};
+  auto found = impl_->dialers.find(node);
+  return found != impl_->dialers.end()
+         && found->second->send_control(std::move(message));
 }
 
 size_t cluster_transport::queued_bytes(uint64_t node) const {

@@ -36,6 +36,8 @@ struct transport_options {
   int64_t heartbeat_ms = 200;            ///< Between two pings.
   int64_t timeout_ms = 1'000; ///< Silence after which a connection is dropped.
   size_t queue_bytes_max = limits::link_queue_bytes_max; ///< Per peer.
+  /// Peers with this version or a later one also get a control connection.
+  uint32_t control_version = UINT32_MAX;
 
   /// All but `admit` are called on the transport's thread, and must not block.
   /// None may throw or call `stop`, and none is called after `stop`.
@@ -115,6 +117,10 @@ public:
   /// of the queue is reached, or it is larger than
   /// `limits::link_message_bytes_max`.
   bool send(uint64_t node, std::shared_ptr<const std::string> message);
+
+  /// Sends a small message over the control connection, where it does not wait
+  /// behind large ones. Without that connection, it is the same as `send`.
+  bool send_control(uint64_t node, std::shared_ptr<const std::string> message);
 
   /// Bytes of messages taken and not yet given to the system. 0 for a node
   /// that is not a peer.

@@ -276,8 +276,12 @@ result<void> node::join_cluster(const std::function<bool()>& interrupted) {
   if (!*formed)
     return failure{ec::shutting_down, "stopped before the cluster was formed"};
   server_ = cluster_->who().server;
-  map_ = std::make_shared<actors::shard_map>(cluster_->node(),
-                                             database_->shards());
+  auto ledger = storage::sync_ledger::open(*database_, server_,
+                                           settings_.cluster->election_ms);
+  if (!ledger)
+    return ledger.error();
+  map_ = std::make_shared<actors::shard_map>(
+    cluster_->node(), database_->shards(), std::move(*ledger));
   return {};
 }
 
@@ -354,6 +358,10 @@ result<void> node::has_its_shards() const {
 }
 
 result<void> node::has_leaders() const {
+  if (cluster_ && map_->ledger()->rolled_back_shards() != 0)
+    return failure{ec::not_ready,
+                   "this node's disk was rolled back; it catches up once the "
+                   "other nodes are running"};
   if (auto shard = map_->unserved())
     return failure{ec::not_ready, "shard " + std::to_string(shard->value)
                                     + " has no leader that serves"};

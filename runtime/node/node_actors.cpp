@@ -47,6 +47,14 @@ bool is_stop(const caf::error& why) {
   return why == caf::exit_reason::user_shutdown;
 }
 
+/// Returns the clock for timestamps, timers and expiry.
+std::function<int64_t()>
+clock_of(const std::shared_ptr<actors::shard_map>& map) {
+  if (!map->ledger())
+    return wall_ms;
+  return [map] { return map->clock().now_ms(wall_ms(), steady_us() / 1'000); };
+}
+
 /// Says by how much the machine's clock was set back, from a second on.
 void warn_of_clock(int64_t back_ms) {
   if (back_ms >= 1'000)
@@ -104,7 +112,8 @@ void node::spawn_disk_actors() {
     actors::log_writer,
     actors::log_writer_wiring{
       database_.get(), stats_, steady_us,
-      [](const failure& why) { stop_hard("the log writer", why); }, warn});
+      [](const failure& why) { stop_hard("the log writer", why); }, warn,
+      map_->ledger()});
   let_block(caf::actor_cast<caf::actor>(log_writer_));
   // Blocks for as long as a compaction takes.
   reclaimer_ = system_->spawn<caf::detached>(
@@ -131,7 +140,7 @@ void node::spawn_disk_actors() {
   for (size_t i = 0; i < reader_count; ++i)
     readers_.push_back(system_->spawn<caf::detached>(
       actors::reader, database_.get(), stats_, mender_, log_writer_));
-  // Heartbeats wait behind what is read for a follower: no reader of users.
+  // Followers must not wait behind the reads of users.
   raft_reader_ = system_->spawn<caf::detached>(actors::reader, database_.get(),
                                                stats_, mender_, log_writer_);
 }
@@ -169,8 +178,9 @@ void node::spawn_shards() {
     wiring.stats = stats_;
     wiring.reserve = reserve_;
     wiring.server = server_;
-    wiring.wall_ms = wall_ms;
+    wiring.wall_ms = clock_of(map_);
     wiring.reader = raft_reader_;
+    wiring.warn = [](const std::string& line) { spdlog::error("{}", line); };
     wiring.outlet = cluster_.get();
     wiring.map = map_;
     wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
@@ -211,7 +221,7 @@ void node::spawn_services() {
   wiring.compute = std::bind_front(&compute_pool::add, gateway_->pool());
   wiring.tail = tail_;
   wiring.stats = stats_;
-  wiring.wall_ms = wall_ms;
+  wiring.wall_ms = clock_of(map_);
   wiring.reserve = reserve_;
   wiring.map = map_;
   wiring.locals = locals_;
@@ -285,7 +295,7 @@ void node::spawn_controller() {
     = [](const event_view& x) { return cloudevents::to_structured(x).body; };
   wiring.outlets.cluster = kubernetes_;
   wiring.outlets.public_url = settings_.web.public_url;
-  wiring.wall_ms = wall_ms;
+  wiring.wall_ms = clock_of(map_);
   wiring.new_uid = new_uuid;
   wiring.parse_yaml = first_document;
   wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
@@ -302,7 +312,7 @@ void node::spawn_controller() {
     wiring.members
       = actors::member_versions{[x = cluster_.get()] { return x->nodes(); }};
   wiring.queues = queues_ = std::make_shared<actors::queue_hub>(
-    *system_, forwarding, wiring.members, wall_ms, usable_memory());
+    *system_, forwarding, wiring.members, wiring.wall_ms, usable_memory());
   locals_->set(actors::call_target::queue, actors::connections_name,
                actors::serve_connections(*system_, queues_->connections));
   controller_ = system_->spawn(actors::controller, std::move(wiring));
@@ -341,6 +351,7 @@ void node::spawn_membership() {
   members.warn = [](const std::string& line) { spdlog::warn("{}", line); };
   members.peers = cluster_.get();
   members.wall_ms = wall_ms;
+  members.election_ms = settings_.cluster->election_ms;
   members.reserve = reserve_;
   members.waits_for = [this] {
     auto ready = has_its_shards();

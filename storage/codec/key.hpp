@@ -41,6 +41,7 @@ enum class state_row : char {
   log_end = 'e',       ///< Last index of the log.
   peer_boot = 'b',     ///< Newest start of another server; rest: its id.
   peer_version = 'v',  ///< What another server ran at that start; rest: its id.
+  ledger = 'L',        ///< The `sync_ledger`; shard is 0.
   own_boots = 'B',     ///< The directory's own last starts; shard is 0.
   identity = 'i',      ///< Whose directory it is; shard is 0.
   hard_state = 'h',    ///< Term and vote.

@@ -42,6 +42,7 @@ result<raft_driver> raft_driver::start(const options& x,
                                        int64_t now_ms, jobs& out) {
   raft_driver self;
   self.shard_ = x.shard;
+  self.id_ = x.id;
   self.election_ms_ = x.election_ms;
   self.contact_ms_ = now_ms;
   shim_options options{x.id, x.address.c_str(), x.seed, x.election_ms,

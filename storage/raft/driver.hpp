@@ -80,6 +80,16 @@ public:
   ///   must stop
   result<void> receive(raft_message message, int64_t now_ms, jobs& out);
 
+  /// Whether a current leader's message conflicts with the entries up to
+  /// `committed`. That happens only if voters have forgotten them.
+  bool is_contradicted_by(const raft_message& message,
+                          raft_index committed) const;
+
+  /// Goes to a later term, and votes for no other server in it.
+  result<void> skip_to(raft_term later, int64_t now_ms, jobs& out);
+
+  void set_heartbeat(int64_t interval_ms);
+
   /// Returns the messages to send now. An append names all entries that the
   /// follower lacks, but holds none yet: put them in with `with_records`, and
   /// only while this server `leads_in` its term. Later, they may be others.
@@ -128,6 +138,8 @@ public:
   /// Term of an entry of the log; none below its start, where it is not known
   /// any more, and beyond its end.
   std::optional<raft_term> known_term(raft_index index) const;
+  /// Returns the entry of the log that is nearest to `index`, or its start.
+  log_position position_at(raft_index index) const;
   /// Where the newest configuration entry stands.
   raft_index configuration_index() const;
   /// The server that leads the current term, 0: not known.
@@ -138,6 +150,8 @@ public:
 private:
   raft_driver() = default;
   result<void> receive_append(raft_message message, int64_t now_ms, jobs& out);
+  result<void> receive_keepalive(raft_message message, int64_t now_ms,
+                                 jobs& out);
   result<void> step_message(const raft_message& message, int64_t now_ms,
                             jobs& out);
   result<void> take(const shim_update& update, std::vector<log_record> records,
@@ -167,6 +181,7 @@ private:
   };
 
   shard_id shard_;
+  uint64_t id_ = 0;
   int64_t election_ms_ = 0;
   int64_t contact_ms_ = 0; ///< When the leader was heard last.
   std::unique_ptr<shim_raft, raft_deleter> raft_;
@@ -185,6 +200,7 @@ private:
   std::vector<raft_message> held_; ///< Until term and vote are durable.
   std::vector<raft_message> outbox_;
   bool answers_old_term_ = false; ///< The step at hand is for such a message.
+  bool answers_keepalive_ = false;
   std::optional<raft_message> offer_;
   std::optional<raft_start_point> installing_;
   uint64_t install_epoch_ = 0;

@@ -84,7 +84,10 @@ void raft_driver::collect_messages(unsigned n) {
     if (message.kind == raft_message_kind::vote_answer && message.pre_vote
         && answers_old_term_)
       message.term = term();
-    box.push_back(std::move(message));
+    if (message.kind == raft_message_kind::append_answer && answers_keepalive_)
+      message.kind = raft_message_kind::keepalive_answer;
+    if (message.peer != id_) // See `skip_to`.
+      box.push_back(std::move(message));
   }
   // A disk that hangs; Raft takes what is lost for a bad network.
   if (held_.size() > held_messages_max)
@@ -122,7 +125,10 @@ result<void> raft_driver::receive(raft_message message, int64_t now_ms,
                                   jobs& out) {
   if (message.kind == raft_message_kind::append)
     return receive_append(std::move(message), now_ms, out);
-  if (is_late_rejection(message))
+  if (message.kind == raft_message_kind::keepalive
+      || message.kind == raft_message_kind::keepalive_answer)
+    return receive_keepalive(std::move(message), now_ms, out);
+  if (message.kind >= raft_message_kind::survey || is_late_rejection(message))
     return {};
   // libraft refuses votes until its own random timeout ends, and for ever if it
   // is no voter. Raft asks for only the shortest timeout (thesis, 4.2.3).
@@ -143,6 +149,63 @@ result<void> raft_driver::receive(raft_message message, int64_t now_ms,
   if (!installing_)
     offer_ = std::move(message);
   return step_message(contact, now_ms, out);
+}
+
+/// libraft sees an append or an answer for entry 0. That renews the contact,
+/// and changes nothing else.
+result<void> raft_driver::receive_keepalive(raft_message message,
+                                            int64_t now_ms, jobs& out) {
+  if (message.term < term())
+    return {};
+  answers_keepalive_ = message.kind == raft_message_kind::keepalive;
+  message.kind = answers_keepalive_ ? raft_message_kind::append
+                                    : raft_message_kind::append_answer;
+  auto done = step_message(message, now_ms, out);
+  answers_keepalive_ = false;
+  return done;
+}
+
+log_position raft_driver::position_at(raft_index index) const {
+  index = std::clamp(index, start_.index, last_);
+  return {known_term(index).value_or(start_.term), index};
+}
+
+bool raft_driver::is_contradicted_by(const raft_message& message,
+                                     raft_index committed) const {
+  if ((message.kind != raft_message_kind::append
+       && message.kind != raft_message_kind::install)
+      || message.term < term())
+    return false;
+  committed = std::max(committed, commit_);
+  // Terms never decrease along a log.
+  auto conflicts = [&](raft_index index, raft_term theirs) {
+    auto own = position_at(std::min(index, committed));
+    return (index <= own.index && theirs > own.term)
+           || (index >= own.index && theirs < own.term);
+  };
+  auto index = message.index;
+  auto found = conflicts(index, message.index_term);
+  for (size_t i = 0; !found && i < message.records.size() && index < committed;
+       ++i)
+    found = conflicts(++index, message.records[i].term);
+  return found;
+}
+
+/// libraft has no step for this, so the server asks itself for its vote.
+result<void> raft_driver::skip_to(raft_term later, int64_t now_ms, jobs& out) {
+  EVENTD_ASSERT(later > term());
+  raft_message vote;
+  vote.kind = raft_message_kind::vote;
+  vote.peer = vote.candidate = id_;
+  vote.term = later;
+  vote.index = last_;
+  vote.index_term = position_at(last_).term;
+  vote.flag = true;
+  return step_message(vote, now_ms, out);
+}
+
+void raft_driver::set_heartbeat(int64_t interval_ms) {
+  shim_set_heartbeat(raft_.get(), static_cast<unsigned>(interval_ms));
 }
 
 /// Keeps the core from three traps: entries below the start, which it would

@@ -12,7 +12,7 @@
 
 namespace eventd::storage {
 
-/// The six messages of Raft. Values are on the wire between nodes.
+/// The six messages of Raft, and four of our own. Values are on the wire.
 enum class raft_message_kind : uint8_t {
   append = 1,
   append_answer = 2,
@@ -20,6 +20,21 @@ enum class raft_message_kind : uint8_t {
   vote_answer = 4,
   install = 5, ///< The receiver's log begins too late: it needs a snapshot.
   timeout_now = 6,
+  keepalive = 7, ///< A heartbeat that names no entry, so it may overtake them.
+  keepalive_answer = 8,
+  /// Tells the sender's term, last entry and configuration, and asks for the
+  /// receiver's. `candidate` is its leader, and `flag` says that it has
+  /// forgotten nothing.
+  survey = 9,
+  survey_answer = 10,
+};
+
+/// Names an entry. Of two logs, the one with the greater end is newer.
+struct log_position {
+  raft_term term;
+  raft_index index;
+
+  friend auto operator<=>(const log_position&, const log_position&) = default;
 };
 
 /// One message between the replicas of a shard. Which fields mean something

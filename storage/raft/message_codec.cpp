@@ -13,6 +13,7 @@ namespace {
 
 constexpr uint8_t flag_pre_vote = 1;
 constexpr uint8_t flag_flag = 2;
+constexpr uint8_t flag_trailer = 4;
 
 /// Type, term and length of an entry take at least so much.
 constexpr size_t record_bytes_min = 3;
@@ -32,7 +33,7 @@ failure damaged() {
 
 bool is_known(uint8_t kind) {
   return kind >= static_cast<uint8_t>(raft_message_kind::append)
-         && kind <= static_cast<uint8_t>(raft_message_kind::timeout_now);
+         && kind <= static_cast<uint8_t>(raft_message_kind::survey_answer);
 }
 
 bool is_known_entry(uint8_t type) {
@@ -51,8 +52,9 @@ std::string encode(const raft_packet& x, std::string out) {
   put_varint(out, x.stamp_us);
   put_fixed(out, static_cast<uint8_t>(m.kind));
   put_fixed(out, m.version);
-  put_fixed(out, static_cast<uint8_t>((m.pre_vote ? flag_pre_vote : 0)
-                                      | (m.flag ? flag_flag : 0)));
+  put_fixed(out, static_cast<uint8_t>(
+                   (m.pre_vote ? flag_pre_vote : 0) | (m.flag ? flag_flag : 0)
+                   | (x.election_ms != 0 ? flag_trailer : 0)));
   put_varint(out, m.features);
   put_varint(out, m.capacity);
   put_varint(out, m.term.value);
@@ -68,6 +70,11 @@ std::string encode(const raft_packet& x, std::string out) {
     put_fixed(out, static_cast<uint8_t>(record.type));
     put_varint(out, record.term.value);
     put_string(out, *record.payload);
+  }
+  if (x.election_ms != 0) {
+    put_varint(out, x.election_ms);
+    put_varint(out, x.syncs);
+    put_varint(out, x.receiver_syncs);
   }
   return out;
 }
@@ -111,7 +118,12 @@ result<raft_packet> decode_raft_packet(std::string_view bytes) {
     m.records.push_back(std::move(record));
   }
   m.n_records = static_cast<uint32_t>(n);
-  if (!in.at_end())
+  if ((flags & flag_trailer) != 0) {
+    x.election_ms = static_cast<uint32_t>(in.varint());
+    x.syncs = in.varint();
+    x.receiver_syncs = in.varint();
+  }
+  if (!in.ok() || !in.at_end())
     return damaged();
   return x;
 }

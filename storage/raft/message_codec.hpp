@@ -16,14 +16,19 @@ struct raft_packet {
   shard_id shard;
   uint64_t from = 0; ///< Raft server id of the sender.
   uint64_t to = 0;   ///< Of the receiver: messages to an older life go nowhere.
-  /// append, install: the sender's steady clock; append_answer: that of the
-  /// newest such message the sender took in this term, as it came. 0: none.
+  /// From a leader: its steady clock. In an answer to it: the stamp of the
+  /// newest message of that kind which the follower took in this term. 0: none.
   /// Unit: microseconds.
   uint64_t stamp_us = 0;
   raft_message message;
+  /// The sender's election timeout. 0 if either node is older than protocol 13:
+  /// then neither this field nor the next two are sent.
+  uint32_t election_ms = 0;
+  uint64_t syncs = 0; ///< See `sync_ledger`.
+  uint64_t receiver_syncs = 0;
 };
 
-/// Bytes of protocol version 1. The link below checks them against damage.
+/// Returns the packet's bytes. The link below checks them against damage.
 /// @param out the bytes that go before it
 std::string encode(const raft_packet& x, std::string out = {});
 

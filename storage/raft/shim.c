@@ -46,6 +46,10 @@ void shim_free(shim_raft *r) {
   free(r);
 }
 
+void shim_set_heartbeat(shim_raft *r, unsigned heartbeat_ms) {
+  raft_set_heartbeat_timeout(&r->raft, heartbeat_ms);
+}
+
 int shim_step(shim_raft *r, struct raft_event *event,
               struct shim_update *update) {
   struct raft_update u;

@@ -95,6 +95,7 @@ struct shim_server {
 /* Returns NULL when out of memory. */
 shim_raft *shim_new(const struct shim_options *options);
 void shim_free(shim_raft *r);
+void shim_set_heartbeat(shim_raft *r, unsigned heartbeat_ms);
 
 /* All steps: 0, or a code for shim_error(); `now_ms` is monotonic. */
 int shim_start(shim_raft *r, uint64_t now_ms, uint64_t term, uint64_t voted_for,

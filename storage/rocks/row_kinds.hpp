@@ -140,6 +140,8 @@ inline constexpr auto row_kinds = std::to_array<row_kind>({
    row_rebuild::never, check_with<open_row>, 8},
   {state_row::peer_version, "versions of other nodes", row_owner::peer,
    row_rebuild::never, check_with<open_row>, 8},
+  {state_row::ledger, "the nodes' sync counts", row_owner::peer,
+   row_rebuild::never, check_with<open_row>, 0},
   // clang-format on
 });
 

@@ -21,7 +21,7 @@ void require(bool x) {
 void check(const raft_packet& x) {
   const auto& m = x.message;
   require(m.kind >= raft_message_kind::append
-          && m.kind <= raft_message_kind::timeout_now);
+          && m.kind <= raft_message_kind::survey_answer);
   require(m.peer == x.from);
   require(m.n_records == m.records.size());
   for (const auto& record : m.records) {

@@ -56,6 +56,7 @@ public:
   }
 
   void take(host_answer) override {}
+  bool is_timer() const override { return true; }
 
 private:
   /// Stores the start time, so that a restart before the first tick does not

@@ -9,6 +9,7 @@
 #include "actors/cluster/lead_balancer.hpp"
 #include "actors/cluster/self_check.hpp"
 #include "actors/protocol/named_fields.hpp"
+#include "storage/raft/server_id.hpp"
 
 namespace eventd::actors {
 
@@ -77,7 +78,7 @@ struct reporting_nodes {
   }
 
   std::string why_needed(uint64_t id) const {
-    return why_unsafe_to_stop(id, {shard(0)}, seen_by(id));
+    return actors::why_needed(id, {shard(0)}, seen_by(id));
   }
 
   static constexpr std::array<uint64_t, 3> ids{1, 2, 3};
@@ -173,9 +174,9 @@ TEST_CASE_METHOD(reporting_nodes,
   SECTION("lag") {
     auto first = shard(0);
     first.servers[2].match = raft_index{10};
-    CHECK(why_unsafe_to_stop(1, {first}, seen_by(1))
+    CHECK(actors::why_needed(1, {first}, seen_by(1))
           == lost + "has not caught up");
-    CHECK(why_unsafe_to_stop(3, {first}, seen_by(1)) == "");
+    CHECK(actors::why_needed(3, {first}, seen_by(1)) == "");
   }
   SECTION("another node stops") {
     view(1, 3).leaving = true;
@@ -202,6 +203,48 @@ TEST_CASE_METHOD(reporting_nodes,
     cut(2, 3);
     pass(1);
     CHECK(why_needed(1) == "the other nodes lack links to each other");
+  }
+}
+
+TEST_CASE_METHOD(
+  reporting_nodes,
+  "a node may be removed if the remaining voters have a working majority",
+  "[actors][fitness]") {
+  auto first = shard(0);
+  auto refusal = [&](uint64_t id) {
+    pass(1);
+    return actors::why_needed(id, {first}, seen_by(1), departure::removal);
+  };
+  const std::string lost = "shard 0 would lose its majority; node 3 ";
+  CHECK(refusal(2) == "");
+  SECTION("a node is down") {
+    cut(1, 3);
+    CHECK(refusal(2) == lost + "is away");
+    facts[2].is_disk_full = true;
+    CHECK(refusal(3) == "");
+  }
+  SECTION("a node was rolled back") {
+    facts[3].rolled_back_shards = 1;
+    CHECK(refusal(2) == lost + "has not caught up");
+  }
+  SECTION("a node has diverged") {
+    facts[3].has_diverged = true;
+    CHECK(refusal(2) == lost + "has diverged");
+  }
+  SECTION("a node was wiped") {
+    view(1, 3).server = storage::server_id(3, 7);
+    CHECK(refusal(2) == lost + "has not caught up");
+    CHECK(refusal(3) == "");
+    CHECK(why_majority_is_lost({first}, seen_by(1)) == "");
+    first.servers.erase(first.servers.begin() + 1);
+    CHECK(
+      why_majority_is_lost({first}, seen_by(1))
+        .starts_with("shard 0 has lost its majority with the data of node 3."));
+  }
+  SECTION("one of two may be removed, but not stopped") {
+    first.servers.pop_back();
+    CHECK(refusal(2) == "");
+    CHECK(actors::why_needed(2, {first}, seen_by(1)) != "");
   }
 }
 

@@ -5,6 +5,7 @@
 
 #include <chrono>
 
+#include "actors/replica/read_lease.hpp"
 #include "tests/actors/replica/replica_group.hpp"
 
 using namespace eventd;
@@ -179,4 +180,60 @@ TEST_CASE_METHOD(replica_group,
   advance(2'000);
   elect();
   check_alive();
+}
+
+TEST_CASE("a lease ends with the shorter of two election timeouts",
+          "[actors][replica][lease]") {
+  read_lease lease{4'000};
+  lease.heard(2, 1'000'000, 400);
+  CHECK(lease.end_us({{1, "1"}, {2, "2"}}, 1) == 1'360'000);
+  lease.heard(2, 1'000'000, 8'000);
+  CHECK(lease.end_us({{1, "1"}, {2, "2"}}, 1) == 4'600'000);
+}
+
+TEST_CASE_METHOD(
+  replica_group,
+  "a leader whose appends are held up stays, and keeps its lease",
+  "[actors][replica][group][lease]") {
+  using enum storage::raft_message_kind;
+  auto& leader = elect();
+  size_t keepalives = 0;
+  auto is_held_up = false;
+  advance(500);
+  passes = [&](const storage::raft_packet& x) {
+    keepalives += x.message.kind == keepalive ? 1 : 0;
+    return !is_held_up || x.message.kind != append;
+  };
+  for (int i = 0; i < 100; ++i)
+    advance(10);
+  CHECK(keepalives == 0);
+  is_held_up = true;
+  for (int i = 0; i < 300; ++i) {
+    advance(10);
+    REQUIRE(has_lease(*this, leader));
+  }
+  passes = nullptr;
+}
+
+TEST_CASE_METHOD(
+  replica_group,
+  "a request to take over is void once a heartbeat has overtaken it",
+  "[actors][replica][group][lease]") {
+  auto& leader = elect();
+  advance(500);
+  std::string late;
+  passes = [&](const storage::raft_packet& x) {
+    if (x.message.kind != storage::raft_message_kind::timeout_now)
+      return true;
+    late = storage::encode(x, {static_cast<char>(peer_message::raft)});
+    return false;
+  };
+  ask<raft_index>(leader, atom::transfer_v, other(leader).id());
+  advance(200);
+  passes = nullptr;
+  REQUIRE(has_lease(*this, leader));
+  REQUIRE_FALSE(late.empty());
+  other(leader).receive(late);
+  advance(100);
+  CHECK(leader.leads());
 }

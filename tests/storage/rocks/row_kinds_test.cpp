@@ -10,6 +10,7 @@
 #include "storage/state/identity.hpp"
 #include "storage/state/rescue.hpp"
 #include "storage/state/scrub.hpp"
+#include "storage/state/sync_ledger.hpp"
 #include "tests/fixtures/damage.hpp"
 #include "tests/storage/state/copy_fixture.hpp"
 
@@ -46,6 +47,7 @@ struct every_kind : tests::copying::copy_fixture {
       REQUIRE(node->commit(home, encode(x)));
     REQUIRE(node->append(home, orders, {"now"}));
     REQUIRE(store_peer_boot(node->db(), 2, {1, 1, 1, "0.1.0"}));
+    REQUIRE(sync_ledger::open(node->db(), 1, 400));
     REQUIRE(store_identity(node->db(), load_identity(node->db()).value()));
     write(node->db(),
           {copied_row(home, raft_index{1}), start_row(home, {}),
