@@ -12,7 +12,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.12.0"
+    app.kubernetes.io/version: "0.13.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -25,7 +25,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.12.0"
+    app.kubernetes.io/version: "0.13.0"
 data:
   await-restore: |
     #!/bin/bash
@@ -110,7 +110,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.12.0"
+    app.kubernetes.io/version: "0.13.0"
 spec:
   type: ClusterIP
   selector: {app.kubernetes.io/name: eventd}
@@ -125,7 +125,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.12.0"
+    app.kubernetes.io/version: "0.13.0"
 spec:
   clusterIP: None
   # No node is ready before it has found the others.
@@ -141,7 +141,7 @@ metadata:
   labels:
     app.kubernetes.io/name: eventd
     app.kubernetes.io/instance: "eventd"
-    app.kubernetes.io/version: "0.12.0"
+    app.kubernetes.io/version: "0.13.0"
 spec:
   serviceName: eventd-nodes
   replicas: 3
@@ -189,7 +189,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: eventd}
       initContainers:
         - name: restore
-          image: localhost/eventd:0.12.0
+          image: localhost/eventd:0.13.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
@@ -218,7 +218,7 @@ spec:
             - {name: tls, mountPath: /run/eventd/tls, readOnly: true}
       containers:
         - name: eventd
-          image: localhost/eventd:0.12.0
+          image: localhost/eventd:0.13.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
