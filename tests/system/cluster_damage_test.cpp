@@ -247,6 +247,7 @@ void bring_all(cluster& nodes) {
 
 /// Kills all nodes, once each has applied so many events and has them in
 /// tables. Only applied entries are repaired, and a follower may be behind.
+/// @pre no other channel has events
 void kill_with_tables(cluster& nodes, const std::string& channel,
                       size_t events) {
   auto kill_all = [&] {
@@ -254,12 +255,24 @@ void kill_with_tables(cluster& nodes, const std::string& channel,
       nodes.kill(n);
   };
   kill_all();
-  for (size_t tries = 0, applied = 0; applied < events; ++tries) {
-    REQUIRE(tries < 10);
-    applied = applied_by_all(nodes, channel);
-    bring_all(nodes); // Moves them into tables.
-    kill_all();
+  // The metric counts from a node's start, so add what its disk had by then.
+  std::map<size_t, uint64_t> before;
+  for (size_t n = 1; n <= nodes.size(); ++n)
+    before[n] = applied_end(nodes.data_dir(n), channel);
+  bring_all(nodes);
+  for (size_t n = 1; n <= nodes.size(); ++n)
+    REQUIRE(eventually([&] {
+      return before[n] + figure(nodes, n, "eventd_events_committed_total")
+             >= events;
+    }));
+  // A node writes the rows of applied entries a little later (`held_rows`).
+  // SIGKILL would lose them, but SIGTERM writes them.
+  for (size_t n = 1; n <= nodes.size(); ++n) {
+    REQUIRE(nodes.stop(n) == 0);
+    REQUIRE(applied_end(nodes.data_dir(n), channel) >= events);
   }
+  bring_all(nodes); // Moves them into tables.
+  kill_all();
 }
 
 /// Each node has lost other records, and each record is whole on two.

@@ -3,7 +3,6 @@
 
 #include "tests/system/stopped_node.hpp"
 
-#include <algorithm>
 #include <functional>
 #include <vector>
 
@@ -100,6 +99,8 @@ void flip_blocks(const std::filesystem::path& table,
   }
 }
 
+} // namespace
+
 uint64_t applied_end(const std::filesystem::path& dir,
                      const std::string& channel) {
   for (const auto& state : shard_states(dir))
@@ -107,15 +108,6 @@ uint64_t applied_end(const std::filesystem::path& dir,
       if (row.namespace_name + "/" + row.name == channel)
         return row.end.value;
   return 0;
-}
-
-} // namespace
-
-uint64_t applied_by_all(const cluster& nodes, const std::string& channel) {
-  auto least = storage::no_offset.value;
-  for (size_t n = 1; n <= nodes.size(); ++n)
-    least = std::min(least, applied_end(nodes.data_dir(n), channel));
-  return least;
 }
 
 void flip_mendable_bits(const std::filesystem::path& dir) {

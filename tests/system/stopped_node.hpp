@@ -7,14 +7,13 @@
 #include <filesystem>
 #include <string>
 
-#include "tests/system/cluster.hpp"
-
 /// Reads and damages the data directory of a node that does not run.
 namespace eventd::tests {
 
-/// Returns the offset up to which all nodes have applied a channel, which is
+/// Returns the offset up to which the node has applied a channel, which is
 /// named as "namespace/name".
-uint64_t applied_by_all(const cluster& nodes, const std::string& channel);
+uint64_t applied_end(const std::filesystem::path& dir,
+                     const std::string& channel);
 
 /// Flips one bit in each data block of the logs and of the index.
 ///
