@@ -10,7 +10,7 @@ import assert from 'node:assert/strict';
 
 import { numbered, texts } from '../amqp/amqp_scene.mjs';
 import { has, pluck, until } from '../support/inbox.mjs';
-import { cancel, publishLater, scheduled, waits } from '../support/later.mjs';
+import { cancel, publishLater, replace, scheduled, waits } from '../support/later.mjs';
 import { channelRef, event, events } from '../support/scene.mjs';
 
 // An archive must not expire. Without a dedup window, a repeated delivery shows.
@@ -195,6 +195,65 @@ parts.later = {
     for (const { id } of waiting)
       has(await cancel(at, id, 'channels/later'), { status: 200 });
   },
+};
+
+parts.priorities = {
+  claim: 'a queue keeps its priorities, and an urgent message that was consumed stays away',
+  async fill(at) {
+    const client = await at.client();
+    await client.assertQueue('ranked', { maxPriority: 5 });
+    for (const priority of [1, 5, 3])
+      await client.fill('ranked', [String(priority)], { priority });
+    client.ack(has(await client.one('ranked'), { text: '5' }));
+    await client.close();
+  },
+  async check(at) {
+    const client = await at.client();
+    await client.fill('ranked', ['2'], { priority: 2 });
+    has(texts(await client.empty('ranked')), ['3', '2', '1']);
+  },
+};
+
+parts.policies = {
+  claim: 'a QueuePolicy still limits its queue',
+  async fill(at) {
+    await at.create('QueuePolicy', 'short', { spec: { pattern: '^short$', definition: { 'max-length': 2 } } });
+    const client = await at.client();
+    await client.assertQueue('short');
+    await client.fill('short', numbered(3));
+    await client.counts('short', 2);
+    await client.close();
+  },
+  async check(at) {
+    const client = await at.client();
+    await client.fill('short', ['new']);
+    has(texts(await client.empty('short')), ['2', 'new']);
+  },
+};
+
+parts.bindings = {
+  claim: 'a queue keeps more bindings than fit into its object',
+  async fill(at) {
+    const client = await at.client();
+    for (const key of numbered(36))
+      await client.bound('many', 'amq.direct', key);
+    await client.close();
+  },
+  async check(at) {
+    const client = await at.client();
+    await Promise.all(numbered(37).map((key) => client.post('amq.direct', key)));
+    has(texts(await client.empty('many')), numbered(36));
+  },
+};
+
+parts.replaced = {
+  claim: 'only the last version of a delayed event is published',
+  async fill(at) {
+    await at.createChannel('replaced', lasting);
+    for (const type of ['old', 'new'])
+      has(await replace(at, [event('timer', { type })], 'PT20S', 'replaced'), { status: 202 });
+  },
+  check: (at) => at.holds('replaced', [{ id: 'timer', type: 'new' }]),
 };
 
 /** Returns `[name, part]` for each part of a release. A backup has the same parts again. */

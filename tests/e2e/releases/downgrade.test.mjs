@@ -85,7 +85,8 @@ test('a node goes back to the last release', soakOnly, async (t) => {
       (own) => goBack(own, { folder, version, minor: Number(minor) }, newFolder(t), data));
   }
   await t.test('with other data, without any step', soakOnly, async (own) => {
-    const plain = { parts: releases.at(-1).parts.filter((name) => name !== 'later') };
+    const { parts } = releases.findLast(({ name }) => Number(name.split('.')[1]) <= Number(minor));
+    const plain = { parts: parts.filter((name) => name !== 'later') };
     const written = newFolder(t);
     await fill(own, plain, binDir, written);
     for (const file of ['data', 'backup'])

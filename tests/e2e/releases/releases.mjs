@@ -26,8 +26,6 @@ export const archived = [
 
 /** Returns the `folder` with the eventd of the last release, or `whyNot`. */
 export function lastRelease() {
-  if (process.env.TEST_RELEASE_BIN_DIR)
-    return { folder: process.env.TEST_RELEASE_BIN_DIR };
   const { status, stdout, stderr } = spawnSync(beside('../../../tools/build-release-from-git'), { encoding: 'utf8' });
   if (status === 77)
     return { whyNot: stderr.match(/NOT RUN: .*/)[0] };

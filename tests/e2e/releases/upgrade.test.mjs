@@ -129,11 +129,13 @@ async function checkBindings(scenes) {
   await Promise.all(clients.map((client) => client.link.close()));
 }
 
-/** A new node offers these only when no old node is left, which could not read them. */
-async function checkNewFeatures(at, isMixed) {
-  const answer = (status) => isMixed ? { status: atLeast(400), body: { detail: /version|upgrade/ } } : { status };
-  await until(() => at.http('POST', 'subscriptions/web/replays?from=latest'), answer(201));
-  await until(() => replace(at, [event('distant')], 'P3D'), answer(202));
+/** A new node refuses these while an old node is left that could not read them. */
+async function checkNewFeatures(at) {
+  const oldest = Math.min(...pluck((await at.get('/v1/cluster')).nodes, 'protocol'));
+  const answer = (protocol, status) => oldest < protocol
+    ? { status: atLeast(400), body: { detail: /version|upgrade/ } } : { status };
+  await until(() => at.http('POST', 'subscriptions/web/replays?from=latest'), answer(10, 201));
+  await until(() => replace(at, [event('distant')], 'P3D'), answer(10, 202));
 }
 
 async function checkThroughEachNode(traffic, nodes) {
@@ -198,7 +200,7 @@ test('a cluster of the last release is upgraded node by node, and loses nothing'
     t.diagnostic(`upgrading node ${id}, after ${pluck(traffic, 'count').join(' + ')} events`);
     await restart(traffic, nodes, nodes[nodeIds.indexOf(id)], (node) => node.install(binDir));
     await checkThroughEachNode(traffic, nodes);
-    await checkNewFeatures(traffic[0].through(nodes[nodeIds.indexOf(id)]), id !== upgradeOrder.at(-1));
+    await checkNewFeatures(traffic[0].through(nodes[nodeIds.indexOf(id)]));
   }
   await Promise.all(traffic.map((own) => own.checkArrivals(nodes[0])));
   has(nodes.flatMap((node) => node.log.match(/level=error.*/g) ?? []), []);

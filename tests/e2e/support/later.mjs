@@ -14,7 +14,8 @@ export function publishLater(at, batch, when, path = 'c', more = {}) {
 export const cancel = (at, id, path = 'channels/c') => (
   at.http('DELETE', `${path}/scheduled?${new URLSearchParams({ id, source: '/test' })}`));
 
-export const replace = (at, batch, when) => publishLater(at, batch, when, 'c', { 'eventd-replace': 'true' });
+export const replace = (at, batch, when, channel = 'c') =>
+  publishLater(at, batch, when, channel, { 'eventd-replace': 'true' });
 
 export const scheduled = (at, path = 'channels/c') => at.get(`${path}/scheduled`);
 
