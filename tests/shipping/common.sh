@@ -16,8 +16,9 @@ not_run() {
 
 # need_root_and PROGRAM...
 need_root_and() {
-  local name
-  unshare --mount --net true || not_run "needs root, to make namespaces"
+  local name why
+  why=$(unshare --net --pid --fork --mount-proc ip link set lo up 2>&1) \
+    || not_run "needs root with CAP_SYS_ADMIN and CAP_NET_ADMIN: $why"
   for name; do
     command -v "$name" >/dev/null || not_run "needs $name"
   done

@@ -17,8 +17,8 @@ struct link_end {
 
 /// A network of the test's own, with 127.0.0.0/8 only, in which links between
 /// nodes can be cut. What is started and dialed by this thread, and by threads
-/// that it starts, is inside. Needs root: without, the test fails, or is
-/// skipped where EVENTD_WITHOUT_ROOT=1.
+/// that it starts, is inside. Skips the test if the machine refuses a network
+/// namespace or iptables.
 /// Threads: the one that made it. Blocking: until the tool has run.
 class own_network {
 public:

@@ -3,9 +3,8 @@
 
 #include "tests/system/small_disk.hpp"
 
-#include <cstdlib>
+#include <cerrno>
 #include <fstream>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -20,15 +19,6 @@
 namespace eventd::tests {
 
 namespace {
-
-void need_root() {
-  if (::geteuid() == 0)
-    return;
-  const char* allowed = std::getenv("EVENTD_WITHOUT_ROOT");
-  if (allowed && std::string_view{allowed} == "1")
-    SKIP("NOT RUN: mounting needs root");
-  FAIL("mounting needs root; EVENTD_WITHOUT_ROOT=1 leaves these tests out");
-}
 
 /// The device that is mounted on a path: "loop0".
 std::string device_of(const std::filesystem::path& on) {
@@ -46,11 +36,15 @@ std::string device_of(const std::filesystem::path& on) {
 
 small_disk::small_disk(std::filesystem::path on, uint64_t bytes, kind what)
   : on_(std::move(on)) {
-  need_root();
   std::filesystem::create_directories(on_);
   if (what == kind::memory) {
     auto size = "size=" + std::to_string(bytes);
-    REQUIRE(::mount("tmpfs", on_.c_str(), "tmpfs", 0, size.c_str()) == 0);
+    auto error = ::mount("tmpfs", on_.c_str(), "tmpfs", 0, size.c_str()) == 0
+                   ? 0
+                   : errno;
+    if (error == EPERM || error == EACCES)
+      SKIP("NOT RUN: mounting is not permitted here (CAP_SYS_ADMIN)");
+    REQUIRE(error == 0);
     return;
   }
   image_ = on_.string() + ".image";

@@ -9,9 +9,9 @@
 
 namespace eventd::tests {
 
-/// A file system of the test's own, on a path. Needs root: without, the test
-/// fails, or is skipped where EVENTD_WITHOUT_ROOT=1. Must outlive whoever has
-/// files on it. Threads: the test's own. Blocking: all calls.
+/// A file system of the test's own, on a path. Skips the test if mounting is
+/// not permitted. Must outlive whoever has files on it.
+/// Threads: the test's own. Blocking: all calls.
 class small_disk {
 public:
   enum class kind {

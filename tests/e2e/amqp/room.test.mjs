@@ -14,7 +14,7 @@ import { soakOnly } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { channelRef, event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
-import { asRoot, smallDisk } from '../support/small_disk.mjs';
+import { needsMount, smallDisk } from '../support/small_disk.mjs';
 
 import { AmqpScene, deadTo, launchAmqp, numbered, startScenes, stop, texts, withAmqp } from './amqp_scene.mjs';
 
@@ -147,7 +147,7 @@ test('a purge removes messages that were set aside', async (t) => {
 
 const launchSmall = async (t, flags = []) =>
   launchAmqp(t, [...flags, '--data-dir', join(await smallDisk(t, '300m'), 'data')]);
-const onDisks = { ...soakOnly, skip: soakOnly.skip || asRoot.skip };
+const onDisks = { ...soakOnly, skip: soakOnly.skip || needsMount.skip };
 const body = () => randomBytes(200_000);
 
 test('on a disk full of delayed messages, rewriting them stays within the reserve', onDisks, async (t) => {

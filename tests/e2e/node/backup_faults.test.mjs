@@ -20,7 +20,7 @@ import { binDir, inTime, launch, patienceMs } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { Scene, event, events } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
-import { asRoot, smallDisk } from '../support/small_disk.mjs';
+import { needsMount, smallDisk } from '../support/small_disk.mjs';
 
 const failureOf = (running) => running.then(() => assert.fail('it has succeeded'), (x) => x);
 
@@ -109,7 +109,7 @@ test('a restore may open more files than the soft limit of a shell', async (t) =
     '--restore', await backUp(t, at.node)], /^ready (.*)/, {});
 });
 
-test('a full disk ends a backup or a restore, and leaves nothing behind', asRoot, async (t) => {
+test('a full disk ends a backup or a restore, and leaves nothing behind', needsMount, async (t) => {
   const [disk, tiny] = [await smallDisk(t, '320m'), await smallDisk(t, '4m')];
   const node = await launch(t, ['--data-dir', join(disk, 'data'), '--idle-timeout', '600', '--log-level', 'warn']);
   const at = new Scene(t, node);

@@ -13,7 +13,7 @@ import { ledWithout, settled, startCluster } from '../support/cluster.mjs';
 import { inTime, launch, soakOnly } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { Scene, events } from '../support/scene.mjs';
-import { asRoot, smallDisk } from '../support/small_disk.mjs';
+import { needsMount, smallDisk } from '../support/small_disk.mjs';
 
 const page = async (node, path) => (await fetch(node.url + path)).text();
 const table = async (node) => (await eventctl(node, 'cluster', '-o', 'table')).stdout;
@@ -48,7 +48,7 @@ test('no node is safe to stop while another one waits out its shutdown delay', s
 });
 
 test('one full disk stops no channel, and its node leads again with room',
-  { ...soakOnly, skip: soakOnly.skip || asRoot.skip }, async (t) => {
+  { ...soakOnly, skip: soakOnly.skip || needsMount.skip }, async (t) => {
     const disk = await smallDisk(t, '300m');
     const { nodes } = await startCluster(t, [], (_, flags) => launch(t,
       flags.includes('127.0.0.3:0') ? [...flags, '--data-dir', join(disk, 'data')] : flags));

@@ -13,10 +13,10 @@ import { ledWithout, settled, startCluster } from '../support/cluster.mjs';
 import { launch, soakOnly } from '../support/fixture.mjs';
 import { range, until } from '../support/inbox.mjs';
 import { Scene, event } from '../support/scene.mjs';
-import { asRoot, smallDisk } from '../support/small_disk.mjs';
+import { needsMount, smallDisk } from '../support/small_disk.mjs';
 
 test('a full follower frees a deleted channel, and catches up',
-  { ...soakOnly, skip: soakOnly.skip || asRoot.skip }, async (t) => {
+  { ...soakOnly, skip: soakOnly.skip || needsMount.skip }, async (t) => {
     const disk = await smallDisk(t, '260m');
     const { nodes: [first, , full] } = await startCluster(t, [], (_, flags) => launch(t,
       flags.includes('127.0.0.3:0') ? [...flags, '--data-dir', join(disk, 'data')] : flags));

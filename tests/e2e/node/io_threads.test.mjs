@@ -14,6 +14,7 @@ import { startServer } from '../../../tools/bench/launcher.mjs';
 import { binDir, inFolder, inTime, launch, startSink } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
 import { newAuthority } from '../support/issuers.mjs';
+import { needsTo } from '../support/privileges.mjs';
 import { Scene, event } from '../support/scene.mjs';
 import { User, newFolder, replaceFile, startSecured, textOf, trust } from '../support/secured.mjs';
 
@@ -79,6 +80,8 @@ test('costly filters and large manifests are left to other threads', async (t) =
   });
 });
 
+const needsStrace = needsTo('trace a process', 'strace -D -o "|cat" true | grep -q exit_group');
+
 /** Starts a secured node under strace, with a file as its standard error. */
 const startTraced = (t, options, flags = []) => inFolder(t, async (dir) => {
   const node = await startServer(t, 'sh', ['-c', 'exec "$@" 2>"$0"', join(dir, 'stderr'),
@@ -90,7 +93,7 @@ const startTraced = (t, options, flags = []) => inFolder(t, async (dir) => {
   return new User(t, Object.assign(node, { dir, token }));
 });
 
-test('only the log is written on a shared thread', async (t) => {
+test('only the log is written on a shared thread', needsStrace, async (t) => {
   const authority = newAuthority(t);
   const certificates = newFolder(t);
   const tokens = replaceFile(join(newFolder(t), 'tokens'), '');
@@ -160,15 +163,15 @@ test('a node serves while nobody reads its log, and keeps the lines', async (t) 
   await until(() => at.node.log.match(/configmap .* created/g)?.length, 1000);
 });
 
-test('probes and metrics answer while every call on the data directory hangs', async (t) => {
+test('probes and metrics answer while every call on the data directory hangs', needsStrace, async (t) => {
   let tracer = null;
   t.after(() => tracer?.kill('SIGKILL')); // Before the node, which it would keep from ending.
   const at = await startSecured(t, ['--io-threads', '1']);
   const paths = String(execFileSync('find', [at.node.dir])).trim().split('\n');
   tracer = spawn('strace', ['-f', '-p', at.node.pid, '-o', '/dev/null',
     '-e', 'inject=%file,%desc:delay_enter=600s', ...paths.flatMap((x) => ['-P', x])]);
-  if (/not permitted/.test(await once(tracer.stderr, 'data')))
-    return t.skip('this user may not attach strace to a process');
+  if (/not permitted|Permission denied/.test(await once(tracer.stderr, 'data')))
+    return t.skip('NOT RUN: this user may not attach strace to a process');
   const change = at.post('ConfigMap', 'm');
   await until(() => at.get('/metrics'), /^eventd_metrics_complete 0/m);
   has(await at.as().whoami(), { status: 401 });

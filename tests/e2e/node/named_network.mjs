@@ -7,8 +7,17 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 
+import { needsTo } from '../support/privileges.mjs';
+
 const gateway = '192.0.2.254';
 const sh = (script) => execFileSync('sh', ['-ec', `PATH=$PATH:/usr/sbin; ${script}`]);
+
+/** The options of a test that uses this network. */
+export const needsNetwork = needsTo('create a private network', `unshare --net --mount sh -ec '
+  mount -t tmpfs tmpfs /run
+  ip netns add probe
+  ip link add switch type bridge
+  ip link add probe master switch type veth peer name eth0 netns probe'`);
 
 /** Runs this program again in its own namespaces. It returns only there. */
 export function enterPrivateNetwork() {

@@ -15,15 +15,14 @@ import { has, until } from '../support/inbox.mjs';
 import { newAuthority } from '../support/issuers.mjs';
 import { event, manifest } from '../support/scene.mjs';
 import { newFolder, replaceFile } from '../support/secured.mjs';
-import { asRoot } from '../support/small_disk.mjs';
 import { sendSignal } from '../support/threads.mjs';
 
-import { enterPrivateNetwork, newMachine, startNameServer } from './named_network.mjs';
+import { enterPrivateNetwork, needsNetwork, newMachine, startNameServer } from './named_network.mjs';
 
-if (!asRoot.skip)
+if (!needsNetwork.skip)
   enterPrivateNetwork();
 
-const inSoak = { ...soakOnly, skip: soakOnly.skip || asRoot.skip };
+const inSoak = { ...soakOnly, skip: soakOnly.skip || needsNetwork.skip };
 const names = ['alpha', 'beta', 'gamma'];
 const listen = '127.0.0.1:8080';
 
@@ -89,7 +88,7 @@ async function startNamed(t, { delayMs = 0, wildcard = '0.0.0.0' } = {}) {
   return { dns, nodes, updateNames, works };
 }
 
-test('nodes find each other by name, also one that returns with another address', asRoot, async (t) => {
+test('nodes find each other by name, also one that returns with another address', needsNetwork, async (t) => {
   const { nodes: [, , gamma], updateNames, works } = await startNamed(t);
   gamma.machine.unplug(); // So nobody hears that its connections have ended.
   await gamma.kill();

@@ -16,7 +16,7 @@ import { has, until } from '../support/inbox.mjs';
 import { cancel, publishLater } from '../support/later.mjs';
 import { Scene, event } from '../support/scene.mjs';
 import { User, newFolder, startSecuredCluster } from '../support/secured.mjs';
-import { asRoot, smallDisk } from '../support/small_disk.mjs';
+import { needsMount, smallDisk } from '../support/small_disk.mjs';
 
 // Each is also valid Base64.
 const marks = ['MarkTrim', 'MarkChan', 'MarkWait', 'MarkGone', 'MarkOver', 'MarkKept'];
@@ -118,7 +118,7 @@ test('one address reclaims a secured cluster, and a node that is away holds up n
   await at.on(second).holds('c', [{ id: 'MarkKept' }]);
 });
 
-test('a node with a full disk erases too', asRoot, async (t) => {
+test('a node with a full disk erases too', needsMount, async (t) => {
   const disk = await smallDisk(t, '320m');
   const at = new Scene(t, await launch(t, ['--data-dir', join(disk, 'data')]));
   await store(at);

@@ -16,7 +16,7 @@ import { Scene, event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
 
 const disk = statfsSync(tmpdir());
-const needsRoom = { skip: disk.bavail * disk.bsize < 2 ** 30 && 'a disk with little room has no spares' };
+const needsRoom = { skip: disk.bavail * disk.bsize < 2 ** 30 && 'NOT RUN: spare logs need 1 GiB of free space' };
 
 const sizes = (node, pattern) => readdirSync(node.dir).filter((x) => pattern.test(x))
   .map((x) => statSync(join(node.dir, x), { throwIfNoEntry: false })?.size);

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { run } from './client_tools.mjs';
+import { needsTo } from './privileges.mjs';
 
 /** Returns a folder on a file system of this size, such as '320m'. */
 export async function smallDisk(t, size) {
@@ -15,4 +16,8 @@ export async function smallDisk(t, size) {
   return folder;
 }
 
-export const asRoot = { skip: process.env.EVENTD_WITHOUT_ROOT === '1' && 'mounting needs root' };
+/** The options of a test that calls `smallDisk`. */
+export const needsMount = needsTo('mount a disk', `folder=$(mktemp -d)
+  trap 'rmdir "$folder"' EXIT
+  mount -t tmpfs tmpfs "$folder"
+  umount --lazy "$folder"`);

@@ -143,14 +143,23 @@ TEST_CASE("a pinned build runs after it has lost its tag",
   world.shell("podman tag " + what.pin.id + " $I");
 }
 
-TEST_CASE("a container that fails says why", "[source][container]") {
+TEST_CASE("a container that exceeds its memory limit says so",
+          "[source][container]") {
   container_world world;
+  if (world.shell("podman info --format {{.Host.CgroupControllers}} "
+                  "| grep -w memory")
+      != 0)
+    SKIP("NOT RUN: podman cannot limit memory for this user");
   auto what = world.container("x=a; while :; do x=$x$x; done");
   what.memory_bytes_max = uint64_t{32} << 20;
-  if (::geteuid() == 0) { // Other users may have no limits of memory.
-    REQUIRE(world.start(what));
-    CHECK(world.finish().is_out_of_memory);
-  }
+  REQUIRE(world.start(what));
+  CHECK(world.finish().is_out_of_memory);
+  CHECK(world.containers().empty());
+}
+
+TEST_CASE("a container that fails says why", "[source][container]") {
+  container_world world;
+  auto what = world.container("true");
   what.command = {"/nothing"};
   auto refused = world.start(what).error();
   CHECK(refused.reason == "RunContainerError");
