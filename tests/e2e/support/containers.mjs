@@ -103,6 +103,14 @@ export function canRunContainers() {
   return verdict;
 }
 
+/** Returns the first lines of each container's log, if podman may not set limits. */
+export function limitWarnings() {
+  const controllers = podman('info', '--format={{.Host.CgroupControllers}}');
+  return [['memory', 'memory: it needs root, or cgroups v2 with the controller memory'], ['pids', 'processes']]
+    .filter(([name]) => !controllers.includes(name))
+    .map(([, limit]) => `eventd: warning: the container runtime cannot enforce the limit of ${limit}\n`).join('');
+}
+
 /** Whether `podman exec` sees the files of its container. In a chroot, it sees those of the machine. */
 export function canEnterContainer(image) {
   const id = podman('run', '--detach', ...runFlags, image, 'sleep', '600').trim();

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 
 import {
-  canEnterContainer, canRunContainers, imagePrefix, makeImage, podman, removeImages,
+  canEnterContainer, canRunContainers, imagePrefix, limitWarnings, makeImage, podman, removeImages,
 } from '../support/containers.mjs';
 import { launch } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
@@ -53,7 +53,7 @@ test('a container that is not root has its volumes, name and probes', withImages
   }, { volumes: [{ name: 'm', configMap: { name: 'm', defaultMode: 0o400, items } },
     { name: 'a', emptyDir: { sizeLimit: '1Mi' } }, { name: 'b', emptyDir: { medium: 'Memory' } }] });
   const { name } = await at.pod({ ready: true });
-  await at.pod({ log: `${name} ${name} hidden 400 755\n1048576\n` });
+  await at.pod({ log: `${limitWarnings()}${name} ${name} hidden 400 755\n1048576\n` });
 });
 
 function runs(pid) {
@@ -71,7 +71,7 @@ test('a new node ends what a killed one has left, but nothing of a living one', 
     const word = `${name}${process.pid}`;
     await at.deploy({ image: makeImage(name), command: ['sh', '-c', 'echo up; sleep 600', word] });
     await beside.deploy({ command: [join(programs, 'parent')] });
-    await at.pod({ log: 'up\n' });
+    await at.pod({ log: `${limitWarnings()}up\n` });
     const [, child] = /child (\d+)/.exec((await beside.pod({ log: /child/ })).log);
     const left = () => [runs(child), podman('ps', '--all', '--no-trunc', '--format={{.Command}}').includes(word)];
     return { at, left };

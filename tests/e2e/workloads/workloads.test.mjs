@@ -6,7 +6,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { canRunContainers, imagePrefix, makeImage, podman, removeImages } from '../support/containers.mjs';
+import {
+  canRunContainers, imagePrefix, limitWarnings, makeImage, podman, removeImages,
+} from '../support/containers.mjs';
 import { launch, patientServer } from '../support/fixture.mjs';
 import { Inbox, has, pluck, until } from '../support/inbox.mjs';
 import { Scene, channelRef, event, events, onOneNode } from '../support/scene.mjs';
@@ -245,7 +247,7 @@ const withImages = {
     podman('tag', second, tag);
     for (const [version, log] of [['2', 'second\n'], ['1', 'first\n']]) {
       await s.patch('Deployment', 'a', { spec: { template: template(version) } });
-      await s.logs(log);
+      await s.logs(limitWarnings() + log);
     }
     await s.remove('Deployment', 'a');
   },

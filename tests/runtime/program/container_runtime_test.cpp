@@ -32,7 +32,8 @@ struct container_world : tests::program_world {
       "mkdir -p root/bin && echo $I > root/origin && "
       "cp /bin/busybox root/bin && for x in $(busybox "
       "--list); do [ -e root/bin/$x ] || ln -s busybox root/bin/$x; done && "
-      "tar -C root -cf image.tar . && podman import image.tar $I && podman run "
+      "tar -C root -cf image.tar . && podman --log-level=error import "
+      "image.tar $I && podman run "
       "--rm --runtime=runc --network=slirp4netns --ulimit=nofile=1024:1024 "
       "--ulimit=nproc=1024:1024 $I true");
     if (failed != 0)
@@ -48,6 +49,26 @@ struct container_world : tests::program_world {
     auto all
       = "cd " + files.root + "; I=" + image + "; (" + lines + ") > said 2>&1";
     return std::system(all.c_str());
+  }
+
+  bool can_limit(const std::string& controller) const {
+    return shell("podman info --format {{.Host.CgroupControllers}} | grep -w "
+                 + controller)
+           == 0;
+  }
+
+  /// Returns the first lines of each output, if podman may not set limits.
+  std::string warnings() const {
+    std::string start
+      = "eventd: warning: the container runtime cannot enforce the limit of ";
+    std::string lines;
+    if (!can_limit("memory"))
+      lines += start
+               + "memory: it needs root, or cgroups v2 with the controller "
+                 "memory\n";
+    if (!can_limit("pids"))
+      lines += start + "processes\n";
+    return lines;
   }
 
   std::string containers() const {
@@ -79,8 +100,9 @@ TEST_CASE("a container gets what its manifest says, and leaves nothing",
   what.folder = "/bin";
   REQUIRE(world.start(what));
   auto all = world.finish();
-  std::string wanted = " \"#x\" |one\ntwo\n|/x\nevent\n1000\n/bin\n"
-                       "CapEff:\t0000000000000000\nNoNewPrivs:\t1\n";
+  auto wanted = world.warnings()
+                + " \"#x\" |one\ntwo\n|/x\nevent\n1000\n/bin\n"
+                  "CapEff:\t0000000000000000\nNoNewPrivs:\t1\n";
   CHECK(all.output.substr(0, wanted.size()) == wanted);
   for (int i = 1; i <= 50'000; ++i)
     wanted += std::to_string(i) + '\n';
@@ -98,7 +120,7 @@ TEST_CASE(
                               "while :; do sleep 0.05; done");
   what.port = 80;
   REQUIRE(world.start(what));
-  world.await_output("up");
+  world.await_output("up\n");
   CHECK(world.more(700)->address.empty());
   CHECK(world.told.address.empty());
   world.shell("podman kill -s USR1 $(podman ps --format='{{.ID}} {{.Image}}' "
@@ -111,9 +133,9 @@ TEST_CASE(
 
   REQUIRE(world.start(world.container(
     "trap 'echo bye; exit 7' TERM; echo up; while :; do sleep 0.05; done")));
-  world.await_output("up");
+  world.await_output("up\n");
   world.runner->terminate(world.lane, 600'000);
-  CHECK(world.finish().output == "up\nbye\n");
+  CHECK(world.finish().output == world.warnings() + "up\nbye\n");
 }
 
 TEST_CASE("a container reaches the host's listeners, but not those on loopback",
@@ -128,7 +150,7 @@ TEST_CASE("a container reaches the host's listeners, but not those on loopback",
   what.environment = {"OPEN=" + std::to_string(open.local_endpoint().port()),
                       "LOCAL=" + std::to_string(local.local_endpoint().port())};
   REQUIRE(world.start(what));
-  CHECK(world.finish().output == "open\n");
+  CHECK(world.finish().output == world.warnings() + "open\n");
 }
 
 TEST_CASE("a pinned build runs after it has lost its tag",
@@ -139,16 +161,14 @@ TEST_CASE("a pinned build runs after it has lost its tag",
   world.finish();
   REQUIRE(world.shell("podman untag $I") == 0);
   CHECK(world.start(what).value().pin == what.pin);
-  CHECK(world.finish().output == world.image + '\n');
+  CHECK(world.finish().output == world.warnings() + world.image + '\n');
   world.shell("podman tag " + what.pin.id + " $I");
 }
 
 TEST_CASE("a container that exceeds its memory limit says so",
           "[source][container]") {
   container_world world;
-  if (world.shell("podman info --format {{.Host.CgroupControllers}} "
-                  "| grep -w memory")
-      != 0)
+  if (!world.can_limit("memory"))
     SKIP("NOT RUN: podman cannot limit memory for this user");
   auto what = world.container("x=a; while :; do x=$x$x; done");
   what.memory_bytes_max = uint64_t{32} << 20;
