@@ -32,7 +32,7 @@ struct container_world : tests::program_world {
       "mkdir -p root/bin && echo $I > root/origin && "
       "cp /bin/busybox root/bin && for x in $(busybox "
       "--list); do [ -e root/bin/$x ] || ln -s busybox root/bin/$x; done && "
-      "tar -C root -cf image.tar . && podman --log-level=error import "
+      "tar -C root -cf image.tar . && podman --log-level=error import -q "
       "image.tar $I && podman run "
       "--rm --runtime=runc --network=slirp4netns --ulimit=nofile=1024:1024 "
       "--ulimit=nproc=1024:1024 $I true");
