@@ -168,6 +168,7 @@ struct queue_report {
   uint64_t ack_rate = 0;
   /// Without `peek.count`, only the holder of the oldest or traced message.
   std::vector<receiver_report> receivers = {};
+  uint64_t held_letters = 0; ///< With the strategy at-least-once.
 };
 
 /// Nodes send the numbers.
@@ -314,6 +315,7 @@ void each_field(auto& f, queue_report& x) {
   f("deliver_rate", x.deliver_rate);
   f("ack_rate", x.ack_rate);
   f("receivers", x.receivers);
+  f("held_letters", x.held_letters);
 }
 
 void each_field(auto& f, queue_answer& x) {

@@ -7,6 +7,10 @@
 #include <cstdint>
 #include <optional>
 #include <set>
+#include <string>
+#include <utility>
+
+#include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
 
@@ -70,9 +74,48 @@ public:
       x->first = end;
   }
 
+  /// These two return whether the set has changed.
+  bool insert(uint64_t x) {
+    if (contains(x))
+      return false;
+    add(x, x + 1);
+    return true;
+  }
+  bool erase(uint64_t x) {
+    if (!contains(x))
+      return false;
+    remove(x, x + 1);
+    return true;
+  }
+
 private:
   std::set<range, std::less<>> ranges_;
   uint64_t size_ = 0;
 };
+
+/// On disk, as varints: [n][n x (gap, length)].
+inline void put_offsets(std::string& out, const offset_set& offsets) {
+  storage::put_varint(out, offsets.ranges().size());
+  uint64_t position = 0;
+  for (auto [end, first] : offsets.ranges()) {
+    storage::put_varint(out, first - std::exchange(position, end));
+    storage::put_varint(out, end - first);
+  }
+}
+
+/// Reads a set, and returns its part that is in `within`.
+inline offset_set take_offsets(storage::byte_reader& in,
+                               const offset_set& within) {
+  offset_set offsets;
+  uint64_t end = 0;
+  for (auto n = in.varint(); n > 0 && in.ok(); --n) {
+    auto first = std::max(end, end + in.varint());
+    end = std::max(first, first + in.varint());
+    for (auto i = within.ranges().upper_bound(first);
+         i != within.ranges().end() && i->first < end; ++i)
+      offsets.add(std::max(first, i->first), std::min(end, i->end));
+  }
+  return offsets;
+}
 
 } // namespace eventd::actors

@@ -16,29 +16,6 @@ namespace {
 constexpr uint8_t quorum_high_priority = 5;
 constexpr uint64_t quorum_round = 3;
 
-void put_offsets(std::string& out, const offset_set& offsets) {
-  storage::put_varint(out, offsets.ranges().size());
-  uint64_t position = 0;
-  for (auto [end, first] : offsets.ranges()) {
-    storage::put_varint(out, first - std::exchange(position, end));
-    storage::put_varint(out, end - first);
-  }
-}
-
-/// Reads a set, and returns its part that is in `within`.
-offset_set take_offsets(storage::byte_reader& in, const offset_set& within) {
-  offset_set offsets;
-  uint64_t end = 0;
-  for (auto n = in.varint(); n > 0 && in.ok(); --n) {
-    auto first = std::max(end, end + in.varint());
-    end = std::max(first, first + in.varint());
-    for (auto i = within.ranges().upper_bound(first);
-         i != within.ranges().end() && i->first < end; ++i)
-      offsets.add(std::max(first, i->first), std::min(end, i->end));
-  }
-  return offsets;
-}
-
 } // namespace
 
 uint8_t priority_of(const event_view& event) {

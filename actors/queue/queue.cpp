@@ -48,6 +48,21 @@ constexpr int64_t shed_after_ms = 5'000;
 /// The shortest read, for a queue that finds no room in the node's cache.
 constexpr uint32_t uncached_read_events = 8;
 
+bool has_real_queue(const std::vector<target_ptr>& targets) {
+  return std::ranges::any_of(
+    targets, [](const auto& to) { return to->queue && !to->is_tap(); });
+}
+
+/// Whether an exchange stores the letter, and routes it after its x-delay.
+bool delays_letter(const std::vector<target_ptr>& targets,
+                   const event_view& letter) {
+  auto message = envelope::of(letter);
+  return message && delay_of(message->parsed().get(property::headers)) > 0
+         && std::ranges::any_of(targets, [](const auto& to) {
+              return to->exchange && to->exchange->is_delayed;
+            });
+}
+
 class queue_impl final : public target_actor {
 public:
   using target_actor::target_actor;
@@ -119,6 +134,9 @@ private:
     auto at = core_.line().position();
     if (seal_ == seal_state::sealed && hub().members.all_speak(seal_protocol))
       at.history = encode_seal(core_.seen(), epoch());
+    if (auto letters = core_.held().encode();
+        !letters.empty() && hub().members.all_speak(held_letters_protocol))
+      at.letters = std::move(letters);
     return at;
   }
 
@@ -166,12 +184,13 @@ private:
       // Open deliveries are not purged, but they are not known yet.
       if (is_in_grace_)
         return answer(number, failure{ec::not_leader, "it is starting"});
+      made.count += core_.held_count();
       core_.purge();
       return store_and_answer(number, made);
     case queue_verb::retire:
       if (x.if_unused && core_.consumers() > 0)
         return answer(number, failure{ec::conflict, "in use"});
-      if (x.if_empty && ready() + intake_.arriving() > 0)
+      if (x.if_empty && ready() + core_.held_count() + intake_.arriving() > 0)
         return answer(number, failure{ec::conflict, "not empty"});
       retire();
       break;
@@ -216,6 +235,8 @@ private:
 
   queue_report report() {
     auto made = core_.report();
+    if (!hub().members.all_speak(held_letters_protocol))
+      made.held_letters = 0;
     meter_.add_to(made, now_ms());
     auto say = [&](const char* reason, const std::string& message) {
       made.reason = reason;
@@ -407,6 +428,8 @@ private:
           x->second.reads.push_back(std::move(permit));
         end_wait(id, x->second);
       }
+    if (auto due_ms = core_.retry_held(now, hub().routes.version()))
+      wake_at(*due_ms);
     send_dead_letters(wall_ms);
     auto idle_ms = spec().rules.expires_ms;
     if (is_deserted_ && spec().auto_deletes)
@@ -519,8 +542,10 @@ private:
   // -- dead letters -----------------------------------------------------------
 
   void send_dead_letters(int64_t wall_ms) {
-    if (!core_.has_dead())
+    if (!core_.has_dead()) {
+      letters_permit_ = nullptr;
       return;
+    }
     if (!letters_permit_) {
       letters_permit_ = acquire(hub().dead_letters, demand_for_parcels());
       letters_asked_ms_ = now_ms();
@@ -537,11 +562,29 @@ private:
       auto letter = dead_letter_of(x.event[0], spec(), x.why, wall_ms,
                                    token_for(x.event.first_offset));
       auto targets = hub().routes.route_dead_letter(*target_, letter[0]);
-      auto keeps = [](const auto& to) { return to->queue && !to->is_tap(); };
-      unrouted += std::ranges::none_of(targets, keeps) ? 1 : 0;
+      auto offset = x.event.first_offset.value;
+      auto is_routed = has_real_queue(targets);
+      if (spec().rules.holds_dead_letters) {
+        is_routed = is_routed || delays_letter(targets, letter[0]);
+        targets
+          = core_.held().route(offset, x.why, std::move(targets), is_routed);
+      } else {
+        unrouted += is_routed ? 0 : 1;
+        // The strategy may have changed while the letter was held.
+        std::erase_if(targets, [&](const auto& to) {
+          return core_.held().has_reached(offset, *to);
+        });
+      }
       parcels_.add(x.event.first_offset, std::move(targets), std::move(letter));
     }
     core_.limit_dead(count);
+    if (spec().rules.holds_dead_letters)
+      return forward_once(
+        std::exchange(letters_permit_, nullptr),
+        [this](const queue_request& sent, const result<queue_answer>& done) {
+          core_.held().note_answer(sent, done, now_ms());
+        },
+        [this] { core_.hold_or_finish_dead(); });
     forward(std::exchange(letters_permit_, nullptr),
             [this, unrouted](std::optional<uint64_t> refused) {
               refused ? core_.buried(unrouted + *refused) : core_.limit_dead(0);

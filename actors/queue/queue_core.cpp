@@ -10,6 +10,9 @@
 namespace eventd::actors {
 
 void queue_core::configure(queue_rules rules) {
+  retries_all_ |= rules.holds_dead_letters != rules_.holds_dead_letters
+                  || rules.dead_letter_exchange != rules_.dead_letter_exchange
+                  || rules.dead_letter_key != rules_.dead_letter_key;
   rules_ = std::move(rules);
   for (auto [priority, id] : consumers_)
     check_credit(id);
@@ -19,6 +22,8 @@ void queue_core::restore(const cursor& at, uint64_t start, uint64_t end,
                          const std::map<uint64_t, event_batch>& aside) {
   line_.restore(at, start, end, aside);
   restored_end_ = end;
+  for (auto [offset, why] : held_.restore(at.letters, line_.ready()))
+    kill(offset, why, line_.take(offset));
   if (auto sealed = decode_seal(at.history, at.epoch))
     seen_earlier_ = std::move(*sealed);
   else
@@ -53,8 +58,9 @@ offset_set queue_core::seen() const {
 // -- messages -----------------------------------------------------------------
 
 bool queue_core::is_too_long(uint64_t more, uint64_t more_bytes) const {
-  return ready() + more > rules_.length_max.value_or(UINT64_MAX)
-         || line_.ready_bytes() + paused_.bytes() + more_bytes
+  auto held_bytes = rules_.holds_dead_letters ? dying_bytes_ : 0;
+  return ready() + held_count() + more > rules_.length_max.value_or(UINT64_MAX)
+         || line_.ready_bytes() + paused_.bytes() + held_bytes + more_bytes
               > rules_.bytes_max.value_or(UINT64_MAX);
 }
 
@@ -64,7 +70,7 @@ bool queue_core::admits(uint64_t count, uint64_t bytes) const {
   // What a consumer waits for takes no room. Its bytes are an estimate.
   auto ready = line_.ready_count();
   auto left = count - (std::max(credit_up_to(ready + count), ready) - ready);
-  return (left == 0 && paused_.all().empty())
+  return (left == 0 && paused_.all().empty() && held_count() == 0)
          || !is_too_long(left, bytes * left / count);
 }
 
@@ -107,8 +113,9 @@ std::optional<uint64_t> queue_core::missing(bool delivers,
 
 std::optional<uint64_t> queue_core::missing_body(bool delivers,
                                                  bool sends_dead) const {
-  if (sends_dead && has_dead() && !line_.has_event(dying_.begin()->first))
-    return dying_.begin()->first;
+  if (auto dead = sendable_.first();
+      dead && sends_dead && has_dead() && !line_.has_event(*dead))
+    return dead;
   if (auto head = line_.head();
       head && !line_.has_event(*head)
       && (!line_.find(*head)
@@ -163,6 +170,8 @@ queue_core::upcoming(size_t most, std::optional<uint64_t>* unread) const {
 }
 
 void queue_core::purge() {
+  while (held_count() > 0)
+    finish_dead(dying_.begin()->first);
   while (!paused_.all().empty())
     resume(paused_.all().begin()->first);
   std::erase_if(returns_,
@@ -260,14 +269,14 @@ void queue_core::settle(receiver& x, uint64_t offset, outcome how) {
     return finish(offset);
   }
   if (how == outcome::rejected)
-    return kill(offset, death_reason::rejected);
+    return kill(offset, death_reason::rejected, open.mapped().bytes);
   if (how == outcome::unseen) {
     counts_.delivered -= std::min<uint64_t>(counts_.delivered, 1);
   } else {
     ++counts_.requeued;
     auto returns = ++returns_[offset];
     if (returns > rules_.delivery_limit.value_or(UINT64_MAX))
-      return kill(offset, death_reason::delivery_limit);
+      return kill(offset, death_reason::delivery_limit, open.mapped().bytes);
     if (rules_.slows_returns && returns > limits::quorum_returns_max)
       return paused_.add(offset, {open.mapped().bytes, open.mapped().stored_ms},
                          returns - limits::quorum_returns_max - 1);
@@ -474,9 +483,10 @@ std::optional<int64_t> queue_core::hand_out_all(int64_t now_ms) {
     auto has_expired = expiry_ms && *expiry_ms <= now_ms;
     drop_paused();
     if (has_expired || must_drop()) {
-      line_.take(*head);
+      auto bytes = line_.take(*head);
       line_.end_turn();
-      kill(*head, has_expired ? death_reason::expired : death_reason::maxlen);
+      kill(*head, has_expired ? death_reason::expired : death_reason::maxlen,
+           bytes);
     } else if (x->event.empty() || !hand_out(*x)) {
       return expiry_ms;
     }
@@ -504,11 +514,15 @@ std::optional<int64_t> queue_core::step(int64_t now_ms) {
 
 // -- dead letters -------------------------------------------------------------
 
-void queue_core::kill(uint64_t offset, death_reason why) {
+void queue_core::kill(uint64_t offset, death_reason why,
+                      std::optional<uint64_t> bytes) {
   if (rules_.dead_letter_exchange) {
-    dying_.emplace(offset, why);
+    dying_.emplace(offset, death{why, bytes.value_or(0)});
+    dying_bytes_ += bytes.value_or(0);
+    sendable_.insert(offset);
     return;
   }
+  held_.forget(offset);
   finish(offset);
   ++counts_.dropped;
   counts_.loss = "a message has died (" + std::string{word_of(why)}
@@ -521,13 +535,16 @@ std::vector<dead_message> queue_core::take_dead() {
   if (!burying_.empty())
     return made;
   size_t bytes = 0;
-  for (auto [offset, why] : dying_) {
+  for (auto next = sendable_.first(); next; next = sendable_.first(*next + 1)) {
+    auto offset = *next;
     const auto* x = line_.find(offset);
     if (!x || x->event.empty() || made.size() >= limits::queue_batch_max
         || bytes >= limits::queue_batch_bytes)
       break;
     bytes += x->event.records().size();
-    made.push_back({x->event, why});
+    auto& own = dying_.at(offset);
+    dying_bytes_ += x->bytes - std::exchange(own.bytes, x->bytes);
+    made.push_back({x->event, own.why});
     burying_.push_back(offset);
   }
   return made;
@@ -542,10 +559,38 @@ void queue_core::buried(uint64_t unrouted) {
       = "a dead letter has found no queue with room, or went round in a cycle";
     has_lost_ = true;
   }
-  for (auto offset : std::exchange(burying_, {})) {
-    dying_.erase(offset);
-    finish(offset);
-  }
+  for (auto offset : std::exchange(burying_, {}))
+    finish_dead(offset);
+}
+
+void queue_core::finish_dead(uint64_t offset) {
+  auto own = dying_.extract(offset);
+  if (!own)
+    return; // It was purged on its way.
+  dying_bytes_ -= own.mapped().bytes;
+  sendable_.erase(offset);
+  held_.forget(offset);
+  finish(offset);
+}
+
+void queue_core::hold_or_finish_dead() {
+  for (auto offset : burying_)
+    sendable_.erase(offset);
+  std::erase_if(burying_, [this](uint64_t offset) {
+    return held_.waits(offset) || !dying_.contains(offset);
+  });
+  has_changed_ |= held_.take_change();
+  buried(0);
+}
+
+std::optional<int64_t> queue_core::retry_held(int64_t steady_ms,
+                                              uint64_t routes_version) {
+  if (!burying_.empty() || dying_.empty())
+    return {};
+  if (std::exchange(retries_all_, false))
+    for (const auto& entry : dying_)
+      sendable_.insert(entry.first);
+  return held_.retry(steady_ms, routes_version, sendable_);
 }
 
 } // namespace eventd::actors

@@ -10,6 +10,7 @@
 
 #include "actors/kind/queues/queues.hpp"
 #include "actors/protocol/queues.hpp"
+#include "actors/queue/held_letters.hpp"
 #include "actors/queue/message.hpp"
 #include "actors/queue/message_line.hpp"
 #include "actors/queue/paused_messages.hpp"
@@ -91,6 +92,7 @@ public:
                                   bool sends_dead = true) const;
   void load(const std::vector<event_batch>& batches);
 
+  /// Removes the ready messages, and the held dead letters.
   void purge();
 
   /// What has come since `restore` counts as if consumers had waited for it.
@@ -120,7 +122,7 @@ public:
   void hold_expiry(bool is_held) { holds_expiry_ = is_held; }
 
   /// Whether dead letters wait for `take_dead`.
-  bool has_dead() const { return burying_.empty() && !dying_.empty(); }
+  bool has_dead() const { return burying_.empty() && !sendable_.empty(); }
   /// Returns the next dead letters. Until `buried`, there are no more.
   std::vector<dead_message> take_dead();
   /// Only the first `count` of them are sent. The others will come again.
@@ -128,7 +130,19 @@ public:
   /// @param unrouted how many of them no queue has got
   void buried(uint64_t unrouted);
 
-  /// Whether messages were finished since the last call.
+  held_letters& held() { return held_; }
+  const held_letters& held() const { return held_; }
+  /// The dead letters that count for the length limit.
+  uint64_t held_count() const {
+    return rules_.holds_dead_letters ? dying_.size() : 0;
+  }
+  /// Like `buried`, but it keeps the letters that wait in `held`.
+  void hold_or_finish_dead();
+  /// Lets `take_dead` return the held letters that are due.
+  /// @returns when to call it again, on the steady clock
+  std::optional<int64_t> retry_held(int64_t steady_ms, uint64_t routes_version);
+
+  /// Whether the cursor has changed since the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
   /// Returns the offsets of the next ready messages, in the order of delivery.
@@ -147,6 +161,11 @@ private:
     std::optional<uint64_t> bytes;
     int64_t stored_ms = 0;
     int64_t taken_ms = 0;
+  };
+
+  struct death {
+    death_reason why;
+    uint64_t bytes; ///< 0 until they are known.
   };
 
   struct receiver {
@@ -189,7 +208,9 @@ private:
   bool hand_out(const message_line::body& x);
   std::optional<int64_t> expiry_of(const message_line::body& x) const;
   bool is_too_long(uint64_t more, uint64_t more_bytes) const;
-  void kill(uint64_t offset, death_reason why);
+  void kill(uint64_t offset, death_reason why,
+            std::optional<uint64_t> bytes = {});
+  void finish_dead(uint64_t offset);
   void finish(uint64_t offset);
 
   queue_rules rules_;
@@ -214,7 +235,11 @@ private:
   /// The messages below it found a waiting consumer, so they do not expire on
   /// their way to it.
   uint64_t awaited_end_ = 0;
-  std::map<uint64_t, death_reason> dying_;
+  std::map<uint64_t, death> dying_;
+  uint64_t dying_bytes_ = 0;
+  offset_set sendable_; ///< Those of `dying_` that do not wait for a retry.
+  held_letters held_;
+  bool retries_all_ = false; ///< The settings for dead letters have changed.
   std::vector<uint64_t> burying_;
   paused_messages paused_;
   /// Paused messages get at most every second delivery while others wait.

@@ -115,6 +115,7 @@ queue_report queue_core::report() const {
   made.paused = paused_.all().size();
   made.open = line_.unfinished().size() - line_.ready().size() - made.paused
               - dying_.size();
+  made.held_letters = held_count();
   made.consumers = consumers_.size();
   auto oldest = line_.oldest();
   if (!oldest)
@@ -132,6 +133,8 @@ queue_report queue_core::report() const {
     made.message = message;
     return made;
   };
+  if (auto problem = held_.problem(); !problem.empty())
+    return say("DeadLetterFails", "the queue holds dead letters: " + problem);
   if (!has_room())
     return say("TooManyOpen", "too many deliveries are not acknowledged");
   if (state_of(*oldest) == message_state::dying)
@@ -175,6 +178,8 @@ json::object queue_figures(const result<queue_report>& own,
                     {"delivery", queue_in_a_word(x, now_ms)}};
   if (x.paused > 0)
     made["paused"] = x.paused;
+  if (x.held_letters > 0)
+    made["heldDeadLetters"] = x.held_letters;
   if (!x.reason.empty())
     made["oldestWaiting"] = oldest_of(x);
   if (x.lost_ms > 0)

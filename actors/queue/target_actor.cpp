@@ -26,6 +26,15 @@ constexpr int64_t target_rest_ms = 1'500;
 /// About a second. Each postponement costs another read of the messages.
 constexpr uint64_t tries_before_postponing = 7;
 
+/// A full queue counts a refused publish as a loss, and may dead-letter it. It
+/// does neither with an offer. But no offer fits a queue of length 0.
+bool prefers_offer(const route_target& to) {
+  if (!to.queue || to.is_tap())
+    return false;
+  const auto& rules = to.queue->rules;
+  return rules.overflow != queue_overflow::drop_head && rules.length_max != 0U;
+}
+
 failure target_is_moving() {
   return {ec::not_leader, "it is starting, or moving to another node"};
 }
@@ -294,8 +303,20 @@ void target_actor::forward(permit_ptr memory,
     return after(0, [this] { end_forward(); });
   for (auto& [uid, x] : all) {
     x.is_accepted = true;
+    if (after_each_parcel_ && prefers_offer(*x.to)
+        && hub().members.all_speak(deployments_protocol))
+      x.verb = queue_verb::offer;
     queue_parcel(std::move(x), 0, false);
   }
+}
+
+void target_actor::forward_once(permit_ptr memory, answer_handler each,
+                                const std::function<void()>& then) {
+  after_each_parcel_ = std::move(each);
+  forward(std::move(memory), [this, then](std::optional<uint64_t>) {
+    after_each_parcel_ = nullptr;
+    then();
+  });
 }
 
 /// @param is_urgent it may be stored already, so it has to arrive within the
@@ -317,7 +338,9 @@ void target_actor::send_parcel(queue_request x, uint64_t tries,
                                permit_ptr permit) {
   auto go_on = [this, x, tries,
                 held = std::move(permit)](const result<queue_answer>& done) {
-    if (!done && hub().routes.newest(*x.to)) {
+    if (after_each_parcel_) {
+      after_each_parcel_(x, done);
+    } else if (!done && hub().routes.newest(*x.to)) {
       forward_problem_
         = x.to->log_key + " takes no messages: " + done.error().detail;
       auto is_full = done.error() == ec::no_space;

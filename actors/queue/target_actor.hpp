@@ -143,6 +143,12 @@ protected:
   ///   none if the messages must be added again
   void forward(permit_ptr memory,
                std::function<void(std::optional<uint64_t>)> then);
+  using answer_handler
+    = std::function<void(const queue_request&, const result<queue_answer>&)>;
+  /// Like `forward`, but it tries each target once, and gives `each` the
+  /// answer.
+  void forward_once(permit_ptr memory, answer_handler each,
+                    const std::function<void()>& then);
   /// Returns what the next `parcels_` need. Postponed ones let others go first.
   byte_semaphore::demand demand_for_parcels() const;
 
@@ -180,6 +186,7 @@ private:
   uint64_t refused_copies_ = 0;
   permit_ptr parcels_memory_;
   std::function<void(std::optional<uint64_t>)> after_parcels_;
+  answer_handler after_each_parcel_; ///< Set during `forward_once`.
   std::string why_full_;
   int64_t full_ms_ = 0;
 };

@@ -168,6 +168,7 @@ void topology::reindex(full_name name) {
 
 void topology::replace(const target_ptr& before, const target_ptr& after) {
   std::lock_guard guard{mutex_};
+  ++version_;
   auto stays = before && after && after->uid == before->uid;
   if (before) {
     (before->queue ? queues_ : exchanges_)
@@ -201,6 +202,7 @@ void topology::replace(const target_ptr& before, const target_ptr& after) {
 
 bool topology::add_row(std::string_view uid, const binding_ptr& binding) {
   std::lock_guard guard{mutex_};
+  ++version_;
   auto to = by_uid_.find(uid);
   if (to == by_uid_.end())
     return false;
@@ -211,6 +213,7 @@ bool topology::add_row(std::string_view uid, const binding_ptr& binding) {
 
 bool topology::remove_row(std::string_view uid, const binding_ptr& binding) {
   std::lock_guard guard{mutex_};
+  ++version_;
   auto to = by_uid_.find(uid);
   if (to == by_uid_.end())
     return false;

@@ -114,6 +114,9 @@ public:
   bool add_row(std::string_view uid, const binding_ptr& binding);
   bool remove_row(std::string_view uid, const binding_ptr& binding);
 
+  /// Grows whenever a message may have got a new route.
+  uint64_t version() const { return version_; }
+
   bool has_binding(const route_target& x, const queue_binding& binding) const;
 
   /// Returns how many bindings it has beside those in its `spec()`.
@@ -193,6 +196,7 @@ private:
   void visit(full_name exchange, routing& x) const;
 
   mutable std::shared_mutex mutex_;
+  std::atomic<uint64_t> version_{0}; ///< It changes only under the mutex.
   std::map<full_name, target_ptr> queues_;
   std::map<full_name, target_ptr> exchanges_;
   std::map<std::string, route_destination, std::less<>> by_uid_;

@@ -64,9 +64,18 @@ void add_settings(json::object& figures, const route_target& x) {
     figures["policy"] = to_stored(x.policies.policy->name);
   if (x.policies.operator_policy)
     figures["operatorPolicy"] = to_stored(x.policies.operator_policy->name);
-  for (const auto& [key, value] : settings_with(queue, x.policies))
+  auto settings = settings_with(queue, x.policies);
+  auto names = ignored_arguments(queue.arguments);
+  if (auto why = why_strategy_is_ignored(settings); !why.empty()) {
+    settings.erase(strategy_argument);
+    if (queue.arguments.contains(strategy_argument))
+      names.emplace_back(strategy_argument);
+    figures["warnings"].emplace_array().emplace_back(
+      "dead-letter-strategy has no effect: " + std::string{why});
+  }
+  for (const auto& [key, value] : settings)
     ensure_object(figures["settings"])[key.substr(2)] = value;
-  if (auto names = ignored_arguments(queue.arguments); !names.empty())
+  if (!names.empty())
     figures["ignoredArguments"] = json::array(names.begin(), names.end());
 }
 

@@ -29,6 +29,7 @@ constexpr char more_mark = 1;
 /// Begins the URL that says which events are postponed.
 constexpr char postponed_mark = 2;
 constexpr char levels_mark = 3;
+constexpr char letters_mark = 4;
 
 constexpr uint64_t zigzag(int64_t x) {
   return static_cast<uint64_t>(x) << 1 ^ static_cast<uint64_t>(x >> 63);
@@ -137,6 +138,9 @@ void put_waiting(std::string& out, const cursor& x) {
   auto listed = all.first(std::min(all.size(), listed_events_max));
   std::string list;
   put_events(list, listed, x.low, urls, budget);
+  auto letters = letters_mark + x.letters;
+  if (!x.letters.empty())
+    urls.emplace_back(letters);
   auto levels = levels_mark + x.levels;
   if (!x.levels.empty())
     urls.emplace_back(levels);
@@ -252,6 +256,7 @@ result<void> read_events(byte_reader& in, cursor& x) {
   auto more = take_last(more_mark);
   auto postponed = take_last(postponed_mark);
   x.levels = take_last(levels_mark);
+  x.letters = take_last(letters_mark);
   if (auto ok = read_waiting_list(in, listed_events_max, urls, x); !ok)
     return ok;
   if (byte_reader rest{more}; !more.empty()) {

@@ -55,6 +55,7 @@ struct cursor {
   std::string history = {}; ///< A `cursor_history`; empty: there is none.
   int64_t written_ms = 0;   ///< Wall clock. Stored only with postponed events.
   std::string levels = {};  ///< Of a queue: see `priority_levels`.
+  std::string letters = {}; ///< Of a queue: see `held_letters`.
 
   /// Takes the time since `written_ms` off the waits of postponed events.
   /// Otherwise each restart would begin a wait of hours anew.
@@ -86,7 +87,8 @@ struct cursor {
 /// for each [its index among the waiting - the previous index]. An older
 /// version takes them for ordinary retries.
 ///
-/// The levels follow a byte 3 in a URL before all of these.
+/// The levels follow a byte 3 in a URL before all of these. The letters follow
+/// a byte 4 in a URL before the levels.
 std::string encode(const cursor& x);
 
 /// @errors `ec::corrupt_record`, `ec::format_too_new`

@@ -101,10 +101,14 @@ outcome<> declarations::compare(const actors::route_target& x,
   for (auto key : actors::queue_arguments) {
     if (given[key] == current[key])
       continue;
-    if (key != "x-consumer-timeout") // RabbitMQ does not compare this one.
+    // RabbitMQ does not compare the first. Versions before 0.13.0 did not
+    // compare the second, and their clients must keep working.
+    if (key != "x-consumer-timeout" && key != actors::strategy_argument)
       return inequivalent(x, key, given[key], current[key]);
     client_.worker().warn_rarely(
-      "a declare has another x-consumer-timeout",
+      key == actors::strategy_argument
+        ? "a declare has another x-dead-letter-strategy"
+        : "a declare has another x-consumer-timeout",
       actors::readable(client_.title("queue", spec.name)) + " keeps its own");
   }
   return {};

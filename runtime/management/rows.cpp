@@ -105,7 +105,9 @@ json::object show(const row& item) {
 }
 
 void add_figures(json::object& out, const actors::queue_report& report) {
-  out["messages"] = report.ready + report.open;
+  out["messages"] = report.ready + report.open + report.held_letters;
+  if (report.held_letters > 0)
+    out["messages_dlx"] = report.held_letters;
   out["messages_ready"] = report.ready;
   out["messages_unacknowledged"] = report.open;
   auto& stats = out["message_stats"].emplace_object();

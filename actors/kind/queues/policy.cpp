@@ -84,8 +84,7 @@ constexpr auto keys = std::to_array<policy_word>({
   {"max-length-bytes"},
   {"message-ttl"},
   {"overflow"},
-  {"dead-letter-strategy", all & ~classic,
-   "a dead letter always stays until the queues that take it have stored it"},
+  {"dead-letter-strategy", all & ~classic},
   {"max-in-memory-length", all & ~classic, one_storage},
   {"max-in-memory-bytes", all & ~classic, one_storage},
   {"queue-mode", all & ~quorum, one_storage},
@@ -134,7 +133,7 @@ void read_definition(strict_reader from, queue_policy& policy) {
     if (!known)
       return from.refuse(key, "is not a setting that a policy can have");
     policy.targets &= known->targets;
-    if (known->why_ignored.empty())
+    if (known->why_ignored.empty() && key != strategy_argument.substr(2))
       check_value(from, key, value);
   }
   policy.dead_letter_exchange = read_short_string(from, "dead-letter-exchange");
@@ -166,6 +165,10 @@ std::vector<std::string> warn(const json::object& document) {
                          + " has no effect: " + std::string{key.why_ignored});
     else if ((scope & (is_for_queues ? queues : exchanges)) == 0)
       warnings.push_back(path + " has no effect on " + policy->apply_to);
+    else if (key.name == strategy_argument.substr(2)
+             && x.value() != "at-most-once" && x.value() != "at-least-once")
+      warnings.push_back(
+        path + " has no effect: it must be at-most-once or at-least-once");
     if (auto lost = scope & ~key.targets; lost != 0)
       warnings.push_back(
         path + " keeps the whole policy from applying to "

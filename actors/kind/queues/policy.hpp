@@ -93,6 +93,10 @@ inline unsigned policy_type_of(const queue_spec& x) {
 json::object settings_with(const queue_spec& queue,
                            const policy_choice& chosen);
 
+/// Returns why the dead letter strategy in these settings has no effect, or an
+/// empty text.
+std::string_view why_strategy_is_ignored(const json::object& settings);
+
 /// The same as rules.
 queue_rules rules_with(const queue_spec& queue, const policy_choice& chosen);
 

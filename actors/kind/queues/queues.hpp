@@ -98,6 +98,8 @@ struct queue_rules {
   bool slows_returns = false;
   /// Empty unless a policy has ever set a TTL. The oldest comes first.
   std::vector<ttl_period> ttl_periods = {};
+  /// The strategy at-least-once is in effect: see `held_letters`.
+  bool holds_dead_letters = false;
 
   /// Returns the TTL of a message that was stored then, or UINT64_MAX.
   uint64_t ttl_at(uint64_t stored_ms) const {
@@ -108,13 +110,16 @@ struct queue_rules {
   }
 };
 
+/// Versions before 0.13.0 have stored any value for it, so none is refused.
+inline constexpr std::string_view strategy_argument = "x-dead-letter-strategy";
+
 /// The arguments that have an effect. A queue that is declared again must have
-/// the same values for them.
+/// the same values for most of them.
 inline constexpr auto queue_arguments = std::to_array<std::string_view>(
   {"x-message-ttl", "x-expires", "x-max-length", "x-max-length-bytes",
    "x-overflow", "x-dead-letter-exchange", "x-dead-letter-routing-key",
    "x-delivery-limit", "x-single-active-consumer", "x-consumer-timeout",
-   "x-max-priority"});
+   "x-max-priority", strategy_argument});
 
 /// Returns the names of the arguments of a queue that have no effect.
 std::vector<std::string> ignored_arguments(const json::object& arguments);

@@ -102,11 +102,30 @@ json::object settings_with(const queue_spec& queue,
   return settings;
 }
 
+std::string_view why_strategy_is_ignored(const json::object& settings) {
+  auto strategy = string_at(settings, strategy_argument);
+  if (!settings.contains(strategy_argument) || strategy == "at-most-once")
+    return {};
+  if (strategy != "at-least-once")
+    return "it must be at-most-once or at-least-once";
+  if (!settings.contains("x-dead-letter-exchange"))
+    return "it needs a dead letter exchange";
+  // Only reject-publish keeps held letters within a length limit.
+  if ((settings.contains("x-max-length")
+       || settings.contains("x-max-length-bytes"))
+      && string_at(settings, "x-overflow") != "reject-publish")
+    return "with a length limit, it needs the overflow reject-publish";
+  return {};
+}
+
 queue_rules rules_with(const queue_spec& queue, const policy_choice& chosen) {
   auto settings = settings_with(queue, chosen);
   auto rules = read_queue_rules(settings, "").value(); // Each value is checked.
   rules.shows_delivery_count = rules.delivery_limit || queue.is_quorum();
   rules.has_quorum_order = queue.declared.has_quorum_order;
+  rules.holds_dead_letters
+    = string_at(settings, strategy_argument) == "at-least-once"
+      && why_strategy_is_ignored(settings).empty();
   rules.slows_returns
     = rules.has_quorum_order && !settings.contains("x-delivery-limit");
   rules.ttl_periods = ttl_periods_with(queue, chosen);

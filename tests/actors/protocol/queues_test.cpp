@@ -39,7 +39,7 @@ TEST_CASE_METHOD(tests::actor_fixture,
     *x = {++offset};
   queue_report report{1, 2, 3, 4, 5, 6, 7, 8, 9, "l", 10, "r", "m", 11, 12};
   sync.priority = -1;
-  report.paused = 13;
+  report.paused = report.held_letters = 13;
   sync.intro = "i";
   report.published = report.publish_rate = 14;
   report.deliver_rate = report.ack_rate = 15;
