@@ -291,7 +291,9 @@ std::string why_majority_is_lost(const std::vector<shard_status>& shards,
       auto node = storage::node_of(voter.server);
       auto view = std::ranges::find(fitness.nodes, node, &node_view::node);
       if (is_voter(voter) && fitness.reaches(node)
-          && view->server != voter.server)
+          && (view->server != voter.server
+              || (node != fitness.self
+                  && fitness.has(node, fault_kind::diverged))))
         names += (lost++ > 0 ? " and node " : "node ") + std::to_string(node);
     }
     if (shard.leader == 0 && lost > 0 && 2 * lost >= voting_nodes(shard).size())

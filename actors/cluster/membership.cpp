@@ -206,7 +206,9 @@ void membership_state::act(std::vector<shard_status> shards) {
   balance(shards_);
   if (wiring_.map->is_own(shard_id{0}))
     coordinate(shards_);
-  else if (asked_)
+  else if (asked_
+           && (!asked_->is_for_older_node
+               || may_go_on(shards_, self_check_.fitness(wiring_.nodes()))))
     hand_on();
 }
 
@@ -257,6 +259,16 @@ void membership_state::compare_clocks(const std::vector<node_view>& nodes) {
   size_t members = std::ranges::count_if(nodes, [](const node_view& x) {
     return x.member && (x.version.empty() || x.protocol >= fitness_protocol);
   });
+  // Older nodes do not report their clocks. If this node reaches only such, it
+  // has nothing to compare with.
+  auto reaches = [&](bool is_older) {
+    return std::ranges::any_of(nodes, [&](const node_view& x) {
+      return x.member && x.connected && x.node != wiring_.map->self()
+             && (x.protocol < fitness_protocol) == is_older;
+    });
+  };
+  if (!wiring_.map->clock().is_known() && reaches(true) && !reaches(false))
+    members = 1;
   // A node that knows no members yet must not confirm its own clock.
   wiring_.map->clock().compare(wiring_.wall_ms(), clock_ms(self_),
                                members == 0 ? SIZE_MAX : members);

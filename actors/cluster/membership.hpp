@@ -95,6 +95,7 @@ private:
     /// For a removal: when this node first checked it, and last found it safe.
     std::optional<int64_t> checked_ms = {};
     int64_t safe_ms = 0;
+    bool is_for_older_node = false; ///< That coordinator would not check it.
 
     void answer(const result<cluster_view>& done);
   };

@@ -178,6 +178,14 @@ caf::result<cluster_view> membership_state::change(const member_change& x) {
   if (owner != wiring_.map->self()) {
     // Its leader coordinates.
     auto promise = self_->make_response_promise<cluster_view>();
+    if (x.what == member_change::kind::remove && is_member(x.node)
+        && wiring_.peers->version(owner) < control_protocol) {
+      take_on({.what = x,
+               .promises = {promise},
+               .deadline_ms = clock_ms(self_) + change_patience_ms,
+               .is_for_older_node = true});
+      return promise;
+    }
     ask_coordinator(owner, x, change_patience_ms,
                     [this, x, promise](result<cluster_view> done) mutable {
                       if (done)
@@ -245,7 +253,8 @@ void membership_state::hand_on() {
   ask_coordinator(owner, x.what, left_ms,
                   [this, x](result<cluster_view> done) mutable {
                     if (done) {
-                      done->document.erase("changed");
+                      if (!x.is_for_older_node)
+                        done->document.erase("changed");
                       x.answer(done);
                     } else if (done.error() == ec::not_leader
                                || done.error() == ec::unreachable) {

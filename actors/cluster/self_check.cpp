@@ -93,7 +93,8 @@ std::vector<node_fault> self_check::find_faults(const node_facts& facts) {
     {fault_kind::rolled_back, facts.rolled_back_shards,
      "its disk was rolled back, so its vote does not count in "
        + list_of_shards(facts.rolled_back_shards)
-       + " until it has caught up; for that, the other nodes must be running"},
+       + " until it has caught up; for that, the other nodes must be running, "
+         "with version 0.13.0 or newer"},
     fault_if(is_stalled, fault_kind::stalled_disk, "its disk is stalled"),
     fault_if(facts.is_disk_full, fault_kind::full_disk, "its disk is full"),
     find_lag(facts),

@@ -28,7 +28,7 @@ public:
 
   /// One call of `finish` must follow.
   arrival admit(std::vector<event_batch> events, const queue_rules& rules,
-                bool lacks_memory, int64_t now_ms) {
+                bool lacks_memory, int64_t now_ms, bool is_held = false) {
     const auto* levels = core_.line().levels();
     auto keeps_surplus = !lacks_memory && rules.dead_letter_exchange
                          && rules.overflow == queue_overflow::reject_to_exchange
@@ -38,9 +38,9 @@ public:
     made.events.reserve(events.size());
     for (size_t i = 0; i < events.size(); ++i) {
       auto bytes = rules.bytes_max ? events[i][0].data().size() : 0;
-      auto fits
-        = !lacks_memory
-          && core_.admits(count_ + made.count + 1, bytes_ + made.bytes + bytes);
+      auto fits = !lacks_memory
+                  && core_.admits(count_ + made.count + 1,
+                                  bytes_ + made.bytes + bytes, is_held);
       if (fits) {
         ++made.count;
         made.bytes += bytes;

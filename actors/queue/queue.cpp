@@ -224,8 +224,8 @@ private:
       inspector_.release(x.sync.id, x.sync.acked);
       return store_and_answer(number, {.count = ready()});
     }
-    queue_answer full{.count
-                      = inspector_.room_for(x.events, intake_.arriving())};
+    queue_answer full{.count = inspector_.room_for(x.events, intake_.arriving(),
+                                                   x.is_accepted)};
     if (full.count == x.events.size())
       return publish(x, number);
     for (size_t i = 0; i < x.events.size(); ++i)
@@ -266,7 +266,8 @@ private:
       = target_->object ? limits::queue_memory_max : limits::replies_memory_max;
     auto lacks_memory = account_ && (held >= most || !account_->admits(held));
     auto taken = intake_.admit(std::move(x.events), spec().rules, lacks_memory,
-                               hub().wall_ms());
+                               hub().wall_ms(),
+                               x.verb == queue_verb::offer && x.is_accepted);
     if (target_->is_tap()) // A reader must not make a publish fail.
       taken.answer = {};
     auto batch = has_log() ? joined(taken.events) : event_batch{};

@@ -64,13 +64,13 @@ bool queue_core::is_too_long(uint64_t more, uint64_t more_bytes) const {
               > rules_.bytes_max.value_or(UINT64_MAX);
 }
 
-bool queue_core::admits(uint64_t count, uint64_t bytes) const {
+bool queue_core::admits(uint64_t count, uint64_t bytes, bool is_held) const {
   if (rules_.overflow == queue_overflow::drop_head)
     return true;
   // What a consumer waits for takes no room. Its bytes are an estimate.
   auto ready = line_.ready_count();
   auto left = count - (std::max(credit_up_to(ready + count), ready) - ready);
-  return (left == 0 && paused_.all().empty() && held_count() == 0)
+  return (left == 0 && paused_.all().empty() && (is_held || held_count() == 0))
          || !is_too_long(left, bytes * left / count);
 }
 

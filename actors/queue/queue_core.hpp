@@ -70,7 +70,10 @@ public:
   // -- messages ---------------------------------------------------------------
 
   /// Whether x-overflow lets so many more messages in, with these bytes in all.
-  bool admits(uint64_t count, uint64_t bytes) const;
+  /// @param is_held they are held dead letters. This queue's own do not keep
+  /// them
+  ///   from a waiting consumer, or the queues of a retry loop would deadlock
+  bool admits(uint64_t count, uint64_t bytes, bool is_held = false) const;
 
   /// Whether it is below `limits::queue_open_max`.
   bool has_room() const;

@@ -128,11 +128,13 @@ void queue_inspector::release(uint64_t id, const std::vector<uint64_t>& done) {
 }
 
 size_t queue_inspector::room_for(const std::vector<event_batch>& events,
-                                 uint64_t arriving) const {
+                                 uint64_t arriving, bool is_held) const {
   uint64_t bytes = 0;
   for (size_t i = 0; i < events.size(); ++i) {
     bytes += events[i][0].data().size();
-    if (core_.is_too_long(arriving + i + 1, bytes))
+    auto count = arriving + i + 1;
+    if (is_held ? !core_.admits(count, bytes, true)
+                : core_.is_too_long(count, bytes))
       return i;
   }
   return events.size();

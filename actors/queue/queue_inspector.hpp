@@ -55,8 +55,8 @@ public:
   void release(uint64_t id, const std::vector<uint64_t>& done = {});
 
   /// Returns how many of the first events stay within the length limits.
-  size_t room_for(const std::vector<event_batch>& events,
-                  uint64_t arriving) const;
+  size_t room_for(const std::vector<event_batch>& events, uint64_t arriving,
+                  bool is_held = false) const;
 
   /// Without this, a claim would make the queue measure all messages again.
   void note_size(const event_batch& event) {

@@ -29,13 +29,16 @@ public:
     std::vector<uint64_t> missing; ///< The voters that have not answered.
     size_t reliable = 0;           ///< The voters that have forgotten nothing.
     bool has_leader = false;
+    /// Such a leader may still commit entries with acks that are forgotten.
+    bool is_leader_missing = false;
 
     bool has_majority() const { return 2 * missing.size() < voters.size(); }
 
     /// Whether `newest` covers every committed entry that still exists. Each
     /// majority has a reliable voter that has answered, or no voter is left.
     bool is_conclusive() const {
-      return missing.empty() || 2 * reliable >= voters.size();
+      return missing.empty()
+             || (2 * reliable >= voters.size() && !is_leader_missing);
     }
   };
 
@@ -51,6 +54,9 @@ public:
       const auto& said = found->second;
       sum.term = std::max(sum.term, said.term);
       sum.has_leader = sum.has_leader || said.candidate != 0;
+      if (said.candidate != 0
+          && !answers_.contains(storage::node_of(said.candidate)))
+        sum.is_leader_missing = true;
       // A node with a new directory is not that voter, and cannot be elected.
       if (said.peer != voter)
         continue;

@@ -17,10 +17,13 @@ constexpr int64_t absent_peer_wait_ms = 2'000;
 /// The same for a peer that is connected. It may still be opening its shards.
 constexpr int64_t silent_peer_wait_ms = 5'000;
 
-/// An election without all peers skips this many terms. If it follows a
-/// rollback that nobody has noticed, its entries then differ from the lost ones
-/// by their term, and the absent peer can tell.
-constexpr uint64_t unwitnessed_terms = 100;
+/// An election without all peers skips terms. If it follows a rollback that
+/// nobody has noticed, its entries then differ from the lost ones by their
+/// term, and the absent peer can tell. The lost history may have skipped terms
+/// too, so the number is left to chance.
+uint64_t terms_to_skip(int64_t now_us) {
+  return 100 + static_cast<uint64_t>(now_us) % 997;
+}
 
 } // namespace
 
@@ -148,8 +151,9 @@ void rollback_guard::end_start(const peer_survey::summary& said,
   phase_ = phase::open;
   if (wait_ms > 0 && said.has_majority() && !said.has_leader
       && !has_heard_leader_)
-    host_.check(driver_.skip_to(
-      std::max(said.term, driver_.term()) + unwitnessed_terms, now, jobs));
+    host_.check(driver_.skip_to(std::max(said.term, driver_.term())
+                                  + terms_to_skip(host_.now_us()),
+                                now, jobs));
 }
 
 void rollback_guard::recover(const peer_survey::summary& said,

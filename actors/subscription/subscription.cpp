@@ -111,7 +111,8 @@ void subscription_state::on_cursor(const std::string& bytes,
     history_.filter_mark = reader_.filter().mark();
     return pump();
   }
-  from->advance_to(wiring_.wall_ms());
+  if (knows_time(wiring_.map.get()))
+    from->advance_to(wiring_.wall_ms());
   if (spec_.replay)
     return begin_replay(*from, true, channel);
   if (from->epoch == channel.info.epoch && from->low <= channel.end)

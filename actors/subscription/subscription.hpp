@@ -42,7 +42,7 @@ struct subscription_wiring {
   replica_actor replica; ///< Keeps the cursor.
   delivery_router router;
   group_actor groups; ///< Gets the receipts that members ask for.
-  std::shared_ptr<const shard_map> map; ///< Needed only with `groups`.
+  std::shared_ptr<const shard_map> map; ///< May be null without `groups`.
   supervisor_actor supervisor; ///< Gets the reports; may be empty in tests.
   std::shared_ptr<node_stats> stats;
   uint64_t seed = 0; ///< For the jitter of the default retry schedule.

@@ -200,8 +200,13 @@ process& process::operator=(process&&) noexcept = default;
 process::~process() = default;
 
 void process::signal(int number) {
-  if (!state_->reap(WNOHANG))
-    ::kill(state_->pid, number);
+  if (state_->reap(WNOHANG))
+    return;
+  ::kill(state_->pid, number);
+  // The threads stop a moment after the signal is sent.
+  if (siginfo_t how{}; number == SIGSTOP)
+    ::waitid(P_PID, static_cast<id_t>(state_->pid), &how,
+             WSTOPPED | WEXITED | WNOWAIT);
 }
 
 void process::kill() {

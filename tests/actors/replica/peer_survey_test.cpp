@@ -9,8 +9,8 @@ namespace eventd::actors {
 
 TEST_CASE("a survey is conclusive once no majority can hide an entry",
           "[actors][replica][rollback]") {
-  // A letter for each voter: reliable, forgetful, wiped or absent. Later voters
-  // have newer logs.
+  // A letter for each voter: reliable, forgetful, wiped, absent, or led by the
+  // last. Later voters have newer logs.
   struct row {
     std::string voters;
     bool is_conclusive;
@@ -18,6 +18,7 @@ TEST_CASE("a survey is conclusive once no majority can hide an entry",
   };
   for (const auto& x : std::vector<row>{{"frr", true, 3},
                                         {"fra", false, 2},
+                                        {"frrla", false, 4},
                                         {"fff", true, 3},
                                         {"frw", true, 2},
                                         {"fwa", false, 1},
@@ -35,6 +36,7 @@ TEST_CASE("a survey is conclusive once no majority can hide an entry",
       storage::raft_message said;
       said.peer = state == 'w' ? storage::server_id(server.id, 9) : server.id;
       said.index = raft_index{server.id};
+      said.candidate = state == 'l' ? x.voters.size() : 0;
       said.flag = state != 'f';
       said.configuration = storage::encode_configuration(servers).value();
       if (state != 'a')

@@ -56,6 +56,22 @@ for (const [reason, more, kill] of [
   });
 }
 
+it('a letter that is larger than its target reaches a waiting consumer', async (at, ch) => {
+  await ch.assertQueue('dead', { overflow: 'reject-publish', arguments: { 'x-max-length-bytes': 10 } });
+  await ch.assertQueue('q', safe({ ...deadTo('dead'), messageTtl: 0 }));
+  await ch.fill('q', numbered(3, 0).map((x) => x.padEnd(100)));
+  await holds(at, 3);
+  await drain(ch, 'dead', 3);
+});
+
+it('a retry loop that is full of held letters goes on', async (at, ch) => {
+  await ch.assertQueue('q', safe({ ...deadTo('q'), maxLength: 1 }));
+  await ch.fill('q', numbered(1, 0));
+  await reject(ch, 1);
+  await holds(at, 1);
+  await drain(ch, 'q', 1);
+});
+
 it('letters wait for an exchange, a binding and a new target', async (at, ch) => {
   await ch.assertQueue('q', safe({ deadLetterExchange: 'dlx', messageTtl: 0 }));
   await ch.fill('q', numbered(5, 0));
