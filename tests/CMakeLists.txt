@@ -55,23 +55,32 @@ eventd_test(NAME test_storage QUICK SOAK
 eventd_test(NAME test_simulation QUICK SOAK
   SOURCES
     simulation/actor_cluster_test.cpp
+    simulation/full_audit.cpp
+    simulation/full_audit.hpp
     simulation/full_cluster.cpp
     simulation/full_cluster.hpp
     simulation/full_cluster_test.cpp
+    simulation/full_faults.cpp
+    simulation/full_faults.hpp
     simulation/half_broken_test.cpp
     simulation/hanging_disk_test.cpp
+    simulation/queue_client.hpp
+    simulation/recovery_test.cpp
     simulation/snapshot_test.cpp
     simulation/full_node.cpp
     simulation/full_node.hpp
     simulation/simulation_test.cpp
     simulation/workload.cpp
     simulation/workload.hpp
+    simulation/workload_archive.cpp
     simulation/workload_backlog.cpp
+    simulation/workload_expiry.cpp
     simulation/workload_filter.cpp
     simulation/workload_group.cpp
     simulation/workload_later.cpp
     simulation/workload_queue.cpp
     simulation/workload_read.cpp
+    simulation/workload_replay.cpp
     simulation/workload_rollout.cpp
     simulation/workload_source.cpp
     simulation/workload_watch.cpp

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <random>
 #include <string>
 #include <utility>
@@ -23,28 +24,36 @@ namespace eventd::tests {
 template <class T>
 using then_with = std::function<void(result<T>)>;
 
-/// Three whole nodes in one thread and in virtual time, with a model of the
+/// Whole nodes in one thread and in virtual time, with a model of the
 /// network between them. One seed decides everything. Nodes count from 0 here.
 class full_cluster {
 public:
   using answer_with = std::function<void(caf::message)>;
 
   /// @param moves_leads whether the nodes hand over leads by their fitness
-  explicit full_cluster(uint64_t seed, bool moves_leads = true);
+  /// @param spares further nodes, which are down and not members at first
+  explicit full_cluster(uint64_t seed, bool moves_leads = true,
+                        size_t founders = full_nodes, size_t spares = 0);
   ~full_cluster();
 
   /// Handles a node's requests to the dispatcher and to HOST.
   std::function<void(size_t node, const caf::message&, answer_with)> serve;
   std::function<void(const std::string&)> trace; ///< May be empty.
   bool tells_of_disks = true;                    ///< Older nodes do not.
+  bool may_diverge = false;    ///< Otherwise a contradicted node fails the run.
   size_t snapshots = 0;        ///< How often a node has caught up by one.
   size_t aside_deliveries = 0; ///< Of messages that had left their log.
+
+  /// Calls `then` soon after each line of a replica's log with these words.
+  void on_note(std::string words,
+               std::function<void(size_t node, uint32_t shard)> then);
+  size_t size() const { return nodes_.size(); }
 
   // -- chance and time
 
   uint64_t roll(uint64_t end) { return dice_() % end; }
   int64_t roll_ms(int64_t least, int64_t most);
-  size_t any_node() { return roll(full_nodes); }
+  size_t any_node() { return roll(size()); }
   int64_t now_ms() const { return now_us_ / 1'000; }
   void after(int64_t delay_ms, std::function<void()> what);
   /// Ends early if a check has failed.
@@ -72,6 +81,24 @@ public:
   void crash(size_t i);
   /// Cuts or repairs the link between two nodes.
   void set_cut(size_t i, size_t j, bool is_cut);
+  /// The same for the connection on which one node sends to the other.
+  void set_one_way_cut(size_t from, size_t to, bool is_cut);
+  /// Limits each connection. With 0, the size of a message costs no time.
+  void set_bandwidth(int64_t bytes_per_ms) { bytes_per_ms_ = bytes_per_ms; }
+  int64_t bytes_per_ms() const { return bytes_per_ms_; }
+  /// Acts as SIGSTOP and SIGCONT do: the node's clocks keep running.
+  void set_paused(size_t i, bool is_paused);
+  /// The error may be negative, and survives a crash.
+  void set_clock_ahead(size_t i, int64_t ms);
+  int64_t clock_ahead_ms(size_t i) const { return machines_[i].clock_ahead_ms; }
+  /// Takes effect at the node's next start.
+  void set_election_timeout(size_t i, unsigned ms);
+  /// Copies the node's directory, also while it runs.
+  void snapshot_disk(size_t i);
+  /// Crashes the node, and replaces its directory with that copy.
+  void roll_back_disk(size_t i);
+  /// Crashes the node, and gives it an empty directory with a new server id.
+  void wipe_disk(size_t i);
   void transfer(uint32_t shard, size_t to);
   /// Each write takes at least this long, also one that is under way.
   void set_disk_delay(size_t i, int64_t ms);
@@ -80,6 +107,17 @@ public:
   uint64_t lead_term(size_t i, uint32_t shard) const {
     return nodes_[i] ? nodes_[i]->lead_term(shard).value : 0;
   }
+
+  /// Returns the node that serves the shard in the highest term.
+  std::optional<size_t> leader_of(uint32_t shard) const;
+  uint64_t server_of(size_t i) const { return machines_[i].server; }
+  /// Returns when the newest Raft packet was sent that this run of `to` has
+  /// got.
+  int64_t heard_ms(size_t from, size_t to) {
+    return between(from, to).heard_ms;
+  }
+  /// Whether `to` would get and store a message of `from` without delay.
+  bool is_prompt(size_t from, size_t to);
 
   // -- requests. Each is answered once: with `ec::timeout` if nothing comes.
 
@@ -111,13 +149,31 @@ public:
               then_with<actors::channel_status> then);
 
 private:
-  /// A connection delivers in order, until it breaks.
+  enum class stream : uint8_t { data, control };
+  /// Leads from one node to another. Each of its streams delivers in order,
+  /// until it breaks.
   struct connection {
     bool is_cut = false;
     bool is_up = false;     ///< As both ends believe.
     bool is_broken = false; ///< They have not noticed yet.
     uint64_t number = 0;
-    std::array<int64_t, 2> last_arrival_us{};
+    std::array<int64_t, 2> last_arrival_us{}; ///< By stream.
+    int64_t busy_until_us = 0; ///< With the bytes of the data stream.
+    int64_t heard_ms = 0;
+  };
+  /// The part of a node that is outside its process.
+  struct machine {
+    uint64_t server = 0;
+    unsigned election_ms = 400;
+    int64_t clock_ahead_ms = 0;
+    int64_t disk_delay_ms = 0;
+    bool is_writing = false;
+    std::optional<int64_t> paused_at_ms;
+    std::vector<std::function<void()>> input; ///< Waits for the pause to end.
+  };
+  struct listener {
+    std::string words;
+    std::function<void(size_t, uint32_t)> then;
   };
   struct question {
     size_t node = 0;
@@ -125,10 +181,19 @@ private:
   };
   class outlet;
 
-  connection& between(size_t i, size_t j);
-  void break_connection(size_t i, size_t j);
+  std::string directory_of(size_t i) const;
+  bool is_running(size_t i) const {
+    return nodes_[i] && !machines_[i].paused_at_ms;
+  }
+  void when_running(size_t i, std::function<void()> what);
+  void take_note(size_t i, const std::string& line);
+  connection& between(size_t from, size_t to);
+  void break_connection(size_t from, size_t to);
+  void disconnect(size_t i);
   void look_at_connections();
-  bool send(size_t from, size_t to, std::shared_ptr<const std::string> x);
+  void look_at_connection(size_t from, size_t to);
+  bool send(size_t from, size_t to, stream on,
+            std::shared_ptr<const std::string> message);
   void at(int64_t at_us, std::function<void()> what);
   void settle();
   void end_write(size_t i, int64_t began_ms);
@@ -141,18 +206,21 @@ private:
 
   std::mt19937_64 dice_;
   bool moves_leads_;
+  size_t founders_;
+  int64_t bytes_per_ms_ = 0;
+  uint32_t wipes_ = 0;
   temp_dir disks_ = temp_dir::in_memory();
   int64_t now_us_ = 0;
   std::multimap<int64_t, std::function<void()>> agenda_;
-  std::array<connection, full_nodes * full_nodes> connections_;
+  std::vector<connection> connections_;
   std::vector<std::unique_ptr<outlet>> outlets_;
-  std::array<bool, full_nodes> is_writing_{};
-  std::array<int64_t, full_nodes> disk_delays_ms_{};
+  std::vector<machine> machines_;
+  std::vector<listener> listeners_;
   std::map<uint64_t, question> questions_;
   uint64_t tickets_ = 0;
   std::string broken_;
   uint64_t digest_ = 0;
-  std::array<std::unique_ptr<full_node>, full_nodes> nodes_;
+  std::vector<std::unique_ptr<full_node>> nodes_;
   /// The requests and answers of this step. They can hold handles of actors, so
   /// the list is emptied before any node crashes.
   std::vector<std::function<void()>> arrived_;

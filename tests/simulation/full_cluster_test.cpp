@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <iostream>
+#include <ranges>
 
 #include <catch2/catch_test_macros.hpp>
 
 #include "tests/fixtures/soak.hpp"
+#include "tests/simulation/full_audit.hpp"
+#include "tests/simulation/full_faults.hpp"
 #include "tests/simulation/seeds.hpp"
 #include "tests/simulation/workload.hpp"
 
@@ -18,15 +21,29 @@ namespace {
 using workload_makers
   = std::vector<std::unique_ptr<workload> (*)(full_cluster&)>;
 
-const workload_makers all_workloads{make_watch_workload,   make_filter_workload,
-                                    make_source_workload,  make_group_workload,
-                                    make_backlog_workload, make_queue_workload,
-                                    make_later_workload};
+const workload_makers all_workloads{
+  make_watch_workload, make_filter_workload,  make_source_workload,
+  make_group_workload, make_backlog_workload, make_queue_workload,
+  make_later_workload, make_expiry_workload,  make_replay_workload};
+
+/// Few workloads at a time keep a seed cheap, and leave some shards idle.
+workload_makers some_workloads(uint64_t seed) {
+  auto rest = all_workloads;
+  rest.push_back(make_read_workload);
+  workload_makers chosen{make_archive_workload};
+  for (std::mt19937_64 dice{seed}; chosen.size() < 4; rest.pop_back()) {
+    std::swap(rest[dice() % rest.size()], rest.back());
+    chosen.push_back(rest.back());
+  }
+  return chosen;
+}
 
 /// Injects faults for some seconds, and then waits until all work is done.
 class full_run {
 public:
-  full_run(uint64_t seed, const workload_makers& makers) : cluster(seed) {
+  full_run(uint64_t seed, const workload_makers& makers,
+           const fault_plan& plan = fault_plan::basic())
+    : cluster(seed, true, plan.founders, plan.spares), faults_(cluster, plan) {
     if (wanted_seed())
       cluster.trace = [](const std::string& x) { std::cout << x << '\n'; };
     for (auto make : makers)
@@ -38,8 +55,11 @@ public:
     for (const auto& x : users)
       x->begin();
     cluster.run_for(2'000);
+    if (plan.bytes_per_ms > 0)
+      run_without_faults();
+    auto faults_end_ms = cluster.now_ms() + faults_ms;
     while (cluster.now_ms() < faults_end_ms && cluster.broken().empty()) {
-      disturb();
+      faults_.inject();
       cluster.run_for(cluster.roll_ms(100, 2'000));
     }
     calm_down();
@@ -49,45 +69,21 @@ public:
   std::vector<std::unique_ptr<workload>> users;
 
 private:
-  static constexpr int64_t faults_end_ms = 14'000;
+  static constexpr int64_t faults_ms = 12'000;
   static constexpr int64_t calm_end_ms = 120'000;
 
-  void crash(size_t i) {
-    cluster.crash(i);
-    cluster.after(cluster.roll_ms(1, 2'000), [this, i] { cluster.start(i); });
-  }
-
-  void cut(size_t i, size_t j, int64_t ms) {
-    cluster.set_cut(i, j, true);
-    cluster.after(ms, [this, i, j] { cluster.set_cut(i, j, false); });
-  }
-
-  void hang(size_t i) {
-    cluster.set_disk_delay(i, full_cluster::for_ever_ms);
-    cluster.after(cluster.roll_ms(1'000, 12'000),
-                  [this, i] { cluster.set_disk_delay(i, 0); });
-  }
-
-  void disturb() {
-    auto i = cluster.any_node();
-    if (cluster.roll(10) == 0)
-      return hang(i);
-    auto what = cluster.roll(10);
-    auto ms = cluster.roll_ms(100, 3'500);
-    if (what == 0)
-      for (size_t j = 0; j < full_nodes; ++j)
-        crash(j);
-    else if (what <= 2)
-      crash(i);
-    else if (what <= 4)
-      cluster.transfer(static_cast<uint32_t>(cluster.roll(full_shards)), i);
-    else
-      cut(i, (i + 1) % full_nodes, ms);
-    if (what >= 8)
-      cut(i, (i + 2) % full_nodes, ms);
+  void run_without_faults() {
+    audit_.expects_stable_leaders = std::ranges::all_of(
+      std::views::iota(0U, full_shards),
+      [this](auto shard) { return cluster.leader_of(shard).has_value(); });
+    cluster.run_for(5'000);
+    audit_.expects_stable_leaders = false;
   }
 
   std::string debt() const {
+    for (const auto& owed : {faults_.debt(), audit_.debt()})
+      if (!owed.empty())
+        return owed;
     for (const auto& x : users)
       if (auto owed = x->debt(); !owed.empty())
         return owed;
@@ -95,6 +91,7 @@ private:
   }
 
   void calm_down() {
+    faults_.wind_down();
     for (const auto& x : users)
       x->wind_down();
     // A duplicate may come late, so the run continues after all work is done.
@@ -105,6 +102,9 @@ private:
         cluster.fail(debt());
     }
   }
+
+  full_audit audit_{cluster};
+  full_faults faults_;
 };
 
 /// @returns the sum of `full_cluster::aside_deliveries`
@@ -131,7 +131,32 @@ size_t run_full_seeds(seeds which, const workload_makers& makers) {
   return aside_deliveries;
 }
 
+void run_mixed_seeds(seeds which) {
+  if (auto wanted = wanted_seed())
+    which = {*wanted, 1};
+  for (auto seed = which.first; seed < which.first + which.n; ++seed) {
+    INFO("EVENTD_SEED=" << seed << " plays it again");
+    full_run run{seed, some_workloads(seed), fault_plan::mixed(seed)};
+    CHECK(run.cluster.broken() == "");
+    CHECK(run.users[0]->steps() > 0);
+  }
+}
+
 } // namespace
+
+TEST_CASE("no mix of mishaps costs data or the cluster",
+          "[simulation][full][slow]") {
+  run_mixed_seeds({1, 16});
+}
+
+TEST_CASE("fresh seeds of mixed mishaps end well", "[simulation][.soak]") {
+  run_mixed_seeds(fresh_seeds(usual_or_long(40, 2'000)));
+}
+
+TEST_CASE("priorities, TTLs and replays hold, whatever happens",
+          "[simulation][full][slow]") {
+  run_full_seeds({1, 3}, {make_expiry_workload, make_replay_workload});
+}
 
 TEST_CASE("a watch is complete, whatever happens", "[simulation][full][slow]") {
   run_full_seeds({1, 6}, {make_watch_workload});

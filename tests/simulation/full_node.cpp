@@ -22,6 +22,8 @@
 #include "actors/replica/replica.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/supervisor/supervisor.hpp"
+#include "storage/log/records.hpp"
+#include "storage/raft/server_id.hpp"
 #include "storage/state/identity.hpp"
 #include "storage/state/recover.hpp"
 
@@ -62,8 +64,12 @@ public:
   bool send(uint64_t node, std::shared_ptr<const std::string> x) override {
     return !is_dead_ && peers_.send(node, std::move(x));
   }
-  bool connected(uint64_t node) const override {
-    return !is_dead_ && peers_.connected(node);
+  bool send_control(uint64_t node,
+                    std::shared_ptr<const std::string> x) override {
+    return !is_dead_ && peers_.send_control(node, std::move(x));
+  }
+  uint32_t version(uint64_t node) const override {
+    return is_dead_ ? 0 : peers_.version(node);
   }
   int64_t disk_delay_ms(uint64_t node) const override {
     return is_dead_ ? 0 : peers_.disk_delay_ms(node);
@@ -95,10 +101,16 @@ full_node::full_node(uint64_t id, const std::string& directory, int64_t now_us,
     tail_(std::make_shared<storage::tail_cache>(size_t{1} << 16)),
     stats_(std::make_shared<node_stats>()) {
   open(directory);
+  seen_servers_[id] = around_.server;
+  known_servers_ = log_of(0).servers;
   reserve_ = std::make_shared<storage::disk_reserve>(
     "", limits::disk_reserve_bytes,
     [this](const std::string&) { return free_bytes_; });
-  forwarding_.map = map_ = std::make_shared<shard_map>(id, full_shards);
+  auto ledger = storage::sync_ledger::open(*database_, around_.server,
+                                           around_.election_ms);
+  throw_unless(ledger);
+  forwarding_.map = map_
+    = std::make_shared<shard_map>(id, full_shards, *ledger);
   forwarding_.locals = std::make_shared<local_actors>();
   link_ = link_holder{world_.system,
                       {forwarding_.locals, outlet_.get(),
@@ -159,9 +171,9 @@ void full_node::open(const std::string& directory) {
   throw_unless(who);
   if (who->bootstrapped)
     return;
-  who->server = id_;
+  who->server = around_.server;
   who->cluster_id = "simulation";
-  for (uint64_t id = 1; id <= full_nodes; ++id)
+  for (uint64_t id = 1; id <= around_.founders; ++id)
     who->founders.push_back({id, std::to_string(id)});
   throw_unless(storage::bootstrap_shards(*database_, *who, who->founders));
 }
@@ -187,10 +199,13 @@ void full_node::spawn_port() {
 void full_node::spawn_shards() {
   auto& system = world_.system;
   // Writes take their time at the gate, so the writer's own figures are unused.
-  writer_ = system.spawn(log_writer,
-                         log_writer_wiring{database_.get(),
-                                           std::make_shared<node_stats>(),
-                                           [this] { return steady_us(); }});
+  writer_
+    = system.spawn(log_writer, log_writer_wiring{database_.get(),
+                                                 std::make_shared<node_stats>(),
+                                                 [this] { return steady_us(); },
+                                                 {},
+                                                 {},
+                                                 map_->ledger()});
   gate_->holds = true;
   slow_disk_ = system.spawn(run_write_gate, gate_, writer_);
   reclaimer_ = system.spawn(
@@ -201,7 +216,8 @@ void full_node::spawn_shards() {
   for (uint32_t i = 0; i < full_shards; ++i) {
     storage::raft_driver::options options;
     options.shard = shard_id{i};
-    options.id = id_;
+    options.id = around_.server;
+    options.election_ms = around_.election_ms;
     options.address = std::to_string(id_);
     options.seed = seed_ + i;
     auto recovered = storage::recover(*database_, options, steady_us() / 1'000);
@@ -216,13 +232,17 @@ void full_node::spawn_shards() {
     wiring.tail = tail_;
     wiring.stats = stats_;
     wiring.reserve = reserve_;
-    wiring.server = id_;
+    wiring.server = around_.server;
+    wiring.election_ms = around_.election_ms;
     wiring.reader = reader_;
     wiring.outlet = outlet_.get();
     wiring.map = map_;
     wiring.link = forwarding_.link;
     wiring.start_distance = kept_entries;
     wiring.note = around_.note;
+    wiring.warn = [this](const std::string& line) {
+      (line.ends_with(why_diverged) ? around_.diverged : around_.note)(line);
+    };
     shards_.push_back(system.spawn(replica, std::move(wiring)));
     replicas.push_back(untyped(shards_.back()));
   }
@@ -258,7 +278,8 @@ void full_node::spawn_services() {
     wiring.vital.push_back({"a replica", x.address()});
   wiring.fatal = [this](const std::string& who, const failure& why) {
     if (!is_dead_)
-      around_.fatal(who + " failed: " + why.detail);
+      around_.fatal(who + " failed with " + std::string{name_of(why.code)}
+                    + ": " + why.detail);
   };
   wiring.warn = std::bind_front(&full_node::warn, this);
   supervisor_ = system.spawn(supervisor, std::move(wiring));
@@ -311,26 +332,50 @@ void full_node::spawn_membership() {
   wiring.map = map_;
   wiring.peers = outlet_.get();
   wiring.link = forwarding_.link;
-  wiring.server = id_;
+  wiring.server = around_.server;
   wiring.nodes = [this] { return nodes(); };
-  wiring.know = [](const std::vector<storage::raft_server>&) {};
+  wiring.know = [this](const auto& servers) { known_servers_ = servers; };
+  wiring.may_dial = [](uint64_t, const std::string&) { return result<void>{}; };
   wiring.place = [this](belonging x) { map_->set_place(x); };
   wiring.note = wiring.warn = around_.note;
-  wiring.wall_ms = [this] { return wall_ms(); };
+  wiring.wall_ms = [this] { return own_wall_ms(); };
+  wiring.election_ms = around_.election_ms;
   wiring.reserve = reserve_;
   membership_ = world_.system.spawn(actors::membership, std::move(wiring));
   forwarding_.locals->set_membership(membership());
 }
 
+/// Follows `runtime::cluster::nodes`.
 std::vector<node_view> full_node::nodes() {
   std::vector<node_view> all;
-  for (uint64_t id = 1; id <= full_nodes; ++id)
-    all.push_back({id, std::to_string(id), id,
-                   id == id_ || outlet_->connected(id), "this", false, true,
-                   UINT32_MAX,
-                   disk_health::state_of(outlet_->disk_delay_ms(id),
-                                         replica_wiring{}.election_ms)});
+  for (uint64_t id = 1; id <= around_.nodes; ++id) {
+    auto server = seen_servers_[id];
+    auto is_member = std::ranges::any_of(known_servers_, [&](const auto& x) {
+      return storage::node_of(x.id) == id
+             && (server != 0 || x.id != storage::server_id(id, 0));
+    });
+    all.push_back(
+      {id, std::to_string(id), server, id == id_ || outlet_->connected(id),
+       "this", false, is_member, UINT32_MAX,
+       disk_health::state_of(outlet_->disk_delay_ms(id), around_.election_ms)});
+  }
   return all;
+}
+
+stored_log full_node::log_of(uint32_t shard) const {
+  auto raft = storage::load_raft(*database_, shard_id{shard}).value().value();
+  auto applied
+    = load_index(*database_, storage::state_row::applied, shard_id{shard})
+        .value();
+  stored_log log{raft.term, raft.start.index, raft.last, applied, {}};
+  auto servers = raft.start.configuration;
+  if (!raft.configurations.empty()) {
+    servers = raft.configurations.back().second;
+    log.is_changing = raft.configurations.back().first > applied;
+  }
+  if (!servers.empty())
+    log.servers = storage::decode_configuration(servers).value();
+  return log;
 }
 
 uint64_t full_node::measure_disk(uint64_t size) {
@@ -350,7 +395,12 @@ int64_t full_node::steady_us() {
 }
 
 int64_t full_node::wall_ms() {
-  return first_wall_ms + clock_ahead_ms_ + (steady_us() - origin_us_) / 1'000;
+  return map_->clock().now_ms(own_wall_ms(), steady_us() / 1'000);
+}
+
+int64_t full_node::own_wall_ms() {
+  return first_wall_ms + around_.clock_ahead_ms
+         + (steady_us() - origin_us_) / 1'000;
 }
 
 std::optional<int64_t> full_node::next_timer_us() {
@@ -389,11 +439,14 @@ void full_node::receive(uint64_t from, const std::string& message) {
     return throw_unless(link_->receive(from, kind, body));
   auto packet = storage::decode_raft_packet(body);
   throw_unless(packet);
+  if (packet->message.kind == storage::raft_message_kind::timeout_now)
+    asked_to_lead_in_.at(packet->shard.value) = packet->message.term;
   const auto& to = shards_.at(packet->shard.value);
   caf::anon_send(to, atom::raft_v, std::move(*packet));
 }
 
-void full_node::connected() {
+void full_node::connected(uint64_t node, uint64_t server) {
+  seen_servers_[node] = server;
   for (const auto& x : shards_)
     caf::anon_send(x, atom::connected_v);
 }
@@ -416,9 +469,9 @@ void full_node::end_write() {
   caf::anon_send(slow_disk_, atom::flush_v);
 }
 
-void full_node::transfer(uint32_t shard, uint64_t to) {
+void full_node::transfer(uint32_t shard, uint64_t server) {
   if (map_->is_own(shard_id{shard}))
-    caf::anon_send(shards_[shard], atom::transfer_v, to);
+    caf::anon_send(shards_[shard], atom::transfer_v, server);
 }
 
 } // namespace eventd::tests

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -28,8 +29,18 @@
 
 namespace eventd::tests {
 
-inline constexpr size_t full_nodes = 3;
+inline constexpr size_t full_nodes = 3; ///< Unless a test asks for more.
 inline constexpr uint32_t full_shards = 3;
+
+/// The log of one shard, as a node has it on its disk.
+struct stored_log {
+  raft_term term;
+  raft_index start;
+  raft_index last;
+  raft_index applied;
+  std::vector<storage::raft_server> servers;
+  bool is_changing = false; ///< The entry with these servers is not applied.
+};
 
 /// One run of a node, from its start to its crash: the actors of a real node on
 /// a real RocksDB. It has a scheduler and a clock of its own, so nothing that
@@ -45,7 +56,14 @@ public:
     std::function<void(uint64_t ticket, const caf::message&)> response;
     std::function<void(const std::string&)> note;
     std::function<void(const std::string&)> fatal;
+    /// A leader contradicts its committed entries.
+    std::function<void(const std::string&)> diverged;
     bool moves_leads = false; ///< Whether it runs MEMBERSHIP.
+    size_t nodes = 0;         ///< It dials them all, members or not.
+    size_t founders = 0;      ///< With 0, an empty node waits to be added.
+    uint64_t server = 0;      ///< The Raft server id of its directory.
+    unsigned election_ms = 0;
+    int64_t clock_ahead_ms = 0;
   };
 
   /// @param seed is different for each run
@@ -64,7 +82,7 @@ public:
   void answer(uint64_t ticket, caf::message what);
 
   void receive(uint64_t from, const std::string& message);
-  void connected();
+  void connected(uint64_t node, uint64_t server);
   void disconnected(uint64_t node) { link_->lost(node); }
 
   /// An idle node probes its disk, which counts as a write here.
@@ -78,7 +96,7 @@ public:
   /// Measures a disk of this size that holds only the readable events.
   /// @returns its free bytes
   uint64_t measure_disk(uint64_t size);
-  void set_clock_ahead(int64_t ms) { clock_ahead_ms_ = ms; }
+  void set_clock_ahead(int64_t ms) { around_.clock_ahead_ms = ms; }
   /// Only marks the copy. The tests of MENDER damage real files.
   void set_damaged(uint32_t shard, bool is_damaged) {
     map_->set_damaged(shard_id{shard}, is_damaged);
@@ -91,8 +109,19 @@ public:
     return map_->lead_term(shard_id{shard});
   }
 
+  stored_log log_of(uint32_t shard) const;
+  /// Whether it would answer a read at this time without asking the others.
+  bool has_lease(uint32_t shard, int64_t now_us) const {
+    return map_->lease_end_us(shard_id{shard}, lead_term(shard))
+           > origin_us_ + now_us;
+  }
+  /// Whether the previous leader has asked it to take over.
+  bool is_successor(uint32_t shard) const {
+    return lead_term(shard) == asked_to_lead_in_.at(shard) + 1;
+  }
+
   /// Asks the replica to hand its shard to another node, if it leads.
-  void transfer(uint32_t shard, uint64_t to);
+  void transfer(uint32_t shard, uint64_t server);
 
   caf::actor controller() const { return untyped(controller_); }
   caf::actor directory() const { return untyped(directory_); }
@@ -117,6 +146,8 @@ private:
   std::vector<actors::node_view> nodes();
   void warn(const std::string& line);
   int64_t steady_us();
+  int64_t own_wall_ms();
+  /// The cluster's time, as far as the node knows it.
   int64_t wall_ms();
 
   const uint64_t id_;
@@ -125,7 +156,9 @@ private:
   bool is_dead_ = false;
   uint64_t tickets_ = 0;
   uint64_t uids_ = 0;
-  int64_t clock_ahead_ms_ = 0;
+  std::map<uint64_t, uint64_t> seen_servers_; ///< By node.
+  std::vector<storage::raft_server> known_servers_;
+  std::array<raft_term, full_shards> asked_to_lead_in_{};
   uint64_t free_bytes_ = UINT64_MAX;
   std::shared_ptr<storage::disk_reserve> reserve_;
   std::optional<int64_t> write_began_ms_;

@@ -100,7 +100,7 @@ const auto half_faults = std::to_array<half_fault>({
    }},
   {"a wrong clock",
    [](auto& x, size_t i, bool is_on) {
-     x.node(i).set_clock_ahead(is_on ? 600'000 : 0);
+     x.set_clock_ahead(i, is_on ? 600'000 : 0);
    }},
   {"damage",
    [](auto& x, size_t i, bool is_on) {

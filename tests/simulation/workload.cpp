@@ -25,6 +25,7 @@ const std::string& api_version_of(const std::string& kind) {
     {"ConfigMap", "v1"},
     {"Group", "eventd.dev/v1"},
     {"Queue", "eventd.dev/v1"},
+    {"Replay", "eventd.dev/v1"},
     {"ResourceQuota", "v1"},
     {"Service", "serving.knative.dev/v1"},
     {"Subscription", "messaging.knative.dev/v1"},

@@ -91,6 +91,17 @@ std::unique_ptr<workload> make_full_quota_workload(full_cluster& cluster);
 /// some. Each enters once and never early, unless a cancel has said otherwise.
 std::unique_ptr<workload> make_later_workload(full_cluster& cluster);
 
+/// Publishes messages with priorities and TTLs, and consumes them at the end.
+/// None is lost or expires early, and higher priorities come first.
+std::unique_ptr<workload> make_expiry_workload(full_cluster& cluster);
+
+/// Replays ranges of a channel. Each replay sends all of its range and no more.
+std::unique_ptr<workload> make_replay_workload(full_cluster& cluster);
+
+/// Publishes to a channel for each shard, with large events if bandwidth is
+/// limited. In the end, each acknowledged event is read at its offset.
+std::unique_ptr<workload> make_archive_workload(full_cluster& cluster);
+
 /// A Service gets good, broken and unapproved templates, and its traffic moves.
 /// None without approval starts, none that dies at once gets an event, no event
 /// is lost, and in the end a good one serves.

@@ -43,6 +43,7 @@ private:
     int most = 0;
     int entered = 0;
     int64_t due_ms = 0;
+    int64_t earliest_ms = 0; ///< In true time, which no node's clock changes.
   };
 
   static event_batch event_of(const std::string& id) {
@@ -70,6 +71,7 @@ private:
     cluster_.after(cluster_.roll_ms(1, 60), [this] { publish_next(); });
     auto id = std::to_string(events_.size());
     auto delay_ms = cluster_.roll_ms(1, 4'000);
+    events_[id].earliest_ms = cluster_.now_ms() + delay_ms;
     ask(id, event_of(id), {schedule_verb::publish, {delay_ms, true}},
         [this, id, delay_ms](fate& own, const result<schedule_answer>& x) {
           own.most = 1;
@@ -100,7 +102,7 @@ private:
   /// Whatever the answer is, the event enters once.
   void send_now(const std::string& id) {
     std::string source{event_of(id)[0].source()};
-    events_[id].due_ms = 0;
+    events_[id].due_ms = events_[id].earliest_ms = 0;
     ask(id, {}, {schedule_verb::send, {}, {}, 0, source, id},
         [](fate&, const result<schedule_answer>&) {});
   }
@@ -141,7 +143,8 @@ private:
         std::string id{batch[i].id()};
         auto& own = events_[id];
         ++own.entered;
-        if (static_cast<int64_t>(batch.stored_at.value) < own.due_ms)
+        if (static_cast<int64_t>(batch.stored_at.value) < own.due_ms
+            || cluster_.now_ms() < own.earliest_ms)
           cluster_.fail("the event " + id + " has entered early");
       }
   }

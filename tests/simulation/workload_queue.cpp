@@ -8,6 +8,7 @@
 #include "actors/queue/message.hpp"
 #include "storage/model/limits.hpp"
 #include "tests/fixtures/test_events.hpp"
+#include "tests/simulation/queue_client.hpp"
 #include "tests/simulation/workload.hpp"
 
 namespace eventd::tests {
@@ -15,131 +16,6 @@ namespace eventd::tests {
 using namespace actors;
 
 namespace {
-
-/// A connection of a client. It ends with this run of its node, or when the
-/// node is cut off.
-struct queue_client {
-  full_cluster& cluster;
-  size_t node;
-  std::string run;
-  std::shared_ptr<bool> is_closed = std::make_shared<bool>(false);
-
-  queue_hub* hub() const {
-    auto* x = cluster.queues_of(node);
-    if (!x || x->run != run || cluster.map_of(node).is_cut_off())
-      *is_closed = true;
-    return *is_closed ? nullptr : x;
-  }
-};
-
-using sync_list = std::vector<uint64_t> receiver_sync::*;
-
-/// Talks to a QUEUE as runtime/amqp/receiver.cpp does.
-class model_receiver {
-public:
-  model_receiver(queue_client client, const std::string& queue)
-    : client_(std::move(client)),
-      target_(client_.hub()->routes.queue("default", queue)),
-      id_(client_.hub()->new_receiver()), limit_(1 + client_.cluster.roll(30)) {
-  }
-
-  std::function<void(const queue_delivery&)> deliver;
-  std::function<void()> ended;
-
-  void settle(uint64_t offset, sync_list how) {
-    open_.erase(open_.find(offset));
-    (next_.*how).push_back(offset);
-    flush();
-  }
-
-  void pass_seconds() {
-    if (!client_.hub())
-      return ended();
-    if (!sent_.empty() && asked_node_ != queue_node())
-      fail();
-    flush();
-    client_.cluster.after(1'000, [this] { pass_seconds(); });
-  }
-
-private:
-  static void add(std::vector<uint64_t>& to, const auto& more) {
-    to.insert(to.end(), more.begin(), more.end());
-  }
-
-  uint64_t queue_node() const {
-    return client_.hub()->wiring.map->owner(target_->shard);
-  }
-
-  void flush() {
-    auto has_news = !next_.acked.empty() || !next_.rejected.empty()
-                    || !next_.requeued.empty();
-    if (!client_.hub() || is_pausing_
-        || sent_.size() >= (is_attached_ && has_news ? 2 : 1))
-      return;
-    auto& x = sent_[++requests_] = std::exchange(next_, {});
-    x.id = id_;
-    x.node = client_.node + 1;
-    x.wish = receiver_wish::messages;
-    x.limit = limit_;
-    x.is_consumer = true;
-    x.is_urgent = x.attaches = !is_attached_;
-    if (x.attaches) {
-      add(x.held, open_);
-      add(x.held, x.acked);
-      add(x.held, x.rejected);
-    }
-    asked_node_ = queue_node();
-    client_.cluster.ask_queue(
-      client_.node, {target_, queue_verb::sync, {}, x},
-      [this, number = requests_](const auto& y) { take(number, y); });
-  }
-
-  void take(uint64_t number, const result<queue_answer>& x) {
-    if (!client_.hub() || !sent_.contains(number))
-      return;
-    if (!x
-        && (!is_retryable(x.error())
-            || !client_.hub()->routes.newest(*target_)))
-      return client_.cluster.fail("a consumer is cancelled: "
-                                  + x.error().detail);
-    if (!x || number != sent_.begin()->first)
-      return fail();
-    recent_acks_ = sent_.extract(number).mapped().acked;
-    is_attached_ = true;
-    for (const auto& each : x->deliveries) {
-      open_.insert(each.offset);
-      deliver(each);
-    }
-    flush();
-  }
-
-  void fail() {
-    for (const auto& [number, x] : std::exchange(sent_, {})) {
-      add(next_.acked, x.acked);
-      add(next_.rejected, x.rejected);
-    }
-    add(next_.acked, std::exchange(recent_acks_, {}));
-    is_attached_ = false;
-    is_pausing_ = true;
-    client_.cluster.after(client_.cluster.roll_ms(1, 100), [this] {
-      is_pausing_ = false;
-      flush();
-    });
-  }
-
-  const queue_client client_;
-  const target_ptr target_;
-  const uint64_t id_;
-  const uint64_t limit_;
-  receiver_sync next_;
-  std::map<uint64_t, receiver_sync> sent_;
-  std::multiset<uint64_t> open_;
-  std::vector<uint64_t> recent_acks_;
-  uint64_t requests_ = 0;
-  uint64_t asked_node_ = 0;
-  bool is_attached_ = false;
-  bool is_pausing_ = false;
-};
 
 /// The exchange `post` leads to the queue `inbox`, whose consumers reject each
 /// fifth message. Those go through the exchange `bin` to the queue `rejects`.
@@ -211,14 +87,8 @@ private:
           [this, made, then] { apply(made, then); });
   }
 
-  /// Like a handshake, it waits until the node knows all queues.
   void connect(const std::function<void(const queue_client&)>& then) {
-    auto node = cluster_.any_node();
-    if (auto* x = cluster_.queues_of(node);
-        x && x->routes.queue("default", "inbox")
-        && !cluster_.map_of(node).is_cut_off())
-      return then({cluster_, node, x->run});
-    cluster_.after(100, [this, then] { connect(then); });
+    queue_client::connect(cluster_, "inbox", then);
   }
 
   // -- room
@@ -231,7 +101,7 @@ private:
                    [] {});
     }
     other_file_bytes_ = cluster_.roll(46) << 20;
-    for (size_t i = 0; i < full_nodes; ++i)
+    for (size_t i = 0; i < cluster_.size(); ++i)
       measure_disk(i, limits::disk_reserve_bytes + some_bytes());
   }
 

@@ -24,7 +24,7 @@ public:
     apply(
       manifest("Channel", channel, {{"eventd.dev/retention-events", "200"}}),
       [this] {
-        for (size_t node = 0; node < full_nodes; ++node) {
+        for (size_t node = 0; node < cluster_.size(); ++node) {
           write(node);
           open(node);
         }
@@ -32,7 +32,8 @@ public:
   }
 
   std::string debt() const override {
-    return ended_readers_ == full_nodes ? "" : "a node cannot read its copy";
+    return ended_readers_ == cluster_.size() ? ""
+                                             : "a node cannot read its copy";
   }
 
 private:
@@ -114,7 +115,7 @@ private:
   log_offset earliest_;
   log_offset end_;
   /// The first offset that each node has not read from its own copy.
-  std::array<log_offset, full_nodes> next_{};
+  std::vector<log_offset> next_{cluster_.size()};
   size_t events_ = 0;
   size_t ended_readers_ = 0;
 };

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <algorithm>
-#include <array>
 #include <map>
 
 #include "actors/kind/kind.hpp"
@@ -20,7 +19,7 @@ public:
 
   void begin() override {
     change();
-    for (size_t i = 0; i < full_nodes; ++i) {
+    for (size_t i = 0; i < cluster_.size(); ++i) {
       list(i);
       audit(i);
     }
@@ -29,7 +28,7 @@ public:
   std::string debt() const override {
     if (!has_ended_)
       return "a change of a ConfigMap is not answered";
-    for (size_t i = 0; i < full_nodes; ++i)
+    for (size_t i = 0; i < cluster_.size(); ++i)
       if (watchers_[i].seen != answered_)
         return watch_name(i) + " lacks a change";
     return {};
@@ -146,7 +145,7 @@ private:
   }
 
   numbers answered_;
-  std::array<watcher, full_nodes> watchers_;
+  std::vector<watcher> watchers_{cluster_.size()};
   bool has_ended_ = false;
 };
 
