@@ -83,6 +83,8 @@ void full_faults::inject(mishap kind, size_t i) {
   case mishap::wipe:
     return wipe(i);
   case mishap::member_change:
+    if (cluster_.roll(3) == 0)
+      return wipe(i);
     return is_outside(i) ? add(i, cluster_.roll_ms(1, 3'000)) : remove(i);
   }
 }
@@ -159,16 +161,30 @@ void full_faults::fill_disk(size_t i) {
   cluster_.after(cluster_.roll_ms(1'000, 10'000), [=] { set_full(false); });
 }
 
+/// Begins a new term of which the node hears nothing for a while.
+void full_faults::hand_over_unseen(size_t i, uint32_t shard) {
+  auto successor = other_than(i);
+  cluster_.transfer(shard, successor);
+  cluster_.set_cut(i, successor, true);
+  cluster_.after(cluster_.roll_ms(100, 1'000),
+                 [=, this] { cluster_.set_cut(i, successor, false); });
+  cluster_.set_paused(i, true);
+  cluster_.after(cluster_.roll_ms(1, 200),
+                 [this, i] { cluster_.set_paused(i, false); });
+}
+
 /// A snapshot transfer is so short that a fault at a random time rarely hits
 /// it.
 void full_faults::aim_at_snapshots() {
   for (const auto* words : {"copies entries", "takes the snapshot"})
     cluster_.on_note(words, [this](size_t node, uint32_t shard) {
-      if (!is_active_ || cluster_.roll(8) != 0)
+      if (!is_active_ || spared_.contains(node))
         return;
-      inject(plan_.kinds[cluster_.roll(plan_.kinds.size())], node);
-      if (plan_.has(mishap::handover) && cluster_.roll(2) == 0)
-        cluster_.transfer(shard, other_than(node));
+      auto what = cluster_.roll(8);
+      if (what == 0)
+        inject(plan_.kinds[cluster_.roll(plan_.kinds.size())], node);
+      else if (what <= 2 && plan_.has(mishap::pause))
+        hand_over_unseen(node, shard);
     });
   // A snapshot is a likely cause of a full disk.
   cluster_.on_note("takes the snapshot", [this](size_t node, uint32_t) {
@@ -212,15 +228,15 @@ std::set<size_t> full_faults::voters() const {
 /// Whether the others would be a majority that has all data.
 bool full_faults::may_lose_data(size_t i) const {
   auto nodes = voters();
-  return !is_rolling_back_ && cluster_.is_alive(i) && nodes.contains(i)
+  return cluster_.is_alive(i) && nodes.contains(i)
          && nodes.size() >= 3 + open_removals_;
 }
 
 void full_faults::wipe(size_t i) {
-  if (!may_lose_data(i))
+  if (is_rolling_back_ || !may_lose_data(i))
     return;
   cluster_.wipe_disk(i);
-  cluster_.after(cluster_.roll_ms(1, 5'000), [this, i] { start(i); });
+  cluster_.after(cluster_.roll_ms(1, 7'000), [this, i] { start(i); });
   // The operator wants to remove the broken node, and may mistype its number.
   if (plan_.has(mishap::member_change))
     cluster_.after(cluster_.roll_ms(300, 2'000),
@@ -228,7 +244,7 @@ void full_faults::wipe(size_t i) {
 }
 
 void full_faults::snapshot(size_t i) {
-  if (!may_lose_data(i))
+  if (is_rolling_back_ || !may_lose_data(i))
     return;
   is_rolling_back_ = true;
   cluster_.snapshot_disk(i);
@@ -237,33 +253,41 @@ void full_faults::snapshot(size_t i) {
     kept_down_.insert(away);
     cluster_.crash(away);
   }
-  cluster_.after(cluster_.roll_ms(100, 2'000), [this, i, old = ends_of(i)] {
-    auto has_synced = cluster_.is_alive(i) && ends_of(i) != old;
-    auto synced_ms = has_synced ? cluster_.now_ms() : INT64_MAX;
-    cluster_.after(cluster_.roll_ms(100, 1'000),
-                   [=, this] { roll_back(i, synced_ms); });
-  });
+  await_witness(i, ends_of(i), INT64_MAX, 8);
 }
 
-/// Needs a witness: a voter that has heard from the node after a sync that the
-/// snapshot lacks. No fault separates the two while the node starts.
-void full_faults::roll_back(size_t i, int64_t synced_ms) {
-  auto down_ms = cluster_.roll_ms(1, 2'000);
-  cluster_.after(down_ms, [this, i, away = kept_down_] {
-    kept_down_.clear();
-    start(i);
-    for (auto node : away)
-      start(node);
-  });
+/// A witness is a voter that has heard from the node after a sync that the
+/// snapshot lacks. Without one, no rollback happens.
+void full_faults::await_witness(size_t i, const log_ends& old,
+                                int64_t synced_ms, int tries) {
+  if (cluster_.is_alive(i) && ends_of(i) != old)
+    synced_ms = std::min(synced_ms, cluster_.now_ms());
   std::vector<size_t> witnesses;
   for (auto node : voters())
     if (cluster_.heard_ms(i, node) > synced_ms)
       witnesses.push_back(node);
+  if (!witnesses.empty() && may_lose_data(i))
+    return roll_back(i, witnesses[cluster_.roll(witnesses.size())]);
+  if (tries > 0)
+    return cluster_.after(cluster_.roll_ms(100, 1'000), [=, this] {
+      await_witness(i, old, synced_ms, tries - 1);
+    });
   is_rolling_back_ = false;
-  if (witnesses.empty() || !may_lose_data(i))
-    return;
-  is_rolling_back_ = true;
-  auto witness = witnesses[cluster_.roll(witnesses.size())];
+  start_together(i, 0);
+}
+
+void full_faults::start_together(size_t i, int64_t after_ms) {
+  cluster_.after(after_ms, [this, i] {
+    start(i);
+    for (auto node : std::exchange(kept_down_, {}))
+      start(node);
+  });
+}
+
+/// No fault separates the node from its witness while it starts.
+void full_faults::roll_back(size_t i, size_t witness) {
+  auto down_ms = cluster_.roll_ms(1, 2'000);
+  start_together(i, down_ms);
   auto lost = ends_of(i);
   cluster_.roll_back_disk(i);
   cluster_.tell("the witness is node " + std::to_string(witness + 1));

@@ -66,6 +66,7 @@ private:
   void cut(size_t i, bool is_one_way);
   void skew_clock(size_t i);
   void fill_disk(size_t i);
+  void hand_over_unseen(size_t i, uint32_t shard);
   void aim_at_snapshots();
 
   log_ends ends_of(size_t i) const;
@@ -73,7 +74,10 @@ private:
   bool may_lose_data(size_t i) const;
   void wipe(size_t i);
   void snapshot(size_t i);
-  void roll_back(size_t i, int64_t synced_ms);
+  void await_witness(size_t i, const log_ends& old, int64_t synced_ms,
+                     int tries);
+  void start_together(size_t i, int64_t after_ms);
+  void roll_back(size_t i, size_t witness);
   void await_recovery(size_t i, const log_ends& lost);
 
   bool is_outside(size_t i) const;
