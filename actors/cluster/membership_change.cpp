@@ -100,6 +100,11 @@ result<void> membership_state::admit(const member_change& x) const {
     return failure{ec::already_exists, label + " is already in the cluster"};
   if (x.what == member_change::kind::add)
     return admit_address(x);
+  if (x.what == member_change::kind::replace
+      && self_check_.fitness({}).has(x.node, fault_kind::diverged))
+    return failure{ec::conflict, label
+                                   + " has diverged; back it up, and then "
+                                     "start it with an empty directory"};
   auto removes = x.what == member_change::kind::remove;
   // It may be out of shard 0 and not of the others yet.
   if (removes ? !has_a_server(x.node, shards_) : !is_member(x.node))

@@ -98,12 +98,14 @@ bool replica_state::fit_to_disk(storage::raft_message& append) {
 /// Returns whether the driver gets the packet, perhaps with fewer entries.
 bool replica_state::admit(storage::raft_packet& packet) {
   auto& message = packet.message;
-  if (!guard_.admit(packet)) {
-    advance_guard();
+  if (const auto* ledger = host_.ledger();
+      packet.to == wiring_.server && !(ledger && ledger->has_diverged())
+      && driver_.is_contradicted_by(message, log_.below())) {
+    host_.diverge(packet.from, driver_.last());
     return false;
   }
-  if (driver_.is_contradicted_by(message, log_.below())) {
-    host_.diverge(packet.from, driver_.last());
+  if (!guard_.admit(packet)) {
+    advance_guard();
     return false;
   }
   if (message.kind == storage::raft_message_kind::append)

@@ -95,6 +95,10 @@ storage::raft_message rollback_guard::describe(message_kind kind,
     return own;
   own.index = driver_.last();
   own.index_term = driver_.position_at(own.index).term;
+  // `commit` names a committed entry of `index_term`, if there is one.
+  if (auto committed = driver_.position_at(driver_.visible());
+      committed.term == own.index_term)
+    own.commit = committed.index;
   own.configuration = driver_.configuration();
   own.candidate = driver_.leader();
   own.flag = phase_ == phase::open;

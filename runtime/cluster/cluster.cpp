@@ -175,6 +175,7 @@ hello cluster::own() const {
   x.empty = !who_.bootstrapped && !who_.join_only;
   x.join_only = who_.join_only && !who_.bootstrapped;
   x.address = settings_.listen;
+  x.is_replicating = is_replicating_;
   for (const auto& founder : who_.founders)
     x.founders.push_back({founder.id, founder.address});
   x.eventd_version = EVENTD_VERSION;
@@ -226,8 +227,10 @@ bool cluster::takes_a_place(const hello& theirs) const {
 /// it promised since then is not in it.
 result<void> cluster::check_boot(const hello& theirs) {
   storage::peer_boot known;
+  auto has_twin = false;
   {
     std::lock_guard guard{mutex_};
+    has_twin = heard_.contains(theirs.node);
     if (auto found = boots_.find(theirs.server); found != boots_.end())
       known = found->second;
   }
@@ -239,7 +242,12 @@ result<void> cluster::check_boot(const hello& theirs) {
   }
   storage::peer_boot now{theirs.boot_counter, theirs.boot_id,
                          theirs.version_max, theirs.eventd_version};
-  if (!storage::comes_after(known, now.counter, now.id, theirs.boots))
+  // A copy that the others have accepted may have acknowledged new entries. It
+  // must not be emptied, so it is left to the sync counts.
+  auto is_too_late = theirs.is_replicating && !has_twin
+                     && known.protocol >= actors::control_protocol;
+  if (!is_too_late
+      && !storage::comes_after(known, now.counter, now.id, theirs.boots))
     return failure{ec::conflict, std::string{stale_text} + ": it is at start "
                                    + std::to_string(now.counter)
                                    + " and does not come from start "

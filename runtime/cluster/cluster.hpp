@@ -162,6 +162,7 @@ private:
   std::vector<actors::shard_actor> replicas_;
   actors::link_holder link_;
   std::atomic<bool> stale_{false};
+  std::atomic<bool> is_replicating_{false};
   std::function<void(const failure&)> on_stale_;
 };
 

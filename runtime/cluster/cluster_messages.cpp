@@ -85,6 +85,9 @@ void cluster::receive(uint64_t node, const hello& theirs,
 }
 
 bool cluster::send(uint64_t node, std::shared_ptr<const std::string> message) {
+  if (!is_replicating_
+      && message->starts_with(static_cast<char>(actors::peer_message::raft)))
+    is_replicating_ = true;
   return transport_->send(node, std::move(message));
 }
 

@@ -77,8 +77,9 @@ std::string encode(const hello& x) {
   storage::put_varint(out, x.boots.size());
   for (auto id : x.boots)
     storage::put_fixed(out, id);
-  storage::put_fixed(
-    out, static_cast<uint8_t>((x.join_only ? 1 : 0) | (x.is_control ? 2 : 0)));
+  storage::put_fixed(out, static_cast<uint8_t>((x.join_only ? 1 : 0)
+                                               | (x.is_control ? 2 : 0)
+                                               | (x.is_replicating ? 4 : 0)));
   storage::put_fixed(out, x.shards);
   // As the next version will do.
   if constexpr (protocol_version_max > current_protocol)
@@ -121,6 +122,7 @@ result<hello> decode_hello(std::string_view bytes) {
   auto flags = in.ok() && !in.at_end() ? in.fixed<uint8_t>() : 0;
   x.join_only = (flags & 1) != 0;
   x.is_control = (flags & 2) != 0;
+  x.is_replicating = (flags & 4) != 0;
   if (in.ok() && !in.at_end())
     x.shards = in.fixed<uint32_t>();
   if (!in.ok())

@@ -55,8 +55,9 @@ struct hello {
   std::vector<uint64_t> boots;
   /// Its data was damaged and set aside: it waits to join, and founds nothing.
   bool join_only = false;
-  uint32_t shards = 0;     ///< Of its data directory; 0: it does not tell.
-  bool is_control = false; ///< It opens a control connection.
+  uint32_t shards = 0;         ///< Of its data directory; 0: it does not tell.
+  bool is_control = false;     ///< It opens a control connection.
+  bool is_replicating = false; ///< It has led or followed since its start.
 
   friend bool operator==(const hello&, const hello&) = default;
 };
@@ -65,8 +66,9 @@ struct hello {
 /// [8 boot counter][8 boot id][1 empty], LE, then as varint and bytes: cluster
 /// id, address, eventd version; varint count of founders, each [8 server] and
 /// address; then varint count of boots, each [8 id]; [1 flags: 1 it only
-/// joins, 2 control]; [4 shards]. A hello may end before the boots, the flags
-/// or the shards. A newer version appends fields and changes none of these.
+/// joins, 2 control, 4 replicating]; [4 shards]. A hello may end before the
+/// boots, the flags or the shards. A newer version appends fields and changes
+/// none of these.
 /// @pre the bounds that `decode_hello` checks
 std::string encode(const hello& x);
 

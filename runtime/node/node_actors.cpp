@@ -59,7 +59,7 @@ clock_of(const std::shared_ptr<actors::shard_map>& map) {
 void warn_of_clock(int64_t back_ms) {
   if (back_ms >= 1'000)
     spdlog::warn("the machine's clock went back by {} s: new events have its "
-                 "time, older ones keep theirs",
+                 "time unless most nodes disagree, and older ones keep theirs",
                  back_ms / 1'000);
 }
 

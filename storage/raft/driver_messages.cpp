@@ -172,10 +172,6 @@ log_position raft_driver::position_at(raft_index index) const {
 
 bool raft_driver::is_contradicted_by(const raft_message& message,
                                      raft_index committed) const {
-  if ((message.kind != raft_message_kind::append
-       && message.kind != raft_message_kind::install)
-      || message.term < term())
-    return false;
   committed = std::max(committed, commit_);
   // Terms never decrease along a log.
   auto conflicts = [&](raft_index index, raft_term theirs) {
@@ -183,6 +179,15 @@ bool raft_driver::is_contradicted_by(const raft_message& message,
     return (index <= own.index && theirs > own.term)
            || (index >= own.index && theirs < own.term);
   };
+  // A node that returns with a later term must not depose a working leader
+  // first.
+  if (message.kind == raft_message_kind::survey_answer)
+    return message.candidate != 0 && message.commit.value != 0
+           && conflicts(message.commit, message.index_term);
+  if ((message.kind != raft_message_kind::append
+       && message.kind != raft_message_kind::install)
+      || message.term < term())
+    return false;
   auto index = message.index;
   auto found = conflicts(index, message.index_term);
   for (size_t i = 0; !found && i < message.records.size() && index < committed;

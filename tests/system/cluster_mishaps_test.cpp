@@ -6,6 +6,7 @@
 #include <thread>
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "tests/system/cluster.hpp"
 #include "tests/system/fake_clock.hpp"
@@ -40,13 +41,19 @@ struct mishap_cluster {
   }
 
   /// Afterwards, only node 1 runs, and only it has the newest events.
-  void roll_back_node_2() {
+  /// @param restarted a node that restarts after the snapshot, or 0
+  void roll_back_node_2(size_t restarted = 0) {
     publish(5);
     nodes.pause(2);
     std::filesystem::copy(nodes.data_dir(2), nodes.file("snapshot"),
                           std::filesystem::copy_options::recursive);
     nodes.go_on(2);
     nodes.kill(3);
+    if (restarted != 0) {
+      nodes.kill(restarted);
+      nodes.start(restarted);
+      nodes.wait_ready(restarted);
+    }
     publish(20);
     nodes.kill(2);
     nodes.wipe(2);
@@ -96,7 +103,7 @@ TEST_CASE_METHOD(
   mishap_cluster,
   "events that a cluster has lost without a witness can be recovered",
   "[system][cluster][rollback]") {
-  roll_back_node_2();
+  roll_back_node_2(GENERATE(1, 2));
   CHECK(nodes.stop(1) == 0);
   nodes.start(2);
   nodes.start(3);
