@@ -43,12 +43,15 @@ public:
   outlet(full_cluster& owner, size_t from) : owner_(owner), from_(from) {}
 
   bool send(uint64_t node, std::shared_ptr<const std::string> x) override {
-    return owner_.send(from_, node - 1, stream::data, std::move(x));
+    return connected(node)
+           && owner_.send(from_, node - 1, stream::data, std::move(x));
   }
   bool send_control(uint64_t node,
                     std::shared_ptr<const std::string> x) override {
-    return owner_.send(from_, node - 1, stream::control, std::move(x));
+    return connected(node)
+           && owner_.send(from_, node - 1, stream::control, std::move(x));
   }
+  /// A call to a shard without a leader goes to node 0, which does not exist.
   uint32_t version(uint64_t node) const override {
     return node != 0 && owner_.between(from_, node - 1).is_up ? UINT32_MAX : 0;
   }

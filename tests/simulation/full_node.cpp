@@ -342,6 +342,11 @@ void full_node::spawn_membership() {
   wiring.election_ms = around_.election_ms;
   wiring.reserve = reserve_;
   membership_ = world_.system.spawn(actors::membership, std::move(wiring));
+  caf::actor_cast<caf::abstract_actor*>(membership_)
+    ->attach_functor([this](const caf::error& why) {
+      if (!is_dead_)
+        around_.fatal("the membership failed: " + from_caf(why).detail);
+    });
   forwarding_.locals->set_membership(membership());
 }
 
