@@ -51,6 +51,9 @@ public:
     return true;
   }
 
+  /// Lets the next message with events pass, as far as it fits.
+  void end_backoff() { cut_again_ms_ = 0; }
+
 private:
   /// A full follower answers messages with events no more often.
   static constexpr int64_t full_follower_answer_ms = 100;

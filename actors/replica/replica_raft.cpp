@@ -80,8 +80,13 @@ void replica_state::write(storage::raft_driver::jobs jobs) {
 bool replica_state::fit_to_disk(storage::raft_message& append) {
   if (host_.refuses_events()) {
     auto commit = append.commit;
+    auto held = fetcher_.count_held(append);
+    // On a busy shard, newer entries would use up each turn at the gate.
+    if (auto end = append.index + static_cast<uint64_t>(held);
+        append.index <= driver_.last() && driver_.last() < end)
+      gate_.end_backoff();
     if (!gate_.cut_events(append, host_.refuses_commands(), host_.now_ms(),
-                          fetcher_.count_held(append)))
+                          held))
       return false;
     auto taken = append.index <= driver_.last() ? append.n_records : 0;
     if (commit > driver_.last() + taken) {

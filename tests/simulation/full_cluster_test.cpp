@@ -147,6 +147,7 @@ void run_mixed_seeds(seeds which) {
 TEST_CASE("no mix of mishaps costs data or the cluster",
           "[simulation][full][slow]") {
   run_mixed_seeds({1, 15});
+  run_mixed_seeds({76, 1}); // A full follower, on a busy shard.
 }
 
 TEST_CASE("fresh seeds of mixed mishaps end well", "[simulation][.soak]") {
