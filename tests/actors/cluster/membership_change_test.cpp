@@ -145,12 +145,12 @@ TEST_CASE_METHOD(membership_world,
   cluster->link_works = false;
   cluster->link_trouble = ec::unreachable;
   auto asked = change("remove", 3);
-  advance(1'000);
+  advance(removal_delay_ms + 1'000);
   CHECK_FALSE(asked.answered());
   SECTION("which is another") {
     cluster->lead(0, 3);
     cluster->link_works = true;
-    advance(1'000);
+    advance(removal_delay_ms + 1'000);
     REQUIRE(asked.code() == ec::none);
     CHECK(asked.value().document == cluster->answer);
     CHECK(std::any_of(
@@ -161,7 +161,7 @@ TEST_CASE_METHOD(membership_world,
   SECTION("which is this one") {
     cluster->lead(0, 1);
     cluster->link_works = true;
-    advance(2'000);
+    advance(removal_delay_ms + 2'000);
     REQUIRE(asked.code() == ec::none);
     CHECK(
       std::find(cluster->steps.begin(), cluster->steps.end(), "change 0: -3")
@@ -187,9 +187,10 @@ TEST_CASE_METHOD(membership_world,
                  "membership answers a remove that is repeated with the end of "
                  "the first",
                  "[actors][membership]") {
-  cluster->shards[1].changing = true;
   auto first = change("remove", 3);
-  advance(1'000);
+  for (int i = 0; i < 20 && cluster->steps.empty(); ++i)
+    advance(200);
+  cluster->shards[1].changing = true;
   auto second = change("remove", 3);
   CHECK(change("remove", 2).code() == ec::conflict);
   advance(1'000);
@@ -257,7 +258,7 @@ TEST_CASE_METHOD(membership_world,
                  "[actors][membership]") {
   cluster->link_works = false;
   auto x = change("remove", 1);
-  advance(1'000);
+  advance(removal_delay_ms + 1'000);
   CHECK_FALSE(x.answered());
   cluster->answer = {{"self", 2}, {"changed", false}};
   cluster->link_works = true;
@@ -266,6 +267,7 @@ TEST_CASE_METHOD(membership_world,
   CHECK(x.value().document == boost::json::object{{"self", 2}});
   // What it is told right away passes as it is.
   auto second = change("remove", 1);
+  advance(removal_delay_ms + 1'000);
   REQUIRE(second.code() == ec::none);
   CHECK(second.value().document == cluster->answer);
 }
@@ -285,4 +287,35 @@ TEST_CASE_METHOD(
   cluster->shards[1].servers.push_back(voter(4, address_of(4)));
   advance(400);
   CHECK(added.code() == ec::none);
+}
+
+TEST_CASE_METHOD(membership_world,
+                 "membership removes no node that the majority needs",
+                 "[actors][membership]") {
+  SECTION("as the coordinator") {}
+  SECTION("for an older coordinator") {
+    cluster->lead(0, 2);
+  }
+  auto asked = change("remove", 2);
+  advance(1'000);
+  cluster->nodes[2].connected = false;
+  advance(4'000);
+  REQUIRE(asked.code() == ec::conflict);
+  CHECK(
+    asked.answer().error().detail
+    == "cannot remove node 2: shard 0 would lose its majority; node 3 is away");
+  CHECK(cluster->steps.empty());
+}
+
+TEST_CASE_METHOD(membership_world,
+                 "membership pauses a removal if another node fails halfway",
+                 "[actors][membership]") {
+  cluster->shards[0].servers.pop_back();
+  cluster->lead(1, 1);
+  cluster->nodes[1].connected = false;
+  advance(4'000);
+  CHECK(cluster->steps.empty());
+  cluster->nodes[1].connected = true;
+  advance(2'000);
+  CHECK(cluster->shards[1].servers.size() == 2);
 }

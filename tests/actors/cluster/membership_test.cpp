@@ -167,7 +167,7 @@ TEST_CASE_METHOD(membership_world,
 TEST_CASE_METHOD(membership_world, "membership removes a node from all shards",
                  "[actors][membership]") {
   auto x = change("remove", 3);
-  advance(1'000);
+  advance(removal_delay_ms + 1'000);
   REQUIRE(x.code() == ec::none);
   auto did = cluster->steps;
   std::erase_if(did, is_transfer);
@@ -178,7 +178,7 @@ TEST_CASE_METHOD(membership_world,
                  "membership hands a shard over before its leader goes",
                  "[actors][membership]") {
   auto x = change("remove", 2);
-  advance(1'000);
+  advance(removal_delay_ms + 1'000);
   REQUIRE(x.code() == ec::none);
   CHECK(cluster->steps == steps{"change 0: -2", "transfer 1", "change 1: -2"});
   CHECK(cluster->map->owner(shard_id{1}) != 2);
@@ -189,7 +189,7 @@ TEST_CASE_METHOD(membership_world,
                  "[actors][membership]") {
   cluster->link_works = false;
   auto x = change("remove", 1);
-  advance(1'000);
+  advance(removal_delay_ms + 1'000);
   CHECK(cluster->steps == steps{"transfer 0"});
   // It can not be reached, and is asked again.
   CHECK_FALSE(x.answered());
@@ -236,7 +236,7 @@ TEST_CASE_METHOD(membership_world,
                  "[actors][membership]") {
   cluster->shards[0].changing = true;
   auto x = change("remove", 3);
-  advance(1'000);
+  advance(removal_delay_ms + 1'000);
   CHECK_FALSE(x.answered());
   CHECK(cluster->steps.empty());
   cluster->shards[0].changing = false;

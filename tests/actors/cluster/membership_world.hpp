@@ -57,6 +57,7 @@ struct member_cluster {
   void lead(uint64_t shard, uint64_t server) {
     shards[shard].leader = server;
     map->set(shard_id{shard}, storage::node_of(server));
+    map->set_served(shard_id{shard}, storage::node_of(server));
   }
   void step(const std::string& what, uint64_t shard, uint64_t server = 0) {
     steps.push_back(what + " " + std::to_string(shard)
@@ -161,7 +162,8 @@ class membership_world : public actor_fixture {
 public:
   membership_world() {
     for (uint64_t id : {1, 2, 3})
-      cluster->nodes.push_back({id, address_of(id), id, true, "0.1.0"});
+      cluster->nodes.push_back(
+        {id, address_of(id), id, true, "0.1.0", false, true});
     for (uint64_t shard : {0, 1}) {
       actors::shard_status x;
       x.shard = shard_id{shard};
@@ -217,6 +219,9 @@ public:
       caf::anon_send_exit(x, caf::exit_reason::kill);
     run();
   }
+
+  /// A removal of a voter waits for silent nodes to be noticed.
+  static constexpr int removal_delay_ms = 1'600;
 
   static std::string address_of(uint64_t node) {
     return "127.0.0." + std::to_string(node) + ":7001";

@@ -171,7 +171,7 @@ TEST_CASE("an unknown kind of Raft message or entry is refused",
   // Behind the shard, 300, both servers, and the time, 1 000 000.
   constexpr size_t kind_position = 2 + 8 + 8 + 3;
   auto bytes = encode(append());
-  for (uint8_t kind : {0, 7, 255}) {
+  for (uint8_t kind : {0, 11, 255}) {
     bytes[kind_position] = static_cast<char>(kind);
     CHECK(decode_raft_packet(bytes).error() == ec::corrupt_record);
   }
