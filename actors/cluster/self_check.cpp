@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "actors/cluster/self_check.hpp"
-#include "actors/cluster/shard_map.hpp"
 
 #include <algorithm>
 #include <cstdlib>
 #include <string>
 #include <utility>
+
+#include "actors/cluster/shard_map.hpp"
 
 namespace eventd::actors {
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "actors/replica/rollback_guard.hpp"
+
 #include "actors/cluster/fitness.hpp"
 
 namespace eventd::actors {

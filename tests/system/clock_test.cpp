@@ -30,12 +30,6 @@ const std::string clock_channel = "test/clock";
 /// Retention looks at the channel each 12 s, a tenth of its age.
 constexpr auto retention_look = 13s;
 
-/// Sanitizers do not bear a library that is loaded before them.
-void skip_where_sanitized() {
-  if (is_sanitized)
-    SKIP("NOT RUN: libfaketime can not be loaded before a sanitizer");
-}
-
 /// One node of no cluster whose clock can be set, with a channel.
 struct clock_world {
   clock_world() {
@@ -113,7 +107,6 @@ private:
 TEST_CASE("after the machine's clock was set right, events have the right time "
           "and are found by it",
           "[system][clock]") {
-  skip_where_sanitized();
   clock_world world;
   world.time.set(1h);
   world.publish("0");
@@ -143,7 +136,6 @@ TEST_CASE("after the machine's clock was set right, events have the right time "
 TEST_CASE(
   "an hour's jump of the wall clock expires no event and no dedup window",
   "[system][clock][.soak]") {
-  skip_where_sanitized();
   clock_world world;
   world.publish("0");
   world.time.set(1h);
@@ -167,7 +159,6 @@ TEST_CASE(
 
 TEST_CASE("retries keep their schedule while the wall clock jumps to and fro",
           "[system][clock][alone][.soak]") {
-  skip_where_sanitized();
   http_sink sink{[](const delivery&, size_t) { return answer(503); }};
   clock_world world;
   world.nodes->create_subscription(
@@ -199,7 +190,6 @@ TEST_CASE("retries keep their schedule while the wall clock jumps to and fro",
 TEST_CASE("a cluster whose clocks differ by hours and jump elects nobody and "
           "loses nothing",
           "[system][clock][cluster][alone][.soak]") {
-  skip_where_sanitized();
   fake_clock times[3];
   trial world{"clocks of three nodes", {.prepare = [&](cluster& nodes) {
                 for (size_t n = 1; n <= nodes.size(); ++n)

@@ -8,6 +8,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/system/process.hpp"
+
 namespace eventd::tests {
 
 namespace {
@@ -28,6 +30,8 @@ std::string library() {
 } // namespace
 
 fake_clock::fake_clock() {
+  if (is_sanitized)
+    SKIP("NOT RUN: libfaketime cannot be loaded before a sanitizer");
   auto path = library();
   if (path.empty())
     FAIL("setting clocks needs the package faketime: run tools/setup");
