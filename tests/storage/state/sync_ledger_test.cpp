@@ -8,6 +8,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/rocks/database.hpp"
+#include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
 namespace eventd::storage {
