@@ -146,9 +146,12 @@ bool membership_state::may_go_on(const std::vector<shard_status>& shards,
   auto& asked = *asked_;
   auto node = asked.what.node;
   // Without a vote in shard 0, the node leaves each other shard when it can.
-  if (std::ranges::none_of(shards[0].servers, [node](const server_status& x) {
-        return storage::node_of(x.server) == node && is_voter(x);
-      }))
+  // A status without servers has timed out, and proves nothing.
+  if (!shards[0].servers.empty()
+      && std::ranges::none_of(
+        shards[0].servers, [node](const server_status& x) {
+          return storage::node_of(x.server) == node && is_voter(x);
+        }))
     return true;
   auto now = clock_ms(self_);
   if (!asked.checked_ms)
