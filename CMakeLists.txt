@@ -49,6 +49,7 @@ find_package(simdjson REQUIRED) # It would take only one minor version.
 find_package(OpenSSL REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_package(CLI11 REQUIRED)
+find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(Catch2 3 REQUIRED)
 find_package(date 3 REQUIRED)

@@ -1,5 +1,5 @@
 eventd_module(NAME actors
-  PUBLIC eventd::storage CAF::core
+  PUBLIC eventd::storage CAF::core fmt::fmt
   PRIVATE Boost::json Boost::url date::date-tz OpenSSL::Crypto
     PkgConfig::cjose PkgConfig::pcre2 simdjson::simdjson
   PRECOMPILED

@@ -25,6 +25,7 @@
 #include "runtime/net/system_trust.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/node.hpp"
+#include "runtime/observe/crash_report.hpp"
 #include "runtime/observe/log.hpp"
 #include "runtime/podnet/setup.hpp"
 
@@ -50,7 +51,7 @@ int print_help_or_version(const command_line& asked) {
   std::fputs(asked.print.value_or("").c_str(), stdout);
   if (asked.version)
     for (const auto& x : {engine::kafka_library(), engine::nats_library(),
-                          engine::rabbitmq_library()})
+                          engine::rabbitmq_library(), "build id " + build_id()})
       std::puts(x.c_str());
   return 0;
 }
@@ -212,6 +213,7 @@ void announce_ready(const config& settings, const std::string& url) {
 int main(int argc, char** argv) {
   if (argc > 1 && argv[1] == pod_setup_flag)
     ::_exit(set_up_pod_network({argv + 2, argv + argc}));
+  report_crashes(version_number());
   auto asked = parse_command_line(argc, argv);
   if (!asked)
     return refuse(asked.error());

@@ -8,6 +8,7 @@
 
 #include "actors/replica/raft_timer.hpp"
 #include "actors/replica/replica_state.hpp"
+#include "actors/text/debug_log.hpp"
 
 namespace eventd::actors {
 
@@ -125,6 +126,9 @@ bool replica_state::admit(storage::raft_packet& packet) {
       || sender_.is_overtaken(packet))
     return false;
   sender_.asked_to_lead(message.term);
+  EVENTD_DEBUG(
+    "shard {}: election: node {} transfers its leadership to this one",
+    shard_.value, storage::node_of(packet.from));
   return true;
 }
 
@@ -240,6 +244,10 @@ void replica_state::tick() {
     storage::raft_driver::jobs jobs;
     if (!host_.check(driver_.tick(host_.now_ms(), jobs)))
       return;
+    if (driver_.is_electing())
+      EVENTD_DEBUG("shard {}: election: asking for votes, because no leader of "
+                   "term {} was heard within the election timeout",
+                   shard_.value, driver_.term().value);
     end_step(std::move(jobs));
     requests_.check_promotions(members_, driver_);
     pass_on_without_lease();
@@ -305,6 +313,10 @@ void replica_state::check_role() {
 /// What was not proposed is refused for sure; what was proposed stays until it
 /// is committed or truncated.
 void replica_state::step_down() {
+  EVENTD_DEBUG("shard {}: stepping down, because {}", shard_.value,
+               driver_.term() != barrier_term_
+                 ? "another node has begun a later term"
+                 : "this node has lost its majority or its vote");
   barrier_ = {};
   ready_ = false;
   trial_ = {};
@@ -328,6 +340,10 @@ void replica_state::publish() {
     owner = ready_ && !stopping_ ? wiring_.map->self() : 0;
   else if (auto leader = driver_.leader(); leader != 0)
     owner = storage::node_of(leader);
+  if (is_logged(verbosity::debug) && owner != 0
+      && std::exchange(logged_term_, driver_.term()) != driver_.term())
+    EVENTD_DEBUG("shard {}: node {} leads in term {}", shard_.value, owner,
+                 driver_.term().value);
   watchers_.tell_owner(owner, *wiring_.map);
 }
 

@@ -124,7 +124,8 @@ private:
   /// What a leader had committed at the start, or at the end of a stall.
   std::optional<raft_index> catch_up_to_;
 
-  raft_index told_servers_at_;          ///< What the shard map knows.
+  raft_term logged_term_;      ///< The log has named the leader of this term.
+  raft_index told_servers_at_; ///< What the shard map knows.
   std::vector<index_promise> confirms_; ///< For the next barrier.
   raft_index confirming_;               ///< The last such barrier.
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/text/debug_log.hpp"
 #include "actors/text/token.hpp"
 #include "runtime/amqp/permissions.hpp"
 
@@ -228,6 +229,9 @@ void channel::refuse(const refusal& why, method_id cause) {
     return;
   if (why.ends_connection())
     return client_.abort(why, cause);
+  EVENTD_DEBUG("AMQP client {}: channel {} closed ({}): {}",
+               client_.caller()->address(), number_, method_name(cause),
+               why.text());
   end();
   client_.send(number_, channel_close, why.code, why.text(), cause);
 }

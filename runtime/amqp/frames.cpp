@@ -176,6 +176,48 @@ refusal refusal::of(const failure& x) {
   return {reply_code::precondition_failed, x.detail};
 }
 
+std::string_view method_name(method_id id) {
+  using enum method_id;
+  static const std::map<method_id, std::string_view> names{
+    {connection_start_ok, "connection.start-ok"},
+    {connection_tune_ok, "connection.tune-ok"},
+    {connection_open, "connection.open"},
+    {connection_close, "connection.close"},
+    {connection_close_ok, "connection.close-ok"},
+    {connection_update_secret, "connection.update-secret"},
+    {channel_open, "channel.open"},
+    {channel_flow, "channel.flow"},
+    {channel_close, "channel.close"},
+    {channel_close_ok, "channel.close-ok"},
+    {access_request, "access.request"},
+    {exchange_declare, "exchange.declare"},
+    {exchange_delete, "exchange.delete"},
+    {exchange_bind, "exchange.bind"},
+    {exchange_unbind, "exchange.unbind"},
+    {queue_declare, "queue.declare"},
+    {queue_bind, "queue.bind"},
+    {queue_purge, "queue.purge"},
+    {queue_delete, "queue.delete"},
+    {queue_unbind, "queue.unbind"},
+    {basic_qos, "basic.qos"},
+    {basic_consume, "basic.consume"},
+    {basic_cancel, "basic.cancel"},
+    {basic_cancel_ok, "basic.cancel-ok"},
+    {basic_publish, "basic.publish"},
+    {basic_get, "basic.get"},
+    {basic_ack, "basic.ack"},
+    {basic_reject, "basic.reject"},
+    {basic_recover_async, "basic.recover-async"},
+    {basic_recover, "basic.recover"},
+    {basic_nack, "basic.nack"},
+    {confirm_select, "confirm.select"},
+    {tx_select, "tx.select"},
+    {tx_commit, "tx.commit"},
+    {tx_rollback, "tx.rollback"}};
+  auto found = names.find(id);
+  return found == names.end() ? "-" : found->second;
+}
+
 std::string refusal::text() const {
   static const std::map<int, std::string> names{
     {312, "NO_ROUTE"},         {320, "CONNECTION_FORCED"},

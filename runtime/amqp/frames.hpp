@@ -134,6 +134,10 @@ enum class method_id : uint32_t {
   tx_rollback_ok,
 };
 
+/// Returns the name of a method that clients send, such as "basic.publish", or
+/// else "-".
+std::string_view method_name(method_id id);
+
 /// A method that a client sends. Each has only a few of these fields, which
 /// point into its frame.
 struct method {

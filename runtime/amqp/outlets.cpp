@@ -9,6 +9,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/queue/queue_core.hpp"
+#include "actors/text/debug_log.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -262,6 +263,10 @@ void outlets::conclude(outlet& x, size_t count,
   }
   bytes_.set(bytes_.bytes() - bytes);
   client_.progress.notify();
+  if (how && !how->refused.empty())
+    EVENTD_DEBUG("AMQP client {}: {} is full, and has rejected {} messages",
+                 client_.caller()->address(), x.target->log_key,
+                 how->refused.size());
   if (how && unnoticed == 0)
     return;
   auto why = how ? failure{ec::overloaded, "its memory is full"} : how.error();

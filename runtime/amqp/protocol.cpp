@@ -9,6 +9,7 @@
 
 #include <boost/beast/core/flat_buffer.hpp>
 
+#include "actors/text/debug_log.hpp"
 #include "runtime/amqp/channel.hpp"
 #include "runtime/amqp/handshake.hpp"
 #include "runtime/amqp/listed_connection.hpp"
@@ -75,9 +76,13 @@ public:
     if (beat_s > 0 && unsent() == 0 && now_s - sent_s_ >= beat_s / 2)
       end_frame(output(), begin_frame(output(), frame_type::heartbeat, 0));
     silent_s_ += is_reading_ || is_clogged() ? 1 : 0;
-    if ((beat_s > 0 && silent_s_ >= 3 * beat_s)
-        || (out_.is_blocked() && !is_reading_
-            && (has_left_ || socket_->has_ended())))
+    if (beat_s > 0 && silent_s_ >= 3 * beat_s) {
+      EVENTD_DEBUG("AMQP client {}: connection closed: no heartbeat for {} s",
+                   caller_->address(), silent_s_);
+      return close();
+    }
+    if (out_.is_blocked() && !is_reading_
+        && (has_left_ || socket_->has_ended()))
       return close();
     if (holds_scarce_memory(now_s - sent_s_)) {
       worker_.note_slow_client(caller_->address());
@@ -106,6 +111,8 @@ public:
   void abort(const refusal& why, method_id cause) override {
     if (!is_live())
       return;
+    EVENTD_DEBUG("AMQP client {}: connection closed ({}): {}",
+                 caller_->address(), method_name(cause), why.text());
     begin_closing();
     send(0, connection_close, why.code, why.text(), cause);
   }
@@ -184,6 +191,8 @@ private:
     auto [failed, bytes] = co_await socket_->async_read_some(
       input_.prepare(is_busy_ ? busy_read_bytes : read_bytes_), frameless);
     is_reading_ = false;
+    if (failed)
+      log_read_error("AMQP", failed);
     auto was_busy = std::exchange(is_busy_, bytes >= read_bytes_);
     if (is_busy_)
       read_bytes_ = quiet_read_bytes;
@@ -207,6 +216,8 @@ private:
     constexpr std::string_view older{"AMQP\1\1\0\x09", 8};
     if (!unread().starts_with(protocol_header)
         && !unread().starts_with(older)) {
+      EVENTD_DEBUG("AMQP client {}: refused: it does not speak AMQP 0-9-1",
+                   caller_->address());
       if (check_no_proxy_preface(unread()))
         output().append(protocol_header);
       co_return false;
@@ -279,6 +290,9 @@ private:
       if (!decoded)
         return decoded.error();
       method_ = *decoded;
+      EVENTD_TRACE("AMQP client {}: channel {}: {} exchange='{}' queue='{}'",
+                   caller_->address(), x.channel, method_name(method_.id),
+                   method_.exchange, method_.queue);
     }
     if (x.channel == 0 && method_.id == connection_close)
       return pending{answer_close()};

@@ -228,6 +228,7 @@ client_message read_client_message(std::string_view text) {
     x.op = session_op::member;
     x.request.verb = actors::group_verb::renew{};
   }
+  x.op_name = row == op_table.end() ? "" : row->word;
   if (auto ok = in.done(); !ok)
     x.problem = ok.error();
   return x;

@@ -36,6 +36,7 @@ struct message_tag {
 /// One message of `eventd.v1`, checked: docs/reference/websocket.md.
 struct client_message {
   session_op op = session_op::beat;
+  std::string_view op_name; ///< For the log. Empty if it is unknown.
   message_tag tag;
   /// If it is set, the message is refused. `op` and `tag` are then filled in as
   /// far as they are known.

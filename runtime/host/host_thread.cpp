@@ -11,8 +11,6 @@
 #include <utility>
 #include <variant>
 
-#include <pthread.h>
-
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -25,6 +23,7 @@
 #include "runtime/host/http_calls.hpp"
 #include "runtime/net/io_actor.hpp"
 #include "runtime/program/program_runs.hpp"
+#include "runtime/schedule/thread_setup.hpp"
 
 namespace eventd::runtime {
 
@@ -206,7 +205,7 @@ host_loop::host_loop(caf::actor_system& system, host_options options)
     actor_(make_io_actor<receiver>(system, context_, *this)) {}
 
 void host_loop::run() {
-  ::pthread_setname_np(::pthread_self(), "eventd.host");
+  set_up_thread("eventd.host");
   net::co_spawn(context_, sweep_each_second(), net::detached);
   context_.run();
   // `close` has cancelled everything. Lets the coroutines see that and end.

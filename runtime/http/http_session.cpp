@@ -132,7 +132,7 @@ task<> http_session::run() {
       auto reading = socket_->async_read_some(make_room(), frameless);
       auto [failed, n] = co_await std::move(reading);
       if (failed)
-        co_return;
+        co_return log_read_error("HTTP", failed);
       end_ += n;
       if (std::exchange(idle_, false))
         set_header_deadline();

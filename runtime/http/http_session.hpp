@@ -142,7 +142,8 @@ public:
   bool may_extend_answer(size_t bytes);
 
   /// Starts the answer's head; add fields with `add_header`.
-  std::string& begin(unsigned status);
+  /// @param why for the log, if the request is refused
+  std::string& begin(unsigned status, const failure* why = nullptr);
 
   /// Ends the head, and sends it with the whole body.
   task<> finish(std::string_view body);
@@ -246,6 +247,7 @@ private:
   bool had_fold(std::string_view bytes);
   net::mutable_buffer make_room();
   void end_request();
+  void log_answer(const failure* why) const;
   bool is_event_source() const;
   bool is_for_service() const { return request().subresource == "proxy"; }
   void probe_client();

@@ -12,6 +12,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/write.hpp>
 
+#include "actors/text/debug_log.hpp"
 #include "runtime/bus/problem.hpp"
 #include "runtime/http/error_status.hpp"
 #include "runtime/http/event_text.hpp"
@@ -45,7 +46,25 @@ task<> send_nothing() {
 
 } // namespace
 
-std::string& http_session::begin(unsigned status) {
+/// A query may have a token, and so may the path of a request to a Service.
+void http_session::log_answer(const failure* why) const {
+  auto level = why || status_ >= 400 ? verbosity::debug : verbosity::trace;
+  if (!is_logged(level))
+    return;
+  constexpr size_t path_bytes_max = 400;
+  std::string what = "a request";
+  if (routed_.row && is_for_service())
+    what.append(" to ").append(target_host().substr(0, path_bytes_max));
+  else if (routed_.row)
+    what.assign(method()).append(" ").append(request().path, 0, path_bytes_max);
+  auto has_document = routed_.row && !routed_.row->takes_events
+                      && request().subresource != "events"
+                      && framing_.kind != body_framing::none;
+  log_at(level, "HTTP client {}: {}: {}{}", caller_->address(), what, status_,
+         why ? ' ' + loggable(*why, has_document) : "");
+}
+
+std::string& http_session::begin(unsigned status, const failure* why) {
   skip_small_body();
   if (!body_done_) {
     // Without reading the body, nobody knows where the next request begins.
@@ -55,6 +74,8 @@ std::string& http_session::begin(unsigned status) {
   if (shared().stopping)
     keep_alive_ = false;
   status_ = status;
+  if (is_logged(verbosity::debug)) [[unlikely]]
+    log_answer(why);
   if (std::exchange(is_change_, false))
     caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
   output_.clear();
@@ -250,11 +271,11 @@ task<> http_session::fail(const failure& why, unsigned status,
   if (wait_s != 0 && is_event_source()) {
     std::string text;
     append_retry(text, wait_s);
-    add_header(begin(200), "Content-Type", media_type(read_format::sse));
+    add_header(begin(200, &why), "Content-Type", media_type(read_format::sse));
     add_header(output_, "Cache-Control", "no-cache");
     return finish(text);
   }
-  auto& out = begin(status);
+  auto& out = begin(status, &why);
   if (wait_s != 0)
     add_header(out, "Retry-After", uint64_t{wait_s});
   if (status == 401)
@@ -327,6 +348,7 @@ void http_session::close_when_client_leaves() {
 void http_session::hand_over(std::weak_ptr<upgraded_connection> to) {
   upgraded_ = std::move(to);
   status_ = 101;
+  log_answer(nullptr);
   ++protocol_.websockets;
   is_handed_over_ = true;
   keep_alive_ = false;

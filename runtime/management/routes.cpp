@@ -263,7 +263,7 @@ task<> handle_request(http_session& session) {
     co_return session.cut_answer();
   const auto& why = done.error();
   auto [status, word] = status_and_word(why);
-  auto& head = session.begin(status);
+  auto& head = session.begin(status, &why);
   add_header(head, "Content-Type", "application/json");
   if (why == ec::unauthorized)
     add_header(head, "WWW-Authenticate",

@@ -17,12 +17,12 @@
 #include <boost/asio/posix/basic_stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
 #include <netinet/in.h>
-#include <pthread.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 
 #include "runtime/net/deadline.hpp"
 #include "runtime/net/offload.hpp"
+#include "runtime/schedule/thread_setup.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
@@ -61,7 +61,7 @@ net::io_context& names_context() {
   static auto* const context = [] {
     auto* made = new net::io_context{1};
     std::thread{[made] {
-      ::pthread_setname_np(::pthread_self(), "eventd.names");
+      set_up_thread("eventd.names");
       auto work = net::make_work_guard(*made);
       made->run();
     }}.detach();

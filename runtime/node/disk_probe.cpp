@@ -8,11 +8,11 @@
 #include <mutex>
 #include <utility>
 
-#include <caf/detail/set_thread_name.hpp>
 #include <fcntl.h>
 #include <unistd.h>
 
 #include "runtime/net/clock.hpp"
+#include "runtime/schedule/thread_setup.hpp"
 
 namespace eventd::runtime {
 
@@ -35,7 +35,7 @@ disk_probe::disk_probe(std::string directory, storage::disk_reserve& reserve,
     thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 void disk_probe::run(const std::stop_token& stop) {
-  caf::detail::set_thread_name("eventd.disk");
+  set_up_thread("eventd.disk");
   auto file = open_probe_file(directory_);
   std::mutex mutex;
   std::unique_lock held{mutex};

@@ -10,7 +10,6 @@
 
 #include <boost/asio/post.hpp>
 #include <openssl/crypto.h>
-#include <pthread.h>
 
 #include "actors/filter/characters.hpp"
 #include "actors/protocol/group_target.hpp"
@@ -18,6 +17,7 @@
 #include "runtime/access/access_updater.hpp"
 #include "runtime/net/url.hpp"
 #include "runtime/podnet/neighbours.hpp"
+#include "runtime/schedule/thread_setup.hpp"
 #include "runtime/server/worker.hpp"
 #include "runtime/serving/routes.hpp"
 #include "storage/model/assert.hpp"
@@ -91,7 +91,7 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
     worker->set_peers(peers);
   for (auto* worker : peers)
     self->threads_.emplace_back([worker] {
-      ::pthread_setname_np(::pthread_self(), "eventd.io");
+      set_up_thread("eventd.io");
       worker->run();
     });
   return self;

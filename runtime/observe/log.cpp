@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <chrono>
 #include <memory>
+#include <mutex>
 #include <thread>
 
 #include <poll.h>
@@ -16,6 +17,7 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include "actors/text/debug_log.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
 #include "runtime/schedule/file_thread.hpp"
 #include "storage/model/calendar.hpp"
@@ -28,19 +30,6 @@ namespace {
 constexpr auto level_names = std::to_array<std::string_view>(
   {"trace", "debug", "info", "warn", "error", "error", "off"});
 static_assert(level_names.size() == spdlog::level::n_levels);
-
-/// It takes no lock of the C library, for which the exit would wait.
-void write_to_stderr(std::string_view text) {
-  while (!text.empty()) {
-    auto n = ::write(STDERR_FILENO, text.data(), text.size());
-    if (n > 0)
-      text.remove_prefix(static_cast<size_t>(n));
-    else if (pollfd room{STDERR_FILENO, POLLOUT, 0}; errno == EAGAIN)
-      ::poll(&room, 1, -1);
-    else if (errno != EINTR)
-      return;
-  }
-}
 
 /// Standard error may be a file that hangs, or a pipe that nobody reads.
 class line_sink final : public spdlog::sinks::sink {
@@ -98,20 +87,55 @@ std::string log_line(log_format format, int64_t ms, std::string_view level,
   return out;
 }
 
+/// It takes no lock of the C library, for which the exit would wait.
+void write_to_stderr(std::string_view text) {
+  while (!text.empty()) {
+    auto n = ::write(STDERR_FILENO, text.data(), text.size());
+    if (n > 0)
+      text.remove_prefix(static_cast<size_t>(n));
+    else if (pollfd room{STDERR_FILENO, POLLOUT, 0}; errno == EAGAIN)
+      ::poll(&room, 1, -1);
+    else if (errno != EINTR)
+      return;
+  }
+}
+
 result<void> set_up_log(const log_options& options) {
-  const auto* name = std::ranges::find(level_names, options.level);
-  if (name == level_names.end())
+  if (auto ok = set_log_level(options.level); !ok)
+    return ok;
+  auto sink = std::make_shared<line_sink>(options.format);
+  auto logger = std::make_shared<spdlog::logger>("eventd", sink);
+  logger->set_level(spdlog::get_level());
+  spdlog::set_default_logger(std::move(logger));
+  debug_output = [](verbosity level, std::string_view line) {
+    spdlog::log(level == verbosity::trace ? spdlog::level::trace
+                                          : spdlog::level::debug,
+                "{}", line);
+  };
+  return {};
+}
+
+result<void> set_log_level(std::string_view name) {
+  const auto* found = std::ranges::find(level_names, name);
+  if (found == level_names.end())
     return failure{ec::invalid_config,
                    "log level must be trace, debug, info, warn, error or off, "
                    "not \""
-                     + options.level + "\"",
+                     + std::string{name} + "\"",
                    "log-level"};
-  auto sink = std::make_shared<line_sink>(options.format);
-  auto logger = std::make_shared<spdlog::logger>("eventd", sink);
-  logger->set_level(
-    static_cast<spdlog::level::level_enum>(name - level_names.begin()));
-  spdlog::set_default_logger(std::move(logger));
+  auto level
+    = static_cast<spdlog::level::level_enum>(found - level_names.begin());
+  static std::mutex mutex; // The two settings must agree in the end.
+  std::lock_guard guard{mutex};
+  spdlog::default_logger_raw()->set_level(level);
+  log_verbosity = level == spdlog::level::trace   ? verbosity::trace
+                  : level == spdlog::level::debug ? verbosity::debug
+                                                  : verbosity::normal;
   return {};
+}
+
+std::string_view log_level() {
+  return level_names.at(spdlog::default_logger_raw()->level());
 }
 
 } // namespace eventd::runtime

@@ -30,6 +30,15 @@ struct log_options {
 /// @errors `ec::invalid_config` for a level that is none
 result<void> set_up_log(const log_options& options);
 
+/// Changes the level at any time, from any thread.
+/// @errors `ec::invalid_config` for an unknown level
+result<void> set_log_level(std::string_view name);
+
+std::string_view log_level();
+
+/// Writes at once, without a lock, so a signal handler may call it.
+void write_to_stderr(std::string_view text);
+
 /// One line as `set_up_log` writes it, with its end. Pure.
 /// @param ms since 1970 UTC
 std::string log_line(log_format format, int64_t ms, std::string_view level,

@@ -174,7 +174,7 @@ task<result<void>> answer_gone(http_session& session, failure why,
   cloudevents::json_object_writer out{text};
   out.string("reason", reason);
   out.close_with(problem_json(why, status));
-  add_header(session.begin(status), "Content-Type", problem_media_type);
+  add_header(session.begin(status, &why), "Content-Type", problem_media_type);
   co_await session.finish(text);
   co_return result<void>{};
 }

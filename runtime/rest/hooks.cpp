@@ -7,6 +7,7 @@
 #include "actors/protocol/sources.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
+#include "actors/text/debug_log.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/rest/routes.hpp"
 
@@ -78,6 +79,9 @@ task<> handle_hook(http_session& session) {
     [&] { return ask_sources(session, request); });
   if (!answer)
     co_return co_await session.fail_as_node(answer.error());
+  if (answer->status >= 400)
+    EVENTD_DEBUG("source {}: refused a webhook: {}", session.request().path,
+                 answer->message);
   // It is plain text, because people read it in the sender's list of
   // deliveries.
   auto& out = session.begin(static_cast<unsigned>(answer->status));

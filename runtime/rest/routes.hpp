@@ -48,6 +48,7 @@ task<> handle_safe_to_stop(http_session& session);
 task<> handle_backup(http_session& session);
 task<> handle_backup_confirmation(http_session& session);
 task<> handle_reclaim(http_session& session);
+task<> handle_log_level(http_session& session);
 task<> handle_life(http_session& session);
 task<> handle_ready(http_session& session);
 task<> handle_balancer(http_session& session);
@@ -153,6 +154,8 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
   {"/v1/backup/confirm", "POST", handle_backup_confirmation, route_kinds::none,
    "", "backups"},
   {"/v1/reclaim", "POST", handle_reclaim, route_kinds::none, "", "reclaims"},
+  {"/v1/log-level", "GET, PUT", handle_log_level, route_kinds::none, "",
+   "loglevels"},
   for_probes({"/healthz", read_only, handle_life}),
   for_probes({"/livez", read_only, handle_life}),
   for_everybody({"/readyz", read_only, handle_ready}),

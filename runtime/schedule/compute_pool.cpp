@@ -5,8 +5,9 @@
 
 #include <utility>
 
-#include <pthread.h>
 #include <spdlog/spdlog.h>
+
+#include "runtime/schedule/thread_setup.hpp"
 
 namespace eventd::runtime {
 
@@ -43,7 +44,7 @@ void compute_pool::stop() {
 }
 
 void compute_pool::serve() {
-  ::pthread_setname_np(::pthread_self(), "eventd.compute");
+  set_up_thread("eventd.compute");
   std::unique_lock held{mutex_};
   for (;;) {
     changed_.wait(held, [this] { return stops_ || !waiting_.empty(); });

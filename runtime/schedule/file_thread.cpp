@@ -15,17 +15,19 @@
 
 #include <pthread.h>
 
+#include "runtime/schedule/thread_setup.hpp"
+
 namespace eventd::runtime {
 
 struct file_thread::state {
   using clock = std::chrono::steady_clock;
 
   void serve() {
-    ::pthread_setname_np(::pthread_self(), "eventd.files");
     // It may start before the main thread has reserved the signals for itself.
     sigset_t all;
     sigfillset(&all);
     ::pthread_sigmask(SIG_BLOCK, &all, nullptr);
+    set_up_thread("eventd.files");
     std::unique_lock held{mutex};
     for (;;) {
       changed.wait(held, [this] { return stops || !jobs.empty(); });

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include <boost/asio/post.hpp>
-#include <caf/detail/set_thread_name.hpp>
 
 #include "runtime/schedule/run_queue.hpp"
+#include "runtime/schedule/thread_setup.hpp"
 
 namespace eventd::runtime {
 
@@ -112,7 +112,7 @@ private:
   }
 
   void stand_in() {
-    caf::detail::set_thread_name("eventd.stand-in");
+    set_up_thread("eventd.stand-in");
     std::unique_lock held{mutex_};
     for (;;) {
       changed_.wait(held, [this] { return duty_ != duty::none; });

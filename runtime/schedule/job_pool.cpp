@@ -7,7 +7,7 @@
 #include <system_error>
 #include <utility>
 
-#include <pthread.h>
+#include "runtime/schedule/thread_setup.hpp"
 
 namespace eventd::runtime {
 
@@ -58,7 +58,7 @@ bool job_pool::find_thread() {
 }
 
 void job_pool::serve(std::list<worker>::iterator self) {
-  ::pthread_setname_np(::pthread_self(), "eventd.jobs");
+  set_up_thread("eventd.jobs");
   auto is_wanted = [this, self] {
     return is_closed_ || std::ranges::find(idle_, &*self) == idle_.end();
   };

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include <caf/detail/set_thread_name.hpp>
+#include "runtime/schedule/thread_setup.hpp"
 
 namespace eventd::runtime {
 
@@ -104,7 +104,7 @@ void run_queue::hand_over() {
 }
 
 void run_queue::serve() {
-  caf::detail::set_thread_name("eventd.actors");
+  set_up_thread("eventd.actors");
   sleeper me;
   lock held{mutex_};
   ++running_;
@@ -207,7 +207,7 @@ void run_queue::ask_watchdog() {
 
 /// It sleeps without a timer while no job waits and no volunteer helps.
 void run_queue::watch() {
-  caf::detail::set_thread_name("eventd.watchdog");
+  set_up_thread("eventd.watchdog");
   lock held{mutex_};
   for (;;) {
     watchdog_.wait(held, [this] { return is_watching_ || stops_; });

@@ -4,11 +4,11 @@
 #include "runtime/schedule/scheduler.hpp"
 
 #include <caf/actor_system_config.hpp>
-#include <caf/detail/set_thread_name.hpp>
 #include <caf/detail/thread_safe_actor_clock.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
 
 #include "runtime/schedule/run_queue.hpp"
+#include "runtime/schedule/thread_setup.hpp"
 
 namespace eventd::runtime {
 
@@ -30,7 +30,7 @@ public:
   void start() override {
     queue_->start();
     timer_ = std::thread{[this] {
-      caf::detail::set_thread_name("eventd.clock");
+      set_up_thread("eventd.clock");
       clock_.run_dispatch_loop();
     }};
     abstract_coordinator::start();

@@ -9,6 +9,7 @@
 #include <openssl/ssl.h>
 #include <sys/socket.h>
 
+#include "actors/text/debug_log.hpp"
 #include "runtime/access/access_updater.hpp"
 #include "runtime/bus/owner.hpp"
 #include "runtime/net/deadline.hpp"
@@ -177,6 +178,13 @@ task<result<void>> client_connection::take_proxy_preface() {
   auto client = preface->client.value_or(own);
   co_return admit_forwarded(client == own ? std::nullopt
                                           : std::optional{client.address()});
+}
+
+void client_connection::log_read_error(
+  std::string_view protocol, const boost::system::error_code& failed) const {
+  if (failed != net::error::eof && socket_->is_open())
+    EVENTD_DEBUG("{} client {}: the connection has failed: {}", protocol,
+                 caller_->address(), failed.message());
 }
 
 /// It reads first, because with unread bytes the end would be a reset.

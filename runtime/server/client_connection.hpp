@@ -64,6 +64,10 @@ public:
                             access::action what);
 
 protected:
+  /// This is where a failed TLS handshake shows.
+  void log_read_error(std::string_view protocol,
+                      const boost::system::error_code& failed) const;
+
   /// Takes the address that a trusted proxy has passed on as the caller's, and
   /// counts it. Without one, the proxy's own address stands for its client.
   /// @errors `ec::overloaded`

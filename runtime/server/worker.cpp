@@ -9,6 +9,7 @@
 #include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/text/debug_log.hpp"
 #include "runtime/schedule/io_loop.hpp"
 #include "runtime/server/client_connection.hpp"
 
@@ -108,6 +109,8 @@ bool io_worker::may_log(std::string_view topic) {
 void io_worker::warn_rarely(std::string_view topic, std::string_view detail) {
   if (may_log(topic))
     spdlog::warn("{}: {}", topic, detail);
+  else
+    EVENTD_DEBUG("{}: {}", topic, detail);
 }
 
 void io_worker::note_slow_client(std::string_view address) {

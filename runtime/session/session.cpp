@@ -7,6 +7,7 @@
 #include <map>
 #include <unordered_map>
 
+#include "actors/text/debug_log.hpp"
 #include "runtime/bus/channel_follower.hpp"
 #include "runtime/bus/group_client.hpp"
 #include "runtime/bus/later.hpp"
@@ -61,6 +62,9 @@ private:
   };
 
   void greet();
+  void log_request(const client_message& message) const;
+  void refuse(const message_tag& tag, const failure& why,
+              bool ends_stream = false);
   bool hold(size_t bytes);
   void release(size_t bytes);
   void take(client_message& x, size_t bytes);
@@ -125,10 +129,26 @@ void v1_session::greet() {
          .end());
 }
 
+void v1_session::log_request(const client_message& message) const {
+  EVENTD_TRACE("WebSocket client {}: {} {}{} (sid {}, id {})",
+               caller_->address(), message.op_name, message.channel,
+               message.request.group, message.tag.sid.value_or(0),
+               message.tag.id.value_or(0));
+}
+
+void v1_session::refuse(const message_tag& tag, const failure& why,
+                        bool ends_stream) {
+  EVENTD_DEBUG("WebSocket client {}: refused (sid {}, id {}): {}",
+               caller_->address(), tag.sid.value_or(0), tag.id.value_or(0),
+               loggable(why));
+  send(error_message(tag, why, ends_stream));
+}
+
 task<> v1_session::run() {
   greet();
   while (auto text = co_await socket_->read()) {
     auto x = read_client_message(*text);
+    log_request(x);
     admit_message(*caller_, x, text->size());
     // Publishes that each looked the channel up could overtake each other. If
     // this fails, so does the publish.
@@ -153,9 +173,8 @@ task<> v1_session::run() {
 
 void v1_session::take(client_message& x, size_t bytes) {
   if (auto ok = x.problem ? *x.problem : carry_out(x, bytes); !ok)
-    send(error_message(x.tag, ok.error(),
-                       x.begins_stream() && x.tag.sid
-                         && !streams_.contains(*x.tag.sid)));
+    refuse(x.tag, ok.error(),
+           x.begins_stream() && x.tag.sid && !streams_.contains(*x.tag.sid));
 }
 
 result<void> v1_session::carry_out(client_message& x, size_t bytes) {
@@ -246,7 +265,7 @@ task<> v1_session::run_stream(std::shared_ptr<stream> x,
   if (x->has_ended)
     co_return;
   if (!ok)
-    send(error_message(x->tag, ok.error(), true));
+    refuse(x->tag, ok.error(), true);
   end_stream(*x);
 }
 
@@ -342,8 +361,10 @@ void v1_session::publish(const client_message& x, size_t bytes) {
   request_bytes_ += bytes;
   auto then = [self = shared_from_this(), tag = x.tag,
                bytes](const result<actors::append_result>& stored) {
-    self->send(stored ? published_message(tag, *stored)
-                      : error_message(tag, stored.error()));
+    if (stored)
+      self->send(published_message(tag, *stored));
+    else
+      self->refuse(tag, stored.error());
     self->end_request(bytes);
   };
   if (!x.when)
@@ -359,10 +380,9 @@ void v1_session::answer(message_tag tag, actors::group_request&& request,
   auto then = [this, alive = shared_from_this(), tag,
                bytes](const result<actors::group_answer>& x) {
     if (!x)
-      send(error_message(tag, x.error()));
+      refuse(tag, x.error());
     else if (!x->reason.empty())
-      send(
-        error_message(tag, {ec::fenced, "this member is gone: " + x->reason}));
+      refuse(tag, {ec::fenced, "this member is gone: " + x->reason});
     else if (tag.id)
       send(server_message{"acked", tag}.end());
     end_request(bytes);
@@ -383,9 +403,12 @@ void v1_session::call(client_message& message, size_t bytes) {
   x.call.start([this, &x](result<actors::call_view>& view) {
     auto ended = calls_.extract(*x.tag.id);
     release(x.bytes);
-    if (!x.call.is_cancelled())
-      send(view ? result_message(x.tag, std::move(*view))
-                : error_message(x.tag, view.error()));
+    if (x.call.is_cancelled())
+      return;
+    if (view)
+      send(result_message(x.tag, std::move(*view)));
+    else
+      refuse(x.tag, view.error());
   });
 }
 

@@ -41,6 +41,7 @@ endif()
 target_compile_options(eventd_rules INTERFACE
   $<$<CONFIG:Release>:-ffunction-sections -fdata-sections>)
 target_link_options(eventd_rules INTERFACE
+  LINKER:--build-id=sha1 # A crash report names it.
   LINKER:--as-needed $<$<CONFIG:Release>:LINKER:--gc-sections>)
 # Tests start thousands of processes, and each would relocate its program.
 if(NOT EVENTD_SANITIZE)

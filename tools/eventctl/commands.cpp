@@ -60,6 +60,7 @@ void add_commands(tools::command app, globals& shared) {
   add_cluster(app, shared);
   add_backup(app, shared);
   add_reclaim(app, shared);
+  add_log_level(app, shared);
   add_kubeconfig(app, shared);
 }
 

@@ -79,6 +79,9 @@ std::string describe_consumers(tools::http_client& server,
 /// Adds `reclaim`, which erases removed data from the files of all nodes.
 void add_reclaim(tools::command app, const globals& shared);
 
+/// `log-level [LEVEL]`
+void add_log_level(tools::command app, const globals& shared);
+
 /// Adds `kubeconfig`, which prints a kubeconfig for kubectl.
 void add_kubeconfig(tools::command app, const globals& shared);
 

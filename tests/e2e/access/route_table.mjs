@@ -175,6 +175,8 @@ export const table = [
   ['POST /v1/backup/confirm?wrong', 400, 'right', 'create backups'],
   ['GET /v1/connections', 200, 'right', 'get connections'],
   ['POST /v1/reclaim?wrong', 400, 'right', 'create reclaims'],
+  ['GET /v1/log-level', 200, 'right', 'get loglevels'],
+  ['PUT /v1/log-level', 400, 'right', 'update loglevels', {}],
   // The node is not part of a cluster.
   ['GET /v1/cluster', 404, 'right', 'get cluster'],
   ['POST /v1/cluster/nodes', 404, 'right', 'create nodes', {}],

@@ -154,7 +154,7 @@ TEST_CASE("a command line that is not understood is told in the user's words",
            "describe, delete, publish, read, watch, members, call, work, "
            "drain, subscription, trigger, failed, scheduled, connections, "
            "consumers, messages, purge, trace, "
-           "cluster, backup, reclaim, "
+           "cluster, backup, reclaim, log-level, "
            "kubeconfig");
   CHECK(refusal_of({"sub", "stop", "billing"})
         == "eventctl: 'stop' is not a command; there are pause, resume, seek");

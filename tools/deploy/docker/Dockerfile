@@ -22,6 +22,9 @@ RUN --mount=type=cache,id=eventd-ccache,target=/ccache \
   CCACHE_DIR=/ccache DPKG_DEB_COMPRESSOR_LEVEL=1 tools/package \
   && mv build/eventd_*.deb /eventd.deb
 
+FROM scratch AS symbols
+COPY --from=package /src/build/symbols/ /
+
 FROM package AS archived
 RUN tools/package archive
 

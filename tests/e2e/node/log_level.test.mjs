@@ -1,0 +1,74 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// What a node logs at the levels debug and trace, and what it never logs.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { AmqpScene, launchAmqp } from '../amqp/amqp_scene.mjs';
+import { eventctl } from '../support/client_tools.mjs';
+import { startCluster } from '../support/cluster.mjs';
+import { has, until } from '../support/inbox.mjs';
+import { event } from '../support/scene.mjs';
+
+const structured = { 'content-type': 'application/cloudevents+json' };
+
+async function logs(node, ...patterns) {
+  for (const pattern of patterns)
+    await until(() => node.log, pattern);
+}
+
+test('the level changes without a restart', async (t) => {
+  const node = await launchAmqp(t, ['--log-level', 'info']);
+  const at = new AmqpScene(t, node);
+  has(await eventctl(node, 'log-level'), { stdout: 'info\n' });
+  await at.http('POST', '/npm/unseen', event(1), structured);
+  has(await eventctl(node, 'log-level', 'debug'), { stdout: 'node/1 now logs at level debug\n' });
+  await at.get('/livez');
+  await at.http('POST', '/npm/odrers', event(1), structured);
+  for (const wrong of [{ level: 'loud' }, { level: 1 }, {}, '', '['])
+    has(await at.http('PUT', '/v1/log-level', wrong), { status: 400, body: { field: 'level' } });
+  has(await at.get('/v1/log-level'), { node: 1, level: 'debug' });
+  has(await at.http('PUT', '/v1/log-level', 'TRACE\r\n'), { status: 200, body: { level: 'trace' } });
+  await at.get('/healthz');
+  await logs(node, /log level from info to debug/, /level=debug .*POST \/npm\/odrers: 404 not_found/,
+    /level=trace .*GET \/healthz: 200/);
+  assert.doesNotMatch(node.log, /unseen|livez/);
+});
+
+test('each failure is logged with its object and reason, but no payload or secret', async (t) => {
+  const node = await launchAmqp(t, ['--log-level', 'trace']);
+  const at = new AmqpScene(t, node);
+  const data = 'PRIVATE';
+  await at.createChannel();
+  for (const body of [event(1, { type: undefined, data }), event(1, { data_base64: `${data}!` }), `{"data": ${data}`])
+    has(await at.http('POST', `/npm/c?key=${data}`, body, structured), { status: 400 });
+  await at.post('Secret', 's', { data: { key: `${data}!` } });
+  await at.http('POST', at.pathOf('Secret'), `key: *${data}`, { 'content-type': 'application/yaml' });
+  await logs(node, /POST \/npm\/c: 400 invalid_event: .*type/, /debug .*Channel npm\/c/, /secrets: 422 invalid_resource/);
+
+  const sink = (await at.endpoint('sink')).each({}, (x) => x.reply(500, data));
+  const uri = new URL(`/${data}?key=${data}`, sink.url).href;
+  await at.share({}, { subscriber: { uri } });
+  await at.create('PingSource', 'clock', { spec: { schedule: '* * * * * *', data, sink: { uri } } });
+  await at.publish([event(1, { data })]);
+  await logs(node, /debug .*npm\/jobs: attempt 1 .*offset 0.*status 500 from http/, /debug .*clock.*status 500/);
+
+  await (await at.connect()).ask({ op: 'publish', channel: 'npm/gone', event: event(1, { data }) });
+  await logs(node, /trace .*WebSocket.*publish npm\/gone/, /debug .*WebSocket.*not_found.*gone/);
+
+  has(await at.codeOf((ch) => ch.post('nowhere', 'key', data), { token: data }), 404);
+  has(await at.codeOf(async (ch) => ch.connection.stream.write('\x09no frame')), Boolean);
+  await logs(node, /trace .*AMQP.*basic.publish exchange='nowhere'/,
+    /debug .*channel 1 closed \(basic.publish\): NOT_FOUND.*nowhere/, /debug .*connection closed.*FRAME_ERROR/);
+  assert.doesNotMatch(node.log, new RegExp(data));
+});
+
+test('an election is logged with its cause and its winner', async (t) => {
+  const cluster = await startCluster(t, ['--shards', '1', '--log-level', 'debug']);
+  const others = cluster.nodes.slice(1).map((node) => [node, node.log.length]);
+  await cluster.killLeader();
+  for (const pattern of [/shard 0: election: asking for votes, because/, /shard 0: node \d leads in term/])
+    await until(() => others.map(([node, from]) => node.log.slice(from)).join(''), pattern);
+});
