@@ -38,9 +38,6 @@ inline constexpr std::string_view cause_header = "eventd-cause";
 /// refuses the next reply.
 inline constexpr uint64_t replies_max = 1'000;
 
-/// The beginning of the error when a delivery is refused to end a loop.
-inline constexpr std::string_view loop_error = "a loop was ended: ";
-
 /// How an event descends from one that was published.
 struct lineage {
   /// A hash of the subscriptions on the way, in their order. Events with

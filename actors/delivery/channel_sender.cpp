@@ -36,6 +36,8 @@ delivery_outcome refused_by_channel(const failure& why) {
   delivery_outcome out;
   out.status = static_cast<int32_t>(http_status(why.code));
   out.error = out.body = why.detail; // A dead letter quotes the body.
+  if (why == ec::loop_detected)
+    out.hints.reason = attempt_reason::loop;
   return out;
 }
 

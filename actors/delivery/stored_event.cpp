@@ -10,6 +10,7 @@
 #include "actors/channel/lineage.hpp"
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/protocol/delivery_notes.hpp"
+#include "actors/protocol/released_texts.hpp"
 #include "actors/queue/carried_message.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/subscription/dead_letter.hpp"

@@ -120,7 +120,9 @@ void presence::join(const group_verb::join& x, group_reply reply) {
   // A session that was away while it was drained has not learnt of that.
   if (const auto* end = leave_of(x.previous_lease);
       end && end->member.is_draining)
-    return reply(failure{ec::fenced, x.member.id + " was drained"});
+    // Released JavaScript clients compare this text.
+    return reply(
+      failure{ec::fenced, x.member.id + " was drained", because{"Drained"}});
   if (!x.member.run.empty())
     remove_earlier_runs(x.member.node, x.member.run);
   auto member = x.member;

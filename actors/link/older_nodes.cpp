@@ -12,6 +12,7 @@
 
 #include "actors/protocol/group_target.hpp"
 #include "actors/protocol/inquiry.hpp"
+#include "actors/protocol/released_texts.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/words.hpp"
 
@@ -143,6 +144,18 @@ void for_older_node(delivery_outcome& x, uint32_t) {
 
 void from_older_node(delivery_outcome& x) {
   take_hints(x);
+}
+
+void derive_reason(delivery_outcome& outcome) {
+  for (auto [text, reason] : {std::pair{loop_error, attempt_reason::loop},
+                              {transform_error, attempt_reason::transform},
+                              {redirect_error, attempt_reason::redirect}})
+    if (outcome.error.starts_with(text))
+      outcome.hints.reason = reason;
+}
+
+void derive_reason(inquiry_answer& answer) {
+  answer.is_duplicate |= answer.detail.ends_with(duplicate_text);
 }
 
 bool is_reason(std::string_view word) {

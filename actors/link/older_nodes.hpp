@@ -10,6 +10,7 @@
 
 #include "actors/host/engine_driver.hpp"
 #include "actors/protocol/cluster_view.hpp"
+#include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/node_requests.hpp"
 #include "actors/protocol/sources.hpp"
@@ -38,6 +39,10 @@ inline void from_older_node(channel_status&) {}
 /// A failure has one word on the wire: its reason, or else its field. A reason
 /// is in CamelCase, but for a few old ones.
 bool is_reason(std::string_view word);
+
+// Nodes before 0.13.0 give these reasons only as text.
+void derive_reason(delivery_outcome& outcome);
+void derive_reason(inquiry_answer& answer);
 
 // Payloads whose text is older than named fields.
 std::string payload_text(const append_report& x);

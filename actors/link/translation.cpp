@@ -78,6 +78,7 @@ void each_field(auto& f, delivery_outcome& x) {
   f("unconfirmed", x.hints.is_unconfirmed);
   f("oneMember", x.hints.is_of_one_member);
   f("busy", x.hints.busy_member);
+  f("reason", x.hints.reason);
 }
 
 // -- the fields of calls to a READER ------------------------------------------
@@ -367,6 +368,9 @@ result<void> from_wire(call_name call, call_part part, caf::message& x,
   });
   if (!is_good)
     return failure{ec::invalid_request, "the tail of a message is damaged"};
+  auto derive = [](auto& payload) { derive_reason(payload); };
+  each_payload<delivery_outcome>(x, derive);
+  each_payload<inquiry_answer>(x, derive);
   return {};
 }
 

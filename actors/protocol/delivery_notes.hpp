@@ -28,11 +28,6 @@ inline constexpr std::string_view plain_answer_note = "eventd-note-answer";
 /// In an outcome: a channel has dropped the event as a duplicate.
 inline constexpr std::string_view duplicate_note = "eventd-note-duplicate";
 
-/// A trace's detail ends with these words after such an outcome.
-inline constexpr std::string_view duplicate_detail
-  = "the next channel has dropped a duplicate: it already had the result of "
-    "this event, or of one with the same source and id";
-
 /// The type of an event that wraps plain data for a transform, or from one.
 inline constexpr std::string_view plain_type = "dev.eventd.transform.plain";
 

@@ -26,6 +26,16 @@ struct flow_control {
   std::optional<uint64_t> backlog = {};
 };
 
+/// Why an attempt has failed, if its status does not say it. Nodes send each
+/// other these numbers.
+enum class attempt_reason : uint8_t {
+  other,
+  loop,
+  transform,
+  redirect,
+  postponed
+};
+
 /// What is known about the cause of a failed attempt.
 struct outcome_hints {
   /// No connection could be made, so the event is not to blame. The outcome of
@@ -40,6 +50,7 @@ struct outcome_hints {
   /// No attempt was made, see `flow_control::backlog`. The number is the same
   /// for all events of one member until keys move to other members.
   std::optional<uint64_t> busy_member = {};
+  attempt_reason reason = attempt_reason::other;
 };
 
 /// Whether a delay that comes with this status is meant for all events. With

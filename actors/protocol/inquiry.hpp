@@ -111,6 +111,7 @@ struct inquiry_answer {
   std::string subscriber_uri;
   std::string reply_uri; ///< Empty if the event surely had no reply.
   std::string dead_letter_uri;
+  bool is_duplicate = false; ///< The next channel has dropped it as one.
 };
 
 void each_field(auto& f, attempt_run& x) {
@@ -163,6 +164,7 @@ void each_field(auto& f, inquiry_answer& x) {
   f("subscriber", x.subscriber_uri);
   f("reply", x.reply_uri);
   f("deadLetter", x.dead_letter_uri);
+  f("duplicate", x.is_duplicate);
 }
 
 /// Writes a cause only if it differs from the one before. Never returns "".

@@ -20,9 +20,6 @@ namespace eventd::actors {
 /// can start.
 inline constexpr const char* workload_is_broken = "workload";
 
-/// The beginning of the error of an event for which an expression has failed.
-inline constexpr std::string_view transform_error = "EventTransform ";
-
 /// The most EventTransforms that send to each other. Then the event fails.
 inline constexpr size_t transforms_in_row_max = 16;
 

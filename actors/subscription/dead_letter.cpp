@@ -126,7 +126,7 @@ failed_event failure_in_cursor(log_offset offset, const tracked_event& event) {
 }
 
 bool ends_loop(const delivery_outcome& outcome) {
-  return outcome.error.starts_with(loop_error);
+  return outcome.hints.reason == attempt_reason::loop;
 }
 
 std::string describe(std::string_view url, const delivery_outcome& outcome) {
@@ -139,14 +139,20 @@ std::string describe(std::string_view url, const delivery_outcome& outcome) {
     text = "status " + std::to_string(outcome.status);
   text += " from ";
   text += url;
-  if (outcome.error.starts_with(transform_error))
+  if (outcome.hints.reason == attempt_reason::transform)
     text = outcome.error;
-  else if (ends_loop(outcome) || outcome.error.starts_with(postponed_error)
-           || outcome.error.starts_with(redirect_error))
+  else if (outcome.hints.reason != attempt_reason::other)
     text += ": " + outcome.error;
   if (text.size() > limits::given_up_reason_bytes_max)
     text.resize(limits::given_up_reason_bytes_max);
   return text;
+}
+
+std::string describe_for_log(std::string_view url,
+                             const delivery_outcome& outcome) {
+  if (outcome.hints.reason == attempt_reason::transform)
+    return "the transform at " + std::string{url} + " has failed";
+  return describe(url, outcome);
 }
 
 } // namespace eventd::actors

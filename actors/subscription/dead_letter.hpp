@@ -22,9 +22,6 @@ inline constexpr std::string_view postponed_error = "postponed";
 /// failed.
 inline constexpr int32_t bad_reply_code = 502;
 
-/// Begins the error of an answer that has a 3xx status and a Location.
-inline constexpr std::string_view redirect_error = "it redirects to ";
-
 /// The `knativeerror…` extensions of an event whose last attempt went to `url`
 /// and ended with `outcome`. No answer counts as 500 and a reply that cannot be
 /// taken as 502; their data is the dispatcher's own words.
@@ -50,6 +47,10 @@ void add_failure(failed_event& x, std::string_view url,
 /// Returns what a cursor keeps of the failures of an event that waits. It has
 /// no run if no attempt has failed.
 failed_event failure_in_cursor(log_offset offset, const tracked_event& event);
+
+/// The same, but without the error of a transform, which may quote the event.
+std::string describe_for_log(std::string_view url,
+                             const delivery_outcome& outcome);
 
 /// Whether a channel refused the event because it goes round in a loop. Another
 /// attempt would be refused, too.

@@ -15,6 +15,7 @@
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/replay.hpp"
 #include "actors/subscription/retry_policy.hpp"
+#include "actors/text/debug_log.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -73,6 +74,7 @@ void check_postponement(const subscription_spec& spec,
     = postponement_ms(spec.delivery, outcome.status, outcome.retry_after_ms);
   auto age_ms = wall_ms + delay_ms - static_cast<int64_t>(stored_at.value);
   outcome.error = postponed_error;
+  outcome.hints.reason = attempt_reason::postponed;
   if (spec.retention_age_ms > 0 && stored_at.value > 0
       && age_ms >= spec.retention_age_ms) {
     outcome.error += " beyond the retention of the channel";
@@ -81,6 +83,14 @@ void check_postponement(const subscription_spec& spec,
              && step.leg != delivery_leg::dead_letter) {
     outcome.error += ", but spec.delivery.retry allows no more attempts";
   }
+}
+
+void log_failure(std::string_view key, const open_attempt& sent,
+                 const delivery_outcome& outcome, event_fate fate) {
+  EVENTD_DEBUG("subscription {}: attempt {} for offset {} failed: {}{}", key,
+               sent.step.attempt, sent.step.offset.value,
+               describe_for_log(sent.url, outcome),
+               fate == event_fate::given_up ? "; the event is given up" : "");
 }
 
 void name_cause(delivery_outcome& outcome, const event_view& cause) {
@@ -341,6 +351,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
     history_.failures_in_row = 0;
   } else if (has_failed) {
     ++wiring_.stats->deliveries_failed;
+    log_failure(key_, sent, outcome, fate);
     watch_.on_error(describe(sent.url, outcome));
     if (sent.step.leg == delivery_leg::subscriber
         && !outcome.reply_error.empty())
@@ -376,6 +387,8 @@ void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
     none.hints.is_of_one_member = true;
     return on_answer(attempt_id, std::move(none));
   }
+  EVENTD_DEBUG("subscription {}: offset {} waits for {}: {}", key_,
+               sent.step.offset.value, sent.url, loggable(lost));
   // Otherwise the event is not to blame, so nothing is counted.
   if (why != ec::no_responders)
     watch_.on_error(lost.detail);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/protocol/delivery_notes.hpp"
+#include "actors/protocol/released_texts.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "storage/model/bytes.hpp"
 
@@ -237,8 +238,9 @@ inquiry_answer failure_tracker::trace(const inquiry_request& x,
   if (found.detail.empty() && found.state != event_state::delivered && x.matches
       && (spec.paused || window_.gone()))
     found.detail = "delivery is paused";
-  if (history_.has_duplicate(offset))
-    found.detail.append(found.detail.empty() ? "" : "; ") += duplicate_detail;
+  made.is_duplicate = history_.has_duplicate(offset);
+  if (made.is_duplicate)
+    found.detail.append(found.detail.empty() ? "" : "; ") += duplicate_text;
   made.state = found.state;
   made.detail = std::move(found.detail);
   return made;

@@ -8,6 +8,7 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/protocol/delivery_notes.hpp"
+#include "actors/protocol/released_texts.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "actors/source/event_text.hpp"
 #include "storage/model/words.hpp"
@@ -26,6 +27,7 @@ delivery_outcome refused_by_transform(const transform_order& order,
                                       const std::string& why) {
   delivery_outcome made;
   made.status = unprocessable;
+  made.hints.reason = attempt_reason::transform;
   made.error = made.body = std::string{transform_error} + order.namespace_name
                            + '/' + order.name + ": " + why;
   return made;

@@ -222,8 +222,9 @@ void channel::refuse(const refusal& why, method_id cause) {
       && (cause == queue_bind || cause == exchange_bind
           || cause == basic_consume))
     for (const auto& gone : client_.losses.swept(client_.hub().routes))
-      if (why.detail.ends_with(client_.title(gone->queue ? "queue" : "exchange",
-                                             gone->spec().name)))
+      if (why.missing
+          == client_.title(gone->queue ? "queue" : "exchange",
+                           gone->spec().name))
         client_.report_loss(*gone);
   if (has_ended_)
     return;

@@ -131,7 +131,7 @@ refusal consumers::give_up(receiver& x) {
   remove(x);
   auto title = client_.title("queue", x.target->spec().name);
   if (why == ec::not_found || x.saw_retirement)
-    return {reply_code::not_found, "no " + title};
+    return refusal::not_found(title);
   why.detail = title + (is_retryable(why) ? ": " : " ") + why.detail;
   return refusal::of(why);
 }

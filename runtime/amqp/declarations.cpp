@@ -219,8 +219,7 @@ outcome<target_ptr> declarations::find_exchange(std::string_view name) const {
     return default_exchange();
   if (auto found = routes().exchange(client_.space, name))
     return found;
-  return refusal{reply_code::not_found,
-                 "no " + client_.title("exchange", name)};
+  return refusal::not_found(client_.title("exchange", name));
 }
 
 outcome<> declarations::compare(const actors::route_target& x,

@@ -37,6 +37,12 @@ enum class reply_code : uint16_t {
 struct refusal {
   reply_code code = reply_code::internal_error;
   std::string detail;
+  std::string missing = {}; ///< The queue or exchange that was not found.
+
+  /// @param title as `session::title` returns it
+  static refusal not_found(const std::string& title) {
+    return {reply_code::not_found, "no " + title, title};
+  }
 
   /// Returns the nearest refusal for an error of eventd.
   static refusal of(const failure& x);

@@ -81,8 +81,7 @@ outcome<actors::target_ptr> publisher::begin(const method& x) {
       return ok.error();
   exchange_ = client_.hub().routes.exchange(client_.space, x.exchange);
   if (!exchange_)
-    return refusal{reply_code::not_found,
-                   "no " + client_.title("exchange", x.exchange)};
+    return refusal::not_found(client_.title("exchange", x.exchange));
   if (exchange_->exchange.value().is_internal)
     return refusal{reply_code::access_refused,
                    "cannot publish to internal "

@@ -60,7 +60,7 @@ outcome<target_ptr> declarations::find_queue(std::string_view name,
         !ok)
       return ok.error();
   if (!found || !found->object || client_.hub().has_ended(*found))
-    return refusal{reply_code::not_found, "no " + client_.title("queue", name)};
+    return refusal::not_found(client_.title("queue", name));
   if (!found->queue.value().connection.empty())
     return locked(name);
   return found;
@@ -75,7 +75,7 @@ task<outcome<queue_answer>> declarations::ask(actors::queue_request what) {
       co_return std::move(*answer);
     auto title = client_.title("queue", what.to->spec().name);
     if (!routes().newest(*what.to))
-      co_return refusal{reply_code::not_found, "no " + title};
+      co_return refusal::not_found(title);
     auto why = answer.error();
     why.detail = title + (is_retryable(why) ? ": " : " ") + why.detail;
     if (!is_retryable(why) || !client_.is_live()

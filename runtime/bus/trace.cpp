@@ -215,7 +215,7 @@ private:
     if (!transforms.empty() && answer->state != event_state::filtered)
       made["transforms"] = std::move(transforms);
     boost::json::array next;
-    auto is_duplicate = answer->detail.ends_with(actors::duplicate_detail);
+    auto is_duplicate = answer->is_duplicate;
     if (is_duplicate)
       made["duplicate"] = true;
     if (!way.log.empty())

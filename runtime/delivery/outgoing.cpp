@@ -7,6 +7,7 @@
 
 #include "actors/protocol/delivery_notes.hpp"
 #include "actors/protocol/group_hints.hpp"
+#include "actors/protocol/released_texts.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/inheritance.hpp"
@@ -216,6 +217,7 @@ delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
   } else if (auto to = find_field(fields, "location");
              answer.status / 100 == 3 && !to.empty()) {
     out.error = redirect_to(to);
+    out.hints.reason = actors::attempt_reason::redirect;
   } else {
     out.error = "HTTP status " + std::to_string(answer.status);
   }

@@ -60,6 +60,8 @@ boost::json::object replay_summary(const actors::stored_object& x,
                        : actors::is_true_at(own, "paused") ? "paused"
                                                            : "running";
     summary["remaining"] = remaining;
+    if (auto reason = string_at(own, "pausedReason"); !reason.empty())
+      summary["pausedReason"] = reason;
     summary["delivered"] = number_at(own, "delivered");
     summary["failed"]
       = number_at(own, "failed") + number_at(own, "failedLacking");

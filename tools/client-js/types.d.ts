@@ -72,6 +72,8 @@ export class EventdError extends Error {
   type: string;
   /** Its HTTP status. */
   status: number;
+  /** The part of the request that is wrong, or a reason such as `Drained`. */
+  field?: string;
   /** For `handler-error`: the member that failed, and its own error code. */
   member?: string;
   code?: string;

@@ -36,7 +36,7 @@ std::string wait_reason(const json_object& replay) {
   auto word = text_in(replay, "delivery");
   if (state == "paused")
     return "the replay or its " + text_in(replay, "through.kind") + " is paused"
-           + (message.empty() || message == "delivery is paused"
+           + (message.empty() || text_in(replay, "pausedReason") == "Requested"
                 ? ""
                 : ": " + message);
   if (state == "unknown" && message.empty())

@@ -281,6 +281,32 @@ TEST_CASE_METHOD(wire_world, "a status arrives with what both nodes know",
   }
 }
 
+TEST_CASE_METHOD(wire_world,
+                 "a reason travels, or follows from an older node's text",
+                 "[actors][link][versions]") {
+  auto reason_of = [&](const char* text, attempt_reason sent) {
+    delivery_outcome outcome;
+    outcome.error = text;
+    outcome.hints.reason = sent;
+    return payload<delivery_outcome>(
+             call_part::answer,
+             bytes(call_part::answer, caf::make_message(outcome), 12))
+      ->hints.reason;
+  };
+  using enum attempt_reason;
+  CHECK(reason_of("any words", loop) == loop);
+  CHECK(reason_of("any words", other) == other);
+  CHECK(reason_of("a loop was ended: x", other) == loop);
+  CHECK(reason_of("it redirects to x", other) == redirect);
+  CHECK(reason_of("EventTransform a/b: x", other) == transform);
+  call = {call_target::subscription, atom::inquire::value};
+  auto older = released(wire_text(
+    {"detail",
+     "the next channel has dropped a duplicate: it already had the result of "
+     "this event, or of one with the same source and id"}));
+  CHECK(payload<inquiry_answer>(call_part::answer, older)->is_duplicate);
+}
+
 TEST_CASE_METHOD(wire_world, "a tail may have unknown fields, but not be cut",
                  "[actors][link][versions]") {
   auto text = released(subscription_status{})

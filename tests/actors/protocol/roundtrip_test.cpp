@@ -63,7 +63,7 @@ T with_local_fields(T x) {
     x.to = channel_destination{};
   }
   if constexpr (std::is_same_v<T, delivery_outcome>)
-    x.hints = {true, true, true, true, 1};
+    x.hints = {true, true, true, true, 1, attempt_reason::loop};
   if constexpr (std::is_same_v<T, delivery_policy>)
     x.has_own_timeout = true;
   if constexpr (std::is_same_v<T, subscription_spec>) {

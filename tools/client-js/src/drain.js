@@ -34,8 +34,8 @@ export function trackDrain(opening, resign) {
       clearInterval(repeat);
       clearTimeout(timer);
       // After a lost connection, it hears of the end when it joins again.
-      const isDone = error.type === 'left'
-        || error.message === `${opening.member} was drained`;
+      const isDone = error.type === 'left' || error.field === 'Drained'
+        || error.message === `${opening.member} was drained`; // Before 0.13.0.
       return isDone ? resolve() : reject(error);
     };
     // If it has to join again, it must not get new work.

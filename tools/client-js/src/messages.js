@@ -9,10 +9,14 @@ export class EventdError extends Error {
   name = 'EventdError';
 
   /** @param {Message} problem */
-  constructor({ type, status, detail, message, member, code, memberStatus }) {
+  constructor({
+    type, status, detail, field, message, member, code, memberStatus,
+  }) {
     super(message ?? detail);
     this.type = type.split('/').pop();
     this.status = status;
+    if (field)
+      this.field = field;
     if (member)
       Object.assign(this, { member, code, memberStatus });
   }
