@@ -11,6 +11,7 @@
 #include "actors/queue/carried_message.hpp"
 #include "actors/queue/queue.hpp"
 #include "actors/text/token.hpp"
+#include "storage/model/assert.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -333,6 +334,7 @@ bool consumers::deliver(receiver& x, const actors::queue_delivery& what,
     x.settle(what.offset, verdict::ack);
     return true;
   }
+  EVENTD_ASSERT(open_.empty() || open_.rbegin()->first < tags_);
   ++x.open;
   consumed_ += is_got ? 0 : 1;
   auto from = x.shared_from_this();
@@ -379,6 +381,8 @@ outcome<> consumers::settle(uint64_t tag, bool multiple, verdict how,
 }
 
 void consumers::pass_on(const delivery& x) {
+  EVENTD_ASSERT(x.from->open > 0);
+  EVENTD_ASSERT(x.is_got || consumed_ > 0);
   if (room() == 0)
     poke_all();
   --x.from->open;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "runtime/amqp/receiver.hpp"
+#include "storage/model/assert.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -47,7 +48,10 @@ public:
   /// @param waits for `commit` or `rollback`
   outcome<> settle(uint64_t tag, bool multiple, verdict how, bool waits);
   void commit();
-  void rollback() { open_.merge(uncommitted_); }
+  void rollback() {
+    open_.merge(uncommitted_);
+    EVENTD_ASSERT(uncommitted_.empty()); // No tag was in both.
+  }
 
   /// Returns when no request to a queue can overtake what was settled.
   task<> flush();

@@ -10,6 +10,7 @@
 
 #include "actors/queue/queue_core.hpp"
 #include "actors/text/debug_log.hpp"
+#include "storage/model/assert.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -30,6 +31,15 @@ constexpr uint64_t large_turn_s = 2;
 
 size_t bytes_of_item(const event_batch& x) {
   return x.records().size() + sizeof x;
+}
+
+/// One more target has answered for this publish.
+ledger::entry& count_answer(ledger& publishes, uint64_t number) {
+  EVENTD_ASSERT(number - publishes.first < publishes.entries.size());
+  auto& entry = publishes.entries[number - publishes.first];
+  EVENTD_ASSERT(entry.open > 0);
+  --entry.open;
+  return entry;
 }
 
 } // namespace
@@ -187,7 +197,7 @@ task<actors::permit_ptr> outlets::acquire(actors::byte_semaphore& from,
 void outlets::park(outlet& x) {
   for (auto i = x.items.rbegin(); i != x.items.rend() && i->from; ++i) {
     auto from = std::exchange(i->from, nullptr);
-    --from->entries[i->number - from->first].open;
+    count_answer(*from, i->number);
     confirm(*from);
   }
 }
@@ -252,8 +262,7 @@ void outlets::conclude(outlet& x, size_t count,
       continue;
     }
     auto& from = *one.from;
-    auto& entry = from.entries[one.number - from.first];
-    --entry.open;
+    auto& entry = count_answer(from, one.number);
     if (has_failed) {
       entry.has_failed = from.has_failed = true;
       unnoticed += from.answers == ledger::mode::plain && !is_by_rule ? 1 : 0;
@@ -261,6 +270,7 @@ void outlets::conclude(outlet& x, size_t count,
     if (i + 1 == count || x.items.front().from != one.from)
       confirm(from);
   }
+  EVENTD_ASSERT(bytes <= bytes_.bytes());
   bytes_.set(bytes_.bytes() - bytes);
   client_.progress.notify();
   if (how && !how->refused.empty())
@@ -286,6 +296,7 @@ void outlets::confirm(ledger& x) {
     for (; is_due() && x.entries[0].has_failed == has_failed; ++count)
       x.entries.pop_front();
     x.first += count;
+    EVENTD_ASSERT(count <= entries_);
     entries_ -= count;
     if (x.answers == ledger::mode::confirms && !x.is_closed)
       client_.send(x.channel,

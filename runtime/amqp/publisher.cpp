@@ -6,6 +6,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/queue/carried_message.hpp"
 #include "runtime/amqp/permissions.hpp"
+#include "storage/model/assert.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -66,6 +67,7 @@ publisher::publisher(session& client, outlets& out, uint16_t channel)
 }
 
 outcome<actors::target_ptr> publisher::begin(const method& x) {
+  EVENTD_ASSERT(!awaits_content() && body_.empty());
   if (x.immediate)
     return refusal{reply_code::not_implemented, "immediate=true"};
   next_ = frame_type::header;
@@ -157,6 +159,7 @@ outcome<> publisher::take(const frame& x, const actors::route_target* replies) {
   }
   if (body.size() < body_bytes_)
     return {};
+  EVENTD_ASSERT(body.size() == body_bytes_);
   auto done = finish(body, replies);
   forget_message();
   return done;
@@ -303,12 +306,14 @@ outcome<> publisher::select(ledger::mode wanted) {
     return precondition(wanted == ledger::mode::confirms
                           ? "cannot switch from tx to confirm mode"
                           : "cannot switch from confirm to tx mode");
+  EVENTD_ASSERT(uncommitted_.empty());
   // The numbers begin at 1, whatever is still on its way.
   ledger_ = std::make_shared<ledger>(ledger{ledger_->channel, wanted});
   return {};
 }
 
 task<outcome<>> publisher::commit() {
+  EVENTD_ASSERT(mode() == ledger::mode::transactions);
   if (client_.caller()->is_checked())
     if (auto ok = check_uncommitted(); !ok)
       co_return ok;
