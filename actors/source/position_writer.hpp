@@ -1,0 +1,119 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/source/position_finder.hpp"
+
+namespace eventd::actors {
+
+/// Writes the position of a source to its home shard, and retries until that
+/// succeeds. Changes during a write share the next one.
+class position_writer {
+public:
+  position_writer(source_env& env, source_reporter& reporter,
+                  const position_finder& finder, source_position& position)
+    : env_(env), reporter_(reporter), finder_(finder), position_(position) {}
+
+  void write_soon() {
+    // During an upgrade, a large position can only be written whole.
+    constexpr int64_t large_delay_ms = 5'000;
+    if (is_writing_ || is_scheduled())
+      has_changed_ = true;
+    else if (!finder_.uses_claims() && position_.is_large())
+      due_ms_ = env_.wake_in(large_delay_ms);
+    else
+      write();
+  }
+
+  /// Calls `then` once the position is durable. Replaces an earlier waiter.
+  void write_then(std::function<void()> then) {
+    waiter_ = std::move(then);
+    write();
+  }
+
+  void write_if_due(int64_t now_ms) {
+    if (due_ms_ <= now_ms)
+      write();
+  }
+
+  int64_t due_ms() const { return due_ms_; }
+  bool is_scheduled() const { return due_ms_ != source_env::never; }
+  bool is_writing() const { return is_writing_; }
+  bool has_waiter() const { return waiter_ != nullptr; }
+  bool is_dirty() const {
+    return is_writing_ || is_scheduled() || position_.needs_whole();
+  }
+  uint32_t failures() const { return failures_; }
+  const std::string& problem() const { return problem_; }
+
+private:
+  void write() {
+    is_writing_ = true;
+    has_changed_ = false;
+    due_ms_ = source_env::never;
+    auto serial = ++serial_;
+    auto next = position_.next_write(finder_.uses_claims());
+    if (next.text.size() > limits::position_bytes_max)
+      return fail("it has more than "
+                  + std::to_string(limits::position_bytes_max >> 20) + " MiB");
+    const auto& uid = env_.order().uid;
+    cursor_commit row{next.is_whole ? uid : changes_row(uid),
+                      storage::no_channel, std::move(next.text),
+                      has_waiter() || env_.is_stopping()};
+    // An answer of `unit_t` is an empty message, which a typed request's
+    // continuation refuses in CAF 0.17; the untyped one takes it.
+    auto home = caf::actor_cast<caf::actor>(env_.wiring().home);
+    env_.ask(home, atom::commit_v, std::move(row))
+      .then(
+        [this, serial, is_whole = next.is_whole, step = next.step] {
+          if (serial == serial_)
+            succeed(is_whole, step);
+        },
+        [this, serial](const caf::error& why) {
+          if (serial == serial_)
+            fail(from_caf(why).detail);
+        });
+  }
+
+  void succeed(bool is_whole, uint64_t step) {
+    EVENTD_ASSERT(is_writing_ && !is_scheduled());
+    is_writing_ = false;
+    if (is_whole)
+      position_.stored(step);
+    if (std::exchange(failures_, 0) > 0)
+      reporter_.report_soon();
+    auto then = std::exchange(waiter_, {});
+    if (has_changed_)
+      write_soon();
+    if (then)
+      then();
+  }
+
+  void fail(const std::string& why) {
+    constexpr int64_t retry_delay_ms = 1'000;
+    EVENTD_ASSERT(is_writing_ && !is_scheduled());
+    is_writing_ = false;
+    ++failures_;
+    // The next tick ends the source. The caller may still need its payload.
+    if (env_.is_stopping())
+      return env_.stop_by(env_.wake_in(0));
+    problem_ = "the position cannot be stored: " + why;
+    reporter_.note_failure(problem_);
+    due_ms_ = env_.wake_in(retry_delay_ms);
+  }
+
+  source_env& env_;
+  source_reporter& reporter_;
+  const position_finder& finder_;
+  source_position& position_;
+  bool is_writing_ = false;
+  bool has_changed_ = false; ///< Since the last write began.
+  uint64_t serial_ = 0;      ///< Only the answer to the newest write counts.
+  int64_t due_ms_ = source_env::never;
+  std::function<void()> waiter_;
+  uint32_t failures_ = 0; ///< In a row.
+  std::string problem_;
+};
+
+} // namespace eventd::actors

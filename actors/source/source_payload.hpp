@@ -1,0 +1,77 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/object/metadata.hpp"
+#include "actors/source/event_text.hpp"
+#include "actors/source/source.hpp"
+
+namespace eventd::actors {
+
+inline uint64_t hash_of_id(const source_event& event) {
+  return stable_hash(event.source + '\0' + event.id);
+}
+
+inline uint64_t hash_of_event(const source_event& event) {
+  return event.digest != 0 ? event.digest : hash_of_id(event);
+}
+
+/// Returns what the position remembers of an event with a ticket.
+inline uint64_t hash_of_receipt(uint64_t event, bool has_arrived) {
+  return has_arrived ? event : ~event;
+}
+
+/// The events of one webhook or one step of a reader, on their way to the sink.
+struct source_payload {
+  std::vector<source_event> events;
+  source_marks marks = {};
+  int64_t since_ms = 0;                      ///< By the wall clock.
+  std::optional<size_t> reader = {};         ///< None for a webhook.
+  std::shared_ptr<source_lane> settler = {}; ///< Set if there are tickets.
+  caf::typed_response_promise<hook_answer> promise = {};
+  hook_answer answer = {};
+  event_batch batch = {};          ///< The events as records.
+  uint64_t last_hash = 0;          ///< Of the last event. Set with `batch`.
+  bool is_too_large = false;       ///< An engine has refused it as one batch.
+  std::vector<uint64_t> done = {}; ///< Hashes of the finished events.
+
+  /// Fills `batch`, without the events that were delivered before a restart.
+  void pack(const source_order& order, source_position& position) {
+    if (reader && !settler)
+      std::erase_if(events, [&](const source_event& event) {
+        auto hash = hash_of_event(event);
+        auto is_done = position.remembers(hash);
+        if (is_done)
+          done.push_back(hash);
+        return is_done;
+      });
+    if (events.empty())
+      return;
+    last_hash = hash_of_event(events.back());
+    std::string changes;
+    if (!order.channel.empty())
+      changes = order.uid + " " + position.changes_with(marks, last_hash);
+    batch = to_batch(events, order.overrides, changes);
+  }
+
+  void settle(uint64_t hash, std::optional<uint64_t> ticket, bool has_arrived) {
+    if (!ticket)
+      done.push_back(hash);
+    else if (settler->settle(*ticket, has_arrived))
+      done.push_back(hash_of_receipt(hash, has_arrived));
+  }
+
+  /// Whether storing this batch is the one step between the two positions.
+  bool is_step_between(const source_position& before,
+                       const source_position& after) const {
+    if (batch.empty() || after.step() != before.step() + 1
+        || after.last_batch() != last_hash)
+      return false;
+    auto expected = before.marks();
+    update(expected, marks);
+    return expected == after.marks();
+  }
+};
+
+} // namespace eventd::actors

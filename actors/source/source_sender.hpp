@@ -1,0 +1,256 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/protocol/error.hpp"
+#include "actors/protocol/http_status.hpp"
+#include "actors/source/source_payload.hpp"
+#include "actors/source/source_reporter.hpp"
+#include "actors/text/utf8.hpp"
+
+namespace eventd::actors {
+
+/// Delivers the events of a source one by one: it makes the attempts that its
+/// `source_outbox` asks for, and reports their outcomes.
+class source_sender {
+public:
+  using event_handler = std::function<void(const outgoing_event&,
+                                           bool has_arrived, int32_t status)>;
+
+  /// Calls `on_finished` after an event's last attempt, and then `on_answer`,
+  /// which also follows every other attempt.
+  source_sender(source_env& env, source_reporter& reporter, sink_health& sink,
+                event_handler on_finished, std::function<void()> on_answer)
+    : env_(env), reporter_(reporter), sink_(sink),
+      on_finished_(std::move(on_finished)), on_answer_(std::move(on_answer)) {}
+
+  /// Returns null while the source is idle, which saves memory.
+  const source_outbox* outbox() const { return outbox_.get(); }
+  size_t size() const { return outbox_ ? outbox_->size() : 0; }
+  bool has_open_attempts() const {
+    return outbox_ && outbox_->window().in_flight() > 0;
+  }
+
+  /// Drops all events, and ignores the answers to their open attempts.
+  void clear() {
+    sink_.watch(nullptr);
+    outbox_.reset();
+  }
+
+  void add(outgoing_event event) {
+    if (!outbox_) {
+      delivery_policy forever;
+      forever.retry = UINT32_MAX;
+      outbox_ = std::make_shared<source_outbox>(
+        order_.sink_uri, order_.dead_letter_uri,
+        env_.sink_is_log() ? forever : order_.delivery.policy);
+      sink_.watch(outbox_.get());
+    }
+    outbox_->add(std::move(event), env_.now_ms());
+  }
+
+  /// Takes the events out of a packed payload.
+  void take(source_payload& payload, outgoing_event::holder held_by) {
+    auto is_batch = held_by == outgoing_event::holder::batch;
+    for (size_t i = 0; i < payload.events.size(); ++i) {
+      const auto& event = payload.events[i];
+      auto stream = is_batch ? event.stream : std::nullopt;
+      if (payload.is_too_large) // A log gets all events in their order.
+        stream = 0;
+      add({payload.batch.slice(i, i + 1), payload.since_ms, held_by,
+           hash_of_event(event), stream, event.ticket, payload.settler});
+    }
+    payload.events.clear();
+  }
+
+  /// Drops the redeliveries of events that are still in the outbox.
+  void drop_begun(source_payload& payload) {
+    std::erase_if(payload.events, [&](const source_event& event) {
+      if (!outbox_ || event.is_new)
+        return false;
+      const auto& reader = payload.settler;
+      auto* begun = outbox_->find_begun(hash_of_event(event), reader.get());
+      if (!begun)
+        return false;
+      if (begun->held_by == outgoing_event::holder::origin) {
+        reader->leave(*event.ticket, payload.marks);
+      } else {
+        begun->settler = reader;
+        begun->ticket = event.ticket;
+      }
+      return true;
+    });
+  }
+
+  void send_due() {
+    auto step = outbox_->next(env_.now_ms());
+    while (step.what == delivery_step::kind::send) {
+      attempt(step);
+      step = outbox_->next(env_.now_ms());
+    }
+    if (step.what == delivery_step::kind::wait)
+      env_.wake_at(step.until_ms);
+  }
+
+  result<void> may_set_aside(const source_position& position) const {
+    EVENTD_ASSERT(outbox_ && outbox_->has_batch());
+    if (!outbox_->has_room(position.remembered(), env_.now_ms()))
+      return failure{ec::overloaded,
+                     "too many events wait for another attempt"};
+    // An older node that took the source over would lose the events.
+    return env_.wiring().members.all_speak(aside_protocol,
+                                           "how to set events aside");
+  }
+
+  /// Advances the position by the marks of the batch and its unfinished events.
+  /// Returns the tickets to settle once the position is durable.
+  std::vector<uint64_t> set_aside(source_marks& marks,
+                                  source_position& position) {
+    auto tickets = outbox_->set_aside(marks, position.step() + 1);
+    position.advance(marks);
+    return tickets;
+  }
+
+  subscription_status backlog(const source_position& position) const {
+    if (size() == 0)
+      return {};
+    auto status = outbox_->status(env_.now_ms(), env_.wall_ms());
+    auto& oldest = status.oldest;
+    if (oldest.block == wait_block::none && outbox_->is_stuck(env_.now_ms()))
+      if (auto allowed = may_set_aside(position); !allowed) {
+        oldest.block = wait_block::limit;
+        oldest.message
+          += "; the source reads no further, because " + allowed.error().detail;
+      }
+    return status;
+  }
+
+  /// Looks the log up each time, because it may have been replaced.
+  void append_to_engine(
+    const event_batch& events,
+    const std::function<void(const result<append_result>&)>& then) const {
+    auto failed = [then](const caf::error& why) { then(from_caf(why)); };
+    auto append = [this, events, then, failed](const channel_actor& log) {
+      env_.ask(log, atom::append_v, events)
+        .then([then](const append_result& x) { then(x); }, failed);
+    };
+    env_.look_up(order_.engine_log).then(append, failed);
+  }
+
+private:
+  void attempt(const delivery_step& step) {
+    std::weak_ptr<source_outbox> own = outbox_;
+    auto answered = [this, own, step](const delivery_outcome& outcome) {
+      if (own.expired())
+        return;
+      on_outcome(step, outcome);
+      on_answer_();
+    };
+    if (env_.sink_is_engine() && step.leg != delivery_leg::dead_letter)
+      return append_to_engine(
+        outbox_->record_of(step),
+        [answered](const auto& x) { answered(outcome_of(x)); });
+    auto request = request_for(step);
+    const auto& router = env_.wiring().router;
+    const auto& receiver = router.route(request);
+    request.timeout_ms
+      = router.timeout_ms_for(order_.delivery.policy, request.to);
+    env_.ask(receiver, atom::deliver_v, std::move(request))
+      .then(answered, [this, own, step](const caf::error& error) {
+        if (own.expired())
+          return;
+        auto why = from_caf(error);
+        if (auto failed = outbox_->on_obstacle(step, why, env_.now_ms()))
+          on_outcome(step, *failed);
+        else
+          note_failed_attempt(step, why.detail);
+        on_answer_();
+      });
+  }
+
+  delivery_request request_for(const delivery_step& step) const {
+    delivery_request request;
+    request.event = outbox_->record_of(step);
+    request.namespace_name = order_.namespace_name;
+    request.format = order_.delivery.policy.format;
+    if (step.leg == delivery_leg::dead_letter) {
+      request.target = order_.dead_letter_uri;
+      if (const auto& to = order_.delivery.dead_letter)
+        request.ca = std::make_shared<const std::string>(to->ca_certs);
+      request.leg = step.leg;
+      request.error = outbox_->window().at(step).error;
+    } else {
+      request.target = order_.sink_uri;
+      request.ca = order_.ca;
+      request.flow.is_alone = outbox_->window().at(step).is_suspect;
+      // The source ignores the body of the answer.
+      request.leg = delivery_leg::reply;
+      for (const auto& header : request.event[0].headers())
+        request.headers.emplace_back(header.name, header.value);
+    }
+    return request;
+  }
+
+  static delivery_outcome outcome_of(const result<append_result>& appended) {
+    delivery_outcome outcome;
+    outcome.status = 202;
+    if (!appended) {
+      auto code = appended.error().code;
+      outcome.status
+        = is_refusal(code) ? static_cast<int32_t>(http_status(code)) : 503;
+      outcome.error = outcome.body = appended.error().detail;
+    }
+    return outcome;
+  }
+
+  void on_outcome(const delivery_step& step, const delivery_outcome& outcome) {
+    auto [fate, event] = outbox_->on_outcome(step, outcome, env_.now_ms());
+    if (fate == event_fate::goes_on) {
+      if (outbox_->window().at(step).leg == step.leg)
+        return note_failed_attempt(step, outcome.error);
+      return reporter_.note_failure("an event goes to the dead letter sink: "
+                                    + outcome.error);
+    }
+    reporter_.note_event_time();
+    if (fate == event_fate::given_up) {
+      note_refusal(event.record[0].id(), outcome.error);
+    } else {
+      sink_.reset_refusals();
+      if (fate == event_fate::dead_lettered)
+        reporter_.count_dead_letter();
+      else
+        reporter_.count_events(1);
+    }
+    on_finished_(event, fate != event_fate::given_up, outcome.status);
+    reporter_.report_soon();
+  }
+
+  void note_refusal(std::string_view id, const std::string& why) {
+    reporter_.count_refused();
+    sink_.count_refusal(why);
+    std::string shown{id.substr(0, source_reporter::shown_bytes_max)};
+    auto sentence = sink_.problem() + " (id '" + readable(shown) + "')";
+    reporter_.log_rarely(sentence);
+    reporter_.note_failure(std::move(sentence));
+  }
+
+  void note_failed_attempt(const delivery_step& step, const std::string& why) {
+    sink_.set_unavailable(step.leg == delivery_leg::dead_letter
+                            ? "its dead letter sink fails, too: " + why
+                            : why);
+    if (step.attempt >= source_failures_max)
+      reporter_.log_rarely(sink_.problem());
+    reporter_.note_failure(sink_.problem());
+  }
+
+  source_env& env_;
+  const source_order& order_ = env_.order();
+  source_reporter& reporter_;
+  sink_health& sink_;
+  event_handler on_finished_;
+  std::function<void()> on_answer_;
+  std::shared_ptr<source_outbox> outbox_;
+};
+
+} // namespace eventd::actors
