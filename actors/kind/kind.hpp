@@ -77,6 +77,13 @@ enum class name_form : uint8_t {
   segment,   ///< Whatever fits between two slashes, such as "system:admin".
 };
 
+/// Which owners take an object with them when they are deleted.
+enum class owner_rule : uint8_t {
+  any,            ///< Those in its namespace, and cluster-scoped ones.
+  cluster_scoped, ///< Only those that have no namespace.
+  none,
+};
+
 /// Versions of the protocol between nodes. A node of version 1 stops when it
 /// meets an object of a kind that it does not know.
 inline constexpr uint32_t first_protocol = 1; ///< The first release.
@@ -178,6 +185,33 @@ struct resource_kind {
   resolution (*address)(const json::object& document,
                         const service_map& services)
     = nullptr;
+
+  /// A request with this subresource may create an object although the kind
+  /// `is_derived`. Optional.
+  std::string_view create_subresource = {};
+  /// With this subresource, a node stores a derived object verbatim. Optional.
+  std::string_view node_subresource = {};
+  /// Refuses to delete an object that must always exist. Optional.
+  result<void> (*admit_removal)(std::string_view name) = nullptr;
+  owner_rule owners = owner_rule::any;
+  /// Deleting an object first deletes everything in the namespace of its name.
+  bool contains_objects = false;
+  /// An object is deleted once its owner or its channel is gone. Requires
+  /// `read_subscription`.
+  bool needs_owner_and_channel = false;
+  /// Even a new object changes how existing objects run.
+  bool configures_others = false;
+  /// `spec.traffic` divides requests among the object's revisions.
+  bool splits_traffic = false;
+  /// If eventd runs an object, it writes it again a second after a change. `kn`
+  /// starts to watch after its change, and waits until it sees another write.
+  bool repeats_writes = false;
+  /// The Event to record whenever an object becomes ready. Optional.
+  struct event_text {
+    std::string_view reason;
+    std::string_view message;
+  };
+  event_text ready_event = {};
 
   /// "channel"
   std::string singular() const;

@@ -51,6 +51,13 @@ result<void> admit_namespace(const json::object& given, const json::object*) {
                        "'" + name + "' is reserved for eventd");
 }
 
+result<void> admit_namespace_removal(std::string_view name) {
+  if (name == "default")
+    return failure{ec::conflict, "the namespace default cannot be deleted; "
+                                 "delete the objects in it"};
+  return {};
+}
+
 standing judge_namespace(const json::object& document, const service_map&) {
   auto ends = find_path(document, "metadata.deletionTimestamp") != nullptr;
   return {{}, {{"phase", ends ? "Terminating" : "Active"}}};
@@ -71,6 +78,10 @@ const resource_kind namespace_kind{
   .columns = namespace_parts::columns,
   .admit = admit_namespace,
   .judge = judge_namespace,
+  .admit_removal = admit_namespace_removal,
+  // Anybody who may create namespaces can write the object of one in use.
+  .owners = owner_rule::none,
+  .contains_objects = true,
 };
 
 } // namespace eventd::actors

@@ -112,6 +112,8 @@ const resource_kind resource_quota_kind{
   .fields = &quota_parts::whole,
   .columns = quota_parts::columns,
   .admit = admit_quota,
+  // Otherwise, deleting an object that it limits could lift the limit.
+  .owners = owner_rule::cluster_scoped,
 };
 
 } // namespace eventd::actors

@@ -105,6 +105,8 @@ const resource_kind old_subscription_kind{
   .admit = admit_old_subscription,
   .read_subscription = read_old_subscription,
   .condition_names = old_subscription_parts::condition_names,
+  // The walk-through of 2019 needs an Event to deliver, and Knative had this.
+  .ready_event = {"SubscriptionReconciled", "it gets all new events"},
 };
 
 } // namespace eventd::actors

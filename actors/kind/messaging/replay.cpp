@@ -155,6 +155,8 @@ const resource_kind replay_kind{
   .role = kind_role::subscription,
   .has_own_names = true,
   .read_subscription = replay_parts::read,
+  .create_subresource = replay_start,
+  .needs_owner_and_channel = true,
 };
 
 } // namespace eventd::actors

@@ -238,6 +238,7 @@ const resource_kind queue_policy_kind{
   .admit = policy_parts::admit_policy,
   .warn = policy_parts::warn,
   .refers_to = policy_parts::refers_to,
+  .configures_others = true,
 };
 
 } // namespace eventd::actors

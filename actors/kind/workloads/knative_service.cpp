@@ -119,6 +119,8 @@ const resource_kind knative_service_kind{
   .read_workload = read_service,
   .refers_to = rivals_for_hosts,
   .address = service_address,
+  .splits_traffic = true,
+  .repeats_writes = true,
 };
 
 } // namespace eventd::actors

@@ -210,6 +210,7 @@ const resource_kind pod_kind{
   .is_derived = true,
   .fields = &pod_parts::whole,
   .columns = pod_parts::columns,
+  .node_subresource = pod_by_node,
 };
 
 failure is_not_written(const resource_kind& kind) {
