@@ -5,7 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <memory>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -15,9 +15,7 @@
 #include "actors/controller/quotas.hpp"
 #include "actors/controller/type_discovery.hpp"
 #include "actors/kind/core/core.hpp"
-#include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/flows/flow.hpp"
-#include "actors/kind/messaging/replay.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/status.hpp"
@@ -28,7 +26,9 @@
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit_defaults.hpp"
+#include "actors/text/debug_log.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -49,7 +49,7 @@ void warn_of_engine(object_response& made) {
 }
 
 /// How long to wait for one answer of another node.
-constexpr std::chrono::milliseconds effect_patience{3'000};
+constexpr std::chrono::milliseconds confirm_timeout{3'000};
 
 /// Whether the same step may succeed later. The status shows other problems.
 bool is_temporary(const failure& x) {
@@ -61,6 +61,20 @@ bool is_temporary(const failure& x) {
 failure unconfirmed_by(uint64_t node, const std::string& why) {
   return {ec::unreachable,
           "node " + std::to_string(node) + " has not confirmed it: " + why};
+}
+
+/// Asks the CONTROLLER of a node about a change.
+template <class T, class... Ts>
+term_task<T> ask_controller(const controller_core& core, uint64_t node,
+                            Ts... xs) {
+  return from_callback<T>([&](auto then) {
+    auto fail = [then, node](const caf::error& why) {
+      then(unconfirmed_by(node, from_caf(why).detail));
+    };
+    core.ask(
+      node, call_target::controller, confirm_timeout,
+      [then](T answer) { then(answer); }, fail, xs...);
+  });
 }
 
 standing standing_by_references(const object_table& table,
@@ -110,9 +124,10 @@ bool has_other_owner(const object_table& table, const json::object& document,
 }
 
 /// A Replay goes with its Subscription, and with the events of its channel.
-bool is_stray_replay(const object_table& table, const resource_kind& kind,
-                     const json::object& document) {
-  if (&kind != &replay_kind)
+bool lacks_owner_or_channel(const object_table& table,
+                            const resource_kind& kind,
+                            const json::object& document) {
+  if (!kind.needs_owner_and_channel)
     return false;
   auto manifest = kind.read_subscription(document);
   return !has_other_owner(table, document, "")
@@ -120,14 +135,20 @@ bool is_stray_replay(const object_table& table, const resource_kind& kind,
 }
 
 /// Without this check, a right in one namespace could delete objects in
-/// another. Nothing can own a namespace, because anybody who may create
-/// namespaces can write the object of one that is in use. Nothing that a quota
-/// limits can own it, or else deleting that would lift the limit.
-bool can_own(const stored_object& owner, const stored_object& x) {
-  return x.kind != &namespace_kind
-         && (!owner.kind->is_namespaced
-             || (owner.namespace_name() == x.namespace_name()
-                 && x.kind != &resource_quota_kind));
+/// another.
+bool can_own(const stored_object& owner, const stored_object& dependent) {
+  if (!owner.kind->is_namespaced)
+    return dependent.kind->owners != owner_rule::none;
+  return dependent.kind->owners == owner_rule::any
+         && owner.namespace_name() == dependent.namespace_name();
+}
+
+/// Whether an object is marked for deletion, and no finalizer holds it back.
+bool is_due_for_removal(const table_row* row) {
+  if (!row || !row->deleting)
+    return false;
+  auto document = document_in(row);
+  return document && !has_finalizers(*document);
 }
 
 /// Returns the object without one of its owners.
@@ -150,11 +171,41 @@ result<edit> without_owner(const stored_document& current,
   return made;
 }
 
+std::string_view verb_for_log(const object_request& request) {
+  if (binding_verb_of(request))
+    return "change a binding of";
+  return request.verb == object_verb::create    ? "create"
+         : request.verb == object_verb::replace ? "replace"
+         : request.verb == object_verb::patch   ? "patch"
+                                                : "delete";
+}
+
+void log_object_change(std::string_view verb, std::string_view key,
+                       const result<void>& done) {
+  EVENTD_DEBUG("{} {}: {}", verb, key,
+               done ? "stored" : loggable(done.error(), true));
+}
+
+void log_ready_change(const stored_object* before, const stored_object& now) {
+  if (!is_logged(verbosity::debug))
+    return;
+  auto ready_of = [](const stored_object* object) {
+    auto document = parse_document(object ? object->document() : "{}");
+    auto ready
+      = document ? ready_in(object_at(*document, "status")) : json::object{};
+    return fmt::format("{} {}", string_at(ready, "status"),
+                       string_at(ready, "reason"));
+  };
+  if (auto ready = ready_of(&now); ready != ready_of(before))
+    EVENTD_DEBUG("{}: Ready is {}", now.key, ready);
+}
+
 } // namespace
 
 reconciler::reconciler(controller_core& core, queue_runner& queues,
                        uint64_t ids_end)
   : core_(core), queues_(queues) {
+  EVENTD_ASSERT(!core_.leader);
   channel_ids_end = ids_end;
   core_.leader = this;
 }
@@ -167,321 +218,325 @@ reconciler::~reconciler() {
 }
 
 void reconciler::end() {
-  ended_ = true;
-  work_.clear(); // So that the answers below start no waiting change.
-  for (const auto& [number, what] : std::exchange(open_, {}))
-    what->then(failure{ec::timeout, "another node leads shard 0 now; the "
-                                    "outcome is unknown"});
+  EVENTD_ASSERT(!pumping_);
+  tasks_.cancel(); // First, so that the answers below resume nothing.
+  for (const auto& then : std::exchange(unanswered_, {}))
+    then(failure{ec::timeout, "another node leads shard 0 now; the "
+                              "outcome is unknown"});
 }
 
-/// The replica reports the change before it answers, so `then` sees it in the
-/// table.
-void reconciler::write(const std::string& key, const json::object& document,
-                       const done_handler& then) {
-  core_.propose(
+/// The replica reports the change before it answers, so the table has it when
+/// the task returns.
+term_task<> reconciler::write(const std::string& key,
+                              const json::object& document) {
+  return core_.propose(
     shard_id{0},
-    storage::put_resource{key, json::serialize(document), channel_ids_end},
-    then);
+    storage::put_resource{key, json::serialize(document), channel_ids_end});
 }
 
 // -- changes ------------------------------------------------------------------
 
 void reconciler::change(object_request request, answer then) {
-  auto kind = find_kind(request.group, request.version, request.plural);
-  if (!kind) {
-    then(kind.error());
-    return;
+  // The log needs a key even if the request is not valid.
+  pending_change change{.key = request.plural + '.' + request.group + '/'
+                               + request.namespace_name + '/' + request.name,
+                        .verb = verb_for_log(request)};
+  if (auto ok = read_request(std::move(request), change); !ok) {
+    log_object_change(change.verb, change.key, ok);
+    return then(ok.error());
   }
-  if (auto ok = core_.wiring.members.all_speak((*kind)->since); !ok) {
-    then(ok.error());
-    return;
-  }
-  auto starts_replay
-    = *kind == &replay_kind && request.subresource == replay_start;
-  if (starts_replay)
-    request.subresource.clear();
-  auto what = std::make_shared<step>();
-  what->kind = *kind;
-  what->uid = core_.wiring.new_uid();
-  auto wanted = prepare(**kind, std::move(request), what->uid);
-  if (!wanted) {
-    then(wanted.error());
-    return;
-  }
-  what->request = std::move(*wanted);
-  what->key = (*kind)->key(what->request.namespace_name, what->request.name);
-  what->then = std::move(then);
-  if ((*kind)->is_derived && !starts_replay
-      && what->request.verb != object_verb::remove) {
-    if (*kind != &pod_kind || what->request.subresource != pod_by_node)
-      return what->then(is_not_written(**kind));
-    // It has no scope, because no node acts on it.
-    what->plan = [this, x = what.get()](const stored_document& current) {
-      return plan_derived(core_.table, pod_kind,
-                          parse_document(x->request.body), current);
-    };
-    return submit(std::move(what));
-  }
-  what->is_binding = binding_verb_of(what->request).has_value();
-  // Each node routes by the bindings, and no actor depends on them.
-  what->scope.emplace().everywhere = what->is_binding;
-  what->plan = [this, x = what.get()](const stored_document& current) {
-    default_source defaults{core_.table, core_.wiring.parse_yaml};
-    // An older leader would refuse a manifest that lacks what was filled in.
-    auto fills
-      = defaults.parse_yaml && core_.wiring.members.all_speak(engines_protocol);
-    return plan(*x->kind, x->request, current, x->uid, core_.now(),
-                fills ? &defaults : nullptr);
-  };
-  submit(std::move(what));
+  tasks_.add(run(std::move(change), std::move(then)));
 }
 
 void reconciler::change(const std::string& key, planner plan,
                         next_step on_stored, answer then) {
-  auto what = std::make_shared<step>();
-  what->kind = kind_of_key(key);
-  what->key = key;
-  what->plan = std::move(plan);
-  what->on_stored = std::move(on_stored);
-  what->then = std::move(then);
-  what->scope.emplace();
-  submit(std::move(what));
+  pending_change change{key, kind_of_key(key), std::move(plan)};
+  change.on_stored = std::move(on_stored);
+  change.scope.emplace();
+  tasks_.add(run(std::move(change), std::move(then)));
 }
 
-/// Starts a change, or lets it wait for the one before it.
-void reconciler::submit(step_ptr what) {
-  what->end_tick = ticks + effect_ticks;
-  auto& x = work_[what->key];
-  if (x.busy && x.waiting.size() >= limits::resource_queue_max) {
-    what->then(failure{ec::overloaded,
-                       "too many changes of '" + what->key + "' are waiting"});
-    return;
+/// Waits for earlier changes of the object, makes this one, and answers it.
+term_task<> reconciler::run(pending_change change, answer then) {
+  change.end_tick = ticks + effect_ticks;
+  auto& lock = work_[change.key];
+  EVENTD_ASSERT(lock.busy || lock.waiting.empty());
+  if (lock.waiting.size() >= limits::resource_queue_max) {
+    failure why{ec::overloaded,
+                "too many changes of '" + change.key + "' are waiting"};
+    log_object_change(change.verb, change.key, why);
+    then(why);
+    co_return why;
   }
-  open_[what->number = ++steps_] = what;
-  if (std::exchange(x.busy, true))
-    x.waiting.push_back(std::move(what));
-  else
-    start(what);
+  auto entry = unanswered_.insert(unanswered_.end(), std::move(then));
+  if (std::exchange(lock.busy, true))
+    co_await from_callback(
+      [&](auto resume) { lock.waiting.emplace_back(resume); });
+
+  auto done
+    = co_await (change.is_binding ? edit_binding(change) : edit_object(change));
+  if (done)
+    finish_response(change);
+  else if (!change.is_stored)
+    log_object_change(change.verb, change.key, done);
+
+  (*entry)(done ? result<object_response>{std::move(change.response)}
+                : done.error());
+  unanswered_.erase(entry);
+  unlock(change.key);
+  co_return done;
 }
 
-/// Returns a handler that treats "not found" as a success.
-reconciler::answer reconciler::unless_gone(done_handler then) {
-  return [then = std::move(then)](const result<object_response>& x) {
-    then(x || x.error() == ec::not_found ? result<void>{} : x.error());
-  };
+/// Changes an object on behalf of its owner.
+term_task<> reconciler::run_part(pending_change part) {
+  EVENTD_ASSERT(part.plan && !part.scope);
+  return ignore_not_found(from_callback<object_response>(
+    [&](answer then) { tasks_.add(run(std::move(part), std::move(then))); }));
 }
 
-/// Calls `then` when all steps have ended, with one of their failures.
-void reconciler::submit_all(std::vector<step_ptr> all,
-                            const done_handler& then) {
-  answer_counter answers{[this, then](const result<void>& done) {
-    if (!ended_)
-      then(done);
-  }};
-  for (auto& what : all) {
-    what->then = unless_gone(answers.expect());
-    submit(std::move(what));
-  }
-  answers.close();
-}
-
-void reconciler::start(const step_ptr& what) {
-  what->is_binding ? edit_binding(what) : edit_object(what);
-}
-
-void reconciler::edit_object(const step_ptr& what) {
-  const auto* row = core_.table.find(what->key);
+/// Plans the change, stores it, and waits until it is in effect.
+term_task<> reconciler::edit_object(pending_change& change) {
+  const auto& request = change.request;
+  auto& response = change.response;
+  const auto* row = core_.table.find(change.key);
   // A user can still create a namespace that exists only implicitly.
-  if (row && row->implied && what->request.verb == object_verb::create)
+  if (row && row->implied && request.verb == object_verb::create)
     row = nullptr;
   stored_document current;
-  result<json::object> document{json::object{}};
+  auto document = document_in(row);
   if (row) {
-    what->made.body = row->object->document();
-    what->made.version = row->object->version;
-    document = parse_document(row->object->document());
     if (!document)
-      return close(what, document.error());
+      co_return document.error();
+    response.body = row->object->document();
+    response.version = row->object->version;
     current = {&*document, row->object->version};
   }
-  auto planned = plan_as_shown(*what, current);
+
+  auto planned = plan_as_shown(change, current);
   if (!planned)
-    return refuse(what, planned.error());
-  if (planned->action == edit_action::remove && what->kind == &namespace_kind
-      && what->request.name == "default")
-    return close(what, failure{ec::conflict,
-                               "the namespace default cannot be deleted; "
-                               "delete the objects in it"});
-  if (auto ok = workloads_.check(*what->kind, *planned, current); !ok)
-    return close(what, ok);
-  if (planned->created)
-    if (auto ok = check_quotas(core_, what->key, creating); !ok)
-      return close(what, ok);
-  what->made.warnings = planned->warnings;
-  what->made.created = planned->created;
-  if (what->request.dry_run) {
-    what->made.gone = planned->action == edit_action::remove;
-    what->made.body = json::serialize(planned->document);
-    return close(what, {});
+    co_return co_await refuse(change, planned.error());
+  if (auto ok = check_edit(change, *planned, current); !ok)
+    co_return ok;
+  response.warnings = planned->warnings;
+  response.created = change.is_new = planned->created;
+  if (request.dry_run) {
+    response.gone = planned->action == edit_action::remove;
+    response.body = json::serialize(planned->document);
+    co_return {};
   }
-  what->is_new = planned->created;
-  if (what->scope && !what->is_binding)
-    what->scope->add(core_, what->key, !row);
-  // The request may repeat a change that was stored but not yet in effect.
-  if (planned->action == edit_action::none)
-    return what->scope ? conclude(what) : close(what, {});
-  if (what->request.verb == object_verb::remove && row && !row->deleting
-      && what->request.dependents == propagation::orphan)
-    return orphan(what->key, string_at(*document, "metadata.uid"),
-                  [this, what, next = *planned](result<void> done) {
-                    if (!done)
-                      return close(what, done.error());
-                    carry_out(what, next);
-                  });
-  // An earlier request has marked it for deletion, but has not finished.
-  if (planned->action == edit_action::remove && row && row->deleting
-      && !has_finalizers(*document))
-    return conclude(what);
-  carry_out(what, std::move(*planned));
+  if (planned->action == edit_action::none && !change.scope)
+    co_return {};
+  if (change.scope && !change.is_binding)
+    change.scope->add(core_, change.key, !row);
+  // The request may repeat a change that is stored, but not yet in effect.
+  if (planned->action == edit_action::none
+      || (planned->action == edit_action::remove && is_due_for_removal(row)))
+    co_return co_await take_effect(change);
+
+  if (request.verb == object_verb::remove && row && !row->deleting
+      && request.dependents == propagation::orphan)
+    if (auto ok = co_await orphan(change.key, uid_in(*row->object)); !ok)
+      co_return ok;
+  if (auto ok = co_await store(change, std::move(*planned)); !ok)
+    co_return ok;
+  co_return co_await take_effect(change);
 }
 
-/// Writes the planned document, carries it out, and then answers.
-void reconciler::carry_out(const step_ptr& what, edit planned) {
+/// Adds the server's fields to the planned document, and writes it.
+term_task<> reconciler::store(pending_change& change, edit planned) {
+  EVENTD_ASSERT(!change.request.dry_run && !change.is_stored);
+  const auto& kind = *change.kind;
   auto& document = planned.document;
-  note_author(*what, document);
+  note_author(change, document);
   if (planned.created)
-    if (auto ok = prepare_new(*what->kind, document); !ok)
-      return close(what, ok.error());
-  if (auto ok = fit_members(*what->kind, document); !ok)
-    return close(what, ok.error());
+    if (auto ok = prepare_new(kind, document); !ok)
+      co_return ok;
+  if (auto ok = fit_members(kind, document); !ok)
+    co_return ok;
   auto before = object_at(document, "status");
   // `kn` sees by the old observedGeneration that something has changed.
   auto seen = number_at(before, "observedGeneration");
-  auto lags = what->kind->role == kind_role::workload && seen > 0
+  auto lags = kind.role == kind_role::workload && seen > 0
               && seen < generation_of(document) && !is_deleting(document)
               && own_url(document, core_.wiring.services).empty();
-  if (what->request.subresource != "status") {
-    auto status = status_now(*what->kind, document);
+  if (change.request.subresource != "status") {
+    auto status = status_now(kind, document);
     if (lags)
       status["observedGeneration"] = seen;
     if (!status.empty())
       document["status"] = std::move(status);
   }
-  auto now = object_at(document, "status");
+
   if (planned.created)
-    creating.insert(what->key);
-  write(what->key, document,
-        [this, what, lags, before = std::move(before),
-         now = std::move(now)](result<void> done) {
-          creating.erase(what->key);
-          if (!done) {
-            if (done.error() == ec::timeout)
-              retry_.insert(what->key); // It may have been written.
-            return close(what, done.error());
-          }
-          record_readiness(what->key, before, now);
-          note_stored(*what);
-          what->keeps_answer = lags;
-          if (!what->spare_rows.empty())
-            rewrite_soon(what->key);
-          remove_rows(std::move(what->spare_rows),
-                      [this, what](const result<void>& removed) {
-                        removed ? conclude(what) : close(what, removed);
-                      });
-        });
+    creating.insert(change.key);
+  auto written = co_await write(change.key, document);
+  creating.erase(change.key);
+  if (!written) {
+    if (written.error() == ec::timeout)
+      retry_.insert(change.key); // It may have been written.
+    co_return written;
+  }
+
+  change.is_stored = true;
+  log_object_change(change.verb, change.key, written);
+  record_readiness(change.key, before, object_at(document, "status"));
+  note_stored(change);
+  change.keeps_answer = lags;
+  if (!change.spare_rows.empty())
+    rewrite_soon(change.key);
+  co_return co_await remove_rows(std::move(change.spare_rows));
 }
 
 /// If the object is gone, the answer keeps its last stored form.
-void reconciler::note_stored(step& what) const {
-  const auto* row = core_.table.find(what.key);
-  what.made.gone = !row || row->implied;
-  if (what.made.gone || what.is_binding)
+void reconciler::note_stored(pending_change& change) const {
+  const auto* row = core_.table.find(change.key);
+  change.response.gone = !row || row->implied;
+  if (change.response.gone || change.is_binding)
     return;
-  what.made.body = queues_.shown(row->object)->document();
-  what.made.version = row->object->version;
+  change.response.body = queues_.shown(row->object)->document();
+  change.response.version = row->object->version;
 }
 
-/// Answers a change, and starts the next change of the same object.
-void reconciler::close(const step_ptr& what, result<void> done) {
-  if (done && !what->request.dry_run && !what->keeps_answer)
-    note_stored(*what);
-  const auto& request = what->request;
+/// Adds the object and the warnings to the response of a successful change.
+void reconciler::finish_response(pending_change& change) {
+  const auto& kind = *change.kind;
+  const auto& request = change.request;
+  auto& response = change.response;
+  if (!request.dry_run && !change.keeps_answer)
+    note_stored(change);
   auto is_written = !request.body.empty() && request.subresource.empty()
-                    && request.verb != object_verb::remove && !what->is_binding;
-  if (done && is_written && what->kind->read_log)
-    warn_of_engine(what->made);
-  if (done && is_written && !request.dry_run && has_revisions(*what->kind))
-    workloads_.warn(*what->kind, what->made);
-  if (done && what->kind == &resource_quota_kind
-      && what->request.verb != object_verb::remove)
-    if (auto quota = parse_document(what->made.body))
+                    && request.verb != object_verb::remove
+                    && !change.is_binding;
+  if (is_written && kind.read_log)
+    warn_of_engine(response);
+  if (is_written && !request.dry_run && has_revisions(kind))
+    workloads_.warn(kind, response);
+  if (&kind == &resource_quota_kind && request.verb != object_verb::remove)
+    if (auto quota = parse_document(response.body))
       for (auto& x : quota_warnings(*quota))
-        what->made.warnings.push_back(std::move(x));
-  if (done && what->kind == &knative_service_kind && !request.dry_run
-      && (what->keeps_answer || what->made.created))
-    rewrites_[what->key] = ticks + ticks_a_second;
-  if (open_.erase(what->number) != 0)
-    what->then(done ? result<object_response>{std::move(what->made)}
-                    : done.error());
-  finish(what->key);
+        response.warnings.push_back(std::move(x));
+  if (kind.repeats_writes && !request.dry_run
+      && (change.keeps_answer || response.created))
+    rewrites_[change.key] = ticks + ticks_a_second;
 }
 
-void reconciler::finish(const std::string& key) {
-  auto place = work_.find(key);
-  if (place == work_.end())
-    return;
-  auto& x = place->second;
-  if (!x.waiting.empty()) {
-    auto next = std::move(x.waiting.front());
-    x.waiting.pop_front();
-    start(next);
-    return;
+/// Passes the lock of an object to the next change, or releases it.
+void reconciler::unlock(const std::string& key) {
+  auto found = work_.find(key);
+  EVENTD_ASSERT(found != work_.end() && found->second.busy);
+  auto& lock = found->second;
+  if (!lock.waiting.empty()) {
+    auto resume = std::move(lock.waiting.front());
+    lock.waiting.pop_front();
+    return resume({}); // `resource_queue_max` limits this recursion.
   }
-  x.busy = false;
-  if (std::exchange(x.stale, false))
+  lock.busy = false;
+  if (std::exchange(lock.stale, false))
     dirty_.insert(key);
   auto exists = core_.table.find(key) != nullptr;
   if (!exists)
     starting.erase(key); // Its creation may have failed.
-  if (!x.problem || !exists)
-    work_.erase(place);
+  if (!lock.problem || !exists)
+    work_.erase(found);
   pump();
 }
 
 // -- preparing a change -------------------------------------------------------
 
+/// Validates a request, and fills in `change` from it.
+result<void> reconciler::read_request(object_request request,
+                                      pending_change& change) {
+  auto kind = find_kind(request.group, request.version, request.plural);
+  if (!kind)
+    return kind.error();
+  if (auto ok = core_.wiring.members.all_speak((*kind)->since); !ok)
+    return ok;
+  change.kind = *kind;
+  auto may_create = !request.subresource.empty()
+                    && request.subresource == change.kind->create_subresource;
+  if (may_create)
+    request.subresource.clear();
+  change.uid = core_.wiring.new_uid();
+  auto wanted = prepare(**kind, std::move(request), change.uid);
+  if (!wanted)
+    return wanted.error();
+  change.key = change.kind->key(wanted->namespace_name, wanted->name);
+  if (change.kind->is_derived && !may_create
+      && wanted->verb != object_verb::remove) {
+    if (wanted->subresource.empty()
+        || wanted->subresource != change.kind->node_subresource)
+      return is_not_written(**kind);
+    // It has no scope, because no node acts on it.
+    change.plan = [this, kind = *kind,
+                   body = wanted->body](const stored_document& current) {
+      return plan_derived(core_.table, *kind, parse_document(body), current);
+    };
+  } else {
+    change.is_binding = binding_verb_of(*wanted).has_value();
+    // Each node routes by the bindings, and no actor depends on them.
+    change.scope.emplace().everywhere = change.is_binding;
+  }
+  change.request = std::move(*wanted);
+  return {};
+}
+
+result<edit> reconciler::plan_edit(const pending_change& change,
+                                   const stored_document& current) const {
+  if (change.plan)
+    return change.plan(current);
+  default_source defaults{core_.table, core_.wiring.parse_yaml};
+  // An older leader would refuse a manifest that lacks what was filled in.
+  auto fills
+    = defaults.parse_yaml && core_.wiring.members.all_speak(engines_protocol);
+  return plan(*change.kind, change.request, current, change.uid, core_.now(),
+              fills ? &defaults : nullptr);
+}
+
+result<void> reconciler::check_edit(const pending_change& change,
+                                    const edit& planned,
+                                    const stored_document& current) const {
+  if (planned.action == edit_action::remove && change.kind->admit_removal)
+    if (auto ok = change.kind->admit_removal(change.request.name); !ok)
+      return ok;
+  if (auto ok = workloads_.check(*change.kind, planned, current); !ok)
+    return ok;
+  return planned.created ? check_quotas(core_, change.key, creating)
+                         : result<void>{};
+}
+
 /// An object may adopt a topic only while an administrator has named it, and is
 /// started only while the author of its template may run programs.
-void reconciler::note_author(const step& what, json::object& document) const {
-  if (has_revisions(*what.kind)) {
-    auto stored = document_in(core_.table.find(what.key));
-    note_template(*what.kind, document, stored ? &*stored : nullptr,
+void reconciler::note_author(const pending_change& change,
+                             json::object& document) const {
+  if (has_revisions(*change.kind)) {
+    auto stored = document_in(core_.table.find(change.key));
+    note_template(*change.kind, document, stored ? &*stored : nullptr,
                   !core_.wiring.members.all_speak(workloads_protocol)
                     ? template_author::node_too_old
-                  : what.request.may_run_programs
+                  : change.request.may_run_programs
                     ? template_author::allowed
                     : template_author::lacks_right,
                   core_.histories());
   }
-  if (!what.kind->read_log && !what.kind->read_flow)
+  if (!change.kind->read_log && !change.kind->read_flow)
     return;
   auto names_in = [](const json::object& x) {
     return json::array{
       annotation_of(x, "kafka.eventing.knative.dev/external.topic"),
       object_at(x, "spec.stream"), object_at(x, "spec.channelTemplate")};
   };
-  auto old = document_in(core_.table.find(what.key));
+  auto old = document_in(core_.table.find(change.key));
   if (old && names_in(*old) == names_in(document))
     return;
   // The stored topic may be one that somebody else has named before.
   auto is_pending = find_path(document, "status.eventd.topic")
                     && !is_true_at(document, "status.eventd.opened");
-  auto has_engine = what.kind->read_flow
+  auto has_engine = change.kind->read_flow
                       ? has_engine_template(document)
                       : !old || !find_path(document, "status.eventd.id")
                           || find_path(document, "status.eventd.engine");
-  set_by_administrator(document, what.request.is_by_administrator && has_engine
-                                   && !is_pending);
+  set_by_administrator(document, change.request.is_by_administrator
+                                   && has_engine && !is_pending);
 }
 
 /// Checks that a new object may be created, and lets its runner fill it in.
@@ -504,7 +559,7 @@ result<void> reconciler::prepare_new(const resource_kind& kind,
 /// Refuses or removes the fields that an older member would lose.
 result<void> reconciler::fit_members(const resource_kind& kind,
                                      json::object& document) const {
-  if (&kind == &knative_service_kind)
+  if (kind.splits_traffic)
     if (auto ok = workloads_.check_traffic(document); !ok)
       return ok;
   if (&kind == &queue_kind
@@ -544,58 +599,54 @@ result<void> reconciler::fit_members(const resource_kind& kind,
 
 /// A client that repeats a create or a delete takes "exists already" and "not
 /// found" for a success, so these answers wait as the first one would have.
-void reconciler::refuse(const step_ptr& what, const failure& why) {
-  what->is_new = why == ec::already_exists;
+term_task<> reconciler::refuse(pending_change& change, failure why) {
+  change.is_new = why == ec::already_exists;
   auto is_gone
-    = why == ec::not_found && what->request.verb == object_verb::remove;
-  if (!what->scope || what->request.dry_run || !(what->is_new || is_gone))
-    return close(what, why);
-  what->outcome = why;
+    = why == ec::not_found && change.request.verb == object_verb::remove;
+  if (!change.scope || change.request.dry_run || !(change.is_new || is_gone))
+    co_return why;
   // The object is gone, so nobody knows which node it was bound to.
-  const auto* its_runner = core_.runner_of(*what->kind);
-  what->scope->everywhere = is_gone && its_runner && its_runner->can_bind();
-  conclude(what);
+  const auto* its_runner = core_.runner_of(*change.kind);
+  change.scope->everywhere = is_gone && its_runner && its_runner->can_bind();
+  auto done = co_await take_effect(change);
+  co_return done ? why : done.error();
 }
 
-/// Carries out the stored object, and answers once the nodes have confirmed it.
-void reconciler::conclude(const step_ptr& what) {
-  if (what->is_binding)
-    return answer_when_confirmed(what);
-  complete(what->key, [this, what] {
-    if (!what->scope)
-      return close(what, {});
-    if (auto why = work_[what->key].problem; why && is_temporary(*why))
-      return conclude_later(what, *why);
-    if (removes_a_part(what->key))
-      return conclude_later(what, {ec::timeout, "a part is being removed"});
-    if (auto* its_runner = core_.runner_of(*what->kind);
-        its_runner && its_runner->is_waiting(what->key)
-        && ticks + ticks_a_second < what->end_tick)
-      return unconfirmed_.push_back(what);
-    if (what->on_stored)
-      what->on_stored();
-    what->scope->add(core_, what->key, what->is_new);
-    answer_when_confirmed(what);
-  });
-}
-
-void reconciler::answer_when_confirmed(const step_ptr& what) {
-  confirm(*what, [this, what](const result<void>& done) {
+/// Retries at each tick until the change is in effect, or times out.
+term_task<> reconciler::take_effect(pending_change& change) {
+  for (;;) {
+    auto done = co_await try_effect(change);
     if (done)
-      close(what, what->outcome);
-    else
-      conclude_later(what, done.error());
-  });
+      co_return {};
+    if (ticks >= change.end_tick)
+      co_return failure{ec::timeout,
+                        "the change is stored, but not in effect yet; "
+                        "repeat the request to wait for that ("
+                          + done.error().detail + ")"};
+    co_await from_callback(
+      [this](auto resume) { unconfirmed_.emplace_back(resume); });
+  }
 }
 
-void reconciler::conclude_later(const step_ptr& what, const failure& why) {
-  if (ticks < what->end_tick)
-    unconfirmed_.push_back(what);
-  else
-    close(what,
-          failure{ec::timeout, "the change is stored, but not in effect yet; "
-                               "repeat the request to wait for that ("
-                                 + why.detail + ")"});
+/// Reconciles the stored object, and asks the nodes to confirm it.
+term_task<> reconciler::try_effect(pending_change& change) {
+  if (change.is_binding)
+    co_return co_await confirm(change);
+  co_await reconcile(change.key);
+  if (!change.scope)
+    co_return {};
+  if (auto why = work_[change.key].problem; why && is_temporary(*why))
+    co_return *why;
+  if (removes_a_part(change.key))
+    co_return failure{ec::timeout, "a part is being removed"};
+  if (auto* its_runner = core_.runner_of(*change.kind);
+      its_runner && its_runner->is_waiting(change.key)
+      && ticks + ticks_a_second < change.end_tick)
+    co_return failure{ec::timeout}; // There is time for another attempt.
+  if (change.on_stored)
+    change.on_stored();
+  change.scope->add(core_, change.key, change.is_new);
+  co_return co_await confirm(change);
 }
 
 /// A flow does not wait for the removal of its spare parts, but its answer
@@ -611,80 +662,71 @@ bool reconciler::removes_a_part(const std::string& key) const {
                              });
 }
 
-void reconciler::confirm(const step& what, const done_handler& then) {
-  answer_counter answers{then};
-  const auto& map = *core_.wiring.map;
-  const auto* its_runner = core_.runner_of(*what.kind);
-  for (auto shard : what.scope->shards) {
-    auto uids = its_runner ? its_runner->awaited_uids(what.key, shard)
-                           : std::vector<std::string>{};
-    uids.resize(std::max<size_t>(uids.size(), 1));
-    auto ask = [this, &map, shard, uids, node = map.owner(shard),
-                done = answers.expect()](const result<void>& fenced) {
-      if (node == 0 || node != map.owner(shard))
-        return done(failure{ec::not_leader, "the leader of shard "
-                                              + std::to_string(shard.value)
-                                              + " cannot be reached"});
-      if (!fenced)
-        return done(fenced);
-      answer_counter reached{done};
-      for (const auto& uid : uids)
-        reach(node, uid, reached.expect());
-      reached.close();
-    };
-    // Even a new policy changes what is running.
-    if (what.is_new && what.kind != &queue_policy_kind)
-      ask({});
-    else
-      fence(shard, ask);
-  }
-  if (what.scope->everywhere)
+term_task<> reconciler::confirm(const pending_change& change) {
+  EVENTD_ASSERT(change.scope.has_value());
+  task_group answers;
+  for (auto shard : change.scope->shards)
+    answers.add(confirm_shard(change, shard));
+  if (change.scope->everywhere)
     for (auto node : core_.reachable()) {
       // This node routes by a binding as soon as it has applied it.
-      if (!what.is_binding || node != map.self())
-        reach(node, std::nullopt, answers.expect());
+      if (!change.is_binding || node != core_.wiring.map->self())
+        answers.add(reach(node, std::nullopt));
       for (auto other : core_.wiring.members.away())
-        check_is_down(other, node, answers.expect());
+        answers.add(check_is_down(other, node));
     }
-  answers.close();
+  co_return co_await answers.join();
+}
+
+term_task<> reconciler::confirm_shard(const pending_change& change,
+                                      shard_id shard) {
+  const auto* its_runner = core_.runner_of(*change.kind);
+  auto uids = its_runner ? its_runner->awaited_uids(change.key, shard)
+                         : std::vector<std::string>{};
+  uids.resize(std::max<size_t>(uids.size(), 1));
+  auto node = core_.wiring.map->owner(shard);
+  result<void> fenced;
+  if (!change.is_new || change.kind->configures_others)
+    fenced = co_await fence(shard);
+  if (node == 0 || node != core_.wiring.map->owner(shard))
+    co_return failure{ec::not_leader, "the leader of shard "
+                                        + std::to_string(shard.value)
+                                        + " cannot be reached"};
+  if (!fenced)
+    co_return fenced;
+  task_group answers;
+  for (const auto& uid : uids)
+    answers.add(reach(node, uid));
+  co_return co_await answers.join();
 }
 
 /// Makes later leaders of a shard wait for this version: see `objects_cursor`.
-void reconciler::fence(shard_id shard, const done_handler& then) {
+term_task<> reconciler::fence(shard_id shard) {
   auto version = core_.table.version();
   if (shard == shard_id{0} || fences_[shard] >= version
       || shard.value >= core_.replicas.size()
       || !core_.wiring.members.all_speak(sources_protocol))
-    return then({});
-  auto fenced = [this, shard, version, then](const result<void>& done) {
-    if (done)
-      fences_[shard] = version;
-    then(done);
-  };
-  core_.command(core_.replicas[shard.value], effect_patience,
-                core_.in_term<const result<void>&>(fenced), atom::commit_v,
-                cursor_commit{objects_cursor, storage::no_channel,
-                              std::to_string(version), true});
+    co_return {};
+  cursor_commit commit{objects_cursor, storage::no_channel,
+                       std::to_string(version), true};
+  auto done = co_await core_.request(core_.replicas[shard.value],
+                                     confirm_timeout, atom::commit_v, commit);
+  if (done)
+    fences_[shard] = version;
+  co_return done;
 }
 
 /// Waits until a node acts on all objects as they are stored now.
 /// @param uid the subscription to wait for; may be empty. Without a value, it
 ///   waits for the node's rights instead of its runners
-void reconciler::reach(uint64_t node, const std::optional<std::string>& uid,
-                       const done_handler& then) {
-  auto done = core_.in_term<raft_index>([then](raft_index) { then({}); });
-  auto fail
-    = core_.in_term<const caf::error&>([then, node](const caf::error& why) {
-        then(unconfirmed_by(node, from_caf(why).detail));
-      });
-  auto ask = [&](auto... what) {
-    core_.ask(node, call_target::controller, effect_patience, done, fail,
-              what...);
+term_task<> reconciler::reach(uint64_t node, std::optional<std::string> uid) {
+  auto ask = [&](auto... message) {
+    return ask_controller<raft_index>(core_, node, message...);
   };
   if (!core_.speaks(node, filters_protocol))
-    return then({}); // There is no message to ask it with.
+    co_return {}; // There is no message to ask it with.
   if (!core_.speaks(node, effects_protocol))
-    return ask(atom::confirm_v);
+    co_return without_value(co_await ask(atom::confirm_v));
   // A follower learns of a commit with the next entry. This request makes one,
   // so that it need not wait for the next heartbeat.
   if (node != core_.wiring.map->self())
@@ -692,30 +734,20 @@ void reconciler::reach(uint64_t node, const std::optional<std::string>& uid,
       .then([](raft_index) {}, [](const caf::error&) {});
   raft_index version{core_.table.version()};
   if (uid)
-    ask(atom::await_v, version, *uid);
-  else
-    ask(atom::await_v, version);
+    co_return without_value(co_await ask(atom::await_v, version, *uid));
+  co_return without_value(co_await ask(atom::await_v, version));
 }
 
 /// A node that nobody can reach serves no callers, so it need not confirm. If
 /// `witness` can reach it, it is still working with its old objects.
-void reconciler::check_is_down(uint64_t node, uint64_t witness,
-                               const done_handler& then) {
+term_task<> reconciler::check_is_down(uint64_t node, uint64_t witness) {
   if (!core_.speaks(witness, effects_protocol))
-    return then({});
-  auto judge = [then, node](bool is_connected) {
-    if (is_connected)
-      then(unconfirmed_by(node, "it runs, but the link to it is down"));
-    else
-      then({});
-  };
-  core_.ask(
-    witness, call_target::controller, effect_patience,
-    core_.in_term<bool>(judge),
-    core_.in_term<const caf::error&>([then, witness](const caf::error& why) {
-      then(unconfirmed_by(witness, from_caf(why).detail));
-    }),
-    atom::probe_v, node);
+    co_return {};
+  auto is_connected
+    = co_await ask_controller<bool>(core_, witness, atom::probe_v, node);
+  if (is_connected.has_value() && *is_connected)
+    co_return unconfirmed_by(node, "it runs, but the link to it is down");
+  co_return without_value(is_connected);
 }
 
 // -- when ---------------------------------------------------------------------
@@ -735,6 +767,7 @@ void reconciler::begin() {
 }
 
 void reconciler::changed(const stored_object& x, const table_row& before) {
+  log_ready_change(before.object.get(), x);
   workloads_.changed(x, before);
   if (!core_.table.find(x.key)) {
     starting.erase(x.key);
@@ -765,26 +798,19 @@ void reconciler::mark(const std::string& key) {
 }
 
 void reconciler::pump() {
-  // Work that ends at once comes back here through `finish`. Without this
+  // Work that ends at once comes back here through `unlock`. Without this
   // guard, the stack would grow with the number of objects.
   if (std::exchange(pumping_, true))
     return;
-  while (!dirty_.empty() && completing_ < limits::reconciles_inflight_max) {
+  while (!dirty_.empty() && reconciling_ < limits::reconciles_inflight_max) {
     auto key = *dirty_.begin();
     dirty_.erase(dirty_.begin());
     if (!core_.table.find(key))
       continue;
-    auto& x = work_[key];
-    if (x.busy) {
-      x.stale = true;
-      continue;
-    }
-    x.busy = true;
-    ++completing_;
-    complete(key, [this, key] {
-      --completing_;
-      finish(key);
-    });
+    if (auto& lock = work_[key]; std::exchange(lock.busy, true))
+      lock.stale = true;
+    else
+      tasks_.add(reconcile_marked(std::move(key)));
   }
   pumping_ = false;
 }
@@ -801,19 +827,19 @@ void reconciler::tick() {
     = std::ranges::any_of(starting, [](const auto& x) { return x.second > 0; });
   if (slow || hurries)
     poll();
-  for (const auto& what : std::exchange(unconfirmed_, {}))
-    conclude(what);
+  for (const auto& resume : std::exchange(unconfirmed_, {}))
+    resume({});
   if (slow && !after_upgrade_.empty()
       && core_.wiring.members.all_speak(revisions_protocol))
     retry_.merge(std::exchange(after_upgrade_, {}));
   if (slow)
     for (const auto& key : std::exchange(retry_, {}))
       mark(key);
-  sweep_rows();
+  if (!sweeping_)
+    tasks_.add(sweep_rows());
   if (ticks % (60 * ticks_a_second) == 0 && knows_time(core_.wiring.map.get()))
     for (const auto& key : events_.outdated(core_.table, core_.now()))
-      core_.propose(shard_id{0}, storage::remove_resource{key},
-                    [](const result<void>&) {});
+      tasks_.add(core_.propose(shard_id{0}, storage::remove_resource{key}));
   pump();
 }
 
@@ -834,54 +860,66 @@ void reconciler::fail(const std::string& key, const failure& why) {
   retry_.insert(key);
 }
 
-// -- completing ---------------------------------------------------------------
+// -- reconciling --------------------------------------------------------------
 
-void reconciler::complete(const std::string& key, next_step then) {
-  work_[key].problem.reset();
+term_task<> reconciler::reconcile_marked(std::string key) {
+  EVENTD_ASSERT(reconciling_ < limits::reconciles_inflight_max);
+  ++reconciling_;
+  co_await reconcile(key);
+  --reconciling_;
+  unlock(key);
+  co_return {};
+}
+
+/// Carries out what a stored object asks for, and updates its status.
+term_task<> reconciler::reconcile(const std::string& key) {
+  auto& lock = work_[key];
+  EVENTD_ASSERT(lock.busy);
+  lock.problem.reset();
   const auto* row = core_.table.find(key);
-  if (!row || !row->object->kind || row->implied) {
-    then();
-    return;
+  auto document = document_in(row);
+  if (!row || !row->object->kind || row->implied || !document)
+    co_return {};
+  if (row->deleting) {
+    if (has_finalizers(*document))
+      co_return co_await advance(key, *document);
+    if (auto ok = co_await tear_down(key); !ok)
+      fail(key, ok.error());
+    co_return {};
   }
-  auto document = parse_document(row->object->document());
   const auto& kind = *row->object->kind;
-  auto is_live = document && !row->deleting;
-  if (is_live
-      && (is_stray_type(core_.table, kind, *document)
-          || is_stray_replay(core_.table, kind, *document)
-          || is_stray(core_.table, kind, *document)))
-    remove_for(key, {key}); // It begins when this step has ended.
-  if (row->deleting && document && !has_finalizers(*document))
-    tear_down(key, std::move(then));
-  else if (is_live && kind.read_flow)
-    build_flow(key, std::move(*document), std::move(then));
-  else if (is_live && kind_of_revisions(kind))
-    derive_objects(key, *document, std::move(then));
-  else if (!document || !advance(*row, *document, then))
-    settle(key, std::move(then));
+  if (is_stray_type(core_.table, kind, *document)
+      || lacks_owner_or_channel(core_.table, kind, *document)
+      || is_stray(core_.table, kind, *document))
+    tasks_.add(remove_for(key, {key})); // It begins once `key` is unlocked.
+  if (kind.read_flow)
+    co_return co_await build_flow(key, *document);
+  if (kind_of_revisions(kind))
+    co_return co_await derive_objects(key, *document);
+  co_return co_await advance(key, *document);
 }
 
 /// Lets the runner take its next step, if it has one, and stores the outcome.
-bool reconciler::advance(const table_row& row, const json::object& document,
-                         const next_step& then) {
-  const auto* kind = row.object->kind;
-  auto* its_runner = core_.runner_of(*kind);
-  auto store
-    = [this, kind, key = row.object->key, then](result<json::object> next) {
-        if (!next) {
-          fail(key, next.error());
-          return settle(key, then);
-        }
-        auto status = status_now(*kind, *next);
-        record_readiness(key, object_at(*next, "status"), status);
-        (*next)["status"] = std::move(status);
-        write(key, *next, [this, key, then](result<void> written) {
-          if (!written)
-            fail(key, written.error());
-          then();
-        });
-      };
-  return its_runner && its_runner->advance(row, document, store);
+term_task<> reconciler::advance(const std::string& key,
+                                const json::object& document) {
+  const auto* row = core_.table.find(key);
+  EVENTD_ASSERT(row);
+  const auto& kind = *row->object->kind;
+  auto* its_runner = core_.runner_of(kind);
+  if (!its_runner)
+    co_return co_await update_status(key);
+  auto step = co_await its_runner->advance(*row, document);
+  if (!step)
+    fail(key, step.error());
+  if (!step || !step->has_value())
+    co_return co_await update_status(key);
+  auto& next = **step;
+  auto status = status_now(kind, next);
+  record_readiness(key, object_at(next, "status"), status);
+  next["status"] = std::move(status);
+  if (auto ok = co_await write(key, next); !ok)
+    fail(key, ok.error());
+  co_return {};
 }
 
 /// Returns the status that the object should have now.
@@ -916,13 +954,11 @@ json::object reconciler::status_now(const resource_kind& kind,
 }
 
 /// Writes the status if it differs from the stored one.
-void reconciler::settle(const std::string& key, next_step then) {
+term_task<> reconciler::update_status(const std::string& key) {
   const auto* row = core_.table.find(key);
   auto document = document_in(row);
-  if (!row || !document) {
-    then();
-    return;
-  }
+  if (!row || !document)
+    co_return {};
   const auto& kind = *row->object->kind;
   auto status = status_now(kind, *document);
   auto rewrite = rewrites_.find(key);
@@ -930,75 +966,72 @@ void reconciler::settle(const std::string& key, next_step then) {
   if (is_due)
     rewrites_.erase(rewrite);
   auto repeats = is_due
-                 && (&kind != &knative_service_kind
+                 && (!kind.repeats_writes
                      || own_url(*document, core_.wiring.services).empty());
-  if (status.empty()
-      || (object_at(*document, "status") == status && !repeats)) {
-    then();
-    return;
-  }
+  if (status.empty() || (object_at(*document, "status") == status && !repeats))
+    co_return {};
   // The object is starting, so its status is about to change again.
   if (auto found = starting.find(key);
-      found != starting.end() && found->second > 0) {
-    then();
-    return;
-  }
+      found != starting.end() && found->second > 0)
+    co_return {};
   record_readiness(key, object_at(*document, "status"), status);
   (*document)["status"] = std::move(status);
-  write(key, *document, [this, key, then](result<void> done) {
-    if (!done)
-      retry_.insert(key);
-    then();
-  });
+  if (auto ok = co_await write(key, *document); !ok)
+    retry_.insert(key);
+  co_return {};
 }
 
 // -- bindings -----------------------------------------------------------------
 
-void reconciler::edit_binding(const step_ptr& what) {
-  auto to = queues_.target_at(what->key);
+term_task<> reconciler::edit_binding(pending_change& change) {
+  auto to = queues_.target_at(change.key);
   if (!to)
-    return close(what, {}); // As if it had gone just after the change.
+    co_return {}; // As if it had gone just after the change.
   auto writes = queues_.rows().plan(
-    *to, what->request,
+    *to, change.request,
     core_.wiring.members.all_speak(binding_rows_protocol).has_value());
   if (!writes)
-    return close(what, writes.error());
+    co_return writes.error();
   if (writes->patch) {
-    what->request = std::move(*writes->patch);
-    what->spare_rows = std::move(writes->spare_rows);
-    return edit_object(what);
+    change.request = std::move(*writes->patch);
+    change.spare_rows = std::move(writes->spare_rows);
+    co_return co_await edit_object(change);
   }
   if (writes->new_row.empty() && writes->spare_rows.empty())
-    return conclude(what);
+    co_return co_await take_effect(change);
   // Its status may name the missing exchange of a row that now goes.
-  auto is_news
-    = queues_.rows().are_shown(*to) || core_.table.find(what->key)->not_ready;
-  auto then = [this, what, to, is_news](const result<void>& done) {
-    // Without rows, only a new version makes an older list conflict.
-    if (queues_.rows().count_of(*to) == 0)
-      rewrite_now(what->key);
-    else if (is_news || queues_.rows().are_shown(*to))
-      rewrite_soon(what->key);
-    done ? conclude(what) : close(what, done);
-  };
+  auto was_visible
+    = queues_.rows().are_shown(*to) || core_.table.find(change.key)->not_ready;
+  result<void> done;
   if (writes->new_row.empty())
-    return remove_rows(std::move(writes->spare_rows), then);
-  core_.propose(shard_id{0},
-                storage::put_resource{writes->new_row, what->request.body, 0},
-                then);
+    done = co_await remove_rows(std::move(writes->spare_rows));
+  else
+    done = co_await core_.propose(
+      shard_id{0},
+      storage::put_resource{writes->new_row, change.request.body, 0});
+  // Without rows, only a new version makes an older list conflict.
+  if (queues_.rows().count_of(*to) == 0)
+    rewrite_now(change.key);
+  else if (was_visible || queues_.rows().are_shown(*to))
+    rewrite_soon(change.key);
+  if (!done)
+    co_return done;
+  change.is_stored = true;
+  log_object_change(change.verb, change.key, done);
+  co_return co_await take_effect(change);
 }
 
 /// Users edit a queue or exchange as they see it: with its rows in the list of
 /// bindings.
-result<edit> reconciler::plan_as_shown(step& what,
+result<edit> reconciler::plan_as_shown(pending_change& change,
                                        const stored_document& current) {
-  if (!current.document || what.is_binding
-      || what.request.verb == object_verb::remove)
-    return what.plan(current);
+  if (!current.document || change.is_binding
+      || change.request.verb == object_verb::remove)
+    return plan_edit(change, current);
   auto& rows = queues_.rows();
-  auto target = queues_.target_at(what.key);
+  auto target = queues_.target_at(change.key);
   if (!target || !rows.are_shown(*target)) {
-    auto planned = what.plan(current);
+    auto planned = plan_edit(change, current);
     // A Channel that becomes an exchange again has the same uid.
     if (planned
         && rows.has_orphans(string_at(*current.document, "metadata.uid"))
@@ -1013,36 +1046,35 @@ result<edit> reconciler::plan_as_shown(step& what,
     return planned;
   }
   auto shown = parse_document(queues_.shown(target->object)->document());
-  auto planned = shown ? what.plan({&*shown, current.version}) : shown.error();
-  if (!planned || planned->action != edit_action::put || what.request.dry_run)
+  auto planned
+    = shown ? plan_edit(change, {&*shown, current.version}) : shown.error();
+  if (!planned || planned->action != edit_action::put || change.request.dry_run)
     return planned;
   auto is_queue = target->queue.has_value();
-  if (rows.are_newer_than(*target) && names_a_version(what.request)
+  if (rows.are_newer_than(*target) && names_a_version(change.request)
       && binding_list_in(*shown, is_queue)
            != binding_list_in(planned->document, is_queue)) {
-    rewrite_now(what.key);
-    return failure{ec::conflict, "the bindings of '" + what.request.name
+    rewrite_now(change.key);
+    return failure{ec::conflict, "the bindings of '" + change.request.name
                                    + "' have just changed; read it again"};
   }
-  what.spare_rows = rows.take_out(*target, planned->document);
+  change.spare_rows = rows.take_out(*target, planned->document);
   return planned;
 }
 
 /// It stops after a batch with a failure.
-void reconciler::remove_rows(std::vector<std::string> keys,
-                             const done_handler& then) {
-  if (keys.empty())
-    return then({});
-  auto rest = std::make_shared<std::vector<std::string>>(std::move(keys));
-  answer_counter answers{[this, rest, then](const result<void>& done) {
-    done ? remove_rows(std::move(*rest), then) : then(done);
-  }};
-  for (size_t i = 0; i < row_removals_max && !rest->empty(); ++i) {
-    core_.propose(shard_id{0}, storage::remove_resource{rest->back()},
-                  answers.expect());
-    rest->pop_back();
+term_task<> reconciler::remove_rows(std::vector<std::string> keys) {
+  while (!keys.empty()) {
+    task_group batch;
+    for (size_t i = 0; i < row_removals_max && !keys.empty(); ++i) {
+      batch.add(
+        core_.propose(shard_id{0}, storage::remove_resource{keys.back()}));
+      keys.pop_back();
+    }
+    if (auto ok = co_await batch.join(); !ok)
+      co_return ok;
   }
-  answers.close();
+  co_return {};
 }
 
 void reconciler::rewrite_now(const std::string& key) {
@@ -1055,107 +1087,94 @@ void reconciler::rewrite_soon(const std::string& key) {
 }
 
 /// After a failure, the next tick tries again.
-void reconciler::sweep_rows() {
-  if (sweeping_ || core_.table.is_reloading())
-    return;
-  auto keys = queues_.rows().orphans(row_removals_max);
-  sweeping_ = !keys.empty();
-  if (sweeping_)
-    remove_rows(std::move(keys), [this](const result<void>& done) {
-      sweeping_ = false;
-      if (done)
-        sweep_rows();
-    });
+term_task<> reconciler::sweep_rows() {
+  sweeping_ = true;
+  result<void> done;
+  while (done && !core_.table.is_reloading()) {
+    auto keys = queues_.rows().orphans(row_removals_max);
+    if (keys.empty())
+      break;
+    done = co_await remove_rows(std::move(keys));
+  }
+  sweeping_ = false;
+  co_return done;
 }
 
 // -- flows --------------------------------------------------------------------
 
 /// Writes the Channels first, and then the Subscriptions. Spare parts go last,
 /// when nothing sends to them any more.
-void reconciler::build_flow(const std::string& key, json::object document,
-                            next_step then) {
-  const auto* kind = core_.table.find(key)->object->kind;
-  auto flow = std::make_shared<const json::object>(std::move(document));
-  auto end = [this, key, then](const result<void>& done) {
-    if (!done)
-      fail(key, done.error());
-    settle(key, then);
+term_task<> reconciler::build_flow(const std::string& key,
+                                   const json::object& flow) {
+  const auto& kind = *core_.table.find(key)->object->kind;
+  auto done = co_await write_parts(kind, flow, true);
+  // No Subscription may read or fill somebody else's Channel.
+  auto is_lacking = [&](const flow_part& x) {
+    return x.kind->read_log
+           && state_of_part(core_.table, flow, x).phase != part_phase::done;
   };
-  auto clear_up = [this, key, kind, flow, end](const result<void>& done) {
+  if (done && std::ranges::none_of(kind.read_flow(flow), is_lacking)) {
+    done = co_await write_parts(kind, flow, false);
     if (done)
-      remove_for(key, spare_parts(core_.table, *kind, *flow));
-    end(done);
-  };
-  auto connect = [this, kind, flow, end, clear_up](const result<void>& done) {
-    // No Subscription may read or fill somebody else's Channel.
-    auto is_lacking = [&](const flow_part& x) {
-      return x.kind->read_log
-             && state_of_part(core_.table, *flow, x).phase != part_phase::done;
-    };
-    if (!done || std::ranges::any_of(kind->read_flow(*flow), is_lacking))
-      return end(done);
-    submit_all(due_parts(*kind, flow, false), clear_up);
-  };
-  submit_all(due_parts(*kind, flow, true), connect);
+      tasks_.add(remove_for(key, spare_parts(core_.table, kind, flow)));
+  }
+  if (!done)
+    fail(key, done.error());
+  co_return co_await update_status(key);
 }
 
-/// Returns the changes that the Channels need, or else the Subscriptions.
-std::vector<reconciler::step_ptr>
-reconciler::due_parts(const resource_kind& kind,
-                      std::shared_ptr<const json::object> flow, bool of_logs) {
-  std::vector<step_ptr> made;
-  for (auto& x : kind.read_flow(*flow)) {
-    if ((x.kind->read_log != nullptr) != of_logs
-        || state_of_part(core_.table, *flow, x).phase != part_phase::due)
+/// Writes the Channels that are out of date, or else the Subscriptions.
+term_task<> reconciler::write_parts(const resource_kind& kind,
+                                    const json::object& flow, bool of_logs) {
+  auto space = string_at(flow, "metadata.namespace");
+  task_group writes;
+  for (auto& part : kind.read_flow(flow)) {
+    if ((part.kind->read_log != nullptr) != of_logs
+        || state_of_part(core_.table, flow, part).phase != part_phase::due)
       continue;
     // An older leader would try to remove it, and the flow would not be ready.
     if (!core_.wiring.members.all_speak(engines_protocol))
-      x.spec.erase("channelTemplate");
-    auto what = std::make_shared<step>();
-    what->kind = x.kind;
-    what->request.is_by_administrator = is_true_at(*flow, by_administrator);
-    what->key = x.kind->key(string_at(*flow, "metadata.namespace"), x.name);
-    what->plan = [this, flow, part = std::move(x)](const stored_document& now) {
-      return plan_part(*flow, part, now, core_.wiring.new_uid(), core_.now());
+      part.spec.erase("channelTemplate");
+    pending_change change{part.kind->key(space, part.name), part.kind};
+    change.request.is_by_administrator = is_true_at(flow, by_administrator);
+    change.plan = [this, &flow, part](const stored_document& now) {
+      return plan_part(flow, part, now, core_.wiring.new_uid(), core_.now());
     };
-    made.push_back(std::move(what));
+    writes.add(run_part(std::move(change)));
   }
-  return made;
+  co_return co_await writes.join();
 }
 
 // -- workloads ----------------------------------------------------------------
 
 /// They are written before the status names them, and removed after it has
 /// stopped to do so.
-void reconciler::derive_objects(const std::string& key,
-                                const json::object& workload, next_step then) {
+term_task<> reconciler::derive_objects(const std::string& key,
+                                       const json::object& workload) {
   if (!core_.wiring.members.all_speak(revisions_protocol)) {
     after_upgrade_.insert(key);
-    return settle(key, std::move(then));
+    co_return co_await update_status(key);
   }
   auto changes = workloads_.changes_for(*kind_of_key(key), workload);
-  std::vector<step_ptr> steps;
-  for (auto& x : changes.due) {
-    auto& what = *steps.emplace_back(std::make_shared<step>());
-    what.key = x.first;
-    what.kind = kind_of_key(x.first);
-    ensure_object(x.second["metadata"]).emplace("uid", core_.wiring.new_uid());
-    what.plan = [this, kind = what.kind,
-                 made = std::move(x.second)](const stored_document& now) {
-      return plan_derived(core_.table, *kind, made, now);
+  task_group writes;
+  for (auto& due : changes.due) {
+    const auto* kind = kind_of_key(due.first);
+    auto& document = due.second;
+    ensure_object(document["metadata"]).emplace("uid", core_.wiring.new_uid());
+    auto plan = [this, kind,
+                 document = std::move(document)](const stored_document& now) {
+      return plan_derived(core_.table, *kind, document, now);
     };
+    writes.add(run_part({due.first, kind, std::move(plan)}));
   }
-  auto clear_up = [this, key, spare = std::move(changes.spare), then] {
-    remove_for(key, spare);
-    then();
-  };
-  submit_all(std::move(steps), [this, key, clear_up](const result<void>& done) {
-    if (!done && done.error() == ec::timeout)
-      retry_.insert(key); // It is no reason to change the status.
-    else if (!done)
-      fail(key, done.error());
-    settle(key, clear_up);
-  });
+  auto done = co_await writes.join();
+  if (!done && done.error() == ec::timeout)
+    retry_.insert(key); // It is no reason to change the status.
+  else if (!done)
+    fail(key, done.error());
+  co_await update_status(key);
+  tasks_.add(remove_for(key, std::move(changes.spare)));
+  co_return {};
 }
 
 // -- Events -------------------------------------------------------------------
@@ -1169,7 +1188,7 @@ void reconciler::record(const std::string& key, bool is_bad, std::string reason,
   if (auto x = events_.record(core_.table, *row->object,
                               {is_bad, std::move(reason), std::move(message)},
                               core_.now()))
-    write(x->first, x->second, [](const result<void>&) {});
+    tasks_.add(write(x->first, x->second));
 }
 
 /// Records an Event when an object fails, and when it is ready again.
@@ -1181,51 +1200,41 @@ void reconciler::record_readiness(const std::string& key,
   const auto& was = stored_condition(before, type);
   const auto& is = stored_condition(now, type);
   auto status = string_at(is, "status");
-  auto is_news = string_at(was, "status") != status
-                 || string_at(was, "message") != string_at(is, "message");
-  // The walk-through of 2019 needs an Event to deliver, and Knative had this.
-  if (status == "True" && is_news && kind_of_key(key) == &old_subscription_kind)
-    record(key, false, "SubscriptionReconciled", "it gets all new events");
+  auto has_changed = string_at(was, "status") != status
+                     || string_at(was, "message") != string_at(is, "message");
+  if (status == "True" && has_changed)
+    if (auto event = kind_of_key(key)->ready_event; !event.reason.empty())
+      record(key, false, std::string{event.reason}, std::string{event.message});
   if (status == "True" && string_at(was, "status") == "False")
     record(key, false, type, "it is " + ascii::lower(type) + " again");
-  else if (status == "False" && is_news)
+  else if (status == "False" && has_changed)
     record(key, true, std::string{string_at(is, "reason")},
            std::string{string_at(is, "message")});
 }
 
 // -- deleting -----------------------------------------------------------------
 
-void reconciler::tear_down(const std::string& key, next_step then) {
+/// Removes the dependents of an object, then its data, and then the object.
+term_task<> reconciler::tear_down(const std::string& key) {
   const auto* row = core_.table.find(key);
-  auto owned = dependents_of(*row);
-  if (!owned.empty()) {
-    // They are marked before their owner goes, so that a crash forgets none.
-    remove_all(std::move(owned), [this, key, then](result<void> done) {
-      if (done)
-        return complete(key, then);
-      fail(key, done.error());
-      then();
-    });
-    return;
+  EVENTD_ASSERT(row && row->deleting);
+  // They are marked before their owner goes, so that a crash forgets none.
+  for (auto owned = dependents_of(*row); !owned.empty();
+       owned = dependents_of(*row)) {
+    if (auto ok = co_await remove_all(std::move(owned)); !ok)
+      co_return ok;
+    row = core_.table.find(key);
+    if (!is_due_for_removal(row))
+      co_return {};
   }
+  const auto& kind = *row->object->kind;
   // A namespace ends with the last object in it.
-  if (row->object->kind == &namespace_kind
-      && core_.table.is_used(row->object->name()))
-    return then();
-  auto end_step = [this, key, then](const result<void>& done) {
-    if (!done)
-      fail(key, done.error());
-    then();
-  };
-  auto remove = [this, key, end_step](const result<void>& done) {
-    if (!done)
-      return end_step(done);
-    core_.propose(shard_id{0}, storage::remove_resource{key}, end_step);
-  };
-  if (auto* its_runner = core_.runner_of(*row->object->kind))
-    its_runner->tear_down(*row, remove);
-  else
-    remove({});
+  if (kind.contains_objects && core_.table.is_used(row->object->name()))
+    co_return {};
+  if (auto* its_runner = core_.runner_of(kind))
+    if (auto ok = co_await its_runner->tear_down(*row); !ok)
+      co_return ok;
+  co_return co_await core_.propose(shard_id{0}, storage::remove_resource{key});
 }
 
 /// Returns the objects in a namespace, or those that have no other owner. It
@@ -1233,7 +1242,7 @@ void reconciler::tear_down(const std::string& key, next_step then) {
 /// one.
 std::vector<std::string> reconciler::dependents_of(const table_row& row) const {
   std::vector<std::string> found;
-  if (row.object->kind == &namespace_kind) {
+  if (row.object->kind->contains_objects) {
     for (const auto* kind : kinds())
       for (const auto* x : core_.table.rows(kind->key(row.object->name(), "")))
         if (!x->deleting)
@@ -1255,67 +1264,53 @@ std::vector<std::string> reconciler::dependents_of(const table_row& row) const {
 
 /// Removes these objects in batches, from the last to the first. It stops after
 /// a batch with a failure.
-void reconciler::remove_all(std::vector<std::string> keys,
-                            const done_handler& then) {
-  if (keys.empty()) {
-    then({});
-    return;
+term_task<> reconciler::remove_all(std::vector<std::string> keys) {
+  while (!keys.empty()) {
+    auto count = std::min(keys.size(), removals_max);
+    task_group batch;
+    for (const auto& key : std::span{keys}.last(count)) {
+      const auto* row = core_.table.find(key);
+      if (!row)
+        continue;
+      object_request request;
+      request.verb = object_verb::remove;
+      request.group = row->object->kind->group;
+      request.version = row->object->kind->version;
+      request.plural = row->object->kind->plural;
+      request.namespace_name = row->object->namespace_name();
+      request.name = row->object->name();
+      batch.add(ignore_not_found(from_callback<object_response>(
+        [&](answer then) { change(std::move(request), std::move(then)); })));
+    }
+    if (auto ok = co_await batch.join(); !ok)
+      co_return ok;
+    keys.resize(keys.size() - count);
   }
-  auto left = keys.size() - std::min(keys.size(), removals_max);
-  std::vector<std::string> batch(keys.begin() + static_cast<ptrdiff_t>(left),
-                                 keys.end());
-  keys.resize(left);
-  auto rest = std::make_shared<std::vector<std::string>>(std::move(keys));
-  answer_counter answers{[this, rest, then](const result<void>& done) {
-    if (done)
-      remove_all(std::move(*rest), then);
-    else
-      then(done);
-  }};
-  for (const auto& key : batch) {
-    const auto* row = core_.table.find(key);
-    if (!row)
-      continue;
-    object_request request;
-    request.verb = object_verb::remove;
-    request.group = row->object->kind->group;
-    request.version = row->object->kind->version;
-    request.plural = row->object->kind->plural;
-    request.namespace_name = row->object->namespace_name();
-    request.name = row->object->name();
-    change(std::move(request), unless_gone(answers.expect()));
-  }
-  answers.close();
+  co_return {};
 }
 
-/// Removes these while `key` is being completed, and completes it again if that
-/// fails. It does not wait, because a removal may itself wait for `key`.
-void reconciler::remove_for(const std::string& key,
-                            std::vector<std::string> keys) {
-  remove_all(std::move(keys), [this, key](const result<void>& done) {
-    if (!done)
-      retry_.insert(key);
-  });
+/// Removes these objects, and reconciles `key` again if that fails. Do not
+/// await it while `key` is locked, because a removal may itself wait for `key`.
+term_task<> reconciler::remove_for(std::string key,
+                                   std::vector<std::string> keys) {
+  if (auto ok = co_await remove_all(std::move(keys)); !ok)
+    retry_.insert(key);
+  co_return {};
 }
 
 /// Removes an owner from its dependents, so that they outlive it.
-void reconciler::orphan(const std::string& owner_key, std::string_view uid,
-                        const done_handler& then) {
-  std::vector<step_ptr> all;
+term_task<> reconciler::orphan(const std::string& owner_key, std::string uid) {
+  auto plan = [uid](const stored_document& current) {
+    return without_owner(current, uid);
+  };
+  task_group writes;
   for (const auto& key : core_.table.owned_by(uid)) {
     const auto* row = core_.table.find_live(key);
     // An owner that is among its own dependents would wait for itself.
-    if (!row || !row->object->kind || key == owner_key)
-      continue;
-    auto what = std::make_shared<step>();
-    what->key = key;
-    what->kind = row->object->kind;
-    what->plan = [uid = std::string{uid}](const stored_document& current) {
-      return without_owner(current, uid);
-    };
-    all.push_back(std::move(what));
+    if (row && row->object->kind && key != owner_key)
+      writes.add(run_part({key, row->object->kind, plan}));
   }
-  submit_all(std::move(all), then);
+  co_return co_await writes.join();
 }
 
 } // namespace eventd::actors

@@ -25,6 +25,9 @@ namespace eventd::actors {
 /// Changes objects, carries out what they ask for, and writes their conditions.
 /// It exists while this node leads shard 0. The next leader finishes what this
 /// one has begun.
+///
+/// `run` takes a change from start to answer. It locks the object, which
+/// `edit_object` then plans, stores and brings into effect.
 class reconciler : public reconciler_base {
 public:
   using answer = std::function<void(result<object_response>)>;
@@ -41,7 +44,7 @@ public:
   /// Continues the work that earlier leaders have not completed.
   void begin();
 
-  /// Fails all open changes. Their outcome is unknown.
+  /// Cancels all work, and fails the open changes. Their outcome is unknown.
   void end();
 
   /// Answers when the change is stored and in effect.
@@ -60,100 +63,96 @@ public:
   void tick();
 
 private:
-  /// One change in progress.
-  struct step {
+  struct pending_change {
     std::string key;
     const resource_kind* kind = nullptr;
-    object_request request;
-    std::string uid;
-    planner plan;
-    answer then;
-    object_response made;
-    next_step on_stored; ///< May be empty.
+    planner plan = {}; ///< If empty, `request` says what to change.
+    object_request request = {};
+    std::string_view verb = "write"; ///< For the log.
+    std::string uid = {};
+    object_response response = {};
+    next_step on_stored = {}; ///< May be empty.
     /// Empty for a part of another change, which waits for all its parts.
-    std::optional<effect_scope> scope;
+    std::optional<effect_scope> scope = {};
     bool is_new = false;       ///< It creates the object, or has tried to.
+    bool is_stored = false;    ///< Its write has succeeded.
     bool keeps_answer = false; ///< It shows the object as it was first stored.
-    uint64_t end_tick = 0;     ///< From this tick on, a failure is answered.
-    uint64_t number = 0;       ///< Its key in `open_`.
-    result<void> outcome;      ///< The answer once it is in effect.
     bool is_binding = false;   ///< A client's bind or unbind.
+    uint64_t end_tick = 0;     ///< From this tick on, a failure is answered.
     /// The rows of bindings to remove once the object is written.
-    std::vector<std::string> spare_rows;
+    std::vector<std::string> spare_rows = {};
   };
-  using step_ptr = std::shared_ptr<step>;
 
   /// The work in progress on one object. It is removed when there is none.
   struct work {
-    bool busy = false;
-    bool stale = false; ///< Reconcile the object again afterwards.
-    std::list<step_ptr> waiting;
-    std::optional<failure> problem; ///< Why the last step failed.
+    bool busy = false;               ///< A task has locked the object.
+    bool stale = false;              ///< Reconcile the object again afterwards.
+    std::list<done_handler> waiting; ///< Changes that wait for the lock.
+    std::optional<failure> problem;  ///< Why the last step failed.
   };
 
-  void write(const std::string& key, const json::object& document,
-             const done_handler& then);
+  term_task<> write(const std::string& key, const json::object& document);
 
   // -- changes
-  void submit(step_ptr what);
-  void submit_all(std::vector<step_ptr> all, const done_handler& then);
-  static answer unless_gone(done_handler then);
-  void start(const step_ptr& what);
-  void edit_object(const step_ptr& what);
-  void carry_out(const step_ptr& what, edit planned);
+  term_task<> run(pending_change change, answer then);
+  term_task<> run_part(pending_change part);
+  term_task<> edit_object(pending_change& change);
+  term_task<> store(pending_change& change, edit planned);
+  void note_stored(pending_change& change) const;
+  void finish_response(pending_change& change);
+  void unlock(const std::string& key);
+
+  // -- preparing a change
+  result<void> read_request(object_request request, pending_change& change);
+  result<edit> plan_edit(const pending_change& change,
+                         const stored_document& current) const;
+  result<void> check_edit(const pending_change& change, const edit& planned,
+                          const stored_document& current) const;
+  void note_author(const pending_change& change, json::object& document) const;
   result<void> prepare_new(const resource_kind& kind, json::object& document);
-  void note_author(const step& what, json::object& document) const;
   result<void> fit_members(const resource_kind& kind,
                            json::object& document) const;
-  void note_stored(step& what) const;
-  void close(const step_ptr& what, result<void> done);
-  void finish(const std::string& key);
-
-  // -- completing: each ends by calling `then`, whatever happened
-  void complete(const std::string& key, next_step then);
-  bool advance(const table_row& row, const json::object& document,
-               const next_step& then);
-  void settle(const std::string& key, next_step then);
-  void fail(const std::string& key, const failure& why);
 
   // -- until a change is in effect
-  void refuse(const step_ptr& what, const failure& why);
-  void conclude(const step_ptr& what);
-  void answer_when_confirmed(const step_ptr& what);
-  void conclude_later(const step_ptr& what, const failure& why);
-  void confirm(const step& what, const done_handler& then);
-  void fence(shard_id shard, const done_handler& then);
-  void reach(uint64_t node, const std::optional<std::string>& uid,
-             const done_handler& then);
-  void check_is_down(uint64_t node, uint64_t witness, const done_handler& then);
+  term_task<> refuse(pending_change& change, failure why);
+  term_task<> take_effect(pending_change& change);
+  term_task<> try_effect(pending_change& change);
   bool removes_a_part(const std::string& key) const;
+  term_task<> confirm(const pending_change& change);
+  term_task<> confirm_shard(const pending_change& change, shard_id shard);
+  term_task<> fence(shard_id shard);
+  term_task<> reach(uint64_t node, std::optional<std::string> uid);
+  term_task<> check_is_down(uint64_t node, uint64_t witness);
+
+  // -- reconciling: these schedule their own retries, and always succeed
+  term_task<> reconcile_marked(std::string key);
+  term_task<> reconcile(const std::string& key);
+  term_task<> advance(const std::string& key, const json::object& document);
+  term_task<> update_status(const std::string& key);
+  void fail(const std::string& key, const failure& why);
 
   // -- bindings
-  void edit_binding(const step_ptr& what);
-  result<edit> plan_as_shown(step& what, const stored_document& current);
-  void remove_rows(std::vector<std::string> keys, const done_handler& then);
+  term_task<> edit_binding(pending_change& change);
+  result<edit> plan_as_shown(pending_change& change,
+                             const stored_document& current);
+  term_task<> remove_rows(std::vector<std::string> keys);
   void rewrite_now(const std::string& key);
   void rewrite_soon(const std::string& key);
-  void sweep_rows();
+  term_task<> sweep_rows();
 
-  // -- flows
-  void build_flow(const std::string& key, json::object document,
-                  next_step then);
-  std::vector<step_ptr> due_parts(const resource_kind& kind,
-                                  std::shared_ptr<const json::object> flow,
-                                  bool of_logs);
-
-  // -- workloads
-  void derive_objects(const std::string& key, const json::object& workload,
-                      next_step then);
+  // -- flows and workloads
+  term_task<> build_flow(const std::string& key, const json::object& flow);
+  term_task<> write_parts(const resource_kind& kind, const json::object& flow,
+                          bool of_logs);
+  term_task<> derive_objects(const std::string& key,
+                             const json::object& workload);
 
   // -- removing
-  void tear_down(const std::string& key, next_step then);
-  void remove_all(std::vector<std::string> keys, const done_handler& then);
-  void remove_for(const std::string& key, std::vector<std::string> keys);
+  term_task<> tear_down(const std::string& key);
   std::vector<std::string> dependents_of(const table_row& row) const;
-  void orphan(const std::string& owner_key, std::string_view uid,
-              const done_handler& then);
+  term_task<> remove_all(std::vector<std::string> keys);
+  term_task<> remove_for(std::string key, std::vector<std::string> keys);
+  term_task<> orphan(const std::string& owner_key, std::string uid);
 
   // -- for the runners
   void mark(const std::string& key) override;
@@ -172,26 +171,25 @@ private:
   controller_core& core_;
   queue_runner& queues_;
   std::map<std::string, work, std::less<>> work_;
-  std::map<uint64_t, step_ptr> open_; ///< Not answered yet; by number.
-  uint64_t steps_ = 0;
-  std::set<std::string> dirty_; ///< To be completed soon.
-  std::set<std::string> retry_; ///< To be completed at the next second.
-  /// To be completed once no node is older.
+  std::list<answer> unanswered_; ///< For `end`; the oldest comes first.
+  std::set<std::string> dirty_;  ///< To be reconciled soon.
+  std::set<std::string> retry_;  ///< To be reconciled at the next second.
+  /// To be reconciled once no node is older.
   std::set<std::string> after_upgrade_;
-  /// Objects, and the tick at which each is written once more. `kn` starts to
-  /// watch a Service after its change, and waits until it sees another write.
-  /// Watchers of a queue or exchange learn of its rows in this way.
+  /// Objects, and the tick at which each is written once more. See
+  /// `repeats_writes`. Watchers of a queue or exchange learn of its rows in
+  /// this way.
   std::map<std::string, uint64_t> rewrites_;
   event_recorder events_;
   workload_follower workloads_{core_};
-  size_t completing_ = 0;        ///< At most `limits::reconciles_inflight_max`.
+  size_t reconciling_ = 0;       ///< At most `limits::reconciles_inflight_max`.
   bool pumping_ = false;         ///< `pump` is on the stack already.
   bool sweeping_ = false;        ///< Rows without an object are being removed.
-  bool ended_ = false;           ///< Nothing may be written any more.
   std::vector<uint64_t> owners_; ///< The leaders at the last poll.
-  std::vector<step_ptr> unconfirmed_; ///< To be concluded at the next tick.
+  std::vector<done_handler> unconfirmed_; ///< Resumed at the next tick.
   /// The version of the objects that was last written to each shard.
   std::map<shard_id, uint64_t> fences_;
+  task_group tasks_; ///< Owns all coroutines, so it is destroyed first.
 };
 
 /// For how many ticks a change is retried before it is answered with an error.

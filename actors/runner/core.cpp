@@ -121,22 +121,19 @@ void controller_core::after_supervisor(std::function<void()> then) const {
           [](const caf::error&) {}); // The node ends with its SUPERVISOR.
 }
 
-void controller_core::propose(shard_id shard, const storage::command& what,
-                              const done_handler& then) const {
+term_task<> controller_core::propose(shard_id shard,
+                                     const storage::command& what) const {
   if (shard.value >= replicas.size())
-    return then(failure{ec::internal, "this node has no shard "
-                                        + std::to_string(shard.value)});
+    co_return failure{ec::internal,
+                      "this node has no shard " + std::to_string(shard.value)};
   // Shard 0 is written only here, so that a deposed leader writes nothing.
   auto to = shard == shard_id{0}
               ? caf::actor_cast<replica_actor>(wiring.shards[0])
               : replicas[shard.value];
   auto bytes = std::make_shared<const std::string>(storage::encode(what));
-  self
-    ->request(to, caf::infinite, atom::propose_v,
-              shared_bytes{std::move(bytes)})
-    .then(in_term<const proposed&>([then](const proposed&) { then({}); }),
-          in_term<const caf::error&>(
-            [then](const caf::error& why) { then(from_caf(why)); }));
+  auto done = co_await request<proposed>(to, caf::infinite, atom::propose_v,
+                                         shared_bytes{std::move(bytes)});
+  co_return without_value(done);
 }
 
 result<json::object> document_in(const table_row* row) {

@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -32,6 +33,7 @@
 #include "actors/rollout/history.hpp"
 #include "actors/runner/answer_counter.hpp"
 #include "actors/runner/binding_index.hpp"
+#include "actors/runner/term_task.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/store/object_table.hpp"
 #include "actors/supervisor/report_table.hpp"
@@ -236,6 +238,19 @@ struct controller_core {
         });
   }
 
+  /// Sends a request, and returns its answer of type `T`.
+  template <class T = void, class Handle, class Duration, class... Ts>
+  term_task<T> request(const Handle& whom, Duration timeout, Ts... xs) const {
+    return from_callback<T>([&](auto then) {
+      if constexpr (std::is_void_v<T>)
+        command(whom, timeout, then, std::move(xs)...);
+      else
+        self->request(whom, timeout, std::move(xs)...)
+          .then([then](const T& answer) { then(answer); },
+                [then](const caf::error& why) { then(from_caf(why)); });
+    });
+  }
+
   /// Calls `then` when this node's SUPERVISOR has handled all earlier messages.
   void after_supervisor(std::function<void()> then) const;
 
@@ -250,9 +265,8 @@ struct controller_core {
   }
 
   /// Appends a command to the log of a shard. Only `leader` and its runners may
-  /// call it, and `then` is called only in the same term.
-  void propose(shard_id shard, const storage::command& what,
-               const done_handler& then) const;
+  /// call it. It copies `what` before it suspends.
+  term_task<> propose(shard_id shard, const storage::command& what) const;
 };
 
 /// Returns the parsed object.

@@ -121,13 +121,11 @@ void group_runner::reports(const object_query& what,
 }
 
 /// The GROUP removes its members itself, so that it stores none afterwards.
-void group_runner::tear_down(const table_row& row, const done_handler& then) {
-  auto done = core.in_term<const result<void>&>(then);
-  core.self
-    ->request(core.wiring.groups, tear_down_patience, atom::call_v,
-              group_request{group_named_by(row.object->key), group_verb::end{}})
-    .then([done](const group_answer&) mutable { done({}); },
-          [done](const caf::error& why) mutable { done(from_caf(why)); });
+term_task<> group_runner::tear_down(const table_row& row) {
+  group_request request{group_named_by(row.object->key), group_verb::end{}};
+  auto done = co_await core.request<group_answer>(
+    core.wiring.groups, tear_down_patience, atom::call_v, std::move(request));
+  co_return without_value(done);
 }
 
 } // namespace eventd::actors

@@ -371,31 +371,31 @@ result<void> log_runner::prepare(const resource_kind& kind,
 
 // -- opening it ---------------------------------------------------------------
 
-bool log_runner::advance(const table_row& row, const json::object& document,
-                         const step_handler& then) {
+term_task<std::optional<json::object>>
+log_runner::advance(const table_row& row, const json::object& document) {
   const auto& kind = *row.object->kind;
   const auto& key = row.object->key;
   binding_.erase(key);
   if (!row.log) {
     auto wanted = kind.read_log(document);
     if (!wanted || !needs_engine(*wanted, document) || row.deleting)
-      return false;
+      co_return std::nullopt;
     auto own = choose_engine(kind, document, *wanted);
     if (!own && own.error() != ec::conflict)
-      return false;
+      co_return std::nullopt;
     auto next = document;
     auto given = own ? give_log(next, std::move(*own)) : own.error();
-    if (given)
-      binding_.insert(key);
-    then(given ? result<json::object>{std::move(next)} : given.error());
-    return true;
+    if (!given)
+      co_return given.error();
+    binding_.insert(key);
+    co_return std::move(next);
   }
   auto own = object_at(document, "status.eventd");
   own["opened"] = true;
   if (row.log->engine) {
     auto state = topics_.state_of(key);
     if (!state && !row.log->opened)
-      return false;
+      co_return std::nullopt;
     if (state)
       own["partitions"] = state->partitions;
     if (state && state->is_own && !row.log->opened)
@@ -403,29 +403,28 @@ bool log_runner::advance(const table_row& row, const json::object& document,
     topics_.record_retention(key, own);
   }
   if (own == object_at(document, "status.eventd"))
-    return false;
+    co_return std::nullopt;
   auto partitions = static_cast<uint32_t>(number_at(own, "partitions"));
   auto next = document;
   ensure_object(next["status"])["eventd"] = std::move(own);
-  open_on_shards(*row.log, partitions, [next, then](const result<void>& done) {
-    then(done ? result<json::object>{next} : done.error());
-  });
-  return true;
+  if (auto ok = co_await open_on_shards(*row.log, partitions); !ok)
+    co_return ok.error();
+  co_return std::move(next);
 }
 
 /// Each shard that has a partition knows the log, so that it keeps its cursors.
-void log_runner::open_on_shards(const log_part& log, uint32_t partitions,
-                                const done_handler& then) {
+term_task<> log_runner::open_on_shards(const log_part& log,
+                                       uint32_t partitions) {
   const auto& x = log.info;
   auto shards = core.replicas.size();
   size_t count = !log.engine ? 1 : log.engine->is_sink ? 0 : partitions;
-  answer_counter answers{then};
+  task_group proposals;
   for (size_t i = 0; i < std::min(count, shards); ++i)
-    core.propose(shard_id{(x.shard.value + i) % shards},
-                 storage::open_channel{x.id, x.epoch, x.namespace_name, x.name,
-                                       x.in_memory},
-                 answers.expect());
-  answers.close();
+    proposals.add(
+      core.propose(shard_id{(x.shard.value + i) % shards},
+                   storage::open_channel{x.id, x.epoch, x.namespace_name,
+                                         x.name, x.in_memory}));
+  co_return co_await proposals.join();
 }
 
 placement log_runner::where(const stored_object& x) const {
@@ -477,39 +476,36 @@ void log_runner::forget_reports() {
 // -- ending it ----------------------------------------------------------------
 
 /// The log ends with the last of its objects.
-void log_runner::tear_down(const table_row& row, const done_handler& then) {
-  binding_.erase(row.object->key);
+term_task<> log_runner::tear_down(const table_row& row) {
+  auto key = row.object->key;
+  binding_.erase(key);
   if (!row.log
       || core.table.find_log(row.log->info.namespace_name, row.log->info.name)
       || row.log->info.shard.value >= core.supervisors.size())
-    return then({});
+    co_return {};
   if (!row.log->engine)
-    return close_on_shards(*row.log, then);
-  close_on_shards(
-    *row.log, [this, key = row.object->key, then](const result<void>& done) {
-      if (done && core.table.find(key))
-        topics_.remove(key, then);
-      else
-        then(done);
-    });
+    co_return co_await close_on_shards(*row.log);
+  auto closed = co_await close_on_shards(*row.log);
+  if (!closed || !core.table.find(key))
+    co_return closed;
+  co_return co_await topics_.remove(key);
 }
 
-void log_runner::close_on_shards(const log_part& log,
-                                 const done_handler& then) {
-  auto close = [this, id = log.info.id, shards = core.place_of(log).shards,
-                then](const result<void>& done) {
-    if (!done)
-      return then(done);
-    answer_counter closed{then};
-    for (auto shard : shards)
-      core.propose(shard, storage::close_channel{id}, closed.expect());
-    closed.close();
-  };
-  answer_counter answers{core.in_term<const result<void>&>(close)};
+term_task<> log_runner::close_on_shards(const log_part& log) {
+  // `log` is part of the table, which may change while the task is suspended.
+  auto id = log.info.id;
+  auto shards = core.place_of(log).shards;
+  task_group shutdowns;
   for (const auto& x : log.partitions(core.replicas.size()))
-    core.command(core.supervisors[x.shard.value], tear_down_patience,
-                 unless_not_found(answers.expect()), atom::shut_v, x.id);
-  answers.close();
+    shutdowns.add(
+      ignore_not_found(core.request(core.supervisors[x.shard.value],
+                                    tear_down_patience, atom::shut_v, x.id)));
+  if (auto ok = co_await shutdowns.join(); !ok)
+    co_return ok;
+  task_group proposals;
+  for (auto shard : shards)
+    proposals.add(core.propose(shard, storage::close_channel{id}));
+  co_return co_await proposals.join();
 }
 
 } // namespace eventd::actors

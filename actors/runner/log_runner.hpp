@@ -27,8 +27,8 @@ public:
 
   result<void> prepare(const resource_kind& kind,
                        json::object& document) override;
-  bool advance(const table_row& row, const json::object& document,
-               const step_handler& then) override;
+  term_task<std::optional<json::object>>
+  advance(const table_row& row, const json::object& document) override;
   bool is_waiting(const std::string& key) override {
     return topics_.is_checking(key);
   }
@@ -38,7 +38,7 @@ public:
                                      const std::string& problem) override;
   void poll(bool /*wants_all*/) override { topics_.poll(); }
   void forget_reports() override;
-  void tear_down(const table_row& row, const done_handler& then) override;
+  term_task<> tear_down(const table_row& row) override;
 
   report_reader<channel_status, atom::chans> reader;
 
@@ -70,9 +70,8 @@ private:
                                      const json::object& document,
                                      const channel_manifest& wanted) const;
   result<void> give_log(json::object& document, json::object own);
-  void open_on_shards(const log_part& log, uint32_t partitions,
-                      const done_handler& then);
-  void close_on_shards(const log_part& log, const done_handler& then);
+  term_task<> open_on_shards(const log_part& log, uint32_t partitions);
+  term_task<> close_on_shards(const log_part& log);
 
   topic_table topics_;
   /// What runs here: on which shard, and how.

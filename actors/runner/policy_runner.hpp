@@ -30,9 +30,7 @@ public:
   std::optional<json::object> status(const status_frame& in,
                                      const json::object& document,
                                      const std::string& problem) override;
-  void tear_down(const table_row&, const done_handler& then) override {
-    then({});
-  }
+  term_task<> tear_down(const table_row&) override { co_return {}; }
 
 private:
   /// One change on its way through the targets of its namespace.

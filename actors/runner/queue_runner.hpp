@@ -53,9 +53,9 @@ public:
   result<void> prepare(const resource_kind& kind,
                        json::object& document) override;
 
-  bool advance(const table_row& row, const json::object& document,
-               const step_handler& then) override {
-    return logs_.advance(row, document, then);
+  term_task<std::optional<json::object>>
+  advance(const table_row& row, const json::object& document) override {
+    return logs_.advance(row, document);
   }
 
   placement where(const stored_object& x) const override {
@@ -66,8 +66,8 @@ public:
                                      const json::object& document,
                                      const std::string& problem) override;
 
-  void tear_down(const table_row& row, const done_handler& then) override {
-    logs_.tear_down(row, then);
+  term_task<> tear_down(const table_row& row) override {
+    return logs_.tear_down(row);
   }
 
 private:

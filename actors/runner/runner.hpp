@@ -33,8 +33,6 @@ enum class lead_stage : uint8_t {
 /// How long `tear_down` waits for an actor to end.
 inline constexpr std::chrono::seconds tear_down_patience{10};
 
-using step_handler = std::function<void(result<json::object>)>;
-
 using figures_handler
   = std::function<void(std::shared_ptr<const object_figures>)>;
 
@@ -86,13 +84,12 @@ public:
     return {};
   }
 
-  /// Carries out a step that changes what `status.eventd` stores, and passes
-  /// the new document to `then`.
-  /// @returns false, without calling `then`, if no such step is due
-  virtual bool advance(const table_row& /*row*/,
-                       const json::object& /*document*/,
-                       const step_handler& /*then*/) {
-    return false;
+  /// Carries out a step that changes what `status.eventd` stores. Returns the
+  /// new document, or nothing if no such step is due. `row` is valid only until
+  /// the task suspends.
+  virtual term_task<std::optional<json::object>>
+  advance(const table_row& /*row*/, const json::object& /*document*/) {
+    co_return std::nullopt;
   }
 
   /// Whether another system is about to tell if the object works. The answer to
@@ -129,8 +126,9 @@ public:
   virtual void forget_reports() {}
 
   /// Ends what runs for a deleted object on any node, and removes its data.
-  /// After a failure the reconciler calls it again.
-  virtual void tear_down(const table_row& row, const done_handler& then) = 0;
+  /// After a failure the reconciler calls it again. `row` is valid only until
+  /// the task suspends.
+  virtual term_task<> tear_down(const table_row& row) = 0;
 
 protected:
   lead_stage stage_of(shard_id shard) const;

@@ -455,45 +455,38 @@ void source_runner::clean_up(child x, std::function<void()> then) {
 // -- on the leader of shard 0 -------------------------------------------------
 
 /// Ends the SOURCE on its node, and removes its position.
-void source_runner::tear_down(const table_row& row, const done_handler& then) {
+term_task<> source_runner::tear_down(const table_row& row) {
   core.leader->starting.erase(row.object->key);
   auto document = document_in(&row);
   if (!document)
-    return then({});
+    co_return {};
   std::string uid{string_at(*document, "metadata.uid")};
   heard_.erase(uid);
-  auto go_on = core.in_term<>([this, uid, home = core.home_of(*row.object),
-                               then] { remove_position(uid, home, then); });
-  auto done = [go_on](bool) mutable { go_on(); };
+  auto home = core.home_of(*row.object);
+  call_address to{.node = node_of(*document), .kind = call_target::controller};
+  // A temporary handle in the `co_await` would make this actor own itself.
+  auto stopped
+    = to.node == core.wiring.map->self() || !core.wiring.forwarding.link
+        ? core.request<bool>(controller_actor{core.self}, retire_patience,
+                             atom::stop_v, uid)
+        : core.request<bool>(core.wiring.forwarding.link, retire_patience,
+                             atom::call_v, to,
+                             caf::make_message(atom::stop_v, uid));
   // A node that is away has stopped it, or will when it hears of the deletion.
-  auto failed = [go_on](const caf::error&) mutable { go_on(); };
-  auto node = node_of(*document);
-  if (node == core.wiring.map->self() || !core.wiring.forwarding.link)
-    return core.self
-      ->request(controller_actor{core.self}, retire_patience, atom::stop_v, uid)
-      .then(done, failed);
-  call_address to{.node = node, .kind = call_target::controller};
-  core.self
-    ->request(core.wiring.forwarding.link, retire_patience, atom::call_v, to,
-              caf::make_message(atom::stop_v, uid))
-    .then(done, failed);
-}
-
-void source_runner::remove_position(const std::string& uid, shard_id home,
-                                    const done_handler& then) {
+  co_await std::move(stopped);
   // Nobody waits for these rows, because one that stays does no harm.
-  auto drop = [this](const replica_actor& shard, const std::string& row) {
+  auto drop = [this](const replica_actor& shard, const std::string& name) {
     core.command(shard, caf::infinite, {}, atom::commit_v,
-                 cursor_commit{row, storage::no_channel, {}, false});
+                 cursor_commit{name, storage::no_channel, {}, false});
   };
   drop(core.replicas.at(home.value), changes_row(uid));
   // Its sink may have been on any shard.
   for (const auto& shard : core.replicas)
     drop(shard, storage::position_row(uid));
   // The SOURCE stored it the same way, so this replaces a write that waits.
-  core.command(core.replicas.at(home.value), retire_patience,
-               core.in_term<const result<void>&>(then), atom::commit_v,
-               cursor_commit{uid, storage::no_channel, {}, true});
+  co_return co_await core.request(
+    core.replicas.at(home.value), retire_patience, atom::commit_v,
+    cursor_commit{uid, storage::no_channel, {}, true});
 }
 
 } // namespace eventd::actors

@@ -37,7 +37,7 @@ public:
                                      const std::string& problem) override;
   void poll(bool wants_all) override;
   void forget_reports() override;
-  void tear_down(const table_row& row, const done_handler& then) override;
+  term_task<> tear_down(const table_row& row) override;
 
   // These handle the messages of `controller_actor` that are about sources.
   void take(source_report report);
@@ -98,8 +98,6 @@ private:
   void halt(child& x);
   void halt_for_now(child& x, answer_counter& pending);
   void clean_up(child x, std::function<void()> then);
-  void remove_position(const std::string& uid, shard_id home,
-                       const done_handler& then);
 
   // source_runner_status.cpp
   uint64_t node_of(const json::object& document) const;

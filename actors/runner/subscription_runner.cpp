@@ -585,28 +585,28 @@ void subscription_runner::forget_reports() {
 }
 
 /// Ends the SUBSCRIPTIONs, and removes their cursors.
-void subscription_runner::tear_down(const table_row& row,
-                                    const done_handler& then) {
+term_task<> subscription_runner::tear_down(const table_row& row) {
   const auto* log = log_of(*row.object);
   if (!log)
-    return then({});
-  auto whole = uid_in(*row.object);
-  answer_counter answers{then};
+    co_return {};
+  auto uid = uid_in(*row.object);
+  task_group removals;
   for (const auto& x : log->partitions(core.replicas.size())) {
     auto i = partition_in(x.name);
-    auto uid = i ? partition_name(whole, *i) : whole;
-    auto remove
-      = [this, uid, x, end = answers.expect()](const result<void>& done) {
-          if (!done)
-            return end(done);
-          core.propose(x.shard,
-                       storage::put_cursors{{{uid, whole_id(x.id), ""}}}, end);
-        };
-    core.command(core.supervisors.at(x.shard.value), tear_down_patience,
-                 unless_not_found(core.in_term<const result<void>&>(remove)),
-                 atom::unfollow_v, uid);
+    removals.add(remove_cursor(x, i ? partition_name(uid, *i) : uid));
   }
-  answers.close();
+  co_return co_await removals.join();
+}
+
+term_task<> subscription_runner::remove_cursor(channel_info partition,
+                                               std::string uid) {
+  auto stopped = co_await ignore_not_found(
+    core.request(core.supervisors.at(partition.shard.value), tear_down_patience,
+                 atom::unfollow_v, uid));
+  if (!stopped)
+    co_return stopped;
+  storage::put_cursors removal{{{uid, whole_id(partition.id), ""}}};
+  co_return co_await core.propose(partition.shard, removal);
 }
 
 } // namespace eventd::actors

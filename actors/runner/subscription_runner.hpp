@@ -49,7 +49,7 @@ public:
                                      const std::string& problem) override;
   void poll(bool wants_all) override;
   void forget_reports() override;
-  void tear_down(const table_row& row, const done_handler& then) override;
+  term_task<> tear_down(const table_row& row) override;
 
   using lookup_promise = caf::typed_response_promise<subscription_actor>;
 
@@ -88,6 +88,7 @@ private:
   void find_actor(const stored_object& x, const std::string& name,
                   lookup_promise promise);
   void let_go(shard_id shard) override;
+  term_task<> remove_cursor(channel_info partition, std::string uid);
   void unfollow(const stored_object& x);
   void take(const subscription_status& report);
   const log_part* log_of(const stored_object& x) const;

@@ -283,37 +283,35 @@ void topic_table::describe(const std::string& key, const json::object& document,
                     "eventd is looking at the topic"};
 }
 
-void topic_table::remove(const std::string& key, const done_handler& then) {
+term_task<> topic_table::remove(const std::string& key) {
   auto plan = plan_of(key);
   if (!core_.wiring.engines || (!plan->may_create && plan->problem.empty()))
-    return then({});
+    co_return {};
   // The eventd that the backup came from may still use the topic.
   if (auto document = document_in(core_.table.find(key));
       document && is_true_at(*document, "status.eventd.restored")) {
     core_.note(topic_title(*plan) + " is left in "
                + std::string{title_of(plan->access.kind)}
                + ", because its channel was restored from a backup");
-    return then({});
+    co_return {};
   }
   auto& x = checks_[key];
   if (x.is_open) // It might create the topic again.
-    return then(failure{ec::timeout, "the topic is being checked"});
+    co_return failure{ec::timeout, "the topic is being checked"};
   x.removal_tick = x.removal_tick.value_or(core_.leader->ticks);
   // A namespace that is deleted may have lost its Secrets already.
   auto is_last = !plan->problem.empty()
                  || core_.leader->ticks >= *x.removal_tick + removal_ticks_max;
-  auto take = [this, plan, is_last, then](const result<bool>& y) {
-    if (!y && !is_last)
-      return then(failure{ec::conflict, y.error().detail});
-    if (!y)
-      core_.note(topic_title(*plan) + " is left in "
-                 + std::string{title_of(plan->access.kind)}
-                 + ", if it exists: " + y.error().detail);
-    then({});
-  };
-  core_.wiring.engines->remove(
-    *plan,
-    answer_in<bool>(*core_.self, core_.in_term<const result<bool>&>(take)));
+  auto removed = co_await from_callback<bool>([&](auto then) {
+    core_.wiring.engines->remove(*plan, answer_in<bool>(*core_.self, then));
+  });
+  if (!removed && !is_last)
+    co_return failure{ec::conflict, removed.error().detail};
+  if (!removed)
+    core_.note(topic_title(*plan) + " is left in "
+               + std::string{title_of(plan->access.kind)}
+               + ", if it exists: " + removed.error().detail);
+  co_return {};
 }
 
 } // namespace eventd::actors

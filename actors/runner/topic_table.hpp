@@ -69,7 +69,7 @@ public:
                 channel_facts& facts) const;
 
   /// Deletes the topic if eventd has created it. It gives up after a minute.
-  void remove(const std::string& key, const done_handler& then);
+  term_task<> remove(const std::string& key);
 
   void forget_checks() { checks_.clear(); }
 

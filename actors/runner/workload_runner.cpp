@@ -328,14 +328,11 @@ placement workload_runner::where(const stored_object& x) const {
   return {{core.home_of(x)}, true};
 }
 
-void workload_runner::tear_down(const table_row& row,
-                                const done_handler& then) {
-  auto done = core.in_term<>([then] { then({}); });
-  core.self
-    ->request(core.wiring.groups, instances_end_patience, atom::stop_v,
-              row.object->key, end_request{})
-    .then([done](end_answer) mutable { done(); },
-          [done](const caf::error&) mutable { done(); });
+term_task<> workload_runner::tear_down(const table_row& row) {
+  co_await core.request<end_answer>(core.wiring.groups, instances_end_patience,
+                                    atom::stop_v, row.object->key,
+                                    end_request{});
+  co_return {}; // The object is removed even if the request has failed.
 }
 
 } // namespace eventd::actors

@@ -30,7 +30,7 @@ public:
   void tick() override;
   void rest(shard_id shard, answer_counter& pending) override;
   placement where(const stored_object& x) const override;
-  void tear_down(const table_row& row, const done_handler& then) override;
+  term_task<> tear_down(const table_row& row) override;
 
   void take(workload_report report);
 

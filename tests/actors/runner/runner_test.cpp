@@ -26,7 +26,7 @@ public:
     : runner(shared, kind_role::group, needs) {}
 
   void changed(const stored_object&, const table_row&) override {}
-  void tear_down(const table_row&, const done_handler&) override {}
+  term_task<> tear_down(const table_row&) override { co_return {}; }
 
   std::string calls;
 
