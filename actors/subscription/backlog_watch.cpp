@@ -162,7 +162,7 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
       wait_reason::reply_fails,
       with_detail("the reply to " + name + " is not taken", detail));
   // After an obstacle, a group gets a short pause of the same kind.
-  if (window.rest_until_ms(leg) > x.now_ms && !met)
+  if (window.paused_until_ms(leg) > x.now_ms && !met)
     return because(wait_reason::retry_after,
                    with_detail(who + " has asked for a pause", detail));
   if (fails && target.is_unreachable())

@@ -3,7 +3,9 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 
 #include "actors/protocol/messages.hpp"
@@ -48,6 +50,7 @@ struct tracked_event {
   bool is_suspect = false;   ///< It may kill members, so each gets it alone.
   bool is_abandoned = false; ///< It is done when its attempt has ended.
   bool is_queued = false;    ///< Counts towards `limits::queued_events_max`.
+  bool is_parked = false;    ///< It waits for the member in `parked_for`.
   bool is_postponed = false; ///< A member has chosen `due_ms`.
   uint8_t spared = 0;    ///< How often `spare` has given it an attempt back.
   uint32_t attempts = 0; ///< That failed, on this leg.
@@ -63,6 +66,35 @@ struct tracked_event {
   /// Whether it waits because an attempt has failed.
   bool has_failed() const {
     return attempts > 0 || leg == delivery_leg::dead_letter;
+  }
+
+  /// Returns who gets the next request.
+  delivery_leg wire_leg() const {
+    return leg == delivery_leg::reply && reply.empty()
+             ? delivery_leg::subscriber
+             : leg;
+  }
+};
+
+using tracked_map = std::map<log_offset, tracked_event>;
+
+/// An event that was read, and is not tracked yet.
+struct fresh_event {
+  log_offset offset;
+  uint64_t key = 0;
+};
+
+/// Compares deadlines with the time, and keeps the earliest one in the future.
+struct wake_timer {
+  int64_t now_ms = 0;
+  int64_t wake_ms = INT64_MAX;
+
+  void wake_at(int64_t at_ms) { wake_ms = std::min(wake_ms, at_ms); }
+
+  bool is_due(int64_t at_ms) {
+    if (now_ms < at_ms)
+      wake_at(at_ms);
+    return now_ms >= at_ms;
   }
 };
 

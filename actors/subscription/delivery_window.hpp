@@ -5,36 +5,27 @@
 
 #include <array>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <span>
-#include <unordered_map>
 #include <utility>
 #include <vector>
-
-#include <boost/container/deque.hpp>
 
 #include "actors/protocol/messages.hpp"
 #include "actors/subscription/cursor.hpp"
 #include "actors/subscription/delivery_step.hpp"
+#include "actors/subscription/event_table.hpp"
+#include "actors/subscription/group_flow.hpp"
 #include "actors/subscription/pace.hpp"
-
-namespace eventd::limits {
-
-/// Events that a subscription has read and not tried, because their key or
-/// their member is busy. Past it: the log is not read on. The lower limit holds
-/// while the oldest event does not stand still.
-inline constexpr size_t queued_events_max = 20'000;
-inline constexpr size_t queued_events_usual_max = 1'000;
-
-} // namespace eventd::limits
+#include "actors/subscription/probe_picker.hpp"
+#include "actors/subscription/read_ahead.hpp"
 
 namespace eventd::actors {
 
 /// Decides what one subscriber gets next. Sends nothing, reads no clock, holds
 /// no event but replies: the caller brings the time, the keys of the events and
-/// how attempts ended, and carries out the steps.
+/// how attempts ended, and carries out the steps. The window applies the
+/// subscription's settings. The events belong to its parts, listed at the end.
 ///
 /// An event is `fresh` when it was offered, `tracked` from its first attempt
 /// until it is delivered, dead-lettered, given up or skipped. A failed attempt
@@ -44,8 +35,6 @@ namespace eventd::actors {
 /// Threads: one. Blocking: never. Times: any steady clock, in ms.
 class delivery_window {
 public:
-  using tracked_map = std::map<log_offset, tracked_event>;
-
   struct read_plan {
     log_offset from;
     uint32_t events_max = 0;
@@ -68,7 +57,7 @@ public:
   /// waits are kept, an attempt that was under way is made again.
   delivery_window(subscription_spec spec, const cursor& from, int64_t now_ms);
 
-  /// Takes changed settings; 410 and a rest that `Retry-After` asked for are
+  /// Takes changed settings; 410 and a pause that `Retry-After` asked for are
   /// forgotten. What waits keeps its time.
   void configure(subscription_spec spec, int64_t now_ms);
 
@@ -162,7 +151,7 @@ public:
   void abandon(log_offset offset);
 
   /// Makes the next attempt of a tracked event due at once. It alone ignores a
-  /// slowdown and a rest.
+  /// slowdown and a pause.
   void try_now(log_offset offset);
 
   /// Does what follows an event's last attempt, which has ended like this.
@@ -226,7 +215,7 @@ public:
   }
 
   /// The cursor as it was at `version`, or a newer one, is durable.
-  void on_committed(uint64_t version);
+  void on_committed(uint64_t version) { events_.on_committed(version); }
 
   cursor to_cursor(int64_t now_ms) const;
 
@@ -234,18 +223,19 @@ public:
 
   incarnation epoch() const { return epoch_; }
   log_offset low() const;
-  log_offset frontier() const; ///< The first event that was never tracked.
-  uint32_t in_flight() const { return in_flight_ + orphans_; }
-  size_t waiting() const { return tracked_.size() - in_flight_; }
+  /// Returns the first event that was never tracked.
+  log_offset frontier() const { return ahead_.frontier(); }
+  uint32_t in_flight() const { return events_.in_flight() + orphans_; }
+  size_t waiting() const { return events_.waiting(); }
   bool probing() const { return health(delivery_leg::subscriber).probing(); }
-  const tracked_map& tracked() const { return tracked_; }
+  const tracked_map& tracked() const { return events_.all(); }
   /// Returns the tracked events that wait because an attempt has failed.
-  const std::set<log_offset>& retrying() const { return retrying_; }
+  const std::set<log_offset>& retrying() const { return events_.retrying(); }
   const leg_health& health(delivery_leg leg) const {
-    return health_[static_cast<size_t>(leg)];
+    return health_[index_of(leg)];
   }
-  int64_t rest_until_ms(delivery_leg leg) const {
-    return rest_until_ms_[static_cast<size_t>(leg)];
+  int64_t paused_until_ms(delivery_leg leg) const {
+    return paused_until_ms_[index_of(leg)];
   }
 
   /// Returns how many events below the channel's `end` are not finished.
@@ -272,118 +262,59 @@ public:
   void check_invariants() const;
 
 private:
-  using range_list = boost::container::deque<offset_range>;
-
-  struct fresh_event {
-    log_offset offset;
-    uint64_t key;
-  };
-
   // -- who goes next ---------------------------------------------------------
 
-  std::optional<log_offset> pick(int64_t now_ms, int64_t& wake_ms);
-  std::optional<log_offset> pick_due(size_t queue, int64_t now_ms,
-                                     int64_t& wake_ms);
-  std::optional<log_offset> pick_retry(int64_t now_ms, int64_t& wake_ms);
-  std::optional<log_offset> pick_new(int64_t now_ms, int64_t& wake_ms);
-  std::optional<log_offset> pick_probe(int64_t now_ms, int64_t& wake_ms);
-  log_offset find_retry(size_t queue, retry_turn turn, int64_t now_ms) const;
-  std::optional<size_t> find_probe() const;
-  bool take_fresh(size_t index, int64_t now_ms);
+  std::optional<log_offset> pick(wake_timer& timer);
+  std::optional<log_offset> pick_due(delivery_leg leg, size_t queue,
+                                     wake_timer& timer);
+  std::optional<log_offset> pick_retry(wake_timer& timer);
+  std::optional<log_offset> pick_new(wake_timer& timer);
   bool may_take_fresh() const;
-  bool may_probe() const;
+  bool is_ordered() const {
+    return spec_.ordering == delivery_ordering::ordered;
+  }
+  bool is_slowed(delivery_leg leg) const;
   bool is_endless(delivery_leg leg) const;
   bool has_unsent() const;
-  bool may_wait() const;
   bool may_read_on() const;
   bool leg_is_open(delivery_leg leg) const;
-  delivery_step begin_attempt(log_offset offset);
-
-  // -- busy members ----------------------------------------------------------
-
-  void look_ahead(int64_t now_ms, int64_t& wake_ms);
-  void set_queued(tracked_event& event, bool is_queued);
-  bool is_parked(log_offset offset, const tracked_event& event) const;
-  void unpark(std::optional<uint64_t> member, size_t events);
-  void sample_parked(int64_t now_ms, int64_t& wake_ms);
-  void forget_parked(log_offset offset, const tracked_event& event);
+  uint32_t in_flight_max() const;
 
   // -- what becomes of an event ----------------------------------------------
 
-  tracked_map::iterator end_attempt(const delivery_step& sent);
-  event_fate on_delivered(tracked_map::iterator event, delivery_leg leg,
+  std::optional<event_table::entry> end_attempt(const delivery_step& sent);
+  event_fate on_delivered(event_table::entry event, delivery_leg leg,
                           const delivery_outcome& outcome, int64_t now_ms);
-  event_fate on_failed(tracked_map::iterator event, delivery_leg leg,
+  event_fate on_failed(event_table::entry event, delivery_leg leg,
                        const delivery_outcome& outcome, int64_t now_ms,
                        uint32_t chance_permille);
   bool has_bad_reply(delivery_leg leg, const delivery_outcome& outcome) const;
   void judge_target(const delivery_step& sent, bool was_probe,
                     const delivery_outcome& outcome, int64_t now_ms);
-  event_fate end_leg(tracked_map::iterator event, delivery_leg leg,
+  event_fate end_leg(event_table::entry event, delivery_leg leg,
                      const delivery_outcome& outcome, int64_t now_ms);
   void record_given_up(log_offset offset, const delivery_outcome& outcome,
                        const std::string& url);
-  void hold_reply(tracked_event& event, const delivery_outcome& outcome);
-  void release_reply(tracked_event& event);
-  void track(log_offset offset, tracked_event event);
-  void finish(tracked_map::iterator event);
-  void make_ready(log_offset offset, tracked_event& event);
-  void must_commit(log_offset offset, tracked_event& event);
+  void pause(delivery_leg leg, int64_t until_ms);
+  void finish(event_table::entry event);
   const std::string& url_of(delivery_leg leg) const;
-
-  // -- where it reads --------------------------------------------------------
-
-  range_list::const_iterator range_reaching(log_offset from) const;
-  log_offset skip_known(log_offset from) const;
-  log_offset next_known(log_offset from) const;
-  void drop_fresh();
-  void forget_passed_ranges();
-
-  /// There is a queue for each leg, and this one for the subscriber's retries.
-  static constexpr size_t retry_queue = 3;
-  static size_t queue_of(const tracked_event& event);
-  static delivery_leg wire_leg(const tracked_event& event);
-  uint32_t in_flight_max() const;
 
   subscription_spec spec_;
   incarnation epoch_;
-  tracked_map tracked_;
-  std::set<log_offset> retrying_;
-  boost::container::deque<fresh_event>
-    fresh_;             ///< Offered, ascending, no attempt yet.
-  log_offset read_end_; ///< Where reading goes on.
-  /// Done already, at or above the frontier: from the cursor, or trimmed.
-  /// Ascending.
-  range_list done_ahead_;
-
-  /// Due time and offset of what may be sent, for each queue.
-  std::array<std::set<std::pair<int64_t, log_offset>>, 4> ready_;
-  /// What waits for a commit, by the version it needs.
-  std::map<uint64_t, log_offset> uncommitted_;
-  /// Where order counts: the tracked events of each key; the first may go.
-  std::unordered_map<uint64_t, std::set<log_offset>> queues_;
-  /// What has come back from a group, by the member that is busy.
-  std::map<uint64_t, std::set<log_offset>> parked_;
-  int64_t sample_ms_ = 0; ///< When parked events are next sent again.
-  size_t queued_ = 0;
-  bool looks_far_ = false; ///< `limits::queued_events_max` applies.
+  read_ahead ahead_;
+  event_table events_{spec_.ordering};
+  probe_picker probes_{spec_.ordering};
+  group_flow group_;
 
   std::array<leg_health, 3> health_;
-  std::array<uint32_t, 4> queue_in_flight_{};
-  /// Until when each leg gets no request, because its target asked for a rest
-  /// (`Retry-After`).
-  std::array<int64_t, 3> rest_until_ms_{};
-  uint32_t in_flight_ = 0;
-  uint32_t excused_ = 0;
+  /// Each target gets no request until then: see `Retry-After` and `hold`.
+  std::array<int64_t, 3> paused_until_ms_{};
   std::optional<throttle_limits> throttle_;
   uint32_t orphans_ = 0; ///< On the wire since before a `reset`.
   uint64_t generation_ = 1;
   token_bucket bucket_;
-  std::optional<log_offset> probe_; ///< It is on the wire.
-  int64_t probe_began_ms_ = 0;
   std::optional<log_offset> hurried_; ///< See `try_now`.
   bool is_turn_of_new_ = false;
-  size_t replies_held_bytes_ = 0;
 
   uint64_t version_ = 1;
   uint64_t urgent_version_ = 1;
