@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "storage/model/assert.hpp"
+
 namespace eventd::actors {
 
 namespace {
@@ -164,6 +166,7 @@ void call_table::hear(const std::string& id, size_t row, job_news&& news) {
 }
 
 void call_table::take(record& x, size_t row, job_news&& news) {
+  EVENTD_ASSERT(x.rows_open > 0 && !x.view.has_ended());
   auto& view = x.view;
   if (news.what == job_news::kind::started) {
     // A caller that only waits for the answer does not need this news.
@@ -220,6 +223,7 @@ bool call_table::hold(record& x, size_t bytes) {
 }
 
 void call_table::end(record& x, call_state state) {
+  EVENTD_ASSERT(open_ > 0 && !x.view.has_ended() && bytes_ >= x.bytes);
   for (auto id : std::exchange(x.jobs, {}))
     jobs_.drop(id);
   x.row_ends_ms.clear();

@@ -4,6 +4,7 @@
 #include "actors/group/delivery_table.hpp"
 
 #include "actors/protocol/group_hints.hpp"
+#include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -113,6 +114,7 @@ void delivery_table::add(job_order order, sender* from, kept_rank turn,
       --own->second.waiting;
     if (news.what < job_news::kind::answered)
       return;
+    EVENTD_ASSERT(own->second.all > 0);
     if (--own->second.all == 0)
       open_.erase(own);
     auto outcome = outcome_of(std::move(news),
@@ -126,7 +128,8 @@ void delivery_table::add(job_order order, sender* from, kept_rank turn,
   };
   if (from)
     from->jobs.insert(id);
-  jobs_.add(std::move(order));
+  auto added = jobs_.add(std::move(order));
+  EVENTD_ASSERT(added == id);
 }
 
 void delivery_table::room(const group_verb::room& x, group_reply reply) {

@@ -7,6 +7,7 @@
 
 #include "actors/protocol/group_hints.hpp"
 #include "actors/text/token.hpp"
+#include "storage/model/assert.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -52,6 +53,7 @@ result<void> job_dispatcher::check_room(size_t jobs, size_t bytes) const {
 
 job_id job_dispatcher::add(job_order order) {
   auto now = world_.now_ms();
+  EVENTD_ASSERT(!order.event != !order.call);
   auto& x = jobs_[++last_id_];
   x.deadline_ms
     = now + (order.event ? limits::event_wait_ms_max : order.timeout_ms);
@@ -157,6 +159,7 @@ void job_dispatcher::start(job_id id) {
   if (x.deadline_ms <= now)
     return finish(id, {job_news::kind::timeout});
   const auto& member = scheduler_.member_of(id);
+  EVENTD_ASSERT(x.token.empty()); // A job starts only once.
   x.token = new_token();
   if (x.order.kept != 0)
     x.token.append("-").append(std::to_string(x.order.kept));
@@ -345,6 +348,7 @@ std::optional<job_dispatcher::job> job_dispatcher::extract(job_id id,
   if (!found)
     return {};
   auto& x = found.mapped();
+  EVENTD_ASSERT(bytes_ >= x.order.bytes);
   bytes_ -= x.order.bytes;
   scheduler_.remove(id);
   tokens_.erase(x.token);
@@ -378,6 +382,7 @@ void job_dispatcher::judge(const job& x, job_news& news) {
 }
 
 void job_dispatcher::finish(job_id id, job_news news) {
+  EVENTD_ASSERT(news.what >= job_news::kind::answered);
   if (auto found = jobs_.find(id); found != jobs_.end())
     judge(found->second, news);
   if (auto x = extract(id, news.what != job_news::kind::answered)) {

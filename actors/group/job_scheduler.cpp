@@ -7,6 +7,7 @@
 
 #include "actors/group/job_outbox.hpp"
 #include "actors/object/metadata.hpp"
+#include "storage/model/assert.hpp"
 
 namespace eventd::actors {
 
@@ -69,7 +70,8 @@ void job_scheduler::add(job_id id, job_wish wish) {
   auto is_claimed
     = claimant != members_.end()
       && (wish.mode != group_mode::exclusive || &claimant->second == holder_);
-  jobs_[id] = {std::move(wish), where};
+  auto is_new = jobs_.emplace(id, entry{std::move(wish), where}).second;
+  EVENTD_ASSERT(is_new);
   if (is_claimed)
     start(id, claimant->second);
   else if (where)
@@ -133,6 +135,7 @@ bool job_scheduler::start_one(member_state& x, size_t kind) {
 
 void job_scheduler::start(job_id id, member_state& x) {
   auto& job = jobs_.at(id);
+  EVENTD_ASSERT(!job.is_running);
   auto kind = index(job.wish.kind);
   unqueue(id, job);
   job.where = &x;
@@ -176,11 +179,13 @@ void job_scheduler::start_all(member_state& x) {
 void job_scheduler::unqueue(job_id id, const entry& x) {
   auto kind = index(x.wish.kind);
   if (x.where) {
-    x.where->waiting[kind].erase({x.wish.rank, id});
+    auto erased = x.where->waiting[kind].erase({x.wish.rank, id});
+    EVENTD_ASSERT(erased == 1);
     return;
   }
   alone_waiting_ -= x.wish.is_alone;
   auto jobs = lanes_[kind].waiting.find(x.wish.label.name);
+  EVENTD_ASSERT(jobs != lanes_[kind].waiting.end());
   jobs->second.erase({x.wish.rank, id});
   if (jobs->second.empty())
     lanes_[kind].waiting.erase(jobs);
@@ -189,9 +194,11 @@ void job_scheduler::unqueue(job_id id, const entry& x) {
 void job_scheduler::forget(job_id id) {
   auto x = std::move(jobs_.extract(id).mapped());
   auto kind = index(x.wish.kind);
+  EVENTD_ASSERT(lanes_[kind].jobs > 0);
   --lanes_[kind].jobs;
   if (!x.is_running)
     return unqueue(id, x);
+  EVENTD_ASSERT(x.where && x.where->running[kind] > 0);
   busy_.extract(x.wish.label.resource);
   if (x.wish.sender_max > 0 && --x.where->by_sender[x.wish.sender] == 0)
     x.where->by_sender.erase(x.wish.sender);
@@ -239,7 +246,9 @@ void job_scheduler::start_any() {
 }
 
 const group_member& job_scheduler::member_of(job_id id) const {
-  return jobs_.at(id).where->member;
+  const auto& job = jobs_.at(id);
+  EVENTD_ASSERT(job.is_running);
+  return job.where->member;
 }
 
 // -- members ------------------------------------------------------------------
@@ -260,8 +269,10 @@ bool job_scheduler::member_state::keeps_failing() const {
 /// Adds the member to the totals of a lane (`sign` 1), or removes it (-1).
 void job_scheduler::count(member_state& x, size_t kind, int sign) {
   auto& all = lanes_[kind];
-  auto add
-    = [sign](size_t& sum, size_t n) { sum = sign > 0 ? sum + n : sum - n; };
+  auto add = [sign](size_t& sum, size_t n) {
+    EVENTD_ASSERT(sign > 0 || sum >= n);
+    sum = sign > 0 ? sum + n : sum - n;
+  };
   add(all.running, x.running[kind]);
   if (!x.takes(kind))
     return;

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <bit>
 
+#include "storage/model/assert.hpp"
+
 namespace eventd::actors {
 
 /// Polls may end up to a twentieth late, so that many end at the same tick.
@@ -135,6 +137,7 @@ void poller_table::poll(const group_verb::poll& x, group_reply reply) {
   // A short poll is a heartbeat. If it renewed the lease at its end as well, a
   // frozen member would be noticed later.
   auto keeps_lease = x.whole_wait_ms > member->lease_ms * 2 / 3;
+  EVENTD_ASSERT(own->polls.size() < limits::member_polls_max);
   own->polls.push_back({x, world_.now_ms(), keeps_lease, std::move(reply)});
   reset(*own);
   if (keeps_lease || !x.is_continued)
@@ -222,6 +225,7 @@ void poller_table::serve(poller& x) {
 /// Answers a poll with the jobs at these places, or with as many as fit.
 void poller_table::end_poll(poller& x, size_t index,
                             const std::vector<uint64_t>& places) {
+  EVENTD_ASSERT(index < x.polls.size());
   auto open = std::move(x.polls[index]);
   x.polls.erase(x.polls.begin() + static_cast<ptrdiff_t>(index));
   reset(x);

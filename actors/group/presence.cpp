@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/protocol/named_fields.hpp"
+#include "storage/model/assert.hpp"
 
 namespace eventd::actors {
 
@@ -322,12 +323,13 @@ void presence::when_stored(answer_to_group<void> then) {
 void presence::tick() {
   auto now = world_.now_ms();
   for (const auto& id : lease_ends_.due(now)) {
-    const auto& x = *wanted_.find(id);
-    if (cut_off_.contains(x.lease))
+    const auto* member = wanted_.find(id);
+    EVENTD_ASSERT(member != nullptr); // Only members have leases.
+    if (cut_off_.contains(member->lease))
       remove(id, leave_reason::disconnected);
     else if (lease_ends_.at(id) + stall_ms < now || unanswered_.contains(id)
-             || is_waiting(x))
-      extend(x);
+             || is_waiting(*member))
+      extend(*member);
     else
       remove(id, leave_reason::expired);
   }

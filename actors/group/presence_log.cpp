@@ -8,6 +8,7 @@
 #include "actors/group/presence.hpp"
 #include "actors/kind/destination.hpp"
 #include "actors/protocol/named_fields.hpp"
+#include "storage/model/assert.hpp"
 
 namespace eventd::actors {
 
@@ -38,6 +39,7 @@ void presence::write() {
     rows[kept_row] = wanted_kept_ ? kept_text(*wanted_kept_) : std::string{};
   auto what = std::make_shared<written>(take_touched());
   auto then = [this, what, body = wanted_kept_](result<void> done) {
+    EVENTD_ASSERT(is_writing_);
     auto waiting = std::exchange(wait_for_this_, {});
     if (done) {
       kept_ = body;
@@ -135,6 +137,7 @@ void presence::publish_will() {
       world_.warn("a last will was not published: " + x->error);
     if (has_ended_)
       return;
+    EVENTD_ASSERT(!wanted_.wills.empty());
     wanted_.wills.erase(wanted_.wills.begin());
     // Each write stores all remaining wills, so we do not write after each one.
     if (wanted_.wills.size() % wills_per_write == 0)

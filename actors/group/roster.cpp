@@ -153,7 +153,9 @@ result<bool> roster::join(group_member x, std::string_view previous_lease) {
 }
 
 void roster::drain(const std::string& id) {
-  auto x = *find(id);
+  const auto* found = find(id);
+  EVENTD_ASSERT(found != nullptr);
+  auto x = *found;
   x.is_draining = true;
   put(x);
   record(change_kind::update, std::move(x));
