@@ -63,6 +63,8 @@ struct backlog {
   int64_t lost_ms = 0;    ///< When that last happened, also before a restart.
   bool is_losing = false; ///< That was a short while ago.
   bool filter_fails = false; ///< It has failed a short while ago.
+  /// A transform has failed, so the errors in this report must not be logged.
+  bool may_quote_events = false;
 };
 
 } // namespace eventd::actors

@@ -564,7 +564,9 @@ void subscription_runner::take(const subscription_status& report) {
       news.text = "partition " + std::to_string(*i) + ": " + news.text;
     if (!news.text.empty())
       core.note("subscription " + report.namespace_name + "/" + name + ": "
-                  + news.text,
+                  + (report.oldest.may_quote_events
+                       ? news.reason + ", see eventctl describe"
+                       : news.text),
                 news.is_bad);
     // A pause that a user has asked for needs no Event.
     if (news.is_bad || news.reason == "DeliveryResumed")

@@ -233,6 +233,9 @@ private:
     sink_.count_failure();
     if (env_.is_stopping())
       return finish();
+    const auto& order = env_.order();
+    EVENTD_DEBUG("{} {}/{}: cannot append: {}", order.kind,
+                 order.namespace_name, order.name, why);
     sink_.set_unavailable(why);
     // At a start, the channel often needs a moment longer than the source.
     if (has_position_)

@@ -38,8 +38,15 @@ public:
 
   void note_failure(std::string sentence) {
     if (sink_.has_failed() || sink_.refusals() > 0)
-      log_rarely(sink_.problem());
+      log_sink_problem(sink_.problem());
     record_errors(1, std::move(sentence));
+  }
+
+  void note_transform_error() { may_quote_events_ = true; }
+
+  void log_sink_problem(const std::string& sentence) {
+    log_rarely(may_quote_events_ ? "its sink fails, see eventctl describe"
+                                 : sentence);
   }
 
   void log(const std::string& sentence) const {
@@ -165,6 +172,7 @@ private:
   bool is_pending_ = false; ///< A change has not been reported yet.
   int64_t next_report_ms_ = 0;
   int64_t next_log_ms_ = 0;
+  bool may_quote_events_ = false; ///< The errors of its sink may.
 
   uint64_t events_ = 0;
   uint64_t refused_ = 0;

@@ -7,6 +7,8 @@
 #include "actors/protocol/http_status.hpp"
 #include "actors/source/source_payload.hpp"
 #include "actors/source/source_reporter.hpp"
+#include "actors/subscription/dead_letter.hpp"
+#include "actors/text/debug_log.hpp"
 #include "actors/text/utf8.hpp"
 
 namespace eventd::actors {
@@ -161,6 +163,8 @@ private:
         if (own.expired())
           return;
         auto why = from_caf(error);
+        EVENTD_DEBUG("{} {}/{}: an event waits: {}", order_.kind,
+                     order_.namespace_name, order_.name, loggable(why));
         if (auto failed = outbox_->on_obstacle(step, why, env_.now_ms()))
           on_outcome(step, *failed);
         else
@@ -205,6 +209,15 @@ private:
   }
 
   void on_outcome(const delivery_step& step, const delivery_outcome& outcome) {
+    if (outcome.status / 100 != 2)
+      EVENTD_DEBUG("{} {}/{}: attempt {} failed: {}", order_.kind,
+                   order_.namespace_name, order_.name, step.attempt,
+                   describe_for_log(step.leg == delivery_leg::dead_letter
+                                      ? order_.dead_letter_uri
+                                      : order_.sink_uri,
+                                    outcome));
+    if (outcome.hints.reason == attempt_reason::transform)
+      reporter_.note_transform_error();
     auto [fate, event] = outbox_->on_outcome(step, outcome, env_.now_ms());
     if (fate == event_fate::goes_on) {
       if (outbox_->window().at(step).leg == step.leg)
@@ -231,7 +244,7 @@ private:
     sink_.count_refusal(why);
     std::string shown{id.substr(0, source_reporter::shown_bytes_max)};
     auto sentence = sink_.problem() + " (id '" + readable(shown) + "')";
-    reporter_.log_rarely(sentence);
+    reporter_.log_sink_problem(sentence);
     reporter_.note_failure(std::move(sentence));
   }
 
@@ -240,7 +253,7 @@ private:
                             ? "its dead letter sink fails, too: " + why
                             : why);
     if (step.attempt >= source_failures_max)
-      reporter_.log_rarely(sink_.problem());
+      reporter_.log_sink_problem(sink_.problem());
     reporter_.note_failure(sink_.problem());
   }
 

@@ -85,14 +85,6 @@ void check_postponement(const subscription_spec& spec,
   }
 }
 
-void log_failure(std::string_view key, const open_attempt& sent,
-                 const delivery_outcome& outcome, event_fate fate) {
-  EVENTD_DEBUG("subscription {}: attempt {} for offset {} failed: {}{}", key,
-               sent.step.attempt, sent.step.offset.value,
-               describe_for_log(sent.url, outcome),
-               fate == event_fate::given_up ? "; the event is given up" : "");
-}
-
 void name_cause(delivery_outcome& outcome, const event_view& cause) {
   if (keeps_identity(outcome.reply[0], cause))
     return;
@@ -350,12 +342,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   if (waiting && waiting->is_postponed) {
     history_.failures_in_row = 0;
   } else if (has_failed) {
-    ++wiring_.stats->deliveries_failed;
-    log_failure(key_, sent, outcome, fate);
-    watch_.on_error(describe(sent.url, outcome));
-    if (sent.step.leg == delivery_leg::subscriber
-        && !outcome.reply_error.empty())
-      warn_of_reply();
+    report_failure(sent, outcome, fate);
   }
   if (fate == event_fate::dead_lettered)
     ++wiring_.stats->dead_letters;
@@ -364,6 +351,21 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   if (has_failed)
     reader_.skip_if_removed(sent.step.offset);
   reports_.on_change();
+}
+
+void event_sender::report_failure(const open_attempt& sent,
+                                  const delivery_outcome& outcome,
+                                  event_fate fate) {
+  EVENTD_DEBUG("subscription {}: attempt {} for offset {} failed: {}{}", key_,
+               sent.step.attempt, sent.step.offset.value,
+               describe_for_log(sent.url, outcome),
+               fate == event_fate::given_up ? "; the event is given up" : "");
+  ++wiring_.stats->deliveries_failed;
+  watch_.on_error(describe(sent.url, outcome));
+  if (outcome.hints.reason == attempt_reason::transform)
+    watch_.on_transform_error();
+  if (sent.step.leg == delivery_leg::subscriber && !outcome.reply_error.empty())
+    warn_of_reply();
 }
 
 /// Said once: a subscriber mostly makes all its replies the same way.

@@ -54,6 +54,8 @@ private:
   void dispatch(const delivery_step& step, event_batch event);
   void tell_group_about(const delivery_step& step, delivery_request& request);
   void on_answer(uint64_t attempt_id, delivery_outcome outcome);
+  void report_failure(const open_attempt& sent, const delivery_outcome& outcome,
+                      event_fate fate);
   void warn_of_reply();
   void on_no_answer(uint64_t attempt_id, const caf::error& why);
   int64_t pause_after_refusal(const open_attempt& sent);

@@ -26,6 +26,7 @@
 #include "actors/replica/replica.hpp"
 #include "actors/scrubber/scrubber.hpp"
 #include "actors/supervisor/supervisor.hpp"
+#include "actors/text/debug_log.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/config/resources.hpp"
 #include "runtime/net/clock.hpp"
@@ -38,6 +39,11 @@
 namespace eventd::runtime {
 
 namespace {
+
+template <spdlog::level::level_enum Level>
+void log_for_actor(const std::string& line) {
+  spdlog::log(Level, "{}", without_url_secrets(line));
+}
 
 /// Readers that may block on the disk at a time.
 constexpr size_t reader_count = 2;
@@ -107,7 +113,7 @@ void node::spawn_disk_actors() {
                                 {locals_, cluster_.get(),
                                  [] { return steady_us() / 1'000; },
                                  cluster_->who().boot_id}};
-  auto warn = [](const std::string& line) { spdlog::warn("{}", line); };
+  auto warn = log_for_actor<spdlog::level::warn>;
   log_writer_ = system_->spawn(
     actors::log_writer,
     actors::log_writer_wiring{
@@ -180,10 +186,10 @@ void node::spawn_shards() {
     wiring.server = server_;
     wiring.wall_ms = clock_of(map_);
     wiring.reader = raft_reader_;
-    wiring.warn = [](const std::string& line) { spdlog::error("{}", line); };
+    wiring.warn = log_for_actor<spdlog::level::err>;
     wiring.outlet = cluster_.get();
     wiring.map = map_;
-    wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
+    wiring.note = log_for_actor<spdlog::level::info>;
     if (cluster_) {
       wiring.start_distance = settings_.cluster->raft_log_entries;
       wiring.election_ms = settings_.cluster->election_ms;
@@ -230,7 +236,7 @@ void node::spawn_services() {
     wiring.vital.push_back(
       {"the replica of shard " + std::to_string(i), shards_[i].address()});
   wiring.fatal = stop_hard;
-  wiring.warn = [](const std::string& line) { spdlog::warn("{}", line); };
+  wiring.warn = log_for_actor<spdlog::level::warn>;
   supervisor_ = system_->spawn(actors::supervisor, std::move(wiring));
   locals_->set_reader(caf::actor_cast<caf::actor>(raft_reader_));
   locals_->set_supervisor(caf::actor_cast<caf::actor>(supervisor_));
@@ -298,8 +304,8 @@ void node::spawn_controller() {
   wiring.wall_ms = clock_of(map_);
   wiring.new_uid = new_uuid;
   wiring.parse_yaml = first_document;
-  wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
-  wiring.warn = [](const std::string& line) { spdlog::warn("{}", line); };
+  wiring.note = log_for_actor<spdlog::level::info>;
+  wiring.warn = log_for_actor<spdlog::level::warn>;
   wiring.every_second = [this, link = link_, watch = clock_watch{},
                          second = uint64_t{0}]() mutable {
     warn_of_dedup_memory(*stats_, ++second);
@@ -347,8 +353,8 @@ void node::spawn_membership() {
   members.may_dial = [this](uint64_t node, const std::string& address) {
     return cluster_->may_dial(node, address);
   };
-  members.note = [](const std::string& line) { spdlog::info("{}", line); };
-  members.warn = [](const std::string& line) { spdlog::warn("{}", line); };
+  members.note = log_for_actor<spdlog::level::info>;
+  members.warn = log_for_actor<spdlog::level::warn>;
   members.peers = cluster_.get();
   members.wall_ms = wall_ms;
   members.election_ms = settings_.cluster->election_ms;
@@ -373,8 +379,8 @@ void node::spawn_eraser() {
   wiring.times.node = map_->self();
   wiring.last_ms = storage::last_erasure_ms(settings_.data_dir, wall_ms());
   wiring.wall_ms = wall_ms;
-  wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
-  wiring.warn = [](const std::string& line) { spdlog::warn("{}", line); };
+  wiring.note = log_for_actor<spdlog::level::info>;
+  wiring.warn = log_for_actor<spdlog::level::warn>;
   if (cluster_)
     wiring.is_member_away = [links = cluster_.get()] {
       return std::ranges::any_of(links->nodes(), [links](const auto& x) {

@@ -38,7 +38,7 @@ test('the level changes without a restart', async (t) => {
 });
 
 test('each failure is logged with its object and reason, but no payload or secret', async (t) => {
-  const node = await launchAmqp(t, ['--log-level', 'trace']);
+  const node = await launchAmqp(t, ['--log-level', 'trace', '--transform-runtime', process.execPath]);
   const at = new AmqpScene(t, node);
   const data = 'PRIVATE';
   await at.createChannel();
@@ -46,14 +46,21 @@ test('each failure is logged with its object and reason, but no payload or secre
     has(await at.http('POST', `/npm/c?key=${data}`, body, structured), { status: 400 });
   await at.post('Secret', 's', { data: { key: `${data}!` } });
   await at.http('POST', at.pathOf('Secret'), `key: *${data}`, { 'content-type': 'application/yaml' });
-  await logs(node, /POST \/npm\/c: 400 invalid_event: .*type/, /debug .*Channel npm\/c/, /secrets: 422 invalid_resource/);
+  await logs(node, /POST \/npm\/c: 400 invalid_event: .*type/, /debug .*channels.*npm\/c: stored/, /secrets: 422 invalid_resource/);
 
   const sink = (await at.endpoint('sink')).each({}, (x) => x.reply(500, data));
-  const uri = new URL(`/${data}?key=${data}`, sink.url).href;
+  const uri = sink.url;
   await at.share({}, { subscriber: { uri } });
   await at.create('PingSource', 'clock', { spec: { schedule: '* * * * * *', data, sink: { uri } } });
   await at.publish([event(1, { data })]);
   await logs(node, /debug .*npm\/jobs: attempt 1 .*offset 0.*status 500 from http/, /debug .*clock.*status 500/);
+  await logs(node, /warn .*npm\/jobs: cannot deliver/, /debug .*npm\/jobs: Ready is True/);
+
+  await at.create('EventTransform', 'cast', { spec: { jsonata: { expression: `$number(data & "${data}")` } } });
+  const cast = { ref: { apiVersion: 'eventing.knative.dev/v1alpha1', kind: 'EventTransform', name: 'cast' } };
+  await at.share({}, { subscriber: cast }, 'casts');
+  await at.create('PingSource', 'caster', { spec: { schedule: '* * * * * *', data, sink: cast } });
+  await logs(node, /debug .*casts: .*the transform at/, /warn .*caster: its sink fails/);
 
   await (await at.connect()).ask({ op: 'publish', channel: 'npm/gone', event: event(1, { data }) });
   await logs(node, /trace .*WebSocket.*publish npm\/gone/, /debug .*WebSocket.*not_found.*gone/);
@@ -62,7 +69,7 @@ test('each failure is logged with its object and reason, but no payload or secre
   has(await at.codeOf(async (ch) => ch.connection.stream.write('\x09no frame')), Boolean);
   await logs(node, /trace .*AMQP.*basic.publish exchange='nowhere'/,
     /debug .*channel 1 closed \(basic.publish\): NOT_FOUND.*nowhere/, /debug .*connection closed.*FRAME_ERROR/);
-  assert.doesNotMatch(node.log, new RegExp(data));
+  assert.doesNotMatch(node.log, new RegExp(`${data}|${new URL(uri).pathname}`));
 });
 
 test('an election is logged with its cause and its winner', async (t) => {
