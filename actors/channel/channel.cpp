@@ -425,7 +425,7 @@ private:
   void stop(const caf::error& why) {
     auto detail
       = "the channel has stopped on this node: " + from_caf(why).detail;
-    auto not_done = to_caf(failure{ec::not_leader, detail});
+    auto not_done = to_caf(failure{ec::not_ready, detail});
     appends_.refuse_unproposed(not_done);
     reads_.refuse_all(not_done);
     quit(why, {ec::timeout, "the channel moved; the outcome is unknown"});

@@ -74,7 +74,7 @@ failure not_running(const call_address& to) {
     why = "the group " + to.name + " has had no member yet";
   else if (to.kind == call_target::workload)
     why = to.name.substr(to.name.find('/') + 1) + " does not run";
-  return {ec::not_leader, why + ", or is moving to another node"};
+  return {ec::not_ready, why + ", or is moving to another node"};
 }
 
 } // namespace eventd::actors

@@ -88,7 +88,7 @@ result<void> membership_state::admit_address(const member_change& x) const {
 
 result<void> membership_state::admit(const member_change& x) const {
   if (servers_.empty())
-    return failure{ec::not_leader, "this node has not heard of shard 0 yet"};
+    return failure{ec::not_ready, "this node has not heard of shard 0 yet"};
   auto label = node_label(x.node);
   auto votes_elsewhere = std::ranges::any_of(servers_, [&](const auto& y) {
     return storage::node_of(y.id) == x.node
@@ -266,7 +266,7 @@ void membership_state::hand_on() {
                       if (!x.is_for_older_node)
                         done->document.erase("changed");
                       x.answer(done);
-                    } else if (done.error() == ec::not_leader
+                    } else if (is_unavailable(done.error())
                                || done.error() == ec::unreachable) {
                       // It moved once more, or cannot be reached.
                       take_on(std::move(x));

@@ -103,7 +103,7 @@ controller_state::await_runners(raft_index version, const std::string& uid) {
       promise.deliver(version);
     else
       promise.deliver(
-        to_caf(failure{ec::not_leader, "the subscription does not run yet"}));
+        to_caf(failure{ec::not_ready, "the subscription does not run yet"}));
   };
   core.self
     ->request(core.wiring.shards[0], caf::infinite, atom::await_v, version)

@@ -53,9 +53,8 @@ constexpr std::chrono::milliseconds confirm_timeout{3'000};
 
 /// Whether the same step may succeed later. The status shows other problems.
 bool is_temporary(const failure& x) {
-  return x == ec::not_leader || x == ec::timeout || x == ec::unreachable
-         || x == ec::actor_died || x == ec::shutting_down || x == ec::no_space
-         || x == ec::peer_too_old;
+  return is_unavailable(x) || x == ec::timeout || x == ec::unreachable
+         || x == ec::actor_died || x == ec::shutting_down || x == ec::no_space;
 }
 
 failure unconfirmed_by(uint64_t node, const std::string& why) {

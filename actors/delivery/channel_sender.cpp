@@ -305,7 +305,7 @@ private:
     if (why == ec::not_found && x->second.asks_directory)
       why = no_such_channel(x->second.to->channel->key);
     auto patience = std::chrono::milliseconds(limits::owner_patience_ms);
-    if ((why != ec::not_leader && why != ec::actor_died)
+    if ((!is_unavailable(why) && why != ec::actor_died)
         || clock().now() >= x->second.began + patience)
       return finish(x, refused_by_channel(why));
     if (waiting_.empty())

@@ -49,7 +49,7 @@ caf::result<channel_actor> directory_state::lookup(const std::string& name) {
     return found;
   if (known_.contains(name))
     return to_caf(
-      failure{ec::not_leader, "channel " + name + " is not open yet"});
+      failure{ec::not_ready, "channel " + name + " is not open yet"});
   if (!in_cluster() || !catalog_)
     return to_caf(unknown(name));
   // It may have been made on another node a moment ago.

@@ -56,11 +56,11 @@ protected:
   void append_to(engine_log& log, event_batch events,
                  std::function<void(append_report)> then);
 
-  /// Fails the open calls with `ec::not_leader`, and quits.
+  /// Fails the open calls with `ec::not_ready`, and quits.
   virtual void end(const caf::error& why);
 
   static failure stopped() {
-    return {ec::not_leader, "the channel has stopped on this node"};
+    return {ec::not_ready, "the channel has stopped on this node"};
   }
 
   int64_t steady_ms() { return clock_ms(this); }

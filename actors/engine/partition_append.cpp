@@ -31,7 +31,7 @@ log_time partition_log::now() const {
 /// events all the same, but it must still have the same topic. Once writes
 /// fail, too, only one publisher at a time waits for the engine.
 bool partition_log::may_try_write() const {
-  auto doubts_topic = was_missing_ || is_replaced_ || *down_ == ec::not_leader
+  auto doubts_topic = was_missing_ || is_replaced_ || is_unavailable(*down_)
                       || down_->reason == "TopicNotFound";
   return !doubts_topic && (!has_write_failed_ || write_bytes_ == 0);
 }
@@ -116,7 +116,7 @@ void partition_log::written(write& x, append_report report, log_offset seen) {
   if (!x.sent.empty())
     has_write_failed_ = is_odd;
   if (is_replaced_)
-    down_ = failure{ec::not_leader, "the end of the topic has gone back"};
+    down_ = failure{ec::not_ready, "the end of the topic has gone back"};
   else
     advance(end);
   if ((is_odd || down_) && !is_looking_)
@@ -142,7 +142,7 @@ void partition_log::finish(write& x) {
     // The next leader finds the events that were stored after all.
     if (has_ended && outcome.code == ec::timeout
         && settings_.dedup_window_ms > 0)
-      outcome.code = ec::not_leader;
+      outcome.code = ec::not_ready;
   }
   has_news_ = true;
   tick_soon();
@@ -179,7 +179,7 @@ void partition_log::refill_from(refill at, log_offset begin, log_offset from) {
     if (!x) {
       unread_ = std::min(at.floor, unread_.value_or(at.floor));
       return end_recovery(
-        failure{x.error() == ec::not_leader ? ec::not_leader : ec::unreachable,
+        failure{is_unavailable(x.error()) ? x.error().code : ec::unreachable,
                 x.error().detail});
     }
     auto time = now();

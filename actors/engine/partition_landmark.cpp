@@ -86,7 +86,7 @@ void partition_log::recognize(const log_bounds& x, const look_handler& then) {
 
 result<void> partition_log::check_landmark(const engine_page& page) const {
   if (!landmark_ || page.next <= landmark_->offset)
-    return failure{ec::not_leader, "the topic does not show its events yet"};
+    return failure{ec::not_ready, "the topic does not show its events yet"};
   // Compaction may have removed it.
   auto is_there = !page.batches.empty()
                   && page.batches.front().first_offset <= landmark_->offset;

@@ -230,7 +230,7 @@ result<void> partition_log::check_bounds(const log_bounds& x, log_offset seen) {
     short_ms_ = short_ms_.value_or(steady_ms());
     if (x.end.value == 0 || steady_ms() >= *short_ms_ + short_end_ms)
       return replaced();
-    return failure{ec::not_leader, "the end of the topic has gone back"};
+    return failure{ec::not_ready, "the end of the topic has gone back"};
   }
   short_ms_.reset();
   return {};
@@ -249,7 +249,7 @@ void partition_log::take_bounds(const log_bounds& x,
     was_missing_ = false;
     // Nobody may see the new epoch before it is stored.
     has_bounds_ = false;
-    down_ = failure{ec::not_leader, verdict.error().detail};
+    down_ = failure{ec::not_ready, verdict.error().detail};
     return save_row(
       [this, verdict](const result<void>&) { end(to_caf(verdict.error())); });
   }

@@ -22,7 +22,7 @@ failure failure_of_partition(const caf::error& error) {
   auto why = from_caf(error);
   if (error.category() == caf::atom("exit") || why == ec::actor_died
       || why == ec::epoch_mismatch)
-    return {ec::not_leader, "the partition is being started again"};
+    return {ec::not_ready, "the partition is being started again"};
   return why;
 }
 
@@ -97,7 +97,7 @@ private:
       answer.deliver(to_caf(failure{
         ec::invalid_request, "a sink takes events, but cannot be read"}));
     else
-      answer.deliver(to_caf(wiring_.refusal.value_or(ec::not_leader)));
+      answer.deliver(to_caf(wiring_.refusal.value_or(ec::not_ready)));
   }
 
   /// Events can begin to wait while the engine is away.
@@ -111,7 +111,7 @@ private:
         ec::invalid_request, "a sink keeps no events for later; publish them "
                              "to a Channel whose subscriber is the sink"}));
     else
-      answer.deliver(to_caf(wiring_.refusal.value_or(ec::not_leader)));
+      answer.deliver(to_caf(wiring_.refusal.value_or(ec::not_ready)));
   }
 
   void probe() {
@@ -196,8 +196,7 @@ private:
     for (size_t i = 0; i < x.indexes.size(); ++i) {
       auto& outcome = whole.report.events[x.indexes[i]] = report.events[i];
       outcome.partition = x.partition;
-      if (public_code(outcome.code) == ec::not_leader
-          && steady_ms() < whole.end_ms)
+      if (is_unavailable(outcome.code) && steady_ms() < whole.end_ms)
         again.push_back(x.indexes[i]);
       else if (outcome.code != ec::none)
         whole.report.problem = report.problem;
@@ -272,7 +271,7 @@ append_result sum_of(std::span<const event_outcome> events,
   }
   if (!worst)
     return made;
-  // With `ec::not_leader`, the gateway would repeat the stored events, too.
+  // With `ec::not_ready`, the gateway would repeat the stored events, too.
   failure why{weight_of(*worst) > 0 ? *worst : ec::unreachable, problem};
   if (made.stored > 0)
     why.detail += "; " + std::to_string(made.stored) + " of the "

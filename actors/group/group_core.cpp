@@ -51,7 +51,7 @@ void group_core::ask(const shared_group_request& request, group_reply reply,
                      group_reply push) {
   namespace verb = group_verb;
   if (members_.has_ended() && !request->is<verb::end>())
-    return reply(failure{ec::not_leader, "the group is being deleted"});
+    return reply(failure{ec::not_ready, "the group is being deleted"});
   verb_handlers handlers{
     [&](const verb::members& x) { members_.members(x, std::move(reply)); },
     [&](const verb::join& x) { members_.join(x, std::move(reply)); },

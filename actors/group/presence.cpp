@@ -215,7 +215,7 @@ void presence::end(group_reply reply) {
   wanted_.wills.clear();
   wanted_.changes.clear();
   for (const auto& x : std::exchange(watchers_, {}))
-    x.reply(failure{ec::not_leader, "the group is being deleted"});
+    x.reply(failure{ec::not_ready, "the group is being deleted"});
   wanted_kept_ = nullptr;
   lease_ends_ = {};
   answer_member({}, std::move(reply));

@@ -61,7 +61,7 @@ void schedule_impl::on_exit() {
   refuse_round({ec::timeout, "the channel has moved; the outcome is unknown"});
   for (auto& x : std::exchange(queue_, {}))
     x.promise.deliver(
-      to_caf(failure{ec::not_leader, "the channel has stopped on this node"}));
+      to_caf(failure{ec::not_ready, "the channel has stopped on this node"}));
   permit_ = nullptr;
   store_ = nullptr;
   wiring_ = {};
@@ -267,7 +267,7 @@ void schedule_impl::serve() {
 bool schedule_impl::answer_at_once(queued& x) {
   if (!knows_time(wiring_.map.get())) {
     x.promise.deliver(
-      to_caf(failure{ec::not_leader, std::string{why_time_is_unknown}}));
+      to_caf(failure{ec::not_ready, std::string{why_time_is_unknown}}));
     return true;
   }
   auto now_ms = wiring_.wall_ms();

@@ -31,7 +31,7 @@ using storage::byte_reader, storage::put_string, storage::put_varint;
 enum class answer_kind : uint8_t { message = 0, failure = 1, handle = 2 };
 
 failure closing() {
-  return {ec::not_leader, "the node is shutting down"};
+  return {ec::not_ready, "the node is shutting down"};
 }
 
 std::string begin(peer_message kind, uint64_t id) {
@@ -335,7 +335,7 @@ void link_actor::send_answer(caf::mailbox_element& what) {
     if (why.category() == caf::atom("exit")
         || why == caf::sec::request_receiver_down)
       return refuse(from.node, from.call,
-                    {ec::not_leader, "the actor ended before it answered"});
+                    {ec::not_ready, "the actor ended before it answered"});
     return refuse(from.node, from.call, from_caf(why));
   }
   auto out = begin(peer_message::answer, from.call);

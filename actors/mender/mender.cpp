@@ -43,7 +43,7 @@ bool has_damaged_rows(const storage::database& db,
 
 /// Whether another try may end otherwise.
 bool may_change(const failure& why) {
-  return why == ec::not_leader || why == ec::unreachable || why == ec::timeout
+  return is_unavailable(why) || why == ec::unreachable || why == ec::timeout
          || why == ec::overloaded || why == ec::conflict;
 }
 
@@ -207,7 +207,7 @@ void mender_state::ask_term(const key& k) {
   own.shard = works_.at(k).place.shard;
   auto replica = wiring_.locals->find(own);
   if (!replica) {
-    end(k, failure{ec::not_leader, "the shard has not started yet"}, {});
+    end(k, failure{ec::not_ready, "the shard has not started yet"}, {});
     return;
   }
   self_

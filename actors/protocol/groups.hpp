@@ -214,7 +214,7 @@ struct group_answer {
 /// GROUP: members with leases, and their work. It also plays DISPATCHER, and
 /// then fails with `no_responders` if no member has finished the attempt.
 using group_actor = dispatcher_actor::extend<
-  // Fails: not_leader (it does not run now, or does not exist), not_found,
+  // Fails: not_ready (it does not run now, or does not exist), not_found,
   // no_responders, no_members, fenced, outcome_unknown, overloaded.
   caf::replies_to<atom::call, group_request>::with<group_answer>>;
 

@@ -54,7 +54,8 @@ struct workload_report;
 /// CHANNEL: one named, ordered stream of events; gives offsets, owns no disk.
 using channel_actor = caf::typed_actor<
   // Appends all of the batch or nothing; answers once durable.
-  // Fails: overloaded, no_space, not_leader, timeout (outcome unknown).
+  // Fails: overloaded, no_space, not_leader, not_ready, timeout (outcome
+  // unknown).
   caf::replies_to<atom::append, event_batch>::with<append_result>,
   // The same for requests that came together: all are taken or none, and each
   // is answered for itself.
@@ -69,7 +70,7 @@ using channel_actor = caf::typed_actor<
   // Answers the end once it is beyond what the asker has seen, or when the
   // wait is over. Fails: overloaded.
   caf::replies_to<atom::await, await_request>::with<log_offset>,
-  // Where the channel stands. Fails: not_leader, overloaded.
+  // Where the channel stands. Fails: not_leader, not_ready, overloaded.
   caf::replies_to<atom::status>::with<channel_status>,
   // Takes new settings. No answer.
   caf::reacts_to<atom::configure, channel_settings>>;
@@ -192,7 +193,7 @@ using shard_actor = replica_actor::extend<
   caf::replies_to<atom::await, raft_index>::with<raft_index>,
   // Moves the start of the Raft log up to the entry, as far as that is applied;
   // with `true` also past followers, which then need a copy. Answers the start
-  // once it is durable. Fails: not_leader (it is installing a copy), conflict
+  // once it is durable. Fails: not_ready (it is installing a copy), conflict
   // (another node is copying).
   caf::replies_to<atom::move_start, raft_index, bool>::with<raft_index>,
   // A message of another server's replica.
@@ -256,7 +257,7 @@ using subscription_actor = caf::typed_actor<
   caf::replies_to<atom::seek, log_offset>::with<log_offset>,
   // About its failed events, or the fate of one event. A change is durable
   // when it is answered.
-  // Fails: not_leader (it is starting), corrupt_record, overloaded.
+  // Fails: not_ready (it is starting), corrupt_record, overloaded.
   caf::replies_to<atom::inquire, inquiry_request>::with<inquiry_answer>,
   // Where the subscription stands. Never fails.
   caf::replies_to<atom::status>::with<subscription_status>>;
@@ -270,7 +271,7 @@ using route_watcher_actor = caf::typed_actor<
 
 /// DIRECTORY: channel name to the actor that owns it.
 using directory_actor = caf::typed_actor<
-  // Fails: not_found; not_leader if the channel is not open yet.
+  // Fails: not_found; not_ready if the channel is not open yet.
   caf::replies_to<atom::lookup, std::string>::with<channel_actor>,
   // Tells the watcher all routes now and every change later.
   caf::reacts_to<atom::watch, route_watcher_actor>,
@@ -322,7 +323,7 @@ using supervisor_actor = caf::typed_actor<
   caf::replies_to<atom::follow, subscription_spec>::with<subscription_actor>,
   // Ends a subscription and removes its cursor. uid.
   caf::replies_to<atom::unfollow, std::string>::with<caf::unit_t>,
-  // The actor of "namespace/name". Fails: not_leader, actor_died.
+  // The actor of "namespace/name". Fails: not_ready, actor_died.
   caf::replies_to<atom::lookup, std::string>::with<subscription_actor>,
   // What SUBSCRIPTION and CHANNEL tell about themselves, at most once a second.
   caf::reacts_to<atom::report, subscription_status>,
@@ -363,7 +364,7 @@ using controller_actor = store_actor::extend_with<shard_watcher_actor>::
       // A change from the STORE of another node. Fails as that, or: not_leader.
       caf::replies_to<atom::change, forwarded_change>::with<object_response>,
       // The SUBSCRIPTION "namespace/name", wherever it runs. Fails: not_found
-      // if there is no such object; not_leader while it starts; unreachable if
+      // if there is no such object; not_ready while it starts; unreachable if
       // it cannot start.
       caf::replies_to<atom::lookup, std::string>::with<subscription_actor>,
       // The newest report of each, of all nodes. Never fail.

@@ -25,10 +25,10 @@ using controller_node_actor = controller_actor::extend<
                                                  std::vector<source_report>>,
   // Answers once all that runs here knows the objects up to this version, and
   // the subscription with this uid, if there is one, has its place.
-  // Fails: not_leader, timeout.
+  // Fails: not_leader, not_ready, timeout.
   caf::replies_to<atom::await, raft_index, std::string>::with<raft_index>,
   // Answers once this node checks its callers by the objects up to this
-  // version. Fails: not_leader, timeout.
+  // version. Fails: not_leader, not_ready, timeout.
   caf::replies_to<atom::await, raft_index>::with<raft_index>,
   // Whether this node is connected to that one.
   caf::replies_to<atom::probe, uint64_t>::with<bool>>;

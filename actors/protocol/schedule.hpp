@@ -168,7 +168,7 @@ void each_field(auto& f, schedule_report& x) {
 using schedule_actor = caf::typed_actor<
   // Only a publish and a check have events. A change is durable when it is
   // answered. Fails: invalid_request (too far ahead), no_space, overloaded,
-  // not_leader, timeout (outcome unknown), corrupt_store.
+  // not_leader, not_ready, timeout (outcome unknown), corrupt_store.
   caf::replies_to<atom::schedule, event_batch,
                   schedule_request>::with<schedule_answer>>;
 

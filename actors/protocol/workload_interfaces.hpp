@@ -17,7 +17,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::end_answer)
 namespace eventd::actors {
 
 /// The requests that name a WORKLOAD by the key of its object. All can fail
-/// with `not_leader`, and may then be repeated.
+/// with `not_ready`, and may then be repeated.
 using workload_calls = caf::typed_actor<
   // Fails: no_responders (no instance has had room for some seconds, so none
   // has seen the request), unreachable, timeout, overloaded.

@@ -169,7 +169,7 @@ private:
 
   void serve(queue_request& x, ticket number) override {
     if (is_retired_)
-      return answer(number, failure{ec::not_leader, "it is being deleted"});
+      return answer(number, failure{ec::not_ready, "it is being deleted"});
     queue_answer made{.count = ready()};
     switch (x.verb) {
     case queue_verb::publish:
@@ -183,7 +183,7 @@ private:
     case queue_verb::purge:
       // Open deliveries are not purged, but they are not known yet.
       if (is_in_grace_)
-        return answer(number, failure{ec::not_leader, "it is starting"});
+        return answer(number, failure{ec::not_ready, "it is starting"});
       made.count += core_.held_count();
       core_.purge();
       return store_and_answer(number, made);

@@ -36,7 +36,7 @@ bool prefers_offer(const route_target& to) {
 }
 
 failure target_is_moving() {
-  return {ec::not_leader, "it is starting, or moving to another node"};
+  return {ec::not_ready, "it is starting, or moving to another node"};
 }
 
 } // namespace

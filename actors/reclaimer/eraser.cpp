@@ -158,7 +158,7 @@ void eraser_state::move_start(shard_id shard, raft_index to, int64_t since_ms) {
 
 void eraser_state::fail_shard(shard_id shard, const std::string& why) {
   if (caught_up_)
-    caught_up_ = failure{ec::not_leader,
+    caught_up_ = failure{ec::not_ready,
                          "the node may not know all that was removed in shard "
                            + std::to_string(shard.value) + ": " + why};
 }

@@ -112,7 +112,7 @@ public:
       if (x.deadline_ms > now_ms)
         return false;
       x.promise.deliver(
-        to_caf(failure{ec::not_leader, "this replica is behind the others"}));
+        to_caf(failure{ec::not_ready, "this replica is behind the others"}));
       return true;
     });
   }

@@ -245,7 +245,7 @@ caf::result<raft_index> replica_state::await(raft_index index) {
 caf::result<raft_index> replica_state::move_start(raft_index to,
                                                   bool passes_followers) {
   if (host_.has_failed() || loading_ || fetcher_.is_installing())
-    return to_caf(failure{ec::not_leader, "this replica is installing a copy"});
+    return to_caf(failure{ec::not_ready, "this replica is installing a copy"});
   to = std::min({to, state_.applied(), driver_.visible()});
   if (!passes_followers)
     to = members_.held_back(to, false);

@@ -220,7 +220,7 @@ channel_actor log_runner::make_partitioner(const log_part* log,
       = {ec::unreachable, x.problem, because{x.is_open ? "" : awaits_engine}};
   else if (!x.is_open) // The gateway tries again for a while.
     made.refusal
-      = {ec::not_leader, "the topic is being prepared", because{awaits_engine}};
+      = {ec::not_ready, "the topic is being prepared", because{awaits_engine}};
   for (const auto& info : x.partitions) {
     call_address to{0,          call_target::channel,
                     info.shard, info.id.value,

@@ -369,7 +369,7 @@ void subscription_runner::find_actor(const stored_object& x,
   const auto* log = log_of(x);
   if (!log || !log->opened)
     return fail(to_caf(
-      failure{ec::not_leader, "the subscription's channel is not open yet"}));
+      failure{ec::not_ready, "the subscription's channel is not open yet"}));
   auto all = log->partitions(core.replicas.size());
   auto i = partition_in(name);
   if (i.value_or(0) >= all.size() || (i && !log->engine))

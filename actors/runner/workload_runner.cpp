@@ -302,8 +302,7 @@ void workload_runner::finish_write(const std::string& uid,
     return write_pods(x);
   // These pass by themselves: an election, or a deletion that came first.
   auto why = done.error();
-  if (public_code(why.code) != ec::not_leader && why != ec::not_found
-      && why != ec::conflict
+  if (!is_unavailable(why) && why != ec::not_found && why != ec::conflict
       && std::exchange(x.write_problem, why.detail) != why.detail)
     core.note("the Pod " + x.namespace_name + '/' + what.name
               + " cannot be stored, so the status of its "

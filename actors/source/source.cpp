@@ -42,7 +42,7 @@ private:
   caf::result<hook_answer> hook(const hook_request& request) {
     if (!has_position_ || env_.is_stopping())
       return to_caf(
-        failure{ec::not_leader, "the source is starting or stopping"});
+        failure{ec::not_ready, "the source is starting or stopping"});
     const auto& receive = env_.order().plan->receive;
     auto answer
       = receive ? receive(request, position_.marks(), env_.wall_ms())
@@ -446,7 +446,7 @@ private:
     for (auto& payload : std::exchange(payloads_, {}))
       if (!payload.reader)
         payload.promise.deliver(
-          to_caf(failure{ec::not_leader, "the source is stopping"}));
+          to_caf(failure{ec::not_ready, "the source is stopping"}));
     // For a channel without a disk, the claim holds the position.
     if (!must_find_ && !writer_.is_writing() && writer_.failures() == 0)
       finder_.release_claims();

@@ -46,7 +46,7 @@ namespace eventd::actors {
 /// SOURCE runs the readers of a plan, and sends their events to its sink.
 using source_actor = caf::typed_actor<
   // Handles a webhook, and answers when its events are stored.
-  // Fails: overloaded, not_leader (the source is starting or stopping).
+  // Fails: overloaded, not_ready (the source is starting or stopping).
   caf::replies_to<atom::hook, hook_request>::with<hook_answer>,
   // Waits for the events that are on their way to the sink, stores its position
   // and quits, all within `limits::source_stop_ms`. An exit message ends it at

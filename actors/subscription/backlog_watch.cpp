@@ -25,7 +25,7 @@ wait_reason reason_for(const failure& why, bool is_to_group) {
   if (why.reason == workload_is_broken)
     return wait_reason::service_down;
   if (is_to_group
-      && (why.reason == group_is_empty().reason || why == ec::not_leader
+      && (why.reason == group_is_empty().reason || is_unavailable(why)
           || why == ec::not_found))
     return wait_reason::no_members;
   if (why == ec::no_responders)

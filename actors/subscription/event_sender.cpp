@@ -459,7 +459,7 @@ result<void> event_sender::give_up(log_offset offset) {
              && window_.is_current(x.second.step);
     });
     if (open == attempts_.end())
-      return failure{ec::not_leader, "the event is being read for an attempt"};
+      return failure{ec::not_ready, "the event is being read for an attempt"};
     window_.put_back(open->second.step, host_.now_ms());
     close(open);
   }

@@ -91,7 +91,7 @@ void subscription_state::on_cursor(const std::string& bytes,
                                    const channel_status& channel) {
   // Another node has sent the spec, without the range.
   if (!spec_.replay && !replay_name_of(spec_).empty())
-    return start_again(to_caf(failure{ec::not_leader, "it is starting"}));
+    return start_again(to_caf(failure{ec::not_ready, "it is starting"}));
   reader_.note_end(channel.end);
   if (bytes.empty()) {
     reader_.forget_epoch();
@@ -178,7 +178,7 @@ void subscription_state::resolve_start(const channel_status& channel) {
     return locate(log_time{value});
   case start_kind::group:
     if (!spec_.is_complete) // Another node has sent it, without the name.
-      return start_again(to_caf(failure{ec::not_leader, "it is starting"}));
+      return start_again(to_caf(failure{ec::not_ready, "it is starting"}));
     return locate(spec_.start_group);
   }
   begin(first, false);
@@ -245,7 +245,7 @@ void subscription_state::configure(subscription_spec changed) {
 caf::result<log_offset> subscription_state::seek(log_offset offset) {
   auto is_starting = !placed_ && !reader_.damage().has_stopped();
   if (is_starting || checks_seek_ || keeper_.is_seeking())
-    return to_caf(failure{is_starting ? ec::not_leader : ec::overloaded,
+    return to_caf(failure{is_starting ? ec::not_ready : ec::overloaded,
                           "subscription " + spec_.namespace_name + "/"
                             + std::string{whole_name(spec_.name)}
                             + " is still starting"});

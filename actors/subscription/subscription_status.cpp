@@ -171,8 +171,7 @@ subscription_state::inquire(const inquiry_request& x) {
   if (!placed_ && reader_.damage().has_stopped())
     return to_caf(failure{ec::corrupt_record, watch_.last_error()});
   if (!placed_ || !spec_.is_complete)
-    return to_caf(
-      failure{ec::not_leader, "the subscription is still starting"});
+    return to_caf(failure{ec::not_ready, "the subscription is still starting"});
   if (x.verb == inquiry_verb::trace)
     return failures_.trace(x, spec_, reader_.filter().mark());
   if (x.verb == inquiry_verb::list)

@@ -28,7 +28,7 @@ namespace eventd::actors {
 /// shard has moved, or that its topic was created again. These are no crashes.
 inline bool is_crash(const caf::error& why) {
   return why != caf::exit_reason::user_shutdown
-         && from_caf(why) != ec::not_leader
+         && !is_unavailable(from_caf(why))
          && from_caf(why) != ec::epoch_mismatch;
 }
 

@@ -182,7 +182,7 @@ void supervisor_state::ended(channel_child& x,
   // Subscriptions do not monitor their channel, because CAF keeps the monitor
   // of an actor that has ended.
   auto reason
-    = to_caf(failure{why && is_crash(*why) ? ec::actor_died : ec::not_leader,
+    = to_caf(failure{why && is_crash(*why) ? ec::actor_died : ec::not_ready,
                      "its channel " + x.info.name + " ended"});
   for (const auto& uid : x.subscriptions)
     if (const auto& actor = subscriptions_.at(uid).actor)
@@ -460,9 +460,9 @@ caf::result<subscription_actor>
 supervisor_state::lookup(const std::string& name) const {
   auto found = subscription_reports_.with_prefix(name + ' ');
   if (found.empty()) // CONTROLLER asks only for those that exist.
-    return to_caf(failure{ec::not_leader, "subscription "
-                                            + std::string{whole_name(name)}
-                                            + " has not started yet"});
+    return to_caf(failure{ec::not_ready, "subscription "
+                                           + std::string{whole_name(name)}
+                                           + " has not started yet"});
   if (const auto& actor = subscriptions_.at(found.front().uid).actor)
     return actor;
   return to_caf(failure{ec::actor_died, "subscription "

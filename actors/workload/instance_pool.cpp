@@ -249,7 +249,7 @@ void instance_pool::drive(instance& x, moment now) {
       return;
     if (x.busy > 0 && now.ms < *x.drain_end_ms)
       return wake_at(x.drain_end_ms);
-    answer_job(x, failure{ec::not_leader, "the job was stopped"});
+    answer_job(x, failure{ec::not_ready, "the job was stopped"});
     x.process = process_stage::ending;
     auto grace_ms = x.from->launch->grace_ms;
     steps_.stops.push_back(
@@ -298,7 +298,7 @@ void instance_pool::expire(moment now) {
               order_.title + " has no instance with room yet"};
   const auto* culprit = broken();
   if (is_ending_)
-    why = {ec::not_leader, order_.title + " is stopping on this node"};
+    why = {ec::not_ready, order_.title + " is stopping on this node"};
   else if (culprit) // Not all who may send to it may read its output.
     why
       = {ec::unreachable, order_.title + " does not run: " + culprit->pod.reason

@@ -128,7 +128,7 @@ void workload_impl::end_now() {
   for (auto& [pod, lane] : lanes_)
     close(lane);
   auto why = to_caf(
-    failure{ec::not_leader, core_.order().title + " has stopped on this node"});
+    failure{ec::not_ready, core_.order().title + " has stopped on this node"});
   // An event may be sent again, but not a request that an instance has seen.
   auto cut = to_caf(failure{ec::unreachable, "its instance was stopped"});
   for (auto& [id, x] : std::exchange(requests_, {}))

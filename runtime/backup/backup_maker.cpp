@@ -150,8 +150,8 @@ result<void> backup_maker::save_cursors_and_catch_up() {
   if (done)
     done = catch_up();
   if (done && steady_us() > end_us)
-    return failure{ec::not_leader, "this node follows its leaders too slowly; "
-                                   "take the backup from another one"};
+    return failure{ec::not_ready, "this node follows its leaders too slowly; "
+                                  "take the backup from another one"};
   return done;
 }
 
@@ -246,9 +246,9 @@ result<void> backup_maker::catch_up() {
     else if (is_closed_)
       return backup_stopped();
     else if (steady_us() >= end_us)
-      return failure{ec::not_leader, "this node is behind the leader of shard "
-                                       + std::to_string(i)
-                                       + "; take the backup from another one"};
+      return failure{ec::not_ready, "this node is behind the leader of shard "
+                                      + std::to_string(i)
+                                      + "; take the backup from another one"};
     else
       std::this_thread::sleep_for(std::chrono::milliseconds{5});
   }

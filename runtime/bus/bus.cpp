@@ -43,7 +43,7 @@ until_taken(bus& on, std::string target, size_t bytes, int64_t patience_ms,
   for (uint64_t tries = 0;; ++tries) {
     result<T> answer = co_await attempt();
     auto is_untaken = !answer
-                      && (public_code(answer.error().code) == ec::not_leader
+                      && (is_unavailable(answer.error())
                           || answer.error() == ec::no_responders);
     if (!is_untaken || on.now_ms() >= end_ms || on.shared().draining
         || on.shared().is_cut_off() || has_left())
@@ -181,7 +181,7 @@ task<result<found_log>> bus::find_log(std::string channel,
     if (count > 0 && *partition >= count)
       co_return actors::needs_partition(count);
     if (count > 1)
-      co_return failure{ec::not_leader, "the partition does not run yet"};
+      co_return failure{ec::not_ready, "the partition does not run yet"};
     // A local log is its own partition 0.
     if (status && !actors::partition_in(status->info.name))
       key = channel;

@@ -197,7 +197,7 @@ public:
 
   /// Also asks the DIRECTORY, because the announcement of a new channel may be
   /// on its way. It does not wait for a leader.
-  /// @errors `ec::not_found`, `ec::not_leader`
+  /// @errors `ec::not_found`, `ec::not_ready`
   task<result<channel_route>> look_up(std::string_view channel);
 
   /// Sends any request to the CHANNEL, on whichever node it runs.

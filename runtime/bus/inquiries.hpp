@@ -28,7 +28,7 @@ task<result<actors::object_list>> find_subscription(bus& on, std::string key,
 
 /// Returns one part for each partition, in their order.
 /// @errors `ec::not_found` if "namespace/name" does not exist;
-///   `ec::not_leader` while it starts; `ec::unreachable` if it cannot start
+///   `ec::not_ready` while it starts; `ec::unreachable` if it cannot start
 task<result<std::vector<subscription_part>>> find_parts(bus& on,
                                                         std::string key);
 

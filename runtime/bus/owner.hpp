@@ -16,8 +16,7 @@ namespace eventd::runtime {
 /// Whether nothing was done, or may be done twice, and another try can find the
 /// actor: its shard changes its leader, or it or its node is starting.
 inline bool can_be_found_later(const failure& x) {
-  return x == ec::not_leader || x == ec::actor_died || x == ec::not_ready
-         || x == ec::peer_too_old;
+  return is_unavailable(x) || x == ec::actor_died;
 }
 
 /// Repeats `attempt`, which makes a `task<result<T>>`, until it finds the owner

@@ -56,7 +56,7 @@ ask_sources(http_session& session, const actors::hook_request& request) {
     if (!fresh)
       co_return fresh.error();
     if (has_live_source(*fresh))
-      co_return failure{ec::not_leader, "the source does not run now"};
+      co_return failure{ec::not_ready, "the source does not run now"};
   }
   co_return answer;
 }

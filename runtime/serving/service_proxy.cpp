@@ -106,9 +106,8 @@ actors::proxied_request request_for_service(http_session& session,
 unsigned status_of_proxy(const failure& why) {
   if (why == ec::timeout)
     return 504;
-  auto may_pass = public_code(why.code) == ec::not_leader
-                  || why == ec::no_responders || why == ec::overloaded
-                  || why == ec::shutting_down;
+  auto may_pass = is_unavailable(why) || why == ec::no_responders
+                  || why == ec::overloaded || why == ec::shutting_down;
   return may_pass ? 503 : 502;
 }
 

@@ -59,7 +59,7 @@ enum class ec : uint8_t {
   unauthorized,    ///< The caller has no valid token or certificate.
   forbidden,       ///< No role allows it, or the target is not allowed.
   // These never leave the node: see `public_code`.
-  not_ready = 128, ///< This node lacks the roles, keys or shards to serve.
+  not_ready = 128, ///< The node or actor is starting, stopping or behind.
   not_attached,    ///< The queue does not know the receiver. Attach again.
   peer_too_old,    ///< Another node may not know this request.
   too_many,        ///< There may be no more queues or consumers.
@@ -192,6 +192,16 @@ struct failure {
 /// Whether the same call may succeed later.
 inline bool is_retryable(const failure& x) {
   return error_table[static_cast<size_t>(public_code(x.code))].retryable;
+}
+
+/// Whether nobody could take the request just now, so it is safe to repeat.
+/// Another node reports all such causes as `ec::not_leader`.
+constexpr bool is_unavailable(ec code) {
+  return public_code(code) == ec::not_leader;
+}
+
+inline bool is_unavailable(const failure& x) {
+  return is_unavailable(x.code);
 }
 
 /// What a function that can fail answers: a `T`, or a `failure`.

@@ -31,8 +31,7 @@ std::string operation_label(uint64_t operation) {
 } // namespace
 
 bool actor_ledger::is_refusal(ec code) {
-  return code == ec::not_leader || code == ec::conflict
-         || code == ec::overloaded;
+  return is_unavailable(code) || code == ec::conflict || code == ec::overloaded;
 }
 
 void actor_ledger::fail(std::string what) {

@@ -334,5 +334,5 @@ TEST_CASE_METHOD(refusing_world,
   shard->holds_places = false;
   shard->place_refusal = failure{ec::not_leader, "not any more"};
   release();
-  CHECK(x.code() == ec::not_leader);
+  CHECK(x.code() == ec::not_ready);
 }

@@ -194,7 +194,7 @@ TEST_CASE_METHOD(forwarder_world,
                  "not_leader",
                  "[actors][forwarder]") {
   map->set(shard, self_node);
-  CHECK(append().code() == ec::not_leader);
+  CHECK(append().code() == ec::not_ready);
   spawn_local();
   CHECK(append().code() == ec::none);
 }

@@ -163,7 +163,7 @@ TEST_CASE_METHOD(directory_world, "a channel that is not open is not missing",
   info.namespace_name = "a";
   info.name = "b";
   caf::anon_send(directory, atom::announce_v, info, true);
-  CHECK(lookup("a/b").code() == ec::not_leader);
+  CHECK(lookup("a/b").code() == ec::not_ready);
   caf::anon_send(directory, atom::withdraw_v, "a/b");
   CHECK(lookup("a/b").code() == ec::not_found);
 }

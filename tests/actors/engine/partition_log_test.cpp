@@ -199,7 +199,7 @@ TEST_CASE_METHOD(partition_fixture,
   store("b");
   for (auto stays : {false, true}) {
     topic->end = 1;
-    CHECK(status().code() == ec::not_leader);
+    CHECK(status().code() == ec::not_ready);
     advance(3'000);
     topic->end = stays ? 1 : 2;
     CHECK((status().code() == ec::none) == !stays);

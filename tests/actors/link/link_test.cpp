@@ -344,7 +344,7 @@ TEST_CASE_METHOD(link_world, "a closed link fails what waits and takes no more",
   auto waits = append("a");
   one.link->close();
   run();
-  CHECK(waits.code() == ec::not_leader);
+  CHECK(waits.code() == ec::not_ready);
   one.outlet.sent.clear();
   auto late = append("b");
   REQUIRE(late.answered());

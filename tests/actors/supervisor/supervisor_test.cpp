@@ -91,7 +91,7 @@ TEST_CASE_METHOD(supervisor_world, "a channel that was shut is gone for good",
   CHECK(lookup_channel.code() == ec::not_found);
   CHECK(ask<append_result>(actor, atom::append_v, events({"a"})).code()
         == ec::actor_died);
-  CHECK(lookup("one").code() == ec::not_leader);
+  CHECK(lookup("one").code() == ec::not_ready);
   CHECK(ask<std::vector<channel_status>>(supervisor, atom::chans_v)
           .value()
           .empty());
@@ -123,7 +123,7 @@ TEST_CASE_METHOD(supervisor_world, "nobody follows a channel that is not there",
   x.channel = "nothing";
   auto refused = follow(x);
   CHECK(refused.code() == ec::not_found);
-  CHECK(lookup("one").code() == ec::not_leader);
+  CHECK(lookup("one").code() == ec::not_ready);
   CHECK(ask<std::vector<subscription_status>>(supervisor, atom::subs_v)
           .value()
           .empty());
@@ -215,7 +215,7 @@ TEST_CASE_METHOD(supervisor_world,
             .code()
           == ec::none);
   CHECK(cursor_of("uid-one").empty());
-  CHECK(lookup("one").code() == ec::not_leader);
+  CHECK(lookup("one").code() == ec::not_ready);
   deliveries.clear();
   publish(orders, {"b"});
   advance(1'000);
@@ -303,7 +303,7 @@ TEST_CASE_METHOD(
   SECTION("ends") {
     ask<caf::unit_t>(supervisor, atom::shut_v, orders.id);
     advance(1'000);
-    CHECK(lookup("one").code() == ec::not_leader);
+    CHECK(lookup("one").code() == ec::not_ready);
     CHECK(ask<std::vector<subscription_status>>(supervisor, atom::subs_v)
             .value()
             .empty());
