@@ -131,8 +131,8 @@ function(eventd_of_version name min max)
     EVENTD_PROTOCOL_MIN=${min} EVENTD_PROTOCOL_MAX=${max})
 endfunction()
 eventd_of_version(eventd_before 1 2)
-eventd_of_version(eventd_next 1 current_protocol+1)
-eventd_of_version(eventd_next_only protocol_version_max current_protocol+1)
+eventd_of_version(eventd_next 1 actors::feature::newest+1)
+eventd_of_version(eventd_next_only protocol_version_max actors::feature::newest+1)
 
 # eventd with a disk that fails as it is told.
 add_executable(eventd_faulty

@@ -15,9 +15,6 @@
 
 namespace eventd::actors {
 
-/// The version of the protocol between nodes that added `source_sink_actor`.
-inline constexpr uint32_t claims_protocol = 4;
-
 /// The CHANNEL as a SOURCE sees it. The first argument is the source's uid.
 using source_sink_actor = caf::typed_actor<
   // Claims the right to append for this source, and ends all earlier claims.

@@ -131,7 +131,7 @@ bool cluster_fitness::reaches(uint64_t node) const {
   if (own == nodes.end() || other == nodes.end() || !other->connected)
     return false;
   return node == self || reports.contains(node)
-         || std::min(own->protocol, other->protocol) < fitness_protocol;
+         || std::min(own->protocol, other->protocol) < feature::health_reports;
 }
 
 const std::vector<node_fault>& cluster_fitness::faults_of(uint64_t node) const {

@@ -11,12 +11,10 @@
 #include <vector>
 
 #include "actors/cluster/member_plan.hpp"
+#include "actors/protocol/features.hpp"
 
 /// How fit the nodes are, and what follows from that. Pure values.
 namespace eventd::actors {
-
-/// The protocol version that brought reports and cordons.
-inline constexpr uint32_t fitness_protocol = 8;
 
 /// A copy that lacks more entries has not caught up.
 inline constexpr uint64_t caught_up_lag_max = 1'000;

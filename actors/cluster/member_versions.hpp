@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/cluster/member_plan.hpp"
+#include "actors/protocol/features.hpp"
 #include "storage/model/error.hpp"
 
 namespace eventd::actors {

@@ -257,14 +257,15 @@ void membership_state::hear(uint64_t node, const std::string& report) {
 
 void membership_state::compare_clocks(const std::vector<node_view>& nodes) {
   size_t members = std::ranges::count_if(nodes, [](const node_view& x) {
-    return x.member && (x.version.empty() || x.protocol >= fitness_protocol);
+    return x.member
+           && (x.version.empty() || x.protocol >= feature::health_reports);
   });
   // Older nodes do not report their clocks. If this node reaches only such, it
   // has nothing to compare with.
   auto reaches = [&](bool is_older) {
     return std::ranges::any_of(nodes, [&](const node_view& x) {
       return x.member && x.connected && x.node != wiring_.map->self()
-             && (x.protocol < fitness_protocol) == is_older;
+             && (x.protocol < feature::health_reports) == is_older;
     });
   };
   if (!wiring_.map->clock().is_known() && reaches(true) && !reaches(false))
@@ -293,7 +294,7 @@ void membership_state::send_report(const std::vector<node_view>& nodes) {
     report.agreed_ms = clock.now_ms(report.wall_ms, clock_ms(self_));
   for (const auto& peer : nodes)
     if (peer.node == wiring_.map->self() || !peer.connected
-        || wiring_.peers->version(peer.node) < fitness_protocol)
+        || wiring_.peers->version(peer.node) < feature::health_reports)
       informed_nodes_.erase(peer.node);
     else if (informed_nodes_.insert(peer.node).second)
       wiring_.peers->send_control(

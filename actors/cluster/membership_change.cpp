@@ -173,8 +173,8 @@ bool membership_state::may_go_on(const std::vector<shard_status>& shards,
 caf::result<cluster_view> membership_state::change(const member_change& x) {
   if (x.what == member_change::kind::cordon
       || x.what == member_change::kind::uncordon)
-    if (auto known
-        = member_versions{wiring_.nodes}.all_speak(fitness_protocol, "cordons");
+    if (auto known = member_versions{wiring_.nodes}.all_speak(
+          feature::health_reports, "cordons");
         !known)
       return to_caf(known.error());
   auto owner = wiring_.map->owner(shard_id{0});
@@ -189,7 +189,7 @@ caf::result<cluster_view> membership_state::change(const member_change& x) {
     // Its leader coordinates.
     auto promise = self_->make_response_promise<cluster_view>();
     if (x.what == member_change::kind::remove && is_member(x.node)
-        && wiring_.peers->version(owner) < control_protocol) {
+        && wiring_.peers->version(owner) < feature::control_links) {
       take_on({.what = x,
                .promises = {promise},
                .deadline_ms = clock_ms(self_) + change_patience_ms,

@@ -7,14 +7,12 @@
 #include <memory>
 #include <string>
 
+#include "actors/protocol/features.hpp"
+
 namespace eventd::actors {
 
 /// Syncs that keep taking this long are worth a change of leader.
 inline constexpr int64_t very_slow_disk_ms = 1'000;
-
-/// The protocol version that brought control connections, keepalives, surveys
-/// and sync counts.
-inline constexpr uint32_t control_protocol = 13;
 
 /// The way to the other nodes.
 class peer_outlet {

@@ -105,7 +105,7 @@ caf::result<object_response> controller_state::change(object_request request) {
   auto fail
     = [promise](const caf::error& why) mutable { promise.deliver(why); };
   if (leader == 0 || leader == w.map->self()
-      || w.members.version_of(leader) >= objects_protocol)
+      || w.members.version_of(leader) >= feature::objects)
     core.self
       ->request(at_leader(call_target::store), caf::infinite, atom::change_v,
                 forwarded_change{std::move(request)})
@@ -122,7 +122,7 @@ caf::result<object_response> controller_state::change(object_request request) {
         },
         fail);
   else
-    fail(to_caf(w.members.all_speak(objects_protocol, "this request").error()));
+    fail(to_caf(w.members.all_speak(feature::objects, "this request").error()));
   return promise;
 }
 

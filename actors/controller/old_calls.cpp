@@ -63,7 +63,7 @@ json::object removed_status(const json::object& document) {
 std::optional<resource_request> as_old_call(const object_request& x) {
   auto found = find_kind(x.group, x.version, x.plural);
   const auto* kind = found ? *found : nullptr;
-  if (!kind || kind->since > first_protocol || !x.subresource.empty()
+  if (!kind || kind->since > feature::first_release || !x.subresource.empty()
       || !x.uid.empty() || !x.version_wanted.empty())
     return {};
   // An old node would silently drop finalizers and owners.

@@ -7,8 +7,8 @@
 
 #include "actors/store/object_table.hpp"
 
-/// The resource API as nodes of `first_protocol` speak it among themselves. It
-/// can go when no such node needs an upgrade any more. Pure.
+/// The resource API as nodes of `feature::first_release` speak it among
+/// themselves. It can go when no such node needs an upgrade any more. Pure.
 namespace eventd::actors {
 
 /// Returns nothing if an old node does not know this request.

@@ -486,7 +486,7 @@ result<edit> reconciler::plan_edit(const pending_change& change,
   default_source defaults{core_.table, core_.wiring.parse_yaml};
   // An older leader would refuse a manifest that lacks what was filled in.
   auto fills
-    = defaults.parse_yaml && core_.wiring.members.all_speak(engines_protocol);
+    = defaults.parse_yaml && core_.wiring.members.all_speak(feature::engines);
   return plan(*change.kind, change.request, current, change.uid, core_.now(),
               fills ? &defaults : nullptr);
 }
@@ -510,7 +510,7 @@ void reconciler::note_author(const pending_change& change,
   if (has_revisions(*change.kind)) {
     auto stored = document_in(core_.table.find(change.key));
     note_template(*change.kind, document, stored ? &*stored : nullptr,
-                  !core_.wiring.members.all_speak(workloads_protocol)
+                  !core_.wiring.members.all_speak(feature::workloads)
                     ? template_author::node_too_old
                   : change.request.may_run_programs
                     ? template_author::allowed
@@ -563,29 +563,29 @@ result<void> reconciler::fit_members(const resource_kind& kind,
       return ok;
   if (&kind == &queue_kind
       && find_path(document, "spec.arguments.x-max-priority"))
-    return core_.wiring.members.all_speak(deployments_protocol,
+    return core_.wiring.members.all_speak(feature::amqp_management,
                                           "x-max-priority");
   if (!annotation_of(document, copies_key).empty())
-    return core_.wiring.members.all_speak(room_protocol, copies_key);
+    return core_.wiring.members.all_speak(feature::overdraft, copies_key);
   if (annotation_of(document, exchange_key("type")) == delayed_exchange_type)
-    return core_.wiring.members.all_speak(schedule_protocol,
+    return core_.wiring.members.all_speak(feature::delayed_events,
                                           "delayed exchanges");
   if (!annotation_of(document, exchange_key("type")).empty())
     return core_.wiring.members.all_speak(queue_kind.since, "exchanges");
   if (auto form = newer_form_in(document); !form.empty())
-    return core_.wiring.members.all_speak(engines_protocol, form);
+    return core_.wiring.members.all_speak(feature::engines, form);
   if (annotation_of(document, "eventd.dev/start").starts_with("group:")
       || !annotation_of(document, "eventd.dev/partitions").empty())
-    return core_.wiring.members.all_speak(engines_protocol, "engines");
+    return core_.wiring.members.all_speak(feature::engines, "engines");
   if (object_at(document, "metadata.annotations").contains("eventd.dev/mode"))
-    return core_.wiring.members.all_speak(groups_protocol, "groups");
+    return core_.wiring.members.all_speak(feature::groups, "groups");
   for (auto key : {"eventd.dev/token-secret", "eventd.dev/signing-secret"})
     if (object_at(document, "metadata.annotations").contains(key))
-      return core_.wiring.members.all_speak(groups_protocol, key);
+      return core_.wiring.members.all_speak(feature::groups, key);
   if (object_at(document, "metadata.annotations").contains("eventd.dev/filter"))
-    return core_.wiring.members.all_speak(filters_protocol, "filters");
+    return core_.wiring.members.all_speak(feature::filters, "filters");
   auto all
-    = core_.wiring.members.all_speak(objects_protocol, "finalizers and owners");
+    = core_.wiring.members.all_speak(feature::objects, "finalizers and owners");
   if (all)
     return {};
   if (!is_old_protocol_safe(document))
@@ -704,7 +704,7 @@ term_task<> reconciler::fence(shard_id shard) {
   auto version = core_.table.version();
   if (shard == shard_id{0} || fences_[shard] >= version
       || shard.value >= core_.replicas.size()
-      || !core_.wiring.members.all_speak(sources_protocol))
+      || !core_.wiring.members.all_speak(feature::sources))
     co_return {};
   cursor_commit commit{objects_cursor, storage::no_channel,
                        std::to_string(version), true};
@@ -722,9 +722,9 @@ term_task<> reconciler::reach(uint64_t node, std::optional<std::string> uid) {
   auto ask = [&](auto... message) {
     return ask_controller<raft_index>(core_, node, message...);
   };
-  if (!core_.speaks(node, filters_protocol))
+  if (!core_.speaks(node, feature::filters))
     co_return {}; // There is no message to ask it with.
-  if (!core_.speaks(node, effects_protocol))
+  if (!core_.speaks(node, feature::effects))
     co_return without_value(co_await ask(atom::confirm_v));
   // A follower learns of a commit with the next entry. This request makes one,
   // so that it need not wait for the next heartbeat.
@@ -740,7 +740,7 @@ term_task<> reconciler::reach(uint64_t node, std::optional<std::string> uid) {
 /// A node that nobody can reach serves no callers, so it need not confirm. If
 /// `witness` can reach it, it is still working with its old objects.
 term_task<> reconciler::check_is_down(uint64_t node, uint64_t witness) {
-  if (!core_.speaks(witness, effects_protocol))
+  if (!core_.speaks(witness, feature::effects))
     co_return {};
   auto is_connected
     = co_await ask_controller<bool>(core_, witness, atom::probe_v, node);
@@ -829,7 +829,7 @@ void reconciler::tick() {
   for (const auto& resume : std::exchange(unconfirmed_, {}))
     resume({});
   if (slow && !after_upgrade_.empty()
-      && core_.wiring.members.all_speak(revisions_protocol))
+      && core_.wiring.members.all_speak(feature::revisions))
     retry_.merge(std::exchange(after_upgrade_, {}));
   if (slow)
     for (const auto& key : std::exchange(retry_, {}))
@@ -988,7 +988,7 @@ term_task<> reconciler::edit_binding(pending_change& change) {
     co_return {}; // As if it had gone just after the change.
   auto writes = queues_.rows().plan(
     *to, change.request,
-    core_.wiring.members.all_speak(binding_rows_protocol).has_value());
+    core_.wiring.members.all_speak(feature::binding_rows).has_value());
   if (!writes)
     co_return writes.error();
   if (writes->patch) {
@@ -1132,7 +1132,7 @@ term_task<> reconciler::write_parts(const resource_kind& kind,
         || state_of_part(core_.table, flow, part).phase != part_phase::due)
       continue;
     // An older leader would try to remove it, and the flow would not be ready.
-    if (!core_.wiring.members.all_speak(engines_protocol))
+    if (!core_.wiring.members.all_speak(feature::engines))
       part.spec.erase("channelTemplate");
     pending_change change{part.kind->key(space, part.name), part.kind};
     change.request.is_by_administrator = is_true_at(flow, by_administrator);
@@ -1150,7 +1150,7 @@ term_task<> reconciler::write_parts(const resource_kind& kind,
 /// stopped to do so.
 term_task<> reconciler::derive_objects(const std::string& key,
                                        const json::object& workload) {
-  if (!core_.wiring.members.all_speak(revisions_protocol)) {
+  if (!core_.wiring.members.all_speak(feature::revisions)) {
     after_upgrade_.insert(key);
     co_return co_await update_status(key);
   }
@@ -1182,7 +1182,7 @@ void reconciler::record(const std::string& key, bool is_bad, std::string reason,
                         std::string message) {
   const auto* row = core_.table.find(key);
   if (!row || row->implied || row->deleting
-      || !core_.wiring.members.all_speak(objects_protocol))
+      || !core_.wiring.members.all_speak(feature::objects))
     return;
   if (auto x = events_.record(core_.table, *row->object,
                               {is_bad, std::move(reason), std::move(message)},

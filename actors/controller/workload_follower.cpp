@@ -293,7 +293,7 @@ workload_follower::check_traffic(const json::object& service) const {
   if (is_deleting(service) || !own_url(service, core_.wiring.services).empty()
       || std::ranges::none_of(targets_of(service), is_older))
     return {};
-  return core_.wiring.members.all_speak(revisions_protocol,
+  return core_.wiring.members.all_speak(feature::revisions,
                                         "traffic for older revisions");
 }
 

@@ -23,9 +23,6 @@ constexpr int64_t group_tick_ms = 20;
 /// The longest timer. A pending timer keeps an ended actor in memory.
 constexpr int64_t group_timer_ms_max = 60'000;
 
-/// The first version of the protocol between nodes that knows `roster_rows`.
-constexpr uint32_t slots_protocol = 4;
-
 /// Translates between messages and `group_core`.
 class running_group final : public caf::event_based_actor, group_world {
 public:
@@ -238,7 +235,7 @@ private:
   uint64_t node() override { return wiring_.map->self(); }
 
   bool may_use_slots() override {
-    return wiring_.members.all_speak(slots_protocol).has_value();
+    return wiring_.members.all_speak(feature::member_rows).has_value();
   }
 
   void store(group_rows changes, answer_to_group<void> then) override {

@@ -51,7 +51,7 @@ const resource_kind group_kind{
   .plural = "groups",
   .about = "A set of members that share events and answer calls.",
   .categories = group_parts::categories,
-  .since = groups_protocol,
+  .since = feature::groups,
   .fields = &group_parts::whole,
   .columns = group_parts::columns,
   .role = kind_role::group,

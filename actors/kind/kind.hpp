@@ -14,6 +14,7 @@
 #include "actors/kind/manifests.hpp"
 #include "actors/object/document.hpp"
 #include "actors/object/schema.hpp"
+#include "actors/protocol/features.hpp"
 
 /// A kind of object is one descriptor, and a row in actors/registry.
 namespace eventd::actors {
@@ -84,19 +85,6 @@ enum class owner_rule : uint8_t {
   none,
 };
 
-/// Versions of the protocol between nodes. A node of version 1 stops when it
-/// meets an object of a kind that it does not know.
-inline constexpr uint32_t first_protocol = 1; ///< The first release.
-inline constexpr uint32_t objects_protocol = 2;
-inline constexpr uint32_t sources_protocol = 3;
-inline constexpr uint32_t groups_protocol = 3;
-inline constexpr uint32_t filters_protocol = 3;
-inline constexpr uint32_t flows_protocol = 3;
-inline constexpr uint32_t engines_protocol = 4;
-inline constexpr uint32_t quotas_protocol = 4;
-inline constexpr uint32_t workloads_protocol = 4;
-inline constexpr uint32_t revisions_protocol = 5;
-
 /// The `aliases` of the kinds that are also served as v1beta1.
 inline constexpr std::string_view v1beta1_alias[]{"v1beta1"};
 
@@ -114,7 +102,7 @@ struct resource_kind {
   std::span<const std::string_view> aliases = {};
   bool is_namespaced = true;
   name_form names = name_form::subdomain;
-  uint32_t since = objects_protocol; ///< The first protocol with this kind.
+  uint32_t since = feature::objects; ///< The first protocol with this kind.
   /// Its objects belong to another one. Only eventd writes them, and no quota
   /// counts them.
   bool is_derived = false;

@@ -117,7 +117,7 @@ inline constexpr auto source_categories
 /// has its own.
 constexpr resource_kind as_source(resource_kind x) {
   x.role = kind_role::source;
-  x.since = std::max(x.since, sources_protocol);
+  x.since = std::max(x.since, feature::sources);
   if (x.categories.empty())
     x.categories = shapes::source_categories;
   if (x.columns.empty())

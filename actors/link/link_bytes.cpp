@@ -48,7 +48,7 @@ failure unreadable_message(const char* what) {
 
 bool put_message(caf::actor_system& system, std::string& out, call_name call,
                  call_part part, caf::message x, uint32_t version) {
-  if (version >= short_forms_protocol && put_short_form(out, x))
+  if (version >= feature::short_forms && put_short_form(out, x))
     return true;
   auto tail = to_wire(call, part, x, version);
   std::vector<char> bytes;

@@ -10,6 +10,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/protocol/features.hpp"
 #include "actors/protocol/group_target.hpp"
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/released_texts.hpp"
@@ -91,7 +92,7 @@ void take_hints(auto& x) {
 void for_older_node(subscription_status& x, uint32_t version) {
   auto& text = x.channel;
   text += '\n' + std::to_string(x.filter_errors);
-  if (version >= inquiries_protocol) {
+  if (version >= feature::inquiries) {
     for (auto count : counts_of_version_4)
       text += '\n' + std::to_string(x.*count);
     text += '\n' + std::to_string(x.last_status);

@@ -19,9 +19,6 @@
 /// the link calls these, and their bytes must never change. Pure.
 namespace eventd::actors {
 
-/// The first version of the protocol between nodes whose messages have tails.
-inline constexpr uint32_t tails_protocol = 5;
-
 /// Moves the later fields to where a node of this version looks for them.
 void for_older_node(subscription_status& x, uint32_t version);
 void for_older_node(delivery_request& x, uint32_t version);

@@ -20,9 +20,6 @@
 /// Threads: any.
 namespace eventd::actors {
 
-/// The first protocol version that reads them.
-inline constexpr uint32_t short_forms_protocol = 12;
-
 /// Returns false, and appends nothing, if the message has no short form.
 bool put_short_form(std::string& out, const caf::message& x);
 

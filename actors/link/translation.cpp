@@ -208,52 +208,61 @@ struct call_form {
 /// The calls that are newer than their target, or have a payload as text.
 constexpr auto call_forms = std::to_array<call_form>({
   {{call_target::store, atom::change::value},
-   2,
+   feature::objects,
    as_text<forwarded_change>,
    as_text<object_response>},
   {{call_target::subscription, atom::inquire::value},
-   inquiries_protocol,
+   feature::inquiries,
    as_text<inquiry_request>,
    as_text<inquiry_answer>},
   {{call_target::controller, atom::hook::value},
-   3,
+   feature::sources,
    as_text<hook_request>,
    as_text<hook_response>},
   {{call_target::controller, atom::sources::value},
-   3,
+   feature::sources,
    as_prefix,
    as_text<std::vector<source_report>>},
-  {{call_target::reader, atom::fetch::value}, 1, as_state_fields},
-  {{call_target::supervisor, atom::subs::value}, 1, as_prefix},
-  {{call_target::supervisor, atom::chans::value}, 1, as_prefix},
+  {{call_target::reader, atom::fetch::value},
+   feature::first_release,
+   as_state_fields},
+  {{call_target::supervisor, atom::subs::value},
+   feature::first_release,
+   as_prefix},
+  {{call_target::supervisor, atom::chans::value},
+   feature::first_release,
+   as_prefix},
   {{call_target::membership, atom::change::value},
-   1,
+   feature::first_release,
    as_member_words,
    as_text<cluster_view>},
-  {{call_target::channel, atom::deliver::value}, room_protocol},
-  {{call_target::channel, atom::produce::value}, 4, {}, as_text<append_report>},
+  {{call_target::channel, atom::deliver::value}, feature::overdraft},
+  {{call_target::channel, atom::produce::value},
+   feature::engines,
+   {},
+   as_text<append_report>},
   {{call_target::channel, atom::schedule::value},
-   schedule_protocol,
+   feature::delayed_events,
    as_text<schedule_request>,
    as_text<schedule_answer>},
   {{call_target::workload, atom::proxy::value},
-   4,
+   feature::workloads,
    as_text<proxied_request>,
    as_text<proxied_answer>},
   {{call_target::workload, atom::read::value},
-   4,
+   feature::workloads,
    as_text<log_request>,
    as_text<log_answer>},
   {{call_target::workload, atom::stop::value},
-   4,
+   feature::workloads,
    as_text<end_request>,
    as_text<end_answer>},
   {{call_target::queue, atom::call::value},
-   queues_protocol,
+   feature::queues,
    as_text<queue_request>,
    as_text<queue_answer>},
   {{call_target::queue, atom::inquire::value},
-   deployments_protocol,
+   feature::amqp_management,
    as_text<connection_query>,
    as_text<connection_page>},
 });
@@ -310,33 +319,34 @@ uint32_t version_for(call_name call) {
     return form->since;
   switch (call.target) {
   case call_target::eraser:
-    return 9;
+    return feature::erasure;
   case call_target::workload:
-    return 4;
+    return feature::workloads;
   case call_target::controller:
+    return feature::sources;
   case call_target::group:
-    return 3;
+    return feature::groups;
   case call_target::store:
-    return 2;
+    return feature::objects;
   default:
-    return 1;
+    return feature::first_release;
   }
 }
 
 std::string to_wire(call_name call, call_part part, caf::message& x,
                     uint32_t version) {
   // These nodes can only be asked for all of their own reports.
-  if (version < effects_protocol && part == call_part::request
+  if (version < feature::effects && part == call_part::request
       && (call.wants_news || payload_if<report_query>(x)))
     x = call.verb == atom::sources::value ? caf::make_message(call.verb, false)
                                           : caf::make_message(call.verb);
   if (const auto* verb = wire_verb_of(call); verb && part == call_part::request)
     x.get_mutable_as<caf::atom_value>(0) = verb->sent;
-  if (version < state_parts_protocol && payload_if<state_request>(x))
+  if (version < feature::state_parts && payload_if<state_request>(x))
     x.get_mutable_as<state_request>(x.size() - 1).part = state_part::whole;
   std::string tail;
   each_with_tail(x, [&](auto& payload) {
-    if (version >= tails_protocol)
+    if (version >= feature::tails)
       storage::put_string(tail, to_fields(payload));
     else
       for_older_node(payload, version);

@@ -10,6 +10,7 @@
 #include <caf/atom.hpp>
 #include <caf/message.hpp>
 
+#include "actors/protocol/features.hpp"
 #include "actors/protocol/messages.hpp"
 #include "storage/model/error.hpp"
 

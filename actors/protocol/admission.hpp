@@ -8,9 +8,6 @@
 /// Decides who may store how much, on a disk and in a quota. Pure.
 namespace eventd::actors {
 
-/// The protocol version that lets deliveries use the reserve.
-inline constexpr uint32_t room_protocol = 9;
-
 /// Where the events of an append come from.
 enum class work_kind : uint8_t {
   publish,  ///< From outside.

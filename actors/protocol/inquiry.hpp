@@ -14,9 +14,6 @@
 /// one event. Pure.
 namespace eventd::actors {
 
-/// The version of the protocol between nodes that has brought them.
-inline constexpr uint32_t inquiries_protocol = 4;
-
 /// The most failed events in one answer, so that it fits between two nodes.
 inline constexpr size_t inquiry_events_max = 1'000;
 

@@ -12,9 +12,6 @@
 /// The messages that only CONTROLLERs send, to their own node and to others.
 namespace eventd::actors {
 
-/// The first version of the protocol between nodes that has these messages.
-inline constexpr uint32_t effects_protocol = 4;
-
 /// CONTROLLER, as the CONTROLLERs of all nodes see it.
 using controller_node_actor = controller_actor::extend<
   // The newest reports of this node's SOURCEs.

@@ -42,9 +42,6 @@ struct report_query {
   std::vector<std::string> chosen = {};
 };
 
-/// The first version of the protocol between nodes that has `state_part`.
-inline constexpr uint32_t state_parts_protocol = 9;
-
 /// Asks another node for a piece of a shard's applied state.
 struct state_request {
   shard_id shard;

@@ -14,12 +14,6 @@
 /// The messages of QUEUE and EXCHANGE.
 namespace eventd::actors {
 
-/// The first version of the protocol between nodes that has queues.
-inline constexpr uint32_t queues_protocol = 5;
-
-/// The first with users, policies and priorities.
-inline constexpr uint32_t deployments_protocol = 11;
-
 struct route_target; // actors/queue/topology.hpp
 
 /// An EXCHANGE takes only the first two. Nodes send the numbers.
@@ -31,7 +25,7 @@ enum class queue_verb : uint8_t {
   purge,
   retire, ///< The queue takes no more requests, and deletes its object.
   trace,  ///< Answers the state of the message at `offset`.
-  // Since `deployments_protocol`:
+  // Since `feature::amqp_management`:
   peek, ///< See `peek_query`.
   /// Ends the claim `sync.id`, and removes the messages in `sync.acked`.
   release,

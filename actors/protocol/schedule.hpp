@@ -29,12 +29,6 @@ void each_field(auto& f, due_key& x) {
 /// The messages about events for later.
 namespace eventd::actors {
 
-/// The version of the protocol between nodes that has brought them.
-inline constexpr uint32_t schedule_protocol = 6;
-
-/// The version that has brought timer marks, replacing, `get` and `send`.
-inline constexpr uint32_t timers_protocol = 10;
-
 /// When a publisher wants its events to enter their channel.
 struct delivery_time {
   int64_t ms = 0; ///< Since 1970, or a delay. Never negative.

@@ -90,7 +90,7 @@ private:
           if (gain && *gain > 0
               && (*gain * count > 2 * counted_bytes_
                   || queue_.now_ms() >= written_ms_ + pause_ms)
-              && queue_.hub().members.all_speak(room_protocol)) {
+              && queue_.hub().members.all_speak(feature::overdraft)) {
             drop_finished();
             plan_ = next_.plan(line_, end);
             if (line_.first_unlisted() < end)

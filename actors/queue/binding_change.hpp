@@ -11,9 +11,6 @@
 /// How a bind or unbind reaches the leader of shard 0. Pure.
 namespace eventd::actors {
 
-/// The first protocol with these requests, and with `binding_rows`.
-inline constexpr uint32_t binding_rows_protocol = 9;
-
 enum class binding_verb : uint8_t {
   bind,
   unbind,

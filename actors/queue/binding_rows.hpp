@@ -77,7 +77,7 @@ public:
 
   // -- for the leader ---------------------------------------------------------
 
-  /// @param all_know_rows whether all members speak `binding_rows_protocol`
+  /// @param all_know_rows whether all members speak `feature::binding_rows`
   /// @pre `binding_verb_of(request)`
   /// @errors `ec::invalid_resource` for a bad binding, or beyond a limit
   result<binding_writes> plan(const route_target& to,

@@ -14,9 +14,6 @@
 
 namespace eventd::actors {
 
-/// The first version in which cursors and reports have held dead letters.
-inline constexpr uint32_t held_letters_protocol = 13;
-
 /// Tracks the dead letters of a queue with the strategy at-least-once: which
 /// targets have each one, and when to retry the others. Each target has its own
 /// backlog, so a full one delays no other. Times are steady. Pure.

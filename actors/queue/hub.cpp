@@ -36,14 +36,14 @@ queue_hub::queue_hub(caf::actor_system& system, forwarder_wiring forwarding,
 
 bool queue_hub::is_away(uint64_t other) const {
   return other != node()
-         && std::ranges::count(members.that_speak(queues_protocol, 0), other)
+         && std::ranges::count(members.that_speak(feature::queues, 0), other)
               == 0;
 }
 
 bool queue_hub::is_unreachable(const route_target& x) const {
   if (x.node() == 0 || !is_away(x.node())
       || is_away(wiring.map->owner(shard_id{0}))
-      || !members.all_speak(fitness_protocol))
+      || !members.all_speak(feature::health_reports))
     return false;
   if (x.spec().auto_deletes || !x.queue.value().connection.empty())
     return true;

@@ -132,10 +132,10 @@ private:
 
   cursor position() const override {
     auto at = core_.line().position();
-    if (seal_ == seal_state::sealed && hub().members.all_speak(seal_protocol))
+    if (seal_ == seal_state::sealed && hub().members.all_speak(feature::seal))
       at.history = encode_seal(core_.seen(), epoch());
     if (auto letters = core_.held().encode();
-        !letters.empty() && hub().members.all_speak(held_letters_protocol))
+        !letters.empty() && hub().members.all_speak(feature::held_letters))
       at.letters = std::move(letters);
     return at;
   }
@@ -235,7 +235,7 @@ private:
 
   queue_report report() {
     auto made = core_.report();
-    if (!hub().members.all_speak(held_letters_protocol))
+    if (!hub().members.all_speak(feature::held_letters))
       made.held_letters = 0;
     meter_.add_to(made, now_ms());
     auto say = [&](const char* reason, const std::string& message) {

@@ -14,9 +14,6 @@
 /// the disk before it delivers, so a seal is still true after a crash. Pure.
 namespace eventd::actors {
 
-/// An older node would deliver without removing the seal.
-inline constexpr uint32_t seal_protocol = 8;
-
 /// The last range of a seal covers all further ones.
 inline constexpr size_t seal_ranges_max = 4'096;
 

@@ -304,7 +304,7 @@ void target_actor::forward(permit_ptr memory,
   for (auto& [uid, x] : all) {
     x.is_accepted = true;
     if (after_each_parcel_ && prefers_offer(*x.to)
-        && hub().members.all_speak(deployments_protocol))
+        && hub().members.all_speak(feature::amqp_management))
       x.verb = queue_verb::offer;
     queue_parcel(std::move(x), 0, false);
   }

@@ -54,7 +54,7 @@ public:
     auto stamp_us = stamp_for(message);
     storage::raft_packet packet{wiring_.shard, wiring_.server, to, stamp_us,
                                 std::move(message)};
-    if (wiring_.outlet->version(node) >= control_protocol) {
+    if (wiring_.outlet->version(node) >= feature::control_links) {
       packet.election_ms = static_cast<uint32_t>(wiring_.election_ms);
       if (wiring_.map && wiring_.map->ledger())
         wiring_.map->ledger()->sign(packet);

@@ -143,7 +143,7 @@ void rollback_guard::end_start(const peer_survey::summary& said,
     auto node = storage::node_of(voter);
     if (!wiring_.outlet->connected(node))
       wait_ms = std::max(wait_ms, absent_peer_wait_ms);
-    else if (wiring_.outlet->version(node) >= control_protocol)
+    else if (wiring_.outlet->version(node) >= feature::control_links)
       wait_ms = silent_peer_wait_ms;
     else // An older node answers no survey.
       is_needed = true;

@@ -108,7 +108,7 @@ std::set<uint64_t> controller_core::leaders() const {
 
 std::set<uint64_t> controller_core::reachable() const {
   std::set<uint64_t> nodes{wiring.map->self()};
-  for (auto node : wiring.members.that_speak(sources_protocol, 0))
+  for (auto node : wiring.members.that_speak(feature::sources, 0))
     nodes.insert(node);
   return nodes;
 }

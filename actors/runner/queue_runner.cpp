@@ -305,7 +305,8 @@ void queue_runner::tick() {
   hub().routes.pass_time(controller_tick_ms);
   // An older leader does not know the mark.
   if (core.leader
-      || (!marked_.empty() && !hub().members.all_speak(fitness_protocol)))
+      || (!marked_.empty()
+          && !hub().members.all_speak(feature::health_reports)))
     for (const auto& key : marked_)
       remove(targets_.at(key));
   if (core.leader)
@@ -367,7 +368,7 @@ result<void> queue_runner::prepare(const resource_kind& kind,
   auto ok = logs_.prepare(kind, document);
   // Users cannot write here, so the order of a queue never changes.
   if (ok && starts_as_quorum(document)
-      && hub().members.all_speak(deployments_protocol))
+      && hub().members.all_speak(feature::amqp_management))
     ensure_object(ensure_object(document["status"])["eventd"])["quorum"] = true;
   return ok;
 }

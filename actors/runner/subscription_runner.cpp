@@ -47,9 +47,6 @@ uint64_t mark_of(const subscription_spec& x) {
 /// The mark of a subscription that waits for an object that it refers to.
 constexpr uint64_t held = 0;
 
-/// From this version on, such a subscription starts, and so takes its place.
-constexpr uint32_t held_start_protocol = 10;
-
 /// A condition such as "BrokerReady", which repeats `Ready` of another object.
 /// It leaves out the message, which would grow if objects wait for each other.
 condition readiness_of(const controller_core& core, const std::string& what,
@@ -324,7 +321,7 @@ std::string subscription_runner::why_not_started(const table_row& row) const {
     return "its spec cannot be carried out";
   if (!log || !found->channel_exists)
     return "its channel or Broker does not exist, or has no log";
-  if (found->ok() || core.wiring.members.all_speak(held_start_protocol))
+  if (found->ok() || core.wiring.members.all_speak(feature::held_start))
     return {};
   return "its subscriber, reply or dead letter sink has no address";
 }
@@ -457,7 +454,7 @@ std::vector<std::string>
 subscription_runner::awaited_uids(const std::string& key,
                                   shard_id shard) const {
   auto parts = running_parts(
-    key, core.wiring.members.all_speak(held_start_protocol).has_value());
+    key, core.wiring.members.all_speak(feature::held_start).has_value());
   const auto* log
     = parts.empty() ? nullptr : log_of(*core.table.find(key)->object);
   if (!log || (log->engine && !log->engine->problem.empty()))

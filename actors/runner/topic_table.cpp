@@ -115,7 +115,7 @@ result<json::object> topic_table::bind(const json::object& document,
   if (!order)
     return order.error();
   auto all = core_.wiring.members.all_speak(
-    engines_protocol, "channels in " + std::string{title_of(engine)});
+    feature::engines, "channels in " + std::string{title_of(engine)});
   if (!all)
     return failure{ec::conflict, all.error().detail, because{"NodeTooOld"}};
   // The topic and its servers stay for good, so they must be the right ones.

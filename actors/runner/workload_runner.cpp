@@ -265,7 +265,7 @@ void workload_runner::pod_changed(const stored_object& pod) {
 void workload_runner::write_pods(child& x) {
   if (x.is_gone || children.is_closed() || x.is_write_delayed)
     return;
-  if (!core.wiring.members.all_speak(workloads_protocol))
+  if (!core.wiring.members.all_speak(feature::workloads))
     return write_pods_later(x);
   auto change = x.pods.next();
   if (!change)

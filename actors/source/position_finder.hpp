@@ -39,7 +39,7 @@ public:
 
   bool uses_claims() const { return uses_claims_; }
   bool can_use_claims() const {
-    return env_.wiring().members.all_speak(claims_protocol).has_value();
+    return env_.wiring().members.all_speak(feature::claims).has_value();
   }
 
   /// Appends to the channel that the last search has found.

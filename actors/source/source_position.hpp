@@ -16,9 +16,6 @@
 
 namespace eventd::actors {
 
-/// From this version of the protocol on, a position can hold events.
-inline constexpr uint32_t aside_protocol = 7;
-
 /// The channel that has the newest events of a source.
 struct sink_place {
   std::string channel; ///< Empty if the sink is not a channel.

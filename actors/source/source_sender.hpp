@@ -101,7 +101,7 @@ public:
       return failure{ec::overloaded,
                      "too many events wait for another attempt"};
     // An older node that took the source over would lose the events.
-    return env_.wiring().members.all_speak(aside_protocol,
+    return env_.wiring().members.all_speak(feature::parked_events,
                                            "how to set events aside");
   }
 

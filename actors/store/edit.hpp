@@ -77,12 +77,13 @@ bool has_finalizers(const json::object& document);
 /// Returns `metadata.generation`, and at least 1.
 uint64_t generation_of(const json::object& document);
 
-/// Whether a node of `first_protocol` can change this object without losing
-/// anything. Such a node drops finalizers and owners. It also drops managers,
-/// so the caller must not write those while the cluster has such a node.
+/// Whether a node of `feature::first_release` can change this object without
+/// losing anything. Such a node drops finalizers and owners. It also drops
+/// managers, so the caller must not write those while the cluster has such a
+/// node.
 bool is_old_protocol_safe(const json::object& document);
 
-/// Names what nodes before `engines_protocol` cannot read in the spec of this
+/// Names what nodes before `feature::engines` cannot read in the spec of this
 /// object, or returns an empty text.
 std::string_view newer_form_in(const json::object& document);
 

@@ -48,8 +48,8 @@ outcome<consumer_arguments> read_consumer_arguments(const session& client,
         boost::json::serialize(boost::json::string{actors::to_stored(x.name)}));
   }
   if (arguments.priority != 0)
-    if (auto ok = client.hub().members.all_speak(actors::deployments_protocol,
-                                                 "x-priority");
+    if (auto ok = client.hub().members.all_speak(
+          actors::feature::amqp_management, "x-priority");
         !ok)
       return refusal::of(ok.error());
   return arguments;

@@ -30,7 +30,7 @@ void add_retention(json::object& notes, const actors::exchange_spec& wanted,
              : wanted.name == pattern;
   };
   const auto* key = actors::copies_key;
-  if (client.hub().members.all_speak(actors::room_protocol)) {
+  if (client.hub().members.all_speak(actors::feature::overdraft)) {
     if (std::ranges::any_of(client.node.without_copies, matches))
       notes[key] = "none";
     else if (wanted.is_durable)
@@ -380,7 +380,7 @@ task<outcome<>> declarations::edit_bindings(target_ptr x,
     if (!edit.changes_list_of(*now))
       return {};
     return std::optional{
-      client_.hub().members.all_speak(actors::binding_rows_protocol)
+      client_.hub().members.all_speak(actors::feature::binding_rows)
         ? edit.as_request(*now)
         : edit.as_patch(*now)};
   });

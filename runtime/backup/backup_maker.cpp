@@ -213,7 +213,7 @@ result<void> backup_maker::ask_leader(shard_id shard, auto take,
 /// @param since_ms empty ends the pause, in all shards that answer
 result<void> backup_maker::pause_trims(const std::string& since_ms) {
   // A node that is alone always stores a copy before the trim that follows it.
-  if (!wiring_.link || !wiring_.members.all_speak(actors::room_protocol))
+  if (!wiring_.link || !wiring_.members.all_speak(actors::feature::overdraft))
     return {};
   actors::cursor_commit row{actors::trim_pause_row(wiring_.map->self()),
                             storage::no_channel, since_ms, true};

@@ -18,7 +18,8 @@ task<pages_by_node> connections_by_node(bus& on, const actors::queue_hub& hub,
   // An answer may come after this function has returned.
   auto pages = std::make_shared<pages_by_node>();
   auto answered = std::make_shared<wakeup>(on.context());
-  auto others = hub.members.that_speak(1, hub.node());
+  auto others
+    = hub.members.that_speak(actors::feature::first_release, hub.node());
   for (auto node : others) {
     auto table = actors::make_forwarder(
       hub.forwarder.home_system(), hub.wiring,

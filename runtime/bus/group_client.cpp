@@ -16,9 +16,6 @@ namespace group_verb = actors::group_verb;
 
 namespace {
 
-/// The version of the protocol between nodes that `novelty` needs.
-constexpr uint32_t polls_protocol = 4;
-
 /// Requests count from 1, and batches from here.
 constexpr uint64_t first_group_batch_id = uint64_t{1} << 56;
 
@@ -85,7 +82,8 @@ task<result<group_answer>> group_client::answer_to(group_ask x) {
 result<void> group_client::check_versions(std::string_view novelty) {
   if (novelty.empty() || bus_.now_s() < versions_valid_s_)
     return {};
-  auto ok = bus_.shared().wiring.members.all_speak(polls_protocol, novelty);
+  auto ok
+    = bus_.shared().wiring.members.all_speak(actors::feature::polls, novelty);
   if (ok)
     versions_valid_s_ = bus_.now_s() + 1;
   // A caller would take `ec::unreachable` for an unknown outcome.

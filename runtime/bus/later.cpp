@@ -47,11 +47,12 @@ task<result<schedule_answer>> ask_schedule_once(bus& on, std::string channel,
   if (!route)
     co_return route.error();
   const auto& members = on.shared().wiring.members;
-  auto known = members.all_speak(actors::timers_protocol,
+  auto known = members.all_speak(actors::feature::timers,
                                  "how to replace, get or send a waiting event");
   what.may_mark = known.has_value();
   if (!known && !what.when.replaces && what.verb < schedule_verb::get) {
-    known = members.all_speak(actors::schedule_protocol, "events for later");
+    known
+      = members.all_speak(actors::feature::delayed_events, "events for later");
     // While the cluster has such an old node, nothing can wait.
     if (!known && known.error() == ec::invalid_request
         && what.verb != schedule_verb::publish)

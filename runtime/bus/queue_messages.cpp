@@ -36,8 +36,8 @@ task<result<actors::queue_answer>> call_queue(bus& on,
                       title + " is exclusive: only its connection can "
                         + (request.verb == purge ? "purge it" : "read it")};
   if (request.peek.count > 0)
-    if (auto ok
-        = hub.members.all_speak(actors::deployments_protocol, "this request");
+    if (auto ok = hub.members.all_speak(actors::feature::amqp_management,
+                                        "this request");
         !ok)
       co_return ok.error();
   auto answer = co_await on.ask_owner<actors::queue_answer>(

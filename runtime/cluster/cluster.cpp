@@ -98,7 +98,7 @@ transport_options cluster::options() {
   x.tls_cert = settings_.tls_cert;
   x.tls_key = settings_.tls_key;
   x.tls_ca = settings_.tls_ca;
-  x.control_version = actors::control_protocol;
+  x.control_version = actors::feature::control_links;
   x.on.own = [this] { return own(); };
   x.on.admit = [this](const hello& theirs, uint32_t) { return admit(theirs); };
   x.on.connected = [this](uint64_t node, const hello& theirs,
@@ -245,7 +245,7 @@ result<void> cluster::check_boot(const hello& theirs) {
   // A copy that the others have accepted may have acknowledged new entries. It
   // must not be emptied, so it is left to the sync counts.
   auto is_too_late = theirs.is_replicating && !has_twin
-                     && known.protocol >= actors::control_protocol;
+                     && known.protocol >= actors::feature::control_links;
   if (!is_too_late
       && !storage::comes_after(known, now.counter, now.id, theirs.boots))
     return failure{ec::conflict, std::string{stale_text} + ": it is at start "

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/protocol/features.hpp"
 #include "runtime/config/node_address.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/state/identity.hpp"
@@ -13,12 +14,11 @@
 // Tests build this source again, for nodes of other versions.
 #ifndef EVENTD_PROTOCOL_MAX
 #define EVENTD_PROTOCOL_MIN 1
-#define EVENTD_PROTOCOL_MAX current_protocol
+#define EVENTD_PROTOCOL_MAX actors::feature::newest
 #endif
 
 namespace eventd::runtime {
 
-constexpr uint32_t current_protocol = 13;
 const uint32_t protocol_version_max = EVENTD_PROTOCOL_MAX;
 const uint32_t protocol_version_min = EVENTD_PROTOCOL_MIN;
 
@@ -82,7 +82,7 @@ std::string encode(const hello& x) {
                                                | (x.is_replicating ? 4 : 0)));
   storage::put_fixed(out, x.shards);
   // As the next version will do.
-  if constexpr (protocol_version_max > current_protocol)
+  if constexpr (protocol_version_max > actors::feature::newest)
     storage::put_string(out, "a field of the next version");
   return out;
 }

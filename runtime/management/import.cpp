@@ -111,7 +111,7 @@ public:
   /// @param keeps_passwords users that exist have the given ones already
   task<result<import_report>> run(bool keeps_passwords) {
     keeps_passwords_ = keeps_passwords;
-    auto ok = to_.hub().members.all_speak(actors::deployments_protocol,
+    auto ok = to_.hub().members.all_speak(actors::feature::amqp_management,
                                           "definitions");
     if (ok)
       ok = co_await add_vhosts();

@@ -219,7 +219,7 @@ private:
       if (auto ok = caller().check(reading); !ok)
         return ok;
     }
-    return bus_.shared().wiring.members.all_speak(actors::replays_protocol,
+    return bus_.shared().wiring.members.all_speak(actors::feature::replays,
                                                   "replays");
   }
 

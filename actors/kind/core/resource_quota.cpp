@@ -108,7 +108,7 @@ const resource_kind resource_quota_kind{
   .plural = "resourcequotas",
   .about = "Limits the objects and the stored bytes of its namespace.",
   .short_names = quota_parts::short_names,
-  .since = quotas_protocol,
+  .since = feature::quotas,
   .fields = &quota_parts::whole,
   .columns = quota_parts::columns,
   .admit = admit_quota,

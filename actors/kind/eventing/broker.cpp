@@ -53,7 +53,6 @@ constexpr auto rabbitmq_names
   = std::to_array<std::string_view>({"rmqbrokerconfig"});
 constexpr auto rabbitmq_columns
   = std::to_array<column>({name_column, age_column});
-constexpr uint32_t rabbitmq_protocol = 5;
 
 } // namespace broker_parts
 
@@ -86,7 +85,7 @@ const resource_kind broker_kind = as_log({
   .about = "Receives and stores events. Its Triggers select and deliver them.",
   .categories = shapes::eventing_categories,
   .aliases = broker_aliases,
-  .since = filters_protocol,
+  .since = feature::filters,
   .fields = &broker_parts::whole,
   .has_own_names = true,
   .admit = admit_broker,
@@ -105,7 +104,7 @@ const resource_kind rabbitmq_broker_config_kind{
   = "The settings of Knative's RabbitMQ Broker. eventd only stores them.",
   .short_names = broker_parts::rabbitmq_names,
   .categories = shapes::eventing_categories,
-  .since = broker_parts::rabbitmq_protocol,
+  .since = feature::rabbitmq_config,
   .fields = &broker_parts::rabbitmq,
   .columns = broker_parts::rabbitmq_columns,
 };

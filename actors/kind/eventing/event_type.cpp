@@ -160,7 +160,7 @@ const resource_kind event_type_kind{
   .about = "Describes one type of event that a Broker or Channel carries.",
   .categories = shapes::eventing_categories,
   .aliases = event_type_parts::aliases,
-  .since = flows_protocol,
+  .since = feature::flows,
   .fields = &event_type_parts::whole,
   .columns = event_type_parts::columns,
   .admit = event_type_parts::admit,

@@ -171,7 +171,7 @@ const resource_kind trigger_kind{
   .about = "Delivers the matching events of one Broker to one subscriber.",
   .categories = shapes::eventing_categories,
   .aliases = broker_aliases,
-  .since = filters_protocol,
+  .since = feature::filters,
   .fields = &trigger_parts::whole,
   .columns = trigger_parts::columns,
   .role = kind_role::subscription,

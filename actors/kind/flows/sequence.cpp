@@ -82,7 +82,7 @@ const resource_kind sequence_kind{
   .categories = flow_shapes::categories,
   .aliases = v1beta1_alias,
   .names = name_form::label,
-  .since = flows_protocol,
+  .since = feature::flows,
   .fields = &sequence_parts::whole,
   .columns = shapes::channel_columns,
   .role = kind_role::flow,

@@ -148,7 +148,7 @@ const resource_kind replay_kind{
   .plural = "replays",
   .about
   = "Sends stored events to the subscriber of a Subscription or Trigger again.",
-  .since = replays_protocol,
+  .since = feature::replays,
   .is_derived = true,
   .fields = &replay_parts::whole,
   .columns = replay_parts::columns,

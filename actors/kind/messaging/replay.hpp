@@ -11,8 +11,6 @@
 /// Subscription or Trigger has at the time. Pure.
 namespace eventd::actors {
 
-inline constexpr uint32_t replays_protocol = 10;
-
 /// The most Replays of one Subscription or Trigger, finished ones included.
 inline constexpr size_t replays_max = 16;
 

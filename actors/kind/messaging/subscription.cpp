@@ -267,7 +267,7 @@ const resource_kind subscription_kind{
   .short_names = subscription_parts::short_names,
   .categories = shapes::eventing_categories,
   .aliases = v1beta1_alias,
-  .since = first_protocol,
+  .since = feature::first_release,
   .fields = &subscription_parts::subscription_fields,
   .columns = subscription_columns,
   .role = kind_role::subscription,

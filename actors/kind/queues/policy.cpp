@@ -232,7 +232,7 @@ const resource_kind queue_policy_kind{
   .name = "QueuePolicy",
   .plural = "queuepolicies",
   .about = "Gives settings to the queues and exchanges whose names match.",
-  .since = deployments_protocol,
+  .since = feature::amqp_management,
   .fields = &policy_parts::whole,
   .columns = policy_parts::columns,
   .admit = policy_parts::admit_policy,

@@ -300,7 +300,7 @@ const resource_kind queue_kind{
   .about = "Keeps messages until a consumer acknowledges them over AMQP.",
   .categories = queue_parts::categories,
   .names = name_form::label,
-  .since = queues_protocol,
+  .since = feature::queues,
   .fields = &queue_parts::whole,
   .columns = queue_parts::columns,
   .role = kind_role::log,

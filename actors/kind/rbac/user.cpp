@@ -154,7 +154,7 @@ const resource_kind user_kind{
   .short_names = user_parts::short_names,
   .is_namespaced = false,
   .names = name_form::label,
-  .since = deployments_protocol,
+  .since = feature::amqp_management,
   .fields = &user_parts::whole,
   .columns = user_parts::columns,
   .secret_field = "passwordHash",

@@ -232,7 +232,7 @@ const resource_kind deployment_kind{
   .about = "Keeps a number of instances of a container running.",
   .short_names = deployment_parts::short_names,
   .categories = deployment_parts::categories,
-  .since = workloads_protocol,
+  .since = feature::workloads,
   .fields = &deployment_parts::whole,
   .columns = deployment_parts::columns,
   .role = kind_role::workload,

@@ -145,7 +145,7 @@ const resource_kind event_transform_kind{
   .about = "Gives each event a new shape, with an expression in JSONata.",
   .categories = shapes::eventing_categories,
   .names = name_form::label,
-  .since = revisions_protocol,
+  .since = feature::revisions,
   .fields = &transform_parts::whole,
   .columns = transform_parts::columns,
   .role = kind_role::workload,

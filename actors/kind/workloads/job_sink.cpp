@@ -163,7 +163,7 @@ const resource_kind job_sink_kind{
   .about = "Runs a container once for each event.",
   .categories = job_sink_parts::categories,
   .names = name_form::label,
-  .since = workloads_protocol,
+  .since = feature::workloads,
   .fields = &job_sink_parts::whole,
   .columns = shapes::channel_columns,
   .role = kind_role::flow,

@@ -206,7 +206,7 @@ const resource_kind pod_kind{
            "restart it, but only eventd creates and changes it.",
   .short_names = pod_parts::short_names,
   .categories = pod_parts::categories,
-  .since = workloads_protocol,
+  .since = feature::workloads,
   .is_derived = true,
   .fields = &pod_parts::whole,
   .columns = pod_parts::columns,

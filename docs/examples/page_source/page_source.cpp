@@ -79,7 +79,7 @@ const resource_kind page_source_kind{
   .name = "PageSource",
   .plural = "pagesources",
   .about = "Sends an event when a web page has changed.",
-  .since = sources_protocol,
+  .since = feature::sources,
   .fields = &whole,
   .columns = shapes::source_columns,
   .role = kind_role::source,

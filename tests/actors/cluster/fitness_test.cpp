@@ -23,7 +23,7 @@ struct reporting_nodes {
       facts[id].commits = facts[id].copied = std::vector<uint64_t>(6);
       for (uint64_t other : ids)
         facts[id].nodes.push_back(
-          {other, "", other, true, "", false, true, fitness_protocol});
+          {other, "", other, true, "", false, true, feature::health_reports});
     }
     pass(3);
   }

@@ -333,7 +333,7 @@ TEST_CASE_METHOD(membership_world, "a cordon needs all nodes to know cordons",
     x.member = true;
   CHECK(change("cordon", 2).code() == ec::invalid_request);
   for (auto& x : cluster->nodes)
-    x.protocol = actors::fitness_protocol;
+    x.protocol = actors::feature::health_reports;
   CHECK(change("cordon", 9).code() == ec::not_found);
   auto cordoned = change("cordon", 2);
   advance(1'000);

@@ -19,7 +19,7 @@ struct effect_world : tests::runner_world {
   effect_world() {
     for (uint64_t node = 1; node <= 3; ++node)
       log->nodes.push_back(
-        {node, "", node, true, "1.0.0", false, true, effects_protocol});
+        {node, "", node, true, "1.0.0", false, true, feature::effects});
     log->has_applied = true;
     lead(1, 2);
     lead(0, 1);

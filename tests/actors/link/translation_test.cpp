@@ -459,8 +459,8 @@ TEST_CASE_METHOD(wire_world,
   tests::add_event(records, "b", "2");
   auto check
     = [&](call_part part, const caf::message& x, const std::string& form) {
-        CHECK(bytes(part, x, short_forms_protocol) == form);
-        auto old = bytes(part, x, short_forms_protocol - 1);
+        CHECK(bytes(part, x, feature::short_forms) == form);
+        auto old = bytes(part, x, feature::short_forms - 1);
         CHECK(old.starts_with('\0'));
         CHECK(bytes(part, read_short_form(form).value(), 1) == old);
         CHECK_FALSE(read_short_form(form + 'x').has_value());

@@ -18,11 +18,11 @@ TEST_CASE_METHOD(tests::actor_fixture,
                  "the link carries all fields of a queue, and offset 0 too",
                  "[link][queue]") {
   const call_name call{call_target::queue, atom::call::value};
-  CHECK(version_for(call) == queues_protocol);
+  CHECK(version_for(call) == feature::queues);
   auto check = [&]<class T>(call_part part, const T& x, auto... head) {
     std::string bytes;
     auto is_put = put_message(system, bytes, call, part,
-                              caf::make_message(head..., x), queues_protocol);
+                              caf::make_message(head..., x), feature::queues);
     REQUIRE(is_put);
     std::string_view rest = bytes;
     auto got = read_message(system, rest);

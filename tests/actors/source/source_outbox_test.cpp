@@ -178,13 +178,13 @@ TEST_CASE_METHOD(bad_event_fixture,
                  "[source][outbox]") {
   node_view other;
   other.member = true;
-  other.protocol = aside_protocol - 1;
+  other.protocol = feature::parked_events - 1;
   wiring.members = member_versions{[&] { return std::vector{other}; }};
   auto source = start(counter_plan(3));
   pass_seconds(5);
   CHECK(taken == strings{"1"});
   CHECK(figure("oldestWaiting.blocks") == "Limit");
-  other.protocol = aside_protocol;
+  other.protocol = feature::parked_events;
   pass_seconds(2);
   CHECK(taken == strings{"1", "3"});
   end(source);
