@@ -39,7 +39,7 @@ constexpr size_t google_refusal_bytes_max = size_t{64} << 10;
 pull_lane::pull_lane(std::shared_ptr<const pull_order> order,
                      const source_marks& marks)
   : order_(std::move(order)), client_(order_->api),
-    had_messages_(!marks.empty()), answer_(pull_reader()),
+    had_messages_(!marks.empty()), answer_(pull_answer_parser()),
     held_(marks, order_->sink_is_log) {}
 
 source_step pull_lane::next(int64_t now_ms) {
@@ -178,7 +178,7 @@ void pull_lane::take_pull(http_reply& reply) {
     redelivered_ms_ = now_ms_ + acknowledge_s * 1'000;
     warn("an answer of Pub/Sub was too large, so some of its messages come "
          "only after their deadline");
-    take_messages(std::exchange(answer_, pull_reader()), bytes);
+    take_messages(std::exchange(answer_, pull_answer_parser()), bytes);
   } else {
     answer_.add(piece);
     if (has_more_)
@@ -187,7 +187,7 @@ void pull_lane::take_pull(http_reply& reply) {
       refusal_ = {"InvalidAnswer", "the answer of Pub/Sub cannot be read: "
                                      + frame.error().detail};
     else
-      take_messages(std::exchange(answer_, pull_reader()), bytes);
+      take_messages(std::exchange(answer_, pull_answer_parser()), bytes);
   }
 }
 

@@ -54,7 +54,7 @@ uint64_t pubsub_digest(std::string_view id, int64_t published_ms) {
   return stable_hash(std::string{id} + ' ' + std::to_string(published_ms));
 }
 
-json_items pull_reader() {
+json_items pull_answer_parser() {
   return {3, pulled_keys, pulled_bytes_max};
 }
 

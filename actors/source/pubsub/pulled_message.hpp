@@ -33,7 +33,7 @@ struct pulled_message {
 uint64_t pubsub_digest(std::string_view id, int64_t published_ms);
 
 /// Returns a reader for the answer of `subscriptions.pull`.
-json_items pull_reader();
+json_items pull_answer_parser();
 
 /// Reads one item of that answer. The event is the same as from Knative's
 /// GcpPubSubSource. Its data is the whole message, with the members ID, Data,

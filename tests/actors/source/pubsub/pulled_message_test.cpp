@@ -13,7 +13,7 @@ namespace {
 
 std::vector<pulled_message> messages_in(std::string_view answer,
                                         const std::string& source) {
-  auto reader = pull_reader();
+  auto reader = pull_answer_parser();
   reader.add(answer);
   std::vector<pulled_message> made;
   for (const auto& x : reader.items())
