@@ -119,7 +119,8 @@ private:
   void note_rights(uint64_t version, bool waits);
   void give_up_on_rights();
   void confirmed(const done_handler& then);
-  void with_figures(const object_query& what, const figures_handler& then);
+  void with_statistics(const object_query& what,
+                       const statistics_handler& then);
 
   type_discovery types_{core};
   quota_follower quotas_{core};

@@ -144,7 +144,7 @@ caf::result<object_list> controller_state::find(const object_query& what) {
     if (asked.chosen.empty())
       for (auto& x : found.objects)
         x = queues.shown(x);
-    if (!asked.figures || found.objects.empty()) {
+    if (!asked.statistics || found.objects.empty()) {
       promise.deliver(std::move(found));
       return;
     }
@@ -153,8 +153,8 @@ caf::result<object_list> controller_state::find(const object_query& what) {
       for (auto& x : found.objects)
         x = with_subscribers(core, x);
     }
-    with_figures(asked, [promise, found](auto figures) mutable {
-      found.figures = std::move(figures);
+    with_statistics(asked, [promise, found](auto statistics) mutable {
+      found.statistics = std::move(statistics);
       promise.deliver(std::move(found));
     });
   };
@@ -239,12 +239,12 @@ void controller_state::wake_all() {
 
 // -- for the whole cluster ----------------------------------------------------
 
-void controller_state::with_figures(const object_query& what,
-                                    const figures_handler& then) {
+void controller_state::with_statistics(const object_query& what,
+                                       const statistics_handler& then) {
   if (auto* x = core.runner_of(*what.kind))
     x->reports(what, then);
   else
-    then(std::make_shared<object_figures>());
+    then(std::make_shared<object_statistics>());
 }
 
 caf::result<subscription_actor>
@@ -310,9 +310,10 @@ controller_state::old_call(const resource_request& request) {
   confirmed([this, what, promise, request](result<void> done) mutable {
     if (!done)
       return answer_to(promise)(done.error());
-    with_figures(
-      what, [this, what, promise, request](const auto& figures) mutable {
-        answer_to(promise)(old_read(request, *what.kind, core.table, *figures));
+    with_statistics(
+      what, [this, what, promise, request](const auto& statistics) mutable {
+        answer_to(promise)(
+          old_read(request, *what.kind, core.table, *statistics));
       });
   });
   return promise;

@@ -27,18 +27,18 @@ json::object with_version(const std::string& text, uint64_t version) {
   return std::move(*document);
 }
 
-json::object with_figures(const stored_object& x,
-                          const object_figures& figures) {
+json::object with_statistics(const stored_object& x,
+                             const object_statistics& statistics) {
   auto made = with_version(x.document(), x.version);
   auto* status = made.if_contains("status");
   if (!status || !status->is_object())
     return made;
   auto uid = std::string{string_at(made, "metadata.uid")};
   channel_id id{number_at(made, "status.eventd.id")};
-  if (auto log = figures.channels.find(id); log != figures.channels.end())
+  if (auto log = statistics.channels.find(id); log != statistics.channels.end())
     add_figures(status->get_object(), log->second);
-  if (auto other = figures.subscriptions.find(uid);
-      other != figures.subscriptions.end())
+  if (auto other = statistics.subscriptions.find(uid);
+      other != statistics.subscriptions.end())
     add_figures(status->get_object(), other->second);
   return made;
 }
@@ -151,7 +151,7 @@ result<resource_response> as_old_answer(const result<object_response>& x) {
 result<resource_response> old_read(const resource_request& request,
                                    const resource_kind& kind,
                                    const object_table& table,
-                                   const object_figures& figures) {
+                                   const object_statistics& statistics) {
   if (request.verb == resource_verb::get) {
     const auto* row
       = table.find(kind.key(request.namespace_name, request.name));
@@ -160,11 +160,11 @@ result<resource_response> old_read(const resource_request& request,
                                       + " '" + request.namespace_name + '/'
                                       + request.name + "'"};
     return resource_response{
-      false, json::serialize(with_figures(*row->object, figures))};
+      false, json::serialize(with_statistics(*row->object, statistics))};
   }
   json::array items;
   for (const auto& x : table.list({&kind, request.namespace_name, {}}))
-    items.push_back(with_figures(*x, figures));
+    items.push_back(with_statistics(*x, statistics));
   json::object list{
     {"apiVersion", kind.api_version()},
     {"kind", std::string{kind.name} + "List"},

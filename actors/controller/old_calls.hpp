@@ -24,6 +24,6 @@ result<resource_response> as_old_answer(const result<object_response>& x);
 result<resource_response> old_read(const resource_request& request,
                                    const resource_kind& kind,
                                    const object_table& table,
-                                   const object_figures& figures);
+                                   const object_statistics& statistics);
 
 } // namespace eventd::actors

@@ -92,7 +92,7 @@ json::object status_of(const status_frame& in, const subscription_facts& facts);
 json::object status_of(const status_frame& in, standing facts,
                        const std::optional<resolution>& address);
 
-/// Adds the live figures that are shown and never stored: `status.eventd`.
+/// Adds the live statistics that are shown and never stored: `status.eventd`.
 void add_figures(json::object& status, const channel_status& report);
 void add_figures(json::object& status, const subscription_status& report);
 

@@ -86,7 +86,7 @@ void take_hints(auto& x) {
 
 } // namespace
 
-/// The figures follow the name of the channel, one on each line, without the
+/// The statistics follow the name of the channel, one on each line, without the
 /// zeros at the end. Version 3 knows only the first. Versions 1 and 2 never see
 /// it, because filters are refused while they are members.
 void for_older_node(subscription_status& x, uint32_t version) {
@@ -219,7 +219,7 @@ std::vector<std::string> payload_text(const std::vector<source_report>& all) {
                    {"message", x.message},
                    {"events", x.events},
                    {"failures", x.failures},
-                   {"figures", x.figures},
+                   {"figures", x.statistics},
                    {"status", x.status}}));
   return texts;
 }
@@ -242,7 +242,7 @@ result<void> read_payload(const std::vector<std::string>& texts,
     made.message = string_at(*document, "message");
     made.events = number_at(*document, "events");
     made.failures = number_at(*document, "failures");
-    made.figures = object_at(*document, "figures");
+    made.statistics = object_at(*document, "figures");
     made.status = object_at(*document, "status");
   }
   return {};

@@ -137,18 +137,18 @@ struct object_query {
   std::string name;                    ///< Empty: all.
   /// Whether to read the newest state of the cluster, or what this node knows.
   bool fresh = true;
-  bool figures = false; ///< Ask for live figures, too.
+  bool statistics = false; ///< Ask for live statistics, too.
   /// A list without a name begins after this "namespace/name", and has at most
   /// `limit` objects, unless that is 0.
   std::string after = {};
   uint64_t limit = 0;
-  /// If there are any, they are the answer. A reader gets the figures for a
+  /// If there are any, they are the answer. A reader gets the statistics for a
   /// part of an earlier list in this way.
   std::vector<object_ptr> chosen = {};
 };
 
-/// Figures that are shown in `status.eventd` and never stored.
-struct object_figures {
+/// Statistics that are shown in `status.eventd` and never stored.
+struct object_statistics {
   std::map<channel_id, channel_status> channels;
   std::map<std::string, subscription_status> subscriptions; ///< By uid.
   std::map<std::string, std::string> sources; ///< By uid; each as JSON.
@@ -157,9 +157,10 @@ struct object_figures {
 };
 
 struct object_list {
-  std::vector<object_ptr> objects;               ///< By namespace and name.
-  uint64_t version = 0;                          ///< Of the whole store.
-  std::shared_ptr<const object_figures> figures; ///< Null: none were asked for.
+  std::vector<object_ptr> objects; ///< By namespace and name.
+  uint64_t version = 0;            ///< Of the whole store.
+  std::shared_ptr<const object_statistics>
+    statistics;           ///< Null: none were asked for.
   uint64_t remaining = 0; ///< How many objects the limit has left out.
 };
 

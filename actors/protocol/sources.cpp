@@ -26,7 +26,7 @@ std::string reason_for(const failure& why) {
 source_report readable(source_report x) {
   for (auto* text : {&x.reason, &x.message})
     *text = readable(std::move(*text));
-  for (auto* members : {&x.figures, &x.status})
+  for (auto* members : {&x.statistics, &x.status})
     if (auto text = json::serialize(*members); !is_utf8(text)) {
       auto read = parse_document(readable(std::move(text)));
       *members = read ? std::move(*read) : json::object{};

@@ -30,12 +30,12 @@ struct source_report {
   std::string name; ///< "namespace/name"
   std::string kind; ///< "PingSource"
   source_standing standing = source_standing::starting;
-  std::string reason;    ///< Why it fails, in CamelCase.
-  std::string message;   ///< Why it fails, in one sentence.
-  uint64_t events = 0;   ///< Sent since the actor started.
-  uint64_t failures = 0; ///< Failures of its origin or sink since then.
-  json::object figures;  ///< Shown as `status.eventd`, and not stored.
-  json::object status;   ///< Stored members of the status.
+  std::string reason;      ///< Why it fails, in CamelCase.
+  std::string message;     ///< Why it fails, in one sentence.
+  uint64_t events = 0;     ///< Sent since the actor started.
+  uint64_t failures = 0;   ///< Failures of its origin or sink since then.
+  json::object statistics; ///< Shown as `status.eventd`, and not stored.
+  json::object status;     ///< Stored members of the status.
 };
 
 /// What WORKLOAD reports about itself.

@@ -159,8 +159,8 @@ queue_report queue_core::report() const {
   return say("InLine", "it is next");
 }
 
-json::object queue_figures(const result<queue_report>& own,
-                           const queue_report* exchange, int64_t now_ms) {
+json::object queue_statistics(const result<queue_report>& own,
+                              const queue_report* exchange, int64_t now_ms) {
   if (!own)
     return {{"delivery", "Unavailable"},
             {"lastError", readable(own.error().detail)}};

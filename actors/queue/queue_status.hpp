@@ -8,12 +8,12 @@
 
 namespace eventd::actors {
 
-/// Returns the live figures of a Queue for its `status.eventd`. Pure.
+/// Returns the live statistics of a Queue for its `status.eventd`. Pure.
 /// @param own the failure if its QUEUE has not answered
 /// @param exchange the report of an exchange of the queue that cannot route its
 ///   events, or null
-json::object queue_figures(const result<queue_report>& own,
-                           const queue_report* exchange, int64_t now_ms);
+json::object queue_statistics(const result<queue_report>& own,
+                              const queue_report* exchange, int64_t now_ms);
 
 json::object client_to_json(const client_name& client);
 json::object receiver_to_json(const receiver_report& receiver);

@@ -95,18 +95,19 @@ void group_runner::rest(shard_id shard, answer_counter& pending) {
 
 /// A group that does not answer in time is shown without a count of members.
 void group_runner::reports(const object_query& what,
-                           const figures_handler& then) {
+                           const statistics_handler& then) {
   constexpr std::chrono::seconds timeout{1};
-  auto figures = std::make_shared<object_figures>();
+  auto statistics = std::make_shared<object_statistics>();
   answer_counter answers{
-    [figures, then](const result<void>&) { then(figures); }};
+    [statistics, then](const result<void>&) { then(statistics); }};
   for (const auto& x : what.chosen) {
-    auto take = [figures, uid = uid_in(*x), senders = core.users_of(*x).size(),
-                 done = answers.expect()](json::object own) {
-      own["senders"] = senders;
-      figures->groups[uid] = json::serialize(own);
-      done({});
-    };
+    auto take
+      = [statistics, uid = uid_in(*x), senders = core.users_of(*x).size(),
+         done = answers.expect()](json::object own) {
+          own["senders"] = senders;
+          statistics->groups[uid] = json::serialize(own);
+          done({});
+        };
     core.self
       ->request(core.wiring.groups, timeout, atom::call_v,
                 group_request{group_named_by(x->key),

@@ -250,9 +250,9 @@ channel_actor log_runner::make_partitioner(const log_part* log,
 }
 
 void log_runner::reports(const object_query& what,
-                         const figures_handler& then) {
+                         const statistics_handler& then) {
   reader.gather(what, [then](const std::vector<channel_status>& found) {
-    auto made = std::make_shared<object_figures>();
+    auto made = std::make_shared<object_statistics>();
     for (const auto& x : found)
       made->channels[x.info.id] = x;
     then(made);

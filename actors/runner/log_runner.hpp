@@ -22,7 +22,8 @@ public:
   explicit log_runner(controller_core& shared);
 
   void changed(const stored_object& x, const table_row& before) override;
-  void reports(const object_query& what, const figures_handler& then) override;
+  void reports(const object_query& what,
+               const statistics_handler& then) override;
   void end() override { routes_.clear(); }
 
   result<void> prepare(const resource_kind& kind,

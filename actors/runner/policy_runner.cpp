@@ -47,7 +47,7 @@ struct policy_tally {
       names.emplace_back(to_stored(x.spec().name));
   }
 
-  json::object figures() const {
+  json::object statistics() const {
     json::object own{{"queues", queues}, {"exchanges", exchanges}};
     own["appliesTo"] = applies_to;
     if (too_costly > 0) {
@@ -177,20 +177,20 @@ std::optional<json::object> policy_runner::status(const status_frame& in,
 }
 
 void policy_runner::reports(const object_query& what,
-                            const figures_handler& then) {
-  auto figures = std::make_shared<object_figures>();
+                            const statistics_handler& then) {
+  auto statistics = std::make_shared<object_statistics>();
   std::map<std::string_view, policy_tallies> by_space;
   for (const auto& x :
        what.chosen.empty() ? core.table.list(what) : what.chosen) {
     auto [tallies, is_new] = by_space.try_emplace(x->namespace_name());
     if (is_new)
       tallies->second = tally_policies(queues_, x->namespace_name());
-    auto own = tallies->second[x->name()].figures();
+    auto own = tallies->second[x->name()].statistics();
     if (is_waiting(x->key))
       own.emplace("problem", "it is still being applied");
-    figures->queues[uid_in(*x)] = json::serialize(own);
+    statistics->queues[uid_in(*x)] = json::serialize(own);
   }
-  then(figures);
+  then(statistics);
 }
 
 } // namespace eventd::actors

@@ -23,7 +23,8 @@ public:
   }
 
   void changed(const stored_object& x, const table_row& before) override;
-  void reports(const object_query& what, const figures_handler& then) override;
+  void reports(const object_query& what,
+               const statistics_handler& then) override;
   result<void> prepare(const resource_kind& kind,
                        json::object& document) override;
   placement where(const stored_object& x) const override;

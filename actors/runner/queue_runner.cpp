@@ -57,35 +57,35 @@ condition exchanges_condition(const topology& routes, std::string_view space,
   return made;
 }
 
-void add_settings(json::object& figures, const route_target& x) {
+void add_settings(json::object& statistics, const route_target& x) {
   const auto& queue = x.queue.value();
-  figures["type"] = queue.is_quorum() ? "quorum" : "classic";
+  statistics["type"] = queue.is_quorum() ? "quorum" : "classic";
   if (x.policies.policy)
-    figures["policy"] = to_stored(x.policies.policy->name);
+    statistics["policy"] = to_stored(x.policies.policy->name);
   if (x.policies.operator_policy)
-    figures["operatorPolicy"] = to_stored(x.policies.operator_policy->name);
+    statistics["operatorPolicy"] = to_stored(x.policies.operator_policy->name);
   auto settings = settings_with(queue, x.policies);
   auto names = ignored_arguments(queue.arguments);
   if (auto why = why_strategy_is_ignored(settings); !why.empty()) {
     settings.erase(strategy_argument);
     if (queue.arguments.contains(strategy_argument))
       names.emplace_back(strategy_argument);
-    figures["warnings"].emplace_array().emplace_back(
+    statistics["warnings"].emplace_array().emplace_back(
       "dead-letter-strategy has no effect: " + std::string{why});
   }
   for (const auto& [key, value] : settings)
-    ensure_object(figures["settings"])[key.substr(2)] = value;
+    ensure_object(statistics["settings"])[key.substr(2)] = value;
   if (!names.empty())
-    figures["ignoredArguments"] = json::array(names.begin(), names.end());
+    statistics["ignoredArguments"] = json::array(names.begin(), names.end());
 }
 
 /// The reports of some queues, and of the exchanges that they are bound to.
 struct queue_survey {
-  object_figures figures;
+  object_statistics statistics;
   std::map<std::string, result<queue_report>> reports;    ///< By uid.
   std::map<std::string, std::set<std::string>> exchanges; ///< Of each queue.
   std::map<channel_id, target_ptr> delayed; ///< The exchanges that delay.
-  object_figures delayed_logs;
+  object_statistics delayed_logs;
   std::map<std::string, size_t> bindings; ///< Of each queue.
   std::map<std::string, target_ptr> queues;
 
@@ -115,10 +115,10 @@ struct queue_survey {
                .message = "an exchange does not answer: " + x.error().detail};
         else if (!x->reason.empty())
           worst = *x;
-      auto own = queue_figures(reports.at(uid), &worst, now_ms);
+      auto own = queue_statistics(reports.at(uid), &worst, now_ms);
       own["bindings"] = bindings.at(uid);
       add_settings(own, *queues.at(uid));
-      figures.queues[uid] = json::serialize(own);
+      statistics.queues[uid] = json::serialize(own);
     }
   }
 };
@@ -392,14 +392,14 @@ std::optional<json::object> queue_runner::status(const status_frame& in,
                    in.kind.address(document, core.wiring.services));
 }
 
-/// It asks the actors, so the figures are exact, and an idle queue costs
+/// It asks the actors, so the statistics are exact, and an idle queue costs
 /// nothing.
 void queue_runner::reports(const object_query& what,
-                           const figures_handler& then) {
+                           const statistics_handler& then) {
   auto all = std::make_shared<queue_survey>();
   answer_counter answers{[this, all, then](const result<void>&) {
     all->sum_up(core.now());
-    then({all, &all->figures});
+    then({all, &all->statistics});
   }};
   object_query delayed;
   auto ask = [&](const target_ptr& x) {
@@ -435,7 +435,7 @@ void queue_runner::reports(const object_query& what,
     }
   }
   logs_.reports(what, [all, done = answers.expect()](const auto& logs) {
-    all->figures = *logs;
+    all->statistics = *logs;
     done({});
   });
   if (!delayed.chosen.empty())

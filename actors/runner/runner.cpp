@@ -49,8 +49,8 @@ placement runner::where(const stored_object& x) const {
   return {{core.home_of(x)}};
 }
 
-void runner::reports(const object_query&, const figures_handler& then) {
-  then(std::make_shared<object_figures>());
+void runner::reports(const object_query&, const statistics_handler& then) {
+  then(std::make_shared<object_statistics>());
 }
 
 } // namespace eventd::actors

@@ -33,8 +33,8 @@ enum class lead_stage : uint8_t {
 /// How long `tear_down` waits for an actor to end.
 inline constexpr std::chrono::seconds tear_down_patience{10};
 
-using figures_handler
-  = std::function<void(std::shared_ptr<const object_figures>)>;
+using statistics_handler
+  = std::function<void(std::shared_ptr<const object_statistics>)>;
 
 /// Runs the objects of one role, as a part of CONTROLLER. This base tracks the
 /// shards that this node leads, and supervises the actors that a runner starts.
@@ -70,8 +70,9 @@ public:
   /// finish, and adds what it waits for to `pending`.
   virtual void rest(shard_id /*shard*/, answer_counter& /*pending*/) {}
 
-  /// Collects the live figures of some of its objects from all nodes.
-  virtual void reports(const object_query& what, const figures_handler& then);
+  /// Collects the live statistics of some of its objects from all nodes.
+  virtual void reports(const object_query& what,
+                       const statistics_handler& then);
 
   /// Ends all children at once, because CONTROLLER ends.
   virtual void end() { children.stop_all(); }

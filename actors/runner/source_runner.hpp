@@ -29,7 +29,8 @@ public:
   void changed(const stored_object& x, const table_row& before) override;
   void tick() override;
   void rest(shard_id shard, answer_counter& pending) override;
-  void reports(const object_query& what, const figures_handler& then) override;
+  void reports(const object_query& what,
+               const statistics_handler& then) override;
   placement where(const stored_object& x) const override;
   bool can_bind() const override { return true; }
   std::optional<json::object> status(const status_frame& in,

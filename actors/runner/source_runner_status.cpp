@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Finds sources on any node: for their webhooks, figures and conditions.
+// Finds sources on any node: for their webhooks, statistics and conditions.
 
 #include <algorithm>
 #include <memory>
@@ -84,11 +84,11 @@ source_runner::all_reports(bool of_all_nodes) {
 }
 
 void source_runner::reports(const object_query& what,
-                            const figures_handler& then) {
+                            const statistics_handler& then) {
   reader.gather(what, [then](const std::vector<source_report>& found) {
-    auto made = std::make_shared<object_figures>();
+    auto made = std::make_shared<object_statistics>();
     for (const auto& x : found)
-      made->sources[x.uid] = json::serialize(x.figures);
+      made->sources[x.uid] = json::serialize(x.statistics);
     then(made);
   });
 }

@@ -295,11 +295,11 @@ void subscription_runner::rest(shard_id shard, answer_counter& pending) {
 }
 
 void subscription_runner::reports(const object_query& what,
-                                  const figures_handler& then) {
+                                  const statistics_handler& then) {
   for (const auto& x : what.chosen)
     start_if_due(x->key);
   reader.gather(what, [then](const std::vector<subscription_status>& found) {
-    auto made = std::make_shared<object_figures>();
+    auto made = std::make_shared<object_statistics>();
     for (const auto& x : found)
       made->subscriptions[x.uid] = x;
     then(made);

@@ -527,7 +527,7 @@ private:
   source_report describe() const {
     auto report = reporter_.draft(backlog(), position_.marks());
     if (auto output = readers_.output(); !output.empty())
-      report.figures["output"] = output;
+      report.statistics["output"] = output;
     if (auto problem = worst_problem()) {
       report.standing = problem->is_final ? source_standing::broken
                                           : source_standing::failing;

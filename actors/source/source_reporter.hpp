@@ -103,10 +103,10 @@ public:
       attributes.push_back(json::object{{"type", type}, {"source", source}});
     if (!attributes.empty())
       report.status["ceAttributes"] = std::move(attributes);
-    add_backlog(report.figures, backlog);
-    add_counters(report.figures);
+    add_backlog(report.statistics, backlog);
+    add_counters(report.statistics);
     if (!marks.empty())
-      report.figures["position"] = abbreviate(marks);
+      report.statistics["position"] = abbreviate(marks);
     return report;
   }
 

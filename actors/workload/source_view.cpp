@@ -28,13 +28,13 @@ void source_view::note_failure(const instance& x,
 
 source_report source_view::report(source_report base, const instance* x) const {
   base.failures = failures_;
-  base.figures["events"] = 0;
+  base.statistics["events"] = 0;
   if (failures_ > 0) {
-    base.figures["lastError"] = message_;
-    base.figures["lastErrorTime"] = format_time(failed_ms_);
+    base.statistics["lastError"] = message_;
+    base.statistics["lastErrorTime"] = format_time(failed_ms_);
   }
   if (!output_.empty())
-    base.figures["output"] = output_;
+    base.statistics["output"] = output_;
   if (x && x->pod.is_ready) {
     base.standing = source_standing::running;
   } else if (x && x->is_active() && x->pod.name == pod_) {

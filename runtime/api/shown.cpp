@@ -35,23 +35,24 @@ std::string api_version_of(const actors::resource_kind& kind,
 }
 
 void add_partitions_of_log(json::object& document, channel_id id,
-                           const actors::object_figures& figures) {
+                           const actors::object_statistics& statistics) {
   std::vector<actors::channel_status> all;
   auto count = actors::number_at(document, "status.eventd.partitions");
   for (uint32_t i = 0; i < count && i < actors::partitions_max; ++i)
-    if (auto found = figures.channels.find(actors::partition_id(id, i));
-        found != figures.channels.end())
+    if (auto found = statistics.channels.find(actors::partition_id(id, i));
+        found != statistics.channels.end())
       all.push_back(found->second);
   if (!all.empty())
     actors::add_figures(ensure_object(document["status"]), all);
 }
 
-void add_partitions_of_subscription(json::object& document,
-                                    const std::string& uid,
-                                    const actors::object_figures& figures) {
+void add_partitions_of_subscription(
+  json::object& document, const std::string& uid,
+  const actors::object_statistics& statistics) {
   std::vector<actors::subscription_status> all;
-  for (auto x = figures.subscriptions.upper_bound(uid);
-       x != figures.subscriptions.end() && actors::whole_name(x->first) == uid;
+  for (auto x = statistics.subscriptions.upper_bound(uid);
+       x != statistics.subscriptions.end()
+       && actors::whole_name(x->first) == uid;
        ++x)
     all.push_back(x->second);
   // As text, 10 comes before 2.
@@ -62,11 +63,11 @@ void add_partitions_of_subscription(json::object& document,
     actors::add_figures(ensure_object(document["status"]), all);
 }
 
-void add_figures_of_queue(json::object& document,
-                          const actors::object_figures& figures) {
-  auto found = figures.queues.find(
+void add_statistics_of_queue(json::object& document,
+                             const actors::object_statistics& statistics) {
+  auto found = statistics.queues.find(
     std::string{actors::string_at(document, "metadata.uid")});
-  if (found == figures.queues.end())
+  if (found == statistics.queues.end())
     return;
   auto& own = ensure_object(ensure_object(document["status"])["eventd"]);
   if (auto more = actors::parse_document(found->second))
@@ -74,26 +75,27 @@ void add_figures_of_queue(json::object& document,
 }
 
 void add_figures(json::object& document, kind_role role,
-                 const actors::object_figures& figures) {
+                 const actors::object_statistics& statistics) {
   if (role == kind_role::log) {
     channel_id id{actors::number_at(document, "status.eventd.id")};
-    if (auto found = figures.channels.find(id); found != figures.channels.end())
+    if (auto found = statistics.channels.find(id);
+        found != statistics.channels.end())
       actors::add_figures(ensure_object(document["status"]), found->second);
     else
-      add_partitions_of_log(document, id, figures);
-    add_figures_of_queue(document, figures);
+      add_partitions_of_log(document, id, statistics);
+    add_statistics_of_queue(document, statistics);
   } else if (role == kind_role::nothing) {
-    add_figures_of_queue(document, figures); // Those of a QueuePolicy.
+    add_statistics_of_queue(document, statistics); // Those of a QueuePolicy.
   } else if (role == kind_role::subscription) {
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
-    if (auto found = figures.subscriptions.find(uid);
-        found != figures.subscriptions.end())
+    if (auto found = statistics.subscriptions.find(uid);
+        found != statistics.subscriptions.end())
       actors::add_figures(ensure_object(document["status"]), found->second);
     else
-      add_partitions_of_subscription(document, uid, figures);
+      add_partitions_of_subscription(document, uid, statistics);
   } else if (role == kind_role::source || role == kind_role::group) {
     const auto& all
-      = role == kind_role::group ? figures.groups : figures.sources;
+      = role == kind_role::group ? statistics.groups : statistics.sources;
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
     if (auto found = all.find(uid); found != all.end())
       if (auto own = actors::parse_document(found->second))
@@ -103,10 +105,10 @@ void add_figures(json::object& document, kind_role role,
 
 /// During a failover, a Replay that lacks a report must not look finished.
 bool has_all_reports(const json::object& replay,
-                     const actors::object_figures& figures) {
+                     const actors::object_statistics& statistics) {
   std::string uid{actors::string_at(replay, "metadata.uid")};
   return std::ranges::all_of(actors::ranges_of(replay), [&](const auto& x) {
-    const auto& all = figures.subscriptions;
+    const auto& all = statistics.subscriptions;
     auto report = all.find(
       all.contains(uid) ? uid : actors::partition_name(uid, x.first));
     return report != all.end() && report->second.ready;
@@ -116,7 +118,7 @@ bool has_all_reports(const json::object& replay,
 } // namespace
 
 json::object shown(const actors::stored_object& x, std::string_view base_url,
-                   const actors::object_figures* figures,
+                   const actors::object_statistics* statistics,
                    std::string_view version) {
   auto parsed = actors::parse_document(x.document());
   EVENTD_ASSERT(parsed);
@@ -135,10 +137,10 @@ json::object shown(const actors::stored_object& x, std::string_view base_url,
       && actors::find_path(document, "status.address")
       && !actors::find_path(document, "status.eventd.host"))
     ensure_object(document["status"]).erase("eventd");
-  if (figures
+  if (statistics
       && (x.kind != &actors::replay_kind
-          || has_all_reports(document, *figures)))
-    add_figures(document, x.kind->role, *figures);
+          || has_all_reports(document, *statistics)))
+    add_figures(document, x.kind->role, *statistics);
   return std::move(document);
 }
 

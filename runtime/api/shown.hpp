@@ -16,14 +16,14 @@ namespace eventd::runtime {
 
 /// Returns the object with the parts that are never stored: its
 /// resourceVersion, the address at which this client can send events to it, and
-/// live figures in `status.eventd`.
+/// live statistics in `status.eventd`.
 /// @param base_url see `object_url`
-/// @param figures may be null
+/// @param statistics may be null
 /// @param version the one that the client asked for, such as "v1beta1"; empty
 ///   means the one that the kind prefers
 boost::json::object shown(const actors::stored_object& x,
                           std::string_view base_url,
-                          const actors::object_figures* figures,
+                          const actors::object_statistics* statistics,
                           std::string_view version = {});
 
 /// Returns where a client can send events to an object that has a log:

@@ -164,7 +164,7 @@ void begin_table(std::string& out, const table_view& view,
 void append_row(std::string& out, const table_view& view,
                 const actors::stored_object& x) {
   EVENTD_ASSERT(x.kind == view.kind);
-  json::value document = shown(x, view.base_url, view.figures);
+  json::value document = shown(x, view.base_url, view.statistics);
   out += R"({"cells":[)";
   for (const auto& cell : view.kind->columns) {
     if (out.back() != '[')

@@ -36,8 +36,9 @@ struct table_view {
   std::string_view base_url;                   ///< See `shown`.
   std::string_view version;                    ///< See `shown`.
   row_object object = row_object::metadata;
-  int64_t now_ms = 0;                              ///< For ages.
-  const actors::object_figures* figures = nullptr; ///< Null: none are shown.
+  int64_t now_ms = 0; ///< For ages.
+  const actors::object_statistics* statistics
+    = nullptr; ///< Null: none are shown.
 };
 
 /// The `metadata` of a list.

@@ -10,12 +10,12 @@
 namespace eventd::runtime {
 
 task<result<actors::object_list>> find_subscription(bus& on, std::string key,
-                                                    bool with_figures) {
+                                                    bool with_statistics) {
   constexpr auto role = actors::kind_role::subscription;
   auto named = actors::named_by(role, key);
   actors::object_query query{named.kind, std::string{named.namespace_name},
                              std::string{named.name}};
-  query.figures = with_figures;
+  query.statistics = with_statistics;
   for (const auto& x : actors::keys_of(role, named.namespace_name,
                                        named.kind->run_name(named.name))) {
     query.kind = actors::kind_of_key(x);

@@ -24,7 +24,7 @@ struct subscription_part {
 /// whichever API group.
 /// @errors `ec::not_found`; those of `bus::find_objects`
 task<result<actors::object_list>> find_subscription(bus& on, std::string key,
-                                                    bool with_figures);
+                                                    bool with_statistics);
 
 /// Returns one part for each partition, in their order.
 /// @errors `ec::not_found` if "namespace/name" does not exist;

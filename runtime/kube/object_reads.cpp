@@ -30,9 +30,9 @@ constexpr size_t piece_bytes = size_t{64} << 10;
 /// A page with a selector asks for at least this many objects.
 constexpr size_t selected_at_once = 256;
 
-/// A list gets its live figures for this many objects at a time, so that a slow
-/// client holds few of them.
-constexpr size_t figures_at_once = 500;
+/// A list gets its live statistics for this many objects at a time, so that a
+/// slow client holds few of them.
+constexpr size_t statistics_at_once = 500;
 
 constexpr std::string_view table_media_type
   = "application/json;as=Table;v=v1;g=meta.k8s.io";
@@ -82,7 +82,7 @@ task<> keep_selected(std::vector<actors::object_ptr>& all,
 /// asks for twice as many from the same start, so that a page has one version.
 task<result<actors::object_list>> find_page(bus& on, actors::object_query query,
                                             const read_options& options) {
-  query.figures = false;
+  query.statistics = false;
   query.after = options.after;
   query.limit = options.limit;
   if (query.limit > 0 && !options.select.selects_all())
@@ -113,14 +113,14 @@ list_page cut_page(actors::object_list& found, const read_options& options) {
   return page;
 }
 
-/// Returns the next objects of a list with their figures, if the query wants
-/// any. A list does not fail for lack of figures, as when a node is away.
+/// Returns the next objects of a list with their statistics, if the query wants
+/// any. A list does not fail for lack of statistics, as when a node is away.
 task<actors::object_list> next_part(bus& on, actors::object_query query,
                                     std::span<const actors::object_ptr> rest) {
-  rest = rest.first(std::min(rest.size(), figures_at_once));
+  rest = rest.first(std::min(rest.size(), statistics_at_once));
   actors::object_list made;
   made.objects.assign(rest.begin(), rest.end());
-  if (!query.figures)
+  if (!query.statistics)
     co_return made;
   query.fresh = false;
   query.chosen = made.objects;
@@ -174,18 +174,18 @@ task<> write_list(http_session& session, const api_request& request,
   turn_meter turn;
   actors::object_list part;
   for (size_t i = 0; i < found.objects.size(); ++i) {
-    if (i % figures_at_once == 0) {
+    if (i % statistics_at_once == 0) {
       auto rest = std::span{found.objects}.subspan(i);
       part = co_await next_part(session.bus(), query, rest);
-      view.figures = part.figures.get();
+      view.statistics = part.statistics.get();
     }
-    const auto& x = part.objects.at(i % figures_at_once);
+    const auto& x = part.objects.at(i % statistics_at_once);
     text += i == 0 ? "" : ",";
     if (options.is_table) {
       append_row(text, view, *x);
     } else {
       text += boost::json::serialize(
-        shown(*x, base, view.figures, request.version));
+        shown(*x, base, view.statistics, request.version));
     }
     co_await turn.count(x->document().size());
     if (text.size() < piece_bytes)
@@ -215,13 +215,13 @@ task<> write_one(http_session& session, const api_request& request,
   if (options.is_table) {
     auto view = view_of(session, options, base);
     view.kind = request.kind;
-    view.figures = found.figures.get();
+    view.statistics = found.statistics.get();
     begin_table(text, view, {std::to_string(x.version), {}, 0});
     append_row(text, view, x);
     end_table(text);
   } else {
     text = boost::json::serialize(
-      shown(x, base, found.figures.get(), request.version));
+      shown(x, base, found.statistics.get(), request.version));
   }
   add_header(session.begin(200), "Content-Type",
              options.is_table ? table_media_type : "application/json");
@@ -257,7 +257,7 @@ actors::object_query query_of(const api_request& request,
                     || x.kind == &actors::queue_policy_kind;
   auto in_status
     = in_columns || role == kind_role::log || role == kind_role::source;
-  x.figures = !options.watch && (options.is_table ? in_columns : in_status);
+  x.statistics = !options.watch && (options.is_table ? in_columns : in_status);
   return x;
 }
 
@@ -297,9 +297,10 @@ task<> answer_read(http_session& session) {
   if (options->watch && session.request().name.empty())
     co_return co_await answer_watch(session, *options);
   auto query = query_of(session.request(), *options);
-  // It compares the object with the result of a dry run, which has no figures.
+  // It compares the object with the result of a dry run, which has no
+  // statistics.
   if (session.header("kubectl-command") == "kubectl diff")
-    query.figures = false;
+    query.statistics = false;
   auto search = session.request().name.empty()
                   ? find_page(session.bus(), query, *options)
                   : session.bus().find_objects(query);
@@ -334,8 +335,8 @@ task<> handle_definitions(http_session& session) {
   std::unordered_set<actors::object_ptr> refused;
   if (request.name.empty())
     co_await keep_selected(found.objects, *options, refused);
-  actors::object_query without_figures;
-  co_await write_found(session, request, *options, without_figures,
+  actors::object_query without_statistics;
+  co_await write_found(session, request, *options, without_statistics,
                        std::move(found));
 }
 

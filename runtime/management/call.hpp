@@ -51,7 +51,7 @@ public:
   answering inspect(std::span<const row> items, uint64_t receivers,
                     report_handler take);
 
-  /// Returns the row as JSON, with the figures of its queue.
+  /// Returns the row as JSON, with the statistics of its queue.
   json::object show_live(const row& queue,
                          const result<actors::queue_report>& report) const;
 

@@ -155,7 +155,7 @@ answering get_target(call& request) {
     co_return no_such_object();
   if (!item.is_queue())
     co_return co_await request.send(show(item));
-  // A scaler would take a queue without figures for an empty one.
+  // A scaler would take a queue without statistics for an empty one.
   auto report
     = co_await request.report_of(item.target, limits::listed_clients_max);
   if (!report)

@@ -68,7 +68,7 @@ task<bool> ask_queues(bus& on, metrics_input& out) {
 }
 
 /// Asks only actors of this node, so it needs no majority. It stops at the
-/// first that does not answer, which must not hide the other figures.
+/// first that does not answer, which must not hide the other statistics.
 task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
   const auto& wiring = session.shared().wiring;
   auto ask = [&asks = session.bus().asks()](const auto& whom, auto... what) {
@@ -159,7 +159,7 @@ task<> handle_started(http_session& session) {
 }
 
 task<> handle_metrics(http_session& session) {
-  // The figures take about as much again as their text.
+  // The statistics take about as much again as their text.
   auto& page_bytes = session.protocol().metrics_bytes;
   if (auto ok = co_await session.reserve_answer(2 * page_bytes); !ok)
     co_return co_await session.fail_as_node(ok.error());

@@ -34,9 +34,9 @@ uint64_t events_in_ranges(const boost::json::object& replay) {
 }
 
 boost::json::object replay_summary(const actors::stored_object& x,
-                                   const actors::object_figures* figures,
+                                   const actors::object_statistics* statistics,
                                    const url_view& urls) {
-  auto replay = shown(x, "", figures);
+  auto replay = shown(x, "", statistics);
   auto through = actors::through_of(replay);
   boost::json::object summary{
     {"name", x.name()},
@@ -151,7 +151,7 @@ private:
     if (query.chosen.empty() && !name.empty())
       co_return failure{ec::not_found,
                         title() + " has no replay '" + name + "'"};
-    query.figures = true;
+    query.statistics = true;
     if (!query.chosen.empty())
       found = co_await bus_.find_objects(query);
     if (!found)
@@ -162,7 +162,7 @@ private:
     std::vector<boost::json::object> all;
     all.reserve(query.chosen.size());
     for (const auto& x : query.chosen)
-      all.push_back(replay_summary(*x, found->figures.get(), urls));
+      all.push_back(replay_summary(*x, found->statistics.get(), urls));
     std::ranges::sort(all, {},
                       [](const auto& x) { return string_at(x, "createdAt"); });
     co_return all;

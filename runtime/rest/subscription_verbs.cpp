@@ -37,7 +37,7 @@ task<> set_paused(http_session& session, bool paused) {
   if (!found)
     co_return co_await session.fail(found.error());
   auto text = boost::json::serialize(
-    shown(*found->objects[0], session.base_url(), found->figures.get()));
+    shown(*found->objects[0], session.base_url(), found->statistics.get()));
   co_await session.answer_json(text);
 }
 

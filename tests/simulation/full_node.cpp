@@ -198,7 +198,8 @@ void full_node::spawn_port() {
 
 void full_node::spawn_shards() {
   auto& system = world_.system;
-  // Writes take their time at the gate, so the writer's own figures are unused.
+  // Writes take their time at the gate, so the writer's own statistics are
+  // unused.
   writer_
     = system.spawn(log_writer, log_writer_wiring{database_.get(),
                                                  std::make_shared<node_stats>(),

@@ -136,20 +136,20 @@ private:
 
   void look() {
     object_query what{&subscription_kind, "default", "tasks", true, true};
-    cluster_.find(cluster_.any_node(), what,
-                  [this](const result<object_list>& x) {
-                    if (!x || !x->figures || x->figures->subscriptions.empty())
-                      return cluster_.after(100, [this] { look(); });
-                    auto status = x->figures->subscriptions.begin()->second;
-                    cluster_.inquire(
-                      cluster_.any_node(), "tasks",
-                      {inquiry_verb::list, 0, UINT64_MAX, inquiry_events_max},
-                      [this, status](const result<inquiry_answer>& failed) {
-                        if (failed && status.ready)
-                          judge(status, *failed);
-                        cluster_.after(300, [this] { look(); });
-                      });
-                  });
+    cluster_.find(
+      cluster_.any_node(), what, [this](const result<object_list>& x) {
+        if (!x || !x->statistics || x->statistics->subscriptions.empty())
+          return cluster_.after(100, [this] { look(); });
+        auto status = x->statistics->subscriptions.begin()->second;
+        cluster_.inquire(
+          cluster_.any_node(), "tasks",
+          {inquiry_verb::list, 0, UINT64_MAX, inquiry_events_max},
+          [this, status](const result<inquiry_answer>& failed) {
+            if (failed && status.ready)
+              judge(status, *failed);
+            cluster_.after(300, [this] { look(); });
+          });
+      });
   }
 
   /// The status is a little older than the rest, which can only excuse it.

@@ -175,7 +175,7 @@ TEST_CASE("a FileSource may read no directory that the configuration does not "
   world.node.create_channel(files_channel);
   world.create_source({{"directory", other.path()}});
   std::string shown;
-  // The figures have the error before the condition is stored.
+  // The statistics have the error before the condition is stored.
   auto is_refused = eventually([&] {
     shown = world.node.get(sources_path + "/in").body;
     return shown.find("see --file-dir") != std::string::npos

@@ -22,7 +22,7 @@ void add_load(tools::command app);
 /// Adds `sink`: a subscriber that stands alone.
 void add_sink(tools::command app);
 
-/// Adds `nothing`: the do-nothing server that figures compare with.
+/// Adds `nothing`: the do-nothing server that statistics compare with.
 void add_nothing(tools::command app);
 
 /// Adds `verify`: whether what was acknowledged is there.

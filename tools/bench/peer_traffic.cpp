@@ -23,7 +23,7 @@ using step = net::awaitable<result<void>>;
 /// More could overflow the server's queue of new connections.
 constexpr size_t handshakes_max = 100;
 
-/// The connections, the clock and the figures of one measurement.
+/// The connections, the clock and the statistics of one measurement.
 class traffic_run {
 public:
   traffic_run(const publish_plan& plan, const peer& to, size_t connections)

@@ -49,9 +49,10 @@ constexpr shapes::spec_and_status whole(spec, "Which events to send again.",
                                         shapes::followed);
 
 std::string delivery(const json::object& document) {
-  const auto& figures = object_at(document, "status.eventd");
-  auto is_done = figures.contains("lag") && number_at(figures, "lag") == 0;
-  return is_done ? "Done" : std::string{string_at(figures, "delivery")};
+  const auto& statistics = object_at(document, "status.eventd");
+  auto is_done
+    = statistics.contains("lag") && number_at(statistics, "lag") == 0;
+  return is_done ? "Done" : std::string{string_at(statistics, "delivery")};
 }
 
 constexpr auto columns = std::to_array<column>({

@@ -17,7 +17,7 @@ namespace {
 /// The client needs up to a second to notice that a permission was denied.
 constexpr milliseconds probe_patience{2'000};
 
-/// All streams share the account's figures for this long.
+/// All streams share the account's statistics for this long.
 constexpr milliseconds account_life{1'000};
 
 /// How long a shortage counts if nothing shows its end, and how long an entry
@@ -251,7 +251,7 @@ std::optional<failure> stream_health::review(const entry_ptr& x,
   recheck(x);
   if (x->shortage) {
     refresh_account();
-    // If the figures show the shortage, they will also show its end.
+    // If the statistics show the shortage, they will also show its end.
     if (clock::now() > x->shortage_end
         || x->shortage_on != client_.connection_number()
         || refusal_in(info, account_, x->subject))

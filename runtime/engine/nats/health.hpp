@@ -19,7 +19,7 @@ std::optional<failure> refusal_in(const json::value& info,
                                   std::string_view subject);
 
 /// Knows whether events get into the streams of one client. It learns that from
-/// the server's figures, from appends, and from probes. Threads: the loop.
+/// the server's statistics, from appends, and from probes. Threads: the loop.
 class stream_health {
 public:
   using refusal_handler = std::function<void(std::optional<failure>)>;

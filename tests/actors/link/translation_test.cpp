@@ -70,7 +70,7 @@ struct wire_world : tests::actor_fixture {
   call_name call;
 };
 
-subscription_status status_with_figures() {
+subscription_status status_with_statistics() {
   subscription_status x;
   x.channel = "orders";
   x.filter_errors = 1;
@@ -85,7 +85,7 @@ subscription_status status_with_figures() {
   return x;
 }
 
-constexpr auto figures_of_version_4
+constexpr auto statistics_of_version_4
   = "orders\n1\n2\n3\n4\n5\n6\n401\ntwo\nlines";
 
 } // namespace
@@ -255,8 +255,8 @@ TEST_CASE("an older node finds the figures it knows after the channel's name",
     for_older_node(x, version);
     return x.channel;
   };
-  CHECK(channel_for(status_with_figures(), 4) == figures_of_version_4);
-  CHECK(channel_for(status_with_figures(), 3) == "orders\n1");
+  CHECK(channel_for(status_with_statistics(), 4) == statistics_of_version_4);
+  CHECK(channel_for(status_with_statistics(), 3) == "orders\n1");
   subscription_status plain;
   plain.channel = "orders";
   CHECK(channel_for(plain, 4) == "orders");
@@ -268,7 +268,7 @@ TEST_CASE("an older node finds the figures it knows after the channel's name",
 TEST_CASE_METHOD(wire_world, "a status arrives with what both nodes know",
                  "[actors][link][versions]") {
   using list = std::vector<subscription_status>;
-  auto sent = caf::make_message(uint64_t{9}, list(2, status_with_figures()));
+  auto sent = caf::make_message(uint64_t{9}, list(2, status_with_statistics()));
   for (uint32_t version : {4U, 5U}) {
     auto got = payload<list>(call_part::answer,
                              bytes(call_part::answer, sent, version));
@@ -277,7 +277,7 @@ TEST_CASE_METHOD(wire_world, "a status arrives with what both nodes know",
     CHECK(last.channel == "orders");
     CHECK(last.oldest.pending == (version == 5 ? 7U : 0U));
     for_older_node(last, 4);
-    CHECK(last.channel == figures_of_version_4);
+    CHECK(last.channel == statistics_of_version_4);
   }
 }
 

@@ -47,9 +47,9 @@ TEST_CASE("a queue's status says in a word what is wrong", "[queue]") {
          {"Publishers wait", report{}, {.reason = "PublishFails"}},
          {"Exchange is stuck", report{}, {.reason = "RoutingFails"}},
          {"Unavailable", failure{ec::timeout, "no answer"}}}) {
-    auto figures = queue_figures(x.own, &x.exchange, 100'000);
-    CHECK(string_at(figures, "delivery") == x.word);
-    CHECK(string_at(figures, "oldestWaiting.reason")
+    auto statistics = queue_statistics(x.own, &x.exchange, 100'000);
+    CHECK(string_at(statistics, "delivery") == x.word);
+    CHECK(string_at(statistics, "oldestWaiting.reason")
           == (x.own ? x.own->reason : ""));
   }
 }

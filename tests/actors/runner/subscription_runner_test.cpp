@@ -146,8 +146,8 @@ TEST_CASE_METHOD(runner_world,
   object_query page{&subscription_kind, "", "", false};
   page.limit = 2;
   page.chosen = ask<object_list>(atom::find_v, page).value().objects;
-  page.figures = true;
-  CHECK(ask<object_list>(atom::find_v, page).value().figures != nullptr);
+  page.statistics = true;
+  CHECK(ask<object_list>(atom::find_v, page).value().statistics != nullptr);
   CHECK(log->prefixes
         == std::vector<std::string>{"prod/audit1000 ", "prod/audit1001 "});
 }

@@ -65,7 +65,7 @@ public:
       advance(100);
   }
   std::string figure(std::string_view path) const {
-    return std::string{string_at(world->report.figures, path)};
+    return std::string{string_at(world->report.statistics, path)};
   }
 
   member_versions old_members = std::exchange(wiring.members, {});
@@ -153,7 +153,7 @@ TEST_CASE_METHOD(
   pass_seconds(20);
   CHECK(taken == strings{"1", "3", "4"});
   CHECK(world->report.standing == source_standing::running);
-  CHECK(number_at(world->report.figures, "pending") == 1);
+  CHECK(number_at(world->report.statistics, "pending") == 1);
   CHECK(figure("oldestWaiting.reason")
         == (bad_status == 0 ? "InLine" : "Retrying"));
   caf::anon_send_exit(first, caf::exit_reason::kill);
@@ -222,8 +222,8 @@ TEST_CASE_METHOD(source_fixture, "a source shows what waits for a full channel",
   world->refusals.assign(10, ec::no_space);
   auto source = start(counter_plan(2));
   advance(3'000);
-  CHECK(number_at(world->report.figures, "pending") == 1);
-  CHECK(std::string{string_at(world->report.figures, "oldestWaiting.reason")}
+  CHECK(number_at(world->report.statistics, "pending") == 1);
+  CHECK(std::string{string_at(world->report.statistics, "oldestWaiting.reason")}
         == "Unavailable");
   end(source);
 }

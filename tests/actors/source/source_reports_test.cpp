@@ -134,8 +134,8 @@ TEST_CASE_METHOD(scripted_source,
   start({call, call, call});
   advance(2'000);
   CHECK(world->report.standing == source_standing::running);
-  CHECK(number_at(world->report.figures, "warnings") == 3);
-  CHECK(std::string{string_at(world->report.figures, "lastError")}
+  CHECK(number_at(world->report.statistics, "warnings") == 3);
+  CHECK(std::string{string_at(world->report.statistics, "lastError")}
         == "it was cut");
 }
 

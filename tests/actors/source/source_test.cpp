@@ -101,8 +101,8 @@ TEST_CASE_METHOD(source_fixture,
     CHECK(event.find("subject")->value == "mine");
   }
   CHECK(sent == strings{"1", "1", "2", "3"});
-  CHECK(world->report.figures.at("refused").to_number<int>() == 1);
-  CHECK(world->report.figures.at("events").to_number<int>() == 2);
+  CHECK(world->report.statistics.at("refused").to_number<int>() == 1);
+  CHECK(world->report.statistics.at("events").to_number<int>() == 2);
   end(x);
 }
 

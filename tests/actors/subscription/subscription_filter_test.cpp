@@ -68,9 +68,9 @@ TEST_CASE("a cursor passes unwanted events, but no open one",
   CHECK(run(3) == "135 low 1");
   CHECK(run(1) == "15 low 5");
   CHECK(run(5) == "5 low 7");
-  subscription_status figures;
-  filter.add_figures(figures);
-  CHECK(figures.filter_errors == 1);
+  subscription_status statistics;
+  filter.add_figures(statistics);
+  CHECK(statistics.filter_errors == 1);
 }
 
 } // namespace eventd::actors

@@ -69,25 +69,25 @@ TEST_CASE("what has no address gets none, and an unknown kind stays as it is",
 
 TEST_CASE("live figures stand beside what is stored, each with its own object",
           "[api][shown]") {
-  actors::object_figures figures;
-  figures.channels[channel_id{12}].end = log_offset{5};
-  auto& delivery = figures.subscriptions["u1"];
+  actors::object_statistics statistics;
+  statistics.channels[channel_id{12}].end = log_offset{5};
+  auto& delivery = statistics.subscriptions["u1"];
   delivery.low = log_offset{3};
   delivery.end = log_offset{5};
   delivery.last_given_up = {{log_offset{2}, 500, "no"}};
 
   auto made = shown(object_of(&kind_of(kind_role::log), ready_document),
-                    outside, &figures);
+                    outside, &statistics);
   CHECK(number_at(made, "status.eventd.id") == 12);
   CHECK(number_at(made, "status.eventd.endOffset") == 5);
 
   const auto& subscription = kind_of(kind_role::subscription);
   made = shown(object_of(&subscription, R"({"metadata":{"uid":"u1"}})"),
-               outside, &figures);
+               outside, &statistics);
   CHECK(number_at(made, "status.eventd.lag") == 2);
   CHECK(actors::find_path(made, "status.eventd.lastGivenUp")->as_array().size()
         == 1);
   made = shown(object_of(&subscription, R"({"metadata":{"uid":"u2"}})"),
-               outside, &figures);
+               outside, &statistics);
   CHECK(!made.contains("status"));
 }

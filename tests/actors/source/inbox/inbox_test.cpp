@@ -185,7 +185,7 @@ TEST_CASE_METHOD(inbox_fixture,
   CHECK(world->sent[3].error.value_or(error_extensions{}).code == 500);
   CHECK(world->sent[4].target == "http://sink/");
   advance(1'000);
-  CHECK(number_at(world->report.figures, "deadLettered") == 1);
+  CHECK(number_at(world->report.statistics, "deadLettered") == 1);
   CHECK(string_at(world->report.status, "deadLetterSinkUri") == "http://dead/");
   end(x);
 }
@@ -204,7 +204,7 @@ TEST_CASE_METHOD(inbox_fixture,
   CHECK(due() == strings{"-a1", "b1", "c1", "a2", "b2"});
   REQUIRE(world->stored.size() == 3);
   CHECK_FALSE(position_in(world->stored[2][1], order.uid).has_value());
-  CHECK(number_at(world->report.figures, "refused") == 1);
+  CHECK(number_at(world->report.statistics, "refused") == 1);
   end(x);
 }
 
@@ -237,7 +237,7 @@ TEST_CASE_METHOD(
     pass_seconds(3);
     CHECK(sent_ids(*world) == strings{"a3", "a1"});
     CHECK(due() == strings{"a1", "-a2", "a3", "a1"});
-    CHECK(number_at(world->report.figures, "duplicates") == 2);
+    CHECK(number_at(world->report.statistics, "duplicates") == 2);
   }
   SECTION("nor is one that the engine sends for the first time") {
     world->pages[0].messages[0].is_new = true;

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// The live figures in `status.eventd`.
+// The live statistics in `status.eventd`.
 
 #include <utility>
 
@@ -82,8 +82,8 @@ int badness_of(std::string_view word) {
   return word == "Filter fails" || word.starts_with("Behind") ? 1 : 2;
 }
 
-/// Adds the figures of one partition to those of all. Numbers add up, and of a
-/// text the first one counts, unless it is the "OK" of `delivery`.
+/// Adds the statistics of one partition to those of all. Numbers add up, and of
+/// a text the first one counts, unless it is the "OK" of `delivery`.
 void add_partition(json::object& sums, json::object own,
                    std::string_view name) {
   auto partition = partition_in(name).value_or(0);
