@@ -18,7 +18,7 @@ namespace eventd::actors {
 namespace {
 
 /// How long a subscription may take to start, or the node to read new rights.
-constexpr std::chrono::milliseconds uptake_patience{3'000};
+constexpr std::chrono::milliseconds uptake_timeout{3'000};
 
 bool is_disk_stalled(const controller_core& core) {
   auto now_ms = clock_ms(core.self);
@@ -111,7 +111,7 @@ controller_state::await_runners(raft_index version, const std::string& uid) {
       [this, uid, answer, fail](raft_index) {
         core.self
           ->request(caf::actor_cast<caf::actor>(core.wiring.supervisor),
-                    uptake_patience, atom::await_v, uid)
+                    uptake_timeout, atom::await_v, uid)
           .then(answer, fail);
       },
       fail);
@@ -131,7 +131,7 @@ caf::result<raft_index> controller_state::await_rights(raft_index version) {
       [this, promise, version](raft_index) mutable {
         if (rights_version_ && *rights_version_ < version.value)
           rights_askers_.push_back(
-            {version, core.now() + uptake_patience.count(), promise});
+            {version, core.now() + uptake_timeout.count(), promise});
         else
           promise.deliver(version);
       },

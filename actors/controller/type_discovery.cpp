@@ -18,7 +18,7 @@ namespace eventd::actors {
 
 namespace {
 
-constexpr std::chrono::seconds discovery_patience{10};
+constexpr std::chrono::seconds discovery_timeout{10};
 
 /// The size of one read. CONTROLLER handles other messages between two reads.
 constexpr uint32_t discovery_events_max = 2'000;
@@ -75,7 +75,7 @@ void type_discovery::ask(const watched_ptr& x,
                          std::function<void(const T&)> then, const Actor& whom,
                          Ts... what) {
   x->busy = true;
-  core_.self->request(whom, discovery_patience, std::move(what)...)
+  core_.self->request(whom, discovery_timeout, std::move(what)...)
     .then(
       [x, then](const T& answer) {
         x->busy = false;

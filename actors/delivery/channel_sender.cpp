@@ -304,9 +304,9 @@ private:
       return finish(x, why);
     if (why == ec::not_found && x->second.asks_directory)
       why = no_such_channel(x->second.to->channel->key);
-    auto patience = std::chrono::milliseconds(limits::owner_patience_ms);
+    auto max_wait = std::chrono::milliseconds(limits::owner_patience_ms);
     if ((!is_unavailable(why) && why != ec::actor_died)
-        || clock().now() >= x->second.began + patience)
+        || clock().now() >= x->second.began + max_wait)
       return finish(x, refused_by_channel(why));
     if (waiting_.empty())
       delayed_send(this, std::chrono::milliseconds(limits::owner_retry_ms),

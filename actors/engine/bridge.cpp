@@ -33,7 +33,7 @@ private:
   caf::result<channel_status> status() {
     // A single failure is common, and the next attempt mostly succeeds.
     auto why = failures_ > 1 ? problem_ : std::string{};
-    if (storing_ms_ && steady_ms() > *storing_ms_ + limits::engine_patience_ms)
+    if (storing_ms_ && steady_ms() > *storing_ms_ + limits::engine_timeout_ms)
       why = "eventd's log does not answer";
     if (why.empty())
       return channel_status{};

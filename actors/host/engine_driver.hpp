@@ -22,7 +22,7 @@
 namespace eventd::limits {
 
 /// How long a driver waits for its engine. Past it, the call fails.
-inline constexpr int64_t engine_patience_ms = 5'000;
+inline constexpr int64_t engine_timeout_ms = 5'000;
 
 /// About how many bytes one fetch or one pull brings. One event may be larger.
 inline constexpr size_t engine_page_bytes = size_t{1} << 20;

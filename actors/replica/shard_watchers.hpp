@@ -72,7 +72,7 @@ public:
     };
     for (const auto& x : watchers_)
       self_
-        ->request(caf::actor_cast<caf::actor>(x), rest_patience, atom::rest_v,
+        ->request(caf::actor_cast<caf::actor>(x), rest_timeout, atom::rest_v,
                   shard_)
         .then(rested, [rested](const caf::error&) { rested(); });
     if (watchers_.empty())
@@ -82,7 +82,7 @@ public:
 private:
   /// Longer than any subscription or group takes to come to rest, and so short
   /// that they still rest when the heir takes over, even if a source is slow.
-  static constexpr std::chrono::milliseconds rest_patience{700};
+  static constexpr std::chrono::milliseconds rest_timeout{700};
 
   shard_actor::pointer self_;
   shard_id shard_;

@@ -201,10 +201,10 @@ struct controller_core {
   /// Returns this node and the connected members that can run sources.
   std::set<uint64_t> reachable() const;
 
-  /// Asks the SUPERVISOR or the CONTROLLER of a node. `patience` counts only
+  /// Asks the SUPERVISOR or the CONTROLLER of a node. `max_wait` counts only
   /// for other nodes, because the actors of this one always answer.
   template <class Then, class Fail, class... Ts>
-  void ask(uint64_t node, call_target whom, std::chrono::milliseconds patience,
+  void ask(uint64_t node, call_target whom, std::chrono::milliseconds max_wait,
            Then then, Fail fail, Ts... xs) const {
     if (node == wiring.map->self()) {
       auto here = whom == call_target::supervisor
@@ -216,7 +216,7 @@ struct controller_core {
     }
     call_address to{.node = node, .kind = whom, .repeatable = true};
     self
-      ->request(wiring.forwarding.link, patience, atom::call_v, to,
+      ->request(wiring.forwarding.link, max_wait, atom::call_v, to,
                 caf::make_message(std::move(xs)...))
       .then(std::move(then), std::move(fail));
   }
@@ -224,9 +224,9 @@ struct controller_core {
   /// Sends a request whose answer has no value. CAF 0.17 needs an untyped
   /// handle for that. `then` may be empty.
   template <class Handle, class Duration, class... Ts>
-  void command(const Handle& whom, Duration patience, const done_handler& then,
+  void command(const Handle& whom, Duration max_wait, const done_handler& then,
                Ts... xs) const {
-    self->request(caf::actor_cast<caf::actor>(whom), patience, std::move(xs)...)
+    self->request(caf::actor_cast<caf::actor>(whom), max_wait, std::move(xs)...)
       .then(
         [then] {
           if (then)

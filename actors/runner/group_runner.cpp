@@ -79,14 +79,14 @@ void group_runner::let_go(shard_id shard) {
 
 void group_runner::rest(shard_id shard, answer_counter& pending) {
   // An actor that ends while it rests never answers.
-  constexpr std::chrono::milliseconds patience{call_rest_ms_max + 250};
+  constexpr std::chrono::milliseconds max_wait{call_rest_ms_max + 250};
   for (const auto& [key, x] : groups_) {
     auto actor = children.find(key);
     if (x.home != shard || !actor)
       continue;
     auto done = pending.expect();
     core.self
-      ->request(actor, patience, atom::call_v,
+      ->request(actor, max_wait, atom::call_v,
                 group_request{{}, group_verb::rest{}})
       .then([done](const group_answer&) { done({}); },
             [done](const caf::error&) { done({}); });
@@ -125,7 +125,7 @@ void group_runner::reports(const object_query& what,
 term_task<> group_runner::tear_down(const table_row& row) {
   group_request request{group_named_by(row.object->key), group_verb::end{}};
   auto done = co_await core.request<group_answer>(
-    core.wiring.groups, tear_down_patience, atom::call_v, std::move(request));
+    core.wiring.groups, tear_down_timeout, atom::call_v, std::move(request));
   co_return without_value(done);
 }
 

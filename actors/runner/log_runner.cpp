@@ -497,9 +497,8 @@ term_task<> log_runner::close_on_shards(const log_part& log) {
   auto shards = core.place_of(log).shards;
   task_group shutdowns;
   for (const auto& x : log.partitions(core.replicas.size()))
-    shutdowns.add(
-      ignore_not_found(core.request(core.supervisors[x.shard.value],
-                                    tear_down_patience, atom::shut_v, x.id)));
+    shutdowns.add(ignore_not_found(core.request(
+      core.supervisors[x.shard.value], tear_down_timeout, atom::shut_v, x.id)));
   if (auto ok = co_await shutdowns.join(); !ok)
     co_return ok;
   task_group proposals;

@@ -16,7 +16,7 @@ namespace eventd::actors {
 
 namespace {
 
-constexpr std::chrono::milliseconds queue_patience{1'000};
+constexpr std::chrono::milliseconds queue_timeout{1'000};
 
 constexpr uint64_t lost_node_ticks = lost_node_ms / controller_tick_ms;
 
@@ -290,7 +290,7 @@ void queue_runner::rest(shard_id shard, answer_counter& pending) {
     if (!actor)
       continue;
     auto done = pending.expect();
-    core.self->request(actor, queue_patience, atom::rest_v)
+    core.self->request(actor, queue_timeout, atom::rest_v)
       .then([done](const queue_answer&) { done({}); },
             [done](const caf::error&) { done({}); });
   }
@@ -415,7 +415,7 @@ void queue_runner::reports(const object_query& what,
       done({});
     };
     core.self
-      ->request(hub().forwarder, queue_patience, atom::call_v, queue_request{x})
+      ->request(hub().forwarder, queue_timeout, atom::call_v, queue_request{x})
       .then([take](const queue_answer& y) { take(y.report()); },
             [take](const caf::error& why) { take(from_caf(why)); });
   };

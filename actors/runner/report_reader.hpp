@@ -50,7 +50,7 @@ public:
         done({});
       };
       auto fail = [done](const caf::error&) { done({}); };
-      core_.ask(node, whom, gather_patience, take, fail, Atom{}, asked);
+      core_.ask(node, whom, gather_timeout, take, fail, Atom{}, asked);
     }
     answers.close();
   }
@@ -105,8 +105,8 @@ private:
   static constexpr bool of_sources = std::is_same_v<Atom, atom::sources>;
   static constexpr auto whom
     = of_sources ? call_target::controller : call_target::supervisor;
-  static constexpr std::chrono::milliseconds gather_patience{1'000};
-  static constexpr std::chrono::milliseconds poll_patience{2'000};
+  static constexpr std::chrono::milliseconds gather_timeout{1'000};
+  static constexpr std::chrono::milliseconds poll_timeout{2'000};
   static constexpr uint64_t silent_ticks_max = 5 * ticks_a_second;
 
   static std::string prefix_of(const resource_kind& kind,
@@ -141,7 +141,7 @@ private:
           x.is_asking = false;
           x.wants_all = x.wants_all || after == 0;
         });
-    core_.ask(node, whom, poll_patience, heard, fail, Atom{}, after);
+    core_.ask(node, whom, poll_timeout, heard, fail, Atom{}, after);
   }
 
   const controller_core& core_;

@@ -31,7 +31,7 @@ enum class lead_stage : uint8_t {
 };
 
 /// How long `tear_down` waits for an actor to end.
-inline constexpr std::chrono::seconds tear_down_patience{10};
+inline constexpr std::chrono::seconds tear_down_timeout{10};
 
 using statistics_handler
   = std::function<void(std::shared_ptr<const object_statistics>)>;

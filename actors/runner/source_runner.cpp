@@ -69,13 +69,13 @@ source_context context_for(const std::string& sink_uri, const std::string& key,
 }
 
 /// How long each step of `clean_up` may take. The deletion waits for them.
-constexpr std::chrono::seconds farewell_patience{5};
+constexpr std::chrono::seconds farewell_timeout{5};
 
 /// Longer than a planned change of leader takes.
 constexpr int64_t source_rest_ms = 2'000;
 
 /// Longer than its node takes to end a source and to clean up after it.
-constexpr std::chrono::seconds retire_patience{15};
+constexpr std::chrono::seconds retire_timeout{15};
 
 } // namespace
 
@@ -435,7 +435,7 @@ void source_runner::clean_up(child x, std::function<void()> then) {
   }
   auto skip = [then](const caf::error&) { then(); };
   core.self
-    ->request(core.replicas.at(x.home.value), farewell_patience, atom::cursor_v,
+    ->request(core.replicas.at(x.home.value), farewell_timeout, atom::cursor_v,
               x.uid)
     .then(
       [this, x, then, skip, host](const std::string& place) {
@@ -445,7 +445,7 @@ void source_runner::clean_up(child x, std::function<void()> then) {
         if (!call)
           return then();
         core.self
-          ->request(host, farewell_patience, atom::call_v, x.uid + "/farewell",
+          ->request(host, farewell_timeout, atom::call_v, x.uid + "/farewell",
                     host_request{std::move(*call)})
           .then([then](const host_answer&) { then(); }, skip);
       },
@@ -467,9 +467,9 @@ term_task<> source_runner::tear_down(const table_row& row) {
   // A temporary handle in the `co_await` would make this actor own itself.
   auto stopped
     = to.node == core.wiring.map->self() || !core.wiring.forwarding.link
-        ? core.request<bool>(controller_actor{core.self}, retire_patience,
+        ? core.request<bool>(controller_actor{core.self}, retire_timeout,
                              atom::stop_v, uid)
-        : core.request<bool>(core.wiring.forwarding.link, retire_patience,
+        : core.request<bool>(core.wiring.forwarding.link, retire_timeout,
                              atom::call_v, to,
                              caf::make_message(atom::stop_v, uid));
   // A node that is away has stopped it, or will when it hears of the deletion.
@@ -485,7 +485,7 @@ term_task<> source_runner::tear_down(const table_row& row) {
     drop(shard, storage::position_row(uid));
   // The SOURCE stored it the same way, so this replaces a write that waits.
   co_return co_await core.request(
-    core.replicas.at(home.value), retire_patience, atom::commit_v,
+    core.replicas.at(home.value), retire_timeout, atom::commit_v,
     cursor_commit{uid, storage::no_channel, {}, true});
 }
 

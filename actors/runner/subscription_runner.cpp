@@ -467,13 +467,13 @@ subscription_runner::awaited_uids(const std::string& key,
 }
 
 void subscription_runner::follow_again(const std::string& key) {
-  constexpr std::chrono::seconds patience{3};
+  constexpr std::chrono::seconds max_wait{3};
   if (const auto* row = core.table.find(key))
     for (const auto& replay : replays_of(*row->object))
       follow_again(replay);
   for (const auto& x : running_parts(key, false))
     core.self
-      ->request(core.supervisors.at(x.shard.value), patience, atom::follow_v,
+      ->request(core.supervisors.at(x.shard.value), max_wait, atom::follow_v,
                 x.spec)
       .then([](const subscription_actor&) {}, [](const caf::error&) {});
 }
@@ -600,7 +600,7 @@ term_task<> subscription_runner::tear_down(const table_row& row) {
 term_task<> subscription_runner::remove_cursor(channel_info partition,
                                                std::string uid) {
   auto stopped = co_await ignore_not_found(
-    core.request(core.supervisors.at(partition.shard.value), tear_down_patience,
+    core.request(core.supervisors.at(partition.shard.value), tear_down_timeout,
                  atom::unfollow_v, uid));
   if (!stopped)
     co_return stopped;

@@ -37,7 +37,7 @@ constexpr int64_t workload_rest_ms = 2'000;
 
 /// A deletion waits so long for the instances to end. It is answered with an
 /// error after `effect_ticks`, and the instances end without it, too.
-constexpr std::chrono::milliseconds instances_end_patience{2'500};
+constexpr std::chrono::milliseconds instances_end_timeout{2'500};
 
 } // namespace
 
@@ -328,7 +328,7 @@ placement workload_runner::where(const stored_object& x) const {
 }
 
 term_task<> workload_runner::tear_down(const table_row& row) {
-  co_await core.request<end_answer>(core.wiring.groups, instances_end_patience,
+  co_await core.request<end_answer>(core.wiring.groups, instances_end_timeout,
                                     atom::stop_v, row.object->key,
                                     end_request{});
   co_return {}; // The object is removed even if the request has failed.

@@ -179,10 +179,10 @@ void event_sender::dispatch(const delivery_step& step, event_batch event) {
   auto request = request_for(step, std::move(event));
   if (step.leg == delivery_leg::dead_letter)
     failures_.trouble_of(step.offset, window_.at(step));
-  auto patience_ms = request.timeout_ms;
+  auto max_wait_ms = request.timeout_ms;
   if (std::holds_alternative<group_destination>(request.to)) {
     tell_group_about(step, request);
-    patience_ms *= job_extensions_max;
+    max_wait_ms *= job_extensions_max;
   }
   auto id = next_attempt_id_++;
   auto began_us = host_.now_us();
@@ -190,7 +190,7 @@ void event_sender::dispatch(const delivery_step& step, event_batch event) {
     = {step,
        request.target,
        began_us,
-       began_us / 1'000 + patience_ms + answer_grace_ms,
+       began_us / 1'000 + max_wait_ms + answer_grace_ms,
        inherited_by_reply(spec_, request),
        step.leg == delivery_leg::reply ? event_batch{} : request.event};
   if (!sent.event.empty()) {

@@ -89,7 +89,7 @@ bool has_started(const subscription_status& x) {
 }
 
 /// An actor that ends while it rests never answers in CAF 0.17.
-constexpr std::chrono::milliseconds children_rest_patience{rest_ms_max + 250};
+constexpr std::chrono::milliseconds children_rest_timeout{rest_ms_max + 250};
 
 } // namespace
 
@@ -551,7 +551,7 @@ void supervisor_state::let_rest(
       continue;
     ++*open;
     self_
-      ->request(caf::actor_cast<caf::actor>(x.actor), children_rest_patience,
+      ->request(caf::actor_cast<caf::actor>(x.actor), children_rest_timeout,
                 atom::rest_v)
       .then(rested, [rested](const caf::error&) { rested(); });
   }

@@ -105,7 +105,7 @@ task<outcome<>> declarations::change(planner plan,
                                      actors::object_query wanted) {
   using enum actors::object_verb;
   auto& bus = client_.bus();
-  auto end_ms = bus.now_ms() + limits::amqp_patience_ms;
+  auto end_ms = bus.now_ms() + limits::amqp_timeout_ms;
   for (uint64_t tries = 0;; ++tries) {
     result<actors::object_list> found;
     if (wanted.kind)

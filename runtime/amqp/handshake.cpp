@@ -161,7 +161,7 @@ bool handshake::may_be_stale() const {
 
 task<outcome<>> handshake::catch_up() {
   auto& bus = client_.bus();
-  auto end_ms = bus.now_ms() + limits::amqp_patience_ms;
+  auto end_ms = bus.now_ms() + limits::amqp_timeout_ms;
   for (uint64_t tries = 0;; ++tries) {
     auto asked_ms = bus.now_ms();
     // Any fresh read waits for all that shard 0 has stored.

@@ -150,7 +150,7 @@ task<> outlets::run(outlet& x) {
 }
 
 task<outcome<>> outlets::admit_large() {
-  auto end_ms = client_.bus().now_ms() + limits::amqp_patience_ms;
+  auto end_ms = client_.bus().now_ms() + limits::amqp_timeout_ms;
   auto turn = co_await acquire(client_.node.large_publishes,
                                {std::exchange(expected_bytes_, 0)});
   // Those who have lost their turn still hold memory. And when all memory is
@@ -224,7 +224,7 @@ bool outlets::should_repeat(outlet& x, const failure& why) {
                     ? now_ms
                     : x.failing_since_ms.value_or(now_ms);
   x.failing_since_ms = since_ms;
-  return is_retryable(why) && now_ms - since_ms < limits::amqp_patience_ms
+  return is_retryable(why) && now_ms - since_ms < limits::amqp_timeout_ms
          && (client_.is_live() || !client_.shared().draining);
 }
 

@@ -67,7 +67,7 @@ outcome<target_ptr> declarations::find_queue(std::string_view name,
 }
 
 task<outcome<queue_answer>> declarations::ask(actors::queue_request what) {
-  auto end_ms = client_.bus().now_ms() + limits::amqp_patience_ms;
+  auto end_ms = client_.bus().now_ms() + limits::amqp_timeout_ms;
   for (uint64_t tries = 0;; ++tries) {
     auto answer = co_await client_.bus().asks().ask(client_.hub().forwarder,
                                                     actors::atom::call_v, what);

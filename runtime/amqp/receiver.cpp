@@ -20,7 +20,7 @@ constexpr int64_t recent_acks_ms = 500;
 constexpr size_t recent_acks_max = 16'384;
 
 /// How long the last acks wait for a new leader.
-constexpr int64_t leave_patience_ms = 10'000;
+constexpr int64_t leave_timeout_ms = 10'000;
 
 /// In a cluster, a consumer waits for so many pauses, two seconds, while
 /// another one is in its way. The node of that one may just have failed.
@@ -188,7 +188,7 @@ void receiver::fail(const failure& why) {
   if ((!is_retryable(*problem) && !may_be_freed)
       || (!owner_
           && (why == ec::shutting_down
-              || client_->bus().now_ms() - left_ms_ >= leave_patience_ms)))
+              || client_->bus().now_ms() - left_ms_ >= leave_timeout_ms)))
     return end();
   is_pausing_ = true;
   spawn(client_->bus().context(), try_again(), shared_from_this());

@@ -239,7 +239,7 @@ task<> session::pause(uint64_t tries) {
 
 task<bool> session::wait_until(std::function<bool()> is_over) {
   // The connection notifies once a second, so no timer has to be set.
-  auto end_ms = bus().now_ms() + limits::amqp_patience_ms;
+  auto end_ms = bus().now_ms() + limits::amqp_timeout_ms;
   while (!is_over() && is_open() && bus().now_ms() < end_ms)
     co_await progress.wait();
   co_return is_over();

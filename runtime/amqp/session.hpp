@@ -30,7 +30,7 @@ inline constexpr size_t amqp_large_input_bytes = size_t{32} << 20;
 inline constexpr size_t amqp_large_output_bytes = size_t{96} << 20;
 
 /// How long a method or a publish waits for a queue that cannot be reached.
-inline constexpr int64_t amqp_patience_ms = 30'000;
+inline constexpr int64_t amqp_timeout_ms = 30'000;
 
 } // namespace eventd::limits
 
@@ -188,7 +188,7 @@ public:
   /// Waits a little, and longer after more tries.
   static task<> pause(uint64_t tries);
 
-  /// Waits until `is_over`, for at most `limits::amqp_patience_ms`.
+  /// Waits until `is_over`, for at most `limits::amqp_timeout_ms`.
   task<bool> wait_until(std::function<bool()> is_over);
 
   node_state& node;

@@ -38,7 +38,7 @@ namespace {
 constexpr uint64_t backup_piece_bytes = uint64_t{256} << 10;
 
 /// How long a follower may take to get what its leaders have.
-constexpr int64_t catch_up_patience_us = 20'000'000;
+constexpr int64_t catch_up_timeout_us = 20'000'000;
 
 /// A backup names this many channels that it lacks, and counts the others.
 constexpr size_t named_channels_max = 100;
@@ -173,7 +173,7 @@ result<void> backup_maker::note_damage(const result<void>& checked) {
 /// Calls `take` with the answer. It tries once even if the node stops.
 result<void> backup_maker::ask_leader(shard_id shard, auto take,
                                       const auto&... request) {
-  constexpr std::chrono::seconds patience{2};
+  constexpr std::chrono::seconds max_wait{2};
   auto end_us = steady_us() + int64_t{limits::owner_patience_ms} * 1'000;
   // CAF binds this thread to its logger, and the node's stop would wait for the
   // thread to end. But the thread belongs to a pool.
@@ -190,10 +190,10 @@ result<void> backup_maker::ask_leader(shard_id shard, auto take,
     to.shard = shard;
     to.node = wiring_.map->owner(shard);
     if (to.node == 0 || to.node == wiring_.map->self())
-      self->request(own, patience, request...).receive(take, fail);
+      self->request(own, max_wait, request...).receive(take, fail);
     else
       self
-        ->request(wiring_.link, patience, actors::atom::call_v, to,
+        ->request(wiring_.link, max_wait, actors::atom::call_v, to,
                   caf::make_message(request...))
         .receive(take, fail);
     if (!has_failed)
@@ -235,7 +235,7 @@ result<void> backup_maker::catch_up() {
     if (auto done = ask_leader(shard_id{i}, take, actors::atom::confirm_v);
         !done)
       return done;
-  auto end_us = steady_us() + catch_up_patience_us;
+  auto end_us = steady_us() + catch_up_timeout_us;
   for (uint32_t i = 0; i < wanted.size();) {
     auto applied = storage::load_index(
       *wiring_.database, storage::state_row::applied, shard_id{i});

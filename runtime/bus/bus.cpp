@@ -33,13 +33,13 @@ constexpr uint64_t service_answer_timeout_s
 /// @param bytes what the request holds meanwhile
 template <class T, class Attempt>
 task<result<T>>
-until_taken(bus& on, std::string target, size_t bytes, int64_t patience_ms,
+until_taken(bus& on, std::string target, size_t bytes, int64_t max_wait_ms,
             const std::function<bool()>& has_left, const Attempt& attempt) {
   fair_budget::share held{on.shared().workload_requests, std::move(target),
                           std::max(bytes, limits::workload_request_bytes_min)};
   if (!held)
     co_return failure{ec::overloaded, "too many requests wait for it"};
-  auto end_ms = on.now_ms() + patience_ms;
+  auto end_ms = on.now_ms() + max_wait_ms;
   for (uint64_t tries = 0;; ++tries) {
     result<T> answer = co_await attempt();
     auto is_untaken = !answer
@@ -329,7 +329,7 @@ bus::ask_service(std::string key, actors::proxied_request request,
 }
 
 task<result<actors::delivery_outcome>>
-bus::send_event(actors::delivery_request request, int64_t patience_ms,
+bus::send_event(actors::delivery_request request, int64_t max_wait_ms,
                 std::function<bool()> has_left) {
   const auto& router = shared_.wiring.router;
   router.route(request);
@@ -342,7 +342,7 @@ bus::send_event(actors::delivery_request request, int64_t patience_ms,
                               request);
   };
   co_return co_await until_taken<actors::delivery_outcome>(
-    *this, request.target, request.event.records().size(), patience_ms,
+    *this, request.target, request.event.records().size(), max_wait_ms,
     has_left, attempt);
 }
 

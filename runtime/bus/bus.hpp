@@ -248,7 +248,7 @@ public:
   /// Makes one attempt to deliver an event to any target, as a SOURCE does.
   /// @param patience_ms how long to wait for a member or an instance
   task<result<actors::delivery_outcome>>
-  send_event(actors::delivery_request request, int64_t patience_ms,
+  send_event(actors::delivery_request request, int64_t max_wait_ms,
              std::function<bool()> has_left);
 
 private:

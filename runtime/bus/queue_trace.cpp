@@ -18,7 +18,7 @@ namespace eventd::runtime {
 
 namespace {
 
-constexpr uint64_t queue_trace_patience_s = 2;
+constexpr uint64_t queue_trace_timeout_s = 2;
 
 /// What the header x-death says. A message that is retried passes one queue
 /// again and again, and only this tells its copies apart.
@@ -188,7 +188,7 @@ fate_in_queue(const event_search& search, const traced_queue& queue,
   what.offset = copy.event.first_offset.value;
   what.sync.priority = actors::priority_of(copy.event[0]);
   auto answer = co_await search.on.asks().ask_within(
-    queue_trace_patience_s, hub.forwarder, actors::atom::call_v, what);
+    queue_trace_timeout_s, hub.forwarder, actors::atom::call_v, what);
   auto made = fate_of_copy(answer, what.offset);
   made.offset = what.offset;
   auto next = dead_letter_target(hub.routes, own, copy.event[0]);

@@ -30,7 +30,7 @@ namespace eventd::runtime::engine {
 using clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
-inline constexpr milliseconds patience{limits::engine_patience_ms};
+inline constexpr milliseconds max_wait{limits::engine_timeout_ms};
 
 /// What a node gives its drivers. Any thread may call these functions.
 struct driver_wiring {

@@ -30,7 +30,7 @@ namespace eventd::runtime {
 namespace {
 
 /// How long the answer to a change waits for its line in the audit log.
-constexpr std::chrono::seconds audit_patience{1};
+constexpr std::chrono::seconds audit_timeout{1};
 
 /// How long an answer waits for memory. In this time, slow readers lose theirs.
 constexpr uint64_t answer_wait_s = 3 * slow_client_s;
@@ -143,7 +143,7 @@ task<> http_session::send_when_audited() {
   if (awaits_audit_) {
     auto& audit = shared().authority.audit;
     std::function<void()> nothing = [] {};
-    auto is_written = co_await run_on(audit.writer(), audit_patience, nothing);
+    auto is_written = co_await run_on(audit.writer(), audit_timeout, nothing);
     if (!is_written)
       audit.report_unwritten();
   }

@@ -42,8 +42,8 @@ namespace {
 
 /// How long a connection waits for the files: if its context has no
 /// certificates yet, and if it only looks for new ones.
-constexpr std::chrono::milliseconds first_trust_patience{15'000};
-constexpr std::chrono::milliseconds later_trust_patience{250};
+constexpr std::chrono::milliseconds first_trust_timeout{15'000};
+constexpr std::chrono::milliseconds later_trust_timeout{250};
 
 /// The certificates in OpenSSL's default file and folders. All contexts share
 /// them. Threads: `reader`.
@@ -164,10 +164,10 @@ task<result<void>> trust_system(std::shared_ptr<const tls_context> context,
     co_return result<void>{};
   std::function<void()> add
     = [context] { shared_certificates().add_to(*context); };
-  auto patience = context->system->version == 0 ? first_trust_patience
-                                                : later_trust_patience;
+  auto max_wait
+    = context->system->version == 0 ? first_trust_timeout : later_trust_timeout;
   auto wait = std::min<file_thread::duration>(
-    patience, end - std::chrono::steady_clock::now());
+    max_wait, end - std::chrono::steady_clock::now());
   co_await run_on(shared_certificates().reader, wait, add);
   if (context->system->version == 0)
     co_return failure{

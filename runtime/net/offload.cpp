@@ -83,15 +83,15 @@ task<bool> run_on(compute_pool& pool, size_t steps, size_t bytes,
   co_return true;
 }
 
-task<bool> run_on(file_thread& thread, file_thread::duration patience,
+task<bool> run_on(file_thread& thread, file_thread::duration max_wait,
                   std::function<void()> work) {
   auto executor = co_await net::this_coro::executor;
-  auto timer = std::make_shared<steady_timer>(executor, patience);
+  auto timer = std::make_shared<steady_timer>(executor, max_wait);
   auto job = [own = std::move(work), wake = canceller_of(timer)] {
     own();
     wake();
   };
-  if (thread.busy_for() >= patience || !thread.add(std::move(job)))
+  if (thread.busy_for() >= max_wait || !thread.add(std::move(job)))
     co_return false;
   auto [woken] = co_await timer->async_wait(no_throw);
   co_return woken.failed();

@@ -25,9 +25,9 @@ task<bool> run_on(compute_pool& pool, size_t steps, size_t bytes,
                   std::function<void()> work);
 
 /// Waits until the thread has run `work`, which must own what it uses.
-/// @returns false if that takes longer than `patience`. If the thread has hung
+/// @returns false if that takes longer than `max_wait`. If the thread has hung
 ///   that long before, it returns at once and drops the work
-task<bool> run_on(file_thread& thread, file_thread::duration patience,
+task<bool> run_on(file_thread& thread, file_thread::duration max_wait,
                   std::function<void()> work);
 
 /// Divides a loop over many documents into turns. Between them, the thread

@@ -27,7 +27,7 @@ namespace eventd::runtime {
 namespace {
 
 /// What is cut ends at once; only a name lookup may hang longer.
-constexpr std::chrono::milliseconds quiet_patience{1'000};
+constexpr std::chrono::milliseconds quiet_timeout{1'000};
 
 /// A member handles an event as it does a call, so both need the same right.
 access::action delivering_to(std::string_view key) {
@@ -229,10 +229,10 @@ std::shared_ptr<const actors::local_tokens> gateway::tokens() const {
   return updater_ ? updater_->tokens() : nullptr;
 }
 
-bool gateway::wait_until_quiet(std::chrono::milliseconds patience,
+bool gateway::wait_until_quiet(std::chrono::milliseconds max_wait,
                                bool with_pods) {
   std::unique_lock lock{shared_.mutex};
-  return shared_.changed.wait_for(lock, patience, [&] {
+  return shared_.changed.wait_for(lock, max_wait, [&] {
     return shared_.is_quiet() && !(with_pods && shared_.pod_connections > 0);
   });
 }
@@ -254,12 +254,12 @@ void gateway::rest() {
     std::this_thread::sleep_for(milliseconds(5));
 }
 
-bool gateway::drain(std::chrono::milliseconds patience) {
+bool gateway::drain(std::chrono::milliseconds max_wait) {
   shared_.stopping = shared_.draining = true;
   stop_listening();
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->drain(); });
-  return wait_until_quiet(patience, false);
+  return wait_until_quiet(max_wait, false);
 }
 
 void gateway::pass_second() {
@@ -281,7 +281,7 @@ void gateway::stop() {
   stop_listening();
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->stop(); });
-  wait_until_quiet(quiet_patience, true);
+  wait_until_quiet(quiet_timeout, true);
   // `stop` of every worker came before: the handlers run in their order.
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->context().stop(); });

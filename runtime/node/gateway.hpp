@@ -94,9 +94,9 @@ public:
 
   /// Stops to accept, turns `/readyz` to 503, closes idle connections, ends
   /// long polls and streams, refuses new deliveries, and waits until the rest
-  /// has finished. Blocking: up to `patience`.
+  /// has finished. Blocking: up to `max_wait`.
   /// @returns whether all had finished
-  bool drain(std::chrono::milliseconds patience);
+  bool drain(std::chrono::milliseconds max_wait);
 
   /// One second passes for all deadlines; returns when it did. Only where the
   /// options say that they are not counted: for tests.
@@ -115,7 +115,7 @@ private:
   std::function<result<void>(std::string_view, const Target&)> delivery_check();
   void listen();
   void stop_listening();
-  bool wait_until_quiet(std::chrono::milliseconds patience, bool with_pods);
+  bool wait_until_quiet(std::chrono::milliseconds max_wait, bool with_pods);
 
   /// Actors end some time after they were told to, and may check until then.
   struct lifetime {

@@ -24,18 +24,18 @@ namespace {
 using namespace std::chrono_literals;
 
 /// How long a stop waits for the new leaders, for requests, and for each actor.
-constexpr auto hand_over_patience = 2'000ms;
-constexpr auto drain_patience = 5s;
-constexpr auto stop_patience = 3s;
+constexpr auto hand_over_timeout = 2'000ms;
+constexpr auto drain_timeout = 5s;
+constexpr auto stop_timeout = 3s;
 
 /// Sends a request and waits for its empty answer. The request is untyped,
 /// because a typed one refuses an empty answer in CAF 0.17.
 template <class Handle, class... Ts>
 result<void> tell_now(caf::scoped_actor& self, const Handle& whom,
-                      std::chrono::milliseconds patience, Ts&&... xs) {
+                      std::chrono::milliseconds max_wait, Ts&&... xs) {
   result<void> answer{failure{ec::timeout, "no answer"}};
   self
-    ->request(caf::actor_cast<caf::actor>(whom), patience,
+    ->request(caf::actor_cast<caf::actor>(whom), max_wait,
               std::forward<Ts>(xs)...)
     .receive([&] { answer = {}; },
              [&](const caf::error& why) { answer = from_caf(why); });
@@ -57,12 +57,12 @@ void node::hand_over() {
   if (!cluster_ || shards_.empty())
     return;
   auto now = std::chrono::steady_clock::now;
-  auto end = now() + hand_over_patience;
+  auto end = now() + hand_over_timeout;
   caf::scoped_actor self{*system_};
   std::map<uint32_t, actors::shard_status> led;
   for (uint32_t i = 0; i < map_->shards() && now() < end; ++i)
     if (map_->is_own(shard_id{i}))
-      self->request(shards_[i], hand_over_patience / 8, actors::atom::status_v)
+      self->request(shards_[i], hand_over_timeout / 8, actors::atom::status_v)
         .receive([&](actors::shard_status& x) { led[i] = std::move(x); },
                  [&](const caf::error&) { led[i] = {}; });
   auto can_go = [&](const auto& x) {
@@ -72,7 +72,7 @@ void node::hand_over() {
   for (auto next = now();
        now() < end && std::any_of(led.begin(), led.end(), can_go);) {
     if (now() >= next) {
-      next += hand_over_patience / 20;
+      next += hand_over_timeout / 20;
       for (const auto& x : led)
         if (can_go(x))
           caf::anon_send(shards_[x.first], actors::atom::transfer_v,
@@ -110,8 +110,8 @@ void node::stop() {
   if (gateway_ && supervisor_) {
     caf::scoped_actor self{*system_};
     auto sent
-      = self->request(channel_sender_, drain_patience, actors::atom::stop_v);
-    gateway_->drain(drain_patience);
+      = self->request(channel_sender_, drain_timeout, actors::atom::stop_v);
+    gateway_->drain(drain_timeout);
     // What is still open now is delivered again after the next start.
     sent.receive([](bool) {}, [](const caf::error&) {});
   }
@@ -122,7 +122,7 @@ void node::stop() {
     caf::scoped_actor self{*system_};
     // Sources need their sinks and the shards to store their positions.
     if (controller_)
-      self->request(controller_, stop_patience, actors::atom::stop_v)
+      self->request(controller_, stop_timeout, actors::atom::stop_v)
         .receive([](bool) {},
                  [](const caf::error& why) {
                    spdlog::warn("the sources did not stop in time: {}",
@@ -130,14 +130,13 @@ void node::stop() {
                  });
     if (supervisor_)
       if (auto done
-          = tell_now(self, supervisor_, stop_patience, actors::atom::stop_v);
+          = tell_now(self, supervisor_, stop_timeout, actors::atom::stop_v);
           !done)
         spdlog::warn("the supervisor did not stop in time: {}",
                      done.error().detail);
     for (const auto& shard : shards_) {
       end_if_stalled(stats_->disk);
-      if (auto done
-          = tell_now(self, shard, stop_patience, actors::atom::stop_v);
+      if (auto done = tell_now(self, shard, stop_timeout, actors::atom::stop_v);
           !done && done.error() == ec::timeout)
         spdlog::warn("a shard did not stop in time: {}", done.error().detail);
     }

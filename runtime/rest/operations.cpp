@@ -45,7 +45,7 @@ task<> answer_health(http_session& session, result<void> health) {
 }
 
 /// How long a scrape waits for one actor.
-constexpr uint64_t scrape_patience_s = 2;
+constexpr uint64_t scrape_timeout_s = 2;
 
 task<bool> ask_queues(bus& on, metrics_input& out) {
   const auto& hub = on.shared().wiring.queues;
@@ -56,7 +56,7 @@ task<bool> ask_queues(bus& on, metrics_input& out) {
       continue;
     actors::queue_request what{x};
     auto answer = co_await on.asks().ask_within(
-      scrape_patience_s, hub->forwarder, actors::atom::call_v, what);
+      scrape_timeout_s, hub->forwarder, actors::atom::call_v, what);
     if (answer)
       out.queues.push_back(
         {answer->report(),
@@ -72,7 +72,7 @@ task<bool> ask_queues(bus& on, metrics_input& out) {
 task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
   const auto& wiring = session.shared().wiring;
   auto ask = [&asks = session.bus().asks()](const auto& whom, auto... what) {
-    return asks.ask_within(scrape_patience_s, whom, what...);
+    return asks.ask_within(scrape_timeout_s, whom, what...);
   };
   auto channels = co_await ask(wiring.supervisor, actors::atom::chans_v);
   if (!channels)

@@ -94,15 +94,15 @@ bool file_thread::add(std::function<void()> job, size_t bytes, bool is_urgent) {
   return true;
 }
 
-bool file_thread::flush(duration patience) {
+bool file_thread::flush(duration max_wait) {
   auto& x = *state_;
   std::unique_lock held{x.mutex};
   auto start = state::clock::now();
   for (auto wanted = x.added; x.ended < wanted;) {
     auto spent = std::max(x.busy_for(), state::clock::now() - start);
-    if (spent >= patience)
+    if (spent >= max_wait)
       return false;
-    x.changed.wait_for(held, patience - spent);
+    x.changed.wait_for(held, max_wait - spent);
   }
   return true;
 }

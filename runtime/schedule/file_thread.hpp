@@ -31,9 +31,9 @@ public:
   /// @returns false if too much waits
   bool add(std::function<void()> job, size_t bytes = 0, bool is_urgent = false);
 
-  /// Waits for the jobs that were added so far. Returns false after `patience`,
+  /// Waits for the jobs that were added so far. Returns false after `max_wait`,
   /// or as soon as one of them has taken that long.
-  bool flush(duration patience = std::chrono::seconds{2});
+  bool flush(duration max_wait = std::chrono::seconds{2});
 
   /// Returns how long the current job has run, or 0 if there is none.
   duration busy_for() const;

@@ -35,8 +35,8 @@ void job_pool::add(std::function<void(bool)> work) {
     lock.unlock();
     return work(false);
   }
-  std::chrono::milliseconds patience{limits::engine_patience_ms};
-  waiting_.push_back({std::move(work), clock::now() + patience});
+  std::chrono::milliseconds max_wait{limits::engine_timeout_ms};
+  waiting_.push_back({std::move(work), clock::now() + max_wait});
 }
 
 /// Wakes or starts a thread for one more job, unless all that there may be are

@@ -33,7 +33,7 @@ public:
 
   /// Calls `work(true)` on one of the threads. It calls `work(false)` instead,
   /// perhaps at once, if too many jobs wait, if the system has no more threads,
-  /// or if this job has waited for `limits::engine_patience_ms`.
+  /// or if this job has waited for `limits::engine_timeout_ms`.
   void add(std::function<void(bool may_run)> work);
 
   /// For the driver of an engine: passes the result of `job` to `then`, or

@@ -118,7 +118,7 @@ task<> pass_to_sink(http_session& session, const access::sink_grant& grant,
     co_return co_await session.fail(why);
   }
   const auto& running = session.protocol().services.running;
-  auto patience_ms
+  auto max_wait_ms
     = running && running->find_url(grant.target, grant.namespace_name)
         ? limits::cold_start_ms_max
         : limits::owner_patience_ms;
@@ -130,7 +130,7 @@ task<> pass_to_sink(http_session& session, const access::sink_grant& grant,
     if (count == 1 && is_for_transform(session))
       request.headers.emplace_back(actors::any_answer_note, "1");
     auto outcome = co_await session.bus().send_event(std::move(request),
-                                                     patience_ms, has_left);
+                                                     max_wait_ms, has_left);
     if (!outcome || outcome->status / 100 != 2) {
       auto where = count == 1 ? std::string{"the event"}
                               : "event " + std::to_string(i + 1) + " of "

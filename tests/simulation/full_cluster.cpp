@@ -18,9 +18,9 @@ namespace {
 constexpr int64_t dial_ms = 200;
 /// The transport drops a connection that is silent for this long.
 constexpr int64_t silence_ms = 1'000;
-constexpr int64_t request_patience_ms = 4'000;
+constexpr int64_t request_timeout_ms = 4'000;
 /// Longer than a run, so only a change can end a watch.
-constexpr int64_t watch_patience_ms = 600'000;
+constexpr int64_t watch_timeout_ms = 600'000;
 
 std::string node_name(size_t i) {
   return "node " + std::to_string(i + 1);
@@ -439,35 +439,35 @@ void full_cluster::ask_channel(size_t i, const std::string& name,
                                caf::message what,
                                then_with<caf::message> then) {
   ask(i, &full_node::directory,
-      caf::make_message(atom::lookup_v, "default/" + name), request_patience_ms,
+      caf::make_message(atom::lookup_v, "default/" + name), request_timeout_ms,
       [this, i, what, then](const result<caf::message>& found) {
         if (!found)
           return then(found.error());
         auto channel = [&](full_node&) {
           return caf::actor_cast<caf::actor>(found->get_as<channel_actor>(0));
         };
-        ask(i, channel, what, request_patience_ms, then);
+        ask(i, channel, what, request_timeout_ms, then);
       });
 }
 
 void full_cluster::change(size_t i, object_request what,
                           then_with<object_response> then) {
   ask(i, &full_node::controller,
-      caf::make_message(atom::change_v, std::move(what)), request_patience_ms,
+      caf::make_message(atom::change_v, std::move(what)), request_timeout_ms,
       unpacked(std::move(then)));
 }
 
 void full_cluster::change_members(size_t i, member_change what,
                                   then_with<cluster_view> then) {
   ask(i, &full_node::membership,
-      caf::make_message(atom::change_v, std::move(what)), watch_patience_ms,
+      caf::make_message(atom::change_v, std::move(what)), watch_timeout_ms,
       unpacked(std::move(then)));
 }
 
 void full_cluster::find(size_t i, object_query what,
                         then_with<object_list> then) {
   ask(i, &full_node::controller,
-      caf::make_message(atom::find_v, std::move(what)), request_patience_ms,
+      caf::make_message(atom::find_v, std::move(what)), request_timeout_ms,
       unpacked(std::move(then)));
 }
 
@@ -475,20 +475,20 @@ void full_cluster::watch(size_t i, object_query what, uint64_t after,
                          then_with<object_changes> then) {
   ask(i, &full_node::controller,
       caf::make_message(atom::watch_v, std::move(what), after,
-                        uint64_t{watch_patience_ms}),
-      watch_patience_ms, unpacked(std::move(then)));
+                        uint64_t{watch_timeout_ms}),
+      watch_timeout_ms, unpacked(std::move(then)));
 }
 
 void full_cluster::ask_group(size_t i, group_request what,
                              then_with<group_answer> then) {
   ask(i, &full_node::groups, caf::make_message(atom::call_v, std::move(what)),
-      request_patience_ms, unpacked(std::move(then)));
+      request_timeout_ms, unpacked(std::move(then)));
 }
 
 void full_cluster::ask_queue(size_t i, queue_request what,
                              then_with<queue_answer> then) {
   ask(i, &full_node::queues, caf::make_message(atom::call_v, std::move(what)),
-      watch_patience_ms, unpacked(std::move(then)));
+      watch_timeout_ms, unpacked(std::move(then)));
 }
 
 void full_cluster::inquire(size_t i, const std::string& subscription,
@@ -497,7 +497,7 @@ void full_cluster::inquire(size_t i, const std::string& subscription,
   auto take = unpacked(std::move(then));
   ask(i, &full_node::controller,
       caf::make_message(atom::lookup_v, "default/" + subscription),
-      request_patience_ms,
+      request_timeout_ms,
       [this, i, what, take](const result<caf::message>& found) {
         if (!found)
           return take(found.error());
@@ -506,7 +506,7 @@ void full_cluster::inquire(size_t i, const std::string& subscription,
             found->get_as<subscription_actor>(0));
         };
         ask(i, whom, caf::make_message(atom::inquire_v, what),
-            request_patience_ms, take);
+            request_timeout_ms, take);
       });
 }
 
@@ -536,7 +536,7 @@ void full_cluster::read(size_t i, const std::string& channel, log_offset from,
 void full_cluster::read_copy(size_t i, stored_read_request what,
                              then_with<read_result> then) {
   ask(i, &full_node::disk_reader,
-      caf::make_message(atom::read_v, std::move(what)), request_patience_ms,
+      caf::make_message(atom::read_v, std::move(what)), request_timeout_ms,
       unpacked(std::move(then)));
 }
 

@@ -157,10 +157,10 @@ std::string job_pool::busy() {
   return list;
 }
 
-size_t job_pool::await_room(std::chrono::milliseconds patience) {
+size_t job_pool::await_room(std::chrono::milliseconds max_wait) {
   std::unique_lock locked{lock_};
   drop_ended();
-  freed_.wait_for(locked, patience, [this] { return room() > 0; });
+  freed_.wait_for(locked, max_wait, [this] { return room() > 0; });
   return room();
 }
 
@@ -240,7 +240,7 @@ std::string job_pool::carry_out(tools::http_client& server, const entry& x) {
 
 result<void> job_pool::send(tools::http_client& server, const entry& x,
                             const std::string& message) {
-  for (auto end = clock::now() + settings_.patience;;) {
+  for (auto end = clock::now() + settings_.max_wait;;) {
     std::unique_lock locked{lock_};
     tools::http_request ack{.method = "POST",
                             .target = x.ack_target,

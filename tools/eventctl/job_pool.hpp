@@ -32,7 +32,7 @@ public:
     tools::url server;
     tools::client_options how;
     /// How long to try to send an outcome.
-    std::chrono::milliseconds patience{};
+    std::chrono::milliseconds max_wait{};
   };
 
   /// A message about an open event: its progress, or an outcome that is left.
@@ -67,8 +67,8 @@ public:
   std::string busy();
 
   /// Returns how many more commands can start. It blocks while that is 0, but
-  /// no longer than `patience`.
-  size_t await_room(std::chrono::milliseconds patience);
+  /// no longer than `max_wait`.
+  size_t await_room(std::chrono::milliseconds max_wait);
 
   /// Whether no job waits, runs, or is sending its outcome.
   bool is_idle();

@@ -55,8 +55,8 @@ settings settings_for(const actors::engine_access& x) {
     {"allow.auto.create.topics", "false"},
     {"socket.nagle.disable", "true"},
     {"socket.keepalive.enable", "true"},
-    {"socket.timeout.ms", std::to_string(patience.count())},
-    {"socket.connection.setup.timeout.ms", std::to_string(patience.count())},
+    {"socket.timeout.ms", std::to_string(max_wait.count())},
+    {"socket.connection.setup.timeout.ms", std::to_string(max_wait.count())},
     {"reconnect.backoff.max.ms", "1000"},
     {"topic.metadata.refresh.interval.ms", "5000"},
     {"metadata.max.age.ms", "900000"},
@@ -254,7 +254,7 @@ client::~client() {
     }};
   auto done = destroy.get_future();
   std::thread thread{std::move(destroy)};
-  if (done.wait_for(patience) == std::future_status::ready)
+  if (done.wait_for(max_wait) == std::future_status::ready)
     thread.join();
   else
     thread.detach();

@@ -128,7 +128,7 @@ public:
   /// Asks for the leader of each partition. It is -1 where there is none.
   /// @errors with `ec::not_found` if the topic does not exist
   result<std::vector<int32_t>>
-  leaders(const std::string& name, milliseconds wait = patience,
+  leaders(const std::string& name, milliseconds wait = max_wait,
           std::vector<replica_count>* replicas = nullptr);
 
   /// Lets the handle learn about new partitions now, and not in a few seconds.

@@ -78,7 +78,7 @@ result<offset_map> group_offsets::find_starts(client& member,
     for (int32_t i = 0; i < count; ++i)
       rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), i)->offset
         = question;
-    auto code = call(member.get(), list.get(), int{limits::engine_patience_ms});
+    auto code = call(member.get(), list.get(), int{limits::engine_timeout_ms});
     return first_error(code, list.get());
   };
   offset_list stored;
@@ -145,7 +145,7 @@ result<bool> group_offsets::commit(client& member, const offset_map& offsets) {
   if (code)
     return explain(code);
   owned<rd_kafka_event_t> answer{
-    rd_kafka_queue_poll(queue.get(), int{limits::engine_patience_ms})};
+    rd_kafka_queue_poll(queue.get(), int{limits::engine_timeout_ms})};
   if (!answer)
     return explain(RD_KAFKA_RESP_ERR__TIMED_OUT);
   code = first_error(rd_kafka_event_error(answer.get()),
@@ -173,7 +173,7 @@ result<void> group_offsets::verify(client& member) {
   for (const auto& [topic, partition] : witnesses_)
     rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), partition);
   auto code = rd_kafka_committed(member.get(), list.get(),
-                                 int{limits::engine_patience_ms});
+                                 int{limits::engine_timeout_ms});
   if (auto error = first_error(code, list.get()))
     return explain(error);
   for (const auto& x : items_of(*list))

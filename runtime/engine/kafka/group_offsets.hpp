@@ -20,7 +20,7 @@ items_of(rd_kafka_topic_partition_list_t& list);
 ///
 /// Kafka removes them with their topic. So if the source has known a topic, and
 /// the group has no position in it, all its records are new.
-/// Threads: one. Blocking: up to `patience` for each call to a broker.
+/// Threads: one. Blocking: up to `max_wait` for each call to a broker.
 class group_offsets {
 public:
   /// All three must outlive it. `news` gets the warnings, and what is known.

@@ -27,7 +27,7 @@ result<int64_t> topic_admin::offset_at(const std::string& topic,
   if (last_leader(topic, partition) < 0)
     if (auto found = leaders(topic); !found)
       return found.error();
-  for (auto end = clock::now() + patience - lookup;;) {
+  for (auto end = clock::now() + max_wait - lookup;;) {
     auto list = list_of(topic, partition, time);
     auto code
       = rd_kafka_offsets_for_times(client_.get(), list.get(), ms_until(end));
@@ -85,7 +85,7 @@ topic_admin::position_of(const std::string& topic, int32_t partition,
     return started.error();
   auto list = list_of(topic, partition, RD_KAFKA_OFFSET_INVALID);
   auto code = rd_kafka_committed(visitor.get(), list.get(),
-                                 static_cast<int>(patience.count()));
+                                 static_cast<int>(max_wait.count()));
   code = first_error(code, list.get());
   if (code)
     return brokers_.explain(code, "the consumer group \"" + group + '"');

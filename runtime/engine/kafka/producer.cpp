@@ -21,8 +21,8 @@ size_t batch_bytes_below(size_t refused_bytes) {
 settings producer_settings(size_t batch_bytes, const cluster& brokers) {
   // `session_watch` runs each second. A repeat gets the full time again.
   auto life = brokers.sessions
-                ? patience + session_silence + milliseconds{1'000}
-                : patience;
+                ? max_wait + session_silence + milliseconds{1'000}
+                : max_wait;
   return {
     {"acks", "all"},
     {"enable.idempotence", "true"},

@@ -73,7 +73,7 @@ void reader::read(std::shared_ptr<log_target> log, log_offset from,
   {
     std::lock_guard lock{mutex_};
     arrived_.push_back({std::move(log), from, std::move(then),
-                        clock::now() + (is_tail_ ? follow_wait : patience)});
+                        clock::now() + (is_tail_ ? follow_wait : max_wait)});
     if (!thread_.joinable())
       thread_ = std::thread{[this] { serve(); }};
   }
@@ -127,7 +127,7 @@ void reader::sweep() {
   }
   // By then, no answer for a stopped stream is on its way.
   std::erase_if(streams_, [now](const auto& x) {
-    return !x.second.queue && now > x.second.used + stream_life + patience;
+    return !x.second.queue && now > x.second.used + stream_life + max_wait;
   });
 }
 

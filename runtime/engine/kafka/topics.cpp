@@ -261,7 +261,7 @@ std::optional<failure> topic_admin::lacks_leader(const std::string& topic,
 
 result<std::vector<int32_t>>
 topic_admin::await_leaders(const std::string& topic, size_t partitions) {
-  for (auto end = clock::now() + patience;;) {
+  for (auto end = clock::now() + max_wait;;) {
     auto found = leaders(topic);
     if ((found && found->size() >= partitions
          && std::ranges::count(*found, -1) == 0)
@@ -278,7 +278,7 @@ topic_admin::await_leaders(const std::string& topic, size_t partitions) {
 template <class Call, class T>
 owned<rd_kafka_event_t> topic_admin::ask(Call call, T* subject,
                                          void (*destroy)(T*), int32_t broker) {
-  auto wait_ms = static_cast<int>(patience.count());
+  auto wait_ms = static_cast<int>(max_wait.count());
   owned<rd_kafka_queue_t> queue{rd_kafka_queue_new(client_.get())};
   auto* options
     = rd_kafka_AdminOptions_new(client_.get(), RD_KAFKA_ADMIN_OP_ANY);

@@ -52,7 +52,7 @@ private:
   };
 
   result<std::vector<int32_t>> leaders(const std::string& topic,
-                                       milliseconds wait = patience);
+                                       milliseconds wait = max_wait);
   template <class Call, class T>
   owned<rd_kafka_event_t> ask(Call call, T* subject, void (*destroy)(T*),
                               int32_t broker = -1);

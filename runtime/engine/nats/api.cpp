@@ -91,7 +91,7 @@ void ask(client& to, const std::string& verb, const std::string& names,
          const json::object& body, int tries,
          engine_handler<json::value> then) {
   request what;
-  what.patience /= tries;
+  what.max_wait /= tries;
   what.make = [subject = "$JS.API." + verb + (names.empty() ? "" : ".") + names,
                text = body.empty() ? "" : json::serialize(body)](
                 size_t, const char* reply_to) {

@@ -45,7 +45,7 @@ std::string_view text_at(const json::value& x, std::string_view pointer);
 bool is_valid_name(std::string_view x);
 
 /// Calls "$JS.API.`verb`.`names`". If there is no answer, it tries up to
-/// `tries` times within `limits::engine_patience_ms`. A cluster drops requests
+/// `tries` times within `limits::engine_timeout_ms`. A cluster drops requests
 /// while it elects a leader.
 void ask(client& to, const std::string& verb, const std::string& names,
          const json::object& body, int tries, engine_handler<json::value> then);

@@ -145,7 +145,7 @@ uint64_t client::send(request what) {
     what.bytes = 0;
   bytes_ += what.bytes;
   x->is_answered.resize(what.count);
-  x->deadline = clock::now() + what.patience;
+  x->deadline = clock::now() + what.max_wait;
   x->what = std::move(what);
   calls_.emplace(id, x);
   deadlines_.emplace(x->deadline, id);

@@ -28,7 +28,7 @@ struct request {
   /// The server drops copies. So if the connection ends, as it does when a
   /// login expires, the messages are sent once more on the next.
   bool may_repeat = false;
-  milliseconds patience = engine::patience;
+  milliseconds max_wait = engine::max_wait;
   /// Makes a message. It runs on the thread that sends.
   std::function<result<message_ptr>(size_t index, const char* reply_to)> make;
   /// Is called once for each message, and never before `send` has returned.

@@ -18,7 +18,7 @@ namespace eventd::runtime::engine::nats {
 namespace {
 
 /// How long connecting, or one write, may take. Then the next server is tried.
-constexpr int64_t socket_patience_ms = 2'000;
+constexpr int64_t socket_timeout_ms = 2'000;
 
 /// A server that misses three pings in a row counts as gone.
 constexpr int64_t ping_interval_ms = 1'000;
@@ -167,8 +167,8 @@ result<connection_ptr> dialer::dial() {
   std::unique_ptr<natsOptions, destroyer> owner{options};
   natsOptions_SetName(options, "eventd");
   natsOptions_SetAllowReconnect(options, false);
-  natsOptions_SetTimeout(options, socket_patience_ms);
-  natsOptions_SetWriteDeadline(options, socket_patience_ms);
+  natsOptions_SetTimeout(options, socket_timeout_ms);
+  natsOptions_SetWriteDeadline(options, socket_timeout_ms);
   natsOptions_SetPingInterval(options, ping_interval_ms);
   natsOptions_SetMaxPingsOut(options, missed_pings_max);
   // The default handler prints. `client` asks for the last error instead.

@@ -15,7 +15,7 @@ namespace eventd::runtime::engine::nats {
 namespace {
 
 /// The client needs up to a second to notice that a permission was denied.
-constexpr milliseconds probe_patience{2'000};
+constexpr milliseconds probe_timeout{2'000};
 
 /// All streams share the account's statistics for this long.
 constexpr milliseconds account_life{1'000};
@@ -202,7 +202,7 @@ void stream_health::probe(const entry_ptr& x, client::task then) {
   if (x->waiting.size() > 1)
     return;
   request what;
-  what.patience = probe_patience;
+  what.max_wait = probe_timeout;
   what.make = [subject = x->subject](size_t, const char* reply_to) {
     auto made = make_message(subject, reply_to, "");
     // No name of a stream has a dot.
@@ -231,7 +231,7 @@ void stream_health::probe(const entry_ptr& x, client::task then) {
 void stream_health::refresh_account() {
   if (clock::now() < account_due_)
     return;
-  account_due_ = clock::now() + patience;
+  account_due_ = clock::now() + max_wait;
   ask(client_, "INFO", "", {}, 1, [this](const result<json::value>& x) {
     account_ = x ? *x : nullptr;
     auto usage

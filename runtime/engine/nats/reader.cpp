@@ -137,7 +137,7 @@ void reader::watch(const cursor_ptr& x) {
     auto age = clock::now() - y->used;
     if (!y->then && age > cursor_life)
       drop(y);
-    else if (!y->then || age < patience)
+    else if (!y->then || age < max_wait)
       advance(y);
     else if (y->follows && y->pull != 0 && !y->problem)
       finish(y, engine_page{{}, y->from});
@@ -295,7 +295,7 @@ void reader::pull(const cursor_ptr& x) {
   if (x->batch > 1)
     body["max_bytes"] = limits::engine_page_bytes * 3 / 2;
   request what;
-  what.patience = pull_life + pull_grace;
+  what.max_wait = pull_life + pull_grace;
   what.make
     = [subject = "$JS.API.CONSUMER.MSG.NEXT." + stream_ + '.' + x->consumer,
        text = json::serialize(body)](size_t, const char* reply_to) {

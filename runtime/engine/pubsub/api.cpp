@@ -31,7 +31,7 @@ result<json::object> api::call(const char* method, const std::string& path,
     std::unique_lock lock{mutex_};
     if (!access_.key_file.empty() && client_.needs_token(steady_us() / 1000)
         && (!client_.has_token() || clock::now() >= next_renewal_)) {
-      next_renewal_ = clock::now() + 2 * patience;
+      next_renewal_ = clock::now() + 2 * max_wait;
       lock.unlock();
       auto renewed = renew_token();
       lock.lock();
@@ -53,7 +53,7 @@ result<json::object> api::call(const char* method, const std::string& path,
 
 result<void> api::publish(const std::string& path, const std::string& body,
                           clock::time_point deadline) {
-  auto end = std::min(deadline, clock::now() + patience);
+  auto end = std::min(deadline, clock::now() + max_wait);
   auto may_be_stored = false;
   for (auto pause = first_publish_pause;; pause *= 2) {
     auto left = std::chrono::ceil<milliseconds>(deadline - clock::now());
@@ -77,7 +77,7 @@ result<void> api::renew_token() {
   if (!key)
     return failure{ec::invalid_config, key.error().detail,
                    because{"ConfigInvalid"}};
-  auto answer = exchange(actors::ask_for_token(*key, wall_ms()), patience);
+  auto answer = exchange(actors::ask_for_token(*key, wall_ms()), max_wait);
   // OAuth answers 400 for a revoked key.
   if (!answer && answer.error().server_code != 400)
     return failure{ec::unreachable, answer.error().detail,

@@ -17,7 +17,7 @@ namespace json = boost::json;
 
 /// How long a publish waits for its answer. Google's clients wait for a minute,
 /// but the gateway gives up after `limits::ask_timeout_s`.
-inline constexpr milliseconds publish_patience{25'000};
+inline constexpr milliseconds publish_timeout{25'000};
 
 /// Calls the REST API of Pub/Sub for one project. Threads: any.
 class api {
@@ -31,9 +31,9 @@ public:
   /// @param path is below the project: "topics/orders:publish"
   result<json::object> call(const char* method, const std::string& path,
                             const std::string& body = {},
-                            milliseconds wait = patience);
+                            milliseconds wait = max_wait);
 
-  /// Blocks, and repeats what fails for a passing cause within `patience`.
+  /// Blocks, and repeats what fails for a passing cause within `max_wait`.
   /// @errors `ec::timeout` if the messages may be stored, or `ec::unreachable`
   result<void> publish(const std::string& path, const std::string& body,
                        clock::time_point deadline);

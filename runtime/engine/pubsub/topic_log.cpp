@@ -59,7 +59,7 @@ public:
     }
     bytes_ += bytes;
     arrived_.push_back({std::move(events), std::move(then),
-                        clock::now() + publish_patience,
+                        clock::now() + publish_timeout,
                         actors::refuse_all(count, ec::unreachable)});
     auto was_busy = std::exchange(is_busy_, true);
     lock.unlock();

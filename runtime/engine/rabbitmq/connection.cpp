@@ -187,7 +187,7 @@ failure connection::lose(failure why) {
 
 void connection::begin_write() {
   std::lock_guard lock{mutex_};
-  write_end_ = clock::now() + patience;
+  write_end_ = clock::now() + max_wait;
 }
 
 result<void> connection::end_write(int status) {
@@ -216,7 +216,7 @@ result<void> connection::send(amqp_method_number_t method, void* arguments) {
 result<void> connection::call(amqp_method_number_t method, void* arguments) {
   if (auto sent = send(method, arguments); !sent)
     return sent;
-  for (auto end = clock::now() + patience; clock::now() < end;) {
+  for (auto end = clock::now() + max_wait; clock::now() < end;) {
     auto x = read();
     if (!x)
       return x.error();

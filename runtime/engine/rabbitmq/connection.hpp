@@ -58,7 +58,7 @@ struct incoming {
 /// A connection with one channel. After a failure, the channel is closed, and
 /// maybe the connection, too. If the server has refused something, the
 /// failure's `server_code` says why, such as 404.
-/// Threads: one, except for `cut_if_stuck`. Blocking: up to `patience`.
+/// Threads: one, except for `cut_if_stuck`. Blocking: up to `max_wait`.
 class connection {
 public:
   /// Both must outlive it.

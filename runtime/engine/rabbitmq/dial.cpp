@@ -29,7 +29,7 @@ timeval time_until(clock::time_point end) {
 } // namespace
 
 result<void> connection::dial() {
-  auto end = clock::now() + patience;
+  auto end = clock::now() + max_wait;
   const auto& servers = access_.servers;
   auto colon = servers.rfind(':');
   auto port = parse_number(std::string_view{servers}.substr(colon + 1));

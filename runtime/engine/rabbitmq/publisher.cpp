@@ -78,7 +78,7 @@ public:
     }
     queued_bytes_ += bytes;
     arrived_.push_back(std::make_shared<open_append>(
-      open_append{std::move(events), std::move(then), clock::now() + patience,
+      open_append{std::move(events), std::move(then), clock::now() + max_wait,
                   actors::refuse_all(count, ec::unreachable)}));
     lock.unlock();
     wake();
@@ -159,7 +159,7 @@ private:
       return true;
     if (!link_.blockage().empty()) {
       for (auto& x : unconfirmed_)
-        x.second.end = clock::now() + patience;
+        x.second.end = clock::now() + max_wait;
       return false;
     }
     if (!unconfirmed_.empty()
@@ -222,7 +222,7 @@ private:
       = {x, index, bytes,
          fingerprint_of(text_of(message_.properties.message_id),
                         message_.source(), message_.body),
-         clock::now() + patience};
+         clock::now() + max_wait};
     if (auto done = link_.publish(plan_, message_.properties, message_.body);
         !done)
       return done.error();

@@ -12,7 +12,7 @@ namespace eventd::runtime::engine::rabbitmq {
 /// Makes sure that the queue of a source exists, can be read, and gets the
 /// messages of its exchange. It has a connection of its own, because the server
 /// closes a channel on which it refuses something.
-/// Threads: one. Blocking: up to `patience` for each call to the server.
+/// Threads: one. Blocking: up to `max_wait` for each call to the server.
 class queue_setup {
 public:
   /// All three must outlive it.

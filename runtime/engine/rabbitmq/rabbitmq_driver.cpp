@@ -99,7 +99,7 @@ result<void> prober::probe(const actors::topic_plan& plan, bool is_valid) {
     done = link_.send(AMQP_TX_ROLLBACK_METHOD, &undo);
   if (!done)
     return done;
-  for (auto end = clock::now() + patience; clock::now() < end;) {
+  for (auto end = clock::now() + max_wait; clock::now() < end;) {
     auto got = link_.read();
     if (!got && got.error().server_code != AMQP_PRECONDITION_FAILED)
       return got.error();

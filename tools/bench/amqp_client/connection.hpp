@@ -16,7 +16,7 @@
 
 namespace amqp_client {
 
-constexpr int patience_s = 30;
+constexpr int max_wait_s = 30;
 constexpr uint16_t prefetch = 100;
 constexpr amqp_channel_t channel = 1;
 constexpr size_t piece_bytes = 100'000; ///< Fits into one frame.
@@ -165,7 +165,7 @@ public:
   void flush() {
     while (!out_.empty()) {
       pollfd room{fd(), POLLOUT, 0};
-      require(poll(&room, 1, patience_s * 1'000) == 1,
+      require(poll(&room, 1, max_wait_s * 1'000) == 1,
               "the server has stopped reading");
       auto sent = send(fd(), out_.data(), out_.size(), MSG_NOSIGNAL);
       require(sent > 0, "the server has closed the connection");
@@ -191,8 +191,8 @@ private:
       flush();
     amqp_maybe_release_buffers_on_channel(state_, channel);
     amqp_frame_t frame{};
-    timeval patience{patience_s, 0};
-    checked(amqp_simple_wait_frame_noblock(state_, &frame, &patience));
+    timeval max_wait{max_wait_s, 0};
+    checked(amqp_simple_wait_frame_noblock(state_, &frame, &max_wait));
     require(frame.frame_type == type, "a frame has an unexpected type");
     return frame;
   }

@@ -21,7 +21,7 @@ namespace {
 constexpr auto usage
   = "engine-client kafka|nats create|publish|read|delete SERVERS TOPIC EVENTS "
     "IN_FLIGHT BODY_BYTES";
-constexpr int patience_ms = 30'000;
+constexpr int max_wait_ms = 30'000;
 
 struct job {
   const char* servers = "";
@@ -142,7 +142,7 @@ void change_topic(rd_kafka_t* client, const job& x, bool creates) {
     rd_kafka_DeleteTopics(client, &topic, 1, nullptr, queue);
     rd_kafka_DeleteTopic_destroy(topic);
   }
-  auto* answer = rd_kafka_queue_poll(queue, patience_ms);
+  auto* answer = rd_kafka_queue_poll(queue, max_wait_ms);
   require(answer != nullptr, "Kafka does not answer");
   check(rd_kafka_event_error(answer));
   size_t count = 0;
@@ -161,7 +161,7 @@ void publish_kafka(rd_kafka_t* client, job& x, size_t& open) {
   auto send = [&](size_t events) {
     for (size_t n = 0; n < events; ++n, ++open) {
       while (open >= x.in_flight)
-        rd_kafka_poll(client, patience_ms);
+        rd_kafka_poll(client, max_wait_ms);
       auto* headers = rd_kafka_headers_new(5);
       rd_kafka_header_add(headers, "ce_specversion", -1, "1.0", -1);
       rd_kafka_header_add(headers, "ce_id", -1, id_of(n).c_str(), -1);
@@ -173,7 +173,7 @@ void publish_kafka(rd_kafka_t* client, job& x, size_t& open) {
         RD_KAFKA_MSG_F_COPY, RD_KAFKA_VTYPE_VALUE, x.body.data(), x.body.size(),
         RD_KAFKA_VTYPE_HEADERS, headers, RD_KAFKA_VTYPE_END));
     }
-    check(rd_kafka_flush(client, patience_ms));
+    check(rd_kafka_flush(client, max_wait_ms));
   };
   send(1); // It waits for the connection and for the producer's id.
   stopwatch watch;
@@ -206,11 +206,11 @@ void read_kafka(rd_kafka_t* client, const job& x) {
   int64_t first = 0;
   int64_t end = 0;
   check(rd_kafka_query_watermark_offsets(client, x.topic, 0, &first, &end,
-                                         patience_ms));
+                                         max_wait_ms));
   stopwatch watch;
   require(rd_kafka_consume_start(topic, 0, first) == 0, "cannot start to read");
   for (auto left = x.events; left > 0;) {
-    auto count = rd_kafka_consume_batch(topic, 0, patience_ms, batch.data(),
+    auto count = rd_kafka_consume_batch(topic, 0, max_wait_ms, batch.data(),
                                         std::min(left, batch.size()));
     require(count > 0, "the topic has too few events");
     for (size_t i = 0; i < static_cast<size_t>(count); ++i, --left) {
@@ -255,7 +255,7 @@ void publish_nats(jsCtx* stream, const job& x) {
   }
   jsPubOptions how;
   check(jsPubOptions_Init(&how));
-  how.MaxWait = patience_ms;
+  how.MaxWait = max_wait_ms;
   check(js_PublishAsyncComplete(stream, &how));
   watch.report(x.events);
 }
@@ -271,7 +271,7 @@ void read_nats(jsCtx* stream, const job& x) {
   check(natsSubscription_SetPendingLimits(reader, -1, -1));
   for (size_t n = 0; n < x.events; ++n) {
     natsMsg* message = nullptr;
-    check(natsSubscription_NextMsg(&message, reader, patience_ms));
+    check(natsSubscription_NextMsg(&message, reader, max_wait_ms));
     for (const auto* name : {"ce-specversion", "ce-id", "ce-source", "ce-type",
                              "ce-datacontenttype"}) {
       const char* value = nullptr;
@@ -292,7 +292,7 @@ void run_nats(std::string_view verb, job& x) {
   jsOptions how;
   check(jsOptions_Init(&how));
   how.PublishAsync.MaxPending = static_cast<int64_t>(x.in_flight);
-  how.PublishAsync.StallWait = patience_ms;
+  how.PublishAsync.StallWait = max_wait_ms;
   how.PublishAsync.ErrHandler
     = [](jsCtx*, jsPubAckErr* why, void*) { check(why->Err); };
   jsCtx* stream = nullptr;
