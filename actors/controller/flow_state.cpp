@@ -183,7 +183,7 @@ json::object flow_status(const status_frame& in, const object_table& table,
   auto entry = in.kind.run_name(string_at(flow, "metadata.name"));
   auto parts = in.kind.read_flow(flow);
   auto old = in.old_status;
-  standing made;
+  computed_status made;
   std::vector<condition> channels;
   std::vector<condition> subscriptions;
   condition addressable;

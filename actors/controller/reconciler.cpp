@@ -76,8 +76,8 @@ term_task<T> ask_controller(const controller_core& core, uint64_t node,
   });
 }
 
-standing standing_by_references(const object_table& table,
-                                const std::vector<reference>& all) {
+computed_status status_by_references(const object_table& table,
+                                     const std::vector<reference>& all) {
   condition made{"ReferenceExists", condition_status::yes};
   for (const auto& to : all)
     if (!table.find_live(to))
@@ -942,7 +942,7 @@ json::object reconciler::status_now(const resource_kind& kind,
     return flow_status(frame, core_.table, document, problem);
   if (kind.refers_to)
     return status_of(
-      frame, standing_by_references(core_.table, kind.refers_to(document)), {});
+      frame, status_by_references(core_.table, kind.refers_to(document)), {});
   if (!kind.judge)
     return object_at(document, "status");
   auto address

@@ -69,7 +69,7 @@ caf::behavior partition_log::make_behavior() {
     },
     [this](atom::status) {
       look_for(make_response_promise(),
-               [this](promise answer) { answer.deliver(standing()); });
+               [this](promise answer) { answer.deliver(current_status()); });
     },
     [this, tell](atom::locate, log_time when) {
       look_for(make_response_promise(), [this, tell, when](promise answer) {
@@ -307,7 +307,7 @@ void partition_log::advance(log_offset end) {
   });
 }
 
-channel_status partition_log::standing() const {
+channel_status partition_log::current_status() const {
   return {info_, start_, end_, 0, published_, duplicates_, {}};
 }
 
@@ -332,8 +332,8 @@ void partition_log::tick() {
     return true;
   });
   watch_end();
-  if (std::exchange(has_news_, false) && has_bounds_)
-    send(wiring_.supervisor, atom::report_v, standing());
+  if (std::exchange(has_update_, false) && has_bounds_)
+    send(wiring_.supervisor, atom::report_v, current_status());
   if (!waiters_.empty() || !pages_.empty() || window_.size() > 0)
     tick_soon();
 }

@@ -120,7 +120,7 @@ private:
   void take_bounds(const log_bounds& x, const result<void>& verdict);
   void save_row(const look_handler& then);
   void advance(log_offset end);
-  channel_status standing() const;
+  channel_status current_status() const;
   void tick_soon();
   void tick();
   void end(const caf::error& why) override;

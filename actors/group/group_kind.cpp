@@ -36,7 +36,7 @@ constexpr auto columns = std::to_array<column>({
    "How many Subscriptions, Triggers and other objects send events to it."},
 });
 
-standing judge(const json::object&, const service_map&) {
+computed_status judge(const json::object&, const service_map&) {
   return {{{"Joinable", condition_status::yes, {}, {}}}, {}};
 }
 

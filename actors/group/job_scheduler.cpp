@@ -281,7 +281,7 @@ void job_scheduler::count(member_state& x, size_t kind, int sign) {
   all.takers_hash ^= x.hash;
   add(all.silent_takers, x.is_silent);
   add(all.failing_takers, x.keeps_failing());
-  standing place{x.is_silent || (kind == 0 && x.is_paused), x.running[kind],
+  sort_key place{x.is_silent || (kind == 0 && x.is_paused), x.running[kind],
                  x.turn[kind]};
   if (sign < 0)
     all.open.erase(place);

@@ -162,12 +162,12 @@ private:
   };
 
   /// Sorts members: by silent or paused, by running jobs, and then by turn.
-  using standing = std::tuple<bool, uint32_t, uint64_t>;
+  using sort_key = std::tuple<bool, uint32_t, uint64_t>;
 
   /// Events and calls do not wait for each other.
   struct lane {
     std::map<std::string, queue> waiting;   ///< By name.
-    std::map<standing, member_state*> open; ///< Members with room, best first.
+    std::map<sort_key, member_state*> open; ///< Members with room, best first.
     size_t takers = 0;
     uint64_t takers_hash = 0; ///< Changes when the set of takers changes.
     size_t silent_takers = 0;

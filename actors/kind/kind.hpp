@@ -65,7 +65,7 @@ inline constexpr column url_column{"URL", "status.address.url",
                                    "Where events for it are sent."};
 
 /// The conditions of an object, and the other members of its status.
-struct standing {
+struct computed_status {
   /// `Ready` is computed from them. If empty, the object has no conditions.
   std::vector<condition> conditions;
   json::object status; ///< Further members of the status: {"phase": "Active"}.
@@ -166,7 +166,8 @@ struct resource_kind {
   std::span<const renamed> condition_names = {};
   /// Returns the status of an object that depends on nothing else. If null, the
   /// object has no status.
-  standing (*judge)(const json::object& document, const service_map& services)
+  computed_status (*judge)(const json::object& document,
+                           const service_map& services)
     = nullptr;
   /// Returns the URL that takes events for this object. If null, others cannot
   /// send to it.

@@ -329,7 +329,7 @@ json::object status_of(const status_frame& in,
   return made;
 }
 
-json::object status_of(const status_frame& in, standing facts,
+json::object status_of(const status_frame& in, computed_status facts,
                        const std::optional<resolution>& address) {
   auto made = std::move(facts.status);
   if (!facts.conditions.empty())

@@ -89,7 +89,7 @@ struct status_frame {
 json::object status_of(const status_frame& in, const channel_facts& facts,
                        std::string_view namespace_name, std::string_view name);
 json::object status_of(const status_frame& in, const subscription_facts& facts);
-json::object status_of(const status_frame& in, standing facts,
+json::object status_of(const status_frame& in, computed_status facts,
                        const std::optional<resolution>& address);
 
 /// Adds the live statistics that are shown and never stored: `status.eventd`.

@@ -83,7 +83,7 @@ public:
     labels["serving.knative.dev/service"] = name_;
     auto add = [&](const resource_kind& kind, const condition& ready,
                    std::initializer_list<const char*> members) -> auto& {
-      standing shown{{ready}, {}};
+      computed_status shown{{ready}, {}};
       for (const auto* key : members)
         if (const auto* x = whole.if_contains(key))
           shown.status[key] = *x;
@@ -153,10 +153,10 @@ private:
       {"name", string_at(*objects_at(given, "spec.containers")[0], "name")}};
     if (!x.pin.digest.empty())
       container["imageDigest"] = x.pin.digest;
-    standing shown{{active, condition_of(facts_, x, "ContainerHealthy")},
-                   {{"actualReplicas", pods.ready},
-                    {"desiredReplicas", pods.all},
-                    {"eventd", kept_template(x)}}};
+    computed_status shown{{active, condition_of(facts_, x, "ContainerHealthy")},
+                          {{"actualReplicas", pods.ready},
+                           {"desiredReplicas", pods.all},
+                           {"eventd", kept_template(x)}}};
     shown.status["containerStatuses"].emplace_array().push_back(container);
     return status_of(frame(revision_kind, old), std::move(shown), {});
   }

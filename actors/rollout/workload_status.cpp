@@ -231,7 +231,7 @@ json::object knative_service_status(const status_frame& in,
                   "its Revisions, Route or Configuration cannot be stored: "
                     + facts.problem};
   const auto* ready = past.latest_ready();
-  standing made;
+  computed_status made;
   if (auto refusal = string_at(own, "notStarted"); !refusal.empty() && !ready) {
     // `Ready` takes the reason of the first. Where the operator lets nothing
     // run, that is the reason of earlier releases.
@@ -302,8 +302,8 @@ json::object transform_status(const status_frame& in,
                               const std::optional<resolution>& sink) {
   const auto& past = facts.past;
   auto own = notes_with_refusal(past);
-  standing made{{condition_of(facts, past.present(), "TransformationReady")},
-                {}};
+  computed_status made{
+    {condition_of(facts, past.present(), "TransformationReady")}, {}};
   if (sink)
     made.conditions.push_back(
       {"SinkProvided",

@@ -169,7 +169,7 @@ std::optional<json::object> policy_runner::status(const status_frame& in,
           string_at(document, "metadata.namespace"), name))
       exist = {exist.type, condition_status::no, "ExchangeNotFound",
                "there is no exchange '" + to_stored(name) + "'"};
-  standing facts{{exist}, {}};
+  computed_status facts{{exist}, {}};
   if (auto all = in.kind.warn(document); !all.empty())
     ensure_object(facts.status["eventd"])["warnings"]
       = json::array(all.begin(), all.end());

@@ -377,8 +377,8 @@ std::optional<json::object> queue_runner::status(const status_frame& in,
                                                  const json::object& document,
                                                  const std::string& problem) {
   auto spec = read_queue(document);
-  standing made{{log_condition(document, spec ? problem : spec.error().detail)},
-                {}};
+  computed_status made{
+    {log_condition(document, spec ? problem : spec.error().detail)}, {}};
   if (spec)
     made.conditions.push_back(exchanges_condition(
       hub().routes, string_at(document, "metadata.namespace"), *spec,

@@ -111,7 +111,7 @@ std::optional<json::object> source_runner::status(const status_frame& in,
   auto manifest = read_sink(document);
   if (!manifest) {
     facts.sink = {{}, "BadSink", manifest.error().detail};
-    return status_of(in, standing_of(facts), {});
+    return status_of(in, compute_status(facts), {});
   }
   facts.sink = resolve(manifest->sink, core.finder(document));
   facts.node = manifest->node;
@@ -124,7 +124,7 @@ std::optional<json::object> source_runner::status(const status_frame& in,
       in.kind.key(string_at(document, "metadata.namespace"),
                   string_at(document, "metadata.name")),
       start_grace_ticks);
-  return status_of(in, standing_of(facts), {});
+  return status_of(in, compute_status(facts), {});
 }
 
 void source_runner::poll(bool wants_all) {

@@ -36,8 +36,8 @@ condition runs(const source_facts& facts) {
 
 } // namespace
 
-standing standing_of(const source_facts& facts) {
-  standing made;
+computed_status compute_status(const source_facts& facts) {
+  computed_status made;
   condition sink{"SinkProvided", condition_status::yes};
   if (!facts.sink.ok())
     sink = {"SinkProvided", condition_status::no, facts.sink.reason,

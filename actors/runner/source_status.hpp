@@ -21,6 +21,6 @@ struct source_facts {
 };
 
 /// Returns the conditions of a source, and the rest of its status. Pure.
-standing standing_of(const source_facts& facts);
+computed_status compute_status(const source_facts& facts);
 
 } // namespace eventd::actors

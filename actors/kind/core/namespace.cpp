@@ -58,7 +58,8 @@ result<void> admit_namespace_removal(std::string_view name) {
   return {};
 }
 
-standing judge_namespace(const json::object& document, const service_map&) {
+computed_status judge_namespace(const json::object& document,
+                                const service_map&) {
   auto ends = find_path(document, "metadata.deletionTimestamp") != nullptr;
   return {{}, {{"phase", ends ? "Terminating" : "Active"}}};
 }

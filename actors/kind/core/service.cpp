@@ -143,7 +143,7 @@ void complete_core_service(json::object& given) {
     given["spec"].get_object()["clusterIP"] = "None";
 }
 
-standing judge_core_service(const json::object&, const service_map&) {
+computed_status judge_core_service(const json::object&, const service_map&) {
   return {{}, {{"loadBalancer", json::object{}}}};
 }
 

@@ -21,7 +21,7 @@ constexpr auto condition_names
 
 } // namespace provisioner_parts
 
-standing judge_provisioner(const json::object&, const service_map&) {
+computed_status judge_provisioner(const json::object&, const service_map&) {
   return {{{"Provisioned", condition_status::yes}}, {}};
 }
 

@@ -42,7 +42,7 @@ TEST_CASE("the conditions of a source say who has to do something",
          row{"ends", {good, {}, true, running}, yes, no, "Deleting"},
        }) {
     INFO(x.name);
-    auto made = standing_of(x.facts);
+    auto made = compute_status(x.facts);
     REQUIRE(made.conditions.size() == 2);
     CHECK(made.conditions[0].status == x.sink);
     CHECK(made.conditions[1].status == x.deployed);

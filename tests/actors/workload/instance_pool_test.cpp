@@ -217,11 +217,11 @@ TEST_CASE_METHOD(workload_bench, "the program of a source never runs twice",
   configure();
   tell("r1-1", program_news{});
   source_view view;
-  auto standing
+  auto computed_status
     = [&] { return view.report({}, &core.instances().back()).standing; };
-  CHECK(standing() == source_standing::starting);
+  CHECK(computed_status() == source_standing::starting);
   step(1'000);
-  CHECK(standing() == source_standing::running);
+  CHECK(computed_status() == source_standing::running);
   order.fallback = std::exchange(order.wanted, blueprint_of(2, false));
   configure();
   CHECK(last.starts.at(0).what.is_dry_run);
