@@ -144,7 +144,7 @@ void partition_log::finish(write& x) {
         && settings_.dedup_window_ms > 0)
       outcome.code = ec::not_ready;
   }
-  has_news_ = true;
+  has_update_ = true;
   tick_soon();
   write_bytes_ -= x.events.records().size();
   x.answer.deliver(std::move(x.report));

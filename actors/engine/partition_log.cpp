@@ -254,7 +254,7 @@ void partition_log::take_bounds(const log_bounds& x,
       [this, verdict](const result<void>&) { end(to_caf(verdict.error())); });
   }
   refusal_ = x.refusal;
-  has_news_ = has_news_ || !has_bounds_ || start_ != x.start;
+  has_update_ = has_update_ || !has_bounds_ || start_ != x.start;
   has_bounds_ = true;
   advance(x.end);
   start_ = std::min(x.start, end_);
@@ -262,7 +262,7 @@ void partition_log::take_bounds(const log_bounds& x,
   if (std::exchange(was_missing_, false) || is_new
       || (end_ != saved_end_ && steady_ms() >= save_ms_))
     save_row([](const result<void>&) {}); // The next look repeats it.
-  if (has_news_)
+  if (has_update_)
     tick_soon();
   end_look({});
 }
@@ -297,7 +297,7 @@ void partition_log::advance(log_offset end) {
   if (end <= end_ || !has_bounds_)
     return;
   end_ = end;
-  has_news_ = true;
+  has_update_ = true;
   tick_soon();
   std::erase_if(waiters_, [this](waiter& x) {
     if (x.seen >= end_)

@@ -201,7 +201,7 @@ private:
   std::set<log_offset> flawed_; ///< The highest that were counted.
   uint64_t published_ = 0;
   uint64_t duplicates_ = 0;
-  bool has_news_ = false;
+  bool has_update_ = false;
   bool is_tick_due_ = false;
 };
 

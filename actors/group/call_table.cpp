@@ -25,8 +25,8 @@ call_state state_of(call_rule rule, const std::vector<call_row>& rows) {
   return good >= needed ? call_state::succeeded : call_state::failed;
 }
 
-row_state state_of(const job_news& x) {
-  if (x.what == job_news::kind::timeout)
+row_state state_of(const job_update& x) {
+  if (x.what == job_update::kind::timeout)
     return row_state::timeout;
   if (x.outcome.status == 0)
     return row_state::gone;
@@ -136,13 +136,14 @@ void call_table::add_job(record& x, job_order&& order,
   }
   if (x.view.kept == 0 || !member) {
     // The call drops this job when it ends.
-    order.tell
-      = [this, &x, row](job_news&& news) { take(x, row, std::move(news)); };
+    order.tell = [this, &x, row](job_update&& update) {
+      take(x, row, std::move(update));
+    };
     x.jobs.push_back(jobs_.add(std::move(order)));
     return;
   }
-  order.tell = [this, id = x.view.id, row](job_news&& news) {
-    hear(id, row, std::move(news));
+  order.tell = [this, id = x.view.id, row](job_update&& update) {
+    hear(id, row, std::move(update));
   };
   world_.wake_at(x.row_ends_ms.emplace_back(x.began_ms + x.timeout_ms));
   kept_.send(std::move(order), *member, x.view.kept);
@@ -150,7 +151,7 @@ void call_table::add_job(record& x, job_order&& order,
 
 // -- what members say ---------------------------------------------------------
 
-void call_table::hear(const std::string& id, size_t row, job_news&& news) {
+void call_table::hear(const std::string& id, size_t row, job_update&& update) {
   auto found = calls_.find(id);
   if (found == calls_.end())
     return;
@@ -158,17 +159,17 @@ void call_table::hear(const std::string& id, size_t row, job_news&& news) {
   if (x.view.has_ended() || row >= x.rows.size()
       || x.rows[row].state != row_state::open)
     return;
-  if (news.what == job_news::kind::progress && !x.row_ends_ms.empty())
+  if (update.what == job_update::kind::progress && !x.row_ends_ms.empty())
     x.row_ends_ms[row]
       = std::min(world_.now_ms() + x.timeout_ms,
                  x.began_ms + x.timeout_ms * job_extensions_max);
-  take(x, row, std::move(news));
+  take(x, row, std::move(update));
 }
 
-void call_table::take(record& x, size_t row, job_news&& news) {
+void call_table::take(record& x, size_t row, job_update&& update) {
   EVENTD_ASSERT(x.rows_open > 0 && !x.view.has_ended());
   auto& view = x.view;
-  if (news.what == job_news::kind::started) {
+  if (update.what == job_update::kind::started) {
     // A caller that only waits for the answer does not need this news.
     if (std::exchange(view.state, call_state::running) == call_state::pending
         && x.is_operation) {
@@ -177,18 +178,18 @@ void call_table::take(record& x, size_t row, job_news&& news) {
     }
     return;
   }
-  auto& text = news.outcome.status == 0 && news.outcome.body.empty()
-                 ? news.outcome.error
-                 : news.outcome.body;
-  if (news.member.empty())
-    news.member = x.rows[row].member;
-  call_row said{std::move(news.member),
-                state_of(news),
-                news.outcome.status,
+  auto& text = update.outcome.status == 0 && update.outcome.body.empty()
+                 ? update.outcome.error
+                 : update.outcome.body;
+  if (update.member.empty())
+    update.member = x.rows[row].member;
+  call_row said{std::move(update.member),
+                state_of(update),
+                update.outcome.status,
                 world_.now_ms() - x.began_ms,
-                {std::move(news.type), std::move(text)}};
+                {std::move(update.type), std::move(text)}};
   auto fits = hold(x, said.body.bytes.size());
-  if (news.what == job_news::kind::progress) {
+  if (update.what == job_update::kind::progress) {
     if (!fits)
       return;
     if (view.progress.size() == limits::call_progress_max) {
@@ -322,7 +323,7 @@ void call_table::tick() {
         late.emplace_back(id, row);
   }
   for (const auto& [id, row] : late)
-    hear(id, row, {job_news::kind::timeout});
+    hear(id, row, {job_update::kind::timeout});
   if (!resters_.empty() && world_.is_due(resters_.front().until_ms, now))
     end_rest();
   while (!ended_.empty() && world_.is_due(ended_.front().first, now))

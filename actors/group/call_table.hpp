@@ -81,8 +81,8 @@ private:
   void add_job(record& x, job_order&& order, const group_member* member);
   void add_follower(record& x, uint64_t after, int64_t wait_ms,
                     group_reply reply);
-  void hear(const std::string& id, size_t row, job_news&& news);
-  void take(record& x, size_t row, job_news&& news);
+  void hear(const std::string& id, size_t row, job_update&& update);
+  void take(record& x, size_t row, job_update&& update);
   bool hold(record& x, size_t bytes);
   void end(record& x, call_state state);
   void tell(record& x);

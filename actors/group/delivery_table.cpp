@@ -11,19 +11,19 @@ namespace eventd::actors {
 
 namespace {
 
-result<delivery_outcome> outcome_of(job_news news, bool has_takers) {
-  auto& x = news.outcome;
-  if (news.what == job_news::kind::lost)
-    return member_was_lost(news.member);
-  if (news.what == job_news::kind::gone && !x.error.empty())
+result<delivery_outcome> outcome_of(job_update update, bool has_takers) {
+  auto& x = update.outcome;
+  if (update.what == job_update::kind::lost)
+    return member_was_lost(update.member);
+  if (update.what == job_update::kind::gone && !x.error.empty())
     return failure{ec::overloaded, x.error};
-  if (news.member.empty() && !has_takers)
+  if (update.member.empty() && !has_takers)
     return group_is_empty();
-  if (news.what == job_news::kind::gone || news.member.empty())
+  if (update.what == job_update::kind::gone || update.member.empty())
     return failure{ec::no_responders, "no member of the group took the event"};
   x.body.resize(std::min(x.body.size(), limits::error_data_bytes_max));
-  if (news.what == job_news::kind::timeout)
-    x.error = "member " + news.member + " gave no answer within the timeout";
+  if (update.what == job_update::kind::timeout)
+    x.error = "member " + update.member + " gave no answer within the timeout";
   return std::move(x);
 }
 
@@ -61,7 +61,7 @@ void delivery_table::deliver(delivery_request x,
     return reply(failure{ec::not_leader, "another node leads the shard now"});
   if (from && std::exchange(from->term, x.origin.term) < x.origin.term)
     for (auto id : std::exchange(from->jobs, {}))
-      jobs_.finish(id, {job_news::kind::gone});
+      jobs_.finish(id, {job_update::kind::gone});
   if (from && jobs_.pollers().awaits_claims())
     return reply(failure{
       ec::overloaded, "the group has just started, and waits for its members"});
@@ -109,23 +109,24 @@ void delivery_table::add(job_order order, sender* from, kept_rank turn,
   auto own = open_.try_emplace(key.first).first;
   ++own->second.all;
   ++own->second.waiting;
-  order.tell = [this, from, id, key, turn, own, reply](job_news news) mutable {
-    if (news.what == job_news::kind::started || news.member.empty())
-      --own->second.waiting;
-    if (news.what < job_news::kind::answered)
-      return;
-    EVENTD_ASSERT(own->second.all > 0);
-    if (--own->second.all == 0)
-      open_.erase(own);
-    auto outcome = outcome_of(std::move(news),
-                              jobs_.scheduler().has_takers(job_kind::event));
-    if (from)
-      from->jobs.erase(id);
-    turn.until_ms = world_.now_ms() + limits::event_wait_ms_max;
-    if (from && !outcome && ranks_.size() < limits::group_jobs_max)
-      ranks_[key] = turn;
-    reply(std::move(outcome));
-  };
+  order.tell
+    = [this, from, id, key, turn, own, reply](job_update update) mutable {
+        if (update.what == job_update::kind::started || update.member.empty())
+          --own->second.waiting;
+        if (update.what < job_update::kind::answered)
+          return;
+        EVENTD_ASSERT(own->second.all > 0);
+        if (--own->second.all == 0)
+          open_.erase(own);
+        auto outcome = outcome_of(
+          std::move(update), jobs_.scheduler().has_takers(job_kind::event));
+        if (from)
+          from->jobs.erase(id);
+        turn.until_ms = world_.now_ms() + limits::event_wait_ms_max;
+        if (from && !outcome && ranks_.size() < limits::group_jobs_max)
+          ranks_[key] = turn;
+        reply(std::move(outcome));
+      };
   if (from)
     from->jobs.insert(id);
   auto added = jobs_.add(std::move(order));

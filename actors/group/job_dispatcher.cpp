@@ -14,18 +14,18 @@ namespace eventd::actors {
 
 namespace {
 
-job_news news_of(result<http_reply> reply) {
-  job_news news{job_news::kind::answered};
+job_update update_of(result<http_reply> reply) {
+  job_update update{job_update::kind::answered};
   if (!reply) {
-    news.outcome.error = reply.error().detail;
-    return news;
+    update.outcome.error = reply.error().detail;
+    return update;
   }
-  news.outcome.status = reply->status;
-  news.outcome.body = std::move(reply->body);
+  update.outcome.status = reply->status;
+  update.outcome.body = std::move(reply->body);
   for (const auto& [name, value] : reply->headers)
     if (name == "content-type")
-      news.type = value;
-  return news;
+      update.type = value;
+  return update;
 }
 
 /// A member that keeps failing is tried this often.
@@ -67,10 +67,10 @@ job_id job_dispatcher::add(job_order order) {
   return last_id_;
 }
 
-void job_dispatcher::members_changed(const roster_update& news) {
+void job_dispatcher::members_changed(const roster_update& update) {
   // By lease: the last place in the outbox that may have reached the member.
   std::unordered_map<std::string, uint64_t> lost;
-  for (const auto& x : news.gone) {
+  for (const auto& x : update.gone) {
     const auto* box = outbox_of(x.lease);
     if (box && box->taker)
       box->taker(members_.farewell(x.ref()));
@@ -84,18 +84,18 @@ void job_dispatcher::members_changed(const roster_update& news) {
       lost[x.lease] = box ? box->sent : 0;
     outboxes_.erase(x.lease);
   }
-  for (const auto* x : news.present)
+  for (const auto* x : update.present)
     if (x->has_connection())
       outboxes_.try_emplace(x->lease);
-  pollers_.members_changed(news);
+  pollers_.members_changed(update);
   const auto& all = members_.stored();
-  for (auto id : scheduler_.update(all, news)) {
+  for (auto id : scheduler_.update(all, update)) {
     auto x = jobs_.find(id);
     if (x == jobs_.end())
       continue;
     auto sent = lost.find(x->second.lease);
     auto had_it = sent != lost.end() && x->second.place <= sent->second;
-    finish(id, {had_it ? job_news::kind::lost : job_news::kind::gone});
+    finish(id, {had_it ? job_update::kind::lost : job_update::kind::gone});
   }
   if (std::exchange(fence_, all.mark.fence) != all.mark.fence)
     for (auto& [lease, box] : outboxes_)
@@ -157,7 +157,7 @@ void job_dispatcher::start(job_id id) {
   auto& x = jobs_.at(id);
   auto now = world_.now_ms();
   if (x.deadline_ms <= now)
-    return finish(id, {job_news::kind::timeout});
+    return finish(id, {job_update::kind::timeout});
   const auto& member = scheduler_.member_of(id);
   EVENTD_ASSERT(x.token.empty()); // A job starts only once.
   x.token = new_token();
@@ -178,7 +178,7 @@ void job_dispatcher::start(job_id id) {
     x.place = fill(x.lease, *outbox_of(x.lease), x.token);
   else
     post(id, x, member.url);
-  x.order.tell({job_news::kind::started});
+  x.order.tell({job_update::kind::started});
 }
 
 void job_dispatcher::post(job_id id, const job& x, const std::string& url) {
@@ -188,8 +188,8 @@ void job_dispatcher::post(job_id id, const job& x, const std::string& url) {
     request.flow = {};
     world_.post_event(std::move(request), [this, id](auto outcome) {
       if (outcome)
-        return posted(id, {job_news::kind::answered, std::move(*outcome)});
-      job_news not_made{job_news::kind::gone};
+        return posted(id, {job_update::kind::answered, std::move(*outcome)});
+      job_update not_made{job_update::kind::gone};
       not_made.outcome.error = outcome.error().detail;
       finish(id, std::move(not_made));
     });
@@ -197,20 +197,20 @@ void job_dispatcher::post(job_id id, const job& x, const std::string& url) {
   }
   poster_.post(
     {x.token, url, x.order.call, x.order.is_kept, x.deadline_ms, x.cap_ms,
-     [this, id](auto reply) { posted(id, news_of(std::move(reply))); },
+     [this, id](auto reply) { posted(id, update_of(std::move(reply))); },
      x.order.kept, x.fence});
 }
 
-void job_dispatcher::posted(job_id id, job_news news) {
-  if (auto x = jobs_.find(id); x != jobs_.end() && news.outcome.status == 0) {
+void job_dispatcher::posted(job_id id, job_update update) {
+  if (auto x = jobs_.find(id); x != jobs_.end() && update.outcome.status == 0) {
     scheduler_.set_silent(x->second.lease, true);
     // An endpoint that hangs was not killed. The request has a timer of its
     // own, which may fire a little before ours.
     auto left_ms = x->second.deadline_ms - world_.now_ms();
     if (left_ms > x->second.order.timeout_ms / 16)
-      news.outcome.hints.is_broken = true;
+      update.outcome.hints.is_broken = true;
   }
-  finish(id, std::move(news));
+  finish(id, std::move(update));
 }
 
 void job_dispatcher::take(const group_verb::take& x, group_reply reply,
@@ -286,8 +286,8 @@ bool job_dispatcher::answer(const group_verb::answer& x, group_reply reply) {
     reply(id.error());
     return false;
   }
-  job_news news{job_news::kind::answered, {}, x.body.type};
-  auto& outcome = news.outcome;
+  job_update update{job_update::kind::answered, {}, x.body.type};
+  auto& outcome = update.outcome;
   outcome.status = x.status;
   outcome.body = x.body.bytes;
   outcome.reply = x.reply;
@@ -307,7 +307,7 @@ bool job_dispatcher::answer(const group_verb::answer& x, group_reply reply) {
     reply(group_answer{});
   }
   reserve_resource(jobs_.at(*id).order.wish.label.resource);
-  finish(*id, std::move(news));
+  finish(*id, std::move(update));
   return true;
 }
 
@@ -320,9 +320,9 @@ void job_dispatcher::progress(group_verb::progress x, group_reply reply) {
     box->tokens.erase(open.place); // So it has arrived.
   open.deadline_ms
     = std::min(world_.now_ms() + open.order.timeout_ms, open.cap_ms);
-  job_news news{job_news::kind::progress, {}, x.body.type, open.member};
-  news.outcome.body = std::move(x.body.bytes);
-  open.order.tell(std::move(news));
+  job_update update{job_update::kind::progress, {}, x.body.type, open.member};
+  update.outcome.body = std::move(x.body.bytes);
+  open.order.tell(std::move(update));
   reply(group_answer{});
 }
 
@@ -364,12 +364,12 @@ std::optional<job_dispatcher::job> job_dispatcher::extract(job_id id,
 }
 
 /// Records whether the member has failed, before it gets its next event.
-void job_dispatcher::judge(const job& x, job_news& news) {
-  auto is_late = news.what == job_news::kind::timeout;
-  if (!x.order.event || (!is_late && news.what != job_news::kind::answered))
+void job_dispatcher::judge(const job& x, job_update& update) {
+  auto is_late = update.what == job_update::kind::timeout;
+  if (!x.order.event || (!is_late && update.what != job_update::kind::answered))
     return;
-  auto status = news.outcome.status;
-  auto postpones = news.outcome.retry_after_ms && !asks_for_pause(status);
+  auto status = update.outcome.status;
+  auto postpones = update.outcome.retry_after_ms && !asks_for_pause(status);
   auto has_failed
     = (status == 0 || status == 404 || status == 429 || status >= 500)
       && !postpones;
@@ -378,16 +378,16 @@ void job_dispatcher::judge(const job& x, job_news& news) {
     world_.wake_at(pauses_end_ms_ = world_.now_ms() + member_pause_ms);
   if (status / 100 != 2 && (has_others || is_late)
       && x.order.wish.mode != group_mode::exclusive)
-    news.outcome.hints.is_of_one_member = true;
+    update.outcome.hints.is_of_one_member = true;
 }
 
-void job_dispatcher::finish(job_id id, job_news news) {
-  EVENTD_ASSERT(news.what >= job_news::kind::answered);
+void job_dispatcher::finish(job_id id, job_update update) {
+  EVENTD_ASSERT(update.what >= job_update::kind::answered);
   if (auto found = jobs_.find(id); found != jobs_.end())
-    judge(found->second, news);
-  if (auto x = extract(id, news.what != job_news::kind::answered)) {
-    news.member = std::move(x->member);
-    x->order.tell(std::move(news));
+    judge(found->second, update);
+  if (auto x = extract(id, update.what != job_update::kind::answered)) {
+    update.member = std::move(x->member);
+    x->order.tell(std::move(update));
   }
 }
 
@@ -397,14 +397,14 @@ void job_dispatcher::expire(job_id id) {
   if (!box)
     scheduler_.set_silent(x.lease, true);
   // An event that has not reached its session does not count as an attempt.
-  job_news news{job_news::kind::timeout};
+  job_update update{job_update::kind::timeout};
   if (x.order.event && box && box->is_unseen(x.place)) {
     if (pollers_.may_have_got(x.lease, x.place))
-      news.outcome.hints.is_unconfirmed = true;
+      update.outcome.hints.is_unconfirmed = true;
     else
-      news.what = job_news::kind::gone;
+      update.what = job_update::kind::gone;
   }
-  finish(id, std::move(news));
+  finish(id, std::move(update));
 }
 
 void job_dispatcher::tick() {
@@ -445,7 +445,7 @@ void job_dispatcher::close(const failure& why) {
   for (const auto& [token, x] : std::exchange(receipts_, {}))
     x.reply(failure{ec::outcome_unknown, why.detail});
   while (!jobs_.empty())
-    finish(jobs_.begin()->first, {job_news::kind::gone});
+    finish(jobs_.begin()->first, {job_update::kind::gone});
 }
 
 } // namespace eventd::actors

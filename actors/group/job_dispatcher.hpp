@@ -28,7 +28,7 @@ inline constexpr int64_t event_wait_ms_max = 3'000;
 namespace eventd::actors {
 
 /// What has become of a job.
-struct job_news {
+struct job_update {
   enum class kind : uint8_t {
     started,
     progress,
@@ -53,7 +53,7 @@ struct job_order {
   std::shared_ptr<const call_body> call;
   bool is_kept = false; ///< As in `group_job`.
   uint64_t kept = 0;
-  std::function<void(job_news&&)> tell;
+  std::function<void(job_update&&)> tell;
 };
 
 /// Returns the number of the kept call with this token, or 0 for another job.
@@ -70,7 +70,7 @@ public:
       }) {}
 
   /// Call it after each change of `presence::stored`.
-  void members_changed(const roster_update& news);
+  void members_changed(const roster_update& update);
   void heard_of(const group_member& x);
   /// A session's node has lost the client, or hears nothing of it. If the
   /// member leaves before it is heard again, its jobs are `lost`.
@@ -93,7 +93,7 @@ public:
   void drop(job_id id) { extract(id, true); }
 
   /// Ends a job, and passes the news to `job_order::tell`.
-  void finish(job_id id, job_news news);
+  void finish(job_id id, job_update update);
 
   void take(const group_verb::take& x, group_reply reply, group_reply push);
   /// @returns whether the answer has ended a job
@@ -132,9 +132,9 @@ private:
   void start_jobs();
   void start(job_id id);
   void post(job_id id, const job& x, const std::string& url);
-  void posted(job_id id, job_news news);
+  void posted(job_id id, job_update update);
   std::optional<job> extract(job_id id, bool cancels);
-  void judge(const job& x, job_news& news);
+  void judge(const job& x, job_update& update);
   void expire(job_id id);
   void reserve_resource(const std::string& name);
   result<job_id> find(const std::string& token, const member_ref& member);

@@ -310,15 +310,15 @@ void job_scheduler::follow_holder() {
 }
 
 std::vector<job_id> job_scheduler::update(const roster& all,
-                                          const roster_update& news) {
+                                          const roster_update& changes) {
   auto has_changed
     = std::exchange(revision_, all.mark.revision) != all.mark.revision;
-  for (const auto& member : news.gone) {
+  for (const auto& member : changes.gone) {
     auto& x = members_.at(member.lease);
     change(x, [&] { x.member = {}; });
     draining_.erase(member.lease);
   }
-  for (const auto* member : news.present) {
+  for (const auto* member : changes.present) {
     auto& x = members_[member->lease];
     change(x, [&] {
       if (x.member.lease.empty()) {
@@ -353,11 +353,11 @@ std::vector<job_id> job_scheduler::update(const roster& all,
     lost, {}, [&](job_id id) { return std::pair{jobs_.at(id).wish.rank, id}; });
   for (auto id : lost)
     forget(id);
-  for (const auto& member : news.gone)
+  for (const auto& member : changes.gone)
     members_.erase(member.lease);
   for (size_t kind = 0; kind < lanes_.size(); ++kind) {
     start_shared(kind);
-    for (const auto* member : news.present)
+    for (const auto* member : changes.present)
       start_own(members_.at(member->lease), kind);
     if (holder_)
       start_own(*holder_, kind);

@@ -62,7 +62,7 @@ public:
   /// Applies a change of the members. `all` already includes it.
   /// @returns the jobs that it has dropped, which are those of members that are
   ///   gone and, after any change, all events that wait
-  std::vector<job_id> update(const roster& all, const roster_update& news);
+  std::vector<job_id> update(const roster& all, const roster_update& changes);
 
   /// Whether any member takes such jobs.
   bool has_takers(job_kind kind) const {

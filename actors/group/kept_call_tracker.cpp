@@ -24,14 +24,14 @@ constexpr int64_t kept_pause_ms_last = 32'000;
 /// How much of a failure's body the list of members shows.
 constexpr size_t kept_error_bytes_max = 200;
 
-std::string kept_error_of(const job_news& news) {
-  if (news.outcome.status == 0)
+std::string kept_error_of(const job_update& update) {
+  if (update.outcome.status == 0)
     return "no answer";
   auto text
-    = std::string_view{news.outcome.body}.substr(0, kept_error_bytes_max);
+    = std::string_view{update.outcome.body}.substr(0, kept_error_bytes_max);
   while (!is_utf8(text))
     text.remove_suffix(1);
-  auto made = "status " + std::to_string(news.outcome.status);
+  auto made = "status " + std::to_string(update.outcome.status);
   return text.empty() ? made : made.append(": ").append(text);
 }
 
@@ -49,11 +49,11 @@ void kept_call_tracker::send(job_order order, const group_member& to,
   order.kept = number;
   order.timeout_ms = std::max(order.timeout_ms, kept_call_timeout_ms);
   order.tell
-    = [this, who = to.ref(), number, tell = order.tell](job_news news) {
-        if (news.what >= job_news::kind::answered)
-          on_end(who, number, news);
+    = [this, who = to.ref(), number, tell = order.tell](job_update update) {
+        if (update.what >= job_update::kind::answered)
+          on_end(who, number, update);
         if (tell)
-          tell(std::move(news));
+          tell(std::move(update));
       };
   jobs_.add(std::move(order));
 }
@@ -79,24 +79,25 @@ void kept_call_tracker::offer(const group_member& x) {
 }
 
 void kept_call_tracker::on_end(const member_ref& x, uint64_t number,
-                               const job_news& news) {
+                               const job_update& update) {
   auto& owed = debts_.at(x.id);
   --owed.open;
-  auto is_applied = news.outcome.status / 100 == 2;
-  auto has_reached = !news.member.empty();
+  auto is_applied = update.outcome.status / 100 == 2;
+  auto has_reached = !update.member.empty();
   if (is_applied) {
     members_.set_kept(x, number);
   } else if (has_reached && number < members_.kept_by(x.id)) {
     // The member may have undone a part of the newer one.
     members_.set_kept({x.id}, 0);
   }
-  if (number != members_.stored().kept || news.what > job_news::kind::timeout) {
+  if (number != members_.stored().kept
+      || update.what > job_update::kind::timeout) {
     if (owed.due_ms == 0)
       offer_in(x.id, 0);
   } else if (!is_applied) {
-    members_.set_kept_error(x, kept_error_of(news));
+    members_.set_kept_error(x, kept_error_of(update));
     // A member that did not answer gets the call again at its next renewal.
-    if (news.outcome.status != 0)
+    if (update.outcome.status != 0)
       offer_in(x.id, backoff(kept_pause_ms_first, kept_pause_ms_last,
                              owed.failures++));
   }

@@ -38,7 +38,7 @@ private:
     int64_t due_ms = 0;    ///< When it is offered again; 0: at a renewal.
   };
 
-  void on_end(const member_ref& x, uint64_t number, const job_news& news);
+  void on_end(const member_ref& x, uint64_t number, const job_update& update);
   void offer_in(const std::string& id, int64_t ms);
 
   group_world& world_;

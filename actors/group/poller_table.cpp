@@ -18,15 +18,15 @@ int64_t poller_table::open_poll::end_ms() const {
   return (began_ms + asked.wait_ms + step - 1) / step * step;
 }
 
-void poller_table::members_changed(const roster_update& news) {
-  for (const auto& x : news.gone)
+void poller_table::members_changed(const roster_update& update) {
+  for (const auto& x : update.gone)
     if (auto gone = pollers_.extract(x.lease)) {
       ends_.erase(x.lease);
       set_busy(gone.mapped(), {});
       for (const auto& open : gone.mapped().polls)
         open.reply(members_.farewell(x.ref()));
     }
-  for (const auto* x : news.present)
+  for (const auto* x : update.present)
     if (x->polls && !pollers_.contains(x->lease)) {
       auto& made = pollers_[x->lease];
       made.member = x->ref();

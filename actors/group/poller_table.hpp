@@ -37,7 +37,7 @@ public:
     : world_(world), members_(members), scheduler_(scheduler),
       life_(std::move(life)), show_(std::move(show)) {}
 
-  void members_changed(const roster_update& news);
+  void members_changed(const roster_update& update);
 
   /// The poll is answered in `flush` at the earliest.
   void poll(const group_verb::poll& x, group_reply reply);

@@ -230,16 +230,16 @@ void presence::members(const group_verb::members& x, group_reply reply) {
     return reply(std::move(answer));
   }
   if (!x.has_after)
-    return reply(news_after({}));
+    return reply(updates_after({}));
   if (x.after != stored_.mark.revision || x.wait_ms == 0)
-    return reply(news_after(x.after));
+    return reply(updates_after(x.after));
   if (watchers_.size() >= limits::group_waiters_max)
     return reply(too_many_waiters());
   watchers_.push_back({x.after, world_.now_ms() + x.wait_ms, std::move(reply)});
   world_.wake_at(watchers_.back().until_ms);
 }
 
-group_answer presence::news_after(std::optional<uint64_t> revision) const {
+group_answer presence::updates_after(std::optional<uint64_t> revision) const {
   group_answer answer;
   answer.mark = stored_.mark;
 
@@ -338,7 +338,7 @@ void presence::tick() {
   std::erase_if(watchers_, [&](const watcher& x) {
     if (!world_.is_due(x.until_ms, now))
       return false;
-    x.reply(news_after(x.after));
+    x.reply(updates_after(x.after));
     return true;
   });
   write();

@@ -124,7 +124,7 @@ private:
   const roster_change* leave_of(std::string_view lease) const;
   void remove(std::string id, const std::string& reason);
   void answer_member(member_ref x, group_reply reply);
-  group_answer news_after(std::optional<uint64_t> revision) const;
+  group_answer updates_after(std::optional<uint64_t> revision) const;
   void when_stored(answer_to_group<void> then);
   void write();
   written take_touched();

@@ -105,7 +105,7 @@ void presence::take_over(written what) {
   on_stored(update);
   std::erase_if(watchers_, [&](const watcher& x) {
     if (x.after != stored_.mark.revision)
-      x.reply(news_after(x.after));
+      x.reply(updates_after(x.after));
     return x.after != stored_.mark.revision;
   });
   publish_will();

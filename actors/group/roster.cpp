@@ -143,11 +143,11 @@ result<bool> roster::join(group_member x, std::string_view previous_lease) {
   x.is_draining = old->is_draining;
   if (!x.has_connection())
     x.lease = old->lease;
-  auto is_news = settings_of(x) != settings_of(*old);
-  if (!is_news && x.lease == old->lease && is_same_will(x.will, old->will))
+  auto has_changed = settings_of(x) != settings_of(*old);
+  if (!has_changed && x.lease == old->lease && is_same_will(x.will, old->will))
     return false;
   put(x);
-  if (is_news)
+  if (has_changed)
     record(change_kind::update, std::move(x));
   return true;
 }

@@ -59,7 +59,7 @@ struct http_reply {
 };
 
 /// Asks for more of the stream or program that the lane has opened. HOST
-/// answers with an `http_reply` for a stream, and with `program_news` for a
+/// answers with an `http_reply` for a stream, and with `program_update` for a
 /// program.
 struct next_piece {
   int64_t timeout_ms = 30'000;
@@ -78,6 +78,6 @@ using host_request
   = std::variant<http_call, next_piece, await_change, read_file, run_program,
                  pull_inbox, end_program>;
 using host_answer = std::variant<http_reply, folder_listing, file_piece,
-                                 program_news, inbox_page>;
+                                 program_update, inbox_page>;
 
 } // namespace eventd::actors

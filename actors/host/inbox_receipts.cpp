@@ -36,7 +36,7 @@ std::vector<inbox_receipt> inbox_receipts::settled(bool is_blocked) const {
 
 std::vector<inbox_receipt> inbox_receipts::due() {
   std::lock_guard lock{mutex_};
-  has_news_ = false;
+  has_update_ = false;
   return settled(false);
 }
 
@@ -67,7 +67,7 @@ void inbox_receipts::settle(uint64_t ticket, bool has_arrived) {
   for (auto* all : {&open_, &written_off_})
     if (auto found = all->find(ticket); found != all->end())
       found->second.has_arrived = has_arrived;
-  if (wake_ && !std::exchange(has_news_, true))
+  if (wake_ && !std::exchange(has_update_, true))
     wake_();
 }
 

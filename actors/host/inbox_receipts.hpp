@@ -66,7 +66,7 @@ private:
   const bool is_cumulative_;
   mutable std::mutex mutex_;
   std::function<void()> wake_;
-  bool has_news_ = false;
+  bool has_update_ = false;
   std::map<uint64_t, entry> open_;
   std::map<uint64_t, entry> written_off_;
   uint64_t recalled_end_ = 0;

@@ -100,9 +100,9 @@ struct pull_login {
 };
 
 /// Starts a program or a container, without a shell. HOST answers with
-/// `program_news` as soon as it runs, and `next_piece` waits for more, or gets
-/// empty news after its timeout. It ends with its lane. If the lane had another
-/// one, the new one starts once that has ended.
+/// `program_update` as soon as it runs, and `next_piece` waits for more, or
+/// gets empty news after its timeout. It ends with its lane. If the lane had
+/// another one, the new one starts once that has ended.
 ///
 /// If it cannot be started, the `reason` of the failure is Kubernetes':
 /// ErrImagePull, CreateContainerError, RunContainerError or Unschedulable.
@@ -153,7 +153,7 @@ struct run_program {
   std::vector<pull_login> pull_logins = {};
   std::string notes = {}; ///< The first lines of a container's log.
 
-  /// Whether it is ready only once `program_news::probe_problem` says so.
+  /// Whether it is ready only once `program_update::probe_problem` says so.
   bool awaits_probes() const { return probes.startup || probes.readiness; }
 
   friend bool operator==(const run_program&, const run_program&) = default;
@@ -170,7 +170,7 @@ struct end_program {
 /// it, so HOST can find all that the program has started.
 inline constexpr std::string_view mark_variable = "K_SOURCE_RUN";
 
-struct program_news {
+struct program_update {
   /// What the program has written since the last news. It is UTF-8, and has no
   /// control characters except tabs and line ends.
   std::string output;

@@ -337,7 +337,7 @@ std::string to_wire(call_name call, call_part part, caf::message& x,
                     uint32_t version) {
   // These nodes can only be asked for all of their own reports.
   if (version < feature::effects && part == call_part::request
-      && (call.wants_news || payload_if<report_query>(x)))
+      && (call.wants_updates || payload_if<report_query>(x)))
     x = call.verb == atom::sources::value ? caf::make_message(call.verb, false)
                                           : caf::make_message(call.verb);
   if (const auto* verb = wire_verb_of(call); verb && part == call_part::request)
@@ -367,7 +367,7 @@ result<void> from_wire(call_name call, call_part part, caf::message& x,
     if (auto done = codec.read(x); !done)
       return done;
   // All reports come without a number. With 0, the caller asks for all again.
-  if (call.wants_news && part == call_part::answer && x.size() == 1)
+  if (call.wants_updates && part == call_part::answer && x.size() == 1)
     x = caf::message::concat(caf::make_message(uint64_t{0}), x);
   storage::byte_reader in{tail};
   auto is_good = true;

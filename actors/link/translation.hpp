@@ -30,7 +30,7 @@ namespace eventd::actors {
 struct call_name {
   call_target target = call_target::channel;
   caf::atom_value verb = {};
-  bool wants_news = false; ///< It asks for the reports after a number.
+  bool wants_updates = false; ///< It asks for the reports after a number.
 };
 
 enum class call_part : uint8_t { request, answer };

@@ -16,7 +16,7 @@ namespace {
 
 /// A message that merely waits for its turn or its ack is news after this long.
 /// A loss is news for as long.
-constexpr int64_t queue_news_ms = 60'000;
+constexpr int64_t queue_update_ms = 60'000;
 
 std::string_view queue_in_a_word(const queue_report& x, int64_t now_ms) {
   static const std::map<std::string_view, std::string_view> stuck{
@@ -31,9 +31,9 @@ std::string_view queue_in_a_word(const queue_report& x, int64_t now_ms) {
     return found->second;
   if (x.paused > 0)
     return stuck.at("KeepsReturning");
-  if (x.lost_ms > 0 && now_ms - x.lost_ms < queue_news_ms)
+  if (x.lost_ms > 0 && now_ms - x.lost_ms < queue_update_ms)
     return "Dropping messages";
-  if (x.since_ms > 0 && now_ms - x.since_ms >= queue_news_ms)
+  if (x.since_ms > 0 && now_ms - x.since_ms >= queue_update_ms)
     return x.reason == "Unacknowledged" ? "Waiting for an ack" : "Behind";
   return "OK";
 }

@@ -83,10 +83,10 @@ void policy_runner::changed(const stored_object& x, const table_row&) {
     return;
   auto document = document_in(core.table.find_live(x.key));
   auto spec = document ? object_at(*document, "spec") : json::object{};
-  auto is_news = std::exchange(specs_[x.key], spec) != spec;
+  auto has_changed = std::exchange(specs_[x.key], spec) != spec;
   if (!document)
     specs_.erase(x.key);
-  if (!is_news)
+  if (!has_changed)
     return;
   sweep change{std::string{x.namespace_name()}, std::string{x.name()}, {}};
   auto& ranked = queues_.policies[change.space];

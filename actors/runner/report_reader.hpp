@@ -26,7 +26,7 @@ template <class T, class Atom>
 class report_reader {
 public:
   /// `is_complete` means that the node has no other reports.
-  using news_handler = std::function<void(
+  using update_handler = std::function<void(
     uint64_t node, const std::vector<T>& reports, bool is_complete)>;
 
   explicit report_reader(const controller_core& core) : core_(core) {}
@@ -67,7 +67,7 @@ public:
   // The others are for the leader of shard 0.
 
   /// Asks each node only for what is new, so that idle actors cost nothing.
-  void poll(const news_handler& take) {
+  void poll(const update_handler& take) {
     for (auto node : nodes())
       poll_node(node, take);
   }
@@ -79,7 +79,7 @@ public:
   }
 
   /// Passes an empty, complete list for each node that has stopped answering.
-  void drop_silent(const news_handler& take) {
+  void drop_silent(const update_handler& take) {
     for (auto& [node, x] : feeds_)
       if (node != core_.wiring.map->self()
           && core_.leader->ticks - x.heard_tick > silent_ticks_max) {
@@ -120,7 +120,7 @@ private:
     return of_sources ? core_.reachable() : core_.leaders();
   }
 
-  void poll_node(uint64_t node, const news_handler& take) {
+  void poll_node(uint64_t node, const update_handler& take) {
     auto [place, is_first] = feeds_.try_emplace(node);
     auto& x = place->second;
     if (is_first)
@@ -129,12 +129,13 @@ private:
       return;
     auto after = std::exchange(x.wants_all, false) ? 0 : x.after;
     auto heard = core_.in_term<uint64_t, const std::vector<T>&>(
-      [this, &x, node, after, take](uint64_t last, const std::vector<T>& news) {
+      [this, &x, node, after, take](uint64_t last,
+                                    const std::vector<T>& update) {
         x.is_asking = false;
         x.heard_tick = core_.leader->ticks;
         // Each report is read twice, which shows that nothing has followed it.
         x.after = std::exchange(x.next, last);
-        take(node, news, after == 0);
+        take(node, update, after == 0);
       });
     auto fail
       = core_.in_term<const caf::error&>([&x, after](const caf::error&) {

@@ -103,7 +103,7 @@ private:
   // source_runner_status.cpp
   uint64_t node_of(const json::object& document) const;
   bool may_run_on(const json::object& document, uint64_t node) const;
-  void hear(uint64_t node, const std::vector<source_report>& news,
+  void hear(uint64_t node, const std::vector<source_report>& update,
             bool is_complete);
   void hear(uint64_t node, source_report now);
 

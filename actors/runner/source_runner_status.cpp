@@ -128,23 +128,25 @@ std::optional<json::object> source_runner::status(const status_frame& in,
 }
 
 void source_runner::poll(bool wants_all) {
-  auto take_news = [this](uint64_t node, const std::vector<source_report>& news,
-                          bool is_complete) { hear(node, news, is_complete); };
+  auto take_update
+    = [this](uint64_t node, const std::vector<source_report>& update,
+             bool is_complete) { hear(node, update, is_complete); };
   auto has_objects = [this](const resource_kind* kind) {
     return runs(kind) && !core.table.rows(kind->key_prefix()).empty();
   };
   if (wants_all)
     reader.want_all();
   if (std::ranges::any_of(kinds(), has_objects))
-    reader.poll(take_news);
+    reader.poll(take_update);
   // The sources of a silent node count as not running.
-  reader.drop_silent(take_news);
+  reader.drop_silent(take_update);
 }
 
-void source_runner::hear(uint64_t node, const std::vector<source_report>& news,
+void source_runner::hear(uint64_t node,
+                         const std::vector<source_report>& update,
                          bool is_complete) {
   std::set<std::string> listed;
-  for (const auto& now : news) {
+  for (const auto& now : update) {
     listed.insert(now.uid);
     hear(node, now);
   }

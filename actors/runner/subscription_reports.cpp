@@ -7,8 +7,8 @@
 
 namespace eventd::actors {
 
-void subscription_reports::news::add(const std::string& what, bool is_bad_too,
-                                     const char* why) {
+void subscription_reports::update::add(const std::string& what, bool is_bad_too,
+                                       const char* why) {
   text += (text.empty() ? "" : "; ") + what;
   if (reason.empty() || (is_bad_too && !is_bad))
     reason = why;
@@ -17,7 +17,7 @@ void subscription_reports::news::add(const std::string& what, bool is_bad_too,
 
 /// Each reason is told once, until the events are on time again.
 void subscription_reports::tell_of_backlog(const subscription_status& now,
-                                           entry& x, news& made) {
+                                           entry& x, update& made) {
   const auto& oldest = now.oldest;
   if (!std::exchange(x.filter_fails, oldest.filter_fails) && x.filter_fails)
     made.add("its filter fails, and passes events over: " + now.filter_error,
@@ -35,12 +35,12 @@ void subscription_reports::tell_of_backlog(const subscription_status& now,
              "EventsWait");
 }
 
-subscription_reports::news
+subscription_reports::update
 subscription_reports::take(const subscription_status& now) {
   auto found = seen_.find(now.uid);
   auto is_first = found == seen_.end();
   auto& x = is_first ? seen_[now.uid] : found->second;
-  news made;
+  update made;
   if (const auto& own = now.oldest; own.lost > x.lost)
     made.add(own.loss + (own.counts_unwanted ? " up to " : " ")
                + std::to_string(own.lost - x.lost)

@@ -19,7 +19,7 @@ namespace eventd::actors {
 class subscription_reports {
 public:
   /// What to tell an operator about a report. The text may be empty.
-  struct news {
+  struct update {
     std::string text;
     std::string reason; ///< The worst part of it, in one word.
     bool is_bad = false;
@@ -29,7 +29,7 @@ public:
   };
 
   /// The first report after a start is news only if it is bad.
-  news take(const subscription_status& now);
+  update take(const subscription_status& now);
 
   /// Returns the fields of the last report that conditions need, if any.
   std::optional<subscription_status> last(const std::string& uid) const;
@@ -55,7 +55,7 @@ private:
   };
 
   static void tell_of_backlog(const subscription_status& now, entry& x,
-                              news& made);
+                              update& made);
 
   std::map<std::string, entry> seen_; ///< By uid.
 };

@@ -539,8 +539,8 @@ subscription_runner::status(const status_frame& in,
 void subscription_runner::poll(bool wants_all) {
   if (wants_all)
     reader.want_all();
-  reader.poll([this](uint64_t, const auto& news, bool) {
-    for (const auto& report : news)
+  reader.poll([this](uint64_t, const auto& update, bool) {
+    for (const auto& report : update)
       take(report);
     core.leader->pump();
   });
@@ -556,24 +556,24 @@ void subscription_runner::take(const subscription_status& report) {
     // A uid has 36 characters, which appear nowhere else in a document.
     if (!row || row->object->document().find(uid) == std::string::npos)
       continue;
-    auto news = reports_.take(report);
-    if (auto i = partition_in(report.name); i && !news.text.empty())
-      news.text = "partition " + std::to_string(*i) + ": " + news.text;
-    if (!news.text.empty())
+    auto update = reports_.take(report);
+    if (auto i = partition_in(report.name); i && !update.text.empty())
+      update.text = "partition " + std::to_string(*i) + ": " + update.text;
+    if (!update.text.empty())
       core.note("subscription " + report.namespace_name + "/" + name + ": "
                   + (report.oldest.may_quote_events
-                       ? news.reason + ", see eventctl describe"
-                       : news.text),
-                news.is_bad);
+                       ? update.reason + ", see eventctl describe"
+                       : update.text),
+                update.is_bad);
     // A pause that a user has asked for needs no Event.
-    if (news.is_bad || news.reason == "DeliveryResumed")
-      leader.record(key, news.is_bad, news.reason, news.text);
+    if (update.is_bad || update.reason == "DeliveryResumed")
+      leader.record(key, update.is_bad, update.reason, update.text);
     if (report.ready && leader.starting.contains(key)) {
       const auto* log = log_of(*row->object);
       if (!log || last_report(uid, *log).value_or(report).ready)
         leader.starting.erase(key);
     }
-    if (news.changes_conditions)
+    if (update.changes_conditions)
       leader.mark(key);
   }
 }

@@ -95,8 +95,8 @@ source_marks marks_of(std::string_view text) {
   return made;
 }
 
-void update(source_marks& marks, const source_marks& news) {
-  for (const auto& [name, value] : news) {
+void update(source_marks& marks, const source_marks& changes) {
+  for (const auto& [name, value] : changes) {
     if (value.empty())
       marks.erase(name);
     else

@@ -36,6 +36,6 @@ std::string to_text(const source_marks& marks);
 source_marks marks_of(std::string_view text);
 
 /// Applies the new marks. An empty value removes the mark.
-void update(source_marks& marks, const source_marks& news);
+void update(source_marks& marks, const source_marks& changes);
 
 } // namespace eventd::actors

@@ -65,8 +65,8 @@ source_marks& source_position::marks_with(std::string_view name) {
   return name.starts_with('\0') ? aside_ : marks_;
 }
 
-void source_position::apply(const source_marks& news) {
-  for (const auto& [name, value] : news) {
+void source_position::apply(const source_marks& update) {
+  for (const auto& [name, value] : update) {
     if (value.empty())
       marks_with(name).erase(name);
     else
@@ -122,9 +122,9 @@ void source_position::move_to(sink_place sink, uint64_t generation) {
   generation_ = generation;
 }
 
-std::string source_position::changes_with(const source_marks& news,
+std::string source_position::changes_with(const source_marks& update,
                                           uint64_t batch) {
-  return changes(news, step_ + 1, batch);
+  return changes(update, step_ + 1, batch);
 }
 
 std::string source_position::changes(source_marks all, uint64_t step,
@@ -144,10 +144,10 @@ std::string source_position::changes(source_marks all, uint64_t step,
   return out;
 }
 
-void source_position::advance(const source_marks& news) {
+void source_position::advance(const source_marks& update) {
   ++step_;
-  apply(news);
-  for (const auto& entry : news)
+  apply(update);
+  for (const auto& entry : update)
     changed_.insert_or_assign(entry.first, step_);
 }
 

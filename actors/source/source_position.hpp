@@ -60,14 +60,14 @@ public:
   /// From now on, this generation of the source sends to this sink.
   void move_to(sink_place sink, uint64_t generation);
 
-  /// Returns the changes to store with events whose marks are `news`.
+  /// Returns the changes to store with events whose marks are `update`.
   /// @param batch a hash that tells these events from others with the same
   ///   marks
-  std::string changes_with(const source_marks& news, uint64_t batch = 0);
+  std::string changes_with(const source_marks& update, uint64_t batch = 0);
   /// Returns the `batch` of the newest changes that `catch_up` has applied.
   uint64_t last_batch() const { return last_batch_; }
   /// Applies the new marks as the next step.
-  void advance(const source_marks& news);
+  void advance(const source_marks& update);
   void reach(log_offset at) { sink_.at = at; }
 
   // A URL gets a batch one event at a time, but only the whole batch has marks.
@@ -97,7 +97,7 @@ public:
 
 private:
   source_marks& marks_with(std::string_view name);
-  void apply(const source_marks& news);
+  void apply(const source_marks& update);
   std::string whole() const;
   std::string changes(source_marks all, uint64_t step, uint64_t batch);
 

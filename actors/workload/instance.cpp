@@ -75,16 +75,16 @@ void instance::set_ready(bool is_ready, moment now) {
   }
 }
 
-void instance::take(const program_news& news, moment now) {
-  if (!news.address.empty())
-    address = news.address;
-  if (news.probe_problem || process == process_stage::starting)
-    probe_problem = news.probe_problem;
-  if (!news.pin.id.empty())
-    pod.pin = news.pin;
+void instance::take(const program_update& update, moment now) {
+  if (!update.address.empty())
+    address = update.address;
+  if (update.probe_problem || process == process_stage::starting)
+    probe_problem = update.probe_problem;
+  if (!update.pin.id.empty())
+    pod.pin = update.pin;
   if (process != process_stage::starting)
     return;
-  pod.warning = news.warning;
+  pod.warning = update.warning;
   has_been_ready = false;
   process = process_stage::running;
   closed_ms.reset();
@@ -98,19 +98,19 @@ void instance::take(const program_news& news, moment now) {
   }
 }
 
-void instance::note_exit(const program_news& news, moment now) {
-  const auto* reason = news.is_out_of_memory ? "OOMKilled"
-                       : news.exit_code == 0 ? "Completed"
-                                             : "Error";
-  pod.last_exit = {news.exit_code, reason, pod.started_ms, now.wall_ms};
+void instance::note_exit(const program_update& update, moment now) {
+  const auto* reason = update.is_out_of_memory ? "OOMKilled"
+                       : update.exit_code == 0 ? "Completed"
+                                               : "Error";
+  pod.last_exit = {update.exit_code, reason, pod.started_ms, now.wall_ms};
   process = process_stage::none;
   address.clear();
   set_ready(false, now);
 }
 
-void instance::crash(const program_news& news, const std::string& last_line,
+void instance::crash(const program_update& update, const std::string& last_line,
                      moment now) {
-  note_exit(news, now);
+  note_exit(update, now);
   failures = now.ms > begun_ms + healthy_process_ms ? 1 : failures + 1;
   // One crash of a server that has worked may be the fault of one request.
   if (failures > 1
@@ -123,9 +123,9 @@ void instance::crash(const program_news& news, const std::string& last_line,
   pod.phase = pod_phase::waiting;
   pod.started_ms = 0;
   pod.reason = "CrashLoopBackOff";
-  pod.message = "the program has ended: " + news.end.value_or("")
+  pod.message = "the program has ended: " + update.end.value_or("")
                 + (last_line.empty() ? "" : "; " + last_line);
-  if (from->launch->is_transform && news.exit_code == bad_expression_code) {
+  if (from->launch->is_transform && update.exit_code == bad_expression_code) {
     pod.reason = "InvalidExpression";
     pod.message = last_line;
   }

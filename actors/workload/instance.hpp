@@ -88,18 +88,18 @@ struct instance {
   bool is_broken() const;
 
   /// Takes what HOST has said, but for the end of the process.
-  void take(const program_news& news, moment now);
+  void take(const program_update& update, moment now);
 
   /// Its process has ended by itself, and starts again after a pause.
   /// @param last_line of its output
-  void crash(const program_news& news, const std::string& last_line,
+  void crash(const program_update& update, const std::string& last_line,
              moment now);
 
   /// Its process could not be started, which is tried again after a pause.
   void fail(const failure& why, moment now);
 
   /// Notes the end of its process.
-  void note_exit(const program_news& news, moment now);
+  void note_exit(const program_update& update, moment now);
 
   /// Brings `is_ready` and the reason up to date.
   /// @returns when to call it again at the latest, if ever

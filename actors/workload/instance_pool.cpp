@@ -119,45 +119,45 @@ void instance_pool::finish_unsent(uint64_t id, moment now) {
 }
 
 void instance_pool::take(const std::string& pod,
-                         const result<program_news>& news,
+                         const result<program_update>& update,
                          const std::string& last_line, moment now) {
   // Use the room of an ended process before another workload does.
-  if (news && news->end)
+  if (update && update->end)
     for (auto& other : instances_)
       if (other.pod.lacks_room())
         other.due_ms = now.ms;
   auto* x = find(pod);
   if (!x)
     return;
-  if (x->process == process_stage::ending && (!news || news->end)) {
+  if (x->process == process_stage::ending && (!update || update->end)) {
     x->process = process_stage::none;
-    if (news && x->is_finished() && x->pod.last_exit)
-      x->pod.last_exit->code = news->exit_code;
+    if (update && x->is_finished() && x->pod.last_exit)
+      x->pod.last_exit->code = update->exit_code;
     return;
   }
-  if (!news) {
-    answer_job(*x, news.error());
-    return x->fail(news.error(), now);
+  if (!update) {
+    answer_job(*x, update.error());
+    return x->fail(update.error(), now);
   }
   if (x->is_dry_run) {
-    if (!news->end)
+    if (!update->end)
       return;
     serving_ = x->from;
     x->process = process_stage::none;
     return drain(*x, 0, now);
   }
-  x->take(*news, now);
+  x->take(*update, now);
   if (pin_.id.empty() && x->from->revision == order_.wanted->revision)
-    pin_ = news->pin;
-  if (!news->end)
+    pin_ = update->pin;
+  if (!update->end)
     return;
   if (order_.shape != workload_shape::job)
-    return x->crash(*news, last_line, now);
-  x->note_exit(*news, now);
+    return x->crash(*update, last_line, now);
+  x->note_exit(*update, now);
   finish_job(*x,
-             news->exit_code == 0
+             update->exit_code == 0
                ? ""
-               : "the job has ended: " + *news->end
+               : "the job has ended: " + *update->end
                    + (last_line.empty() ? "" : "; " + last_line),
              now);
 }

@@ -130,7 +130,7 @@ public:
   void finish_unsent(uint64_t id, moment now);
 
   /// Takes what HOST has answered about the process of a Pod.
-  void take(const std::string& pod, const result<program_news>& news,
+  void take(const std::string& pod, const result<program_update>& update,
             const std::string& last_line, moment now);
 
   /// Adds what is due to `steps`.

@@ -68,12 +68,12 @@ workload_actor::behavior_type workload_impl::make_behavior() {
             *core_.order().pools.at(0).wanted))
         source_ = {};
       core_.configure(std::move(order));
-      has_news_ = true;
+      has_update_ = true;
       pump();
     },
     [this](atom::evict, const std::string& pod) {
       core_.remove(pod, now());
-      has_news_ = true;
+      has_update_ = true;
       pump();
     },
     [this](atom::rest) {
@@ -155,23 +155,24 @@ void workload_impl::start(workload_steps::start& x) {
 void workload_impl::ask_host(const std::string& pod, host_request what) {
   auto& lane = lanes_.at(pod);
   ++lane.asks;
-  auto heard = [this, pod, name = lane.name](const result<program_news>& news) {
-    auto found = lanes_.find(pod);
-    if (found != lanes_.end() && found->second.name == name)
-      hear(pod, news);
-  };
+  auto heard
+    = [this, pod, name = lane.name](const result<program_update>& update) {
+        auto found = lanes_.find(pod);
+        if (found != lanes_.end() && found->second.name == name)
+          hear(pod, update);
+      };
   request(wiring_.host, caf::infinite, atom::call_v, lane.name, std::move(what))
-    .then(
-      [heard](host_answer& x) { heard(std::move(std::get<program_news>(x))); },
-      [heard](const caf::error& why) { heard(from_caf(why)); });
+    .then([heard](
+            host_answer& x) { heard(std::move(std::get<program_update>(x))); },
+          [heard](const caf::error& why) { heard(from_caf(why)); });
 }
 
 void workload_impl::hear(const std::string& pod,
-                         const result<program_news>& news) {
+                         const result<program_update>& update) {
   auto at = now();
   auto& lane = lanes_.at(pod);
   --lane.asks;
-  if (news) {
+  if (update) {
     if (!std::exchange(lane.has_spoken, true)) {
       lane.previous = std::exchange(lane.log, pod_log{});
       if (const auto* x = core_.find(pod); x && !x->is_dry_run) {
@@ -179,28 +180,28 @@ void workload_impl::hear(const std::string& pod,
         source_.note_start();
       }
     }
-    lane.log->add(news->output, at.wall_ms);
-    lane.tail += news->output;
+    lane.log->add(update->output, at.wall_ms);
+    lane.tail += update->output;
     keep_last_lines(lane.tail, tail_bytes_max);
   }
-  if (news && wiring_.source && !news->output.empty()) {
-    source_.add_output(news->output);
+  if (update && wiring_.source && !update->output.empty()) {
+    source_.add_output(update->output);
     has_output_ = true;
   }
-  auto is_over = !news || news->end;
-  core_.take(pod, news, is_over ? last_line_of(lane.tail) : "", at);
+  auto is_over = !update || update->end;
+  core_.take(pod, update, is_over ? last_line_of(lane.tail) : "", at);
   if (is_over)
     close(lane);
   else if (lane.asks == 0)
     ask_host(pod, next_piece{quiet_process_ms});
-  auto is_stop = !news && news.error() == ec::shutting_down;
+  auto is_stop = !update && update.error() == ec::shutting_down;
   if (const auto* found = core_.find(pod);
       found && is_over && !is_stop && found->is_active()) {
     const auto& x = *found;
     if (wiring_.source && found == source_instance())
-      source_.note_failure(x, news ? std::nullopt : std::optional{news.error()},
-                           at.wall_ms);
-    has_news_ = true;
+      source_.note_failure(
+        x, update ? std::nullopt : std::optional{update.error()}, at.wall_ms);
+    has_update_ = true;
     if (std::exchange(lane.noted, x.pod.message) != x.pod.message
         && wiring_.note)
       wiring_.note(core_.order().title + ": " + x.pod.message);
@@ -241,10 +242,10 @@ void workload_impl::report(moment at) {
   if (has_output_ && at.ms < report_due_ms_)
     wake_at(report_due_ms_);
   else if (has_output_)
-    has_news_ = true;
-  if (!has_news_ && std::ranges::equal(all, reported_, {}, &instance::pod))
+    has_update_ = true;
+  if (!has_update_ && std::ranges::equal(all, reported_, {}, &instance::pod))
     return;
-  has_news_ = has_output_ = false;
+  has_update_ = has_output_ = false;
   report_due_ms_ = at.ms + output_report_ms;
   reported_.clear();
   workload_report made{wiring_.uid, {}, {}, std::exchange(started_, 0)};

@@ -119,10 +119,10 @@ void workload_core::note_answer(uint64_t id) {
 }
 
 void workload_core::take(const std::string& pod,
-                         const result<program_news>& news,
+                         const result<program_update>& update,
                          const std::string& last_line, moment now) {
   for (auto& [number, x] : pools_)
-    x.take(pod, news, last_line, now);
+    x.take(pod, update, last_line, now);
 }
 
 /// Takes the waiting requests from the pools that have lost their share.

@@ -50,7 +50,7 @@ public:
   void finish_unsent(uint64_t id, moment now);
   void note_answer(uint64_t id);
 
-  void take(const std::string& pod, const result<program_news>& news,
+  void take(const std::string& pod, const result<program_update>& update,
             const std::string& last_line, moment now);
 
   workload_steps next(moment now);

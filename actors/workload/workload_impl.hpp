@@ -67,7 +67,7 @@ private:
 
   void start(workload_steps::start& x);
   void ask_host(const std::string& pod, host_request what);
-  void hear(const std::string& pod, const result<program_news>& news);
+  void hear(const std::string& pod, const result<program_update>& update);
   void close(pod_lane& lane);
   void forget_lanes();
   const instance* source_instance() const;
@@ -101,7 +101,7 @@ private:
   std::vector<caf::response_promise> resters_;  ///< They wait for `requests_`.
   source_view source_;
   std::vector<pod_state> reported_;
-  bool has_news_ = true;      ///< The next report must be sent.
+  bool has_update_ = true;    ///< The next report must be sent.
   bool has_output_ = false;   ///< The same, but it can wait.
   int64_t report_due_ms_ = 0; ///< For `has_output_`.
   std::set<int64_t> timers_;  ///< When `pump` is going to be called.

@@ -63,7 +63,7 @@ void issuer_keys::ask(issuer& x) {
   spawn(context_, refresh(x));
 }
 
-task<bool> issuer_keys::await_news() {
+task<bool> issuer_keys::await_update() {
   auto before = node_.now().trusted;
   auto now_us = node_.options.mono_us();
   auto until_us = urged_until_us_.load();

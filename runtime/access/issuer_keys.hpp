@@ -32,7 +32,7 @@ public:
   /// has just done so, and waits until the keys change.
   /// Threads: any.
   /// @returns false if they have not changed
-  task<bool> await_news();
+  task<bool> await_update();
 
 private:
   struct issuer {

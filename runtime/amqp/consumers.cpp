@@ -399,7 +399,7 @@ task<> consumers::flush() {
   for (const auto& x : receivers_)
     x->flush();
   co_await client_.wait_until(
-    [this] { return std::ranges::none_of(receivers_, &receiver::has_news); });
+    [this] { return std::ranges::none_of(receivers_, &receiver::has_update); });
 }
 
 outcome<> consumers::pass_second() {

@@ -232,8 +232,8 @@ void outlets::set_blocked(outlet& x, const failure* why) {
   if (std::exchange(x.is_blocked, why != nullptr) == (why != nullptr))
     return;
   client_.progress.notify();
-  auto is_news = why ? blocked_++ == 0 : --blocked_ == 0;
-  if (!is_news || !client_.hears_blocked || !client_.is_live())
+  auto has_changed = why ? blocked_++ == 0 : --blocked_ == 0;
+  if (!has_changed || !client_.hears_blocked || !client_.is_live())
     return;
   if (why)
     client_.send(0, method_id::connection_blocked, why->detail);

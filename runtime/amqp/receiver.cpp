@@ -54,7 +54,7 @@ void receiver::settle(uint64_t offset, verdict how) {
   poke();
 }
 
-bool receiver::has_news() const {
+bool receiver::has_update() const {
   return !has_ended_
          && !(next_.acked.empty() && next_.rejected.empty()
               && next_.requeued.empty() && next_.unseen.empty());
@@ -93,7 +93,7 @@ void receiver::flush() {
   if (!sent_.empty()) {
     const auto& last = sent_.back().sync;
     if (last.wish == receiver_wish::leave
-        || (!has_news() && last.wish == x.wish && last.limit == x.limit
+        || (!has_update() && last.wish == x.wish && last.limit == x.limit
             && last.is_urgent == x.is_urgent))
       return;
   }

@@ -56,7 +56,7 @@ public:
   bool awaits_receipt() const { return awaits_receipt_ && !has_ended_; }
 
   /// Whether a request to the QUEUE would overtake what `settle` was told.
-  bool has_news() const;
+  bool has_update() const;
 
   /// Gives all open deliveries back. It calls its owner no more.
   void leave();

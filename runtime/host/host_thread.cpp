@@ -304,8 +304,8 @@ task<result<host_answer>> host_loop::carry_out(std::string name, lane_ptr lane,
     co_return co_await read_next(name, *lane, next->timeout_ms);
   if (auto* program = std::get_if<actors::run_program>(&what)) {
     lane->http.stream = nullptr;
-    auto news = co_await programs_->run(name, std::move(*program));
-    co_return to_answer(std::move(news));
+    auto update = co_await programs_->run(name, std::move(*program));
+    co_return to_answer(std::move(update));
   }
   if (auto* ending = std::get_if<actors::end_program>(&what)) {
     programs_->terminate(name, ending->grace_ms);
@@ -329,8 +329,8 @@ task<result<host_answer>> host_loop::read_next(const std::string& name,
   if (!programs_->has_program(name))
     co_return failure{ec::invalid_request,
                       "the source has no open stream or program"};
-  auto news = co_await programs_->more(name, timeout_ms);
-  co_return to_answer(std::move(news));
+  auto update = co_await programs_->more(name, timeout_ms);
+  co_return to_answer(std::move(update));
 }
 
 void host_loop::finish(const std::string& name, host_lane& lane,

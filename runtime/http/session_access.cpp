@@ -171,8 +171,8 @@ task<> http_session::handle_unidentified(failure why) {
     keep_alive_ = false;
   auto* updater = shared().updater;
   if (why.reason == access::unknown_key) {
-    auto has_news = co_await updater->issuers().await_news();
-    auto known = has_news ? identify() : why;
+    auto has_update = co_await updater->issuers().await_update();
+    auto known = has_update ? identify() : why;
     if (known)
       co_return co_await handle_caller();
     why = known.error();

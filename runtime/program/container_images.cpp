@@ -126,9 +126,9 @@ task<result<image_pin>> container_runtime::provide_image(instance& x) {
         co_return found;
       co_return co_await pull_image(x, digest);
     }
-    x.news.output += "eventd: this node lacks the build " + what.pin.id
-                     + ", and no registry has it, so it runs its own " + image
-                     + '\n';
+    x.update.output += "eventd: this node lacks the build " + what.pin.id
+                       + ", and no registry has it, so it runs its own " + image
+                       + '\n';
   }
   if (may_pull && what.pull_policy == "Always")
     co_return co_await pull_image(x, image);
@@ -147,9 +147,9 @@ task<result<image_pin>> container_runtime::provide_image(instance& x) {
   auto pulled = co_await pull_image(x, image);
   if (pulled || !found)
     co_return pulled;
-  x.news.output += "eventd: cannot pull " + image
-                   + ", so this node runs the one that it has: "
-                   + pulled.error().detail + '\n';
+  x.update.output += "eventd: cannot pull " + image
+                     + ", so this node runs the one that it has: "
+                     + pulled.error().detail + '\n';
   co_return found;
 }
 

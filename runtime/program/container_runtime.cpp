@@ -233,8 +233,8 @@ task<result<void>> container_runtime::start(instance& x) {
     co_return with_pod_reason(pin.error(), "ErrImagePull");
   if (x.what.is_dry_run)
     co_return done;
-  x.news.pin = *pin;
-  x.news.output += x.what.notes;
+  x.update.pin = *pin;
+  x.update.output += x.what.notes;
   if (!facts_.limits_memory)
     warn(x, "the container runtime cannot enforce the limit of memory: it "
             "needs root, or cgroups v2 with the controller memory");
@@ -257,8 +257,8 @@ task<result<void>> container_runtime::start(instance& x) {
 
 void container_runtime::warn(instance& x, const std::string& text) {
   constexpr size_t remembered_max = 16;
-  x.news.warning += (x.news.warning.empty() ? "" : "; ") + text;
-  x.news.output += "eventd: warning: " + text + '\n';
+  x.update.warning += (x.update.warning.empty() ? "" : "; ") + text;
+  x.update.output += "eventd: warning: " + text + '\n';
   if (std::ranges::count(last_warnings_, text) > 0)
     return;
   spdlog::warn("{}: {}", x.what.host_name, text);
@@ -271,7 +271,7 @@ task<result<void>> container_runtime::create_connected(instance& x) {
   container_setting setting{facts_,        node_,
                             x.name,        x.directory,
                             x.host_port,   x.what.memory_bytes_max,
-                            x.probe_ports, x.news.pin.id};
+                            x.probe_ports, x.update.pin.id};
   result<void> done;
   if (!facts_.is_podman)
     done = co_await connect(x, setting);

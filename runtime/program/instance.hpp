@@ -68,7 +68,7 @@ struct instance {
   std::optional<wakeup::clock::time_point> kill_at;
   std::string kill_reason;        ///< Why eventd has killed it.
   std::optional<failure> refusal; ///< Why it has not started.
-  actors::program_news news;      ///< Not reported yet; `child` has more.
+  actors::program_update update;  ///< Not reported yet; `child` has more.
   uint64_t requests = 0;          ///< Only the lane's latest one gets news.
 };
 

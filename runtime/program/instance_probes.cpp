@@ -252,7 +252,7 @@ private:
   void report(const std::string& verdict) {
     if (std::exchange(verdict_, verdict) == verdict)
       return;
-    x_->news.probe_problem = verdict;
+    x_->update.probe_problem = verdict;
     x_->changed->notify();
   }
 
@@ -286,7 +286,7 @@ task<> await_listening(std::shared_ptr<instance> x, slow_work& work) {
     auto problem = co_await probing::try_port(*x, connect, work);
     if (problem.empty() && !is_over()) {
       x->has_listened = true;
-      x->news.address = probing::loopback_address(x->host_port);
+      x->update.address = probing::loopback_address(x->host_port);
       x->changed->notify();
       co_return;
     }
@@ -312,7 +312,7 @@ task<> run_probes(std::shared_ptr<instance> x, slow_work& work,
   if (all.readiness) {
     co_await run(purpose::readiness, *all.readiness);
   } else if (all.startup && !probing::is_over(*x)) {
-    x->news.probe_problem = "";
+    x->update.probe_problem = "";
     x->changed->notify();
   }
 }

@@ -104,7 +104,7 @@ result<started_program> launch_program(instance& x,
   fill_in_port(words, x);
   what.folder = *folder;
   for (const auto& each : what.empty_dirs)
-    x.news.output
+    x.update.output
       += "eventd: a program gets no emptyDir at " + each.path + '\n';
   if (!x.directory.empty())
     point_to_private_files(x);
@@ -133,9 +133,9 @@ void describe_exit(instance& x) {
   auto status = x.child->status().value_or(0);
   auto signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
   constexpr int first_signal_code = 128;
-  auto& news = x.news;
-  news.exit_code = signal ? first_signal_code + signal : WEXITSTATUS(status);
-  auto words = "exit code " + std::to_string(news.exit_code);
+  auto& update = x.update;
+  update.exit_code = signal ? first_signal_code + signal : WEXITSTATUS(status);
+  auto words = "exit code " + std::to_string(update.exit_code);
   if (signal) {
     const auto* name = ::sigdescr_np(signal);
     words = "killed by signal " + std::to_string(signal)
@@ -148,10 +148,10 @@ void describe_exit(instance& x) {
     words += flaw.empty() ? sandbox::of_this_process().advice_for_program()
                           : "; " + flaw;
   }
-  if (news.is_out_of_memory)
+  if (update.is_out_of_memory)
     words = "killed, because it needed more than its "
             + std::to_string(x.what.memory_bytes_max >> 20) + " MiB of memory";
-  news.end = x.kill_reason.empty() ? words : x.kill_reason;
+  update.end = x.kill_reason.empty() ? words : x.kill_reason;
 }
 
 } // namespace eventd::runtime

@@ -23,7 +23,7 @@
 
 namespace eventd::runtime {
 
-using actors::program_news;
+using actors::program_update;
 
 namespace {
 
@@ -121,8 +121,8 @@ task<> program_runs::remove_leftovers() {
     spdlog::warn("--container-runtime: {}", prepared.error().detail);
 }
 
-task<result<program_news>> program_runs::run(std::string lane,
-                                             actors::run_program what) {
+task<result<program_update>> program_runs::run(std::string lane,
+                                               actors::run_program what) {
   if (is_closed_)
     co_return failure{ec::shutting_down, "eventd is shutting down"};
   end(lane);
@@ -138,12 +138,12 @@ task<result<program_news>> program_runs::run(std::string lane,
   auto is_over = [&] { return x->is_started || x->is_done || x->requests > 0; };
   co_await x->changed->wait_for(is_over);
   if (x->requests > 0 && is_current(x))
-    co_return program_news{};
+    co_return program_update{};
   co_return tell(x);
 }
 
-task<result<program_news>> program_runs::more(std::string lane,
-                                              int64_t timeout_ms) {
+task<result<program_update>> program_runs::more(std::string lane,
+                                                int64_t timeout_ms) {
   auto at = by_lane_.find(lane);
   if (at == by_lane_.end())
     co_return no_program();
@@ -151,13 +151,13 @@ task<result<program_news>> program_runs::more(std::string lane,
   auto request = ++x->requests;
   x->changed->notify();
   auto is_over = [&] {
-    return x->requests != request || x->is_done || !x->news.address.empty()
-           || x->news.probe_problem
+    return x->requests != request || x->is_done || !x->update.address.empty()
+           || x->update.probe_problem
            || (x->is_started && x->child->has_output());
   };
   co_await x->changed->wait_for(is_over, moment_after(timeout_ms));
   if (x->requests != request && (is_current(x) || x->is_done))
-    co_return program_news{};
+    co_return program_update{};
   co_return tell(x);
 }
 
@@ -166,23 +166,23 @@ bool program_runs::is_current(const instance_ptr& x) const {
   return at != by_lane_.end() && at->second == x;
 }
 
-result<program_news> program_runs::tell(const instance_ptr& x) {
+result<program_update> program_runs::tell(const instance_ptr& x) {
   if (!is_current(x))
     return no_program();
-  program_news made;
+  program_update made;
   if (x->is_done) {
     by_lane_.erase(x->lane);
     if (x->refusal)
       return *x->refusal;
-    made = x->news;
+    made = x->update;
     made.address.clear();
     made.probe_problem.reset();
   } else if (x->is_started) {
-    made.address = std::exchange(x->news.address, {});
-    made.probe_problem = std::exchange(x->news.probe_problem, {});
-    made.pin = std::exchange(x->news.pin, {});
-    made.warning = std::exchange(x->news.warning, {});
-    made.output = std::exchange(x->news.output, {});
+    made.address = std::exchange(x->update.address, {});
+    made.probe_problem = std::exchange(x->update.probe_problem, {});
+    made.pin = std::exchange(x->update.pin, {});
+    made.warning = std::exchange(x->update.warning, {});
+    made.output = std::exchange(x->update.output, {});
   }
   if (x->is_started)
     made.output += x->child->take_output();
@@ -232,7 +232,7 @@ task<> program_runs::live(instance_ptr x) {
   if (!x->is_ending())
     started = co_await start(*x);
   if (started && x->what.is_dry_run) {
-    x->news = {"", "it can be started"};
+    x->update = {"", "it can be started"};
   } else if (started) {
     x->is_started = true;
     x->started_at = wakeup::clock::now();
@@ -244,7 +244,7 @@ task<> program_runs::live(instance_ptr x) {
     net::co_spawn(context_, run_probes(x, work_, allowed_), net::detached);
     co_await supervise(*x);
   } else if (x->is_ending()) {
-    x->news = {"", "stopped before it had started", 128 + SIGTERM};
+    x->update = {"", "stopped before it had started", 128 + SIGTERM};
   } else {
     x->refusal = started.error();
     if (x->refusal->reason.empty())
@@ -340,7 +340,7 @@ task<> program_runs::supervise(instance& x) {
   x.child->send(SIGKILL);
   co_await x.changed->wait_for(has_exited);
   if (x.is_container() && x.child->status() != 0 && !x.is_ending())
-    x.news.is_out_of_memory = co_await containers_.was_out_of_memory(x);
+    x.update.is_out_of_memory = co_await containers_.was_out_of_memory(x);
   describe_exit(x);
 }
 

@@ -59,14 +59,15 @@ public:
   /// as soon as the new program runs.
   /// @errors `ec::invalid_request`, `ec::not_found`, `ec::io_error`,
   ///   `ec::timeout`, `ec::overloaded`; the detail is for the user
-  task<result<actors::program_news>> run(std::string lane,
-                                         actors::run_program what);
+  task<result<actors::program_update>> run(std::string lane,
+                                           actors::run_program what);
 
   /// Waits until the program writes, listens or ends. It returns empty news
   /// after the timeout, or if the lane asks again. Once it has reported the
   /// end, it forgets the program.
   /// @errors `ec::not_found`: the lane has no program
-  task<result<actors::program_news>> more(std::string lane, int64_t timeout_ms);
+  task<result<actors::program_update>> more(std::string lane,
+                                            int64_t timeout_ms);
 
   bool has_program(const std::string& lane) const {
     return by_lane_.contains(lane);
@@ -86,7 +87,7 @@ public:
 private:
   using instance_ptr = std::shared_ptr<instance>;
 
-  result<actors::program_news> tell(const instance_ptr& x);
+  result<actors::program_update> tell(const instance_ptr& x);
   bool is_current(const instance_ptr& x) const;
 
   task<> remove_leftovers();

@@ -70,7 +70,7 @@ limit_memory(std::vector<std::shared_ptr<instance>> all, slow_work& work) {
     co_return wakeup::clock::now() + 1s;
   for (auto i : seen->first)
     if (is_running_program(all[i])) {
-      all[i]->news.is_out_of_memory = true;
+      all[i]->update.is_out_of_memory = true;
       all[i]->child->send(SIGKILL);
     }
   constexpr int share = 200; // So the looks take 0.5 % of a processor.

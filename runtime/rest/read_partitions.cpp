@@ -26,13 +26,13 @@ constexpr size_t merged_bytes_max = size_t{256} << 10;
 /// own coroutine writes to the client.
 struct merged_events final : downstream {
   explicit merged_events(net::io_context& context)
-    : news(context), room(context) {}
+    : update(context), room(context) {}
 
   bool is_open() const override { return !outcome; }
   bool has_room() const override { return text.size() < merged_bytes_max; }
   task<> wait_for_room() override { return room.wait(); }
   void ping() override {}
-  void flush() override { news.notify(); }
+  void flush() override { update.notify(); }
 
   std::string id() const {
     std::string made;
@@ -46,7 +46,7 @@ struct merged_events final : downstream {
       outcome = std::move(why);
     for (auto& x : followers)
       x.end();
-    news.notify();
+    update.notify();
     room.notify();
   }
 
@@ -61,7 +61,7 @@ struct merged_events final : downstream {
   uint64_t left = 0;           ///< Events that may still be answered.
   bool tells_by_event = false; ///< As in `append_start`.
   std::optional<result<void>> outcome;
-  wakeup news;
+  wakeup update;
   wakeup room;
 };
 
@@ -146,11 +146,11 @@ task<> stream_partitions(http_session& session, uint32_t partitions) {
   session.when_client_leaves(
     [all, &on] { spawn(on.context(), all->end_after_stored(on), all); });
   while (out.is_open() && all->is_open()) {
-    auto has_news = true;
+    auto has_update = true;
     if (all->text.empty())
-      has_news = co_await all->news.wait_ms(limits::heartbeat_ms);
+      has_update = co_await all->update.wait_ms(limits::heartbeat_ms);
     out.text = std::exchange(all->text, {});
-    if (!has_news)
+    if (!has_update)
       out.ping();
     all->room.notify();
     if (!out.text.empty())

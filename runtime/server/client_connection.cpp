@@ -251,8 +251,8 @@ task<result<void>> client_connection::try_token(std::string token) {
   shown.bearer = token;
   auto known = caller_->identify(shown);
   if (!known && known.error().reason == access::unknown_key) {
-    auto has_news = co_await shared().updater->issuers().await_news();
-    if (has_news)
+    auto has_update = co_await shared().updater->issuers().await_update();
+    if (has_update)
       known = caller_->identify(shown);
   }
   if (known && caller_->who().is_local && listener_ == listener_kind::exposed)

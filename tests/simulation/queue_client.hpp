@@ -76,10 +76,10 @@ private:
   }
 
   void flush() {
-    auto has_news = !next_.acked.empty() || !next_.rejected.empty()
-                    || !next_.requeued.empty();
+    auto has_update = !next_.acked.empty() || !next_.rejected.empty()
+                      || !next_.requeued.empty();
     if (!client_.hub() || is_pausing_
-        || sent_.size() >= (is_attached_ && has_news ? 2 : 1))
+        || sent_.size() >= (is_attached_ && has_update ? 2 : 1))
       return;
     auto& x = sent_[++requests_] = std::exchange(next_, {});
     x.id = id_;

@@ -42,9 +42,9 @@ public:
     if (!what.match_elements<atom::call, std::string, host_request>())
       return;
     auto url = "http://" + std::to_string(node) + what.get_as<std::string>(1);
-    auto tell = [this, answer](int64_t ms, const program_news& news) {
-      cluster_.after(std::max<int64_t>(ms, 1), [answer, news] {
-        answer(caf::make_message(host_answer{news}));
+    auto tell = [this, answer](int64_t ms, const program_update& update) {
+      cluster_.after(std::max<int64_t>(ms, 1), [answer, update] {
+        answer(caf::make_message(host_answer{update}));
       });
     };
     auto& x = processes_[url + '/'];

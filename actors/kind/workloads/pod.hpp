@@ -67,7 +67,7 @@ struct pod_state {
   std::optional<pod_exit> last_exit;
   trial_state trial = trial_state::passed;
   image_pin pin = {};       ///< What it runs, if that is an image.
-  std::string warning = {}; ///< See `program_news`.
+  std::string warning = {}; ///< See `program_update`.
   /// How much of the traffic its revision takes without the help of another.
   uint32_t percent = 100;
   bool is_outdated = false; ///< A newer instance is going to replace it.

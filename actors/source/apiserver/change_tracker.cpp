@@ -80,12 +80,12 @@ void change_tracker::take_item(const json_item& item) {
   auto pass = [&] { position_.pass(x, list_version_); };
   if (position_.version().empty() && !order_->sends_existing)
     return pass();
-  auto news = position_.compare(x);
-  if (!news.replaced.empty())
+  auto update = position_.compare(x);
+  if (!update.replaced.empty())
     emit(change_type::remove,
-         last_known({x.key, news.replaced, position_.version(), 0}), [] {});
-  if (news.change)
-    emit(*news.change, item, pass);
+         last_known({x.key, update.replaced, position_.version(), 0}), [] {});
+  if (update.change)
+    emit(*update.change, item, pass);
   else
     pass();
 }

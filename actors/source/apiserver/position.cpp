@@ -126,7 +126,7 @@ void watch_position::begin_list() {
   found_.is_complete = needs_names_;
 }
 
-watch_position::news watch_position::compare(const seen_object& x) const {
+watch_position::difference watch_position::compare(const seen_object& x) const {
   const auto& told
     = x.key <= passed_key_ && is_later_version(passed_version_, version_)
         ? passed_version_

@@ -62,12 +62,12 @@ public:
   void begin_list();
 
   /// What has happened to an object of the list.
-  struct news {
+  struct difference {
     std::optional<change_type> change; ///< None if it has not changed.
     /// The uid of an earlier object with this name, which is gone.
     std::string replaced;
   };
-  news compare(const seen_object& x) const;
+  difference compare(const seen_object& x) const;
   /// Records that the lane has emitted the events for this object.
   /// @param list_version the `resourceVersion` of the list
   void pass(const seen_object& x, const std::string& list_version);

@@ -74,7 +74,7 @@ source_step watch_lane::next(int64_t now_ms) {
   tracker_.set_time(now_ms);
   if (auto lookup = std::exchange(lookup_, {}))
     read_lookup(*lookup);
-  if (!failed_ && !tracker_.in_doubt() && std::exchange(has_news_, false))
+  if (!failed_ && !tracker_.in_doubt() && std::exchange(has_update_, false))
     read();
   if (auto portion = tracker_.take_portion())
     return std::move(*portion);
@@ -138,7 +138,7 @@ void watch_lane::take(host_answer answer) {
     reply_ = std::move(*reply);
   if (asked_ == question::changes && reply_.status == 200)
     is_at_work_ = true;
-  has_news_ = true;
+  has_update_ = true;
 }
 
 /// Proxies cut quiet connections. If the server itself is away, the next call
@@ -295,7 +295,7 @@ void watch_lane::read_changes() {
   tracker_.flush();
   if (tracker_.in_doubt()) {
     reply_.body = rest;
-    has_news_ = true;
+    has_update_ = true;
   }
 }
 

@@ -85,7 +85,7 @@ private:
   bool is_at_work_ = false; ///< The server has accepted a watch.
   question asked_ = question::resource;
   bool is_open_ = false; ///< More of the answer may come.
-  bool has_news_ = false;
+  bool has_update_ = false;
   http_reply reply_; ///< Its body has the bytes that are not read yet.
   json_items items_; ///< The list, or the line of a watch, so far.
   /// The answer about an object in doubt. The watch stays open meanwhile.

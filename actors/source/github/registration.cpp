@@ -207,7 +207,7 @@ private:
         // The user has only followed a rename: it is the same webhook.
         if (old_hook_.ends_with(id))
           old_hook_.clear();
-        news_[std::string{webhook_mark}] = hook_;
+        update_[std::string{webhook_mark}] = hook_;
       }
     step_ = old_hook_.empty() ? step::keep : step::leave;
   }
@@ -220,14 +220,14 @@ private:
       auto id = '/' + std::to_string(hook ? number_at(*hook, "id") : 0);
       hook_ = hooks_ + id;
       moved += moved.empty() ? "" : id;
-      news_[std::string{webhook_mark}] = hook_;
+      update_[std::string{webhook_mark}] = hook_;
     }
     if (moved != moved_) {
       if (!moved.empty())
         warn(wanted_->rules.origin()
              + " was renamed or transferred: change ownerAndRepository");
       moved_ = moved;
-      news_[std::string{moved_webhook_mark}] = moved;
+      update_[std::string{moved_webhook_mark}] = moved;
     }
     step_ = step::rest;
     has_missed_ = false;
@@ -235,8 +235,8 @@ private:
   }
 
   source_step rest(int64_t now_ms) {
-    if (!news_.empty())
-      return emit_events{{}, std::exchange(news_, {})};
+    if (!update_.empty())
+      return emit_events{{}, std::exchange(update_, {})};
     if (!checked_ms_)
       checked_ms_ = now_ms;
     if (now_ms < *checked_ms_ + check_interval_ms)
@@ -250,7 +250,7 @@ private:
   std::string hook_;     ///< The URL of our webhook, if it exists.
   std::string moved_;    ///< Where GitHub redirects `hook_`, if it does.
   std::string old_hook_; ///< Our webhook in the previous repository, if any.
-  source_marks news_;    ///< Marks that are not stored yet.
+  source_marks update_;  ///< Marks that are not stored yet.
   step step_ = step::keep;
   bool has_missed_ = false; ///< The lane looks for a missing webhook only once.
   std::string redirect_;    ///< If set, the next call goes here instead.

@@ -42,8 +42,8 @@ public:
   }
 
   source_step next(int64_t) override {
-    if (auto news = changed_marks(); !news.empty())
-      return emit_events{{}, std::move(news)};
+    if (auto changes = changed_marks(); !changes.empty())
+      return emit_events{{}, std::move(changes)};
     if (page_.problem)
       return give_up{page_.problem->reason, page_.problem->detail};
     if (emitted_ < page_.events.size())
@@ -91,15 +91,15 @@ private:
     auto known = std::exchange(page_.known, {});
     if (!known)
       return {};
-    source_marks news;
+    source_marks changes;
     for (const auto& x : marks_)
       if (!known->contains(x.first))
-        news[x.first] = "";
+        changes[x.first] = "";
     for (const auto& name : *known)
       if (mark_value(marks_, name) != inbox_->access.servers)
-        news[name] = inbox_->access.servers;
-    update(marks_, news);
-    return news;
+        changes[name] = inbox_->access.servers;
+    update(marks_, changes);
+    return changes;
   }
 
   emit_events emit() {

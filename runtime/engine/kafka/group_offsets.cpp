@@ -18,13 +18,13 @@ items_of(rd_kafka_topic_partition_list_t& list) {
 }
 
 group_offsets::group_offsets(cluster& brokers, const actors::inbox_plan& plan,
-                             actors::inbox_page& news)
-  : brokers_(brokers), plan_(plan), news_(news) {
+                             actors::inbox_page& update)
+  : brokers_(brokers), plan_(plan), update_(update) {
   for (const auto& topic : plan_.names)
     for (const auto* verb : {"awaits", "reads"})
       if (plan_.known.contains(mark(verb, topic)))
         known_.insert(mark(verb, topic));
-  news_.known = known_;
+  update_.known = known_;
 }
 
 std::string group_offsets::mark(const char* verb,
@@ -37,7 +37,7 @@ void group_offsets::note_position(const topic_partition& x) {
     return;
   known_.erase(mark("awaits", x.first));
   known_.insert(mark("reads", x.first));
-  news_.known = known_;
+  update_.known = known_;
 }
 
 failure group_offsets::explain(rd_kafka_resp_err_t code) {
@@ -60,7 +60,7 @@ result<void> group_offsets::check_topics(client& member,
     if (found.error() != ec::not_found)
       break;
     known_.insert(mark("awaits", topic));
-    news_.known = known_;
+    update_.known = known_;
   }
   return done ? brokers_.check_guard() : done;
 }
@@ -93,9 +93,10 @@ result<offset_map> group_offsets::find_starts(client& member,
   }
   auto was_read = known_.contains(mark("reads", topic));
   if (was_read && !witnesses_.contains(topic))
-    news_.warn("the source reads " + the_topic(topic)
-               + " from its start, because it was created again, or Kafka has "
-                 "removed the positions of the consumer group");
+    update_.warn(
+      "the source reads " + the_topic(topic)
+      + " from its start, because it was created again, or Kafka has "
+        "removed the positions of the consumer group");
   auto is_at_end = !plan_.from_earliest && !was_read
                    && !known_.contains(mark("awaits", topic));
   offset_list edges;
@@ -109,10 +110,10 @@ result<offset_map> group_offsets::find_starts(client& member,
     if (offset >= edge.offset && edge.partition != lost)
       continue;
     if (offset >= 0)
-      news_.warn("the partition " + std::to_string(edge.partition) + " of "
-                 + the_topic(topic) + " no longer has the offset "
-                 + std::to_string(offset) + ", so the source goes on at "
-                 + std::to_string(edge.offset));
+      update_.warn("the partition " + std::to_string(edge.partition) + " of "
+                   + the_topic(topic) + " no longer has the offset "
+                   + std::to_string(offset) + ", so the source goes on at "
+                   + std::to_string(edge.offset));
     offset = uncommitted[key] = edge.offset;
   }
   return made;

@@ -23,9 +23,9 @@ items_of(rd_kafka_topic_partition_list_t& list);
 /// Threads: one. Blocking: up to `max_wait` for each call to a broker.
 class group_offsets {
 public:
-  /// All three must outlive it. `news` gets the warnings, and what is known.
+  /// All three must outlive it. `update` gets the warnings, and what is known.
   group_offsets(cluster& brokers, const actors::inbox_plan& plan,
-                actors::inbox_page& news);
+                actors::inbox_page& update);
 
   /// Fails if a topic is missing. librdkafka would wait for it in silence, and
   /// also for a broker that is away.
@@ -58,7 +58,7 @@ private:
 
   cluster& brokers_;
   const actors::inbox_plan& plan_;
-  actors::inbox_page& news_;
+  actors::inbox_page& update_;
   std::set<std::string> known_;
   std::map<std::string, int32_t> witnesses_; ///< A partition with a position.
   clock::time_point verify_due_;

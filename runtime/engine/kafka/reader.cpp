@@ -82,7 +82,7 @@ void reader::read(std::shared_ptr<log_target> log, log_offset from,
 
 void reader::notify() {
   std::lock_guard lock{mutex_};
-  has_news_ = true;
+  has_update_ = true;
   changed_.notify_one();
 }
 
@@ -92,8 +92,8 @@ void reader::serve() {
     if (!is_busy)
       changed_.wait_for(lock,
                         streams_.empty() ? milliseconds{60'000} : start_time,
-                        [this] { return has_news_; });
-    has_news_ = false;
+                        [this] { return has_update_; });
+    has_update_ = false;
     is_last = is_closed_;
     auto arrived = std::exchange(arrived_, {});
     lock.unlock();

@@ -65,7 +65,7 @@ private:
   std::mutex mutex_; ///< librdkafka locks it, so never call that with it held.
   std::condition_variable changed_;
   std::vector<request> arrived_;
-  bool has_news_ = false;
+  bool has_update_ = false;
   bool is_closed_ = false;
   std::thread thread_;
 

@@ -32,19 +32,19 @@ queue_setup::queue_setup(const actors::inbox_plan& plan,
   : queue(plan.names.empty() ? "" : plan.names[0]), plan_(plan),
     link_(access, wiring) {}
 
-result<void> queue_setup::begin(actors::inbox_page& news) {
+result<void> queue_setup::begin(actors::inbox_page& update) {
   if (queue.empty())
     return failure{ec::invalid_config, "the queue has no name",
                    because{"ConfigInvalid"}};
   auto done = check_names({queue, plan_.group});
   if (done && plan_.may_create)
-    done = create_queue(news);
+    done = create_queue(update);
   if (done)
     done = refuse_stream();
   if (done && plan_.may_create) {
     done = declare_exchange(link_, plan_.group, true);
     if (done)
-      done = inspect_exchange(news);
+      done = inspect_exchange(update);
     if (done)
       done = bind();
   }
@@ -53,44 +53,45 @@ result<void> queue_setup::begin(actors::inbox_page& news) {
   return done;
 }
 
-void queue_setup::watch(actors::inbox_page& news) {
+void queue_setup::watch(actors::inbox_page& update) {
   if (auto began = clock::now(); plan_.may_create && began >= watch_due_) {
-    auto done = bind_again(news);
+    auto done = bind_again(update);
     auto before = std::exchange(problem_, {});
     if (!done)
       problem_ = "the queue cannot be bound to the exchange '" + plan_.group
                  + "', so it may miss messages: " + done.error().detail;
     if (!done && before.empty())
-      news.warn(problem_);
+      update.warn(problem_);
     // Messages wait meanwhile, so this may take only a tenth of the time.
     watch_due_ = began + binding_pause + 10 * (clock::now() - began);
   }
   // Without a connection, nothing is known against the binding.
-  news.obstacle = problem_.empty() || !link_.is_connected() ? doubt_ : problem_;
+  update.obstacle
+    = problem_.empty() || !link_.is_connected() ? doubt_ : problem_;
 }
 
-result<void> queue_setup::bind_again(actors::inbox_page& news) {
+result<void> queue_setup::bind_again(actors::inbox_page& update) {
   if (problem_.empty())
     return bind();
   // An exchange of another type is not ours to create.
   auto done = declare_exchange(link_, plan_.group, exchange_type_ == "headers");
   if (done)
-    done = inspect_exchange(news);
+    done = inspect_exchange(update);
   return done ? bind() : done;
 }
 
-void queue_setup::note_message(actors::inbox_page& news) {
+void queue_setup::note_message(actors::inbox_page& update) {
   if (std::exchange(doubt_, {}).empty())
     return;
-  news.known = std::set{mark("reads")};
-  news.obstacle.clear();
+  update.known = std::set{mark("reads")};
+  update.obstacle.clear();
 }
 
 std::string queue_setup::mark(const char* verb) const {
   return verb + (' ' + queue) + " in " + plan_.access.space;
 }
 
-result<void> queue_setup::create_queue(actors::inbox_page& news) {
+result<void> queue_setup::create_queue(actors::inbox_page& update) {
   is_own_ = plan_.known.contains(mark("created"));
   auto done = declare_queue(link_, queue, false);
   if (done || done.error() != ec::not_found)
@@ -99,10 +100,10 @@ result<void> queue_setup::create_queue(actors::inbox_page& news) {
   if (!done)
     return done;
   if (std::exchange(is_own_, true))
-    news.warn(
+    update.warn(
       "the queue '" + queue
       + "' was gone and has been created again; messages may be missing");
-  news.known = std::set{mark("created")};
+  update.known = std::set{mark("created")};
   return {};
 }
 
@@ -131,7 +132,7 @@ result<void> queue_setup::refuse_stream() {
 }
 
 /// Finds out the type, and warns if the binding will not take every message.
-result<void> queue_setup::inspect_exchange(actors::inbox_page& news) {
+result<void> queue_setup::inspect_exchange(actors::inbox_page& update) {
   amqp_exchange_declare_t x{};
   x.exchange = bytes_of(plan_.group);
   x.type = bytes_of("headers");
@@ -152,10 +153,10 @@ result<void> queue_setup::inspect_exchange(actors::inbox_page& news) {
   auto has_worked = problem_.empty() && plan_.known.contains(mark("reads"));
   doubt_ = needs_keys && !has_worked ? too_narrow : "";
   if (needs_keys || exchange_type_ == "direct")
-    news.warn(too_narrow);
+    update.warn(too_narrow);
   else if (exchange_type_.empty())
-    news.warn("eventd cannot tell whether its binding takes every message of "
-              + exchange + advice);
+    update.warn("eventd cannot tell whether its binding takes every message of "
+                + exchange + advice);
   return {};
 }
 

@@ -20,21 +20,21 @@ public:
               const actors::engine_access& access, const driver_wiring& wiring);
 
   /// Creates what is missing, if the plan allows that.
-  result<void> begin(actors::inbox_page& news);
+  result<void> begin(actors::inbox_page& update);
   /// Binds the queue again from time to time: a binding ends with its exchange,
   /// and RabbitMQ does not tell the consumers.
-  void watch(actors::inbox_page& news);
+  void watch(actors::inbox_page& update);
   /// A message shows that some binding works.
-  void note_message(actors::inbox_page& news);
+  void note_message(actors::inbox_page& update);
 
   const std::string queue;
 
 private:
-  result<void> create_queue(actors::inbox_page& news);
+  result<void> create_queue(actors::inbox_page& update);
   result<void> refuse_stream();
-  result<void> inspect_exchange(actors::inbox_page& news);
+  result<void> inspect_exchange(actors::inbox_page& update);
   result<void> bind();
-  result<void> bind_again(actors::inbox_page& news);
+  result<void> bind_again(actors::inbox_page& update);
   /// Returns an element of `inbox_plan::known`.
   std::string mark(const char* verb) const;
 

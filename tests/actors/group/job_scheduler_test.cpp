@@ -18,10 +18,10 @@ struct three_members {
   explicit three_members(uint32_t room) {
     for (const char* id : {"a", "b", "c"})
       REQUIRE(all.join(session_named(id, room), ""));
-    roster_update news;
+    roster_update changes;
     for (const auto& entry : all.members())
-      news.present.push_back(&entry.second);
-    scheduler.update(all, news);
+      changes.present.push_back(&entry.second);
+    scheduler.update(all, changes);
   }
 
   void wake_all() {

@@ -29,10 +29,10 @@ TEST_CASE("the first report is news only if it is bad",
   bad.uid = "u-2";
   bad.waiting = 1;
   bad.last_error = "503 from\nhttp://sink/";
-  auto news = reports.take(bad);
-  CHECK(news.text == "cannot deliver: 503 from http://sink/");
-  CHECK(news.reason == "DeliveryFailed");
-  CHECK(news.is_bad);
+  auto update = reports.take(bad);
+  CHECK(update.text == "cannot deliver: 503 from http://sink/");
+  CHECK(update.reason == "DeliveryFailed");
+  CHECK(update.is_bad);
   bad.uid = "u-3";
   bad.last_status = 503;
   CHECK(reports.take(bad).text.ends_with("--waiting -o wide shows the answer"));
@@ -57,9 +57,9 @@ TEST_CASE("a report is told once, and what ends it, too",
   CHECK(reports.take(x).text == "2 dead letter(s): no answer");
   x.paused = true;
   x.paused_reason = "Gone";
-  auto news = reports.take(x);
-  CHECK(news.reason == "Paused");
-  CHECK(news.changes_conditions);
+  auto update = reports.take(x);
+  CHECK(update.reason == "Paused");
+  CHECK(update.changes_conditions);
   CHECK(reports.last("u-1")->paused_reason == "Gone");
   reports.forget("u-1");
   CHECK_FALSE(reports.last("u-1"));

@@ -48,10 +48,10 @@ TEST_CASE("the storage recognizes a position that holds an event",
   };
   source_position x;
   for (const auto& event : {"event"s, ""s}) {
-    source_marks news{{"n", "1"}, {actors::aside_mark(1, 0), event}};
+    source_marks update{{"n", "1"}, {actors::aside_mark(1, 0), event}};
     auto wanted = event.empty() ? 0 : storage::source_feature.bit;
-    CHECK(features(actors::changes_row("u"), x.changes_with(news)) == wanted);
-    x.advance(news);
+    CHECK(features(actors::changes_row("u"), x.changes_with(update)) == wanted);
+    x.advance(update);
     CHECK(features("u", x.next_write(false).text) == wanted);
   }
 }
@@ -80,10 +80,10 @@ TEST_CASE("the newest changes and the stored whole are the position",
   std::string older;
   size_t wholes = 0;
   for (int i = 1; i <= 300; ++i) {
-    source_marks news{{std::to_string(i), "there"},
-                      {std::to_string(i - 1), ""}};
-    auto changes = x.changes_with(news);
-    x.advance(news);
+    source_marks update{{std::to_string(i), "there"},
+                        {std::to_string(i - 1), ""}};
+    auto changes = x.changes_with(update);
+    x.advance(update);
     source_position read{whole};
     read.catch_up(changes);
     read.catch_up(older);

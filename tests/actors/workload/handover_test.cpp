@@ -58,7 +58,7 @@ struct handover_bench {
       sent[x.request] = x.address;
     for (const auto& x : steps.stops) {
       processes.erase(x.pod);
-      core.take(x.pod, program_news{{}, "ended"}, "", now);
+      core.take(x.pod, program_update{{}, "ended"}, "", now);
     }
     for (const auto& x : steps.starts)
       if (processes.size() >= room)
@@ -76,7 +76,7 @@ struct handover_bench {
     for (; seconds > 0; --seconds, now.ms += 1'000) {
       for (const auto& [pod, ms] : processes)
         if (ms == now.ms)
-          core.take(pod, program_news{{}, {}, 0, false, pod}, "", now);
+          core.take(pod, program_update{{}, {}, 0, false, pod}, "", now);
       step();
       confirm();
       for (int i = 0; i < 6; ++i)

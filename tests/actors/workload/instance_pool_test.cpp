@@ -49,17 +49,17 @@ struct workload_bench {
     step();
   }
 
-  void tell(const std::string& pod, const result<program_news>& news) {
-    core.take(pod, news, "last words", now);
+  void tell(const std::string& pod, const result<program_update>& update) {
+    core.take(pod, update, "last words", now);
     step();
   }
 
   void listen(const std::string& pod) {
-    tell(pod, program_news{{}, {}, 0, false, pod});
+    tell(pod, program_update{{}, {}, 0, false, pod});
   }
 
   void exit(const std::string& pod, int32_t code) {
-    tell(pod, program_news{{}, "exit code " + std::to_string(code), code});
+    tell(pod, program_update{{}, "exit code " + std::to_string(code), code});
   }
 
   template <class List>
@@ -215,7 +215,7 @@ TEST_CASE_METHOD(workload_bench, "the program of a source never runs twice",
   order.is_exclusive = true;
   order.wanted = blueprint_of(1, false);
   configure();
-  tell("r1-1", program_news{});
+  tell("r1-1", program_update{});
   source_view view;
   auto computed_status
     = [&] { return view.report({}, &core.instances().back()).standing; };
@@ -258,7 +258,7 @@ TEST_CASE_METHOD(workload_bench,
   CHECK(*last.answers[0].outcome == "");
 
   ask(1, "b");
-  tell("r1-2", program_news{});
+  tell("r1-2", program_update{});
   ask(1, "b");
   ask(1, "c");
   CHECK(started().empty());
@@ -268,7 +268,7 @@ TEST_CASE_METHOD(workload_bench,
         == "the job has ended: exit code 2; last words");
   CHECK(started() == pod_names{"r1-3"});
 
-  tell("r1-3", program_news{});
+  tell("r1-3", program_update{});
   step(order.timeout_ms);
   CHECK(stopped() == pod_names{"r1-3"});
   CHECK(last.answers.size() == 1);

@@ -34,12 +34,12 @@ struct traffic_bench {
   }
 
   void listen(const std::string& pod) {
-    core.take(pod, program_news{{}, {}, 0, false, pod}, "", now);
+    core.take(pod, program_update{{}, {}, 0, false, pod}, "", now);
     step(0);
   }
 
   void crash() {
-    core.take("2-x", program_news{{}, "exit code 1", 1}, "", now);
+    core.take("2-x", program_update{{}, "exit code 1", 1}, "", now);
   }
 
   /// Returns how many of 100 requests each revision gets at once.

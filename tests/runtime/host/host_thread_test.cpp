@@ -22,7 +22,7 @@ using namespace eventd;
 using namespace eventd::tests;
 using actors::http_call;
 using actors::http_reply;
-using actors::program_news;
+using actors::program_update;
 using runtime::host_options;
 
 namespace {
@@ -280,13 +280,13 @@ TEST_CASE("a program runs as long as its lane, and not after the stop",
     actors::run_program what;
     what.command = {script};
     what.environment = {"PATH=/usr/bin:/bin"};
-    auto news = x.ask<program_news>(lane, what);
-    while (news && news->output.empty() && !news->end)
-      news = x.ask<program_news>(lane, actors::next_piece{});
-    REQUIRE(news.has_value());
-    INFO(news->end.value_or("it runs"));
-    REQUIRE(!news->output.empty());
-    return std::stoi(news->output);
+    auto update = x.ask<program_update>(lane, what);
+    while (update && update->output.empty() && !update->end)
+      update = x.ask<program_update>(lane, actors::next_piece{});
+    REQUIRE(update.has_value());
+    INFO(update->end.value_or("it runs"));
+    REQUIRE(!update->output.empty());
+    return std::stoi(update->output);
   };
   auto is_gone = [](int process) {
     for (int i = 0; i < 500 && ::kill(process, 0) == 0; ++i)
@@ -312,16 +312,16 @@ TEST_CASE("a lane may end its program while it waits for news",
   what.command = {files.shell("script", "exec /bin/sleep 60")};
   auto is_started = GENERATE(true, false);
   if (is_started)
-    REQUIRE(x.ask<program_news>("one", what));
+    REQUIRE(x.ask<program_update>("one", what));
   auto waiting
     = is_started ? x.start("one", actors::next_piece{}) : x.start("one", what);
-  auto news = x.ask<program_news>("one", actors::end_program{});
-  REQUIRE(news);
-  CHECK(news->exit_code == 128 + SIGTERM);
+  auto update = x.ask<program_update>("one", actors::end_program{});
+  REQUIRE(update);
+  CHECK(update->exit_code == 128 + SIGTERM);
   auto overtaken = x.answer_to(waiting);
   REQUIRE(overtaken);
-  CHECK(!std::get<program_news>(*overtaken).end);
-  CHECK(x.ask<program_news>("one", actors::end_program{}).error()
+  CHECK(!std::get<program_update>(*overtaken).end);
+  CHECK(x.ask<program_update>("one", actors::end_program{}).error()
         == ec::invalid_request);
 }
 

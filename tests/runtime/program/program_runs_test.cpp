@@ -148,9 +148,9 @@ TEST_CASE("the limit of memory counts what a program's processes have touched",
                         + std::string{lines} + "; time.sleep("
                         + (is_killed ? "600" : "0.7") + ")\"",
                       uint64_t{64} << 20));
-    auto news = world.finish();
-    CHECK(news.is_out_of_memory == is_killed);
-    CHECK(news.exit_code == (is_killed ? 137 : 0));
+    auto update = world.finish();
+    CHECK(update.is_out_of_memory == is_killed);
+    CHECK(update.exit_code == (is_killed ? 137 : 0));
   }
 }
 

@@ -18,7 +18,7 @@ namespace eventd::tests {
 
 /// A `program_runs` with one lane, whose context runs while a test waits.
 struct program_world {
-  using news = actors::program_news;
+  using update = actors::program_update;
 
   explicit program_world(runtime::program_limits limits = {},
                          runtime::source_config flags = {})
@@ -27,8 +27,8 @@ struct program_world {
     runner.emplace(context, allowed, data.path(), limits);
   }
 
-  result<news> wait_for(runtime::task<result<news>> work) {
-    std::optional<result<news>> made;
+  result<update> wait_for(runtime::task<result<update>> work) {
+    std::optional<result<update>> made;
     auto wait
       = [&]() -> runtime::task<> { made.emplace(co_await std::move(work)); };
     boost::asio::co_spawn(context, wait, boost::asio::detached);
@@ -43,19 +43,19 @@ struct program_world {
     return {{path}, {"PATH=/usr/bin:/bin", "DIR=" + files.root}, {}, 0};
   }
 
-  result<news> start(actors::run_program what) {
+  result<update> start(actors::run_program what) {
     auto made = wait_for(runner->run(lane, std::move(what)));
-    told = made ? *made : news{};
+    told = made ? *made : update{};
     return made;
   }
 
-  result<news> run(const std::string& lines, uint64_t memory = 0) {
+  result<update> run(const std::string& lines, uint64_t memory = 0) {
     auto what = script(lines);
     what.memory_bytes_max = memory;
     return start(what);
   }
 
-  result<news> more(int64_t timeout_ms = 30'000) {
+  result<update> more(int64_t timeout_ms = 30'000) {
     return wait_for(runner->more(lane, timeout_ms));
   }
 
@@ -74,7 +74,7 @@ struct program_world {
   }
 
   /// Returns all that the program writes, and how it ends.
-  news finish() {
+  update finish() {
     await([this] { return told.end.has_value(); });
     return std::exchange(told, {});
   }
@@ -95,7 +95,7 @@ struct program_world {
   runtime::source_config allowed;
   boost::asio::io_context context{1};
   std::optional<runtime::program_runs> runner;
-  news told; ///< All news since the start.
+  update told; ///< All news since the start.
   int scripts = 0;
 };
 

@@ -24,11 +24,11 @@ std::string told_of_list(watch_position& at,
   };
   at.begin_list();
   for (const auto& x : all) {
-    auto news = at.compare(x);
-    if (!news.replaced.empty())
-      tell("remove", news.replaced);
-    if (news.change)
-      tell(*news.change == change_type::add ? "add" : "update", x.uid);
+    auto changes = at.compare(x);
+    if (!changes.replaced.empty())
+      tell("remove", changes.replaced);
+    if (changes.change)
+      tell(*changes.change == change_type::add ? "add" : "update", x.uid);
     at.pass(x, version);
   }
   for (const auto& x : at.gone())
@@ -68,12 +68,12 @@ TEST_CASE("changes that a watch has sent are not sent by a later list",
   at.take(change_type::remove, {"a", "a-1", "12", 0}, noon_ms);
   at.take(change_type::update, {"b", "b-1", "13", 0}, noon_ms);
   // Only what has changed is marked.
-  auto news = at.take_marks();
-  CHECK(news
+  auto changes = at.take_marks();
+  CHECK(changes
         == source_marks{{pod_lane, "13 1700000000000"},
                         {pod_lane + "/a", ""},
                         {pod_lane + "/c", "c-1"}});
-  update(marks, news);
+  update(marks, changes);
   watch_position again{pod_lane, true, marks};
   CHECK(
     told_of_list(again, {{"b", "b-1", "13", 0}, {"c", "c-1", "11", 0}}, "20")

@@ -116,10 +116,10 @@ TEST_CASE("each resource has a lane with marks of its own",
   }
   // The lane removes the marks of an earlier resource.
   lanes[0]->take(http_reply{200, {}, change("ADDED", pod("a", 10)), false});
-  auto news = std::get<emit_events>(lanes[0]->next(20'000)).marks;
-  CHECK(news.at("v1/Node *").empty());
-  CHECK(news.at("v1/Node */a").empty());
-  CHECK_FALSE(news.contains("v1/Pod shop#2"));
+  auto update = std::get<emit_events>(lanes[0]->next(20'000)).marks;
+  CHECK(update.at("v1/Node *").empty());
+  CHECK(update.at("v1/Node */a").empty());
+  CHECK_FALSE(update.contains("v1/Pod shop#2"));
   CHECK((*plan)->attributes.front()
         == std::pair<std::string, std::string>{"dev.knative.apiserver.ref.add",
                                                "https://cluster"});
