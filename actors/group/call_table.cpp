@@ -115,9 +115,9 @@ void call_table::begin(const std::string& group, const group_verb::call& x,
     order.bytes = body->bytes.size() / all.size(); // They share it.
     order.call = body;
     if (x.rule == call_rule::one)
-      order.wish.label = label;
+      order.demand.label = label;
     if (x.is_for_holder)
-      order.wish.mode = group_mode::exclusive;
+      order.demand.mode = group_mode::exclusive;
     add_job(*made, std::move(order), member);
   }
   bytes_ += made->bytes = made->rows.size() * sizeof(call_row);
@@ -129,10 +129,10 @@ void call_table::add_job(record& x, job_order&& order,
                          const group_member* member) {
   auto row = x.rows.size();
   x.rows.emplace_back();
-  order.wish.kind = job_kind::call;
+  order.demand.kind = job_kind::call;
   if (member) {
     x.rows[row].member = member->id;
-    order.wish.lease = member->lease;
+    order.demand.lease = member->lease;
   }
   if (x.view.kept == 0 || !member) {
     // The call drops this job when it ends.

@@ -71,30 +71,30 @@ void delivery_table::deliver(delivery_request x,
     return reply(ok.error());
   auto before = ranks_.extract({x.origin.subscription, x.origin.offset});
   auto turn = before ? before.mapped() : kept_rank{jobs_.next_id()};
-  auto& wish = order.wish;
+  auto& demand = order.demand;
   if (jobs_.scheduler().has_names())
-    wish.label = label_of(x.event[0]);
+    demand.label = label_of(x.event[0]);
   // The event waits for a member with its name as long as for an answer.
   auto now = world_.now_ms();
-  if (wish.label.name.empty()
-      || jobs_.scheduler().takes(job_kind::event, wish.label.name))
+  if (demand.label.name.empty()
+      || jobs_.scheduler().takes(job_kind::event, demand.label.name))
     turn.unwanted_ms.reset();
   else if (!turn.unwanted_ms)
     turn.unwanted_ms = now;
   else if (now - *turn.unwanted_ms >= x.timeout_ms)
     return reply(nobody_subscribed());
-  wish.rank = turn.rank + handicap_of(x.origin);
-  wish.claimant = jobs_.pollers().take_claim(x);
-  wish.mode = group_target_of(x.target).value_or(group_target{}).mode;
-  wish.key = x.origin.key;
-  wish.is_alone = x.flow.is_alone;
-  wish.is_retry = x.origin.attempt > 1;
-  wish.uses_share = x.flow.window == uint64_t{window_of_members};
-  if (wish.mode == group_mode::by_key) {
-    wish.sender = x.origin.subscription;
-    wish.sender_max = (x.flow.window.value_or(0) + 1) / 2;
-    if (x.flow.backlog && wish.claimant.empty())
-      if (auto member = jobs_.scheduler().busy_member(wish, *x.flow.backlog))
+  demand.rank = turn.rank + handicap_of(x.origin);
+  demand.claimant = jobs_.pollers().take_claim(x);
+  demand.mode = group_target_of(x.target).value_or(group_target{}).mode;
+  demand.key = x.origin.key;
+  demand.is_alone = x.flow.is_alone;
+  demand.is_retry = x.origin.attempt > 1;
+  demand.uses_share = x.flow.window == uint64_t{window_of_members};
+  if (demand.mode == group_mode::by_key) {
+    demand.sender = x.origin.subscription;
+    demand.sender_max = (x.flow.window.value_or(0) + 1) / 2;
+    if (x.flow.backlog && demand.claimant.empty())
+      if (auto member = jobs_.scheduler().busy_member(demand, *x.flow.backlog))
         return reply(member_is_busy(*member));
   }
   order.timeout_ms = x.timeout_ms;

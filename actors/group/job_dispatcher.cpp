@@ -58,12 +58,12 @@ job_id job_dispatcher::add(job_order order) {
   x.deadline_ms
     = now + (order.event ? limits::event_wait_ms_max : order.timeout_ms);
   x.cap_ms = now + order.timeout_ms * job_extensions_max;
-  order.wish.bytes
+  order.demand.bytes
     = taken_job_bytes + (order.call ? order.call->bytes.size() : order.bytes);
   x.order = std::move(order);
   bytes_ += x.order.bytes;
   world_.wake_at(x.deadline_ms);
-  scheduler_.add(last_id_, x.order.wish);
+  scheduler_.add(last_id_, x.order.demand);
   return last_id_;
 }
 
@@ -170,7 +170,7 @@ void job_dispatcher::start(job_id id) {
     world_.wake_at(x.deadline_ms = now + x.order.timeout_ms);
     x.cap_ms = now + x.order.timeout_ms * job_extensions_max;
   }
-  if (x.order.wish.mode == group_mode::exclusive)
+  if (x.order.demand.mode == group_mode::exclusive)
     x.fence = members_.stored().mark.fence;
   if (x.fence != 0 && x.order.event)
     x.order.event->origin.fence = x.fence;
@@ -237,7 +237,7 @@ group_job job_dispatcher::shown(const std::string& token, int64_t now) const {
   if (found == tokens_.end())
     return made;
   const auto& x = jobs_.at(found->second);
-  made.kind = x.order.wish.kind;
+  made.kind = x.order.demand.kind;
   made.timeout_ms = std::max<int64_t>(x.deadline_ms - now, 0);
   made.is_kept = x.order.is_kept;
   made.kept = x.order.kept;
@@ -306,7 +306,7 @@ bool job_dispatcher::answer(const group_verb::answer& x, group_reply reply) {
   } else {
     reply(group_answer{});
   }
-  reserve_resource(jobs_.at(*id).order.wish.label.resource);
+  reserve_resource(jobs_.at(*id).order.demand.label.resource);
   finish(*id, std::move(update));
   return true;
 }
@@ -377,7 +377,7 @@ void job_dispatcher::judge(const job& x, job_update& update) {
   if (has_failed && pauses_end_ms_ == 0)
     world_.wake_at(pauses_end_ms_ = world_.now_ms() + member_pause_ms);
   if (status / 100 != 2 && (has_others || is_late)
-      && x.order.wish.mode != group_mode::exclusive)
+      && x.order.demand.mode != group_mode::exclusive)
     update.outcome.hints.is_of_one_member = true;
 }
 

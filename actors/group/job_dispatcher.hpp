@@ -45,7 +45,7 @@ struct job_update {
 };
 
 struct job_order {
-  job_wish wish;
+  job_demand demand;
   /// A call's time counts from now, an event's from when a member gets it.
   int64_t timeout_ms = 0;
   size_t bytes = 0; ///< What it adds to the memory that is held.

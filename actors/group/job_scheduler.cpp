@@ -28,9 +28,9 @@ constexpr uint32_t member_failures_max = 5;
 
 } // namespace
 
-std::optional<uint64_t> job_scheduler::busy_member(const job_wish& wish,
+std::optional<uint64_t> job_scheduler::busy_member(const job_demand& demand,
                                                    uint64_t backlog) const {
-  const auto* x = lanes_[0].takers > 1 ? member_for_key(wish) : nullptr;
+  const auto* x = lanes_[0].takers > 1 ? member_for_key(demand) : nullptr;
   // Another member may be busy just now, and need the window a moment later.
   if (!x || x->waiting[0].size() / (wants_events(true, true) ? 1 : 4) < backlog)
     return {};
@@ -38,39 +38,40 @@ std::optional<uint64_t> job_scheduler::busy_member(const job_wish& wish,
 }
 
 const job_scheduler::member_state*
-job_scheduler::member_for_key(const job_wish& wish) const {
+job_scheduler::member_for_key(const job_demand& demand) const {
   const member_state* best = nullptr;
   for (const auto& [lease, x] : members_)
-    if (x.takes(0) && takes_name(x.member, wish.label.name)
+    if (x.takes(0) && takes_name(x.member, demand.label.name)
         && (!best
-            || score_of(x.hash, wish.key) > score_of(best->hash, wish.key)))
+            || score_of(x.hash, demand.key) > score_of(best->hash, demand.key)))
       best = &x;
   return best;
 }
 
 /// Returns null if any member may do the job, or if no suitable one exists yet.
-job_scheduler::member_state* job_scheduler::member_for(const job_wish& wish) {
-  if (!wish.lease.empty())
-    return &members_.at(wish.lease);
-  if (wish.mode == group_mode::exclusive)
+job_scheduler::member_state*
+job_scheduler::member_for(const job_demand& demand) {
+  if (!demand.lease.empty())
+    return &members_.at(demand.lease);
+  if (demand.mode == group_mode::exclusive)
     return holder_;
   const auto* x
-    = wish.mode == group_mode::by_key ? member_for_key(wish) : nullptr;
+    = demand.mode == group_mode::by_key ? member_for_key(demand) : nullptr;
   return x ? &members_.at(x->member.lease) : nullptr;
 }
 
-void job_scheduler::add(job_id id, job_wish wish) {
-  auto kind = index(wish.kind);
-  auto* where = member_for(wish);
-  (where ? where->waiting[kind] : lanes_[kind].waiting[wish.label.name])
-    .emplace(wish.rank, id);
-  alone_waiting_ += !where && wish.is_alone;
+void job_scheduler::add(job_id id, job_demand demand) {
+  auto kind = index(demand.kind);
+  auto* where = member_for(demand);
+  (where ? where->waiting[kind] : lanes_[kind].waiting[demand.label.name])
+    .emplace(demand.rank, id);
+  alone_waiting_ += !where && demand.is_alone;
   ++lanes_[kind].jobs;
-  auto claimant = members_.find(wish.claimant);
+  auto claimant = members_.find(demand.claimant);
   auto is_claimed
     = claimant != members_.end()
-      && (wish.mode != group_mode::exclusive || &claimant->second == holder_);
-  auto is_new = jobs_.emplace(id, entry{std::move(wish), where}).second;
+      && (demand.mode != group_mode::exclusive || &claimant->second == holder_);
+  auto is_new = jobs_.emplace(id, entry{std::move(demand), where}).second;
   EVENTD_ASSERT(is_new);
   if (is_claimed)
     start(id, claimant->second);
@@ -80,24 +81,25 @@ void job_scheduler::add(job_id id, job_wish wish) {
     start_shared(kind);
 }
 
-bool job_scheduler::may_run(const member_state& x, const job_wish& wish) const {
-  if (x.member.is_draining && wish.lease.empty())
+bool job_scheduler::may_run(const member_state& x,
+                            const job_demand& demand) const {
+  if (x.member.is_draining && demand.lease.empty())
     return false;
   // While the holder's connection is lost, the role may still move.
-  if (wish.kind == job_kind::call && wish.mode == group_mode::exclusive
+  if (demand.kind == job_kind::call && demand.mode == group_mode::exclusive
       && x.is_silent && x.member.has_connection())
     return false;
-  if (wish.uses_share && x.member.share > 0 && x.running[0] >= x.member.share)
+  if (demand.uses_share && x.member.share > 0 && x.running[0] >= x.member.share)
     return false;
-  auto places
-    = wish.uses_share && x.member.share > 0 ? x.member.share : x.member.credit;
-  if (wish.is_retry && (x.retries >= x.allowed || 2 * x.retries >= places))
+  auto places = demand.uses_share && x.member.share > 0 ? x.member.share
+                                                        : x.member.credit;
+  if (demand.is_retry && (x.retries >= x.allowed || 2 * x.retries >= places))
     return false;
-  if (wish.sender_max > 0 && lanes_[0].takers > 1)
-    if (auto own = x.by_sender.find(wish.sender);
-        own != x.by_sender.end() && own->second >= wish.sender_max)
+  if (demand.sender_max > 0 && lanes_[0].takers > 1)
+    if (auto own = x.by_sender.find(demand.sender);
+        own != x.by_sender.end() && own->second >= demand.sender_max)
       return false;
-  return !busy_.contains(wish.label.resource);
+  return !busy_.contains(demand.label.resource);
 }
 
 /// Returns the first waiting job that this member may do.
@@ -107,7 +109,7 @@ std::optional<job_id> job_scheduler::next_for(const member_state& x,
   auto look_at = [&](const queue& jobs) {
     for (auto at = jobs.begin(); at != jobs.end() && (!best || *at < *best);
          ++at)
-      if (may_run(x, jobs_.at(at->second).wish))
+      if (may_run(x, jobs_.at(at->second).demand))
         best = &*at;
   };
   look_at(x.waiting[kind]);
@@ -127,7 +129,7 @@ bool job_scheduler::start_one(member_state& x, size_t kind) {
   if (!id)
     return false;
   // The member takes no later job meanwhile, or it might never be free.
-  if (jobs_.at(*id).wish.is_alone && x.running[kind] > 0)
+  if (jobs_.at(*id).demand.is_alone && x.running[kind] > 0)
     return false;
   start(*id, x);
   return true;
@@ -136,22 +138,22 @@ bool job_scheduler::start_one(member_state& x, size_t kind) {
 void job_scheduler::start(job_id id, member_state& x) {
   auto& job = jobs_.at(id);
   EVENTD_ASSERT(!job.is_running);
-  auto kind = index(job.wish.kind);
+  auto kind = index(job.demand.kind);
   unqueue(id, job);
   job.where = &x;
   job.is_running = true;
-  if (!job.wish.label.resource.empty())
-    busy_.insert(job.wish.label.resource);
-  if (job.wish.sender_max > 0)
-    ++x.by_sender[job.wish.sender];
+  if (!job.demand.label.resource.empty())
+    busy_.insert(job.demand.label.resource);
+  if (job.demand.sender_max > 0)
+    ++x.by_sender[job.demand.sender];
   change(x, kind, [&] {
     ++x.running[kind];
-    x.retries += job.wish.is_retry;
+    x.retries += job.demand.is_retry;
     x.turn[kind] = ++turns_;
-    x.runs_alone = x.runs_alone || job.wish.is_alone;
+    x.runs_alone = x.runs_alone || job.demand.is_alone;
     if (x.member.polls && x.given.insert(id).second) {
       ++x.given_of_kind[kind];
-      x.given_bytes += job.wish.bytes;
+      x.given_bytes += job.demand.bytes;
     }
   });
   started_.push_back(id);
@@ -177,38 +179,38 @@ void job_scheduler::start_all(member_state& x) {
 }
 
 void job_scheduler::unqueue(job_id id, const entry& x) {
-  auto kind = index(x.wish.kind);
+  auto kind = index(x.demand.kind);
   if (x.where) {
-    auto erased = x.where->waiting[kind].erase({x.wish.rank, id});
+    auto erased = x.where->waiting[kind].erase({x.demand.rank, id});
     EVENTD_ASSERT(erased == 1);
     return;
   }
-  alone_waiting_ -= x.wish.is_alone;
-  auto jobs = lanes_[kind].waiting.find(x.wish.label.name);
+  alone_waiting_ -= x.demand.is_alone;
+  auto jobs = lanes_[kind].waiting.find(x.demand.label.name);
   EVENTD_ASSERT(jobs != lanes_[kind].waiting.end());
-  jobs->second.erase({x.wish.rank, id});
+  jobs->second.erase({x.demand.rank, id});
   if (jobs->second.empty())
     lanes_[kind].waiting.erase(jobs);
 }
 
 void job_scheduler::forget(job_id id) {
   auto x = std::move(jobs_.extract(id).mapped());
-  auto kind = index(x.wish.kind);
+  auto kind = index(x.demand.kind);
   EVENTD_ASSERT(lanes_[kind].jobs > 0);
   --lanes_[kind].jobs;
   if (!x.is_running)
     return unqueue(id, x);
   EVENTD_ASSERT(x.where && x.where->running[kind] > 0);
-  busy_.extract(x.wish.label.resource);
-  if (x.wish.sender_max > 0 && --x.where->by_sender[x.wish.sender] == 0)
-    x.where->by_sender.erase(x.wish.sender);
+  busy_.extract(x.demand.label.resource);
+  if (x.demand.sender_max > 0 && --x.where->by_sender[x.demand.sender] == 0)
+    x.where->by_sender.erase(x.demand.sender);
   change(*x.where, kind, [&] {
     --x.where->running[kind];
-    x.where->retries -= x.wish.is_retry;
-    x.where->runs_alone = x.where->runs_alone && !x.wish.is_alone;
+    x.where->retries -= x.demand.is_retry;
+    x.where->runs_alone = x.where->runs_alone && !x.demand.is_alone;
     if (x.where->given.erase(id) > 0) {
       --x.where->given_of_kind[kind];
-      x.where->given_bytes -= x.wish.bytes;
+      x.where->given_bytes -= x.demand.bytes;
     }
   });
   std::erase(started_, id);
@@ -219,8 +221,8 @@ void job_scheduler::remove(job_id id) {
   if (found == jobs_.end())
     return;
   auto* where = found->second.where;
-  auto kind = index(found->second.wish.kind);
-  auto resource = found->second.is_running ? found->second.wish.label.resource
+  auto kind = index(found->second.demand.kind);
+  auto resource = found->second.is_running ? found->second.demand.label.resource
                                            : std::string{};
   forget(id);
   start_shared(kind);
@@ -301,11 +303,12 @@ void job_scheduler::follow_holder() {
   if (!holder_ || holder_->member.calls == 0)
     return;
   for (auto& [id, x] : jobs_)
-    if (x.wish.kind == job_kind::call && x.wish.mode == group_mode::exclusive
-        && !x.is_running && x.where != holder_) {
+    if (x.demand.kind == job_kind::call
+        && x.demand.mode == group_mode::exclusive && !x.is_running
+        && x.where != holder_) {
       unqueue(id, x);
       x.where = holder_;
-      holder_->waiting[1].emplace(x.wish.rank, id);
+      holder_->waiting[1].emplace(x.demand.rank, id);
     }
 }
 
@@ -337,20 +340,21 @@ std::vector<job_id> job_scheduler::update(const roster& all,
   auto is_lost = [&](const entry& x) {
     if (x.where && x.where->member.lease.empty())
       return true;
-    if (x.wish.kind == job_kind::call)
-      return x.wish.mode == group_mode::exclusive
+    if (x.demand.kind == job_kind::call)
+      return x.demand.mode == group_mode::exclusive
                ? !x.is_running && x.where != holder_
-               : !x.where && !takes(job_kind::call, x.wish.label.name);
+               : !x.where && !takes(job_kind::call, x.demand.label.name);
     if (!x.is_running)
       return has_changed;
-    return x.wish.mode == group_mode::exclusive && x.where != holder_;
+    return x.demand.mode == group_mode::exclusive && x.where != holder_;
   };
   std::vector<job_id> lost;
   for (const auto& [id, x] : jobs_)
     if (is_lost(x))
       lost.push_back(id);
-  std::ranges::sort(
-    lost, {}, [&](job_id id) { return std::pair{jobs_.at(id).wish.rank, id}; });
+  std::ranges::sort(lost, {}, [&](job_id id) {
+    return std::pair{jobs_.at(id).demand.rank, id};
+  });
   for (auto id : lost)
     forget(id);
   for (const auto& member : changes.gone)
@@ -445,8 +449,9 @@ void job_scheduler::set_wanted(const std::string& lease, wanted_jobs jobs,
 
 std::vector<member_ref> job_scheduler::drained() const {
   // Calls to the holder wait for the next one.
-  auto is_its_own
-    = [this](const auto& x) { return !jobs_.at(x.second).wish.lease.empty(); };
+  auto is_its_own = [this](const auto& x) {
+    return !jobs_.at(x.second).demand.lease.empty();
+  };
   std::vector<member_ref> found;
   for (const auto& lease : draining_)
     if (const auto& x = members_.at(lease);

@@ -23,7 +23,7 @@ namespace eventd::actors {
 using job_id = uint64_t;
 
 /// Says which members may do a job.
-struct job_wish {
+struct job_demand {
   job_kind kind = job_kind::event;
   group_mode mode = group_mode::shared;
   uint64_t key = 0;       ///< For `by_key`.
@@ -81,7 +81,7 @@ public:
   /// If at least `backlog` events wait for the member of this key while another
   /// member is short of work, or four times as many in any case, returns a
   /// number for the busy one. All numbers change when keys move.
-  std::optional<uint64_t> busy_member(const job_wish& wish,
+  std::optional<uint64_t> busy_member(const job_demand& demand,
                                       uint64_t backlog) const;
 
   /// Records whether a member has failed at an event. A member that keeps
@@ -93,8 +93,8 @@ public:
   bool judge(const std::string& lease, bool has_failed);
   void end_pauses();
 
-  /// @pre `id` is new; a lease in the wish belongs to a member
-  void add(job_id id, job_wish wish);
+  /// @pre `id` is new; a lease in the demand belongs to a member
+  void add(job_id id, job_demand demand);
 
   /// Ends a job, whether it waits or runs. Does nothing if it is unknown.
   void remove(job_id id);
@@ -156,7 +156,7 @@ private:
   };
 
   struct entry {
-    job_wish wish;
+    job_demand demand;
     member_state* where = nullptr; ///< Null: it waits for any member.
     bool is_running = false;
   };
@@ -196,9 +196,9 @@ private:
   void follow_holder();
   void start_any();
   void start_all(member_state& x);
-  const member_state* member_for_key(const job_wish& wish) const;
-  member_state* member_for(const job_wish& wish);
-  bool may_run(const member_state& x, const job_wish& wish) const;
+  const member_state* member_for_key(const job_demand& demand) const;
+  member_state* member_for(const job_demand& demand);
+  bool may_run(const member_state& x, const job_demand& demand) const;
   std::optional<job_id> next_for(const member_state& x, size_t kind) const;
   bool start_one(member_state& x, size_t kind);
   void start(job_id id, member_state& x);

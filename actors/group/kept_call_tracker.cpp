@@ -44,8 +44,8 @@ void kept_call_tracker::send(job_order order, const group_member& to,
   owed.due_ms = 0;
   if (std::exchange(owed.lease, to.lease) != to.lease || !order.is_kept)
     owed.failures = 0;
-  order.wish.lease = to.lease;
-  order.wish.kind = job_kind::call;
+  order.demand.lease = to.lease;
+  order.demand.kind = job_kind::call;
   order.kept = number;
   order.timeout_ms = std::max(order.timeout_ms, kept_call_timeout_ms);
   order.tell

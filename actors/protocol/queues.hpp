@@ -35,7 +35,7 @@ enum class queue_verb : uint8_t {
 };
 
 /// What a receiver waits for. Nodes send the numbers.
-enum class receiver_wish : uint8_t {
+enum class receiver_demand : uint8_t {
   nothing,  ///< It only keeps its lease.
   messages, ///< As many as its limit allows, whenever they come.
   one,      ///< One message, or word that there is none.
@@ -73,7 +73,7 @@ struct receiver_sync {
   uint64_t id
     = 0; ///< Unique in the cluster. A later receiver has a higher one.
   uint64_t node = 0;
-  receiver_wish wish = receiver_wish::nothing;
+  receiver_demand demand = receiver_demand::nothing;
   uint64_t limit = 0; ///< Of its open deliveries.
   bool is_consumer = false;
   bool is_exclusive = false;
@@ -198,8 +198,8 @@ constexpr bool is_valid(queue_verb x) {
   return x <= queue_verb::offer;
 }
 
-constexpr bool is_valid(receiver_wish x) {
-  return x <= receiver_wish::leave;
+constexpr bool is_valid(receiver_demand x) {
+  return x <= receiver_demand::leave;
 }
 
 void each_field(auto& f, client_name& x) {
@@ -252,7 +252,7 @@ void each_field(auto& f, peeked_message& x) {
 void each_field(auto& f, receiver_sync& x) {
   f("id", x.id);
   f("node", x.node);
-  f("wish", x.wish);
+  f("wish", x.demand);
   f("limit", x.limit);
   f("consumer", x.is_consumer);
   f("exclusive", x.is_exclusive);

@@ -315,13 +315,13 @@ private:
     last_heard_node_ = x.node;
     auto& own = leases_[x.id] = {x.node, number};
     set_end(own, times_of(own).poll_ms);
-    if (x.wish == receiver_wish::one)
+    if (x.demand == receiver_demand::one)
       used_ms_ = now_ms();
     if (had_consumers)
       check_last_consumer(x.is_forced);
-    if (x.is_urgent || x.wish == receiver_wish::leave)
+    if (x.is_urgent || x.demand == receiver_demand::leave)
       end_wait(x.id, own);
-    if (x.wish == receiver_wish::leave)
+    if (x.demand == receiver_demand::leave)
       leases_.erase(x.id);
   }
 

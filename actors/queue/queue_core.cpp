@@ -210,7 +210,7 @@ result<void> queue_core::sync(const receiver_sync& x) {
   if (is_new)
     own.priority = x.priority;
   // What comes back must not be overtaken by what waits in the outbox.
-  if (x.attaches || x.wish != receiver_wish::messages || x.limit < own.limit
+  if (x.attaches || x.demand != receiver_demand::messages || x.limit < own.limit
       || !x.unseen.empty() || !x.requeued.empty())
     empty_outbox(own);
   if (x.attaches)
@@ -221,14 +221,14 @@ result<void> queue_core::sync(const receiver_sync& x) {
                               {&x.unseen, outcome::unseen}})
     for (auto offset : *offsets)
       settle(own, offset, how);
-  own.wish = x.wish;
+  own.demand = x.demand;
   own.limit = x.limit;
   if (x.is_consumer && x.is_exclusive)
     exclusive_ = x.id;
   if (!own.outbox.empty())
     due_.insert(x.id);
   set_consumer(x.id, x.is_consumer);
-  if (x.wish == receiver_wish::leave)
+  if (x.demand == receiver_demand::leave)
     drop(x.id);
   return {};
 }
@@ -296,7 +296,7 @@ void queue_core::drop(uint64_t id) {
     return;
   empty_outbox(found->second);
   attach(id, {});
-  found->second.wish = receiver_wish::leave;
+  found->second.demand = receiver_demand::leave;
   set_consumer(id, false);
   if (auto last = served_.find(~found->second.priority);
       last != served_.end() && last->second == id && served_.size() > 1)
@@ -317,12 +317,12 @@ void queue_core::set_consumer(uint64_t id, bool is_consumer) {
 void queue_core::check_credit(uint64_t id) {
   const auto& x = receivers_.at(id);
   rank own{~x.priority, id};
-  if (x.wish == receiver_wish::messages && x.held.size() < x.limit
+  if (x.demand == receiver_demand::messages && x.held.size() < x.limit
       && (!rules_.has_single_consumer || (id == active_ && !is_yielding_)))
     with_credit_.insert(own);
   else
     with_credit_.erase(own);
-  if (x.wish == receiver_wish::one)
+  if (x.demand == receiver_demand::one)
     getters_.insert(own);
   else
     getters_.erase(own);
@@ -343,7 +343,7 @@ std::vector<queue_delivery> queue_core::take(uint64_t id) {
     return {};
   auto& x = found->second;
   if (getters_.erase({~x.priority, id}) > 0)
-    x.wish = receiver_wish::nothing;
+    x.demand = receiver_demand::nothing;
   x.outbox_bytes = 0;
   return std::exchange(x.outbox, {});
 }
@@ -387,14 +387,14 @@ bool queue_core::hand_out(const message_line::body& x) {
   to.outbox.push_back({offset, x.event, returns, was_seen});
   to.outbox_bytes += x.event.records().size();
   hold(to, offset);
-  if (to.wish == receiver_wish::one)
-    to.wish = receiver_wish::nothing;
+  if (to.demand == receiver_demand::one)
+    to.demand = receiver_demand::nothing;
   ++counts_.delivered;
   line_.end_turn();
   may_resume_ = returns <= limits::quorum_returns_max;
   served_[~to.priority] = id;
   due_.insert(id);
-  if (to.wish != receiver_wish::messages || to.held.size() >= to.limit)
+  if (to.demand != receiver_demand::messages || to.held.size() >= to.limit)
     check_credit(id);
   return true;
 }

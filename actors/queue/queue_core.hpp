@@ -172,7 +172,7 @@ private:
   };
 
   struct receiver {
-    receiver_wish wish = receiver_wish::nothing;
+    receiver_demand demand = receiver_demand::nothing;
     uint64_t limit = 0;
     int64_t priority = 0;
     std::map<uint64_t, open_message> held; ///< With those in the outbox.
@@ -221,7 +221,7 @@ private:
   std::map<uint64_t, receiver> receivers_;
   std::set<rank> consumers_;
   std::set<rank> with_credit_;
-  std::set<rank> getters_; ///< They wish for `one`.
+  std::set<rank> getters_; ///< They demand for `one`.
   std::set<uint64_t> due_;
   uint64_t exclusive_ = 0;
   uint64_t active_ = 0; ///< The single active consumer.

@@ -287,17 +287,17 @@ uint64_t consumers::room() const {
   return most - std::min(most, consumed_);
 }
 
-void consumers::state_wish(const receiver& x, actors::receiver_sync& out) {
-  using enum actors::receiver_wish;
+void consumers::state_demand(const receiver& x, actors::receiver_sync& out) {
+  using enum actors::receiver_demand;
   out.priority = x.priority;
   out.limit = x.no_ack || x.prefetch == 0 ? channel_open_max : x.prefetch;
   if (!x.no_ack && global_prefetch_ != 0)
     out.limit = std::min(out.limit, x.open + room());
   auto is_hungry = x.is_consumer && !x.tag.empty() && (x.no_ack || room() > 0)
                    && client_.wants_deliveries();
-  out.wish = x.is_getting ? one : is_hungry ? messages : nothing;
+  out.demand = x.is_getting ? one : is_hungry ? messages : nothing;
   if (x.awaits_room)
-    out.wish = nothing;
+    out.demand = nothing;
 }
 
 bool consumers::deliver(receiver& x, const actors::queue_delivery& what,

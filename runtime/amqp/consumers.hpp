@@ -73,7 +73,7 @@ private:
     verdict how = verdict::ack; ///< Once it is settled.
   };
 
-  void state_wish(const receiver& x, actors::receiver_sync& out) override;
+  void state_demand(const receiver& x, actors::receiver_sync& out) override;
   bool deliver(receiver& x, const actors::queue_delivery& what,
                uint64_t ready) override;
   void list_open(const receiver& x, std::vector<uint64_t>& offsets,

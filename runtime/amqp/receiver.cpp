@@ -10,7 +10,7 @@
 
 namespace eventd::runtime::amqp {
 
-using actors::receiver_wish;
+using actors::receiver_demand;
 
 namespace {
 
@@ -84,16 +84,16 @@ void receiver::flush() {
   if (has_ended_ || is_pausing_ || sent_.size() >= (is_attached_ ? 2 : 1))
     return;
   auto& x = next_;
-  x.wish = receiver_wish::leave;
+  x.demand = receiver_demand::leave;
   if (owner_)
-    owner_->state_wish(*this, x);
+    owner_->state_demand(*this, x);
   x.is_consumer = is_consumer;
   // Until the answer to an attach, no ack could follow it.
   x.is_urgent = awaits_receipt_ || !is_attached_;
   if (!sent_.empty()) {
     const auto& last = sent_.back().sync;
-    if (last.wish == receiver_wish::leave
-        || (!has_update() && last.wish == x.wish && last.limit == x.limit
+    if (last.demand == receiver_demand::leave
+        || (!has_update() && last.demand == x.demand && last.limit == x.limit
             && last.is_urgent == x.is_urgent))
       return;
   }
@@ -150,11 +150,11 @@ void receiver::take(uint64_t number, const result<actors::queue_answer>& x) {
       next_.unseen.push_back(each.offset);
   for (auto& later : sent_)
     later.is_stale = !next_.unseen.empty();
-  if (asked.sync.wish == receiver_wish::one && x->deliveries.empty()
+  if (asked.sync.demand == receiver_demand::one && x->deliveries.empty()
       && x->count == 0)
     is_getting = false;
   saw_retirement = x->is_retired;
-  if (x->is_retired || asked.sync.wish == receiver_wish::leave)
+  if (x->is_retired || asked.sync.demand == receiver_demand::leave)
     return end();
   flush();
 }

@@ -18,8 +18,8 @@ class receiver_owner {
 public:
   virtual ~receiver_owner() = default;
 
-  /// Sets `wish` and `limit`.
-  virtual void state_wish(const receiver& x, actors::receiver_sync& out) = 0;
+  /// Sets `demand` and `limit`.
+  virtual void state_demand(const receiver& x, actors::receiver_sync& out) = 0;
   /// @returns false if the client cannot take it now
   virtual bool deliver(receiver& x, const actors::queue_delivery& what,
                        uint64_t ready)

@@ -84,7 +84,7 @@ private:
     auto& x = sent_[++requests_] = std::exchange(next_, {});
     x.id = id_;
     x.node = client_.node + 1;
-    x.wish = actors::receiver_wish::messages;
+    x.demand = actors::receiver_demand::messages;
     x.limit = limit_;
     x.is_consumer = true;
     x.is_urgent = x.attaches = !is_attached_;

@@ -173,7 +173,7 @@ give_up refusal(const watch_order& order, std::string_view verb,
                 std::string_view what, const http_reply& reply) {
   auto said = quoted_reason(reply.body);
   const auto& account = order.access.account;
-  auto wish = std::string{verb} + ' ' + std::string{what};
+  auto demand = std::string{verb} + ' ' + std::string{what};
   give_up made{reply.status == 429 ? "RateLimited" : "ApiServerFailed",
                order.access.api.url + " answers " + std::to_string(reply.status)
                  + " to a " + std::string{verb} + " of " + std::string{what}
@@ -181,13 +181,13 @@ give_up refusal(const watch_order& order, std::string_view verb,
   if (reply.status == 401)
     made
       = {"Unauthorized", order.access.api.url + " does not accept the token of "
-                           + account + ", which wants to " + wish + said};
+                           + account + ", which wants to " + demand + said};
   if (reply.status == 403) {
     auto place = order.namespace_name.empty() || what == "namespaces"
                    ? "in all namespaces: bind a ClusterRole with this verb"
                    : "in the namespace " + order.namespace_name
                        + ": bind a Role with this verb";
-    made = {"Forbidden", account + " may not " + wish + ' ' + place + " to it"
+    made = {"Forbidden", account + " may not " + demand + ' ' + place + " to it"
                            + (said.empty() ? "" : " (" + said.substr(2) + ')')};
   }
   made.pause_ms = pause_asked_by_api(reply);

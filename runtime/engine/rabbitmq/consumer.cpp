@@ -76,10 +76,10 @@ public:
 private:
   result<void> consume() {
     amqp_basic_qos_t limit{0, plan_.prefetch, 0};
-    amqp_basic_consume_t wish{};
-    wish.queue = bytes_of(setup_->queue);
+    amqp_basic_consume_t demand{};
+    demand.queue = bytes_of(setup_->queue);
     auto done = link_.open_and_call(AMQP_BASIC_QOS_METHOD, &limit);
-    return done ? link_.call(AMQP_BASIC_CONSUME_METHOD, &wish) : done;
+    return done ? link_.call(AMQP_BASIC_CONSUME_METHOD, &demand) : done;
   }
 
   /// Returns whether a call of `next` is open.

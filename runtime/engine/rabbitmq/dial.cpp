@@ -120,12 +120,12 @@ result<void> connection::log_in(clock::time_point end) {
     made.value.value.boolean = 1;
     return made;
   };
-  std::array wishes{flag("connection.blocked"), flag("consumer_cancel_notify"),
-                    flag("authentication_failure_close")};
+  std::array demands{flag("connection.blocked"), flag("consumer_cancel_notify"),
+                     flag("authentication_failure_close")};
   std::array entries{text_entry("capabilities", ""),
                      text_entry("connection_name", "eventd")};
   entries[0].value.kind = AMQP_FIELD_KIND_TABLE;
-  entries[0].value.value.table = {wishes.size(), wishes.data()};
+  entries[0].value.value.table = {demands.size(), demands.data()};
   amqp_table_t properties{entries.size(), entries.data()};
   auto timeout = time_until(end);
   amqp_set_handshake_timeout(state_, &timeout);

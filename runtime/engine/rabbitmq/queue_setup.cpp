@@ -116,10 +116,10 @@ result<void> queue_setup::refuse_stream() {
   if (!done || !link_.is_at_least(3, 10))
     return done;
   auto offset = text_entry("x-stream-offset", "next");
-  amqp_basic_consume_t wish{};
-  wish.queue = bytes_of(queue);
-  wish.arguments = {1, &offset};
-  done = link_.call(AMQP_BASIC_CONSUME_METHOD, &wish);
+  amqp_basic_consume_t demand{};
+  demand.queue = bytes_of(queue);
+  demand.arguments = {1, &offset};
+  done = link_.call(AMQP_BASIC_CONSUME_METHOD, &demand);
   if (done)
     return failure{ec::invalid_config,
                    "the queue '" + queue

@@ -72,7 +72,7 @@ TEST_CASE("a shared job goes to the member with the least", "[group]") {
 TEST_CASE("a suspect gets a member to itself", "[group]") {
   three_members x{8};
   x.scheduler.set_silent("a", false);
-  job_wish alone;
+  job_demand alone;
   alone.is_alone = true;
   x.scheduler.add(0, {});
   x.scheduler.add(1, alone);
@@ -123,7 +123,7 @@ TEST_CASE("only the keys of a member that leaves move to others", "[group]") {
 TEST_CASE("retries that hang leave room for new events", "[group]") {
   three_members x{4};
   x.scheduler.set_silent("a", false);
-  job_wish retry;
+  job_demand retry;
   retry.is_retry = true;
   auto is_failing = GENERATE(false, true);
   for (int i = 0; is_failing && i < 5; ++i)

@@ -30,7 +30,7 @@ TEST_CASE_METHOD(tests::actor_fixture,
     CHECK(every_field::same(got->template get_as<T>(sizeof...(head)), x));
   };
   auto event = tests::one_event("1", "body");
-  receiver_sync sync{UINT64_MAX, 2,   receiver_wish::leave, 3, true, true,
+  receiver_sync sync{UINT64_MAX, 2,   receiver_demand::leave, 3, true, true,
                      true,       true};
   sync.is_forced = true;
   uint64_t offset = 0;

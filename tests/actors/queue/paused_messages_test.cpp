@@ -44,7 +44,7 @@ TEST_CASE("a message that keeps returning pauses, and lets others pass",
   }
   SECTION("a get finds it if the queue has nothing else") {
     for (const auto* next : {"3", "0r", "1r", ""}) {
-      REQUIRE(x.sync(2, {.wish = receiver_wish::one}));
+      REQUIRE(x.sync(2, {.demand = receiver_demand::one}));
       CHECK(x.take(2) == next);
     }
   }

@@ -46,7 +46,7 @@ struct levels_model {
   }
 
   void get() {
-    REQUIRE(real.sync(1, {.wish = receiver_wish::one}));
+    REQUIRE(real.sync(1, {.demand = receiver_demand::one}));
     auto got = real.core.take(1);
     REQUIRE(got.empty() == ready.empty());
     if (got.empty())

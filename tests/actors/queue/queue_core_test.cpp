@@ -41,12 +41,12 @@ TEST_CASE_METHOD(queue_world, "a message that comes back keeps its place",
 
 TEST_CASE_METHOD(queue_world, "a get takes one message, or hears of none",
                  "[queue]") {
-  REQUIRE(sync(1, {.wish = receiver_wish::one}));
+  REQUIRE(sync(1, {.demand = receiver_demand::one}));
   CHECK(core.take_due().contains(1));
   CHECK(take(1) == "");
   publish(2);
   CHECK(take(1) == "");
-  REQUIRE(sync(1, {.wish = receiver_wish::one}));
+  REQUIRE(sync(1, {.demand = receiver_demand::one}));
   CHECK(take(1) == "0");
   CHECK(core.consumers() == 0);
 }
@@ -135,7 +135,7 @@ TEST_CASE("a queue reads a body again only if it can pass it on", "[queue]") {
   CHECK_FALSE(x.core.missing());
   SECTION("to a consumer") {
     REQUIRE(
-      x.core.sync({.id = 1, .wish = receiver_wish::one, .attaches = true}));
+      x.core.sync({.id = 1, .demand = receiver_demand::one, .attaches = true}));
     CHECK_FALSE(x.core.missing(false, true));
     x.step();
     CHECK(x.take(1) == "0");

@@ -51,14 +51,14 @@ struct queue_world {
   }
 
   void consume(uint64_t id, uint64_t limit, receiver_sync x = {}) {
-    x.wish = receiver_wish::messages;
+    x.demand = receiver_demand::messages;
     x.limit = limit;
     x.is_consumer = true;
     REQUIRE(sync(id, x));
   }
 
   void leave(uint64_t id) {
-    REQUIRE(sync(id, {.wish = receiver_wish::leave}));
+    REQUIRE(sync(id, {.demand = receiver_demand::leave}));
     attached.erase(id);
   }
 
