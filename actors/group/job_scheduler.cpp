@@ -30,11 +30,11 @@ constexpr uint32_t member_failures_max = 5;
 
 std::optional<uint64_t> job_scheduler::busy_member(const job_demand& demand,
                                                    uint64_t backlog) const {
-  const auto* x = lanes_[0].takers > 1 ? member_for_key(demand) : nullptr;
+  const auto* x = pools_[0].takers > 1 ? member_for_key(demand) : nullptr;
   // Another member may be busy just now, and need the window a moment later.
   if (!x || x->waiting[0].size() / (wants_events(true, true) ? 1 : 4) < backlog)
     return {};
-  return score_of(x->hash, 0) ^ score_of(lanes_[0].takers_hash, 1);
+  return score_of(x->hash, 0) ^ score_of(pools_[0].takers_hash, 1);
 }
 
 const job_scheduler::member_state*
@@ -63,10 +63,10 @@ job_scheduler::member_for(const job_demand& demand) {
 void job_scheduler::add(job_id id, job_demand demand) {
   auto kind = index(demand.kind);
   auto* where = member_for(demand);
-  (where ? where->waiting[kind] : lanes_[kind].waiting[demand.label.name])
+  (where ? where->waiting[kind] : pools_[kind].waiting[demand.label.name])
     .emplace(demand.rank, id);
   alone_waiting_ += !where && demand.is_alone;
-  ++lanes_[kind].jobs;
+  ++pools_[kind].jobs;
   auto claimant = members_.find(demand.claimant);
   auto is_claimed
     = claimant != members_.end()
@@ -95,7 +95,7 @@ bool job_scheduler::may_run(const member_state& x,
                                                         : x.member.credit;
   if (demand.is_retry && (x.retries >= x.allowed || 2 * x.retries >= places))
     return false;
-  if (demand.sender_max > 0 && lanes_[0].takers > 1)
+  if (demand.sender_max > 0 && pools_[0].takers > 1)
     if (auto own = x.by_sender.find(demand.sender);
         own != x.by_sender.end() && own->second >= demand.sender_max)
       return false;
@@ -113,7 +113,7 @@ std::optional<job_id> job_scheduler::next_for(const member_state& x,
         best = &*at;
   };
   look_at(x.waiting[kind]);
-  const auto& all = lanes_[kind];
+  const auto& all = pools_[kind];
   auto is_last_resort
     = all.silent_takers == all.takers && (kind != 0 || !x.member.is_session);
   auto is_paused = kind == 0 && x.is_paused && all.failing_takers < all.takers;
@@ -161,7 +161,7 @@ void job_scheduler::start(job_id id, member_state& x) {
 
 /// Starts the jobs that any member may do, for as long as one can take them.
 void job_scheduler::start_shared(size_t kind) {
-  auto& all = lanes_[kind];
+  auto& all = pools_[kind];
   for (auto at = all.open.begin();
        at != all.open.end() && !all.waiting.empty();)
     at = start_one(*at->second, kind) ? all.open.begin() : std::next(at);
@@ -186,18 +186,18 @@ void job_scheduler::unqueue(job_id id, const entry& x) {
     return;
   }
   alone_waiting_ -= x.demand.is_alone;
-  auto jobs = lanes_[kind].waiting.find(x.demand.label.name);
-  EVENTD_ASSERT(jobs != lanes_[kind].waiting.end());
+  auto jobs = pools_[kind].waiting.find(x.demand.label.name);
+  EVENTD_ASSERT(jobs != pools_[kind].waiting.end());
   jobs->second.erase({x.demand.rank, id});
   if (jobs->second.empty())
-    lanes_[kind].waiting.erase(jobs);
+    pools_[kind].waiting.erase(jobs);
 }
 
 void job_scheduler::forget(job_id id) {
   auto x = std::move(jobs_.extract(id).mapped());
   auto kind = index(x.demand.kind);
-  EVENTD_ASSERT(lanes_[kind].jobs > 0);
-  --lanes_[kind].jobs;
+  EVENTD_ASSERT(pools_[kind].jobs > 0);
+  --pools_[kind].jobs;
   if (!x.is_running)
     return unqueue(id, x);
   EVENTD_ASSERT(x.where && x.where->running[kind] > 0);
@@ -268,9 +268,9 @@ bool job_scheduler::member_state::keeps_failing() const {
   return failures >= member_failures_max;
 }
 
-/// Adds the member to the totals of a lane (`sign` 1), or removes it (-1).
+/// Adds the member to the totals of a pool (`sign` 1), or removes it (-1).
 void job_scheduler::count(member_state& x, size_t kind, int sign) {
-  auto& all = lanes_[kind];
+  auto& all = pools_[kind];
   auto add = [sign](size_t& sum, size_t n) {
     EVENTD_ASSERT(sign > 0 || sum >= n);
     sum = sign > 0 ? sum + n : sum - n;
@@ -359,7 +359,7 @@ std::vector<job_id> job_scheduler::update(const roster& all,
     forget(id);
   for (const auto& member : changes.gone)
     members_.erase(member.lease);
-  for (size_t kind = 0; kind < lanes_.size(); ++kind) {
+  for (size_t kind = 0; kind < pools_.size(); ++kind) {
     start_shared(kind);
     for (const auto* member : changes.present)
       start_own(members_.at(member->lease), kind);
@@ -378,7 +378,7 @@ bool job_scheduler::takes(job_kind kind, std::string_view name) const {
 }
 
 bool job_scheduler::wants_events(bool has_waiting, bool has_own_window) const {
-  const auto& all = lanes_[0];
+  const auto& all = pools_[0];
   if (alone_waiting_ > 0)
     return false;
   // A poller's next batch must be here before it asks.
@@ -412,7 +412,7 @@ bool job_scheduler::judge(const std::string& lease, bool has_failed) {
       else if (!has_failed && x.allowed < x.member.credit)
         x.allowed *= 2;
     });
-  const auto& all = lanes_[0];
+  const auto& all = pools_[0];
   return all.takers > all.failing_takers + (x.keeps_failing() ? 0 : 1);
 }
 

@@ -66,7 +66,7 @@ public:
 
   /// Whether any member takes such jobs.
   bool has_takers(job_kind kind) const {
-    return lanes_[index(kind)].takers > 0;
+    return pools_[index(kind)].takers > 0;
   }
 
   /// Whether any member takes only some names. If not, jobs need no label.
@@ -165,7 +165,7 @@ private:
   using sort_key = std::tuple<bool, uint32_t, uint64_t>;
 
   /// Events and calls do not wait for each other.
-  struct lane {
+  struct pool {
     std::map<std::string, queue> waiting;   ///< By name.
     std::map<sort_key, member_state*> open; ///< Members with room, best first.
     size_t takers = 0;
@@ -185,7 +185,7 @@ private:
     apply();
     count_all(x, 1);
   }
-  /// The same for a change in one lane. A poller's lanes share their room.
+  /// The same for a change in one pool. A poller's pools share their room.
   void change(member_state& x, size_t kind, auto apply) {
     if (x.member.polls)
       return change(x, apply);
@@ -217,7 +217,7 @@ private:
   std::unordered_map<job_id, entry> jobs_;
   /// The resources of running jobs, and those that are reserved.
   std::unordered_multiset<std::string> busy_;
-  std::array<lane, 2> lanes_;
+  std::array<pool, 2> pools_;
   std::vector<job_id> started_;
 };
 

@@ -58,7 +58,7 @@ struct folder_listing {
   size_t not_open = 0;
 };
 
-/// A file that a lane has read to its end. HOST ignores this entry once the
+/// A file that a reader has read to its end. HOST ignores this entry once the
 /// size or the time of the file has changed.
 struct finished_file {
   uint64_t device = 0;
@@ -73,12 +73,13 @@ struct finished_file {
 struct await_change {
   std::string path; ///< Absolute.
   int64_t wait_ms = 60'000;
-  /// The `folder_listing::version` of the last answer, so that the lane misses
-  /// no change between two requests. 0 means that anything may have changed.
+  /// The `folder_listing::version` of the last answer, so that the reader
+  /// misses no change between two requests. 0 means that anything may have
+  /// changed.
   uint64_t seen = 0;
   /// If this is not empty, HOST follows the folder. It opens the logs that
   /// match this pattern as soon as they appear, even between requests. It lists
-  /// each of them until the lane releases it, wherever the file has gone.
+  /// each of them until the reader releases it, wherever the file has gone.
   std::string followed = {};
   std::vector<finished_file> finished = {};
 };
@@ -92,7 +93,8 @@ struct read_file {
   /// not read the file at all if it knows that a program has it open for
   /// writing.
   bool digest = false;
-  /// If HOST has this file open for the lane, it reads that instead of `path`.
+  /// If HOST has this file open for the reader, it reads that instead of
+  /// `path`.
   uint64_t device = 0;
   uint64_t inode = 0;
   /// Lengths in ascending order. For each, HOST returns the `content_sum` of
@@ -105,7 +107,7 @@ struct file_piece {
   uint64_t inode = 0; ///< Identifies the file that HOST has read.
   uint64_t size = 0;
   int64_t changed_ms = 0; ///< As it was before the read, in ms since 1970.
-  /// The digest of the whole file in hex, if the lane asked.
+  /// The digest of the whole file in hex, if the reader asked.
   std::string sha256;
   std::vector<uint32_t> sums; ///< One for each of `read_file::prefixes`.
   /// If `bytes` ends with a NUL, this is the offset of the next byte in the

@@ -20,11 +20,11 @@ namespace eventd::actors {
 /// HOST calls servers, reads files and runs programs for sources, because
 /// actors must not block. runtime/host implements it, and tests have fakes.
 using host_actor = caf::typed_actor<
-  // Carries out the request of a lane, whose name is unique on this node.
+  // Carries out the request of a reader, whose name is unique on this node.
   // Fails: unreachable, timeout, not_found, invalid_request, overloaded,
   // io_error. The detail is a sentence for the user.
   caf::replies_to<atom::call, std::string, host_request>::with<host_answer>,
-  // The lane has ended. HOST closes what it had opened, and cancels its
+  // The reader has ended. HOST closes what it had opened, and cancels its
   // requests.
   caf::reacts_to<atom::stop, std::string>>;
 

@@ -42,7 +42,7 @@ struct http_call {
   std::string token_file;
   /// How long to wait for the whole answer, or for the next piece of a stream.
   int64_t timeout_ms = 30'000;
-  /// The body may be endless. The lane asks for more of it with `next_piece`.
+  /// The body may be endless. The reader asks for more of it with `next_piece`.
   bool is_stream = false;
   /// The call must not arrive twice, so it gets a connection of its own.
   bool is_once = false;
@@ -58,7 +58,7 @@ struct http_reply {
   bool is_last = true; ///< Nothing follows.
 };
 
-/// Asks for more of the stream or program that the lane has opened. HOST
+/// Asks for more of the stream or program that the reader has opened. HOST
 /// answers with an `http_reply` for a stream, and with `program_update` for a
 /// program.
 struct next_piece {
@@ -69,11 +69,11 @@ struct next_piece {
 /// `inbox_page`. A failure has a `reason`.
 struct pull_inbox {
   /// With another pointer than last time, HOST opens a new inbox. So each run
-  /// of a lane needs a copy of its own.
+  /// of a reader needs a copy of its own.
   std::shared_ptr<const inbox_plan> plan;
 };
 
-/// A lane has at most one stream or program. Opening another ends the first.
+/// A reader has at most one stream or program. Opening another ends the first.
 using host_request
   = std::variant<http_call, next_piece, await_change, read_file, run_program,
                  pull_inbox, end_program>;

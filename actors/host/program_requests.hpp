@@ -101,8 +101,8 @@ struct pull_login {
 
 /// Starts a program or a container, without a shell. HOST answers with
 /// `program_update` as soon as it runs, and `next_piece` waits for more, or
-/// gets empty news after its timeout. It ends with its lane. If the lane had
-/// another one, the new one starts once that has ended.
+/// gets empty news after its timeout. It ends with its reader. If the reader
+/// had another one, the new one starts once that has ended.
 ///
 /// If it cannot be started, the `reason` of the failure is Kubernetes':
 /// ErrImagePull, CreateContainerError, RunContainerError or Unschedulable.
@@ -159,9 +159,10 @@ struct run_program {
   friend bool operator==(const run_program&, const run_program&) = default;
 };
 
-/// Sends SIGTERM to what the lane runs, and later SIGKILL. The lane may send
-/// this while it waits for other news: that request then gets empty news. HOST
-/// answers this one like `next_piece`. A start that is in progress is given up.
+/// Sends SIGTERM to what the reader runs, and later SIGKILL. The reader may
+/// send this while it waits for other news: that request then gets empty news.
+/// HOST answers this one like `next_piece`. A start that is in progress is
+/// given up.
 struct end_program {
   int64_t grace_ms = 5'000;
 };

@@ -46,7 +46,8 @@ struct source_event {
   /// If not 0, it tells this occurrence from others to which the origin has
   /// given the same id. It must be the same when the occurrence comes again.
   uint64_t digest = 0;
-  /// If set, SOURCE tells the lane what has become of the event: see `settle`.
+  /// If set, SOURCE tells the reader what has become of the event: see
+  /// `settle`.
   std::optional<uint64_t> ticket = {};
   bool is_new = false; ///< The origin says that it has not sent it before.
 };
@@ -63,9 +64,10 @@ inline std::string_view mark_value(const source_marks& marks,
   return found == marks.end() ? std::string_view{} : found->second;
 }
 
-// -- what a lane can do next --------------------------------------------------
+// -- what a reader can do next
+// --------------------------------------------------
 
-/// The lane has nothing to do before this time, in ms since 1970.
+/// The reader has nothing to do before this time, in ms since 1970.
 struct sleep_until {
   int64_t at_ms = 0;
 };
@@ -77,17 +79,18 @@ struct emit_events {
   /// The marks that change with these events. An empty value removes a mark.
   source_marks marks;
   /// If not 0, SOURCE calls `next` at once, and sends each event on its own.
-  /// The lane keeps to this many events that are not settled. The sink must not
-  /// be a log, and there must be no marks.
+  /// The reader keeps to this many events that are not settled. The sink must
+  /// not be a log, and there must be no marks.
   size_t parallelism = 0;
 };
 
-/// The lane cannot continue. SOURCE shows the reason in its conditions, and
-/// later restarts the lane from its marks.
+/// The reader cannot continue. SOURCE shows the reason in its conditions, and
+/// later restarts the reader from its marks.
 struct give_up {
   std::string reason;  ///< CamelCase: "Unauthorized".
   std::string message; ///< One sentence for the user.
-  /// Only a change of the object can help, so SOURCE does not restart the lane.
+  /// Only a change of the object can help, so SOURCE does not restart the
+  /// reader.
   bool is_final = false;
   /// The pause that the origin has asked for, if any. SOURCE waits at least
   /// this long, but at most `limits::retry_after_ms_max`.
@@ -101,17 +104,17 @@ inline constexpr size_t emitted_events_max = 1'000;
 /// The limit for one `emit_events`. A single event may be larger.
 inline constexpr size_t emitted_bytes_max = 1024 * 1024;
 
-/// What a lane has skipped or lost since SOURCE last asked.
-struct lane_warnings {
+/// What a reader has skipped or lost since SOURCE last asked.
+struct reader_warnings {
   uint64_t count = 0;
   std::string newest; ///< One sentence for the user.
 };
 
-/// A lane is a sequence of steps, which SOURCE carries out one at a time. Most
-/// sources have one lane. A source that watches ten things has ten.
-class source_lane {
+/// A reader is a sequence of steps, which SOURCE carries out one at a time.
+/// Most sources have one reader. A source that watches ten things has ten.
+class source_reader {
 public:
-  virtual ~source_lane() = default;
+  virtual ~source_reader() = default;
 
   /// Returns the next step. SOURCE calls this when the last one is complete.
   /// @param now_ms ms since 1970
@@ -125,11 +128,11 @@ public:
 
   /// Called instead of `take` if HOST fails (no connection, no such folder). If
   /// it returns true, SOURCE calls `next` at once. Otherwise SOURCE shows the
-  /// failure, and later restarts the lane from its marks.
+  /// failure, and later restarts the reader from its marks.
   virtual bool recover(const failure&, int64_t /*now_ms*/) { return false; }
 
   /// Called as soon as the sink or its dead letter sink has an event with this
-  /// ticket, or SOURCE has stored it or given it up. Returns true if the lane
+  /// ticket, or SOURCE has stored it or given it up. Returns true if the reader
   /// tells its origin only after the whole step. A source that stops before
   /// that then recognises the event when it comes again.
   virtual bool settle(uint64_t /*ticket*/, bool /*has_arrived*/) {
@@ -140,39 +143,39 @@ public:
   /// SOURCE then drops it unsettled, unless it has begun to deliver it.
   virtual bool is_taken_back(uint64_t /*ticket*/) const { return false; }
 
-  /// Whether the lane can go on without settling an event, because its origin
+  /// Whether the reader can go on without settling an event, because its origin
   /// then sends that one again. Otherwise SOURCE stores an event that is stuck.
   virtual bool can_leave() const { return false; }
 
-  /// Called instead of `settle`, if `can_leave`. The lane must take the event
+  /// Called instead of `settle`, if `can_leave`. The reader must take the event
   /// out of the marks that it has emitted with it.
   virtual void leave(uint64_t /*ticket*/, source_marks& /*emitted*/) {}
 
-  /// Returns the settled events of which the lane has failed to tell its
+  /// Returns the settled events of which the reader has failed to tell its
   /// origin. When they come again, SOURCE settles them without a delivery.
   /// @param is_ending no further event will be settled
   virtual std::vector<inbox_receipt> take_unconfirmed(bool /*is_ending*/) {
     return {};
   }
 
-  /// Whether the lane is in contact with its origin. A source is Ready when all
-  /// its lanes are. SOURCE calls this when a step is complete.
+  /// Whether the reader is in contact with its origin. A source is Ready when
+  /// all its readers are. SOURCE calls this when a step is complete.
   virtual bool is_at_work() const { return true; }
 
   /// Returns a text for `status.eventd.output`, such as the last lines of a
   /// program. It may have at most `note_bytes_max` bytes.
   virtual std::string note() const { return {}; }
 
-  /// Returns why the lane gets nothing from its origin although it keeps
+  /// Returns why the reader gets nothing from its origin although it keeps
   /// trying, or an empty text. While there is an obstacle, the source is not
   /// Ready, with the reason "Unreadable".
   virtual std::string obstacle() const { return {}; }
 
   /// SOURCE calls this after each `next`.
-  lane_warnings take_warnings() { return std::exchange(warnings_, {}); }
+  reader_warnings take_warnings() { return std::exchange(warnings_, {}); }
 
 protected:
-  /// Reports that the lane has skipped or lost something, but continues. The
+  /// Reports that the reader has skipped or lost something, but continues. The
   /// source stays Ready. `status.eventd` counts this in `warnings`, and shows
   /// the sentence as `lastError`.
   void warn(std::string sentence, uint64_t count = 1) {
@@ -181,7 +184,7 @@ protected:
   }
 
 private:
-  lane_warnings warnings_;
+  reader_warnings warnings_;
 };
 
 inline constexpr size_t note_bytes_max = 4 * 1024;
@@ -196,15 +199,15 @@ struct hook_answer {
   std::string message;  ///< For the caller, if the status is an error.
   std::vector<source_event> events;
   source_marks marks = {};  ///< Stored with the events, as in `emit_events`.
-  std::string warning = {}; ///< If not empty, as in `source_lane::warn`.
+  std::string warning = {}; ///< If not empty, as in `source_reader::warn`.
 };
 
 // -- the whole source ---------------------------------------------------------
 
-using source_lanes = std::vector<std::unique_ptr<source_lane>>;
+using source_readers = std::vector<std::unique_ptr<source_reader>>;
 
-inline source_lanes one_lane(std::unique_ptr<source_lane> x) {
-  source_lanes made;
+inline source_readers one_reader(std::unique_ptr<source_reader> x) {
+  source_readers made;
   made.push_back(std::move(x));
   return made;
 }
@@ -212,11 +215,11 @@ inline source_lanes one_lane(std::unique_ptr<source_lane> x) {
 /// What a source does, according to its object. Threads share a plan, so its
 /// functions must change nothing. A changed object gets a new plan.
 struct source_plan {
-  /// Returns lanes that start at the marks. After a failure, SOURCE calls this
-  /// again and replaces only the lane that has failed. So the number and order
-  /// of the lanes must always be the same.
-  std::function<source_lanes(const source_marks&, int64_t now_ms)> begin
-    = [](const source_marks&, int64_t) { return source_lanes{}; };
+  /// Returns readers that start at the marks. After a failure, SOURCE calls
+  /// this again and replaces only the reader that has failed. So the number and
+  /// order of the readers must always be the same.
+  std::function<source_readers(const source_marks&, int64_t now_ms)> begin
+    = [](const source_marks&, int64_t) { return source_readers{}; };
 
   /// Answers a webhook. It is empty unless the source has an address.
   std::function<hook_answer(const hook_request&, const source_marks&,

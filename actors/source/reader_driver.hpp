@@ -24,11 +24,11 @@ public:
       redeliveries_(redeliveries), sender_(sender),
       on_emit_(std::move(on_emit)) {}
 
-  source_lanes make_readers() const {
+  source_readers make_readers() const {
     return env_.order().plan->begin(position_.marks(), env_.wall_ms());
   }
 
-  void start(source_lanes readers) {
+  void start(source_readers readers) {
     EVENTD_ASSERT(slots_.empty() || !slots_.front().reader);
     slots_.clear();
     for (auto& reader : readers)
@@ -129,7 +129,7 @@ private:
   static constexpr int64_t sleep_ms_max = 24 * 3'600'000LL;
 
   struct reader_slot {
-    std::shared_ptr<source_lane> reader; ///< Null once it is closed.
+    std::shared_ptr<source_reader> reader; ///< Null once it is closed.
     size_t index = 0;
     uint64_t serial = 0; ///< Changes to ignore a pending answer of HOST.
     int64_t started_ms = 0;

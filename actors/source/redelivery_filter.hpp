@@ -22,7 +22,7 @@ public:
     expiry_ms_.reset();
   }
 
-  void expect_unconfirmed(source_lane& reader, bool is_ending) {
+  void expect_unconfirmed(source_reader& reader, bool is_ending) {
     std::vector<uint64_t> receipts;
     for (const auto& x : reader.take_unconfirmed(is_ending))
       receipts.push_back(hash_of_receipt(x.message.digest, x.has_arrived));

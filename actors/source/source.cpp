@@ -77,7 +77,7 @@ private:
       return enqueue(std::move(payload));
     payload.pack(env_.order(), position_);
     watch_backlog();
-    sender_.take(payload, outgoing_event::holder::lane);
+    sender_.take(payload, outgoing_event::holder::reader);
     pump();
     readers_.resume(*payload.reader);
   }
@@ -290,7 +290,7 @@ private:
     case outgoing_event::holder::batch:
       EVENTD_ASSERT(is_delivering_);
       return current().settle(event.hash, event.ticket, has_arrived);
-    case outgoing_event::holder::lane:
+    case outgoing_event::holder::reader:
       event.settler->settle(*event.ticket, has_arrived);
       return redeliveries_.expect_unconfirmed(*event.settler, false);
     case outgoing_event::holder::position:
@@ -368,7 +368,7 @@ private:
     reporter_.warn({position_.aside().size() - events.size(),
                     "an event in the position cannot be read"});
     if (!events.empty() && env_.sink_is_log()) {
-      readers.push_back(lane_of(std::move(events)));
+      readers.push_back(reader_of(std::move(events)));
     } else if (!events.empty()) {
       for (auto& event : events)
         sender_.add(std::move(event));

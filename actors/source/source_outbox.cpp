@@ -35,9 +35,9 @@ bool is_sent_again(const outgoing_event& event) {
   return event.settler && event.settler->can_leave();
 }
 
-class stored_events_lane final : public source_lane {
+class stored_events_reader final : public source_reader {
 public:
-  explicit stored_events_lane(std::vector<outgoing_event> events)
+  explicit stored_events_reader(std::vector<outgoing_event> events)
     : events_(std::move(events)) {
     std::ranges::reverse(events_);
   }
@@ -107,10 +107,11 @@ outgoing_event source_outbox::remove(log_offset offset) {
 }
 
 outgoing_event* source_outbox::find_begun(uint64_t hash,
-                                          const source_lane* lane) {
+                                          const source_reader* reader) {
   for (auto& each : events_)
-    if (auto& event = each.second.event;
-        event.hash == hash && event.mark.empty() && event.settler.get() != lane)
+    if (auto& event = each.second.event; event.hash == hash
+                                         && event.mark.empty()
+                                         && event.settler.get() != reader)
       return &event;
   return nullptr;
 }
@@ -282,8 +283,8 @@ std::vector<outgoing_event> stored_events(const source_marks& aside) {
   return events;
 }
 
-std::unique_ptr<source_lane> lane_of(std::vector<outgoing_event> stored) {
-  return std::make_unique<stored_events_lane>(std::move(stored));
+std::unique_ptr<source_reader> reader_of(std::vector<outgoing_event> stored) {
+  return std::make_unique<stored_events_reader>(std::move(stored));
 }
 
 // -- the status ---------------------------------------------------------------

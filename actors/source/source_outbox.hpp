@@ -35,8 +35,8 @@ namespace eventd::actors {
 /// An event of a source, from its first attempt to its last.
 struct outgoing_event {
   enum class holder : uint8_t {
-    batch,    ///< Its lane or webhook waits for it.
-    lane,     ///< Its lane goes on, and settles it later.
+    batch,    ///< Its reader or webhook waits for it.
+    reader,   ///< Its reader goes on, and settles it later.
     position, ///< It is set aside, and stored as `mark`.
     origin,   ///< It is set aside, and its origin will send it again.
   };
@@ -47,7 +47,7 @@ struct outgoing_event {
   uint64_t hash = 0;
   std::optional<uint64_t> stream = {}; ///< As in `source_event`.
   std::optional<uint64_t> ticket = {};
-  std::shared_ptr<source_lane> settler = {}; ///< Set if there is a ticket.
+  std::shared_ptr<source_reader> settler = {}; ///< Set if there is a ticket.
   std::string mark = {};
 };
 
@@ -65,8 +65,8 @@ public:
 
   void add(outgoing_event event, int64_t now_ms);
 
-  /// Returns an event with this hash that `lane` has no ticket for, or null.
-  outgoing_event* find_begun(uint64_t hash, const source_lane* lane);
+  /// Returns an event with this hash that `reader` has no ticket for, or null.
+  outgoing_event* find_begun(uint64_t hash, const source_reader* reader);
 
   // -- attempts
 
@@ -142,8 +142,8 @@ private:
 /// out what it cannot read.
 std::vector<outgoing_event> stored_events(const source_marks& aside);
 
-/// Returns a lane that emits stored events, and removes them from the position.
-/// A source needs it if its sink has become a log.
-std::unique_ptr<source_lane> lane_of(std::vector<outgoing_event> stored);
+/// Returns a reader that emits stored events, and removes them from the
+/// position. A source needs it if its sink has become a log.
+std::unique_ptr<source_reader> reader_of(std::vector<outgoing_event> stored);
 
 } // namespace eventd::actors

@@ -26,9 +26,9 @@ inline uint64_t hash_of_receipt(uint64_t event, bool has_arrived) {
 struct source_payload {
   std::vector<source_event> events;
   source_marks marks = {};
-  int64_t since_ms = 0;                      ///< By the wall clock.
-  std::optional<size_t> reader = {};         ///< None for a webhook.
-  std::shared_ptr<source_lane> settler = {}; ///< Set if there are tickets.
+  int64_t since_ms = 0;                        ///< By the wall clock.
+  std::optional<size_t> reader = {};           ///< None for a webhook.
+  std::shared_ptr<source_reader> settler = {}; ///< Set if there are tickets.
   caf::typed_response_promise<hook_answer> promise = {};
   hook_answer answer = {};
   event_batch batch = {};          ///< The events as records.

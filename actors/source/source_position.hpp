@@ -45,7 +45,7 @@ public:
   explicit source_position(std::string_view whole = {});
 
   const source_marks& marks() const { return marks_; }
-  /// Returns the marks that hold events: see `aside_mark`. No lane sees them.
+  /// Returns the marks that hold events: see `aside_mark`. No reader sees them.
   const source_marks& aside() const { return aside_; }
   const sink_place& sink() const { return sink_; }
   uint64_t step() const { return step_; }

@@ -28,7 +28,7 @@ public:
   void count_dead_letter() { ++dead_letters_; }
   void note_event_time() { last_event_ms_ = env_.wall_ms(); }
 
-  void warn(lane_warnings warnings) {
+  void warn(reader_warnings warnings) {
     if (warnings.count == 0)
       return;
     warnings_ += warnings.count;

@@ -106,7 +106,7 @@ void workload_impl::pump() {
       x.deliver(true);
   if (steps.wake_ms)
     wake_at(*steps.wake_ms);
-  forget_lanes();
+  forget_slots();
   wake_readers(at);
   report(at);
   if (core_.has_ended())
@@ -125,8 +125,8 @@ void workload_impl::wake_at(int64_t ms) {
 }
 
 void workload_impl::end_now() {
-  for (auto& [pod, lane] : lanes_)
-    close(lane);
+  for (auto& [pod, slot] : slots_)
+    close(slot);
   auto why = to_caf(
     failure{ec::not_ready, core_.order().title + " has stopped on this node"});
   // An event may be sent again, but not a request that an instance has seen.
@@ -144,24 +144,24 @@ void workload_impl::end_now() {
 // -- processes ----------------------------------------------------------------
 
 void workload_impl::start(workload_steps::start& x) {
-  auto& lane = lanes_[x.pod];
-  lane.name = wiring_.uid + '/' + x.pod + '/' + std::to_string(++serial_);
-  lane.tail.clear();
-  lane.has_spoken = false;
+  auto& slot = slots_[x.pod];
+  slot.name = wiring_.uid + '/' + x.pod + '/' + std::to_string(++serial_);
+  slot.tail.clear();
+  slot.has_spoken = false;
   ++*wiring_.processes;
   ask_host(x.pod, std::move(x.what));
 }
 
 void workload_impl::ask_host(const std::string& pod, host_request what) {
-  auto& lane = lanes_.at(pod);
-  ++lane.asks;
+  auto& slot = slots_.at(pod);
+  ++slot.asks;
   auto heard
-    = [this, pod, name = lane.name](const result<program_update>& update) {
-        auto found = lanes_.find(pod);
-        if (found != lanes_.end() && found->second.name == name)
+    = [this, pod, name = slot.name](const result<program_update>& update) {
+        auto found = slots_.find(pod);
+        if (found != slots_.end() && found->second.name == name)
           hear(pod, update);
       };
-  request(wiring_.host, caf::infinite, atom::call_v, lane.name, std::move(what))
+  request(wiring_.host, caf::infinite, atom::call_v, slot.name, std::move(what))
     .then([heard](
             host_answer& x) { heard(std::move(std::get<program_update>(x))); },
           [heard](const caf::error& why) { heard(from_caf(why)); });
@@ -170,29 +170,29 @@ void workload_impl::ask_host(const std::string& pod, host_request what) {
 void workload_impl::hear(const std::string& pod,
                          const result<program_update>& update) {
   auto at = now();
-  auto& lane = lanes_.at(pod);
-  --lane.asks;
+  auto& slot = slots_.at(pod);
+  --slot.asks;
   if (update) {
-    if (!std::exchange(lane.has_spoken, true)) {
-      lane.previous = std::exchange(lane.log, pod_log{});
+    if (!std::exchange(slot.has_spoken, true)) {
+      slot.previous = std::exchange(slot.log, pod_log{});
       if (const auto* x = core_.find(pod); x && !x->is_dry_run) {
         started_ = x->from->revision;
         source_.note_start();
       }
     }
-    lane.log->add(update->output, at.wall_ms);
-    lane.tail += update->output;
-    keep_last_lines(lane.tail, tail_bytes_max);
+    slot.log->add(update->output, at.wall_ms);
+    slot.tail += update->output;
+    keep_last_lines(slot.tail, tail_bytes_max);
   }
   if (update && wiring_.source && !update->output.empty()) {
     source_.add_output(update->output);
     has_output_ = true;
   }
   auto is_over = !update || update->end;
-  core_.take(pod, update, is_over ? last_line_of(lane.tail) : "", at);
+  core_.take(pod, update, is_over ? last_line_of(slot.tail) : "", at);
   if (is_over)
-    close(lane);
-  else if (lane.asks == 0)
+    close(slot);
+  else if (slot.asks == 0)
     ask_host(pod, next_piece{quiet_process_ms});
   auto is_stop = !update && update.error() == ec::shutting_down;
   if (const auto* found = core_.find(pod);
@@ -202,27 +202,27 @@ void workload_impl::hear(const std::string& pod,
       source_.note_failure(
         x, update ? std::nullopt : std::optional{update.error()}, at.wall_ms);
     has_update_ = true;
-    if (std::exchange(lane.noted, x.pod.message) != x.pod.message
+    if (std::exchange(slot.noted, x.pod.message) != x.pod.message
         && wiring_.note)
       wiring_.note(core_.order().title + ": " + x.pod.message);
   }
   pump();
 }
 
-void workload_impl::close(pod_lane& lane) {
-  if (lane.name.empty())
+void workload_impl::close(pod_slot& slot) {
+  if (slot.name.empty())
     return;
-  send(wiring_.host, atom::stop_v, std::exchange(lane.name, {}));
-  lane.asks = 0;
+  send(wiring_.host, atom::stop_v, std::exchange(slot.name, {}));
+  slot.asks = 0;
   --*wiring_.processes;
-  if (lane.has_spoken)
-    lane.log->end();
+  if (slot.has_spoken)
+    slot.log->end();
 }
 
 /// A log goes with its Pod.
-void workload_impl::forget_lanes() {
-  std::erase_if(lanes_, [this](const auto& lane) {
-    return lane.second.name.empty() && !core_.find(lane.first);
+void workload_impl::forget_slots() {
+  std::erase_if(slots_, [this](const auto& slot) {
+    return slot.second.name.empty() && !core_.find(slot.first);
   });
 }
 

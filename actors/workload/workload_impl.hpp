@@ -44,7 +44,7 @@ private:
   };
 
   /// The processes of one Pod.
-  struct pod_lane {
+  struct pod_slot {
     std::string name;  ///< At HOST. Empty while there is no process.
     uint32_t asks = 0; ///< Requests to HOST that are not answered yet.
     std::string tail;  ///< The last lines of the process.
@@ -68,8 +68,8 @@ private:
   void start(workload_steps::start& x);
   void ask_host(const std::string& pod, host_request what);
   void hear(const std::string& pod, const result<program_update>& update);
-  void close(pod_lane& lane);
-  void forget_lanes();
+  void close(pod_slot& slot);
+  void forget_slots();
   const instance* source_instance() const;
   void report(moment at);
 
@@ -95,7 +95,7 @@ private:
   workload_core core_;
   transform_relay relay_;
   std::map<uint64_t, open_request> requests_;
-  std::map<std::string, pod_lane> lanes_; ///< By the name of the Pod.
+  std::map<std::string, pod_slot> slots_; ///< By the name of the Pod.
   std::vector<log_reader> readers_;
   std::vector<caf::response_promise> stoppers_; ///< They wait for its end.
   std::vector<caf::response_promise> resters_;  ///< They wait for `requests_`.

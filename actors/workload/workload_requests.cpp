@@ -250,12 +250,12 @@ result<log_answer> workload_impl::read_now(const log_request& what) const {
     return failure{ec::not_found, "pods \"" + what.pod + "\" not found"};
   auto who = "container \"" + x->from->frame.container + "\" in pod \""
              + what.pod + '"';
-  auto found = lanes_.find(what.pod);
-  const auto* lane = found == lanes_.end() ? nullptr : &found->second;
+  auto found = slots_.find(what.pod);
+  const auto* slot = found == slots_.end() ? nullptr : &found->second;
   // While it waits to start again, its last process is the previous one, too.
   auto wants_older = what.previous && x->pod.phase != pod_phase::waiting;
-  if (lane && (wants_older ? lane->previous : lane->log))
-    return (wants_older ? lane->previous : lane->log)->read(what);
+  if (slot && (wants_older ? slot->previous : slot->log))
+    return (wants_older ? slot->previous : slot->log)->read(what);
   return failure{ec::invalid_request,
                  what.previous
                    ? "previous terminated " + who + " not found"

@@ -78,8 +78,8 @@ file_holder::listing file_holder::list(const actors::await_change& what,
   return made;
 }
 
-/// Returns the lane's report that it has finished the file, or null if there is
-/// more to read.
+/// Returns the reader's report that it has finished the file, or null if there
+/// is more to read.
 const actors::finished_file*
 file_holder::finished(const folder_entry& x) const {
   auto found = finished_.find({x.device, x.inode});
@@ -122,7 +122,7 @@ size_t file_holder::open_new(const std::vector<folder_entry*>& logs,
   return not_open;
 }
 
-/// If this fails, the lane learns why when it reads the file by its name.
+/// If this fails, the reader learns why when it reads the file by its name.
 void file_holder::open(const folder_entry& x, const std::string& path) {
   auto file
     = open_regular(*rules_, x.path.empty() ? path + '/' + x.name : x.path);

@@ -47,8 +47,8 @@ public:
     : rules_(std::move(rules)), all_(std::move(all)) {}
 
   /// Calls `scan`, opens the logs that it has found, and closes those that the
-  /// lane has released. Returns the listing, plus the open files that have left
-  /// the folder. If `scan` fails, this fails too, unless an open file has
+  /// reader has released. Returns the listing, plus the open files that have
+  /// left the folder. If `scan` fails, this fails too, unless an open file has
   /// unread bytes.
   listing list(const actors::await_change& what,
                const std::function<listing()>& scan);

@@ -23,7 +23,7 @@ namespace eventd::runtime {
 
 namespace {
 
-/// How long the files of a lane stay open after it ends, without and with
+/// How long the files of a reader stay open after it ends, without and with
 /// unread bytes. The second time is longer than the longest pause before a
 /// restart.
 constexpr std::chrono::seconds idle_linger{2};
@@ -84,15 +84,15 @@ result<actors::folder_listing> watch_and_list(const file_rules& rules,
 
 } // namespace
 
-/// Keeps the logs of one lane open, also while the lane waits for its sink.
+/// Keeps the logs of one reader open, also while the reader waits for its sink.
 struct file_reads::follower {
   std::string path;
   std::string pattern;
   std::shared_ptr<file_holder> files;
   uint64_t seen = 0; ///< The version of the last listing.
   folder_watch::clock::time_point listed;
-  bool is_awaited = false; ///< The lane itself lists at the next change.
-  /// When the lane ended.
+  bool is_awaited = false; ///< The reader itself lists at the next change.
+  /// When the reader ended.
   std::optional<folder_watch::clock::time_point> ended;
   std::vector<actors::finished_file> finished; ///< For the next listing.
   bool is_over = false;
@@ -150,10 +150,10 @@ task<result<actors::folder_listing>> file_reads::scan(actors::await_change what,
 }
 
 task<result<actors::folder_listing>>
-file_reads::await(actors::await_change what, std::string lane) {
+file_reads::await(actors::await_change what, std::string reader_id) {
   follower_ptr by;
   if (!what.followed.empty()) {
-    by = follower_for(lane, what.path);
+    by = follower_for(reader_id, what.path);
     by->pattern = what.followed;
     // Kept even if the wait is cancelled.
     by->finished = std::move(what.finished);
@@ -168,9 +168,9 @@ file_reads::await(actors::await_change what, std::string lane) {
   co_return co_await scan(std::move(what), by);
 }
 
-file_reads::follower_ptr file_reads::follower_for(const std::string& lane,
+file_reads::follower_ptr file_reads::follower_for(const std::string& reader_id,
                                                   const std::string& path) {
-  auto& x = followers_[lane];
+  auto& x = followers_[reader_id];
   if (x && x->path == path)
     return x;
   if (x)
@@ -179,13 +179,13 @@ file_reads::follower_ptr file_reads::follower_for(const std::string& lane,
   x->path = path;
   x->files = std::make_shared<file_holder>(rules_, open_logs_);
   // The handler keeps the signal alive for as long as its slot is used.
-  net::co_spawn(context_, follow(lane, x),
+  net::co_spawn(context_, follow(reader_id, x),
                 net::bind_cancellation_slot(
                   x->cut.slot(), [kept = x](const std::exception_ptr&) {}));
   return x;
 }
 
-task<> file_reads::follow(std::string lane, follower_ptr x) {
+task<> file_reads::follow(std::string reader_id, follower_ptr x) {
   constexpr std::chrono::milliseconds poll{actors::folder_wait_ms};
   for (auto seen = watch_.version(); !x->is_over;) {
     co_await watch_.wait(x->path, seen, poll);
@@ -196,13 +196,13 @@ task<> file_reads::follow(std::string lane, follower_ptr x) {
       actors::await_change what;
       what.path = x->path;
       what.followed = x->pattern;
-      co_await scan(std::move(what), x); // The lane will see any error.
+      co_await scan(std::move(what), x); // The reader will see any error.
     }
     auto linger = x->files->has_unread() ? unread_linger : idle_linger;
     if (x->ended && now - *x->ended >= linger)
       break;
   }
-  if (auto found = followers_.find(lane);
+  if (auto found = followers_.find(reader_id);
       found != followers_.end() && found->second == x)
     followers_.erase(found);
   // Closing a large file that was deleted takes a while.
@@ -213,8 +213,8 @@ task<> file_reads::follow(std::string lane, follower_ptr x) {
   co_await work_.run(x->path, std::move(close_all));
 }
 
-void file_reads::end(const std::string& lane) {
-  auto found = followers_.find(lane);
+void file_reads::end(const std::string& reader_id) {
+  auto found = followers_.find(reader_id);
   if (found == followers_.end())
     return;
   found->second->is_awaited = false;
@@ -223,12 +223,12 @@ void file_reads::end(const std::string& lane) {
 }
 
 void file_reads::close() {
-  for (auto& [lane, x] : std::exchange(followers_, {}))
+  for (auto& [reader_id, x] : std::exchange(followers_, {}))
     x->stop();
 }
 
 task<result<actors::file_piece>> file_reads::read(actors::read_file what,
-                                                  std::string lane) {
+                                                  std::string reader_id) {
   auto slash = what.path.rfind('/');
   auto folder = what.path.substr(0, slash);
   auto writers
@@ -237,7 +237,7 @@ task<result<actors::file_piece>> file_reads::read(actors::read_file what,
         ? actors::file_writers::some
         : actors::file_writers::unknown;
   std::shared_ptr<file_holder> holder;
-  if (auto found = followers_.find(lane); found != followers_.end())
+  if (auto found = followers_.find(reader_id); found != followers_.end())
     holder = found->second->files;
   auto device = what.device;
   auto inode = what.inode;

@@ -19,7 +19,7 @@
 namespace eventd::runtime {
 
 /// Reads files for sources. A digest takes as long as reading the whole file. A
-/// file system that hangs holds up only the lanes that use it.
+/// file system that hangs holds up only the readers that use it.
 /// Threads: the context's. Blocking: never.
 class file_reads {
 public:
@@ -30,22 +30,22 @@ public:
              const std::string& data_dir = {});
 
   /// Waits for a change or for the timeout, and then lists the folder.
-  /// @param lane keeps files open for this lane if the folder is followed
+  /// @param reader keeps files open for this reader if the folder is followed
   /// @errors `ec::invalid_request`: not allowed; `ec::not_found`,
   ///   `ec::overloaded`, `ec::io_error`, `ec::timeout`; the detail is for the
   ///   user
   task<result<actors::folder_listing>> await(actors::await_change what,
-                                             std::string lane = {});
+                                             std::string reader_id = {});
 
   /// A problem with the file is not an error: see `file_piece::problem`.
   /// @errors `ec::overloaded`, `ec::timeout`
   task<result<actors::file_piece>> read(actors::read_file what,
-                                        std::string lane = {});
+                                        std::string reader_id = {});
 
-  /// Call this when a lane has ended. Its folder is followed for a while
-  /// longer, because the lane restarts if its source was edited or its sink was
-  /// away.
-  void end(const std::string& lane);
+  /// Call this when a reader has ended. Its folder is followed for a while
+  /// longer, because the reader restarts if its source was edited or its sink
+  /// was away.
+  void end(const std::string& reader_id);
 
   /// Stops following all folders.
   void close();
@@ -56,13 +56,14 @@ private:
 
   task<result<actors::folder_listing>> scan(actors::await_change what,
                                             follower_ptr by);
-  follower_ptr follower_for(const std::string& lane, const std::string& path);
-  task<> follow(std::string lane, follower_ptr x);
+  follower_ptr follower_for(const std::string& reader_id,
+                            const std::string& path);
+  task<> follow(std::string reader_id, follower_ptr x);
 
   net::io_context& context_;
   const std::shared_ptr<const file_rules> rules_;
   const std::shared_ptr<open_logs> open_logs_;
-  std::map<std::string, follower_ptr> followers_; ///< By lane.
+  std::map<std::string, follower_ptr> followers_; ///< By reader.
   folder_watch watch_;
   slow_work work_;
 };

@@ -9,7 +9,7 @@ namespace eventd::runtime {
 
 namespace {
 
-/// As many as HOST has lanes, because each may hang in a folder of its own.
+/// As many as HOST has readers, because each may hang in a folder of its own.
 /// Beyond it, jobs wait for a thread, and fail if they get none in time.
 constexpr size_t slow_threads_max = 4'096;
 

@@ -43,7 +43,7 @@ result<host_answer> to_answer(result<T> x) {
   return x.error();
 }
 
-/// Something that a lane waits for.
+/// Something that a reader waits for.
 struct host_call {
   explicit host_call(io_promise<host_answer> x) : promise(std::move(x)) {}
 
@@ -52,7 +52,7 @@ struct host_call {
   bool is_overtaken = false;    ///< By `end_program`. It still gets its answer.
 };
 
-/// The inbox of a lane. Its driver answers the lane from any thread, maybe
+/// The inbox of a reader. Its driver answers the reader from any thread, maybe
 /// after HOST has ended.
 class host_inbox {
 public:
@@ -64,7 +64,7 @@ public:
     call_->answer(failure{ec::shutting_down, "the source was stopped"});
   }
 
-  /// Whether this pull comes from the lane that got the last page.
+  /// Whether this pull comes from the reader that got the last page.
   bool continues_with(const actors::pull_inbox& x) const {
     std::lock_guard guard{call_->mutex};
     return call_->has_page && x.plan == first_.plan;
@@ -98,8 +98,8 @@ private:
   std::shared_ptr<call> call_ = std::make_shared<call>();
 };
 
-struct host_lane {
-  http_lane http;
+struct host_reader {
+  http_reader http;
   std::unique_ptr<host_inbox> inbox;
   std::shared_ptr<host_call> asked; ///< Null if it waits for nothing.
 
@@ -140,22 +140,22 @@ public:
   }
 
 private:
-  using lane_ptr = std::shared_ptr<host_lane>;
+  using reader_ptr = std::shared_ptr<host_reader>;
 
   class receiver;
 
-  task<result<host_answer>> carry_out(std::string name, lane_ptr lane,
+  task<result<host_answer>> carry_out(std::string name, reader_ptr reader,
                                       host_request what);
-  task<result<host_answer>> read_next(const std::string& name, host_lane& lane,
-                                      int64_t timeout_ms);
-  void finish(const std::string& name, host_lane& lane,
+  task<result<host_answer>> read_next(const std::string& name,
+                                      host_reader& reader, int64_t timeout_ms);
+  void finish(const std::string& name, host_reader& reader,
               const std::shared_ptr<host_call>& asked,
               result<host_answer> answer);
   task<> sweep_each_second();
 
   const host_options options_;
   byte_budget held_;
-  std::unordered_map<std::string, lane_ptr> lanes_; ///< Without quiet ones.
+  std::unordered_map<std::string, reader_ptr> readers_; ///< Without quiet ones.
   // Destroyed before the members above, which its coroutines use.
   net::io_context context_{1};
   net::executor_work_guard<io_executor> work_;
@@ -227,8 +227,9 @@ task<> host_loop::sweep_each_second() {
 void host_loop::close() {
   net::post(context_, [this] {
     static_cast<receiver*>(actor_->get())->close();
-    for (auto lanes = std::exchange(lanes_, {}); auto& [name, lane] : lanes)
-      lane->cut(node_stops());
+    for (auto readers = std::exchange(readers_, {});
+         auto& [name, reader] : readers)
+      reader->cut(node_stops());
     programs_->close();
     http_.close();
     files_.close();
@@ -247,69 +248,71 @@ void host_loop::ask(const std::string& name, host_request what,
               "this node cannot connect to "
                 + std::string{actors::title_of(pull->plan->access.kind)},
               because{"NotSupported"}});
-  auto found = lanes_.find(name);
-  auto is_waiting = found != lanes_.end() && found->second->asked;
+  auto found = readers_.find(name);
+  auto is_waiting = found != readers_.end() && found->second->asked;
   if (is_waiting && std::holds_alternative<actors::end_program>(what)) {
     found->second->asked->is_overtaken = true;
   } else if (is_waiting) {
-    // The lane has restarted, and nobody waits for the earlier answer.
+    // The reader has restarted, and nobody waits for the earlier answer.
     end(name);
-    found = lanes_.end();
+    found = readers_.end();
   }
-  if (found == lanes_.end()) {
-    // Slow Services must leave lanes for sources, and for starting instances.
+  if (found == readers_.end()) {
+    // Slow Services must leave readers for sources, and for starting instances.
     const auto* call = std::get_if<actors::http_call>(&what);
-    if (call && call->is_proxied && lanes_.size() >= options_.lanes_max / 4 * 3)
+    if (call && call->is_proxied
+        && readers_.size() >= options_.readers_max / 4 * 3)
       return promise.answer(
         failure{ec::overloaded,
                 "the Services of its node have too many open requests"});
-    if (lanes_.size() >= options_.lanes_max)
+    if (readers_.size() >= options_.readers_max)
       return promise.answer(failure{
         ec::overloaded,
-        "the sources of this node have " + std::to_string(options_.lanes_max)
+        "the sources of this node have " + std::to_string(options_.readers_max)
           + " calls, files and programs open, which is the limit"});
-    found = lanes_.emplace(name, std::make_shared<host_lane>()).first;
+    found = readers_.emplace(name, std::make_shared<host_reader>()).first;
   }
-  auto lane = found->second;
+  auto reader = found->second;
   if (pull) {
-    if (!lane->inbox || !lane->inbox->continues_with(*pull)) {
-      lane->inbox = nullptr; // The old one must give its messages back first.
-      lane->inbox = std::make_unique<host_inbox>(*options_.engines, *pull);
+    if (!reader->inbox || !reader->inbox->continues_with(*pull)) {
+      reader->inbox = nullptr; // The old one must give its messages back first.
+      reader->inbox = std::make_unique<host_inbox>(*options_.engines, *pull);
     }
-    return lane->inbox->pull(std::move(promise));
+    return reader->inbox->pull(std::move(promise));
   }
   auto asked = std::make_shared<host_call>(std::move(promise));
-  lane->asked = asked;
+  reader->asked = asked;
   net::co_spawn(
-    context_, carry_out(name, lane, std::move(what)),
+    context_, carry_out(name, reader, std::move(what)),
     net::bind_cancellation_slot(
-      asked->cut.slot(), [this, name, lane, asked](std::exception_ptr broken,
-                                                   result<host_answer> x) {
+      asked->cut.slot(), [this, name, reader, asked](std::exception_ptr broken,
+                                                     result<host_answer> x) {
         if (broken)
           x = failure{ec::internal,
                       "the request failed because of an internal error"};
-        finish(name, *lane, asked, std::move(x));
+        finish(name, *reader, asked, std::move(x));
       }));
 }
 
-task<result<host_answer>> host_loop::carry_out(std::string name, lane_ptr lane,
-                                               host_request what) {
+task<result<host_answer>>
+host_loop::carry_out(std::string name, reader_ptr reader, host_request what) {
   if (auto* call = std::get_if<actors::http_call>(&what)) {
     if (call->is_stream)
       programs_->end(name);
-    auto reply = co_await http_.call(*call, lane->http);
+    auto reply = co_await http_.call(*call, reader->http);
     co_return to_answer(std::move(reply));
   }
   if (auto* next = std::get_if<actors::next_piece>(&what))
-    co_return co_await read_next(name, *lane, next->timeout_ms);
+    co_return co_await read_next(name, *reader, next->timeout_ms);
   if (auto* program = std::get_if<actors::run_program>(&what)) {
-    lane->http.stream = nullptr;
+    reader->http.stream = nullptr;
     auto update = co_await programs_->run(name, std::move(*program));
     co_return to_answer(std::move(update));
   }
   if (auto* ending = std::get_if<actors::end_program>(&what)) {
     programs_->terminate(name, ending->grace_ms);
-    co_return co_await read_next(name, *lane, actors::next_piece{}.timeout_ms);
+    co_return co_await read_next(name, *reader,
+                                 actors::next_piece{}.timeout_ms);
   }
   if (auto* change = std::get_if<actors::await_change>(&what)) {
     auto files = co_await files_.await(std::move(*change), name);
@@ -320,10 +323,10 @@ task<result<host_answer>> host_loop::carry_out(std::string name, lane_ptr lane,
 }
 
 task<result<host_answer>> host_loop::read_next(const std::string& name,
-                                               host_lane& lane,
+                                               host_reader& reader,
                                                int64_t timeout_ms) {
-  if (lane.http.stream) {
-    auto reply = co_await http_.next(lane.http, timeout_ms);
+  if (reader.http.stream) {
+    auto reply = co_await http_.next(reader.http, timeout_ms);
     co_return to_answer(std::move(reply));
   }
   if (!programs_->has_program(name))
@@ -333,28 +336,28 @@ task<result<host_answer>> host_loop::read_next(const std::string& name,
   co_return to_answer(std::move(update));
 }
 
-void host_loop::finish(const std::string& name, host_lane& lane,
+void host_loop::finish(const std::string& name, host_reader& reader,
                        const std::shared_ptr<host_call>& asked,
                        result<host_answer> answer) {
   if (asked->is_overtaken)
     return asked->promise.answer(std::move(answer));
-  if (lane.asked != asked)
-    return; // The lane has ended, and its call was answered then.
-  lane.asked = nullptr;
-  if (lane.is_quiet() && !programs_->has_program(name))
-    lanes_.erase(name);
+  if (reader.asked != asked)
+    return; // The reader has ended, and its call was answered then.
+  reader.asked = nullptr;
+  if (reader.is_quiet() && !programs_->has_program(name))
+    readers_.erase(name);
   asked->promise.answer(std::move(answer));
 }
 
 void host_loop::end(const std::string& name) {
   files_.end(name);
-  auto found = lanes_.find(name);
-  if (found == lanes_.end())
+  auto found = readers_.find(name);
+  if (found == readers_.end())
     return;
-  auto lane = std::move(found->second);
-  lanes_.erase(found);
+  auto reader = std::move(found->second);
+  readers_.erase(found);
   programs_->end(name);
-  lane->cut({ec::shutting_down, "the source was stopped"});
+  reader->cut({ec::shutting_down, "the source was stopped"});
 }
 
 // -- host_thread --------------------------------------------------------------

@@ -26,12 +26,12 @@ struct host_options {
   proxy_config proxy;
   const target_guard* guard = nullptr; ///< Must live until `stop`; may be null.
   std::shared_ptr<actors::engine> engines; ///< May be null.
-  /// How many lanes may wait for an answer or have something open. Each can
+  /// How many readers may wait for an answer or have something open. Each can
   /// have one call, and one stream or program, so this also limits open files.
   /// Beyond it, requests fail with `ec::overloaded`.
-  size_t lanes_max = 4'096;
-  /// The memory for the requests and answers of all lanes. Beyond it, requests
-  /// fail with `ec::overloaded`.
+  size_t readers_max = 4'096;
+  /// The memory for the requests and answers of all readers. Beyond it,
+  /// requests fail with `ec::overloaded`.
   size_t bytes_max = size_t{64} << 20;
   std::string name_servers = {}; ///< See `resolver`. Only tests set it.
   neighbours around;             ///< Must work until `stop`.

@@ -44,7 +44,7 @@ failure with_server(failure why, const http_url& url) {
   return why;
 }
 
-/// `Retry-After` may be a date, but a lane gets it in seconds.
+/// `Retry-After` may be a date, but a reader gets it in seconds.
 std::string in_seconds(std::string_view retry_after) {
   auto pause_ms = parse_retry_after(retry_after, wall_ms()).value_or(0);
   return std::to_string((pause_ms + 999) / 1'000);
@@ -132,7 +132,7 @@ http_calls::http_calls(net::io_context& context, byte_budget& held,
 }
 
 task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
-                                                  http_lane& lane) {
+                                                  http_reader& reader) {
   auto url = parse_http_url(what.url);
   if (!url)
     co_return failure{ec::invalid_request,
@@ -144,7 +144,7 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
   if (!request)
     co_return request.error();
   byte_budget of_request{proxied_bytes_max};
-  auto& own = what.is_proxied ? of_request : lane.held;
+  auto& own = what.is_proxied ? of_request : reader.held;
   held_bytes sent{what.is_proxied ? proxied_ : held_, own};
   if (!sent.grow_to(request->size()))
     co_return failure{
@@ -155,7 +155,7 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
   auto is_head = what.method == "HEAD";
   std::unique_ptr<client_stream> opened;
   if (what.is_stream)
-    lane.stream = nullptr;
+    reader.stream = nullptr;
   auto work = what.is_stream || is_head
                 ? open(what, *url, std::move(*request), opened)
                 : exchange(what, *url, std::move(*request), own);
@@ -164,8 +164,8 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
     co_return with_server(reply.error(), *url);
   if (what.is_stream && !is_head) {
     reply->is_last = false;
-    lane.stream = std::move(opened);
-    lane.server = *url;
+    reader.stream = std::move(opened);
+    reader.server = *url;
   }
   co_return reply;
 }
@@ -206,17 +206,17 @@ http_calls::open(const actors::http_call& what, const http_url& url,
   co_return reply_of(stream->status(), stream->fields());
 }
 
-task<result<actors::http_reply>> http_calls::next(http_lane& lane,
+task<result<actors::http_reply>> http_calls::next(http_reader& reader,
                                                   int64_t timeout_ms) {
-  auto piece = co_await lane.stream->next(checked_timeout(timeout_ms));
+  auto piece = co_await reader.stream->next(checked_timeout(timeout_ms));
   if (!piece)
-    co_return with_server(piece.error(), lane.server);
+    co_return with_server(piece.error(), reader.server);
   actors::http_reply out;
-  out.status = static_cast<int32_t>(lane.stream->status());
+  out.status = static_cast<int32_t>(reader.stream->status());
   out.is_last = piece->empty();
   out.body = std::move(*piece);
   if (out.is_last)
-    lane.stream = nullptr;
+    reader.stream = nullptr;
   co_return out;
 }
 

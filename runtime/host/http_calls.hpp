@@ -35,8 +35,8 @@ inline constexpr size_t proxied_bytes_max = size_t{96} << 20;
 result<std::string> to_wire(const actors::http_call& call, const http_url& url,
                             std::string_view token = {});
 
-/// The HTTP state of one lane. It must outlive the lane's calls.
-struct http_lane {
+/// The HTTP state of one reader. It must outlive the reader's calls.
+struct http_reader {
   /// Enough for one request, and one answer while it is read.
   byte_budget held{4 * limits::answer_bytes_max};
   std::unique_ptr<client_stream> stream; ///< May be null.
@@ -47,14 +47,15 @@ struct http_lane {
 /// Threads: the I/O thread. Blocking: as `resolver`.
 class http_calls {
 public:
-  /// @param held limits the requests and answers of all lanes; must outlive the
+  /// @param held limits the requests and answers of all readers; must outlive
+  /// the
   ///   context
   /// @param name_servers see `resolver`
   http_calls(net::io_context& context, byte_budget& held,
              std::string name_servers = {}, proxy_config proxy = {},
              const target_guard* guard = nullptr);
 
-  /// Calls a server. If the call asks for a stream, the lane gets the stream,
+  /// Calls a server. If the call asks for a stream, the reader gets the stream,
   /// and the reply has no body. `Retry-After` in the reply is always in
   /// seconds. Both arguments must outlive the coroutine.
   /// @errors `ec::invalid_request`, `ec::unreachable`, `ec::timeout`,
@@ -62,12 +63,13 @@ public:
   ///   `ec::payload_too_large`: the answer is not a stream, and is larger than
   ///   `limits::answer_bytes_max` or `proxied_answer_bytes_max`
   task<result<actors::http_reply>> call(const actors::http_call& what,
-                                        http_lane& lane);
+                                        http_reader& reader);
 
-  /// Returns the next piece of the lane's stream, and closes the stream at its
-  /// end.
-  /// @pre the lane has a stream, and outlives the coroutine
-  task<result<actors::http_reply>> next(http_lane& lane, int64_t timeout_ms);
+  /// Returns the next piece of the reader's stream, and closes the stream at
+  /// its end.
+  /// @pre the reader has a stream, and outlives the coroutine
+  task<result<actors::http_reply>> next(http_reader& reader,
+                                        int64_t timeout_ms);
 
   /// Call once a second.
   void sweep() {

@@ -43,12 +43,12 @@ result<actors::http_reply> call_and_wait(caf::actor_system& system,
                                          actors::http_call call) {
   constexpr size_t body_bytes_max = size_t{16} << 20;
   static std::atomic<uint64_t> calls;
-  auto lane = "engine/" + std::to_string(++calls);
+  auto reader = "engine/" + std::to_string(++calls);
   caf::scoped_actor self{system, true};
   auto ask = [&](actors::host_request what) {
     result<actors::http_reply> made;
     self
-      ->request(host, caf::infinite, actors::atom::call_v, lane,
+      ->request(host, caf::infinite, actors::atom::call_v, reader,
                 std::move(what))
       .receive(
         [&](actors::host_answer& x) {
@@ -64,7 +64,7 @@ result<actors::http_reply> call_and_wait(caf::actor_system& system,
                    ? ask(more)
                    : failure{ec::payload_too_large, "the answer is too large"};
     if (!piece) {
-      caf::anon_send(host, actors::atom::stop_v, lane);
+      caf::anon_send(host, actors::atom::stop_v, reader);
       return piece;
     }
     made->body += piece->body;

@@ -38,7 +38,7 @@ struct instance {
     return made;
   }
 
-  std::string lane;
+  std::string reader;
   std::string name; ///< Unique on this machine.
   std::string mark; ///< The value of `actors::mark_variable`.
   actors::run_program what;
@@ -69,7 +69,7 @@ struct instance {
   std::string kill_reason;        ///< Why eventd has killed it.
   std::optional<failure> refusal; ///< Why it has not started.
   actors::program_update update;  ///< Not reported yet; `child` has more.
-  uint64_t requests = 0;          ///< Only the lane's latest one gets news.
+  uint64_t requests = 0;          ///< Only the reader's latest one gets news.
 };
 
 } // namespace eventd::runtime

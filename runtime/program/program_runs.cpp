@@ -121,18 +121,18 @@ task<> program_runs::remove_leftovers() {
     spdlog::warn("--container-runtime: {}", prepared.error().detail);
 }
 
-task<result<program_update>> program_runs::run(std::string lane,
+task<result<program_update>> program_runs::run(std::string reader,
                                                actors::run_program what) {
   if (is_closed_)
     co_return failure{ec::shutting_down, "eventd is shutting down"};
-  end(lane);
+  end(reader);
   auto x = std::make_shared<instance>();
   x->changed = std::make_shared<wakeup>(context_);
-  x->lane = lane;
+  x->reader = reader;
   x->name = run_ + std::to_string(++started_);
   x->mark = x->name + mark_end_;
   x->what = std::move(what);
-  by_lane_[lane] = x;
+  by_reader_[reader] = x;
   alive_.push_back(x);
   net::co_spawn(context_, live(x), net::detached);
   auto is_over = [&] { return x->is_started || x->is_done || x->requests > 0; };
@@ -142,10 +142,10 @@ task<result<program_update>> program_runs::run(std::string lane,
   co_return tell(x);
 }
 
-task<result<program_update>> program_runs::more(std::string lane,
+task<result<program_update>> program_runs::more(std::string reader,
                                                 int64_t timeout_ms) {
-  auto at = by_lane_.find(lane);
-  if (at == by_lane_.end())
+  auto at = by_reader_.find(reader);
+  if (at == by_reader_.end())
     co_return no_program();
   auto x = at->second;
   auto request = ++x->requests;
@@ -162,8 +162,8 @@ task<result<program_update>> program_runs::more(std::string lane,
 }
 
 bool program_runs::is_current(const instance_ptr& x) const {
-  auto at = by_lane_.find(x->lane);
-  return at != by_lane_.end() && at->second == x;
+  auto at = by_reader_.find(x->reader);
+  return at != by_reader_.end() && at->second == x;
 }
 
 result<program_update> program_runs::tell(const instance_ptr& x) {
@@ -171,7 +171,7 @@ result<program_update> program_runs::tell(const instance_ptr& x) {
     return no_program();
   program_update made;
   if (x->is_done) {
-    by_lane_.erase(x->lane);
+    by_reader_.erase(x->reader);
     if (x->refusal)
       return *x->refusal;
     made = x->update;
@@ -189,9 +189,9 @@ result<program_update> program_runs::tell(const instance_ptr& x) {
   return made;
 }
 
-void program_runs::terminate(const std::string& lane, int64_t grace_ms) {
-  auto at = by_lane_.find(lane);
-  if (at == by_lane_.end())
+void program_runs::terminate(const std::string& reader, int64_t grace_ms) {
+  auto at = by_reader_.find(reader);
+  if (at == by_reader_.end())
     return;
   auto& x = *at->second;
   auto moment = moment_after(grace_ms);
@@ -200,13 +200,13 @@ void program_runs::terminate(const std::string& lane, int64_t grace_ms) {
   changed_.notify();
 }
 
-void program_runs::end(const std::string& lane) {
-  auto at = by_lane_.find(lane);
-  if (at == by_lane_.end())
+void program_runs::end(const std::string& reader) {
+  auto at = by_reader_.find(reader);
+  if (at == by_reader_.end())
     return;
   auto x = at->second;
-  terminate(lane, x->what.grace_ms);
-  by_lane_.erase(at);
+  terminate(reader, x->what.grace_ms);
+  by_reader_.erase(at);
   ++x->requests;
   if (x->child)
     x->child->keep_only_last_output();
@@ -214,18 +214,18 @@ void program_runs::end(const std::string& lane) {
 
 void program_runs::close() {
   is_closed_ = true;
-  while (!by_lane_.empty())
-    end(std::string{by_lane_.begin()->first});
+  while (!by_reader_.empty())
+    end(std::string{by_reader_.begin()->first});
   changed_.notify();
 }
 
 task<> program_runs::live(instance_ptr x) {
-  // Waits for the lane's previous one: two would send each event twice.
+  // Waits for the reader's previous one: two would send each event twice.
   auto may_start = [&] {
-    auto is_of_lane = [&](const auto& y) { return y->lane == x->lane; };
+    auto is_of_reader = [&](const auto& y) { return y->reader == x->reader; };
     return x->is_ending()
            || (!has_leftovers_
-               && *std::ranges::find_if(alive_, is_of_lane) == x);
+               && *std::ranges::find_if(alive_, is_of_reader) == x);
   };
   co_await changed_.wait_for(may_start);
   result<void> started = no_program();
@@ -359,7 +359,7 @@ task<> program_runs::clean_up(instance& x) {
   if (!has_run && x.directory.empty())
     co_return;
   if (auto done = co_await work_.run(x.name, std::move(remove)); !done)
-    spdlog::warn("cannot clean up after {}: {}", x.lane, done.error().detail);
+    spdlog::warn("cannot clean up after {}: {}", x.reader, done.error().detail);
 }
 
 task<> program_runs::watch_limits() {

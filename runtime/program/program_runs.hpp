@@ -36,7 +36,7 @@ struct program_limits {
   size_t instances_max = programs_max;
 };
 
-/// Runs programs and containers, one for each lane. All that one has started
+/// Runs programs and containers, one for each reader. All that one has started
 /// ends with it, and all of them end with eventd.
 /// Threads: the context's. That thread must live until this object ends,
 /// because its programs die with it, and the context must not run afterwards.
@@ -55,30 +55,30 @@ public:
   program_runs(const program_runs&) = delete;
   program_runs& operator=(const program_runs&) = delete;
 
-  /// Ends the lane's program, if it has one, and then starts this one. Returns
-  /// as soon as the new program runs.
+  /// Ends the reader's program, if it has one, and then starts this one.
+  /// Returns as soon as the new program runs.
   /// @errors `ec::invalid_request`, `ec::not_found`, `ec::io_error`,
   ///   `ec::timeout`, `ec::overloaded`; the detail is for the user
-  task<result<actors::program_update>> run(std::string lane,
+  task<result<actors::program_update>> run(std::string reader,
                                            actors::run_program what);
 
   /// Waits until the program writes, listens or ends. It returns empty news
-  /// after the timeout, or if the lane asks again. Once it has reported the
+  /// after the timeout, or if the reader asks again. Once it has reported the
   /// end, it forgets the program.
-  /// @errors `ec::not_found`: the lane has no program
-  task<result<actors::program_update>> more(std::string lane,
+  /// @errors `ec::not_found`: the reader has no program
+  task<result<actors::program_update>> more(std::string reader,
                                             int64_t timeout_ms);
 
-  bool has_program(const std::string& lane) const {
-    return by_lane_.contains(lane);
+  bool has_program(const std::string& reader) const {
+    return by_reader_.contains(reader);
   }
 
-  /// Sends SIGTERM to the lane's program and all that it has started, and
+  /// Sends SIGTERM to the reader's program and all that it has started, and
   /// SIGKILL after the grace. `more` still reports on it.
-  void terminate(const std::string& lane, int64_t grace_ms);
+  void terminate(const std::string& reader, int64_t grace_ms);
 
-  /// Ends the lane's program with its own grace, and forgets it at once.
-  void end(const std::string& lane);
+  /// Ends the reader's program with its own grace, and forgets it at once.
+  void end(const std::string& reader);
 
   /// Ends all programs in that way, and starts no more. The context runs out of
   /// work as soon as they have ended.
@@ -108,7 +108,7 @@ private:
   const std::string mark_end_;  ///< Stands for the namespace of process ids.
   slow_work work_;
   container_runtime containers_;
-  std::map<std::string, instance_ptr> by_lane_;
+  std::map<std::string, instance_ptr> by_reader_;
   std::vector<instance_ptr> alive_; ///< Those that are not done, oldest first.
   wakeup changed_{context_};        ///< For `alive_` and the flags below.
   bool has_leftovers_ = true;

@@ -26,12 +26,12 @@ public:
   size_t name_padding = 0;
   bool is_watched = false;
 
-  http_reply call(const std::string& lane, const std::string& url) {
+  http_reply call(const std::string& reader, const std::string& url) {
     http_reply made;
     made.status = 200;
     if (url.find("watch=true") != url.npos) {
       constexpr std::string_view key = "resourceVersion=";
-      watches_[lane] = std::stoull(url.substr(url.find(key) + key.size()));
+      watches_[reader] = std::stoull(url.substr(url.find(key) + key.size()));
       is_watched = true;
       made.is_last = false;
     } else if (url.find("/configmaps") != url.npos) {
@@ -48,12 +48,12 @@ public:
     return made;
   }
 
-  /// Returns the changes since the last piece of the lane's watch.
-  http_reply next_piece(const std::string& lane) {
+  /// Returns the changes since the last piece of the reader's watch.
+  http_reply next_piece(const std::string& reader) {
     http_reply made;
     made.status = 200;
     made.is_last = false;
-    for (auto& seen = watches_[lane]; seen < version;)
+    for (auto& seen = watches_[reader]; seen < version;)
       made.body += json::serialize(json::object{{"type", "ADDED"},
                                                 {"object", object(++seen)}})
                    + '\n';
@@ -96,17 +96,17 @@ public:
              const full_cluster::answer_with& answer) override {
     if (!what.match_elements<atom::call, std::string, host_request>())
       return;
-    auto lane = std::to_string(node) + '/' + what.get_as<std::string>(1);
+    auto reader = std::to_string(node) + '/' + what.get_as<std::string>(1);
     auto give = [answer](http_reply x) {
       answer(caf::make_message(host_answer{std::move(x)}));
     };
-    auto number = ++requests_[lane];
+    auto number = ++requests_[reader];
     if (auto* call = std::get_if<http_call>(&what.get_as<host_request>(2)))
-      return give(origin_.call(lane, call->url));
-    cluster_.after(cluster_.roll_ms(1, 80), [this, lane, number, give] {
-      // A lane that has begun again no longer reads its old stream.
-      if (requests_[lane] == number)
-        give(origin_.next_piece(lane));
+      return give(origin_.call(reader, call->url));
+    cluster_.after(cluster_.roll_ms(1, 80), [this, reader, number, give] {
+      // A reader that has begun again no longer reads its old stream.
+      if (requests_[reader] == number)
+        give(origin_.next_piece(reader));
     });
   }
 
@@ -198,7 +198,7 @@ private:
   }
 
   kubernetes_model origin_;
-  std::map<std::string, size_t> requests_; ///< How many, by lane.
+  std::map<std::string, size_t> requests_; ///< How many, by reader.
   size_t sink_ = 0;
   size_t note_ = 0;
   size_t edition_ = 0;

@@ -55,7 +55,7 @@ int64_t pause_asked_by_api(const http_reply& reply) {
   return std::max(retry_after_in(reply), static_cast<int64_t>(seconds) * 1'000);
 }
 
-/// Any answer can be long, so the lane reads it in pieces.
+/// Any answer can be long, so the reader reads it in pieces.
 http_call call(const watch_order& order, const std::string& target,
                std::string accept) {
   http_call made;

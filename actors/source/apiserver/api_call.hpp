@@ -20,9 +20,9 @@ struct api_access {
   std::string account; ///< "the ServiceAccount events-sa"
 };
 
-/// What one lane watches.
+/// What one reader watches.
 struct watch_order {
-  std::string lane; ///< The prefix of the lane's marks.
+  std::string reader; ///< The prefix of the reader's marks.
   api_access access;
   event_pattern pattern;
   wanted_owner owner;
@@ -30,7 +30,7 @@ struct watch_order {
   std::string labels;         ///< Selects objects. If empty, all.
   /// Selects namespaces if `namespace_name` is empty. If empty, all.
   std::string namespace_labels;
-  /// The lane also sends events for the objects that exist when it first
+  /// The reader also sends events for the objects that exist when it first
   /// starts.
   bool sends_existing = false;
   /// The API is that of this eventd. A restore also resets the position of the
@@ -71,7 +71,7 @@ http_call lookup_call(const watch_order& order, const api_resource& resource,
                       const json::object& object);
 
 /// How many seconds the server keeps a watch open. This is short, so that the
-/// lane soon notices a dead connection.
+/// reader soon notices a dead connection.
 inline constexpr int64_t watch_s = 120;
 
 /// Asks for all changes after a version.
@@ -83,7 +83,7 @@ inline constexpr int64_t answer_wait_ms = 30'000;
 inline constexpr int64_t watch_wait_ms = watch_s * 1'000 + answer_wait_ms;
 
 /// Whether the error means that the API no longer knows the version, or does
-/// not know it yet. The lane then has to list all objects.
+/// not know it yet. The reader then has to list all objects.
 bool is_version_lost(const http_reply& reply);
 
 /// Turns an error of the API into a reason and a message for the user.

@@ -19,7 +19,7 @@ change_tracker::change_tracker(std::shared_ptr<const watch_order> order,
                                const source_marks& marks, int64_t now_ms,
                                std::function<void(std::string)> warn)
   : order_(std::move(order)), warn_(std::move(warn)),
-    position_(order_->lane,
+    position_(order_->reader,
               order_->pattern.form != event_form::kubernetes_event, marks),
     now_ms_(now_ms), stored_ms_(now_ms) {}
 

@@ -20,8 +20,8 @@
 
 namespace eventd::actors {
 
-/// Turns the lists and changes that a `watch_lane` reads into events, and keeps
-/// the position in step with them. It makes no calls.
+/// Turns the lists and changes that a `watch_reader` reads into events, and
+/// keeps the position in step with them. It makes no calls.
 class change_tracker {
 public:
   /// @param warn gets a sentence for each thing that is skipped or lost
@@ -67,7 +67,7 @@ public:
   // -- deletions --------------------------------------------------------------
 
   /// Returns an object that seems to be deleted, or null. An object that loses
-  /// a selected label looks the same, so the lane has to look it up and call
+  /// a selected label looks the same, so the reader has to look it up and call
   /// `settle` before it passes on anything else.
   const json::object* in_doubt() const;
   void settle(bool exists);

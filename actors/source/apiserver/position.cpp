@@ -7,7 +7,7 @@
 
 #include "storage/model/words.hpp"
 
-// A lane has these marks:
+// A reader has these marks:
 //   LANE        "VERSION TIME", and " ?" if it does not know all objects
 //   LANE/KEY    uid of a known object
 //   LANE list   "VERSION KEY": how far a list was read that was not finished
@@ -25,10 +25,10 @@ bool is_later_version(std::string_view a, std::string_view b) {
   return a.size() != b.size() ? a.size() > b.size() : a > b;
 }
 
-bool watch_position::owns(std::string_view lane, std::string_view mark) {
-  if (!mark.starts_with(lane))
+bool watch_position::owns(std::string_view reader, std::string_view mark) {
+  if (!mark.starts_with(reader))
     return false;
-  mark.remove_prefix(lane.size());
+  mark.remove_prefix(reader.size());
   return mark.empty() || mark.front() == '/' || mark == " list";
 }
 
@@ -58,11 +58,11 @@ void watch_position::object_names::drop(std::string_view key) {
 void watch_position::know(object_names now) {
   for (const auto& [key, uid] : known_.uids)
     if (!now.uids.contains(key))
-      marks_[lane_ + '/' + key] = "";
+      marks_[reader_ + '/' + key] = "";
   for (const auto& [key, uid] : now.uids)
     if (auto was = known_.uids.find(key);
         was == known_.uids.end() || was->second != uid)
-      marks_[lane_ + '/' + key] = uid;
+      marks_[reader_ + '/' + key] = uid;
   known_ = std::move(now);
 }
 
@@ -74,24 +74,24 @@ void watch_position::learn(const seen_object& x) {
   if (!known_.has_room(x))
     return know({});
   known_.put(x);
-  marks_[lane_ + '/' + x.key] = x.uid;
+  marks_[reader_ + '/' + x.key] = x.uid;
 }
 
 // -- the position -------------------------------------------------------------
 
-watch_position::watch_position(std::string lane, bool needs_names,
+watch_position::watch_position(std::string reader, bool needs_names,
                                const source_marks& marks)
-  : lane_(std::move(lane)), needs_names_(needs_names) {
-  if (auto own = marks.find(lane_); own != marks.end()) {
+  : reader_(std::move(reader)), needs_names_(needs_names) {
+  if (auto own = marks.find(reader_); own != marks.end()) {
     std::string_view text{own->second};
     version_ = take_word(text);
     time_ms_ = static_cast<int64_t>(parse_number(take_word(text)).value_or(0));
     known_.is_complete = needs_names && text.empty();
   }
-  auto list = mark_value(marks, lane_ + " list");
+  auto list = mark_value(marks, reader_ + " list");
   passed_version_ = take_word(list);
   passed_key_ = list;
-  auto prefix = lane_ + '/';
+  auto prefix = reader_ + '/';
   for (auto x = marks.lower_bound(prefix);
        x != marks.end() && x->first.starts_with(prefix); ++x)
     known_.put({x->first.substr(prefix.size()), x->second, {}, 0});
@@ -105,7 +105,7 @@ void watch_position::rewind() {
   version_ = rewound_version;
   mark_version();
   passed_key_.clear();
-  drop_mark(lane_ + " list");
+  drop_mark(reader_ + " list");
 }
 
 void watch_position::ignore(const seen_object& x) {
@@ -115,8 +115,8 @@ void watch_position::ignore(const seen_object& x) {
 }
 
 void watch_position::mark_version() {
-  marks_[lane_] = version_ + ' ' + std::to_string(time_ms_)
-                  + (needs_names_ && !known_.is_complete ? " ?" : "");
+  marks_[reader_] = version_ + ' ' + std::to_string(time_ms_)
+                    + (needs_names_ && !known_.is_complete ? " ?" : "");
 }
 
 // -- a list -------------------------------------------------------------------
@@ -155,7 +155,7 @@ void watch_position::pass(const seen_object& x,
     return;
   passed_key_ = x.key;
   passed_version_ = list_version;
-  marks_[lane_ + " list"] = passed_version_ + ' ' + passed_key_;
+  marks_[reader_ + " list"] = passed_version_ + ' ' + passed_key_;
 }
 
 std::vector<seen_object> watch_position::gone() const {
@@ -169,13 +169,13 @@ std::vector<seen_object> watch_position::gone() const {
 
 void watch_position::drop(const seen_object& x) {
   known_.drop(x.key);
-  drop_mark(lane_ + '/' + x.key);
+  drop_mark(reader_ + '/' + x.key);
 }
 
 void watch_position::end_list(const std::string& list_version, int64_t now_ms) {
   know(std::exchange(found_, {}));
   passed_key_.clear();
-  drop_mark(lane_ + " list");
+  drop_mark(reader_ + " list");
   skip_to(list_version, now_ms);
 }
 

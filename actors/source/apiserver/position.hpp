@@ -21,7 +21,7 @@ enum class change_type : uint8_t { add, update, remove };
 
 /// An object of the API, as far as a position needs to know it.
 struct seen_object {
-  /// Its name, or "NAMESPACE/NAME" if the lane watches all namespaces.
+  /// Its name, or "NAMESPACE/NAME" if the reader watches all namespaces.
   std::string key;
   std::string uid;
   std::string version;    ///< `metadata.resourceVersion`
@@ -34,19 +34,20 @@ struct seen_object {
 class watch_position {
 public:
   /// The limit for the names and uids of known objects. Beyond it, the position
-  /// forgets them all. The lane then misses deletions after a long absence, and
-  /// tells new objects from changed ones by their creation time.
+  /// forgets them all. The reader then misses deletions after a long absence,
+  /// and tells new objects from changed ones by their creation time.
   static constexpr size_t known_bytes_max = size_t{64} << 10;
 
-  /// @param lane the prefix of its marks
+  /// @param reader the prefix of its marks
   /// @param needs_names whether to remember which objects exist
-  watch_position(std::string lane, bool needs_names, const source_marks& marks);
+  watch_position(std::string reader, bool needs_names,
+                 const source_marks& marks);
 
   /// All changes up to this `resourceVersion` are known. It is empty if the
   /// watch has never begun.
   const std::string& version() const { return version_; }
 
-  /// Whether the lane has to list the objects before it can watch them.
+  /// Whether the reader has to list the objects before it can watch them.
   bool needs_list() const;
 
   /// Call this when the API has gone back to an earlier version. The next list
@@ -68,11 +69,11 @@ public:
     std::string replaced;
   };
   difference compare(const seen_object& x) const;
-  /// Records that the lane has emitted the events for this object.
+  /// Records that the reader has emitted the events for this object.
   /// @param list_version the `resourceVersion` of the list
   void pass(const seen_object& x, const std::string& list_version);
 
-  /// Whether the lane can skip the rest of the list. It can if it only reads
+  /// Whether the reader can skip the rest of the list. It can if it only reads
   /// the list to learn the names, and there are too many.
   bool has_enough() const {
     return version_.empty() && needs_names_ && !found_.is_complete;
@@ -81,9 +82,9 @@ public:
   /// Returns the objects that are gone, with the last version in which they
   /// existed. Call this after the last object of a list.
   std::vector<seen_object> gone() const;
-  /// Records that the lane has emitted the deletion of this object.
+  /// Records that the reader has emitted the deletion of this object.
   void drop(const seen_object& x);
-  /// Records that the lane has emitted all events of the list.
+  /// Records that the reader has emitted all events of the list.
   void end_list(const std::string& list_version, int64_t now_ms);
 
   // -- a watch ----------------------------------------------------------------
@@ -97,8 +98,8 @@ public:
   /// Removes a mark.
   void drop_mark(const std::string& name) { marks_[name] = ""; }
 
-  /// Whether the mark belongs to this lane.
-  static bool owns(std::string_view lane, std::string_view mark);
+  /// Whether the mark belongs to this reader.
+  static bool owns(std::string_view reader, std::string_view mark);
 
 private:
   /// Uids of objects by their keys.
@@ -118,12 +119,12 @@ private:
   void learn(const seen_object& x);
   void mark_version();
 
-  std::string lane_;
+  std::string reader_;
   bool needs_names_;
   std::string version_;
   int64_t time_ms_ = 0; ///< When `version_` was reached, in ms since 1970.
   object_names known_;
-  // These describe the list that is being read, or was when the lane ended.
+  // These describe the list that is being read, or was when the reader ended.
   object_names found_;
   std::string passed_key_;     ///< The last key whose events were emitted.
   std::string passed_version_; ///< The version of the list at that time.

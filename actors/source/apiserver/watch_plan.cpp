@@ -7,7 +7,7 @@
 #include <functional>
 #include <utility>
 
-#include "actors/source/apiserver/watch_lane.hpp"
+#include "actors/source/apiserver/watch_reader.hpp"
 #include "actors/source/secret_value.hpp"
 #include "storage/model/words.hpp"
 
@@ -19,24 +19,24 @@ constexpr std::string_view token_secret = "kubernetes.io/service-account-token";
 
 using watch_orders = std::vector<std::shared_ptr<const watch_order>>;
 
-source_lanes begin_watches(const watch_orders& orders,
-                           const source_marks& marks, int64_t now_ms) {
+source_readers begin_watches(const watch_orders& orders,
+                             const source_marks& marks, int64_t now_ms) {
   auto has_owner = [&](std::string_view mark) {
     return std::ranges::any_of(orders, [&](const auto& x) {
-      return watch_position::owns(x->lane, mark);
+      return watch_position::owns(x->reader, mark);
     });
   };
-  source_lanes lanes;
+  source_readers readers;
   for (const auto& order : orders) {
-    auto lane = std::make_unique<watch_lane>(order, marks, now_ms);
+    auto reader = std::make_unique<watch_reader>(order, marks, now_ms);
     // Removes the marks of resources that the object no longer names.
-    if (lanes.empty())
+    if (readers.empty())
       for (const auto& [name, value] : marks)
         if (!has_owner(name))
-          lane->drop_mark(name);
-    lanes.push_back(std::move(lane));
+          reader->drop_mark(name);
+    readers.push_back(std::move(reader));
   }
-  return lanes;
+  return readers;
 }
 
 /// Returns the name of the Secret with the account's token, if it has one.
@@ -129,17 +129,17 @@ make_watch_plan(std::vector<watch_order> orders, const json::object& document,
   if (!access)
     return access.error();
   auto source = source_of(in);
-  std::map<std::string, int> lanes;
+  std::map<std::string, int> readers;
   watch_orders all;
   for (auto& x : orders) {
     x.access = *access;
     x.is_own_api = in.cluster.url.empty();
     x.pattern.source = source;
     x.pattern.is_selective = !x.labels.empty();
-    x.lane = x.pattern.api_version + '/' + x.pattern.kind + ' '
-             + (x.namespace_name.empty() ? "*" : x.namespace_name);
-    if (auto n = ++lanes[x.lane]; n > 1)
-      x.lane += '#' + std::to_string(n);
+    x.reader = x.pattern.api_version + '/' + x.pattern.kind + ' '
+               + (x.namespace_name.empty() ? "*" : x.namespace_name);
+    if (auto n = ++readers[x.reader]; n > 1)
+      x.reader += '#' + std::to_string(n);
     all.push_back(std::make_shared<const watch_order>(std::move(x)));
   }
   auto made = std::make_shared<source_plan>();

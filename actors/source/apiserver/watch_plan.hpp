@@ -26,8 +26,8 @@ result<api_access> access_of(const source_context& in,
                              const std::string& namespace_name,
                              const std::string& account);
 
-/// Completes the orders of an object, and makes a plan with a lane for each.
-/// @param orders at least one. They have neither a lane nor an access yet.
+/// Completes the orders of an object, and makes a plan with a reader for each.
+/// @param orders at least one. They have neither a reader nor an access yet.
 /// @param status see `source_plan::status`
 result<std::shared_ptr<const source_plan>>
 make_watch_plan(std::vector<watch_order> orders, const json::object& document,

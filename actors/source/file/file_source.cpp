@@ -9,8 +9,8 @@
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/object/duration.hpp"
-#include "actors/source/file/arrival_lane.hpp"
-#include "actors/source/file/line_lane.hpp"
+#include "actors/source/file/arrival_reader.hpp"
+#include "actors/source/file/line_reader.hpp"
 #include "actors/source/file/line_text.hpp"
 #include "actors/source/plan.hpp"
 
@@ -142,8 +142,8 @@ plan_files(const json::object& document, const source_context&) {
   auto spec = std::make_shared<const file_spec>(std::move(*read));
   auto made = std::make_shared<source_plan>();
   made->begin = [spec](const source_marks& marks, int64_t) {
-    return one_lane(spec->lines ? make_line_lane(spec, marks)
-                                : make_arrival_lane(spec, marks));
+    return one_reader(spec->lines ? make_line_reader(spec, marks)
+                                  : make_arrival_reader(spec, marks));
   };
   made->attributes.emplace_back(
     spec->lines ? line_event_type : arrival_event_type, spec->source);

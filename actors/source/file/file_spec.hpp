@@ -23,11 +23,11 @@ struct file_spec {
   std::string content_type; ///< If empty, the default of the mode.
 };
 
-/// How often a lane lists its folder even if no change is reported, as happens
-/// on network file systems.
+/// How often a reader lists its folder even if no change is reported, as
+/// happens on network file systems.
 inline constexpr int64_t folder_wait_ms = 5'000;
 
-/// The longest pause before a lane tries again to read a file.
+/// The longest pause before a reader tries again to read a file.
 inline constexpr int64_t file_retry_ms = 30'000;
 
 } // namespace eventd::actors

@@ -11,7 +11,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// Lines that are in both files must not be sent twice. So the lane reads the
+/// Lines that are in both files must not be sent twice. So the reader reads the
 /// original first, and waits until the copy is complete.
 bool is_too_early(const log_file& file, const log_file& original,
                   int64_t now_ms) {

@@ -17,8 +17,8 @@ namespace eventd::actors {
 /// complete once it has not changed for this long, or after `copy_wait_ms_max`.
 inline constexpr int64_t copy_quiet_ms = 2'000;
 
-/// How many line ends the lane remembers. If a copy lacks more lines than that,
-/// the lane does not recognise it, and sends it as a new log.
+/// How many line ends the reader remembers. If a copy lacks more lines than
+/// that, the reader does not recognise it, and sends it as a new log.
 inline constexpr size_t line_ends_max = 32'768;
 
 /// One comparison of a new file with a log.
@@ -42,11 +42,12 @@ bool may_begin_as(const log_file& file, uint32_t head, const copy_trial& trial,
 
 class log_copies {
 public:
-  /// Records that the lane has read a line of this log, which ends at `offset`.
+  /// Records that the reader has read a line of this log, which ends at
+  /// `offset`.
   /// @param whole as in `log_position`
   void remember(uint64_t key, uint64_t offset, uint32_t whole);
 
-  /// Returns the comparisons for a new file. The lane runs them from last to
+  /// Returns the comparisons for a new file. The reader runs them from last to
   /// first, and stops at the first that fits.
   std::vector<copy_trial> trials(const log_file& file,
                                  const std::vector<log_file*>& originals,
@@ -59,7 +60,7 @@ private:
     uint32_t whole = 0;
   };
 
-  /// logrotate copies a log and then empties it. Lines that the lane reads
+  /// logrotate copies a log and then empties it. Lines that the reader reads
   /// between these steps are not in the copy. The line ends show that such a
   /// shorter copy has nothing new.
   std::deque<line_end> ends_;

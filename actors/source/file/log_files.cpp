@@ -154,7 +154,7 @@ void log_files::add(const folder_entry& file, int64_t now_ms) {
 }
 
 /// True if a log was rotated twice between two listings, so that this file has
-/// lines which the lane has never seen.
+/// lines which the reader has never seen.
 bool log_files::is_missed_rotation(const folder_entry& file) const {
   for (const auto& name : names_before_rotation(file.name))
     for (auto [x, end] = by_name_.equal_range(name); x != end; ++x) {

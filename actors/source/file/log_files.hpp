@@ -22,8 +22,8 @@ namespace eventd::actors {
 /// long, if HOST cannot tell whether a program still writes to it.
 inline constexpr int64_t departed_quiet_ms = 60'000;
 
-/// How long the lane waits to see whether a new file is a copy. After that, it
-/// decides with what it knows.
+/// How long the reader waits to see whether a new file is a copy. After that,
+/// it decides with what it knows.
 inline constexpr int64_t copy_wait_ms_max = 300'000;
 
 /// The size of a file, and when it was last written.
@@ -33,7 +33,7 @@ using file_version = std::pair<uint64_t, int64_t>;
 /// log from then on.
 struct log_file : stored_log {
   uint64_t key = 0;       ///< Names its mark. It stays when the file moves.
-  bool is_wanted = false; ///< The lane sends its lines.
+  bool is_wanted = false; ///< The reader sends its lines.
   /// It is older than the log that now has its first name.
   bool is_older = false;
   bool is_checked = false; ///< It was compared with `at` since the start.
@@ -45,8 +45,8 @@ struct log_file : stored_log {
   file_version version;               ///< The newest that is known.
   std::optional<file_version> looked; ///< The last that was read to its end.
   int64_t found_ms = 0;
-  int64_t grown_ms = 0; ///< When the lane saw `version` change.
-  int64_t retry_ms = 0; ///< The lane does not read it before this time.
+  int64_t grown_ms = 0; ///< When the reader saw `version` change.
+  int64_t retry_ms = 0; ///< The reader does not read it before this time.
   /// The numbers of the listings in which it appeared, and disappeared.
   uint64_t found_in = 0;
   uint64_t left_in = 0;

@@ -154,7 +154,7 @@ plan_github(const json::object& document, const source_context& in) {
       spec->api, std::move(*token), webhook_url(document, in, spec->is_secure),
       spec->rules});
     made->begin = [wanted](const source_marks& marks, int64_t) {
-      return one_lane(make_registration(wanted, marks));
+      return one_reader(make_registration(wanted, marks));
     };
     made->farewell = [wanted](const source_marks& marks, int64_t) {
       return remove_webhook(*wanted, marks);

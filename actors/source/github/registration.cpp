@@ -105,10 +105,10 @@ std::string url_in_mark(const webhook_registration& x,
   return std::string{url.starts_with(x.api + '/') ? url : ""};
 }
 
-class registration_lane final : public source_lane {
+class registration_reader final : public source_reader {
 public:
-  registration_lane(std::shared_ptr<const webhook_registration> wanted,
-                    const source_marks& marks)
+  registration_reader(std::shared_ptr<const webhook_registration> wanted,
+                      const source_marks& marks)
     : wanted_(std::move(wanted)), hooks_(hooks_url(*wanted_)),
       hook_(url_in_mark(*wanted_, marks, webhook_mark)),
       moved_(url_in_mark(*wanted_, marks, moved_webhook_mark)) {
@@ -252,8 +252,9 @@ private:
   std::string old_hook_; ///< Our webhook in the previous repository, if any.
   source_marks update_;  ///< Marks that are not stored yet.
   step step_ = step::keep;
-  bool has_missed_ = false; ///< The lane looks for a missing webhook only once.
-  std::string redirect_;    ///< If set, the next call goes here instead.
+  bool has_missed_
+    = false;             ///< The reader looks for a missing webhook only once.
+  std::string redirect_; ///< If set, the next call goes here instead.
   uint32_t redirects_ = 0;
   std::optional<int64_t> checked_ms_;
   std::optional<http_reply> refusal_;
@@ -261,10 +262,10 @@ private:
 
 } // namespace
 
-std::unique_ptr<source_lane>
+std::unique_ptr<source_reader>
 make_registration(std::shared_ptr<const webhook_registration> wanted,
                   const source_marks& marks) {
-  return std::make_unique<registration_lane>(std::move(wanted), marks);
+  return std::make_unique<registration_reader>(std::move(wanted), marks);
 }
 
 std::optional<http_call> remove_webhook(const webhook_registration& wanted,

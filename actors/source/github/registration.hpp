@@ -29,10 +29,10 @@ inline constexpr std::string_view webhook_mark = "webhook";
 /// after the repository was renamed.
 inline constexpr std::string_view moved_webhook_mark = "moved webhook";
 
-/// Returns a lane that finds the webhook with the source's URL, or creates it.
-/// It checks twice a day, and restores a webhook that somebody has removed or
-/// changed.
-std::unique_ptr<source_lane>
+/// Returns a reader that finds the webhook with the source's URL, or creates
+/// it. It checks twice a day, and restores a webhook that somebody has removed
+/// or changed.
+std::unique_ptr<source_reader>
 make_registration(std::shared_ptr<const webhook_registration> wanted,
                   const source_marks& marks);
 

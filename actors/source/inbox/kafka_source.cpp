@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/kind/engines/access.hpp"
-#include "actors/source/inbox/inbox_lane.hpp"
+#include "actors/source/inbox/inbox_reader.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/source/secret_value.hpp"
 #include "actors/text/parsing.hpp"

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "actors/kind/engines/access.hpp"
-#include "actors/source/inbox/inbox_lane.hpp"
+#include "actors/source/inbox/inbox_reader.hpp"
 #include "actors/source/kinds.hpp"
 
 namespace eventd::actors {

@@ -30,12 +30,12 @@ int64_t newest_tick(const tick_spec& spec, int64_t tick_s, int64_t now_s) {
   return tick_s;
 }
 
-class tick_lane final : public source_lane {
+class tick_reader final : public source_reader {
 public:
-  /// @param done_s the last tick that was sent. Without it, the lane starts
+  /// @param done_s the last tick that was sent. Without it, the reader starts
   ///   from now.
-  tick_lane(std::shared_ptr<const tick_spec> spec,
-            std::optional<int64_t> done_s)
+  tick_reader(std::shared_ptr<const tick_spec> spec,
+              std::optional<int64_t> done_s)
     : spec_(std::move(spec)),
       delay_ms_(storage::crc32c(spec_->uid) % tick_spread_ms), done_s_(done_s) {
   }
@@ -98,7 +98,7 @@ std::shared_ptr<const source_plan> make_tick_plan(tick_spec given) {
     if (mark_value(marks, schedule_mark) == spec->schedule)
       if (auto done_ms = parse_rfc3339(mark_value(marks, tick_mark)))
         done_s = *done_ms / 1'000;
-    return one_lane(std::make_unique<tick_lane>(spec, done_s));
+    return one_reader(std::make_unique<tick_reader>(spec, done_s));
   };
   made->attributes.emplace_back(spec->event.type, spec->event.source);
   return made;

@@ -21,7 +21,7 @@ inline constexpr size_t pulled_messages_max = 100;
 /// again.
 inline constexpr int64_t acknowledge_s = 60;
 
-/// What a lane has to tell Pub/Sub about some messages.
+/// What a reader has to tell Pub/Sub about some messages.
 struct pull_receipt {
   std::vector<std::string> ack_ids;
   /// None acknowledges them. 0 gives them back. More asks for that much time.
@@ -45,13 +45,14 @@ public:
   /// Takes the answer of a pull, which had this many bytes.
   void take(std::vector<pulled_message> all, size_t bytes);
 
-  /// The lane tries these two in this order, and pulls if both return nothing.
+  /// The reader tries these two in this order, and pulls if both return
+  /// nothing.
   std::optional<pull_receipt> receipt(int64_t now_ms);
   std::optional<emit_events> emit(int64_t now_ms);
 
   void end_receipt(bool has_arrived);
 
-  /// As `source_lane::settle`.
+  /// As `source_reader::settle`.
   bool settle(uint64_t ticket, bool has_arrived);
   /// Lets the deadline of a message run out. Returns the marks without it.
   source_marks leave(uint64_t ticket);

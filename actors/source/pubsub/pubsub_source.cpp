@@ -10,7 +10,7 @@
 #include "actors/kind/sink.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
-#include "actors/source/pubsub/pull_lane.hpp"
+#include "actors/source/pubsub/pull_reader.hpp"
 #include "actors/source/secret_value.hpp"
 #include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
@@ -119,7 +119,7 @@ plan_pubsub(const json::object& document, const source_context& in) {
   auto order = std::make_shared<const pull_order>(std::move(spec->order));
   auto made = std::make_shared<source_plan>();
   made->begin = [order](const source_marks& marks, int64_t) {
-    return one_lane(std::make_unique<pull_lane>(order, marks));
+    return one_reader(std::make_unique<pull_reader>(order, marks));
   };
   made->farewell = [order](const source_marks&, int64_t now_ms) {
     return remove_subscription(*order, now_ms);

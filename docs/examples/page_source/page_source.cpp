@@ -16,9 +16,10 @@ namespace eventd::examples {
 using namespace actors;
 
 /// Looks at the page each minute. Servers name each version of a page (ETag).
-class page_lane final : public source_lane {
+class page_reader final : public source_reader {
 public:
-  page_lane(std::string url, const source_marks& marks) : url_(std::move(url)) {
+  page_reader(std::string url, const source_marks& marks)
+    : url_(std::move(url)) {
     if (auto mark = marks.find("version"); mark != marks.end())
       version_ = sent_ = mark->second;
   }
@@ -56,7 +57,7 @@ plan_page(const json::object& document, const source_context&) {
   std::string url{string_at(document, "spec.url")};
   auto plan = std::make_shared<source_plan>();
   plan->begin = [url](const source_marks& marks, int64_t) {
-    return one_lane(std::make_unique<page_lane>(url, marks));
+    return one_reader(std::make_unique<page_reader>(url, marks));
   };
   return plan;
 }

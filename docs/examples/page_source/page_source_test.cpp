@@ -15,13 +15,13 @@ TEST_CASE("a page that has changed is an event, and one that has not is none",
   json::object page{{"spec", {{"url", "http://example.com/"}}}};
   auto plan = examples::page_source_kind.read_source(page, {});
   REQUIRE(plan.has_value());
-  auto lanes = (*plan)->begin({{"version", "1"}}, 0);
-  auto& lane = lanes.at(0);
+  auto readers = (*plan)->begin({{"version", "1"}}, 0);
+  auto& reader = readers.at(0);
   auto look = [&](int64_t now_ms, const char* version) {
-    auto call = lane->next(now_ms);
+    auto call = reader->next(now_ms);
     CHECK(std::holds_alternative<host_request>(call));
-    lane->take(http_reply{200, {{"etag", version}}, ""});
-    return lane->next(now_ms);
+    reader->take(http_reply{200, {{"etag", version}}, ""});
+    return reader->next(now_ms);
   };
   CHECK(std::get<sleep_until>(look(0, "1")).at_ms == 60'000);
   auto changed = std::get<emit_events>(look(60'000, "2"));

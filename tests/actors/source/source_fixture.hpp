@@ -168,7 +168,7 @@ fake_watcher(source_watcher_actor::pointer, world_ptr w) {
 }
 
 /// Asks HOST for the next number and sends it as an event, up to a last number.
-class counter : public source_lane {
+class counter : public source_reader {
 public:
   counter(int from, int upto, std::string url)
     : next_(from), upto_(upto), url_(std::move(url)) {}
@@ -201,7 +201,7 @@ counter_plan(int upto, const std::string& url = "http://origin/") {
   made->begin = [upto, url](const source_marks& marks, int64_t) {
     auto found = marks.find("n");
     auto from = found == marks.end() ? 1 : std::stoi(found->second) + 1;
-    return one_lane(std::make_unique<counter>(from, upto, url));
+    return one_reader(std::make_unique<counter>(from, upto, url));
   };
   made->receive
     = [](const hook_request& x, const source_marks&, int64_t) -> hook_answer {

@@ -29,13 +29,13 @@ void answer_all(source_outbox& outbox, int32_t status, int64_t now_ms) {
     outbox.on_outcome(step, outcome, now_ms);
 }
 
-struct leaving_lane : counter {
-  leaving_lane() : counter(1, 0, "") {}
+struct leaving_reader : counter {
+  leaving_reader() : counter(1, 0, "") {}
   bool can_leave() const override { return true; }
 };
 
 /// Emits the events "1" and "2" as one batch.
-struct pair_lane : leaving_lane {
+struct pair_reader : leaving_reader {
   source_step next(int64_t) override {
     if (std::exchange(has_emitted, true))
       return sleep_until{INT64_MAX};
@@ -102,7 +102,7 @@ TEST_CASE("an outbox sets only so many events and bytes aside",
   CHECK(stored_events(marks).size() == (is_large ? 8 : 10'000));
 }
 
-TEST_CASE("a position holds an event in these bytes, and hides it from lanes",
+TEST_CASE("a position holds an event in these bytes, and hides it from readers",
           "[source][outbox]") {
   source_outbox outbox{"http://sink/", "", {}};
   auto event = outgoing("a");
@@ -232,7 +232,7 @@ TEST_CASE("remembered messages take the room of failed ones, but not forever",
           "[source][outbox]") {
   source_outbox outbox{"http://sink/", "", {}};
   auto event = outgoing("a");
-  event.settler = std::make_shared<leaving_lane>();
+  event.settler = std::make_shared<leaving_reader>();
   outbox.add(event, 0);
   CHECK(outbox.has_room(999, 5'000));
   CHECK_FALSE(outbox.has_room(1'000, 5'000));
@@ -267,9 +267,9 @@ TEST_CASE_METHOD(
   world->status_of = [](std::string_view) { return 0; };
   auto plan = std::make_shared<source_plan>();
   plan->begin = [](const source_marks&, int64_t) {
-    auto lane = std::make_unique<pair_lane>();
-    lane->mark_bytes = limits::position_bytes_max;
-    return one_lane(std::move(lane));
+    auto reader = std::make_unique<pair_reader>();
+    reader->mark_bytes = limits::position_bytes_max;
+    return one_reader(std::move(reader));
   };
   auto source = start(plan);
   caf::anon_send(source, atom::stop_v);

@@ -24,9 +24,9 @@ using namespace eventd::actors;
 
 /// Sends the numbers up to `*last`, each with a mark of its own. So a change
 /// that gets lost shows as an event that is sent again.
-class numbers_lane : public source_lane {
+class numbers_reader : public source_reader {
 public:
-  numbers_lane(source_marks marks, const int* last, size_t ballast)
+  numbers_reader(source_marks marks, const int* last, size_t ballast)
     : marks_(std::move(marks)), last_(last), ballast_(ballast) {}
 
   source_step next(int64_t now_ms) override {
@@ -48,7 +48,8 @@ private:
 struct numbers_plan : source_plan {
   numbers_plan() {
     begin = [this](const source_marks& marks, int64_t) {
-      return one_lane(std::make_unique<numbers_lane>(marks, &last, ballast));
+      return one_reader(
+        std::make_unique<numbers_reader>(marks, &last, ballast));
     };
     receive = [](const hook_request& x, const source_marks&, int64_t) {
       return hook_answer{202, {}, {{x.body, "/test", "test.hook"}}};

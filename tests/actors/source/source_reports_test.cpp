@@ -18,17 +18,17 @@ namespace eventd::actors::reports {
 
 namespace {
 
-/// What the lanes of a source do, and what the source reports.
+/// What the readers of a source do, and what the source reports.
 struct script {
-  std::deque<source_step> steps; ///< After the last one, a lane sleeps.
+  std::deque<source_step> steps; ///< After the last one, a reader sleeps.
   bool recovers = false;
   source_report report;
 };
 using script_ptr = std::shared_ptr<script>;
 
-class scripted_lane : public source_lane {
+class scripted_reader : public source_reader {
 public:
-  explicit scripted_lane(script_ptr x) : script_(std::move(x)) {}
+  explicit scripted_reader(script_ptr x) : script_(std::move(x)) {}
 
   source_step next(int64_t) override {
     if (script_->steps.empty())
@@ -92,7 +92,7 @@ public:
     order.sink_uri = "http://sink.example/";
     auto plan = std::make_shared<source_plan>();
     plan->begin = [x = world](const source_marks&, int64_t) {
-      return one_lane(std::make_unique<scripted_lane>(x));
+      return one_reader(std::make_unique<scripted_reader>(x));
     };
     order.plan = plan;
     actor_ = system.spawn(actors::source, wiring, order);
@@ -127,7 +127,7 @@ TEST_CASE_METHOD(scripted_source, "a source waits as long as its origin asks",
 }
 
 TEST_CASE_METHOD(scripted_source,
-                 "a lane that recovers stays Ready, and its warnings show",
+                 "a reader that recovers stays Ready, and its warnings show",
                  "[actors][source][reports]") {
   world->recovers = true;
   const source_step call = host_request{http_call{}};

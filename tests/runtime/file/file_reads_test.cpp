@@ -126,7 +126,7 @@ TEST_CASE("a folder may go away and come back", "[runtime][files]") {
   CHECK(x.end_wait(waiting)->files.size() == 2);
 }
 
-TEST_CASE("a log behind a link is kept open while its lane asks nothing",
+TEST_CASE("a log behind a link is kept open while its reader asks nothing",
           "[runtime][files]") {
   reads_world x;
   fs::create_directory(x.temp / "pod");

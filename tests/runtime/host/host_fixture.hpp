@@ -20,9 +20,9 @@ struct host_fixture {
     : host(runtime::host_thread::start(system, std::move(options))) {}
 
   /// Sends the question; `answer_to` waits for its answer.
-  auto start(const std::string& lane, actors::host_request what) {
+  auto start(const std::string& reader, actors::host_request what) {
     return self->request(host->handle(), caf::infinite, actors::atom::call_v,
-                         lane, std::move(what));
+                         reader, std::move(what));
   }
 
   template <class Question>
@@ -35,16 +35,16 @@ struct host_fixture {
 
   /// Asks and waits; the answer must be a `T`.
   template <class T>
-  result<T> ask(const std::string& lane, actors::host_request what) {
-    auto question = start(lane, std::move(what));
+  result<T> ask(const std::string& reader, actors::host_request what) {
+    auto question = start(reader, std::move(what));
     auto answer = answer_to(question);
     if (!answer)
       return answer.error();
     return std::get<T>(std::move(*answer));
   }
 
-  void stop_lane(const std::string& lane) {
-    self->send(host->handle(), actors::atom::stop_v, lane);
+  void stop_reader(const std::string& reader) {
+    self->send(host->handle(), actors::atom::stop_v, reader);
   }
 
   fake_config config;

@@ -78,10 +78,11 @@ TEST_CASE_METHOD(host_fixture, "a source gets what a server answers",
   CHECK(request.ends_with("\r\n\r\n{}"));
 }
 
-TEST_CASE_METHOD(host_fixture,
-                 "a server that never answers costs its lane the time it gave, "
-                 "and others nothing",
-                 "[runtime][source]") {
+TEST_CASE_METHOD(
+  host_fixture,
+  "a server that never answers costs its reader the time it gave, "
+  "and others nothing",
+  "[runtime][source]") {
   silent_server silent;
   scripted_server other{{answer_ok}};
   auto late = start("one", get(silent.server.url(), 300));
@@ -93,13 +94,13 @@ TEST_CASE_METHOD(host_fixture,
   CHECK(silent.left.get_future().get());
 }
 
-TEST_CASE_METHOD(host_fixture, "a lane that ends takes its call with it",
+TEST_CASE_METHOD(host_fixture, "a reader that ends takes its call with it",
                  "[runtime][source]") {
   silent_server silent;
   auto call = start("one", get(silent.server.url()));
   silent.asked.get_future().get();
-  stop_lane("two"); // This lane has nothing open.
-  stop_lane("one");
+  stop_reader("two"); // This reader has nothing open.
+  stop_reader("one");
   CHECK(answer_to(call).error() == ec::shutting_down);
   CHECK(silent.left.get_future().get());
 }
@@ -152,7 +153,7 @@ TEST_CASE_METHOD(host_fixture,
 }
 
 TEST_CASE_METHOD(host_fixture,
-                 "a lane that ends closes its stream, asked or not",
+                 "a reader that ends closes its stream, asked or not",
                  "[runtime][source]") {
   for (bool is_asked : {true, false}) {
     std::promise<bool> left;
@@ -167,7 +168,7 @@ TEST_CASE_METHOD(host_fixture,
     std::optional<decltype(start("", {}))> next;
     if (is_asked)
       next.emplace(start("one", actors::next_piece{}));
-    stop_lane("one");
+    stop_reader("one");
     if (next)
       CHECK(answer_to(*next).error() == ec::shutting_down);
     CHECK(left.get_future().get());
@@ -212,12 +213,12 @@ TEST_CASE("files are read where the configuration allows it",
   actors::await_change change{files.root};
   change.seen = listing->version;
   auto waits = x.start("one", change);
-  x.stop_lane("one");
+  x.stop_reader("one");
   CHECK(x.answer_to(waits).error() == ec::shutting_down);
 }
 
 TEST_CASE_METHOD(host_fixture,
-                 "a lane that asks again has given up its earlier call",
+                 "a reader that asks again has given up its earlier call",
                  "[runtime][source]") {
   silent_server silent;
   scripted_server other{{answer_ok}};
@@ -242,17 +243,17 @@ TEST_CASE_METHOD(host_fixture, "what cannot be asked is refused in words",
   }
 }
 
-TEST_CASE("lanes past the bound are refused until another one ends",
+TEST_CASE("readers past the bound are refused until another one ends",
           "[runtime][source]") {
   host_options options;
-  options.lanes_max = 1;
+  options.readers_max = 1;
   host_fixture x{options};
   silent_server silent;
   scripted_server other{{answer_ok}};
   auto first = x.start("one", get(silent.server.url()));
   silent.asked.get_future().get();
   CHECK(x.ask<http_reply>("two", get(other.url())).error() == ec::overloaded);
-  x.stop_lane("one");
+  x.stop_reader("one");
   CHECK(x.answer_to(first).error() == ec::shutting_down);
   CHECK(x.ask<http_reply>("two", get(other.url())).has_value());
 }
@@ -269,20 +270,20 @@ TEST_CASE("requests past the bound of bytes are refused, and small ones go on",
   CHECK(x.ask<http_reply>("one", get(server.url())).has_value());
 }
 
-TEST_CASE("a program runs as long as its lane, and not after the stop",
+TEST_CASE("a program runs as long as its reader, and not after the stop",
           "[runtime][source]") {
   program_folder files;
   auto script = files.shell("script", "echo $$; exec sleep 60");
   host_options options;
   options.allowed.program_dirs = {files.root};
   host_fixture x{options};
-  auto start = [&](const std::string& lane) {
+  auto start = [&](const std::string& reader) {
     actors::run_program what;
     what.command = {script};
     what.environment = {"PATH=/usr/bin:/bin"};
-    auto update = x.ask<program_update>(lane, what);
+    auto update = x.ask<program_update>(reader, what);
     while (update && update->output.empty() && !update->end)
-      update = x.ask<program_update>(lane, actors::next_piece{});
+      update = x.ask<program_update>(reader, actors::next_piece{});
     REQUIRE(update.has_value());
     INFO(update->end.value_or("it runs"));
     REQUIRE(!update->output.empty());
@@ -295,14 +296,14 @@ TEST_CASE("a program runs as long as its lane, and not after the stop",
   };
   auto one = start("one");
   auto two = start("two");
-  x.stop_lane("one");
+  x.stop_reader("one");
   CHECK(is_gone(one));
   CHECK(::kill(two, 0) == 0);
   x.host->stop();
   CHECK(::kill(two, 0) != 0);
 }
 
-TEST_CASE("a lane may end its program while it waits for news",
+TEST_CASE("a reader may end its program while it waits for news",
           "[runtime][source]") {
   program_folder files;
   host_options options;

@@ -128,13 +128,13 @@ TEST_CASE(
   world.shell("busybox wget -O- http://" + world.await_address() + "/nothing");
   CHECK(world.files.text_of("said").find("404") != std::string::npos);
   // As process 1 it never gets SIGTERM, so there is no reason to wait.
-  world.runner->terminate(world.lane, 600'000);
+  world.runner->terminate(world.reader, 600'000);
   CHECK(world.finish().exit_code == 137);
 
   REQUIRE(world.start(world.container(
     "trap 'echo bye; exit 7' TERM; echo up; while :; do sleep 0.05; done")));
   world.await_output("up\n");
-  world.runner->terminate(world.lane, 600'000);
+  world.runner->terminate(world.reader, 600'000);
   CHECK(world.finish().output == world.warnings() + "up\nbye\n");
 }
 
@@ -212,7 +212,7 @@ TEST_CASE("a node removes its own containers when it stops and starts",
   }
 }
 
-TEST_CASE("an image is pulled as its policy says, until the lane gives up",
+TEST_CASE("an image is pulled as its policy says, until the reader gives up",
           "[source][container]") {
   tests::program_folder fake;
   auto docker = fake.shell("docker", "cd " + fake.root + R"(
@@ -237,12 +237,12 @@ esac)");
   CHECK(outcome("IfNotPresent") == "CreateContainerError: no space left");
   CHECK(outcome("Always") == "ErrImagePull: manifest unknown");
   fake.add("slow", "");
-  net::co_spawn(world.context, world.runner->run(world.lane, what),
+  net::co_spawn(world.context, world.runner->run(world.reader, what),
                 net::detached);
   world.context.restart();
   while (fake.text_of("pulls").empty())
     world.context.run_for(std::chrono::milliseconds{10});
-  world.runner->terminate(world.lane, 600'000);
+  world.runner->terminate(world.reader, 600'000);
   CHECK(world.finish().end == "stopped before it had started");
 }
 

@@ -115,7 +115,7 @@ TEST_CASE("a full node starts no more until a program has ended",
   auto refused = world.wait_for(world.runner->run("other", other));
   CHECK(refused.error() == ec::overloaded);
   CHECK(refused.error().reason == "Unschedulable");
-  world.runner->terminate(world.lane, 0);
+  world.runner->terminate(world.reader, 0);
   world.finish();
   CHECK(world.wait_for(world.runner->run("other", other)));
 }
@@ -197,7 +197,7 @@ TEST_CASE("a program may tidy up, but not stay", "[source][program]") {
   SECTION("it ends by itself") {
     REQUIRE(world.run(std::string{"trap 'echo bye; exit 7'"} + rest));
     world.await_output("\n");
-    world.runner->terminate(world.lane, 30'000);
+    world.runner->terminate(world.reader, 30'000);
     auto all = world.finish();
     CHECK(all.output.ends_with("bye\n"));
     CHECK(all.exit_code == 7);
@@ -207,7 +207,7 @@ TEST_CASE("a program may tidy up, but not stay", "[source][program]") {
     what.grace_ms = 200;
     REQUIRE(world.start(what));
     auto process = world.await_output("\n");
-    world.runner->end(world.lane);
+    world.runner->end(world.reader);
     CHECK(tests::runs(process));
     REQUIRE(world.run("exit 6"));
     CHECK(!tests::runs(process));
@@ -270,7 +270,7 @@ TEST_CASE("programs end with their runner", "[source][program]") {
 TEST_CASE("a program that may not run says what to do", "[source][program]") {
   program_world world;
   auto refused = [&](const run_program& what) {
-    auto made = world.wait_for(world.runner->run(world.lane, what));
+    auto made = world.wait_for(world.runner->run(world.reader, what));
     return made ? "it runs" : made.error().detail;
   };
   auto script = world.files.shell("x", "");

@@ -16,7 +16,7 @@
 
 namespace eventd::tests {
 
-/// A `program_runs` with one lane, whose context runs while a test waits.
+/// A `program_runs` with one reader, whose context runs while a test waits.
 struct program_world {
   using update = actors::program_update;
 
@@ -44,7 +44,7 @@ struct program_world {
   }
 
   result<update> start(actors::run_program what) {
-    auto made = wait_for(runner->run(lane, std::move(what)));
+    auto made = wait_for(runner->run(reader, std::move(what)));
     told = made ? *made : update{};
     return made;
   }
@@ -56,7 +56,7 @@ struct program_world {
   }
 
   result<update> more(int64_t timeout_ms = 30'000) {
-    return wait_for(runner->more(lane, timeout_ms));
+    return wait_for(runner->more(reader, timeout_ms));
   }
 
   /// Adds news to `told` until the condition holds.
@@ -89,7 +89,7 @@ struct program_world {
     return told.address;
   }
 
-  const std::string lane = "test";
+  const std::string reader = "test";
   program_folder files;
   temp_dir data;
   runtime::source_config allowed;

@@ -25,21 +25,21 @@ std::string watch_spec_of(const std::string& members) {
   return R"("spec": {)" + members + '}';
 }
 
-/// Returns the path that the first lane lists once it has found the kind.
+/// Returns the path that the first reader lists once it has found the kind.
 std::string first_list(const resource_kind& kind, const std::string& members) {
   source_context in;
   in.own_url = "http://own";
   in.find = [](const reference&) { return std::optional<json::object>{}; };
   auto plan = kind.read_source(object_of(kind, members), in);
   REQUIRE(plan);
-  auto lane = std::move((*plan)->begin({}, 0).front());
-  lane->next(0);
-  lane->take(http_reply{200,
-                        {},
-                        R"({"resources": [{"name": "pods", "kind": "Pod"},
+  auto reader = std::move((*plan)->begin({}, 0).front());
+  reader->next(0);
+  reader->take(http_reply{200,
+                          {},
+                          R"({"resources": [{"name": "pods", "kind": "Pod"},
                                           {"name": "events", "kind": "Event"}]
                             })"});
-  auto step = lane->next(0);
+  auto step = reader->next(0);
   return std::get<http_call>(std::get<host_request>(step)).url;
 }
 

@@ -5,7 +5,7 @@
 
 #include "tests/actors/source/apiserver/watch_world.hpp"
 
-/// These tests drive the tracker through its lane, as a source does.
+/// These tests drive the tracker through its reader, as a source does.
 namespace eventd::actors::tracking {
 
 using namespace tests;
@@ -142,7 +142,7 @@ TEST_CASE("an object that cannot be read costs only itself, and is reported",
     x.answer(both(deep), false);
   }
   SECTION("too large") {
-    x.answer(both('"' + std::string(watch_lane::answer_bytes_max, 'a') + '"'),
+    x.answer(both('"' + std::string(watch_reader::answer_bytes_max, 'a') + '"'),
              false);
   }
   SECTION("in a list") {

@@ -11,7 +11,7 @@ namespace eventd::actors {
 
 namespace {
 
-const std::string pod_lane = "v1/Pod default";
+const std::string pod_reader = "v1/Pod default";
 constexpr int64_t noon_ms = 1'700'000'000'000;
 
 /// Reads a whole list, and returns its changes: "add a-1 update b-1".
@@ -39,7 +39,7 @@ std::string told_of_list(watch_position& at,
 
 /// Returns the marks of a position that has seen a and b.
 source_marks marks_with_a_and_b() {
-  watch_position at{pod_lane, true, {}};
+  watch_position at{pod_reader, true, {}};
   told_of_list(at, {{"a", "a-1", "5", 0}, {"b", "b-1", "9", 0}}, "10");
   source_marks marks;
   update(marks, at.take_marks());
@@ -50,7 +50,7 @@ source_marks marks_with_a_and_b() {
 
 TEST_CASE("a list after an absence tells what is new, changed and gone",
           "[source][apiserver][position]") {
-  watch_position at{pod_lane, true, marks_with_a_and_b()};
+  watch_position at{pod_reader, true, marks_with_a_and_b()};
   CHECK(at.version() == "10");
   CHECK(told_of_list(at, {{"a", "a-1", "5", 0}, {"c", "c-1", "12", 0}}, "20")
         == "add c-1 remove b-1");
@@ -63,18 +63,18 @@ TEST_CASE("a list after an absence tells what is new, changed and gone",
 TEST_CASE("changes that a watch has sent are not sent by a later list",
           "[source][apiserver][position]") {
   source_marks marks = marks_with_a_and_b();
-  watch_position at{pod_lane, true, marks};
+  watch_position at{pod_reader, true, marks};
   at.take(change_type::add, {"c", "c-1", "11", 0}, noon_ms);
   at.take(change_type::remove, {"a", "a-1", "12", 0}, noon_ms);
   at.take(change_type::update, {"b", "b-1", "13", 0}, noon_ms);
   // Only what has changed is marked.
   auto changes = at.take_marks();
   CHECK(changes
-        == source_marks{{pod_lane, "13 1700000000000"},
-                        {pod_lane + "/a", ""},
-                        {pod_lane + "/c", "c-1"}});
+        == source_marks{{pod_reader, "13 1700000000000"},
+                        {pod_reader + "/a", ""},
+                        {pod_reader + "/c", "c-1"}});
   update(marks, changes);
-  watch_position again{pod_lane, true, marks};
+  watch_position again{pod_reader, true, marks};
   CHECK(
     told_of_list(again, {{"b", "b-1", "13", 0}, {"c", "c-1", "11", 0}}, "20")
       .empty());
@@ -84,12 +84,12 @@ TEST_CASE("a list that was not finished goes on where it was",
           "[source][apiserver][position]") {
   source_marks marks = marks_with_a_and_b();
   {
-    watch_position at{pod_lane, true, marks};
+    watch_position at{pod_reader, true, marks};
     at.begin_list();
     at.pass({"a", "a-1", "15", 0}, "20"); // Its update was emitted.
     update(marks, at.take_marks());
   }
-  watch_position at{pod_lane, true, marks};
+  watch_position at{pod_reader, true, marks};
   CHECK(told_of_list(at, {{"a", "a-1", "15", 0}, {"b", "b-1", "16", 0}}, "25")
         == "update b-1");
 }
@@ -100,7 +100,7 @@ TEST_CASE("with too many objects to know, the time tells what is new",
   for (int i = 1'000; i < 6'000; ++i)
     many.push_back({"pod-" + std::to_string(i), "uid-" + std::to_string(i), "5",
                     noon_ms - 60'000});
-  watch_position at{pod_lane, true, {}};
+  watch_position at{pod_reader, true, {}};
   at.begin_list();
   CHECK_FALSE(at.has_enough());
   for (const auto& x : many)
@@ -112,7 +112,7 @@ TEST_CASE("with too many objects to know, the time tells what is new",
   for (const auto& [name, value] : marks)
     bytes += value.size();
   CHECK(bytes < 100);
-  watch_position again{pod_lane, true, marks};
+  watch_position again{pod_reader, true, marks};
   CHECK(told_of_list(again,
                      {{"pod-1000", "uid-1000", "12", noon_ms - 60'000},
                       {"pod-new", "uid-new", "13", noon_ms + 60'000}},
@@ -123,28 +123,28 @@ TEST_CASE("with too many objects to know, the time tells what is new",
 TEST_CASE("objects are forgotten when they become too many",
           "[source][apiserver][position]") {
   source_marks marks = marks_with_a_and_b();
-  watch_position at{pod_lane, true, marks};
+  watch_position at{pod_reader, true, marks};
   at.take(change_type::add,
           {"c", std::string(watch_position::known_bytes_max, 'x'), "11", 0},
           noon_ms);
   update(marks, at.take_marks());
-  CHECK(marks == source_marks{{pod_lane, "11 1700000000000 ?"}});
+  CHECK(marks == source_marks{{pod_reader, "11 1700000000000 ?"}});
 }
 
 TEST_CASE("another object with a known name is new, whatever its version",
           "[source][apiserver][position]") {
-  watch_position at{pod_lane, true, marks_with_a_and_b()};
+  watch_position at{pod_reader, true, marks_with_a_and_b()};
   CHECK(told_of_list(at, {{"a", "a-2", "3", 0}, {"b", "b-1", "9", 0}}, "20")
         == "remove a-1 add a-2");
 }
 
-TEST_CASE("a lane knows its marks from those of others",
+TEST_CASE("a reader knows its marks from those of others",
           "[source][apiserver][position]") {
   for (const auto* own : {"", "/a", "/a/b", " list"})
-    CHECK(watch_position::owns(pod_lane, pod_lane + own));
+    CHECK(watch_position::owns(pod_reader, pod_reader + own));
   for (const auto* other : {"#2", "#2/a", "2"})
-    CHECK_FALSE(watch_position::owns(pod_lane, pod_lane + other));
-  CHECK_FALSE(watch_position::owns(pod_lane, "v1/Pod"));
+    CHECK_FALSE(watch_position::owns(pod_reader, pod_reader + other));
+  CHECK_FALSE(watch_position::owns(pod_reader, "v1/Pod"));
 }
 
 TEST_CASE("versions are compared as numbers of any length",

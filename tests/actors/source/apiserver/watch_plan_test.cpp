@@ -91,7 +91,7 @@ TEST_CASE("with no cluster configured, eventd's own API is watched",
   CHECK(source(own) == "https://events.example");
 }
 
-TEST_CASE("each resource has a lane with marks of its own",
+TEST_CASE("each resource has a reader with marks of its own",
           "[source][apiserver][plan]") {
   auto plan = make_watch_plan(
     {pods_in_shop(), pods_in_shop()},
@@ -101,22 +101,22 @@ TEST_CASE("each resource has a lane with marks of its own",
                      {"v1/Pod shop#2", "8 0"},
                      {"v1/Node *", "9 0"},
                      {"v1/Node */a", "uid"}};
-  auto lanes = (*plan)->begin(marks, 0);
-  REQUIRE(lanes.size() == 2);
+  auto readers = (*plan)->begin(marks, 0);
+  REQUIRE(readers.size() == 2);
   for (const auto* version : {"7", "8"}) {
-    auto& lane = *lanes[version == std::string_view{"7"} ? 0 : 1];
-    lane.next(0);
-    lane.take(http_reply{200, {}, watch_world::pods_of_core});
-    lane.next(10'000);
-    lane.take(http_reply{200, {}, page(9, {})});
-    auto step = lane.next(10'000);
+    auto& reader = *readers[version == std::string_view{"7"} ? 0 : 1];
+    reader.next(0);
+    reader.take(http_reply{200, {}, watch_world::pods_of_core});
+    reader.next(10'000);
+    reader.take(http_reply{200, {}, page(9, {})});
+    auto step = reader.next(10'000);
     auto call = std::get<http_call>(std::get<host_request>(step));
     CHECK(call.url.find("resourceVersion=" + std::string{version} + '&')
           != std::string::npos);
   }
-  // The lane removes the marks of an earlier resource.
-  lanes[0]->take(http_reply{200, {}, change("ADDED", pod("a", 10)), false});
-  auto update = std::get<emit_events>(lanes[0]->next(20'000)).marks;
+  // The reader removes the marks of an earlier resource.
+  readers[0]->take(http_reply{200, {}, change("ADDED", pod("a", 10)), false});
+  auto update = std::get<emit_events>(readers[0]->next(20'000)).marks;
   CHECK(update.at("v1/Node *").empty());
   CHECK(update.at("v1/Node */a").empty());
   CHECK_FALSE(update.contains("v1/Pod shop#2"));

@@ -11,15 +11,15 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/source/apiserver/watch_lane.hpp"
+#include "actors/source/apiserver/watch_reader.hpp"
 #include "actors/source/event_text.hpp"
 
-/// Stands in for SOURCE and the API in tests of one lane.
+/// Stands in for SOURCE and the API in tests of one reader.
 namespace eventd::tests {
 
 inline actors::watch_order pods_in_shop() {
   actors::watch_order made;
-  made.lane = "v1/Pod shop";
+  made.reader = "v1/Pod shop";
   made.access.api.url = "http://api";
   made.access.account = "the ServiceAccount watcher";
   made.pattern.form = actors::event_form::reference;
@@ -67,18 +67,18 @@ struct watch_world {
     begin();
   }
 
-  /// The lane begins from its marks, as after a restart.
+  /// The reader begins from its marks, as after a restart.
   void begin() {
-    lane = std::make_unique<actors::watch_lane>(order, marks, now_ms);
+    reader = std::make_unique<actors::watch_reader>(order, marks, now_ms);
     go_on();
   }
 
-  /// Runs the lane until it sends a request to HOST, or gives up.
+  /// Runs the reader until it sends a request to HOST, or gives up.
   void go_on() {
     asked.clear();
     for (;;) {
-      auto step = lane->next(now_ms);
-      warned += lane->take_warnings().newest;
+      auto step = reader->next(now_ms);
+      warned += reader->take_warnings().newest;
       if (auto* sleep = std::get_if<actors::sleep_until>(&step)) {
         REQUIRE(sleep->at_ms > now_ms);
         now_ms = sleep->at_ms;
@@ -110,12 +110,12 @@ struct watch_world {
     reply.status = status;
     reply.body = body;
     reply.is_last = is_last;
-    lane->take(std::move(reply));
-    works = lane->is_at_work(); // SOURCE asks here.
+    reader->take(std::move(reply));
+    works = reader->is_at_work(); // SOURCE asks here.
     go_on();
   }
 
-  /// Answers the lane with these pods until its watch is open.
+  /// Answers the reader with these pods until its watch is open.
   void begin_watch(int version, const std::vector<std::string>& objects = {}) {
     answer(pods_of_core);
     answer(page(version, objects));
@@ -123,19 +123,19 @@ struct watch_world {
     REQUIRE(asked == "more");
   }
 
-  /// Answers that the API has the version from which the lane wants to watch.
+  /// Answers that the API has the version from which the reader wants to watch.
   void confirm_version() {
     REQUIRE(asked.find("=NotOlderThan") != std::string::npos);
     answer(page(1'000'000, {}));
   }
 
-  /// Returns the events that the lane has emitted since the last call.
+  /// Returns the events that the reader has emitted since the last call.
   std::string take_told() { return std::exchange(told, {}); }
 
   std::shared_ptr<const actors::watch_order> order;
   actors::source_marks marks;
   int64_t now_ms = 1'700'000'000'000;
-  std::unique_ptr<actors::watch_lane> lane;
+  std::unique_ptr<actors::watch_reader> reader;
   std::string asked;      ///< Path and query, or "more".
   actors::http_call last; ///< The last call.
   std::string told;       ///< "add ID update ID"

@@ -22,7 +22,7 @@
 
 namespace eventd::tests {
 
-/// A folder in memory. It stands in for SOURCE and HOST in tests of a lane.
+/// A folder in memory. It stands in for SOURCE and HOST in tests of a reader.
 class fake_folder {
 public:
   struct file {
@@ -39,10 +39,10 @@ public:
     file last;
     std::string name;
   };
-  using make_lane = std::function<std::unique_ptr<actors::source_lane>(
+  using make_reader = std::function<std::unique_ptr<actors::source_reader>(
     std::shared_ptr<const actors::file_spec>, const actors::source_marks&)>;
 
-  explicit fake_folder(make_lane make, actors::file_spec given = {})
+  explicit fake_folder(make_reader make, actors::file_spec given = {})
     : spec(std::move(given)), make_(std::move(make)) {
     spec.uid = "uid-1";
     spec.source = "/source";
@@ -68,13 +68,13 @@ public:
     files.insert(std::move(x));
   }
 
-  /// Starts a new lane from the marks, as after a restart.
+  /// Starts a new reader from the marks, as after a restart.
   void restart() {
-    lane_.reset();
+    reader_.reset();
     held.clear();
   }
 
-  /// Lets HOST check the folder while the lane waits for its sink.
+  /// Lets HOST check the folder while the reader waits for its sink.
   void follow() {
     for (const auto& [name, x] : files) {
       if (actors::matches(spec.pattern, name) || held.contains(x.inode))
@@ -82,27 +82,27 @@ public:
     }
   }
 
-  std::string note() const { return lane_->note(); }
-  std::string obstacle() const { return lane_->obstacle(); }
+  std::string note() const { return reader_->note(); }
+  std::string obstacle() const { return reader_->obstacle(); }
 
-  /// Runs the lane until it waits for a change, and returns its events.
+  /// Runs the reader until it waits for a change, and returns its events.
   std::vector<actors::source_event> look() {
-    if (!lane_)
-      lane_ = make_(std::make_shared<const actors::file_spec>(spec), marks);
+    if (!reader_)
+      reader_ = make_(std::make_shared<const actors::file_spec>(spec), marks);
     std::vector<actors::source_event> all;
     auto has_listed = false;
     for (auto steps = 0; steps < 100'000; ++steps) {
-      auto step = lane_->next(now_ms);
-      if (auto warned = lane_->take_warnings(); warned.count > 0)
+      auto step = reader_->next(now_ms);
+      if (auto warned = reader_->take_warnings(); warned.count > 0)
         warnings += warned.newest + '\n';
       if (auto* wait = std::get_if<actors::await_change>(request_of(step))) {
         wait_ms = wait->wait_ms;
         if (std::exchange(has_listed, true) && wait_ms > 0)
           return all;
-        lane_->take(list(*wait));
+        reader_->take(list(*wait));
       } else if (auto* read
                  = std::get_if<actors::read_file>(request_of(step))) {
-        lane_->take(piece_of(*read));
+        reader_->take(piece_of(*read));
       } else {
         auto& made = std::get<actors::emit_events>(step);
         CHECK(made.events.size() <= actors::emitted_events_max);
@@ -116,11 +116,11 @@ public:
         std::ranges::move(made.events, std::back_inserter(all));
       }
     }
-    FAIL("the lane never waits");
+    FAIL("the reader never waits");
     return all;
   }
 
-  /// Lets time pass, and then runs the lane.
+  /// Lets time pass, and then runs the reader.
   std::vector<actors::source_event> look_after(int64_t ms) {
     now_ms += ms;
     return look();
@@ -142,7 +142,7 @@ public:
   actors::source_marks marks;
   std::string warnings;
   int64_t now_ms = 1'767'323'045'678;
-  int64_t wait_ms = 0; ///< How long the lane waits for a change.
+  int64_t wait_ms = 0; ///< How long the reader waits for a change.
   uint64_t next_inode = 100;
   int batches = 0;
   /// The next events reach their sink, and then the node dies.
@@ -227,8 +227,8 @@ private:
     return made;
   }
 
-  make_lane make_;
-  std::unique_ptr<actors::source_lane> lane_;
+  make_reader make_;
+  std::unique_ptr<actors::source_reader> reader_;
 };
 
 /// Returns an attribute of an event, or an empty text.

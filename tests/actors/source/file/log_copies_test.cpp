@@ -7,8 +7,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/source/file/arrival_lane.hpp"
-#include "actors/source/file/line_lane.hpp"
+#include "actors/source/file/arrival_reader.hpp"
+#include "actors/source/file/line_reader.hpp"
 #include "tests/actors/source/file/fake_folder.hpp"
 
 using namespace eventd;
@@ -38,7 +38,7 @@ TEST_CASE("only a file that begins with all that was read is a copy",
            {"job10.log", text("a"), 3},
          }) {
       INFO(x.name << ' ' << x.events << (is_down ? ", down" : ""));
-      fake_folder in{make_line_lane};
+      fake_folder in{make_line_reader};
       in.write("job1.log", text("a"));
       CHECK(in.look().size() == 3);
       if (is_down)
@@ -54,7 +54,7 @@ TEST_CASE("only a file that begins with all that was read is a copy",
 
 TEST_CASE("a copy that is still being written is not taken for a new log",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("app.log", "1\n2\n3\n");
   CHECK(in.lines() == "1|2|3|");
   in.write("app.log.1", "1\n2");
@@ -71,7 +71,7 @@ TEST_CASE("a copy that is still being written is not taken for a new log",
 TEST_CASE("a copy that lacks the newest lines of its log is not sent again",
           "[source][files]") {
   for (const auto* copy : {"one\ntwo\n", "one\ntwo\nthr"}) {
-    fake_folder in{make_line_lane};
+    fake_folder in{make_line_reader};
     in.write("app.log", "one\ntwo\nthree\n");
     CHECK(in.lines() == "one|two|three|");
     in.write("app.log.1", copy);
@@ -86,7 +86,7 @@ TEST_CASE("a copy that lacks the newest lines of its log is not sent again",
 
 TEST_CASE("a log with a rotated name does not wait as long as it grows",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("worker.log", std::string(log_head_bytes, 'x') + '\n');
   in.look();
   std::string lines;
@@ -99,7 +99,7 @@ TEST_CASE("a log with a rotated name does not wait as long as it grows",
 
 TEST_CASE("a copy that cannot be read at first is still known as one",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("app.log", "1\n");
   CHECK(in.lines() == "1|");
   in.write("app.log.1", "1\n2\n");
@@ -112,7 +112,7 @@ TEST_CASE("a copy that cannot be read at first is still known as one",
 
 TEST_CASE("several copies that were made while the sink was slow are read",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.spec.pattern = "app.log";
   in.write("app.log", "1\n");
   CHECK(in.lines() == "1|");
@@ -127,7 +127,7 @@ TEST_CASE("several copies that were made while the sink was slow are read",
 TEST_CASE("a backup that is written again repeats nothing, and stands in for "
           "a log that is emptied",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.spec.pattern = "app.log";
   std::string sent;
   for (const auto* line : {"1\n", "2\n", "3\n"}) {
@@ -147,7 +147,7 @@ TEST_CASE("a backup that is written again repeats nothing, and stands in for "
 }
 
 TEST_CASE("a file from before a log is no copy of it", "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.spec.pattern = "app.log";
   in.write("app.log.1", "banner\nold\n");
   ++in.now_ms;
@@ -160,7 +160,7 @@ TEST_CASE("a file from before a log is no copy of it", "[source][files]") {
 
 TEST_CASE("what an empty log got while eventd was down is sent or reported",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.spec.pattern = "app.log";
   in.write("app.log.3.gz", "\x1f\x8b");
   in.write("app.log", "");
@@ -178,7 +178,7 @@ TEST_CASE("what an empty log got while eventd was down is sent or reported",
 
 TEST_CASE("a file that is out of reach for a moment is not sent again",
           "[source][files]") {
-  for (auto make : {make_line_lane, make_arrival_lane}) {
+  for (auto make : {make_line_reader, make_arrival_reader}) {
     fake_folder in{make};
     in.write("a", "line\n");
     auto events = in.look().size();

@@ -50,11 +50,11 @@ const std::string with_token
 
 /// Returns the URL that the source registers at GitHub.
 std::string told_url(const source_plan& plan) {
-  auto lanes = plan.begin({}, 0);
-  REQUIRE(lanes.size() == 1);
-  lanes[0]->next(0);
-  lanes[0]->take(http_reply{200, {}, "[]", true});
-  auto step = lanes[0]->next(0);
+  auto readers = plan.begin({}, 0);
+  REQUIRE(readers.size() == 1);
+  readers[0]->next(0);
+  readers[0]->take(http_reply{200, {}, "[]", true});
+  auto step = readers[0]->next(0);
   auto call = std::get<http_call>(std::get<host_request>(step));
   return std::string{string_at(*parse_document(call.body), "config.url")};
 }

@@ -23,7 +23,7 @@ std::shared_ptr<webhook_registration> wanted() {
                          {"octo", "hello", {"push", "issues"}, "hush"}});
 }
 
-/// Describes a step of the lane, such as "GET https://…".
+/// Describes a step of the reader, such as "GET https://…".
 std::string call_of(const source_step& step) {
   if (const auto* request = std::get_if<host_request>(&step))
     if (const auto* call = std::get_if<http_call>(request))
@@ -41,15 +41,15 @@ http_reply reply(int32_t status, std::string body = {}) {
   return {status, {}, std::move(body), true};
 }
 
-/// Returns the steps of the lane when GitHub gives these answers in order.
-std::vector<std::string> calls_of(source_lane& lane,
+/// Returns the steps of the reader when GitHub gives these answers in order.
+std::vector<std::string> calls_of(source_reader& reader,
                                   const std::vector<http_reply>& replies) {
   std::vector<std::string> calls;
   for (const auto& x : replies) {
-    calls.push_back(call_of(lane.next(0)));
-    lane.take(x);
+    calls.push_back(call_of(reader.next(0)));
+    reader.take(x);
   }
-  calls.push_back(call_of(lane.next(0)));
+  calls.push_back(call_of(reader.next(0)));
   return calls;
 }
 
@@ -58,10 +58,10 @@ using call_list = std::vector<std::string>;
 } // namespace
 
 TEST_CASE("a webhook is created once, and restored later", "[source][github]") {
-  auto lane = make_registration(wanted(), {});
-  CHECK(call_of(lane->next(0)) == "GET " + hooks + "?per_page=100");
-  lane->take(reply(200, R"([{"id":1,"config":{"url":"https://other"}}])"));
-  auto create = lane->next(0);
+  auto reader = make_registration(wanted(), {});
+  CHECK(call_of(reader->next(0)) == "GET " + hooks + "?per_page=100");
+  reader->take(reply(200, R"([{"id":1,"config":{"url":"https://other"}}])"));
+  auto create = reader->next(0);
   CHECK(call_of(create) == "POST " + hooks);
   auto body = parse_document(body_of(create));
   REQUIRE(body.has_value());
@@ -69,15 +69,15 @@ TEST_CASE("a webhook is created once, and restored later", "[source][github]") {
   CHECK(string_at(*body, "config.secret") == "hush");
   CHECK(string_at(*body, "config.content_type") == "json");
   CHECK(body->at("events") == json::array{"push", "issues"});
-  lane->take(reply(201, R"({"id":12})"));
-  auto stored = std::get<emit_events>(lane->next(0));
+  reader->take(reply(201, R"({"id":12})"));
+  auto stored = std::get<emit_events>(reader->next(0));
   CHECK(stored.events.empty());
   CHECK(stored.marks == source_marks{{"webhook", hooks + "/12"}});
-  auto due_ms = std::get<sleep_until>(lane->next(0)).at_ms;
-  CHECK(call_of(lane->next(due_ms - 1)) == "sleep");
-  CHECK(call_of(lane->next(due_ms)) == "PATCH " + hooks + "/12");
-  lane->take(reply(404));
-  CHECK(call_of(lane->next(due_ms)) == "GET " + hooks + "?per_page=100");
+  auto due_ms = std::get<sleep_until>(reader->next(0)).at_ms;
+  CHECK(call_of(reader->next(due_ms - 1)) == "sleep");
+  CHECK(call_of(reader->next(due_ms)) == "PATCH " + hooks + "/12");
+  reader->take(reply(404));
+  CHECK(call_of(reader->next(due_ms)) == "GET " + hooks + "?per_page=100");
 }
 
 TEST_CASE("a webhook that is there is used again", "[source][github]") {
@@ -136,10 +136,10 @@ TEST_CASE("a source says why its webhook cannot be set up",
   };
   for (const auto& x : table) {
     INFO(x.status);
-    auto lane = make_registration(wanted(), {});
-    lane->next(0);
-    lane->take(reply(x.status, R"({"message":"Not today"})"));
-    auto why = std::get<give_up>(lane->next(0));
+    auto reader = make_registration(wanted(), {});
+    reader->next(0);
+    reader->take(reply(x.status, R"({"message":"Not today"})"));
+    auto why = std::get<give_up>(reader->next(0));
     CHECK(why.reason == x.reason);
     CHECK_FALSE(why.is_final);
     CHECK(why.message.find("Not today") != std::string::npos);
@@ -167,11 +167,11 @@ TEST_CASE("a rate limit is waited for, and the token is not blamed",
     {{}, R"({"message":"You have exceeded a secondary rate limit."})", 60'000},
   };
   for (const auto& x : table) {
-    auto lane = make_registration(wanted(), {});
-    lane->next(0);
-    lane->take(http_reply{403, x.headers, x.body, true});
-    CHECK_FALSE(lane->is_at_work());
-    auto why = std::get<give_up>(lane->next(1'000'000));
+    auto reader = make_registration(wanted(), {});
+    reader->next(0);
+    reader->take(http_reply{403, x.headers, x.body, true});
+    CHECK_FALSE(reader->is_at_work());
+    auto why = std::get<give_up>(reader->next(1'000'000));
     CHECK(why.reason == "RateLimited");
     CHECK(why.pause_ms == x.pause_ms);
   }
@@ -184,20 +184,21 @@ TEST_CASE("the webhook of a renamed repository is kept and removed at its new "
   auto redirect = [](const std::string& to) {
     return http_reply{307, {{"location", to}}, "", true};
   };
-  auto lane = make_registration(wanted(), {{"webhook", hooks + "/3"}});
+  auto reader = make_registration(wanted(), {{"webhook", hooks + "/3"}});
   SECTION("within the API") {
-    CHECK(calls_of(*lane, {redirect(moved)}).back() == "PATCH " + moved);
-    lane->take(reply(200, "{}"));
-    auto marks = std::get<emit_events>(lane->next(0)).marks;
-    CHECK(lane->take_warnings().count == 1);
+    CHECK(calls_of(*reader, {redirect(moved)}).back() == "PATCH " + moved);
+    reader->take(reply(200, "{}"));
+    auto marks = std::get<emit_events>(reader->next(0)).marks;
+    CHECK(reader->take_warnings().count == 1);
     CHECK(remove_webhook(*wanted(), marks).value_or(http_call{}).url == moved);
   }
   SECTION("but not at another server") {
-    CHECK(calls_of(*lane, {redirect("https://other.example/")}).back()
+    CHECK(calls_of(*reader, {redirect("https://other.example/")}).back()
           == "give up");
   }
   SECTION("and not without end") {
-    CHECK(calls_of(*lane, std::vector(4, redirect(moved))).back() == "give up");
+    CHECK(calls_of(*reader, std::vector(4, redirect(moved))).back()
+          == "give up");
   }
 }
 

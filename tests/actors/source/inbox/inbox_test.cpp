@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/inbox/inbox_lane.hpp"
+#include "actors/source/inbox/inbox_reader.hpp"
 #include "actors/source/kinds.hpp"
 #include "storage/model/base64.hpp"
 #include "tests/actors/kind/admission.hpp"
@@ -121,12 +121,12 @@ TEST_CASE("an event from an inbox keeps its version, its types and its trace",
   writer.attribute({"count", "7", attribute_type::integer, {}});
   writer.attribute({"Traceparent", "00-1-2-01", attribute_type::header, {}});
   writer.data("[1]");
-  auto lane = std::move(plan_inbox({})->begin({}, 0).at(0));
-  CHECK_FALSE(lane->is_at_work());
-  lane->take(
+  auto reader = std::move(plan_inbox({})->begin({}, 0).at(0));
+  CHECK_FALSE(reader->is_at_work());
+  reader->take(
     inbox_page{event_batch::open(bytes, 0, 1).value(), {inbox_message{}}});
-  CHECK(lane->is_at_work());
-  auto batch = to_batch(std::get<emit_events>(lane->next(0)).events, {}, {});
+  CHECK(reader->is_at_work());
+  auto batch = to_batch(std::get<emit_events>(reader->next(0)).events, {}, {});
   CHECK(batch[0].version() == spec_version::v0_3);
   CHECK(batch[0].kind() == data_kind::json);
   CHECK(batch[0].data() == "[1]");
@@ -324,18 +324,18 @@ TEST_CASE("what an inbox has seen reaches the next one on the same servers",
           "[source][inbox]") {
   inbox_order order;
   order.inbox.access.servers = "here";
-  auto lane = std::move(
+  auto reader = std::move(
     plan_inbox(order)->begin({{"old", "here"}, {"far", "there"}}, 0).at(0));
-  auto pull = std::get<pull_inbox>(std::get<host_request>(lane->next(0)));
+  auto pull = std::get<pull_inbox>(std::get<host_request>(reader->next(0)));
   CHECK(pull.plan->known == std::set<std::string>{"old"});
   inbox_page page;
   page.known = std::set<std::string>{"old", "new"};
   page.problem = failure{ec::not_found, "no topic", because{"TopicNotFound"}};
-  lane->take(page);
-  CHECK_FALSE(lane->is_at_work());
-  CHECK(std::get<emit_events>(lane->next(0)).marks
+  reader->take(page);
+  CHECK_FALSE(reader->is_at_work());
+  CHECK(std::get<emit_events>(reader->next(0)).marks
         == source_marks{{"far", ""}, {"new", "here"}});
-  CHECK(std::get<give_up>(lane->next(0)).reason == "TopicNotFound");
+  CHECK(std::get<give_up>(reader->next(0)).reason == "TopicNotFound");
 }
 
 } // namespace eventd::tests::source_fakes

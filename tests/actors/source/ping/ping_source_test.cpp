@@ -32,9 +32,9 @@ source_event first_event(const resource_kind& kind, const std::string& more) {
   auto plan = kind.read_source(document, {});
   INFO((plan ? std::string{} : plan.error().detail));
   REQUIRE(plan.has_value());
-  auto lanes = (*plan)->begin({}, 0);
+  auto readers = (*plan)->begin({}, 0);
   for (int64_t now_ms = 0;;) {
-    auto step = lanes.at(0)->next(now_ms);
+    auto step = readers.at(0)->next(now_ms);
     if (auto* sleep = std::get_if<sleep_until>(&step))
       now_ms = sleep->at_ms;
     else if (auto& emit = std::get<emit_events>(step); !emit.events.empty())

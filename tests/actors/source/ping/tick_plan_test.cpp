@@ -31,18 +31,18 @@ int64_t ms(const char* time) {
   return *parse_rfc3339(time);
 }
 
-/// Runs a lane as SOURCE does, in virtual time.
+/// Runs a reader as SOURCE does, in virtual time.
 struct ticking {
   explicit ticking(const char* now) : now_ms(ms(now)) {}
 
   /// Restarts the source, runs it until a given moment, and returns the times
   /// of its events.
   std::vector<std::string> run(const tick_spec& spec, const char* until) {
-    auto lanes = make_tick_plan(spec)->begin(marks, now_ms);
-    REQUIRE(lanes.size() == 1);
+    auto readers = make_tick_plan(spec)->begin(marks, now_ms);
+    REQUIRE(readers.size() == 1);
     std::vector<std::string> times;
     while (now_ms < ms(until)) {
-      auto step = lanes[0]->next(now_ms);
+      auto step = readers[0]->next(now_ms);
       if (auto* sleep = std::get_if<sleep_until>(&step)) {
         REQUIRE(sleep->at_ms > now_ms);
         now_ms = std::min(sleep->at_ms, ms(until));

@@ -76,9 +76,9 @@ TEST_CASE("a GcpPubSubSource reads the key of its account",
       return plan.error().reason;
     CHECK((*plan)->attributes.front().second
           == "//pubsub.googleapis.com/shop-1/topics/orders");
-    auto lanes = (*plan)->begin({}, 0);
-    REQUIRE(lanes.size() == 1);
-    auto step = lanes[0]->next(0);
+    auto readers = (*plan)->begin({}, 0);
+    REQUIRE(readers.size() == 1);
+    auto step = readers[0]->next(0);
     return std::get<http_call>(std::get<host_request>(step)).url;
   };
   CHECK(first_url(tests::test_key_file("http://t/")) == "http://t/");

@@ -21,21 +21,22 @@ namespace eventd::actors {
 ///
 /// It lists them again if the API has forgotten its version (410), or has not
 /// reached it because it was restored from a backup. A watch from such a future
-/// version just stays silent, so the lane checks the version before it resumes.
-class watch_lane : public source_lane {
+/// version just stays silent, so the reader checks the version before it
+/// resumes.
+class watch_reader : public source_reader {
 public:
-  /// The most bytes of an answer that the lane holds at once. If a page is
+  /// The most bytes of an answer that the reader holds at once. If a page is
   /// longer, it asks again for fewer objects. It cannot read a single object
   /// that is larger.
   static constexpr size_t answer_bytes_max = size_t{8} << 20;
   static constexpr size_t page_objects_max = 500;
 
-  watch_lane(std::shared_ptr<const watch_order> order,
-             const source_marks& marks, int64_t now_ms);
-  watch_lane(const watch_lane&) = delete;
-  watch_lane& operator=(const watch_lane&) = delete;
+  watch_reader(std::shared_ptr<const watch_order> order,
+               const source_marks& marks, int64_t now_ms);
+  watch_reader(const watch_reader&) = delete;
+  watch_reader& operator=(const watch_reader&) = delete;
 
-  /// Removes a mark that no lane owns, together with the next events.
+  /// Removes a mark that no reader owns, together with the next events.
   void drop_mark(const std::string& name) { tracker_.drop_mark(name); }
 
   source_step next(int64_t now_ms) override;
@@ -73,8 +74,8 @@ private:
   change_tracker tracker_;
   std::optional<give_up> failed_;
 
-  bool knows_namespaces_ = false; ///< The lane has just listed them.
-  bool knows_version_ = false;    ///< The lane has just checked the version.
+  bool knows_namespaces_ = false; ///< The reader has just listed them.
+  bool knows_version_ = false;    ///< The reader has just checked the version.
   bool must_list_;
   std::string page_; ///< The token for the next page. Empty for the first.
   size_t page_objects_ = page_objects_max;

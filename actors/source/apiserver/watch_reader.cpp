@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/apiserver/watch_lane.hpp"
+#include "actors/source/apiserver/watch_reader.hpp"
 
 #include <algorithm>
 #include <array>
@@ -20,10 +20,10 @@ namespace {
 /// The least time between two watches, in case the server ends each at once.
 constexpr int64_t watch_pause_ms = 1'000;
 
-/// The lane fails if its watch is cut this often within the same change.
+/// The reader fails if its watch is cut this often within the same change.
 constexpr uint32_t watch_stalls_max = 3;
 
-/// How much of an error's body the lane reads.
+/// How much of an error's body the reader reads.
 constexpr size_t refusal_bytes_max = size_t{64} << 10;
 
 /// The members of lists and changes that a position and a reference need.
@@ -33,11 +33,11 @@ constexpr auto watched_keys = std::to_array<std::string_view>(
    "apiVersion", "kind", "controller"});
 
 json_items list_reader() {
-  return {3, watched_keys, watch_lane::answer_bytes_max};
+  return {3, watched_keys, watch_reader::answer_bytes_max};
 }
 
 json_items change_reader() {
-  return {2, watched_keys, watch_lane::answer_bytes_max};
+  return {2, watched_keys, watch_reader::answer_bytes_max};
 }
 
 std::optional<change_type> change_of_watch(std::string_view type) {
@@ -61,8 +61,8 @@ std::string name_in_roles(const watch_order& order,
 
 } // namespace
 
-watch_lane::watch_lane(std::shared_ptr<const watch_order> order,
-                       const source_marks& marks, int64_t now_ms)
+watch_reader::watch_reader(std::shared_ptr<const watch_order> order,
+                           const source_marks& marks, int64_t now_ms)
   : order_(std::move(order)),
     tracker_(order_, marks, now_ms,
              [this](std::string sentence) { warn(std::move(sentence)); }),
@@ -70,7 +70,7 @@ watch_lane::watch_lane(std::shared_ptr<const watch_order> order,
 
 // -- what to do ---------------------------------------------------------------
 
-source_step watch_lane::next(int64_t now_ms) {
+source_step watch_reader::next(int64_t now_ms) {
   tracker_.set_time(now_ms);
   if (auto lookup = std::exchange(lookup_, {}))
     read_lookup(*lookup);
@@ -88,7 +88,7 @@ source_step watch_lane::next(int64_t now_ms) {
   return ask_next(now_ms);
 }
 
-source_step watch_lane::ask_next(int64_t now_ms) {
+source_step watch_reader::ask_next(int64_t now_ms) {
   const auto& resource = tracker_.resource();
   const auto& version = tracker_.position().version();
   if (resource.plural.empty())
@@ -111,7 +111,7 @@ source_step watch_lane::ask_next(int64_t now_ms) {
   return ask(question::changes, watch_call(*order_, resource, version));
 }
 
-source_step watch_lane::ask(question what, http_call call) {
+source_step watch_reader::ask(question what, http_call call) {
   close();
   asked_ = what;
   items_ = what == question::changes ? change_reader() : list_reader();
@@ -119,13 +119,13 @@ source_step watch_lane::ask(question what, http_call call) {
 }
 
 /// Drops the answer, and ignores the rest of it.
-void watch_lane::close() {
+void watch_reader::close() {
   is_open_ = false;
   reply_ = {};
   items_ = list_reader();
 }
 
-void watch_lane::take(host_answer answer) {
+void watch_reader::take(host_answer answer) {
   auto* reply = std::get_if<http_reply>(&answer);
   EVENTD_ASSERT(reply);
   if (tracker_.in_doubt()) {
@@ -143,7 +143,7 @@ void watch_lane::take(host_answer answer) {
 
 /// Proxies cut quiet connections. If the server itself is away, the next call
 /// fails.
-bool watch_lane::recover(const failure& why, int64_t) {
+bool watch_reader::recover(const failure& why, int64_t) {
   if (tracker_.in_doubt()) {
     // The answer about an object that is gone is never large.
     if (why == ec::payload_too_large)
@@ -159,7 +159,7 @@ bool watch_lane::recover(const failure& why, int64_t) {
 
 // -- answers ------------------------------------------------------------------
 
-void watch_lane::read() {
+void watch_reader::read() {
   if (reply_.status != 200) {
     if (is_open_ && reply_.body.size() < refusal_bytes_max)
       return;
@@ -174,7 +174,7 @@ void watch_lane::read() {
   }
 }
 
-void watch_lane::read_refusal(const http_reply& reply) {
+void watch_reader::read_refusal(const http_reply& reply) {
   auto has_version = asked_ == question::changes || asked_ == question::version
                      || !page_.empty();
   if (has_version && is_version_lost(reply))
@@ -193,7 +193,7 @@ void watch_lane::read_refusal(const http_reply& reply) {
                       name_in_roles(*order_, tracker_.resource()), reply);
 }
 
-void watch_lane::read_resource() {
+void watch_reader::read_resource() {
   if (reply_.body.size() > answer_bytes_max)
     return fail("AnswerTooLarge", "answers with more than 8 MiB at once");
   if (is_open_)
@@ -207,7 +207,7 @@ void watch_lane::read_resource() {
                found.error().detail};
 }
 
-void watch_lane::read_lookup(const http_reply& reply) {
+void watch_reader::read_lookup(const http_reply& reply) {
   if (reply.status == 404) // The whole kind is gone.
     return tracker_.settle(false);
   if (reply.status != 200) {
@@ -230,12 +230,12 @@ void watch_lane::read_lookup(const http_reply& reply) {
 
 /// This repeats no events, because the position knows how far the list was
 /// read.
-void watch_lane::begin_list_again() {
+void watch_reader::begin_list_again() {
   must_list_ = true;
   page_.clear();
 }
 
-void watch_lane::read_list() {
+void watch_reader::read_list() {
   auto piece = std::exchange(reply_.body, {});
   if (asked_ == question::page && page_objects_ > 1
       && items_.bytes() + piece.size() > answer_bytes_max) {
@@ -262,7 +262,7 @@ void watch_lane::read_list() {
   }
 }
 
-void watch_lane::read_page(const json::object& list) {
+void watch_reader::read_page(const json::object& list) {
   if (page_.empty()) {
     std::string version{string_at(list, "metadata.resourceVersion")};
     if (version.empty())
@@ -281,7 +281,7 @@ void watch_lane::read_page(const json::object& list) {
 
 // -- a watch ------------------------------------------------------------------
 
-void watch_lane::read_changes() {
+void watch_reader::read_changes() {
   auto text = std::exchange(reply_.body, {});
   std::string_view rest{text};
   // A change can end the watch, or can have to wait for a lookup.
@@ -299,7 +299,7 @@ void watch_lane::read_changes() {
   }
 }
 
-void watch_lane::read_change() {
+void watch_reader::read_change() {
   stalls_ = 0;
   auto line = std::exchange(items_, change_reader());
   auto frame = line.frame();
@@ -316,7 +316,8 @@ void watch_lane::read_change() {
   } else if (!change) {
     tracker_.take_bookmark(item.value);
   } else if (tracker_.meets_namespace(item.value)) {
-    // The lane asks for the namespaces, and the next watch repeats the change.
+    // The reader asks for the namespaces, and the next watch repeats the
+    // change.
     watched_ms_ = 0;
     close();
   } else {
@@ -324,7 +325,7 @@ void watch_lane::read_change() {
   }
 }
 
-void watch_lane::fail(std::string reason, const std::string& message) {
+void watch_reader::fail(std::string reason, const std::string& message) {
   failed_ = {std::move(reason), order_->access.api.url + ' ' + message};
 }
 

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/inbox/inbox_lane.hpp"
+#include "actors/source/inbox/inbox_reader.hpp"
 
 #include <algorithm>
 
@@ -30,9 +30,9 @@ void keep_header_trace(const event_view& event, source_event& made) {
 
 /// Pulls a page, emits it, and pulls again. Its marks are what the driver wants
 /// to know at its next start, each with the servers that it is true of.
-class inbox_lane final : public source_lane {
+class inbox_reader final : public source_reader {
 public:
-  inbox_lane(std::shared_ptr<const inbox_order> order, source_marks marks)
+  inbox_reader(std::shared_ptr<const inbox_order> order, source_marks marks)
     : order_(std::move(order)), marks_(std::move(marks)) {
     auto plan = order_->inbox;
     for (const auto& [name, servers] : marks_)
@@ -157,7 +157,7 @@ std::shared_ptr<const source_plan> plan_inbox(inbox_order order) {
   auto shared = std::make_shared<const inbox_order>(std::move(order));
   if (!shared->is_paused)
     made->begin = [shared](const source_marks& marks, int64_t) {
-      return one_lane(std::make_unique<inbox_lane>(shared, marks));
+      return one_reader(std::make_unique<inbox_reader>(shared, marks));
     };
   return made;
 }

@@ -28,17 +28,18 @@ struct pull_order {
 /// Returns the call that deletes the subscription.
 http_call remove_subscription(const pull_order& order, int64_t now_ms);
 
-/// Creates the subscription if there is none, then pulls. The lane acknowledges
-/// a message when its event is stored. Otherwise the message comes again, with
-/// the same id. One that is refused or skipped is given back if the
+/// Creates the subscription if there is none, then pulls. The reader
+/// acknowledges a message when its event is stored. Otherwise the message comes
+/// again, with the same id. One that is refused or skipped is given back if the
 /// subscription has a dead letter policy, and acknowledged if not.
 ///
 /// A subscription outlives its topic, and never gets a message of a new topic
-/// with the same name. Its pulls are just empty. So the lane checks the
+/// with the same name. Its pulls are just empty. So the reader checks the
 /// subscription after an empty pull, and replaces it if its topic is gone.
-class pull_lane final : public source_lane {
+class pull_reader final : public source_reader {
 public:
-  pull_lane(std::shared_ptr<const pull_order> order, const source_marks& marks);
+  pull_reader(std::shared_ptr<const pull_order> order,
+              const source_marks& marks);
 
   source_step next(int64_t now_ms) override;
   void take(host_answer answer) override;
@@ -81,13 +82,13 @@ private:
   int64_t now_ms_ = 0;
   question asked_ = question::subscribe; ///< What the last call asked.
 
-  bool had_messages_; ///< An earlier lane has left marks.
+  bool had_messages_; ///< An earlier reader has left marks.
   bool has_subscription_ = false;
   bool must_inspect_ = false;
-  int64_t inspected_ms_ = 0;   ///< When the lane last checked the subscription.
-  bool has_warned_ = false;    ///< The lane has warned that it may not check.
-  bool is_orphan_ = false;     ///< Its topic was deleted.
-  bool is_drained_ = false;    ///< The subscription has no message left.
+  int64_t inspected_ms_ = 0; ///< When the reader last checked the subscription.
+  bool has_warned_ = false;  ///< The reader has warned that it may not check.
+  bool is_orphan_ = false;   ///< Its topic was deleted.
+  bool is_drained_ = false;  ///< The subscription has no message left.
   int64_t redelivered_ms_ = 0; ///< When all dropped messages have come again.
 
   /// The reply to the pull. It has a body only if it is an error.

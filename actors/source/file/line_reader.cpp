@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/file/line_lane.hpp"
+#include "actors/source/file/line_reader.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -26,18 +26,18 @@ namespace {
 constexpr uint64_t always_compared_bytes = uint64_t{64} << 10;
 constexpr uint64_t doubt_compared_bytes = uint64_t{64} << 20;
 
-/// How often a lane that is behind lists its folder, to release files.
+/// How often a reader that is behind lists its folder, to release files.
 constexpr int64_t busy_listing_ms = 1'000;
 
-/// How often the lane checks a file that may be an incomplete copy.
+/// How often the reader checks a file that may be an incomplete copy.
 constexpr int64_t copy_retry_ms = 500;
 
 /// The most marks of other files that are stored with the events of a log.
 constexpr size_t marks_with_events_max = 100;
 
-class line_lane final : public source_lane {
+class line_reader final : public source_reader {
 public:
-  line_lane(std::shared_ptr<const file_spec> spec, const source_marks& marks)
+  line_reader(std::shared_ptr<const file_spec> spec, const source_marks& marks)
     : spec_(std::move(spec)), logs_(spec_, marks) {}
 
   source_step next(int64_t now_ms) override {
@@ -373,7 +373,7 @@ private:
   log_files logs_;
   log_copies copies_;
   problem_list problems_;
-  problem_list skipped_; ///< What the lane can read, but does not send.
+  problem_list skipped_; ///< What the reader can read, but does not send.
   size_t not_open_ = 0;
   uint64_t seen_ = 0;
   int64_t listed_ms_ = 0;
@@ -393,10 +393,10 @@ private:
 
 } // namespace
 
-std::unique_ptr<source_lane>
-make_line_lane(std::shared_ptr<const file_spec> spec,
-               const source_marks& marks) {
-  return std::make_unique<line_lane>(std::move(spec), marks);
+std::unique_ptr<source_reader>
+make_line_reader(std::shared_ptr<const file_spec> spec,
+                 const source_marks& marks) {
+  return std::make_unique<line_reader>(std::move(spec), marks);
 }
 
 } // namespace eventd::actors

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/apiserver/watch_lane.hpp"
+#include "actors/source/apiserver/watch_reader.hpp"
 
 #include "tests/actors/source/apiserver/watch_world.hpp"
 
@@ -20,8 +20,9 @@ const std::string watch_from
 
 } // namespace
 
-TEST_CASE("a lane asks for the name of its kind, lists, and watches from there",
-          "[source][apiserver][lane]") {
+TEST_CASE(
+  "a reader asks for the name of its kind, lists, and watches from there",
+  "[source][apiserver][lane]") {
   watch_world x;
   CHECK(x.asked == "/api/v1");
   x.answer(watch_world::pods_of_core);
@@ -112,7 +113,7 @@ TEST_CASE("a list whose next page has expired begins again and repeats nothing",
   x.answer(page(20, {pod("a", 5), pod("b", 15)}, "next"));
   x.answer(gone, true, 410);
   CHECK(x.asked == "/api/v1/namespaces/shop/pods?limit=500");
-  SECTION("in the same lane") {}
+  SECTION("in the same reader") {}
   SECTION("after a restart") {
     x.begin();
     x.answer(watch_world::pods_of_core);
@@ -134,8 +135,8 @@ TEST_CASE("a crash between two portions loses none of many removals",
     x.answer(change("ADDED", one), false);
   x.answer(change("ERROR", gone));
   x.take_told();
-  x.lane->take(http_reply{200, {}, page(20, {})});
-  auto first = std::get<emit_events>(x.lane->next(x.now_ms));
+  x.reader->take(http_reply{200, {}, page(20, {})});
+  auto first = std::get<emit_events>(x.reader->next(x.now_ms));
   CHECK(first.events.size() == emitted_events_max);
   update(x.marks, first.marks);
   x.begin();
@@ -151,7 +152,7 @@ TEST_CASE("a page that is too long is asked for in smaller ones",
           "[source][apiserver][lane]") {
   watch_world x;
   x.answer(watch_world::pods_of_core);
-  std::string much(watch_lane::answer_bytes_max, ' ');
+  std::string much(watch_reader::answer_bytes_max, ' ');
   for (const auto* limit : {"62", "7", "1"}) {
     x.answer("{", false);
     x.answer(much, false);
@@ -180,21 +181,22 @@ TEST_CASE("a watch that is cut is no failure, unless it gets nowhere",
   x.begin_watch(10);
   for (const auto* piece : {"", "", "", "", "{", "{"}) {
     x.answer(piece, false);
-    REQUIRE(x.lane->recover(cut, x.now_ms));
+    REQUIRE(x.reader->recover(cut, x.now_ms));
     x.go_on();
-    CHECK_FALSE(x.lane->recover(cut, x.now_ms)); // The server seems to be down.
+    CHECK_FALSE(
+      x.reader->recover(cut, x.now_ms)); // The server seems to be down.
     x.confirm_version();
     CHECK(x.asked == watch_from + "10&timeoutSeconds=120");
   }
   x.answer("{", false);
-  CHECK_FALSE(x.lane->recover(cut, x.now_ms));
+  CHECK_FALSE(x.reader->recover(cut, x.now_ms));
 }
 
 TEST_CASE("an API that has too many requests gets the pause that it asks for",
           "[source][apiserver][lane]") {
   watch_world x;
   SECTION("in a header") {
-    x.lane->take(http_reply{429, {{"retry-after", "8"}}, "Slow down\n"});
+    x.reader->take(http_reply{429, {{"retry-after", "8"}}, "Slow down\n"});
     x.go_on();
   }
   SECTION("in a watch") {

@@ -16,9 +16,9 @@ inline constexpr std::string_view line_event_type = "dev.eventd.file.line";
 /// How many bytes of a log are read at a time. This exceeds the longest line.
 inline constexpr size_t log_piece_bytes = size_t{1} << 20;
 
-/// Returns a lane that sends each line of the files in a folder. Pure.
-std::unique_ptr<source_lane>
-make_line_lane(std::shared_ptr<const file_spec> spec,
-               const source_marks& marks);
+/// Returns a reader that sends each line of the files in a folder. Pure.
+std::unique_ptr<source_reader>
+make_line_reader(std::shared_ptr<const file_spec> spec,
+                 const source_marks& marks);
 
 } // namespace eventd::actors

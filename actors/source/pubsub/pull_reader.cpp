@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/pubsub/pull_lane.hpp"
+#include "actors/source/pubsub/pull_reader.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -31,18 +31,18 @@ constexpr int64_t cut_pull_ms = 1'000;
 /// The least time between two checks of the subscription.
 constexpr int64_t inspect_pause_ms = 5'000;
 
-/// How much of an error's body the lane keeps.
+/// How much of an error's body the reader keeps.
 constexpr size_t google_refusal_bytes_max = size_t{64} << 10;
 
 } // namespace
 
-pull_lane::pull_lane(std::shared_ptr<const pull_order> order,
-                     const source_marks& marks)
+pull_reader::pull_reader(std::shared_ptr<const pull_order> order,
+                         const source_marks& marks)
   : order_(std::move(order)), client_(order_->api),
     had_messages_(!marks.empty()), answer_(pull_answer_parser()),
     held_(marks, order_->sink_is_log) {}
 
-source_step pull_lane::next(int64_t now_ms) {
+source_step pull_reader::next(int64_t now_ms) {
   now_ms_ = now_ms;
   if (refusal_)
     return *refusal_;
@@ -71,7 +71,7 @@ source_step pull_lane::next(int64_t now_ms) {
   return pull();
 }
 
-void pull_lane::take(host_answer answer) {
+void pull_reader::take(host_answer answer) {
   auto& reply = std::get<http_reply>(answer);
   switch (asked_) {
   case question::token:
@@ -91,28 +91,28 @@ void pull_lane::take(host_answer answer) {
   }
 }
 
-bool pull_lane::recover(const failure& why, int64_t now_ms) {
+bool pull_reader::recover(const failure& why, int64_t now_ms) {
   now_ms_ = now_ms;
   return asked_ == question::pull && answer_.bytes() == 0
          && (why == ec::unreachable || why == ec::timeout) && take_cut();
 }
 
-bool pull_lane::settle(uint64_t ticket, bool has_arrived) {
+bool pull_reader::settle(uint64_t ticket, bool has_arrived) {
   return held_.settle(ticket, has_arrived);
 }
 
-std::vector<inbox_receipt> pull_lane::take_unconfirmed(bool is_ending) {
+std::vector<inbox_receipt> pull_reader::take_unconfirmed(bool is_ending) {
   return is_ending ? held_.unmarked() : std::vector<inbox_receipt>{};
 }
 
-std::string pull_lane::obstacle() const {
+std::string pull_reader::obstacle() const {
   return is_orphan_ && has_subscription_
            ? "the topic " + order_->topic
                + " was deleted; the source first takes what is left of it"
            : "";
 }
 
-bool pull_lane::is_at_work() const {
+bool pull_reader::is_at_work() const {
   return has_subscription_ && !must_inspect_ && !is_orphan_ && !refusal_;
 }
 
@@ -128,15 +128,15 @@ http_call remove_subscription(const pull_order& order, int64_t now_ms) {
   return made;
 }
 
-http_call pull_lane::ask(question what, std::string method,
-                         const std::string& path, std::string body) {
+http_call pull_reader::ask(question what, std::string method,
+                           const std::string& path, std::string body) {
   asked_ = what;
   return client_.call(std::move(method), path, std::move(body));
 }
 
 // -- messages -----------------------------------------------------------------
 
-source_step pull_lane::pull() {
+source_step pull_reader::pull() {
   is_drained_ = false;
   if (held_.was_in_vain()) // The same messages may come again at once.
     pause_ms_ = refused_pull_pause_ms;
@@ -150,7 +150,7 @@ source_step pull_lane::pull() {
   return call;
 }
 
-http_call pull_lane::tell(const pull_receipt& x) {
+http_call pull_reader::tell(const pull_receipt& x) {
   json::object body{
     {"ackIds", json::array(x.ack_ids.begin(), x.ack_ids.end())}};
   if (x.deadline_s)
@@ -161,7 +161,7 @@ http_call pull_lane::tell(const pull_receipt& x) {
              json::serialize(body));
 }
 
-void pull_lane::take_pull(http_reply& reply) {
+void pull_reader::take_pull(http_reply& reply) {
   auto piece = std::exchange(reply.body, {});
   if (!std::exchange(has_more_, !reply.is_last))
     reply_ = std::move(reply);
@@ -191,7 +191,7 @@ void pull_lane::take_pull(http_reply& reply) {
   }
 }
 
-void pull_lane::take_messages(const json_items& answer, size_t bytes) {
+void pull_reader::take_messages(const json_items& answer, size_t bytes) {
   std::vector<pulled_message> all;
   auto has_work = false;
   for (const auto& item : answer.items()) {
@@ -212,7 +212,7 @@ void pull_lane::take_messages(const json_items& answer, size_t bytes) {
 
 /// Returns true if the pull was only cut while it waited. If Pub/Sub is down,
 /// the check of the subscription that follows fails.
-bool pull_lane::take_cut() {
+bool pull_reader::take_cut() {
   if (now_ms_ < pulled_ms_ + cut_pull_ms)
     return false;
   has_more_ = false;
@@ -222,7 +222,7 @@ bool pull_lane::take_cut() {
   return true;
 }
 
-void pull_lane::end_empty_pull(bool is_drained) {
+void pull_reader::end_empty_pull(bool is_drained) {
   is_drained_ = is_drained && now_ms_ >= redelivered_ms_;
   pause_ms_
     = std::max(first_pull_pause_ms, backoff(pause_ms_, pull_pause_ms_max, 1));
@@ -230,7 +230,7 @@ void pull_lane::end_empty_pull(bool is_drained) {
 
 // -- the subscription ---------------------------------------------------------
 
-void pull_lane::take_subscribed(const http_reply& reply) {
+void pull_reader::take_subscribed(const http_reply& reply) {
   auto exists = reply.status == 409;
   if (!exists && !is_success(reply))
     return refuse(reply);
@@ -239,7 +239,7 @@ void pull_lane::take_subscribed(const http_reply& reply) {
          + " was gone and has been created again; messages may be missing");
   has_subscription_ = true;
   must_inspect_ = exists;
-  // Messages that an earlier lane has not acknowledged come again by then.
+  // Messages that an earlier reader has not acknowledged come again by then.
   if (exists)
     redelivered_ms_ = now_ms_ + acknowledge_s * 1'000;
   else
@@ -249,7 +249,7 @@ void pull_lane::take_subscribed(const http_reply& reply) {
   is_drained_ = false;
 }
 
-void pull_lane::take_subscription(const http_reply& reply) {
+void pull_reader::take_subscription(const http_reply& reply) {
   must_inspect_ = false;
   inspected_ms_ = now_ms_;
   // An account with fewer rights than Pub/Sub Editor can still pull.
@@ -274,13 +274,13 @@ void pull_lane::take_subscription(const http_reply& reply) {
 
 // -- the account --------------------------------------------------------------
 
-void pull_lane::take_token(const http_reply& reply) {
+void pull_reader::take_token(const http_reply& reply) {
   auto answer = parse_document(reply.body);
   if (!answer || !client_.take_token(*answer, now_ms_))
     refusal_ = {"Unauthorized", "Google answered without an access token"};
 }
 
-void pull_lane::refuse(const http_reply& reply) {
+void pull_reader::refuse(const http_reply& reply) {
   struct row {
     int32_t status;
     const char* reason;

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/file/arrival_lane.hpp"
+#include "actors/source/file/arrival_reader.hpp"
 
 #include <string>
 
@@ -27,7 +27,7 @@ std::string names_of(const std::vector<source_event>& events) {
 
 TEST_CASE("a file arrives once it has not changed for the settle time",
           "[source][files]") {
-  fake_folder in{make_arrival_lane};
+  fake_folder in{make_arrival_reader};
   in.write("a b.csv", "one");
   CHECK(in.look().empty());
   CHECK(in.wait_ms == 2'000);
@@ -55,7 +55,7 @@ TEST_CASE("a file arrives once it has not changed for the settle time",
 
 TEST_CASE("what came while nobody looked is found, the oldest first",
           "[source][files]") {
-  fake_folder in{make_arrival_lane};
+  fake_folder in{make_arrival_reader};
   for (const auto* name : {"c", "a", "b"}) {
     in.write(name, name);
     in.now_ms += 10;
@@ -70,7 +70,7 @@ TEST_CASE("what came while nobody looked is found, the oldest first",
 
 TEST_CASE("the same file has the same id after a crash, another one has not",
           "[source][files]") {
-  fake_folder in{make_arrival_lane};
+  fake_folder in{make_arrival_reader};
   in.write("a", "1");
   in.look();
   in.loses_next_marks = true;
@@ -89,7 +89,7 @@ TEST_CASE("the same file has the same id after a crash, another one has not",
 
 TEST_CASE("a replaced file arrives again, new inodes alone bring nothing",
           "[source][files]") {
-  fake_folder in{make_arrival_lane};
+  fake_folder in{make_arrival_reader};
   in.write("a", "old");
   in.write("b", "old");
   in.look();
@@ -106,7 +106,7 @@ TEST_CASE("a replaced file arrives again, new inodes alone bring nothing",
 
 TEST_CASE("an upload under another name arrives when it gets its own",
           "[source][files]") {
-  fake_folder in{make_arrival_lane};
+  fake_folder in{make_arrival_reader};
   in.spec.pattern = "*.csv";
   in.write("a.csv.part", "1");
   in.write(".hidden.csv", "1");
@@ -119,7 +119,7 @@ TEST_CASE("an upload under another name arrives when it gets its own",
 
 TEST_CASE("the content of a file is the data, up to its limit",
           "[source][files]") {
-  fake_folder in{make_arrival_lane};
+  fake_folder in{make_arrival_reader};
   in.spec.content = true;
   in.spec.settle_ms = 0;
   in.write("full", std::string(file_content_max, 'x'));
@@ -139,7 +139,7 @@ TEST_CASE("the content of a file is the data, up to its limit",
 }
 
 TEST_CASE("a file that cannot be read holds up no other", "[source][files]") {
-  fake_folder in{make_arrival_lane};
+  fake_folder in{make_arrival_reader};
   in.write("a", "1");
   in.write("b", "1");
   in.files["a"].problem = "Permission denied";
@@ -154,7 +154,7 @@ TEST_CASE("a file that cannot be read holds up no other", "[source][files]") {
 
 TEST_CASE("an upload arrives only when it is not open for writing any more",
           "[source][files]") {
-  fake_folder in{make_arrival_lane};
+  fake_folder in{make_arrival_reader};
   in.write("a", "half");
   in.files["a"].writers = file_writers::some;
   in.write("b", "1");
@@ -169,7 +169,7 @@ TEST_CASE("an upload arrives only when it is not open for writing any more",
 
 TEST_CASE("many files arrive in batches, and their marks go with them",
           "[source][files]") {
-  fake_folder in{make_arrival_lane};
+  fake_folder in{make_arrival_reader};
   for (auto i = 0; i < 2'500; ++i)
     in.write("file-" + std::to_string(i), "1");
   in.look();

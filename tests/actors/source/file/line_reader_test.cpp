@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/file/line_lane.hpp"
+#include "actors/source/file/line_reader.hpp"
 
 #include <set>
 #include <string>
@@ -19,7 +19,7 @@ using namespace std::string_literals;
 
 TEST_CASE("each line of a log is an event, also after a restart",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("app.log", "one\ntwo\r\n\nthr");
   auto events = in.look();
   CHECK(in.text_of(events) == "one|two||");
@@ -38,7 +38,7 @@ TEST_CASE("each line of a log is an event, also after a restart",
 
 TEST_CASE("a last line without an end counts once nothing follows it",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("a", "one\ntwo");
   CHECK(in.lines() == "one|");
   CHECK(in.wait_ms == 2'000);
@@ -58,7 +58,7 @@ TEST_CASE("a log may be renamed, emptied or replaced, and no line is lost or "
   for (const auto* pattern : {"*", "app.log"}) {
     for (auto is_down : {false, true}) {
       INFO(pattern << (is_down ? ", while no node runs" : ""));
-      fake_folder in{make_line_lane};
+      fake_folder in{make_line_reader};
       in.spec.pattern = pattern;
       in.write("app.log", "1\n2\n");
       CHECK(in.lines() == "1|2|");
@@ -107,7 +107,7 @@ TEST_CASE("a log may be renamed, emptied or replaced, and no line is lost or "
 TEST_CASE("a log that is renamed just before it is read keeps its position",
           "[source][files]") {
   for (auto has_next : {false, true}) {
-    fake_folder in{make_line_lane};
+    fake_folder in{make_line_reader};
     in.write("app.log", "1\n2\n");
     CHECK(in.lines() == "1|2|");
     in.append("app.log", "3\n");
@@ -125,7 +125,7 @@ TEST_CASE("a log that is renamed just before it is read keeps its position",
 TEST_CASE("a log that was begun and rotated while no node ran is read",
           "[source][files]") {
   for (const auto* pattern : {"app.log*", "app.log"}) {
-    fake_folder in{make_line_lane};
+    fake_folder in{make_line_reader};
     in.spec.pattern = pattern;
     in.write("app.log", "1\n");
     CHECK(in.lines() == "1|");
@@ -142,7 +142,7 @@ TEST_CASE("a log that was begun and rotated while no node ran is read",
 
 TEST_CASE("what was rotated before the source began is not read",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.spec.pattern = "app.log";
   in.write("app.log.1", "old\n");
   in.write("app.log", "1\n");
@@ -155,7 +155,7 @@ TEST_CASE("what was rotated before the source began is not read",
 
 TEST_CASE("logs that are rotated and deleted while the sink is slow are read",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.spec.pattern = "app.log*";
   in.write("app.log", "0\n");
   CHECK(in.lines() == "0|");
@@ -182,7 +182,7 @@ TEST_CASE("a deleted log stays open as long as it may be written to",
   for (auto [writers, open_ms] : {std::pair{file_writers::none, 2'000},
                                   {file_writers::unknown, 60'000},
                                   {file_writers::some, 3'600'000}}) {
-    fake_folder in{make_line_lane};
+    fake_folder in{make_line_reader};
     in.write("a", "1\n");
     CHECK(in.lines() == "1|");
     in.files.clear();
@@ -202,7 +202,7 @@ TEST_CASE("a deleted log stays open as long as it may be written to",
 
 TEST_CASE("a log that went away while no node ran is reported",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("a", "1\n");
   in.look();
   in.restart();
@@ -215,7 +215,7 @@ TEST_CASE("a log that went away while no node ran is reported",
 TEST_CASE("a hole is skipped, and NUL bytes at the end may still be filled",
           "[source][files]") {
   for (auto size : {size_t{5}, 3 * log_piece_bytes + 1}) {
-    fake_folder in{make_line_lane};
+    fake_folder in{make_line_reader};
     std::string hole(size, '\0');
     in.write("a", "1\n");
     CHECK(in.lines() == "1|");
@@ -230,7 +230,7 @@ TEST_CASE("a hole is skipped, and NUL bytes at the end may still be filled",
 
 TEST_CASE("half a line of JSON waits for its end, and its loss is reported",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.spec.content_type = "application/json";
   in.write("a", "\n[1]\n\n[2");
   CHECK(in.lines() == "[1]|");
@@ -247,7 +247,7 @@ TEST_CASE("half a line of JSON waits for its end, and its loss is reported",
 TEST_CASE("a log goes on from the mark of protocol version 3",
           "[source][files]") {
   for (const auto* name : {"app.log", "app.log.1"}) { // Itself, or a copy.
-    fake_folder in{make_line_lane};
+    fake_folder in{make_line_reader};
     in.write("app.log", "");
     in.write(name, "12345678\n2\n");
     in.marks["app.log"]
@@ -263,7 +263,7 @@ TEST_CASE("a log goes on from the mark of protocol version 3",
 
 TEST_CASE("the same line has the same id after a crash, a new one has its own",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   std::set<std::string> ids;
   auto crash = [&] {
     in.loses_next_marks = true;
@@ -309,7 +309,7 @@ TEST_CASE("text in any encoding becomes UTF-8, and anything else stays",
          {"SHIFT_JIS", "\x83\x65\n", "a\n", "テ|a|"},
          {"", "\x81\xff\n", "a\n", "\x81\xff|a|"},
        }) {
-    fake_folder in{make_line_lane};
+    fake_folder in{make_line_reader};
     in.spec.encoding = x.encoding;
     in.write("a", x.first);
     auto lines = in.lines();
@@ -317,13 +317,13 @@ TEST_CASE("text in any encoding becomes UTF-8, and anything else stays",
     in.append("a", x.more);
     CHECK(lines + in.lines() == x.lines);
   }
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("a", "\x81\xff\n");
   CHECK(in.look().at(0).kind == data_kind::binary);
 }
 
 TEST_CASE("a line that is too long comes in parts", "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("a", std::string(2 * line_bytes_max + 5, 'x') + "\nend\n");
   auto events = in.look();
   REQUIRE(events.size() == 4);
@@ -336,7 +336,7 @@ TEST_CASE("a line that is too long comes in parts", "[source][files]") {
 }
 
 TEST_CASE("long logs come in batches, each with its marks", "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   std::string line(99, 'x');
   std::string all;
   for (auto i = 0; i < 30'000; ++i)
@@ -350,7 +350,7 @@ TEST_CASE("long logs come in batches, each with its marks", "[source][files]") {
 }
 
 TEST_CASE("a log that cannot be read holds up no other", "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("a", "a\n");
   in.write("b", "b\n");
   in.files["a"].problem = "Permission denied";
@@ -367,7 +367,7 @@ TEST_CASE("a log that cannot be read holds up no other", "[source][files]") {
 
 TEST_CASE("a log that a new pattern leaves out is not read on",
           "[source][files]") {
-  fake_folder in{make_line_lane};
+  fake_folder in{make_line_reader};
   in.write("app.log", "a\n");
   in.write("secret.log", "s\n");
   CHECK(in.lines() == "a|s|");

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/file/arrival_lane.hpp"
+#include "actors/source/file/arrival_reader.hpp"
 
 #include <algorithm>
 #include <map>
@@ -67,9 +67,10 @@ std::optional<sent_file> sent_file_of(std::string_view mark) {
                    std::string{words[3]}};
 }
 
-class arrival_lane final : public source_lane {
+class arrival_reader final : public source_reader {
 public:
-  arrival_lane(std::shared_ptr<const file_spec> spec, const source_marks& marks)
+  arrival_reader(std::shared_ptr<const file_spec> spec,
+                 const source_marks& marks)
     : spec_(std::move(spec)) {
     for (const auto& [name, mark] : marks) {
       if (auto sent = sent_file_of(mark))
@@ -235,10 +236,10 @@ private:
 
 } // namespace
 
-std::unique_ptr<source_lane>
-make_arrival_lane(std::shared_ptr<const file_spec> spec,
-                  const source_marks& marks) {
-  return std::make_unique<arrival_lane>(std::move(spec), marks);
+std::unique_ptr<source_reader>
+make_arrival_reader(std::shared_ptr<const file_spec> spec,
+                    const source_marks& marks) {
+  return std::make_unique<arrival_reader>(std::move(spec), marks);
 }
 
 } // namespace eventd::actors

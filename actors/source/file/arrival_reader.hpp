@@ -18,9 +18,10 @@ inline constexpr std::string_view arrival_event_type
 /// accept larger events either. The event of a larger file has no data.
 inline constexpr uint64_t file_content_max = uint64_t{1} << 20;
 
-/// Returns a lane that sends an event for each complete file in a folder. Pure.
-std::unique_ptr<source_lane>
-make_arrival_lane(std::shared_ptr<const file_spec> spec,
-                  const source_marks& marks);
+/// Returns a reader that sends an event for each complete file in a folder.
+/// Pure.
+std::unique_ptr<source_reader>
+make_arrival_reader(std::shared_ptr<const file_spec> spec,
+                    const source_marks& marks);
 
 } // namespace eventd::actors
