@@ -441,7 +441,8 @@ private:
     host_.self()->quit(reason);
   }
 
-  // -- settings and chores ----------------------------------------------------
+  // -- settings and housekeeping
+  // ----------------------------------------------------
 
   void configure(const channel_settings& settings) {
     host_.configure(settings);
@@ -463,17 +464,18 @@ private:
     if (!host_.take_due_ticks(now_ms))
       return;
     followers_.wake_for_deadline(now_ms);
-    if (now_ms >= chores_due_ms_)
-      do_chores(now_ms);
-    host_.tick_in(followers_.next_deadline_ms(next_chores_ms(now_ms)) - now_ms);
+    if (now_ms >= housekeeping_due_ms_)
+      do_housekeeping(now_ms);
+    host_.tick_in(followers_.next_deadline_ms(next_housekeeping_ms(now_ms))
+                  - now_ms);
   }
 
-  void do_chores(int64_t now_ms) {
-    chores_due_ms_ = now_ms + channel_host::tick_ms;
+  void do_housekeeping(int64_t now_ms) {
+    housekeeping_due_ms_ = now_ms + channel_host::tick_ms;
     dedup_.expire();
     if (is_settled())
       dedup_.unload_if_due(now_ms - dedup_.used_ms());
-    followers_.do_chores(now_ms);
+    followers_.do_housekeeping(now_ms);
     appends_.free_idle_memory();
     if (log_.in_memory()) {
       trimmer_.trim_memory();
@@ -485,16 +487,17 @@ private:
       log_.report();
   }
 
-  int64_t next_chores_ms(int64_t now_ms) const {
+  int64_t next_housekeeping_ms(int64_t now_ms) const {
     // A node may have ten thousand idle channels.
     constexpr int64_t idle_tick_ms = 30'000;
     if (!is_ready_ || !log_.is_reported() || trimmer_.is_busy()
         || dedup_.is_large() || (log_.in_memory() && !log_.empty()))
-      return chores_due_ms_;
+      return housekeeping_due_ms_;
     auto latest_ms = now_ms + idle_tick_ms;
     if (log_.empty())
       return latest_ms;
-    return std::max(chores_due_ms_, std::min(latest_ms, trimmer_.due_ms()));
+    return std::max(housekeeping_due_ms_,
+                    std::min(latest_ms, trimmer_.due_ms()));
   }
 
   /// Whether neither end of the log is about to move.
@@ -523,7 +526,7 @@ private:
   /// The smallest size of the log since its disk or quota has become full.
   uint64_t least_bytes_ = UINT64_MAX;
   uint64_t overdraft_bytes_ = 0; ///< For the entries of the appends that wait.
-  int64_t chores_due_ms_ = 0;
+  int64_t housekeeping_due_ms_ = 0;
 };
 
 channel_whole_actor::behavior_type

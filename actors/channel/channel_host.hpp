@@ -21,7 +21,7 @@ using promise_of = caf::typed_response_promise<Ts...>;
 /// its clocks and its end.
 class channel_host {
 public:
-  /// The time between two rounds of chores, while there are any.
+  /// The time between two rounds of housekeeping, while there are any.
   static constexpr int64_t tick_ms = 1'000;
 
   channel_host(channel_whole_actor::pointer self, channel_info info,

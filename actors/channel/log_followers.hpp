@@ -81,7 +81,7 @@ public:
   /// Lets cursors follow the end although nothing matches: after a restart
   /// there is no index, and each subscription reads all events beyond its
   /// cursor.
-  void do_chores(int64_t now_ms) {
+  void do_housekeeping(int64_t now_ms) {
     constexpr uint64_t far_behind_events = 1'024;
     // One event a second must not move thousands of cursors.
     constexpr size_t wakes_max = 64;

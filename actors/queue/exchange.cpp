@@ -142,7 +142,7 @@ private:
     if (next_ >= end_ || is_resting() || std::exchange(is_busy_, true))
       return;
     waits_since_ms_ = now_ms();
-    acquire(hub().exchange_reads, demand_for_parcels(),
+    acquire(hub().exchange_reads, demand_for_batches(),
             [this](const permit_ptr& permit) { read_next(permit); });
   }
 
@@ -171,14 +171,14 @@ private:
     auto next = read.next;
     auto store_ms = skip_store_ms;
     for (const auto& batch : read.batches)
-      for (size_t i = 0; i < batch.size() && !parcels_.is_full(); ++i)
+      for (size_t i = 0; i < batch.size() && !batches_.is_full(); ++i)
         if (auto event = batch[i]; !envelope::of(event) || was_delayed(event)) {
           route(event, batch.first_offset + i);
           store_ms = limits::owner_retry_ms;
-          if (parcels_.is_full())
+          if (batches_.is_full())
             next = batch.first_offset + i + 1;
         }
-    if (parcels_.bytes() == 0)
+    if (batches_.bytes() == 0)
       return advance(next, store_ms);
     routed_end_ = next;
     next_stored_at_ = read.batches.front().stored_at;
@@ -206,11 +206,11 @@ private:
       = hub().routes.route(target_->namespace_name, own, x.key, headers);
     std::erase_if(targets,
                   [&](const auto& y) { return y->uid == target_->uid; });
-    if (targets.empty() && !parcels_.has_postponed())
+    if (targets.empty() && !batches_.has_postponed())
       return;
     auto copy = with_envelope(event, x, body_of(event, x), token_for(at),
                               deaths_of(event));
-    parcels_.add(at, std::move(targets), std::move(copy));
+    batches_.add(at, std::move(targets), std::move(copy));
   }
 
   const log_time born_at_{static_cast<uint64_t>(hub().wall_ms())};

@@ -176,7 +176,7 @@ void message_line::sort(const event_batch& events, size_t index,
 
 void message_line::load_ready(const std::vector<event_batch>& batches) {
   if (memory_ >= cached_bodies_bytes)
-    shed();
+    evict_bodies();
   sorts_next_ = !sorts_next_;
   auto from = batches.empty() ? 0 : batches.front().first_offset.value;
   auto unlisted = first_unlisted();
@@ -197,7 +197,7 @@ void message_line::load_ready(const std::vector<event_batch>& batches) {
     }
 }
 
-void message_line::shed() {
+void message_line::evict_bodies() {
   if (!has_log_)
     return;
   std::erase_if(bodies_,

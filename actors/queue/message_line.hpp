@@ -17,7 +17,8 @@ namespace eventd::actors {
 class message_line {
 public:
   struct body {
-    event_batch event;  ///< With its offset and time. Empty after `shed`.
+    event_batch
+      event; ///< With its offset and time. Empty after `evict_bodies`.
     uint64_t bytes = 0; ///< Of its data.
     std::optional<uint64_t> expiration_ms = {};
   };
@@ -115,7 +116,7 @@ public:
 
   /// Forgets all bodies that the log has too. The first ready message and the
   /// oldest one keep their time, size and expiration.
-  void shed();
+  void evict_bodies();
   void forget_body(uint64_t offset);
   void forget_bodies() { erase_bodies(0, end_); }
 

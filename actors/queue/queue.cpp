@@ -43,7 +43,7 @@ constexpr int64_t levels_store_ms = 1'000;
 constexpr int64_t queue_retry_ms = 500;
 
 /// So long after a read or a publish, the bodies in a log leave the memory.
-constexpr int64_t shed_after_ms = 5'000;
+constexpr int64_t evict_after_ms = 5'000;
 
 /// The shortest read, for a queue that finds no room in the node's cache.
 constexpr uint32_t uncached_read_events = 8;
@@ -274,7 +274,7 @@ private:
     auto finish = [this, number, own = std::move(taken)](
                     const result<append_result>& stored) mutable {
       answer(number, intake_.finish(std::move(own), stored, hub().wall_ms()));
-      shed_later();
+      evict_later();
     };
     if (batch.empty())
       finish(append_result{log_offset{known_end()}});
@@ -480,7 +480,7 @@ private:
                    });
     }
     // An idle queue needs only its head. Damage may lie behind the head.
-    auto wants_one = read_problem_ || (leases_.empty() && !will_shed_);
+    auto wants_one = read_problem_ || (leases_.empty() && !will_evict_);
     ask<read_result>(
       log_,
       [this, permit = std::exchange(read_permit_, nullptr)](const auto& x) {
@@ -509,7 +509,7 @@ private:
     last_read_ = permit;
     read_events_ = std::min(2 * read_events_, limits::read_ahead_events_max);
     core_.load(read->batches);
-    shed_later();
+    evict_later();
   }
 
   /// Keeps the bodies that this turn has not used only if the node has room.
@@ -523,7 +523,7 @@ private:
     auto most = limits::queues_cache_bytes_max / (leases_.empty() ? 4 : 1);
     if (bytes > cached_bytes_
         && hub().cached_bytes + bytes - cached_bytes_ > most) {
-      core_.shed();
+      core_.evict_bodies();
       bytes = read_bytes_ = 0;
       // Unless the queue measures its messages, it has read these in vain.
       if (!spec().rules.bytes_max || !core_.line().unmeasured())
@@ -532,11 +532,11 @@ private:
     hub().cached_bytes += bytes - std::exchange(cached_bytes_, bytes);
   }
 
-  void shed_later() {
-    if (has_log() && !std::exchange(will_shed_, true))
-      after(shed_after_ms, [this] {
-        will_shed_ = false;
-        core_.shed();
+  void evict_later() {
+    if (has_log() && !std::exchange(will_evict_, true))
+      after(evict_after_ms, [this] {
+        will_evict_ = false;
+        core_.evict_bodies();
       });
   }
 
@@ -548,7 +548,7 @@ private:
       return;
     }
     if (!letters_permit_) {
-      letters_permit_ = acquire(hub().dead_letters, demand_for_parcels());
+      letters_permit_ = acquire(hub().dead_letters, demand_for_batches());
       letters_asked_ms_ = now_ms();
     }
     if (!letters_permit_->is_granted())
@@ -558,7 +558,7 @@ private:
       return;
     size_t count = 0;
     size_t unrouted = 0;
-    while (count < dead.size() && !parcels_.is_full()) {
+    while (count < dead.size() && !batches_.is_full()) {
       const auto& x = dead[count++];
       auto letter = dead_letter_of(x.event[0], spec(), x.why, wall_ms,
                                    token_for(x.event.first_offset));
@@ -576,7 +576,7 @@ private:
           return core_.held().has_reached(offset, *to);
         });
       }
-      parcels_.add(x.event.first_offset, std::move(targets), std::move(letter));
+      batches_.add(x.event.first_offset, std::move(targets), std::move(letter));
     }
     core_.limit_dead(count);
     if (spec().rules.holds_dead_letters)
@@ -588,7 +588,8 @@ private:
         [this] { core_.hold_or_finish_dead(); });
     forward(std::exchange(letters_permit_, nullptr),
             [this, unrouted](std::optional<uint64_t> refused) {
-              refused ? core_.buried(unrouted + *refused) : core_.limit_dead(0);
+              refused ? core_.on_dead_lettered(unrouted + *refused)
+                      : core_.limit_dead(0);
             });
   }
 
@@ -625,7 +626,7 @@ private:
   bool is_in_grace_ = false;
   bool is_reading_ = false;
   bool is_retired_ = false;
-  bool will_shed_ = false;
+  bool will_evict_ = false;
 };
 
 } // namespace

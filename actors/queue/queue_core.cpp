@@ -550,7 +550,7 @@ std::vector<dead_message> queue_core::take_dead() {
   return made;
 }
 
-void queue_core::buried(uint64_t unrouted) {
+void queue_core::on_dead_lettered(uint64_t unrouted) {
   unrouted = std::min<uint64_t>(unrouted, burying_.size());
   counts_.dead_lettered += burying_.size() - unrouted;
   counts_.dropped += unrouted;
@@ -580,7 +580,7 @@ void queue_core::hold_or_finish_dead() {
     return held_.waits(offset) || !dying_.contains(offset);
   });
   has_changed_ |= held_.take_change();
-  buried(0);
+  on_dead_lettered(0);
 }
 
 std::optional<int64_t> queue_core::retry_held(int64_t steady_ms,

@@ -64,7 +64,7 @@ public:
   /// The messages that wait for a consumer, with those that pause.
   uint64_t ready() const { return line_.ready_count() + paused_.all().size(); }
   void note_failed_read() { line_.note_failed_read(); }
-  void shed() { line_.shed(); }
+  void evict_bodies() { line_.evict_bodies(); }
   void forget_bodies() { line_.forget_bodies(); }
 
   // -- messages ---------------------------------------------------------------
@@ -126,12 +126,13 @@ public:
 
   /// Whether dead letters wait for `take_dead`.
   bool has_dead() const { return burying_.empty() && !sendable_.empty(); }
-  /// Returns the next dead letters. Until `buried`, there are no more.
+  /// Returns the next dead letters. Until `on_dead_lettered`, there are no
+  /// more.
   std::vector<dead_message> take_dead();
   /// Only the first `count` of them are sent. The others will come again.
   void limit_dead(size_t count) { burying_.resize(count); }
   /// @param unrouted how many of them no queue has got
-  void buried(uint64_t unrouted);
+  void on_dead_lettered(uint64_t unrouted);
 
   held_letters& held() { return held_; }
   const held_letters& held() const { return held_; }
@@ -139,7 +140,7 @@ public:
   uint64_t held_count() const {
     return rules_.holds_dead_letters ? dying_.size() : 0;
   }
-  /// Like `buried`, but it keeps the letters that wait in `held`.
+  /// Like `on_dead_lettered`, but it keeps the letters that wait in `held`.
   void hold_or_finish_dead();
   /// Lets `take_dead` return the held letters that are due.
   /// @returns when to call it again, on the steady clock

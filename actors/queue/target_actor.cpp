@@ -84,8 +84,8 @@ void target_actor::on_exit() {
     answer(promises_.begin()->first, target_is_moving());
   timers_.clear();
   after_permits_.clear();
-  after_parcels_ = nullptr;
-  parcels_memory_ = nullptr;
+  after_batches_ = nullptr;
+  batches_memory_ = nullptr;
   wiring_ = {};
   if (log_)
     demonitor(log_.address());
@@ -287,72 +287,72 @@ void target_actor::store_row(
 
 // -- other targets ------------------------------------------------------------
 
-byte_semaphore::demand target_actor::demand_for_parcels() const {
+byte_semaphore::demand target_actor::demand_for_batches() const {
   return {limits::entry_bytes_max, target_->namespace_name,
-          parcels_.has_postponed() ? limits::in_transit_bytes_max : 0};
+          batches_.has_postponed() ? limits::in_transit_bytes_max : 0};
 }
 
 void target_actor::forward(permit_ptr memory,
                            std::function<void(std::optional<uint64_t>)> then) {
-  parcels_memory_ = std::move(memory);
-  parcels_memory_->resize(parcels_.bytes());
-  after_parcels_ = std::move(then);
-  auto all = parcels_.take();
-  open_parcels_ = all.size();
+  batches_memory_ = std::move(memory);
+  batches_memory_->resize(batches_.bytes());
+  after_batches_ = std::move(then);
+  auto all = batches_.take();
+  open_batches_ = all.size();
   if (all.empty())
     return after(0, [this] { end_forward(); });
   for (auto& [uid, x] : all) {
     x.is_accepted = true;
-    if (after_each_parcel_ && prefers_offer(*x.to)
+    if (after_each_batch_ && prefers_offer(*x.to)
         && hub().members.all_speak(feature::amqp_management))
       x.verb = queue_verb::offer;
-    queue_parcel(std::move(x), 0, false);
+    queue_batch(std::move(x), 0, false);
   }
 }
 
 void target_actor::forward_once(permit_ptr memory, answer_handler each,
                                 const std::function<void()>& then) {
-  after_each_parcel_ = std::move(each);
+  after_each_batch_ = std::move(each);
   forward(std::move(memory), [this, then](std::optional<uint64_t>) {
-    after_each_parcel_ = nullptr;
+    after_each_batch_ = nullptr;
     then();
   });
 }
 
 /// @param is_urgent it may be stored already, so it has to arrive within the
 ///   dedup window
-void target_actor::queue_parcel(queue_request x, uint64_t tries,
-                                bool is_urgent) {
+void target_actor::queue_batch(queue_request x, uint64_t tries,
+                               bool is_urgent) {
   auto demand = hub().demand_of(x, is_urgent ? 0 : queued_bytes_);
   queued_bytes_ += demand.bytes;
   acquire(hub().copies, demand,
           [this, tries, bytes = demand.bytes,
-           parcel = std::move(x)](permit_ptr permit) mutable {
+           pending_batch = std::move(x)](permit_ptr permit) mutable {
             queued_bytes_ -= bytes;
-            send_parcel(std::move(parcel), tries, std::move(permit));
+            send_batch(std::move(pending_batch), tries, std::move(permit));
           });
 }
 
 /// A queue that refuses a message counts that in its own status.
-void target_actor::send_parcel(queue_request x, uint64_t tries,
-                               permit_ptr permit) {
+void target_actor::send_batch(queue_request x, uint64_t tries,
+                              permit_ptr permit) {
   auto go_on = [this, x, tries,
                 held = std::move(permit)](const result<queue_answer>& done) {
-    if (after_each_parcel_) {
-      after_each_parcel_(x, done);
+    if (after_each_batch_) {
+      after_each_batch_(x, done);
     } else if (!done && hub().routes.newest(*x.to)) {
       forward_problem_
         = x.to->log_key + " takes no messages: " + done.error().detail;
       auto is_full = done.error() == ec::no_space;
       if (!is_full || tries < tries_before_postponing
-          || (parcels_.is_complete() && !parcels_memory_->is_contended()))
+          || (batches_.is_complete() && !batches_memory_->is_contended()))
         return after(
           backoff<int64_t>(10, 500, tries),
-          [this, x, tries, is_full] { queue_parcel(x, tries + 1, !is_full); });
-      parcels_.postpone(x);
+          [this, x, tries, is_full] { queue_batch(x, tries + 1, !is_full); });
+      batches_.postpone(x);
     }
     refused_copies_ += done ? done->refused.size() : 0;
-    if (--open_parcels_ == 0)
+    if (--open_batches_ == 0)
       end_forward();
   };
   ask<queue_answer>(hub().forwarder, std::move(go_on), atom::call_v,
@@ -360,9 +360,9 @@ void target_actor::send_parcel(queue_request x, uint64_t tries,
 }
 
 void target_actor::end_forward() {
-  parcels_memory_ = nullptr;
-  auto then = std::exchange(after_parcels_, nullptr);
-  if (!parcels_.finish())
+  batches_memory_ = nullptr;
+  auto then = std::exchange(after_batches_, nullptr);
+  if (!batches_.finish())
     return then(std::nullopt);
   forward_problem_.clear();
   then(std::exchange(refused_copies_, 0));

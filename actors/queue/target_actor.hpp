@@ -11,7 +11,7 @@
 
 #include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/error.hpp"
-#include "actors/queue/parcels.hpp"
+#include "actors/queue/outgoing_batches.hpp"
 #include "actors/queue/queue.hpp"
 #include "actors/subscription/cursor.hpp"
 
@@ -137,7 +137,7 @@ protected:
   void store_and_answer(ticket number, const queue_answer& x = {});
   void store_urgently() { store_and_answer(0); }
 
-  /// Publishes `parcels_` until each target has its messages, or is gone. If a
+  /// Publishes `batches_` until each target has its messages, or is gone. If a
   /// target has no room and others wait for the memory, it postpones them.
   /// @param then gets the number of copies that full queues have refused, or
   ///   none if the messages must be added again
@@ -149,13 +149,13 @@ protected:
   /// answer.
   void forward_once(permit_ptr memory, answer_handler each,
                     const std::function<void()>& then);
-  /// Returns what the next `parcels_` need. Postponed ones let others go first.
-  byte_semaphore::demand demand_for_parcels() const;
+  /// Returns what the next `batches_` need. Postponed ones let others go first.
+  byte_semaphore::demand demand_for_batches() const;
 
   queue_wiring wiring_;
   target_ptr target_;
   channel_actor log_;
-  parcels parcels_;
+  outgoing_batches batches_;
   std::string forward_problem_; ///< Why `forward` waits, if it does.
 
 private:
@@ -165,8 +165,8 @@ private:
   void follow();
   void turn();
   void run_timers();
-  void queue_parcel(queue_request x, uint64_t tries, bool is_urgent);
-  void send_parcel(queue_request x, uint64_t tries, permit_ptr permit);
+  void queue_batch(queue_request x, uint64_t tries, bool is_urgent);
+  void send_batch(queue_request x, uint64_t tries, permit_ptr permit);
   void end_forward();
 
   bool has_begun_ = false;
@@ -181,12 +181,12 @@ private:
   /// Callbacks that wait for a permit, by the number in its message.
   std::map<uint64_t, std::function<void()>> after_permits_;
   uint64_t permits_ = 0;
-  uint64_t queued_bytes_ = 0; ///< Of the parcels that wait for permits.
-  size_t open_parcels_ = 0;
+  uint64_t queued_bytes_ = 0; ///< Of the batches that wait for permits.
+  size_t open_batches_ = 0;
   uint64_t refused_copies_ = 0;
-  permit_ptr parcels_memory_;
-  std::function<void(std::optional<uint64_t>)> after_parcels_;
-  answer_handler after_each_parcel_; ///< Set during `forward_once`.
+  permit_ptr batches_memory_;
+  std::function<void(std::optional<uint64_t>)> after_batches_;
+  answer_handler after_each_batch_; ///< Set during `forward_once`.
   std::string why_full_;
   int64_t full_ms_ = 0;
 };

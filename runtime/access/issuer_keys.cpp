@@ -15,7 +15,7 @@ namespace {
 
 constexpr int64_t keys_age_us_max = 300'000'000;
 /// The pause after a failure, and between the lookups that tokens cause.
-constexpr int64_t issuer_rest_us = 30'000'000;
+constexpr int64_t issuer_backoff_us = 30'000'000;
 constexpr int64_t issuer_timeout_ms = 5'000;
 constexpr size_t issuer_keys_max = 100; ///< Further ones are ignored.
 
@@ -69,7 +69,7 @@ task<bool> issuer_keys::await_update() {
   auto until_us = urged_until_us_.load();
   if (n_asked_ < std::ssize(issuers_) && now_us >= until_us
       && urged_until_us_.compare_exchange_strong(until_us,
-                                                 now_us + issuer_rest_us)) {
+                                                 now_us + issuer_backoff_us)) {
     ++n_asked_;
     net::post(context_, [this] {
       for (auto& x : issuers_)
@@ -99,7 +99,8 @@ task<> issuer_keys::refresh(issuer& x) {
   auto ok = found ? take(x, *found) : found.error();
   if (!ok)
     spdlog::warn("no keys from the issuer {}: {}", x.url, ok.error().detail);
-  x.due_us = node_.options.mono_us() + (ok ? keys_age_us_max : issuer_rest_us);
+  x.due_us
+    = node_.options.mono_us() + (ok ? keys_age_us_max : issuer_backoff_us);
   x.is_asked = false;
   --n_asked_;
 }

@@ -31,9 +31,9 @@ constexpr auto change_pause = 10ms;
 constexpr auto use_pause = 1ms;
 
 /// After a listing, a folder rests for this many times as long, but at most for
-/// `rest_max`. So a folder with 10 000 files costs at most 5 % of a core.
-constexpr int rest_factor = 20;
-constexpr auto rest_max = 1s;
+/// `backoff_max`. So a folder with 10 000 files costs at most 5 % of a core.
+constexpr int backoff_factor = 20;
+constexpr auto backoff_max = 1s;
 
 /// The watch of a folder ends if nobody asks for it for this long.
 constexpr auto unused_max = 10min;
@@ -231,7 +231,7 @@ void folder_watch::listed(const std::string& path, std::vector<int> watches,
   state_->drop(std::exchange(folder.watches, std::move(watches)));
   folder.used = now;
   folder.rest_end
-    = now + std::min<clock::duration>(took * rest_factor, rest_max);
+    = now + std::min<clock::duration>(took * backoff_factor, backoff_max);
   state_->drop_unused(now);
 }
 

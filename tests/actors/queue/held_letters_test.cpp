@@ -3,7 +3,7 @@
 
 #include "actors/queue/held_letters.hpp"
 
-#include "actors/queue/parcels.hpp"
+#include "actors/queue/outgoing_batches.hpp"
 #include "tests/actors/queue/queue_world.hpp"
 
 namespace eventd::actors {
@@ -50,7 +50,7 @@ struct holding_world : queue_world {
       to->uid = to->log_key = entry.first;
       all.push_back(to);
     }
-    parcels portion;
+    outgoing_batches portion;
     for (const auto& [event, why] : core.take_dead()) {
       ++tries;
       portion.add(

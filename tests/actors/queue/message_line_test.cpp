@@ -63,7 +63,7 @@ TEST_CASE("only a line without a log keeps all bodies in memory", "[queue]") {
       line.load(tests::amqp_message(i, std::string(10'000, 'x')), true);
     }
     CHECK((line.memory() < 1'000'000) == has_log);
-    line.shed();
+    line.evict_bodies();
     CHECK(line.ready_bytes() == 2'000'000);
     CHECK(line.find(0));
     CHECK(line.has_event(0) != has_log);

@@ -63,7 +63,7 @@ TEST_CASE("a message expires at the head, by the shorter of its TTLs",
                               {1'100, "1 expired;2 expired;"}}) {
     x.now_ms = now_ms;
     x.step();
-    CHECK(x.bury() == dead);
+    CHECK(x.route_dead_letters() == dead);
   }
   CHECK_FALSE(x.due_ms);
 }
@@ -77,7 +77,7 @@ TEST_CASE("with a TTL of 0, only what finds a consumer is delivered",
   x.publish(3);
   CHECK(x.take(1) == "1 2");
   x.consume(1, 2, {.requeued = {1}});
-  CHECK(x.bury() == "0 expired;1 expired;3 expired;");
+  CHECK(x.route_dead_letters() == "0 expired;1 expired;3 expired;");
 }
 
 TEST_CASE("a full queue drops its oldest message, or refuses the new one",
@@ -88,10 +88,10 @@ TEST_CASE("a full queue drops its oldest message, or refuses the new one",
     drops.consume(1, 1); // An open delivery takes no room.
     drops.publish(4);
     CHECK(drops.core.admits(1, 4));
-    CHECK(drops.bury() == "1 maxlen;");
+    CHECK(drops.route_dead_letters() == "1 maxlen;");
     drops.fail_over();
     drops.step();
-    CHECK(drops.bury() == "0 maxlen;");
+    CHECK(drops.route_dead_letters() == "0 maxlen;");
 
     rules.overflow = queue_overflow::reject_to_exchange;
     queue_world refuses{rules};
@@ -102,7 +102,7 @@ TEST_CASE("a full queue drops its oldest message, or refuses the new one",
     refuses.publish(3);
     CHECK_FALSE(refuses.core.admits(1, 4));
     refuses.core.add(tests::amqp_message(3), true);
-    CHECK(refuses.bury() == "3 maxlen;");
+    CHECK(refuses.route_dead_letters() == "3 maxlen;");
   }
 }
 
@@ -117,9 +117,9 @@ TEST_CASE("a dead letter is done only when it has been passed on", "[queue]") {
   x.consume(1, 2, {.requeued = {1}});
   CHECK(x.core.take_dead().empty());
   CHECK(x.core.line().position().low == log_offset{0});
-  x.core.buried(1);
+  x.core.on_dead_lettered(1);
   x.step();
-  CHECK(x.bury() == "1 delivery_limit;");
+  CHECK(x.route_dead_letters() == "1 delivery_limit;");
   CHECK(x.core.line().position().low == log_offset{2});
   CHECK(x.core.report().dead_lettered == 1);
   CHECK(x.core.report().dropped == 1);
@@ -129,7 +129,7 @@ TEST_CASE("a dead letter is done only when it has been passed on", "[queue]") {
 TEST_CASE("a queue reads a body again only if it can pass it on", "[queue]") {
   queue_world x{{.ttl_ms = 100, .dead_letter_exchange = "d"}};
   x.publish(1);
-  x.core.shed();
+  x.core.evict_bodies();
   CHECK(x.core.step(x.now_ms) == 1'100);
   CHECK(x.core.report().since_ms == 1'000);
   CHECK_FALSE(x.core.missing());
@@ -145,7 +145,7 @@ TEST_CASE("a queue reads a body again only if it can pass it on", "[queue]") {
     CHECK(x.core.take_dead().empty());
     CHECK_FALSE(x.core.missing(true, false));
     x.step();
-    CHECK(x.bury() == "0 expired;");
+    CHECK(x.route_dead_letters() == "0 expired;");
   }
 }
 
@@ -154,8 +154,8 @@ TEST_CASE("dead letters beyond a portion come with the next one", "[queue]") {
   x.publish(3);
   CHECK(x.core.take_dead().size() == 3);
   x.core.limit_dead(1);
-  x.core.buried(0);
-  CHECK(x.bury() == "1 expired;2 expired;");
+  x.core.on_dead_lettered(0);
+  CHECK(x.route_dead_letters() == "1 expired;2 expired;");
 }
 
 TEST_CASE("a single active consumer gets all messages until it goes",
@@ -364,7 +364,7 @@ TEST_CASE("a queue does what a simple model does", "[queue]") {
       x.act();
       x.compare();
       if (step % 7 == 0)
-        x.real.core.shed();
+        x.real.core.evict_bodies();
     }
   }
 }

@@ -23,7 +23,7 @@ TEST_CASE("a queue reports why its oldest message waits", "[queue]") {
   check("Unacknowledged", message_state::open);
   x.consume(1, 1, {.rejected = {0}});
   check("DeadLettering", message_state::dying);
-  x.bury();
+  x.route_dead_letters();
   check("", message_state::done);
 }
 

@@ -90,13 +90,13 @@ struct queue_world {
   }
 
   /// Returns all dead letters, as in "0 expired;".
-  std::string bury() {
+  std::string route_dead_letters() {
     std::string made;
     for (auto all = core.take_dead(); !all.empty(); all = core.take_dead()) {
       for (const auto& x : all)
         made += std::to_string(x.event.first_offset.value) + ' '
                 + std::string{word_of(x.why)} + ';';
-      core.buried(0);
+      core.on_dead_lettered(0);
       step();
     }
     return made;

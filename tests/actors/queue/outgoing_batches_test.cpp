@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/queue/parcels.hpp"
+#include "actors/queue/outgoing_batches.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 
@@ -17,7 +17,7 @@ TEST_CASE("a postponed message goes only to targets that lack it", "[queue]") {
   };
   auto full = target("full");
   auto empty = target("empty");
-  parcels portion;
+  outgoing_batches portion;
   auto pack = [&] {
     portion.add(log_offset{5}, {full, empty}, tests::amqp_message(0));
     portion.add(log_offset{6}, {empty}, tests::amqp_message(0));

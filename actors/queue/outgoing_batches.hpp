@@ -16,7 +16,7 @@ namespace eventd::actors {
 /// Packs a portion of a log's messages into one publish for each target. A
 /// portion can be postponed to free its memory. Its messages are then added
 /// again later, and go only to the targets that lack them. Pure.
-class parcels {
+class outgoing_batches {
 public:
   void add(log_offset at, std::vector<target_ptr> targets, event_batch event) {
     if (auto earlier = lacking_.extract(at))
