@@ -82,7 +82,7 @@ struct queue_hub {
   transient_memory transient;
   transient_memory taps; ///< They must not take memory from other queues.
   std::atomic<uint64_t> cached_bytes{0};
-  storage_meter aside_bytes;
+  storage_meter spilled_bytes;
   byte_semaphore copies{limits::fan_out_bytes_max};
   byte_semaphore queue_reads{limits::in_transit_bytes_max};
   /// These two count by namespace, because a large fan-out holds them long.

@@ -29,7 +29,7 @@ message_line::message_line(bool has_log, transient_memory::account* account,
 }
 
 void message_line::restore(const cursor& at, uint64_t start, uint64_t end,
-                           const std::map<uint64_t, event_batch>& aside) {
+                           const std::map<uint64_t, event_batch>& spilled) {
   auto from = std::max(start, at.low.value);
   for (const auto& done : at.done) {
     unfinished_.add(from, std::min(done.first.value, end));
@@ -37,14 +37,14 @@ void message_line::restore(const cursor& at, uint64_t start, uint64_t end,
   }
   unfinished_.add(from, end);
   sort_until_ = end_ = end;
-  for (const auto& [offset, event] : aside)
-    restore_aside(at, offset);
+  for (const auto& [offset, event] : spilled)
+    restore_spilled(at, offset);
   if (levels_)
     unfinished_ = levels_->restore(at.levels, unfinished_, start, end);
   ready_ = unfinished_;
 }
 
-void message_line::restore_aside(const cursor& at, uint64_t offset) {
+void message_line::restore_spilled(const cursor& at, uint64_t offset) {
   auto done = std::ranges::upper_bound(
     at.done, offset, {}, [](const auto& x) { return x.end.value; });
   if (offset < at.low.value || offset >= end_ || unfinished_.contains(offset)

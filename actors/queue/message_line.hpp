@@ -32,7 +32,7 @@ public:
   /// Makes all from `start` to `end` ready that the cursor has not done.
   /// @param aside further messages, which may lie before `start`
   void restore(const cursor& at, uint64_t start, uint64_t end,
-               const std::map<uint64_t, event_batch>& aside = {});
+               const std::map<uint64_t, event_batch>& spilled = {});
 
   /// Returns `low`, `done` and `levels`. The first two are safe on their own:
   /// they call nothing done from `first_unlisted` on.
@@ -131,7 +131,7 @@ public:
   void purge();
 
 private:
-  void restore_aside(const cursor& at, uint64_t offset);
+  void restore_spilled(const cursor& at, uint64_t offset);
   std::optional<uint64_t> listed_head() const;
   void sort(const event_batch& events, size_t index,
             std::optional<uint8_t> reader);

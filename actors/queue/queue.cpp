@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
-#include "actors/queue/aside_keeper.hpp"
 #include "actors/queue/intake.hpp"
 #include "actors/queue/queue_peek.hpp"
 #include "actors/queue/seal.hpp"
+#include "actors/queue/spill_keeper.hpp"
 #include "actors/queue/target_actor.hpp"
 #include "storage/model/limits.hpp"
 
@@ -71,7 +71,7 @@ public:
 
   void on_exit() override {
     hub().cached_bytes -= cached_bytes_;
-    aside_.clear();
+    spilled_.clear();
     read_permit_ = letters_permit_ = nullptr;
     leases_.clear();
     core_.forget_bodies();
@@ -95,14 +95,14 @@ private:
   uint64_t ready() const { return core_.ready(); }
 
   void prepare(const std::function<void()>& then) override {
-    aside_.load(then);
+    spilled_.load(then);
   }
 
   void begin(const channel_status& log, std::optional<cursor> stored) override {
     auto at = stored.value_or(cursor{});
-    core_.restore(at, log.earliest.value, log.end.value, aside_.all());
+    core_.restore(at, log.earliest.value, log.end.value, spilled_.all());
     meter_ = traffic_meter{now_ms(), log.end.value};
-    aside_.watch();
+    spilled_.watch();
     // Even a cursor without a seal may still be on its way to the disk.
     seal_ = stored ? seal_state::sealed : seal_state::none;
     if (!hub().wiring.link)
@@ -141,7 +141,7 @@ private:
   }
 
   log_offset first_needed(const cursor& at) const override {
-    return aside_.first_needed(at);
+    return spilled_.first_needed(at);
   }
 
   void begin_rest() override {
@@ -217,7 +217,7 @@ private:
     if (is_in_grace_ || is_resting())
       return answer(number, failure{ec::not_leader, "it is moving"});
     if (x.verb == queue_verb::peek)
-      return std::make_shared<queue_peek>(*this, core_, aside_, std::move(x),
+      return std::make_shared<queue_peek>(*this, core_, spilled_, std::move(x),
                                           number)
         ->start();
     if (x.verb == queue_verb::release) {
@@ -253,7 +253,7 @@ private:
              && now_ms() - letters_asked_ms_ >= long_memory_wait_ms)
       say("DeadLetterFails",
           "other queues of the namespace hold all memory for dead letters");
-    if (auto stuck = aside_.stuck_offset())
+    if (auto stuck = spilled_.stuck_offset())
       made.message += "; the log keeps all from offset "
                       + std::to_string(*stuck)
                       + " on, because that message cannot be set aside";
@@ -408,7 +408,7 @@ private:
     read_missing(delivers);
     if (core_.take_change()) {
       store_later(ack_store_ms);
-      aside_.watch();
+      spilled_.watch();
     }
     if (const auto* levels = core_.line().levels();
         levels && levels->sorted_end() >= next_store_offset_) {
@@ -471,7 +471,7 @@ private:
         letters_permit_->resize(0);
     }
     is_reading_ = true;
-    if (auto own = aside_.all().find(*from); own != aside_.all().end()) {
+    if (auto own = spilled_.all().find(*from); own != spilled_.all().end()) {
       read_result read;
       read.batches = {own->second};
       return after(0,
@@ -601,7 +601,7 @@ private:
   intake intake_{core_};
   queue_inspector inspector_{core_};
   traffic_meter meter_{now_ms()};
-  aside_keeper aside_{*this, core_.line()};
+  spill_keeper spilled_{*this, core_.line()};
   std::map<uint64_t, lease> leases_; ///< By receiver.
   int64_t leases_due_ms_ = INT64_MAX;
   int64_t used_ms_ = now_ms();

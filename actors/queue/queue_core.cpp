@@ -19,8 +19,8 @@ void queue_core::configure(queue_rules rules) {
 }
 
 void queue_core::restore(const cursor& at, uint64_t start, uint64_t end,
-                         const std::map<uint64_t, event_batch>& aside) {
-  line_.restore(at, start, end, aside);
+                         const std::map<uint64_t, event_batch>& spilled) {
+  line_.restore(at, start, end, spilled);
   restored_end_ = end;
   for (auto [offset, why] : held_.restore(at.letters, line_.ready()))
     kill(offset, why, line_.take(offset));

@@ -52,7 +52,7 @@ public:
 
   /// Unless the cursor has a seal, all these messages count as redelivered.
   void restore(const cursor& at, uint64_t start, uint64_t end,
-               const std::map<uint64_t, event_batch>& aside = {});
+               const std::map<uint64_t, event_batch>& spilled = {});
 
   /// Takes back the deliveries that no receiver has fetched yet.
   void recall();

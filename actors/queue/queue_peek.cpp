@@ -60,7 +60,7 @@ void queue_peek::select() {
 std::optional<event_batch> queue_peek::find(uint64_t offset) const {
   if (core_.line().has_event(offset))
     return core_.line().find(offset)->event;
-  if (auto own = aside_.all().find(offset); own != aside_.all().end())
+  if (auto own = spilled_.all().find(offset); own != spilled_.all().end())
     return own->second;
   if (!last_read_)
     return {};

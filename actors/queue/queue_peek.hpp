@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "actors/queue/aside_keeper.hpp"
 #include "actors/queue/queue_inspector.hpp"
+#include "actors/queue/spill_keeper.hpp"
 
 namespace eventd::actors {
 
@@ -12,10 +12,10 @@ namespace eventd::actors {
 /// and the queue goes on delivering meanwhile. Its callbacks keep it alive.
 class queue_peek : public std::enable_shared_from_this<queue_peek> {
 public:
-  queue_peek(target_actor& queue, queue_core& core, const aside_keeper& aside,
+  queue_peek(target_actor& queue, queue_core& core, const spill_keeper& spilled,
              queue_request request, uint64_t ticket)
-    : queue_(queue), core_(core), aside_(aside), request_(std::move(request)),
-      ticket_(ticket) {}
+    : queue_(queue), core_(core), spilled_(spilled),
+      request_(std::move(request)), ticket_(ticket) {}
 
   void start();
 
@@ -30,7 +30,7 @@ private:
 
   target_actor& queue_;
   queue_core& core_;
-  const aside_keeper& aside_;
+  const spill_keeper& spilled_;
   queue_inspector inspector_{core_};
   queue_request request_;
   const uint64_t ticket_;

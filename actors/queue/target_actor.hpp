@@ -31,7 +31,7 @@ public:
   void on_exit() override;
 
 protected:
-  friend class aside_keeper;
+  friend class spill_keeper;
   friend class queue_peek;
 
   /// Stands for a request that is not answered yet. 0 stands for none.

@@ -273,9 +273,8 @@ private:
         finish();
       else if (current().reader)
         write_progress();
-    } else if (outbox->is_stuck(env_.now_ms())
-               && sender_.may_set_aside(position_)) {
-      set_aside();
+    } else if (outbox->is_stuck(env_.now_ms()) && sender_.may_park(position_)) {
+      park();
     } else if (env_.now_ms() < outbox->grace_end_ms()) {
       env_.wake_at(outbox->grace_end_ms());
     }
@@ -304,9 +303,9 @@ private:
 
   /// Ends the current payload, although the sink lacks some of its events. One
   /// write stores them together with the marks that pass them.
-  void set_aside() {
+  void park() {
     is_delivering_ = false;
-    auto tickets = sender_.set_aside(current().marks, position_);
+    auto tickets = sender_.park(current().marks, position_);
     writer_.write_then([this, tickets] {
       for (auto ticket : tickets)
         current().settler->settle(ticket, true);
@@ -364,8 +363,8 @@ private:
   void start_readers() {
     auto readers = readers_.make_readers();
     sender_.clear();
-    auto events = stored_events(position_.aside());
-    reporter_.warn({position_.aside().size() - events.size(),
+    auto events = stored_events(position_.parked());
+    reporter_.warn({position_.parked().size() - events.size(),
                     "an event in the position cannot be read"});
     if (!events.empty() && env_.sink_is_log()) {
       readers.push_back(reader_of(std::move(events)));

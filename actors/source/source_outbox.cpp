@@ -25,10 +25,10 @@ constexpr size_t shown_id_bytes_max = 200;
 /// because the source forgets them only when it reads them again.
 constexpr int64_t long_grace_ms = 30'000;
 
-size_t bytes_aside(const outgoing_event& event) {
-  auto is_aside = event.held_by == outgoing_event::holder::position
-                  || event.held_by == outgoing_event::holder::origin;
-  return is_aside ? event.record.records().size() : 0;
+size_t bytes_parked(const outgoing_event& event) {
+  auto is_parked = event.held_by == outgoing_event::holder::position
+                   || event.held_by == outgoing_event::holder::origin;
+  return is_parked ? event.record.records().size() : 0;
 }
 
 bool is_sent_again(const outgoing_event& event) {
@@ -85,7 +85,7 @@ void source_outbox::add(outgoing_event event, int64_t now_ms) {
     batch_.insert(batch_.end(), end_);
     grace_end_ms_ = now_ms + grace_ms;
   }
-  aside_bytes_ += bytes_aside(event);
+  parked_bytes_ += bytes_parked(event);
   events_.emplace_hint(events_.end(), end_,
                        entry{std::move(event), window_.totals().delivered});
   ++end_;
@@ -98,9 +98,9 @@ outgoing_event source_outbox::remove(log_offset offset) {
   auto event = std::move(events_.at(offset).event);
   events_.erase(offset);
   batch_.erase(offset);
-  aside_bytes_ -= bytes_aside(event);
+  parked_bytes_ -= bytes_parked(event);
   if (events_.empty()) {
-    EVENTD_ASSERT(aside_bytes_ == 0);
+    EVENTD_ASSERT(parked_bytes_ == 0);
     sink_failures_ = 0;
   }
   return event;
@@ -218,7 +218,7 @@ bool source_outbox::is_stuck(int64_t now_ms) const {
   auto is_late = now_ms >= grace_end_ms_;
   // Only the first bad event gets the grace, or each would slow the source.
   if (batch_.empty() || sink.is_unreachable()
-      || (!is_late && aside_bytes_ == 0))
+      || (!is_late && parked_bytes_ == 0))
     return false;
   return std::all_of(batch_.rbegin(), batch_.rend(), [&](log_offset offset) {
     const auto& event = events_.at(offset).event;
@@ -232,16 +232,15 @@ bool source_outbox::is_stuck(int64_t now_ms) const {
 }
 
 bool source_outbox::has_room(size_t remembered, int64_t now_ms) const {
-  if (aside_bytes_ >= limits::aside_bytes_max)
+  if (parked_bytes_ >= limits::parked_bytes_max)
     return false;
   if (!is_sent_again(events_.at(*batch_.begin()).event))
     return events_.size() <= limits::waiting_events_max;
   auto counted = now_ms < grace_end_ms_ + long_grace_ms ? remembered : 0;
-  return events_.size() + counted <= limits::unstored_aside_events_max;
+  return events_.size() + counted <= limits::unstored_parked_events_max;
 }
 
-std::vector<uint64_t> source_outbox::set_aside(source_marks& marks,
-                                               uint64_t step) {
+std::vector<uint64_t> source_outbox::park(source_marks& marks, uint64_t step) {
   std::vector<uint64_t> tickets;
   uint16_t index = 0;
   for (auto offset : std::exchange(batch_, {})) {
@@ -254,7 +253,7 @@ std::vector<uint64_t> source_outbox::set_aside(source_marks& marks,
       event.settler->leave(*event.ticket, marks);
     } else {
       event.held_by = outgoing_event::holder::position;
-      event.mark = aside_mark(step, index++);
+      event.mark = parked_mark(step, index++);
       auto& value = marks[event.mark];
       storage::put_varint(value, static_cast<uint64_t>(event.since_ms));
       value += *bytes;
@@ -263,14 +262,14 @@ std::vector<uint64_t> source_outbox::set_aside(source_marks& marks,
     }
     event.ticket.reset();
     event.settler.reset();
-    aside_bytes_ += bytes_aside(event);
+    parked_bytes_ += bytes_parked(event);
   }
   return tickets;
 }
 
-std::vector<outgoing_event> stored_events(const source_marks& aside) {
+std::vector<outgoing_event> stored_events(const source_marks& parked) {
   std::vector<outgoing_event> events;
-  for (const auto& [mark, value] : aside) {
+  for (const auto& [mark, value] : parked) {
     storage::byte_reader in{value};
     auto since_ms = static_cast<int64_t>(in.varint());
     auto bytes = std::make_shared<const std::string>(in.rest());

@@ -22,11 +22,11 @@ inline constexpr uint32_t source_deliveries_max = 16;
 
 /// Once a source has set this much aside, it waits for each batch. The last
 /// batch may exceed the limit, and the position must still have room for it.
-inline constexpr size_t aside_bytes_max = size_t{8} << 20;
+inline constexpr size_t parked_bytes_max = size_t{8} << 20;
 
 /// The most events that a source sets aside without storing them. Its position
 /// must be able to remember them all until their origin sends them again.
-inline constexpr size_t unstored_aside_events_max = 1'000;
+inline constexpr size_t unstored_parked_events_max = 1'000;
 
 } // namespace eventd::limits
 
@@ -93,14 +93,14 @@ public:
   int64_t grace_end_ms() const { return grace_end_ms_; }
   /// Whether newer events should pass the rest of the batch.
   bool is_stuck(int64_t now_ms) const;
-  /// Whether the limits allow `set_aside`. @pre `has_batch()`
+  /// Whether the limits allow `park`. @pre `has_batch()`
   /// @param remembered finished events that their origin will send again
   bool has_room(size_t remembered, int64_t now_ms) const;
   /// Ends the batch. The attempts of its events go on.
   /// @param marks those of the batch; it adds the events that must be stored
   /// @param step the step of the position that will have these marks
   /// @returns the tickets to settle when the marks are durable
-  std::vector<uint64_t> set_aside(source_marks& marks, uint64_t step);
+  std::vector<uint64_t> park(source_marks& marks, uint64_t step);
 
   // -- the status
 
@@ -129,7 +129,7 @@ private:
   log_offset end_;
   std::set<log_offset> batch_;
   int64_t grace_end_ms_ = 0;
-  size_t aside_bytes_ = 0;
+  size_t parked_bytes_ = 0;
 
   uint32_t failures_in_row_ = 0;
   int32_t last_status_ = 0;
@@ -138,9 +138,9 @@ private:
   int64_t sink_failed_ms_ = 0;
 };
 
-/// Returns the events that `set_aside` has stored, the oldest first. It leaves
+/// Returns the events that `park` has stored, the oldest first. It leaves
 /// out what it cannot read.
-std::vector<outgoing_event> stored_events(const source_marks& aside);
+std::vector<outgoing_event> stored_events(const source_marks& parked);
 
 /// Returns a reader that emits stored events, and removes them from the
 /// position. A source needs it if its sink has become a log.

@@ -29,7 +29,7 @@ std::optional<std::string_view> trailer_of(std::string_view marks) {
 
 } // namespace
 
-std::string aside_mark(uint64_t step, uint16_t index) {
+std::string parked_mark(uint64_t step, uint16_t index) {
   auto number = step << 16U | index;
   std::string name(1, '\0');
   for (auto shift = 56; shift >= 0; shift -= 8)
@@ -62,7 +62,7 @@ source_position::source_position(std::string_view whole)
 }
 
 source_marks& source_position::marks_with(std::string_view name) {
-  return name.starts_with('\0') ? aside_ : marks_;
+  return name.starts_with('\0') ? parked_ : marks_;
 }
 
 void source_position::apply(const source_marks& update) {
@@ -89,7 +89,7 @@ std::string source_position::whole() const {
   storage::put_varint(out, sink_.epoch.value);
   storage::put_varint(out, sink_.at.value);
   out += to_text(marks_);
-  out += to_text(aside_);
+  out += to_text(parked_);
   storage::put_string(out, trailer);
   return out;
 }

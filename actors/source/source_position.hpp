@@ -45,8 +45,9 @@ public:
   explicit source_position(std::string_view whole = {});
 
   const source_marks& marks() const { return marks_; }
-  /// Returns the marks that hold events: see `aside_mark`. No reader sees them.
-  const source_marks& aside() const { return aside_; }
+  /// Returns the marks that hold events: see `parked_mark`. No reader sees
+  /// them.
+  const source_marks& parked() const { return parked_; }
   const sink_place& sink() const { return sink_; }
   uint64_t step() const { return step_; }
   /// Returns the `metadata.generation` of the source that has written it.
@@ -102,7 +103,7 @@ private:
   std::string changes(source_marks all, uint64_t step, uint64_t batch);
 
   source_marks marks_;
-  source_marks aside_;
+  source_marks parked_;
   sink_place sink_;
   uint64_t generation_ = 0;
   uint64_t step_ = 0;
@@ -123,7 +124,7 @@ private:
 
 /// Returns the name of the mark for an event that this step sets aside. Such
 /// names sort by age.
-std::string aside_mark(uint64_t step, uint16_t index);
+std::string parked_mark(uint64_t step, uint16_t index);
 
 /// Returns the name of the cursor row for the changes of this source. The row
 /// for the whole position is named by the uid alone.

@@ -95,7 +95,7 @@ public:
       env_.wake_at(step.until_ms);
   }
 
-  result<void> may_set_aside(const source_position& position) const {
+  result<void> may_park(const source_position& position) const {
     EVENTD_ASSERT(outbox_ && outbox_->has_batch());
     if (!outbox_->has_room(position.remembered(), env_.now_ms()))
       return failure{ec::overloaded,
@@ -107,9 +107,8 @@ public:
 
   /// Advances the position by the marks of the batch and its unfinished events.
   /// Returns the tickets to settle once the position is durable.
-  std::vector<uint64_t> set_aside(source_marks& marks,
-                                  source_position& position) {
-    auto tickets = outbox_->set_aside(marks, position.step() + 1);
+  std::vector<uint64_t> park(source_marks& marks, source_position& position) {
+    auto tickets = outbox_->park(marks, position.step() + 1);
     position.advance(marks);
     return tickets;
   }
@@ -120,7 +119,7 @@ public:
     auto status = outbox_->status(env_.now_ms(), env_.wall_ms());
     auto& oldest = status.oldest;
     if (oldest.block == wait_block::none && outbox_->is_stuck(env_.now_ms()))
-      if (auto allowed = may_set_aside(position); !allowed) {
+      if (auto allowed = may_park(position); !allowed) {
         oldest.block = wait_block::limit;
         oldest.message
           += "; the source reads no further, because " + allowed.error().detail;

@@ -16,7 +16,7 @@
 #include "actors/group/roster_rows.hpp"
 #include "actors/kind/messaging/replay.hpp"
 #include "actors/object/document.hpp"
-#include "actors/queue/aside_messages.hpp"
+#include "actors/queue/spilled_messages.hpp"
 #include "actors/replica/trim_pause.hpp"
 #include "actors/source/source_position.hpp"
 #include "storage/log/records.hpp"

@@ -17,7 +17,7 @@
 #include "actors/kind/queues/queues.hpp"
 #include "actors/object/document.hpp"
 #include "actors/protocol/inquiry.hpp"
-#include "actors/queue/aside_messages.hpp"
+#include "actors/queue/spilled_messages.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/subscription/cursor.hpp"
 #include "runtime/backup/salvage.hpp"
@@ -34,9 +34,9 @@ using storage::rescued_channel;
 /// Lets a cursor point to the same events after the gaps are closed.
 /// @param has_aside it also counts messages before the start of the log
 void move_cursor(actors::cursor& x, const rescued_channel& channel,
-                 bool has_aside) {
+                 bool has_spilled) {
   auto moved = [&](log_offset at) {
-    return has_aside && at < channel.row.start ? at : channel.moved(at);
+    return has_spilled && at < channel.row.start ? at : channel.moved(at);
   };
   x.low = moved(x.low);
   for (auto range : std::exchange(x.done, {})) {
@@ -61,7 +61,7 @@ void move_listed(std::vector<Event>& events, const rescued_channel& channel) {
 
 /// Returns the row as it must be now, or nothing if it must go.
 std::string moved_cursor_row(const storage::put_cursors::row& row,
-                             const rescued_channel& channel, bool has_aside) {
+                             const rescued_channel& channel, bool has_spilled) {
   const auto& name = row.subscription_uid;
   auto is_same = channel.moved(channel.row.end) == channel.row.end;
   if (name.starts_with("clock/"))
@@ -70,7 +70,7 @@ std::string moved_cursor_row(const storage::put_cursors::row& row,
     // The others are in the log too, where they may get new offsets.
     actors::offset_set trimmed;
     trimmed.add(0, channel.row.start.value);
-    auto aside = actors::aside_messages::decode(row.cursor);
+    auto aside = actors::spilled_messages::decode(row.cursor);
     return aside && aside->keep_only(trimmed) ? aside->encode() : row.cursor;
   }
   if (name.starts_with("failed/")) {
@@ -89,7 +89,7 @@ std::string moved_cursor_row(const storage::put_cursors::row& row,
   if (!is_same
       || storage::byte_reader{x->levels}.varint() > channel.row.end.value)
     x->levels.clear();
-  move_cursor(*x, channel, has_aside);
+  move_cursor(*x, channel, has_spilled);
   move_listed(x->waiting, channel);
   move_listed(x->last_given_up, channel);
   return encode(*x);

@@ -40,9 +40,9 @@ public:
   std::function<void(size_t node, const caf::message&, answer_with)> serve;
   std::function<void(const std::string&)> trace; ///< May be empty.
   bool tells_of_disks = true;                    ///< Older nodes do not.
-  bool may_diverge = false;    ///< Otherwise a contradicted node fails the run.
-  size_t snapshots = 0;        ///< How often a node has caught up by one.
-  size_t aside_deliveries = 0; ///< Of messages that had left their log.
+  bool may_diverge = false; ///< Otherwise a contradicted node fails the run.
+  size_t snapshots = 0;     ///< How often a node has caught up by one.
+  size_t spilled_deliveries = 0; ///< Of messages that had left their log.
 
   /// Calls `then` soon after each line of a replica's log with these words.
   void on_note(std::string words,

@@ -107,13 +107,13 @@ private:
   full_faults faults_;
 };
 
-/// @returns the sum of `full_cluster::aside_deliveries`
+/// @returns the sum of `full_cluster::spilled_deliveries`
 size_t run_full_seeds(seeds which, const workload_makers& makers) {
   if (auto wanted = wanted_seed())
     which = {*wanted, 1};
   std::vector<size_t> steps(makers.size());
   size_t snapshots = 0;
-  size_t aside_deliveries = 0;
+  size_t spilled_deliveries = 0;
   for (auto seed = which.first; seed < which.first + which.n; ++seed) {
     INFO("EVENTD_SEED=" << seed << " plays it again");
     full_run run{seed, makers};
@@ -121,14 +121,14 @@ size_t run_full_seeds(seeds which, const workload_makers& makers) {
     for (size_t i = 0; i < steps.size(); ++i)
       steps[i] += run.users[i]->steps();
     snapshots += run.cluster.snapshots;
-    aside_deliveries += run.cluster.aside_deliveries;
+    spilled_deliveries += run.cluster.spilled_deliveries;
   }
   // A seed in which nothing happens would prove nothing.
   if (!wanted_seed()) {
     CHECK(std::ranges::min(steps) > 5 * which.n);
     CHECK(snapshots > 0);
   }
-  return aside_deliveries;
+  return spilled_deliveries;
 }
 
 void run_mixed_seeds(seeds which) {
@@ -224,8 +224,8 @@ TEST_CASE("a queue loses nothing and keeps the order, whatever happens",
 TEST_CASE("a full disk or quota drains, whatever happens",
           "[simulation][full][slow]") {
   for (auto make : {make_full_disk_workload, make_full_quota_workload}) {
-    auto aside_deliveries = run_full_seeds({1, 4}, {make});
-    CHECK((aside_deliveries > 0 || wanted_seed()));
+    auto spilled_deliveries = run_full_seeds({1, 4}, {make});
+    CHECK((spilled_deliveries > 0 || wanted_seed()));
   }
 }
 

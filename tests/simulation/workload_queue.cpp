@@ -230,7 +230,7 @@ private:
     auto how = cluster_.roll(10) == 0            ? &receiver_sync::requeued
                : &queue == &inbox_ && is_bad(id) ? &receiver_sync::rejected
                                                  : &receiver_sync::acked;
-    cluster_.aside_deliveries += x.offset < queue.earliest ? 1 : 0;
+    cluster_.spilled_deliveries += x.offset < queue.earliest ? 1 : 0;
     auto is_slow
       = cluster_.roll(40) == 0
         || (limit_ != limit::none && how == &receiver_sync::requeued);

@@ -98,7 +98,7 @@ TEST_CASE("an outbox sets only so many events and bytes aside",
   auto event = outgoing("a", is_large ? 1 << 20 : 0);
   source_marks marks;
   for (outbox.add(event, 0); outbox.has_room(0, 0); outbox.add(event, 0))
-    outbox.set_aside(marks, marks.size());
+    outbox.park(marks, marks.size());
   CHECK(stored_events(marks).size() == (is_large ? 8 : 10'000));
 }
 
@@ -108,17 +108,17 @@ TEST_CASE("a position holds an event in these bytes, and hides it from readers",
   auto event = outgoing("a");
   outbox.add(event, 0);
   source_marks marks{{"n", "1"}};
-  outbox.set_aside(marks, 0x102);
+  outbox.park(marks, 0x102);
   source_position position;
   position.advance(marks);
   source_position changed;
   changed.catch_up(position.changes_with({}));
-  const source_marks aside{{std::string{"\0\0\0\0\0\1\2\0\0", 9},
-                            "\5" + std::string{event.record.records()}}};
+  const source_marks parked{{std::string{"\0\0\0\0\0\1\2\0\0", 9},
+                             "\5" + std::string{event.record.records()}}};
   for (const auto& read :
        {changed, source_position{position.next_write(false).text}}) {
     CHECK(read.marks() == source_marks{{"n", "1"}});
-    CHECK(read.aside() == aside);
+    CHECK(read.parked() == parked);
   }
 }
 
@@ -130,7 +130,7 @@ TEST_CASE("an outbox delivers each event once, however its sink fails",
   size_t added = 0;
   for (int64_t now = 0; now < 120'000; now += 200) {
     if (outbox.is_stuck(now))
-      outbox.set_aside(marks, added);
+      outbox.park(marks, added);
     for (auto n = outbox.has_batch() ? 0 : random() % 50; n > 0; --n)
       outbox.add(outgoing(std::to_string(added++)), now);
     auto dice = random() % 50;
@@ -211,7 +211,7 @@ TEST_CASE_METHOD(bad_event_fixture,
     = self->request(source, caf::infinite, atom::hook_v, hook_request{{}, "x"});
   pass_seconds(4);
   CHECK(world->report.reason == "SinkFailed");
-  CHECK(source_position{world->cursors[order.uid]}.aside().size() == 1);
+  CHECK(source_position{world->cursors[order.uid]}.parked().size() == 1);
   end(source);
   hook.receive([](const hook_answer& answer) { CHECK(answer.status == 202); },
                [](const caf::error& why) { FAIL(from_caf(why).detail); });

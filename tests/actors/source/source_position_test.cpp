@@ -48,7 +48,7 @@ TEST_CASE("the storage recognizes a position that holds an event",
   };
   source_position x;
   for (const auto& event : {"event"s, ""s}) {
-    source_marks update{{"n", "1"}, {actors::aside_mark(1, 0), event}};
+    source_marks update{{"n", "1"}, {actors::parked_mark(1, 0), event}};
     auto wanted = event.empty() ? 0 : storage::source_feature.bit;
     CHECK(features(actors::changes_row("u"), x.changes_with(update)) == wanted);
     x.advance(update);

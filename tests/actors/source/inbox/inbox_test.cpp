@@ -316,7 +316,7 @@ TEST_CASE_METHOD(inbox_fixture,
   world->refuses_cursors = false;
   pass_seconds(2);
   CHECK(due() == strings{"a1", "a2", "a3"});
-  CHECK(source_position{world->cursors[order.uid]}.aside().size() == 1);
+  CHECK(source_position{world->cursors[order.uid]}.parked().size() == 1);
   end(x);
 }
 

@@ -4,16 +4,16 @@
 #pragma once
 
 #include "actors/protocol/admission.hpp"
-#include "actors/queue/aside_messages.hpp"
+#include "actors/queue/spilled_messages.hpp"
 #include "actors/queue/target_actor.hpp"
 
 namespace eventd::actors {
 
 /// The part of a QUEUE that sets open messages aside when they pin its log
 /// (decision 45). One round at a time goes through `check`, `read` and `store`.
-class aside_keeper {
+class spill_keeper {
 public:
-  aside_keeper(target_actor& queue, const message_line& line)
+  spill_keeper(target_actor& queue, const message_line& line)
     : queue_(queue), line_(line) {}
 
   const auto& all() const { return written_.all(); }
@@ -21,7 +21,7 @@ public:
   /// Reads the stored row, or ends the actor.
   void load(const std::function<void()>& then) {
     auto take = [this, then](const result<std::string>& row) {
-      auto stored = row ? aside_messages::decode(*row) : row.error();
+      auto stored = row ? spilled_messages::decode(*row) : row.error();
       if (!stored)
         return queue_.quit(to_caf(stored.error()));
       written_ = next_ = *stored;
@@ -118,13 +118,13 @@ private:
     auto left = [](uint64_t most, uint64_t used) {
       return most - std::min(most, used);
     };
-    const auto& meter = queue_.hub().aside_bytes;
-    auto room = std::min(left(limits::queues_aside_bytes_max, meter.total()),
-                         left(limits::namespace_aside_bytes_max,
+    const auto& meter = queue_.hub().spilled_bytes;
+    auto room = std::min(left(limits::queues_spilled_bytes_max, meter.total()),
+                         left(limits::namespace_spilled_bytes_max,
                               meter.used(queue_.target_->namespace_name)));
     if (counted_bytes_ > 0)
       room
-        = std::min(room, left(limits::queue_aside_bytes_max, counted_bytes_));
+        = std::min(room, left(limits::queue_spilled_bytes_max, counted_bytes_));
     if (found && !found->batches.empty()
         && next_.add(found->batches.front(), room)) {
       has_changed_ = true;
@@ -166,16 +166,16 @@ private:
   void count_bytes() {
     const auto& own = *queue_.target_;
     if (std::exchange(counted_bytes_, next_.bytes()) != next_.bytes())
-      queue_.hub().aside_bytes.set(own.channel, own.namespace_name,
-                                   counted_bytes_);
+      queue_.hub().spilled_bytes.set(own.channel, own.namespace_name,
+                                     counted_bytes_);
   }
 
   target_actor& queue_;
   const message_line& line_;
-  aside_messages written_;
-  aside_messages next_;        ///< For the next write.
+  spilled_messages written_;
+  spilled_messages next_;      ///< For the next write.
   std::vector<uint64_t> plan_; ///< The offsets that this round still reads.
-  uint64_t counted_bytes_ = 0; ///< Its part of `queue_hub::aside_bytes`.
+  uint64_t counted_bytes_ = 0; ///< Its part of `queue_hub::spilled_bytes`.
   std::pair<uint64_t, uint64_t> last_span_; ///< What `watch` has seen last.
   int64_t wait_ms_ = pinned_ms;
   int64_t written_ms_ = 0;

@@ -15,24 +15,25 @@ namespace eventd::limits {
 /// The messages that one queue sets aside, unless it has only one; those of a
 /// namespace; and all that one node leads. Every node has them in memory.
 /// Further ones keep the log from being trimmed.
-inline constexpr uint64_t queue_aside_bytes_max = uint64_t{12} << 20;
-inline constexpr uint64_t namespace_aside_bytes_max = uint64_t{16} << 20;
-inline constexpr uint64_t queues_aside_bytes_max = uint64_t{24} << 20;
+inline constexpr uint64_t queue_spilled_bytes_max = uint64_t{12} << 20;
+inline constexpr uint64_t namespace_spilled_bytes_max = uint64_t{16} << 20;
+inline constexpr uint64_t queues_spilled_bytes_max = uint64_t{24} << 20;
 
 } // namespace eventd::limits
 
 namespace eventd::actors {
 
-/// With the uid of a Queue, this names the cursor row of its `aside_messages`.
+/// With the uid of a Queue, this names the cursor row of its
+/// `spilled_messages`.
 using storage::aside_row_prefix;
 
 /// Copies of the old open messages of a queue. They are stored beside its
 /// cursor, so that the consumed messages behind them can leave the log. Only
 /// the cursor says whether a message is done. Pure.
-class aside_messages {
+class spilled_messages {
 public:
   /// @errors `ec::corrupt_record`
-  static result<aside_messages> decode(std::string_view row);
+  static result<spilled_messages> decode(std::string_view row);
   /// For each message: [offset][wall time][string: record], with varints.
   /// Two rows, one after the other, are a row with the messages of both.
   std::string encode() const;

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/queue/aside_messages.hpp"
+#include "actors/queue/spilled_messages.hpp"
 
 #include "actors/queue/message.hpp"
 #include "storage/model/bytes.hpp"
@@ -11,16 +11,16 @@ namespace eventd::actors {
 namespace {
 
 /// So many messages fit into the first plan. Each costs a read.
-constexpr size_t aside_plan_min = 512;
+constexpr size_t spilled_plan_min = 512;
 
-uint64_t aside_bytes_of(const event_batch& event) {
+uint64_t spilled_bytes_of(const event_batch& event) {
   return event.records().size() + 2 * sizeof event;
 }
 
 } // namespace
 
-result<aside_messages> aside_messages::decode(std::string_view row) {
-  aside_messages messages;
+result<spilled_messages> spilled_messages::decode(std::string_view row) {
+  spilled_messages messages;
   for (storage::byte_reader in{row}; !in.at_end();) {
     log_offset offset{in.varint()};
     log_time stored_at{in.varint()};
@@ -36,7 +36,7 @@ result<aside_messages> aside_messages::decode(std::string_view row) {
   return messages;
 }
 
-std::string aside_messages::encode() const {
+std::string spilled_messages::encode() const {
   std::string row;
   for (const auto& [offset, event] : all_) {
     storage::put_varint(row, offset);
@@ -46,35 +46,35 @@ std::string aside_messages::encode() const {
   return row;
 }
 
-bool aside_messages::add(const event_batch& events, uint64_t room) {
+bool spilled_messages::add(const event_batch& events, uint64_t room) {
   auto first = events.slice(0, 1);
-  if (aside_bytes_of(first) > room)
+  if (spilled_bytes_of(first) > room)
     return false;
   if (all_.emplace(events.first_offset.value, own_copy(first)).second)
-    bytes_ += aside_bytes_of(first);
+    bytes_ += spilled_bytes_of(first);
   return true;
 }
 
-bool aside_messages::keep_only(const offset_set& offsets) {
+bool spilled_messages::keep_only(const offset_set& offsets) {
   auto dropped = std::erase_if(
     all_, [&](const auto& x) { return !offsets.contains(x.first); });
   bytes_ = 0;
   for (const auto& [offset, event] : all_)
-    bytes_ += aside_bytes_of(event);
+    bytes_ += spilled_bytes_of(event);
   return dropped > 0;
 }
 
-uint64_t aside_messages::first_in_log(const message_line& line) const {
+uint64_t spilled_messages::first_in_log(const message_line& line) const {
   auto next = line.unfinished().first();
   while (next && all_.contains(*next))
     next = line.unfinished().first(*next + 1);
   return std::min(next.value_or(line.end()), line.first_unlisted());
 }
 
-std::vector<uint64_t> aside_messages::plan(const message_line& line,
-                                           uint64_t end) const {
+std::vector<uint64_t> spilled_messages::plan(const message_line& line,
+                                             uint64_t end) const {
   // Each round writes all messages again, so the rounds grow with them.
-  auto most = std::max(aside_plan_min, all_.size());
+  auto most = std::max(spilled_plan_min, all_.size());
   end = std::min(end, line.finished_end());
   std::vector<uint64_t> offsets;
   if (line.first_unlisted() < end)

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/queue/aside_messages.hpp"
+#include "actors/queue/spilled_messages.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 
@@ -30,7 +30,7 @@ message_line line_like(std::string_view picture) {
 TEST_CASE("messages are set aside only if that frees others",
           "[actors][queue][room]") {
   using list = std::vector<uint64_t>;
-  aside_messages none;
+  spilled_messages none;
   CHECK(none.plan(line_like("..ooo"), 9).empty());
   CHECK(none.plan(line_like("ooo.o"), 9) == list{0, 1, 2});
   CHECK(none.plan(line_like(".oo.o...o"), 9) == list{1, 2, 4});
@@ -44,16 +44,16 @@ TEST_CASE(
   "[actors][queue][room]") {
   auto event = tests::node_fixture::events({"a", "b"});
   event.stored_at = log_time{7};
-  aside_messages aside;
-  CHECK_FALSE(aside.add(event, 1));
+  spilled_messages spilled;
+  CHECK_FALSE(spilled.add(event, 1));
   for (uint64_t offset : {0, 1, 3, 5}) {
     event.first_offset = log_offset{offset};
-    REQUIRE(aside.add(event, 1'000));
+    REQUIRE(spilled.add(event, 1'000));
   }
-  auto row = aside.encode();
+  auto row = spilled.encode();
   CHECK(row.starts_with(std::string_view{"\0\7", 2}));
-  CHECK_FALSE(aside_messages::decode(row.substr(0, row.size() - 1)));
-  auto stored = aside_messages::decode(row).value();
+  CHECK_FALSE(spilled_messages::decode(row.substr(0, row.size() - 1)));
+  auto stored = spilled_messages::decode(row).value();
   CHECK(stored.all().at(1)[0].id() == "a");
   CHECK(stored.all().at(1).stored_at.value == 7);
 
@@ -63,5 +63,5 @@ TEST_CASE(
   CHECK(line.ready().ranges() == before.ready().ranges());
   CHECK(stored.first_in_log(line) == 7);
   CHECK(stored.keep_only(line.unfinished()));
-  CHECK(stored.bytes() == aside.bytes() / 2);
+  CHECK(stored.bytes() == spilled.bytes() / 2);
 }
