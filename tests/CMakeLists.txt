@@ -193,6 +193,9 @@ add_test(NAME service-exposure
 
 add_test(NAME shipping/refusals
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shipping/refusals)
+add_test(NAME failed-installs
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/failed_installs)
+set_tests_properties(failed-installs PROPERTIES LABELS "quick;unit")
 
 # When schedules come due, for tests/e2e/sources/ticks.test.mjs.
 add_executable(print_ticks e2e/sources/print_ticks.cpp)
@@ -209,7 +212,7 @@ if(EVENTD_SANITIZE STREQUAL "thread")
   target_sources(kafka_tool PRIVATE tsan/c11_threads.c)
 endif()
 
-# Real clients. Without a network they cannot be installed, and are skipped.
+# Real clients. A test fails if it cannot install them.
 # COST starts these long tests first, so that they do not run alone at the end.
 # Each also has a twin for tools/soak, which runs the cases that are `soakOnly`.
 # With --long it runs all cases, also of files that have none for the soak.
@@ -218,7 +221,7 @@ function(eventd_client_test name)
   add_test(NAME soak/${name} COMMAND ${ARGN})
   set(programs EVENTD_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   set_tests_properties(${name} soak/${name} PROPERTIES
-    SKIP_RETURN_CODE 77 COST 100 ENVIRONMENT ${programs})
+    COST 100 ENVIRONMENT ${programs})
   set_tests_properties(${name} PROPERTIES TIMEOUT 900)
   set_tests_properties(soak/${name} PROPERTIES
     LABELS soak ENVIRONMENT "${programs};TEST_SOAK=1"
@@ -226,6 +229,7 @@ function(eventd_client_test name)
 endfunction()
 eventd_client_test(kubectl ${CMAKE_CURRENT_SOURCE_DIR}/kubectl/run)
 set_tests_properties(kubectl PROPERTIES COST 200)
+set_tests_properties(kubectl soak/kubectl PROPERTIES SKIP_RETURN_CODE 77)
 file(GLOB e2e_tests CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
   e2e/*/*.test.mjs)
 foreach(file IN LISTS e2e_tests)

@@ -7,7 +7,7 @@
 function(eventd_code_check name label seconds script)
   add_test(NAME ${name} COMMAND ${CMAKE_SOURCE_DIR}/tools/${script} ${ARGN})
   set_tests_properties(${name} PROPERTIES
-    LABELS ${label} RUN_SERIAL TRUE TIMEOUT 14400 SKIP_RETURN_CODE 77
+    LABELS ${label} RUN_SERIAL TRUE TIMEOUT 14400
     ENVIRONMENT "GLIBC_TUNABLES=glibc.malloc.hugetlb=1;CHECK_SECONDS=${seconds}")
 endfunction()
 
