@@ -195,7 +195,7 @@ add_test(NAME shipping/refusals
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shipping/refusals)
 add_test(NAME failed-installs
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/failed_installs)
-set_tests_properties(failed-installs PROPERTIES LABELS "quick;unit")
+set_tests_properties(failed-installs PROPERTIES LABELS unit-quick)
 
 # When schedules come due, for tests/e2e/sources/ticks.test.mjs.
 add_executable(print_ticks e2e/sources/print_ticks.cpp)
@@ -244,7 +244,7 @@ foreach(file IN LISTS e2e_tests)
 endforeach()
 # These measure time, or run several clusters at once.
 set_tests_properties(soak/e2e/sources/position soak/e2e/groups/failover
-  soak/e2e/releases/upgrade soak/e2e/node/balancer
+  soak/e2e/releases/upgrade soak/e2e/node/balancer soak/e2e/engines/failover
   PROPERTIES RUN_SERIAL TRUE)
 
 if(CMAKE_BUILD_TYPE STREQUAL "Release")

@@ -2,28 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Three nodes on three servers of an engine, while both are killed and paused.
-//
-// For Kafka, TEST_KAFKA_RUNNER names a program. With the argument 3, it
-// starts three brokers and prints a line such as {"servers": "HOST:PORT,…",
-// "pids": [1, 2, 3]}. After SIGHUP it starts those again that have ended, and
-// prints such a line once more. SIGTERM ends it and the brokers.
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { settled, startCluster } from '../support/cluster.mjs';
 import { EngineScene, byKey, ownPrefix } from '../support/engine_scene.mjs';
-import { inTime, patienceMs, soakOnly, usualOrLong } from '../support/fixture.mjs';
+import { soakOnly, usualOrLong } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
-import { startKafka } from '../support/kafka_server.mjs';
+import { ownKafkaOnly, startKafkaCluster } from '../support/kafka_server.mjs';
 import { startNats } from './nats_server.mjs';
 import { event } from '../support/scene.mjs';
 
-const runner = process.env.TEST_KAFKA_RUNNER;
 const [loadMs, faultMs, keys] = [usualOrLong(20_000, 60_000), 3_000, 8];
 
 /** Returns the processes that `startServer` has started, as victims of faults. */
@@ -31,31 +22,6 @@ const victimsOf = (servers) => servers.map((x) => ({
   signal: (name) => x.child.kill(name),
   revive: () => x.ended.then(() => x.start()),
 }));
-
-async function startBrokers(t) {
-  const child = spawn(runner, ['3'], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const ended = once(child, 'exit');
-  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  const next = async () => JSON.parse((await inTime(lines.next(), 'Kafka', 3 * patienceMs)).value);
-  const stop = () => child.kill('SIGTERM') && ended;
-  const failed = (why) => {
-    stop();
-    throw why;
-  };
-  let state = await next().catch(failed);
-  // Its topics are removed first, while the brokers still run.
-  const starting = startKafka(t, state.servers);
-  t.after(stop);
-  const victims = range(3).map((i) => ({
-    signal: (name) => process.kill(state.pids[i], name),
-    async revive() {
-      await sleep(7_000 - faultMs); // ZooKeeper must forget the broker's session.
-      child.kill('SIGHUP');
-      state = await next();
-    },
-  }));
-  return [await starting, victims];
-}
 
 /** Publishes the events of one key, each until it is acknowledged, and returns their number. */
 async function publish(nodes, namespace, key, run) {
@@ -144,8 +110,8 @@ test('on three NATS servers, nothing is lost and each key keeps its order', soak
 });
 
 test('on three Kafka brokers, nothing is lost and each key keeps its order',
-  { ...soakOnly, skip: soakOnly.skip || (!runner && 'NOT RUN: set TEST_KAFKA_RUNNER') }, async (t) => {
-    const [kafka, brokers] = await startBrokers(t);
+  { ...soakOnly, skip: soakOnly.skip || ownKafkaOnly.skip }, async (t) => {
+    const kafka = await startKafkaCluster(t, 3);
     await kafka.create(kafka.topicOf(ownPrefix, 'c'), 6, 3, { 'min.insync.replicas': 2 });
-    await survive(t, kafka, brokers, { numPartitions: 6, replicationFactor: 3 });
+    await survive(t, kafka, victimsOf(kafka.brokers), { numPartitions: 6, replicationFactor: 3 });
   });

@@ -21,7 +21,7 @@ import {
 export { freePort, inTime, patienceMs };
 
 const isSoak = process.env.TEST_SOAK === '1';
-const isLong = process.env.TEST_LONG === '1';
+export const isLong = process.env.TEST_LONG === '1';
 
 /** Chooses a number of rounds: the second one is for `tools/soak --long`. */
 export const usualOrLong = (usual, long) => isLong ? long : usual;

@@ -1,8 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Kafka for tests: the brokers that EVENTD_TEST_KAFKA names, or else the mock
-// cluster of librdkafka. kcat reads and writes, and kafka_tool.cpp does the rest.
+// Kafka for tests: the brokers that EVENTD_TEST_KAFKA names, a real broker of the
+// test's own in `tools/soak --long`, or else the mock cluster of librdkafka. kcat
+// reads and writes, and kafka_tool.cpp does the rest.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,16 +12,20 @@ import { createInterface } from 'node:readline';
 
 import { run } from './client_tools.mjs';
 import { ownPrefix } from './engine_scene.mjs';
-import { binDir, inTime, patienceMs } from './fixture.mjs';
+import { binDir, inTime, isLong, patienceMs } from './fixture.mjs';
 import { until } from './inbox.mjs';
+import { startBrokers } from './kafka_brokers.mjs';
 
-const realServers = process.env.EVENTD_TEST_KAFKA ?? '';
+const externalServers = process.env.EVENTD_TEST_KAFKA;
+
+/** The options of a test that calls `startKafkaCluster`. */
+export const ownKafkaOnly = { skip: !isLong && 'NOT RUN: needs a real Kafka, which tools/soak --long starts' };
 
 /** The options of a test that needs more than the mock can do. */
-export const realKafkaOnly = { skip: !realServers && 'NOT RUN: set EVENTD_TEST_KAFKA' };
+export const realKafkaOnly = { skip: !externalServers && ownKafkaOnly.skip };
 
 /** Returns a client of `servers`. If that is empty, it starts a mock of its own. */
-export async function startKafka(t, servers = realServers) {
+async function connect(t, servers) {
   const child = spawn(join(binDir, 'kafka_tool'), [servers], { stdio: ['pipe', 'pipe', 'inherit'] });
   const kafka = new Kafka(child, !servers);
   t.after(() => kafka.removeTopics().finally(() => child.kill('SIGKILL')));
@@ -30,7 +35,19 @@ export async function startKafka(t, servers = realServers) {
   return kafka;
 }
 
-export const startMock = (t) => startKafka(t, '');
+export const startMock = (t) => connect(t, '');
+
+/** Starts real brokers, and returns a client that has them as `brokers`. */
+export async function startKafkaCluster(t, count) {
+  const brokers = await startBrokers(t, count);
+  return Object.assign(await connect(t, brokers.map(({ address }) => address).join()), { brokers });
+}
+
+export function startKafka(t) {
+  if (externalServers)
+    return connect(t, externalServers);
+  return isLong ? startKafkaCluster(t, 1) : startMock(t);
+}
 
 class Kafka {
   name = 'kafka';
@@ -86,8 +103,9 @@ class Kafka {
       await this.create(topic, partitions);
   }
 
+  /** Only external brokers outlive the test. */
   async removeTopics() {
-    if (this.isMock || !this.servers)
+    if (this.isMock || this.brokers || !this.servers)
       return;
     for (const topic of Object.keys(await this.topics()).filter((x) => x.includes(ownPrefix)))
       await this.ask('delete', topic).catch(() => {}); // eventd may be deleting it, too.
