@@ -15,6 +15,7 @@
 #include <gperftools/malloc_extension.h>
 #include <spdlog/spdlog.h>
 
+#include "actors/text/debug_log.hpp"
 #include "runtime/backup/downgrade.hpp"
 #include "runtime/backup/restore.hpp"
 #include "runtime/backup/salvage.hpp"
@@ -43,7 +44,11 @@ void notify(const std::string& state) {
 
 int refuse(const eventd::failure& why) {
   auto advice = sandbox::of_this_process().advice_for_error(why.detail);
-  std::fprintf(stderr, "eventd: %s%s\n", why.detail.c_str(), advice.c_str());
+  // The error may quote a flag whose URL has a password.
+  auto text = why.detail.find('@') == std::string::npos
+                ? why.detail
+                : eventd::without_url_secrets(why.detail);
+  std::fprintf(stderr, "eventd: %s%s\n", text.c_str(), advice.c_str());
   return exit_refused;
 }
 

@@ -6,6 +6,7 @@
 #include "actors/channel/channel_host.hpp"
 #include "actors/channel/memory_log.hpp"
 #include "actors/channel/wall_stamps.hpp"
+#include "actors/text/debug_log.hpp"
 
 namespace eventd::actors {
 
@@ -85,7 +86,13 @@ public:
 
   bool is_reported() const { return is_reported_; }
   void count_bytes(uint64_t proposed) { bytes_end_ += proposed; }
-  void count_duplicates(uint32_t events) { duplicates_ += events; }
+  void count_duplicates(uint32_t events) {
+    if (events == 0)
+      return;
+    duplicates_ += events;
+    EVENTD_DEBUG("channel {}: dropped {} duplicate(s), by source and id",
+                 host_.info().name, events);
+  }
   void note_damage(uint64_t offset) {
     corrupt_offset_ = corrupt_offset_.value_or(offset);
     report_soon();

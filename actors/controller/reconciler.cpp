@@ -192,8 +192,9 @@ void log_ready_change(const stored_object* before, const stored_object& now) {
     auto document = parse_document(object ? object->document() : "{}");
     auto ready
       = document ? ready_in(object_at(*document, "status")) : json::object{};
-    return fmt::format("{} {}", string_at(ready, "status"),
-                       string_at(ready, "reason"));
+    auto reason = string_at(ready, "reason");
+    return fmt::format("{}{}{}", string_at(ready, "status"),
+                       reason.empty() ? "" : ": ", reason);
   };
   if (auto ready = ready_of(&now); ready != ready_of(before))
     EVENTD_DEBUG("{}: Ready is {}", now.key, ready);

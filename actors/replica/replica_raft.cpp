@@ -340,7 +340,7 @@ void replica_state::publish() {
     owner = ready_ && !stopping_ ? wiring_.map->self() : 0;
   else if (auto leader = driver_.leader(); leader != 0)
     owner = storage::node_of(leader);
-  if (is_logged(verbosity::debug) && owner != 0
+  if (owner != 0
       && std::exchange(logged_term_, driver_.term()) != driver_.term())
     EVENTD_DEBUG("shard {}: node {} leads in term {}", shard_.value, owner,
                  driver_.term().value);

@@ -356,7 +356,10 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
 void event_sender::report_failure(const open_attempt& sent,
                                   const delivery_outcome& outcome,
                                   event_fate fate) {
-  EVENTD_DEBUG("subscription {}: attempt {} for offset {} failed: {}{}", key_,
+  EVENTD_DEBUG("subscription {}: {}attempt {} for offset {} failed: {}{}", key_,
+               sent.step.leg == delivery_leg::reply         ? "reply "
+               : sent.step.leg == delivery_leg::dead_letter ? "dead letter "
+                                                            : "",
                sent.step.attempt, sent.step.offset.value,
                describe_for_log(sent.url, outcome),
                fate == event_fate::given_up ? "; the event is given up" : "");

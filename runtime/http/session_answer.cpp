@@ -57,14 +57,18 @@ void http_session::log_answer(const failure* why) const {
     what.append(" to ").append(target_host().substr(0, path_bytes_max));
   else if (routed_.row)
     what.assign(method()).append(" ").append(request().path, 0, path_bytes_max);
+  // An error can quote a body only if the handler has read that.
   auto has_document = routed_.row && !routed_.row->takes_events
                       && request().subresource != "events"
-                      && framing_.kind != body_framing::none;
+                      && framing_.kind != body_framing::none && body_done_;
   log_at(level, "HTTP client {}: {}: {}{}", caller_->address(), what, status_,
          why ? ' ' + loggable(*why, has_document) : "");
 }
 
 std::string& http_session::begin(unsigned status, const failure* why) {
+  status_ = status;
+  if (is_logged(verbosity::debug)) [[unlikely]]
+    log_answer(why);
   skip_small_body();
   if (!body_done_) {
     // Without reading the body, nobody knows where the next request begins.
@@ -73,9 +77,6 @@ std::string& http_session::begin(unsigned status, const failure* why) {
   }
   if (shared().stopping)
     keep_alive_ = false;
-  status_ = status;
-  if (is_logged(verbosity::debug)) [[unlikely]]
-    log_answer(why);
   if (std::exchange(is_change_, false))
     caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
   output_.clear();

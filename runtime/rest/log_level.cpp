@@ -24,14 +24,19 @@ result<void> change_log_level(std::string_view body, std::string_view client) {
     = ascii::lower(document ? actors::string_at(*document, "level") : body);
   std::erase_if(level, [](char c) { return c == '\r' || c == '\n'; });
   auto before = log_level();
+  auto announce = [&] {
+    spdlog::warn("{} has changed the log level from {} to {}", client, before,
+                 level);
+  };
+  if (level == "error" || level == "off") // These would hide the line.
+    announce();
   if (!set_log_level(level))
     return failure{ec::invalid_request,
                    R"(the body must be like {"level": "debug"}, with trace, )"
                    "debug, info, warn, error or off",
                    "level"};
   if (level != before)
-    spdlog::warn("{} has changed the log level from {} to {}", client, before,
-                 level);
+    announce();
   return {};
 }
 

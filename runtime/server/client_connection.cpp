@@ -9,6 +9,8 @@
 #include <openssl/ssl.h>
 #include <sys/socket.h>
 
+#include <openssl/err.h>
+
 #include "actors/text/debug_log.hpp"
 #include "runtime/access/access_updater.hpp"
 #include "runtime/bus/owner.hpp"
@@ -182,9 +184,16 @@ task<result<void>> client_connection::take_proxy_preface() {
 
 void client_connection::log_read_error(
   std::string_view protocol, const boost::system::error_code& failed) const {
-  if (failed != net::error::eof && socket_->is_open())
-    EVENTD_DEBUG("{} client {}: the connection has failed: {}", protocol,
-                 caller_->address(), failed.message());
+  // Many clients end an idle connection with a reset.
+  if (failed == net::error::eof || failed == net::error::connection_reset
+      || !socket_->is_open())
+    return;
+  const auto* tls = socket_->tls();
+  const auto* why = tls && tls->error() != 0
+                      ? ERR_reason_error_string(tls->error())
+                      : nullptr;
+  EVENTD_DEBUG("{} client {}: {} has failed: {}", protocol, caller_->address(),
+               why ? "TLS" : "the connection", why ? why : failed.message());
 }
 
 /// It reads first, because with unread bytes the end would be a reset.

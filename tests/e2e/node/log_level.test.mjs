@@ -7,10 +7,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { AmqpScene, launchAmqp } from '../amqp/amqp_scene.mjs';
-import { eventctl } from '../support/client_tools.mjs';
+import { eventctl, run } from '../support/client_tools.mjs';
 import { startCluster } from '../support/cluster.mjs';
+import { binDir } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { event } from '../support/scene.mjs';
+import { startSecured } from '../support/secured.mjs';
 
 const structured = { 'content-type': 'application/cloudevents+json' };
 
@@ -24,7 +26,7 @@ test('the level changes without a restart', async (t) => {
   const at = new AmqpScene(t, node);
   has(await eventctl(node, 'log-level'), { stdout: 'info\n' });
   await at.http('POST', '/npm/unseen', event(1), structured);
-  has(await eventctl(node, 'log-level', 'debug'), { stdout: 'node/1 now logs at level debug\n' });
+  has(await eventctl(node, 'log-level', 'debug'), { stdout: 'node/1 logs at level debug\n' });
   await at.get('/livez');
   await at.http('POST', '/npm/odrers', event(1), structured);
   for (const wrong of [{ level: 'loud' }, { level: 1 }, {}, '', '['])
@@ -34,6 +36,8 @@ test('the level changes without a restart', async (t) => {
   await at.get('/healthz');
   await logs(node, /log level from info to debug/, /level=debug .*POST \/npm\/odrers: 404 not_found/,
     /level=trace .*GET \/healthz: 200/);
+  await eventctl(node, 'log-level', 'off');
+  await logs(node, /from trace to off/);
   assert.doesNotMatch(node.log, /unseen|livez/);
 });
 
@@ -53,6 +57,9 @@ test('each failure is logged with its object and reason, but no payload or secre
   await at.share({}, { subscriber: { uri } });
   await at.create('PingSource', 'clock', { spec: { schedule: '* * * * * *', data, sink: { uri } } });
   await at.publish([event(1, { data })]);
+  await at.publish([event(1, { data })]);
+  await at.http('POST', '/c', data);
+  await logs(node, /npm\/c: dropped 1 duplicate/, /POST \/c: 400 invalid_request: .*takes events at/);
   await logs(node, /debug .*npm\/jobs: attempt 1 .*offset 0.*status 500 from http/, /debug .*clock.*status 500/);
   await logs(node, /warn .*npm\/jobs: cannot deliver/, /debug .*npm\/jobs: Ready is True/);
 
@@ -73,9 +80,21 @@ test('each failure is logged with its object and reason, but no payload or secre
 });
 
 test('an election is logged with its cause and its winner', async (t) => {
-  const cluster = await startCluster(t, ['--shards', '1', '--log-level', 'debug']);
+  const cluster = await startCluster(t, ['--shards', '1']);
+  const all = { url: cluster.nodes.map((node) => node.url).join() };
+  has(await eventctl(all, 'log-level', 'debug'), { stdout: /node\/1 .*\nnode\/2 .*\nnode\/3 .*debug/ });
   const others = cluster.nodes.slice(1).map((node) => [node, node.log.length]);
   await cluster.killLeader();
   for (const pattern of [/shard 0: election: asking for votes, because/, /shard 0: node \d leads in term/])
     await until(() => others.map(([node, from]) => node.log.slice(from)).join(''), pattern);
+  await assert.rejects(eventctl(all, 'log-level'), { code: 6 });
 });
+
+test('a failed TLS handshake is logged with its cause', async (t) => {
+  const { node } = await startSecured(t, ['--log-level', 'debug']);
+  await assert.rejects(fetch(node.url.replace('https', 'http')));
+  await logs(node, /TLS has failed: http request/);
+});
+
+test('a failed start does not print the password in a flag', () => assert.rejects(
+  run(`${binDir}/eventd`, ['--nats-ur=nats://ann:PRIVATE@host']), { stderr: /--nats-ur=nats:..host/ }));
