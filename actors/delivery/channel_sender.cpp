@@ -178,6 +178,7 @@ private:
     if (auto why = header_value(x.headers, plain_result_note); !why.empty()) {
       delivery_outcome refused;
       refused.status = 422;
+      refused.hints.reason = attempt_reason::transform;
       refused.error = refused.body = why;
       return refused;
     }

@@ -40,7 +40,7 @@ void each_field(auto& f, backlog& x) {
   f("filter", x.filter_fails);
   f("postponed", x.postponed);
   f("aboveLow", x.above_low);
-  f("quotes", x.may_quote_events);
+  f("private", x.may_quote_events);
 }
 
 void each_field(auto& f, report_query& x) {

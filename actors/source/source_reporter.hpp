@@ -42,11 +42,11 @@ public:
     record_errors(1, std::move(sentence));
   }
 
-  void note_transform_error() { may_quote_events_ = true; }
+  void note_private_error() { has_private_errors_ = true; }
 
   void log_sink_problem(const std::string& sentence) {
-    log_rarely(may_quote_events_ ? "its sink fails, see eventctl describe"
-                                 : sentence);
+    log_rarely(has_private_errors_ ? "its sink fails, see eventctl describe"
+                                   : sentence);
   }
 
   void log(const std::string& sentence) const {
@@ -172,7 +172,7 @@ private:
   bool is_pending_ = false; ///< A change has not been reported yet.
   int64_t next_report_ms_ = 0;
   int64_t next_log_ms_ = 0;
-  bool may_quote_events_ = false; ///< The errors of its sink may.
+  bool has_private_errors_ = false;
 
   uint64_t events_ = 0;
   uint64_t refused_ = 0;

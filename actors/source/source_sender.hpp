@@ -215,8 +215,8 @@ private:
                                       ? order_.dead_letter_uri
                                       : order_.sink_uri,
                                     outcome));
-    if (outcome.hints.reason == attempt_reason::transform)
-      reporter_.note_transform_error();
+    if (has_private_error(outcome))
+      reporter_.note_private_error();
     auto [fate, event] = outbox_->on_outcome(step, outcome, env_.now_ms());
     if (fate == event_fate::goes_on) {
       if (outbox_->window().at(step).leg == step.leg)

@@ -196,7 +196,7 @@ backlog backlog_watch::describe(const facts& x) const {
   made.lost_ms = x.lost_ms;
   made.counts_unwanted = lost_ > 0 && x.spec.filter != nullptr;
   made.is_losing = x.lost_ms > 0 && x.wall_ms < x.lost_ms + recent_trouble_ms;
-  made.may_quote_events = may_quote_events_;
+  made.may_quote_events = has_private_errors_;
   made.filter_fails
     = filter_error_ms_ && x.now_ms < *filter_error_ms_ + recent_trouble_ms;
   made.pending = x.window.pending(x.end);

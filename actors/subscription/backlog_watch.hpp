@@ -57,7 +57,7 @@ public:
   }
 
   void on_error(std::string text) { last_error_ = std::move(text); }
-  void on_transform_error() { may_quote_events_ = true; }
+  void on_private_error() { has_private_errors_ = true; }
   const std::string& last_error() const { return last_error_; }
 
   /// Whether nothing gets through to the subscriber for now.
@@ -94,7 +94,7 @@ private:
   uint64_t lost_ = 0;
   std::string_view loss_;
   std::string last_error_;
-  bool may_quote_events_ = false;
+  bool has_private_errors_ = false;
 };
 
 /// Returns the event that a status describes: the oldest one, but a postponed

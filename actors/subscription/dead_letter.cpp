@@ -148,10 +148,16 @@ std::string describe(std::string_view url, const delivery_outcome& outcome) {
   return text;
 }
 
+bool has_private_error(const delivery_outcome& outcome) {
+  return outcome.hints.reason == attempt_reason::transform
+         || outcome.hints.reason == attempt_reason::redirect;
+}
+
 std::string describe_for_log(std::string_view url,
                              const delivery_outcome& outcome) {
-  if (outcome.hints.reason == attempt_reason::transform)
-    return "the transform at " + std::string{url} + " has failed";
+  if (has_private_error(outcome))
+    return "status " + std::to_string(outcome.status) + " from "
+           + std::string{url};
   return describe(url, outcome);
 }
 

@@ -48,7 +48,11 @@ void add_failure(failed_event& x, std::string_view url,
 /// no run if no attempt has failed.
 failed_event failure_in_cursor(log_offset offset, const tracked_event& event);
 
-/// The same, but without the error of a transform, which may quote the event.
+/// Whether the error must stay out of the log. That of a transform may quote
+/// the event, and that of a redirect a secret path.
+bool has_private_error(const delivery_outcome& outcome);
+
+/// Like `describe`, but without a private error.
 std::string describe_for_log(std::string_view url,
                              const delivery_outcome& outcome);
 

@@ -306,6 +306,8 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   // An answer that a poller may never have got is no reason to give up.
   if (outcome.hints.is_unconfirmed
       && window_.spare(sent.step, host_.now_ms())) {
+    EVENTD_DEBUG("subscription {}: offset {} may not have reached its poller",
+                 key_, sent.step.offset.value);
     watch_.on_error(describe(sent.url, outcome));
     reports_.on_change();
     return;
@@ -365,8 +367,8 @@ void event_sender::report_failure(const open_attempt& sent,
                fate == event_fate::given_up ? "; the event is given up" : "");
   ++wiring_.stats->deliveries_failed;
   watch_.on_error(describe(sent.url, outcome));
-  if (outcome.hints.reason == attempt_reason::transform)
-    watch_.on_transform_error();
+  if (has_private_error(outcome))
+    watch_.on_private_error();
   if (sent.step.leg == delivery_leg::subscriber && !outcome.reply_error.empty())
     warn_of_reply();
 }

@@ -5,6 +5,7 @@
 
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/queue/carried_message.hpp"
+#include "actors/text/debug_log.hpp"
 #include "runtime/amqp/permissions.hpp"
 #include "storage/model/assert.hpp"
 
@@ -290,6 +291,9 @@ void publisher::pass_on(const routed& x, const actors::target_ptr& exchange) {
   if (x.is_mandatory && std::ranges::none_of(x.targets, counts)) {
     auto event = x.events.for_queue[0];
     auto message = actors::envelope::of(event).value_or(actors::envelope{});
+    EVENTD_DEBUG(
+      "AMQP client {}: returned a message: NO_ROUTE at exchange '{}'",
+      client_.caller()->address(), message.exchange);
     client_.send(ledger_->channel, method_id::basic_return,
                  reply_code::no_route, "NO_ROUTE", message.exchange,
                  message.key);

@@ -3,6 +3,7 @@
 
 #include "runtime/bus/call_text.hpp"
 
+#include "actors/text/debug_log.hpp"
 #include "actors/text/utf8.hpp"
 #include "runtime/bus/problem.hpp"
 #include "runtime/cloudevents/json_fields.hpp"
@@ -57,6 +58,7 @@ std::pair<std::string, std::string> error_of(const call_row& x) {
 }
 
 call_outcome problem_of(const failure& why) {
+  EVENTD_DEBUG("a call has failed: {}", loggable(why));
   auto status = http_status(why.code);
   return {status,
           {std::string{problem_media_type}, problem_json(why, status)},

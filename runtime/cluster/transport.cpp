@@ -18,6 +18,7 @@
 #include "runtime/cluster/tls.hpp"
 #include "runtime/net/file_watch.hpp"
 #include "runtime/schedule/io_loop.hpp"
+#include "runtime/schedule/thread_setup.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {
@@ -103,7 +104,10 @@ cluster_transport::start(transport_options options) {
   if (auto opened = x->acceptor.open(); !opened)
     return opened.error();
   x->acceptor.start();
-  x->thread = std::thread{[&io = x->context.io] { run_io_loop(io); }};
+  x->thread = std::thread{[&io = x->context.io] {
+    prepare_for_crash();
+    run_io_loop(io);
+  }};
   return std::unique_ptr<cluster_transport>{
     new cluster_transport{std::move(x)}};
 }

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/schedule/thread_setup.hpp"
+
 namespace eventd::runtime::engine {
 
 using actors::engine_handler;
@@ -185,7 +187,10 @@ slot_result engine_hub::slot_of(const actors::engine_access& access,
                      + " engines on this node, which is the limit",
                    because{"TooManyEngines"}};
   if (!sweeper_.joinable())
-    sweeper_ = std::thread{[this] { sweep(); }};
+    sweeper_ = std::thread{[this] {
+      prepare_for_crash();
+      sweep();
+    }};
   auto made = std::make_shared<slot>();
   made->payer = std::move(payer);
   made->driver = make(access, wiring_);

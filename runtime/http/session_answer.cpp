@@ -46,7 +46,8 @@ task<> send_nothing() {
 
 } // namespace
 
-/// A query may have a token, and so may the path of a request to a Service.
+/// A query may have a token, and so may the path to a Service or to a call's
+/// progress.
 void http_session::log_answer(const failure* why) const {
   auto level = why || status_ >= 400 ? verbosity::debug : verbosity::trace;
   if (!is_logged(level))
@@ -55,6 +56,8 @@ void http_session::log_answer(const failure* why) const {
   std::string what = "a request";
   if (routed_.row && is_for_service())
     what.append(" to ").append(target_host().substr(0, path_bytes_max));
+  else if (routed_.row && routed_.row->pattern.ends_with("/{item}/progress"))
+    what.assign(method()).append(" ").append(routed_.row->pattern);
   else if (routed_.row)
     what.assign(method()).append(" ").append(request().path, 0, path_bytes_max);
   // An error can quote a body only if the handler has read that.

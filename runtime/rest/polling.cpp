@@ -6,6 +6,7 @@
 
 #include <boost/algorithm/string/split.hpp>
 
+#include "actors/text/debug_log.hpp"
 #include "actors/text/token.hpp"
 #include "runtime/bus/group_client.hpp"
 #include "runtime/bus/member_text.hpp"
@@ -225,10 +226,10 @@ task<result<void>> ack_for_poller(group_question& x) {
   std::string text{posted->is_list ? R"({"items":[)" : ""};
   for (const auto& ok : outcomes) {
     text.append(&ok == outcomes.data() ? "" : ",");
-    if (ok)
-      text.append(acked);
-    else
-      text.append(error_message({}, ok.error()));
+    text.append(ok ? std::string_view{acked} : error_message({}, ok.error()));
+    if (!ok)
+      EVENTD_DEBUG("{}: refused an item: {}", x.session.request().path,
+                   loggable(ok.error()));
   }
   text.append(posted->is_list ? "]}" : "");
   co_return co_await answer_group_json(x.session, std::move(text));

@@ -7,6 +7,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "actors/text/debug_log.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/schedule/io_loop.hpp"
 #include "runtime/websocket/handshake.hpp"
@@ -121,6 +122,8 @@ public:
   void close(close_code code, std::string_view reason) override {
     if (!is_open())
       return;
+    EVENTD_DEBUG("WebSocket client {}: closed with {} {}", caller_->address(),
+                 static_cast<int>(code), reason);
     add(close_frame(code, reason));
     begin_closing();
   }

@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 
 #include "runtime/engine/tls_setup.hpp"
+#include "runtime/schedule/thread_setup.hpp"
 
 namespace eventd::runtime::engine::kafka {
 
@@ -302,7 +303,10 @@ client::start(const std::function<void(rd_kafka_conf_t*)>& adjust) {
     return done ? unusable(why.data()) : done.error();
   }
   events_.reset(rd_kafka_queue_get_main(handle_));
-  thread_ = std::thread{[this] { serve(); }};
+  thread_ = std::thread{[this] {
+    prepare_for_crash();
+    serve();
+  }};
   if (brokers_.access.has_tls)
     brokers_.tls_outcome = tls.apply();
   return brokers_.tls_outcome;

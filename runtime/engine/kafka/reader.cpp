@@ -8,6 +8,8 @@
 #include <span>
 #include <utility>
 
+#include "runtime/schedule/thread_setup.hpp"
+
 namespace eventd::runtime::engine::kafka {
 
 namespace {
@@ -75,7 +77,10 @@ void reader::read(std::shared_ptr<log_target> log, log_offset from,
     arrived_.push_back({std::move(log), from, std::move(then),
                         clock::now() + (is_tail_ ? follow_wait : max_wait)});
     if (!thread_.joinable())
-      thread_ = std::thread{[this] { serve(); }};
+      thread_ = std::thread{[this] {
+        prepare_for_crash();
+        serve();
+      }};
   }
   notify();
 }

@@ -10,6 +10,7 @@
 #include "runtime/engine/rabbitmq/connection.hpp"
 #include "runtime/engine/rabbitmq/worker.hpp"
 #include "runtime/schedule/job_pool.hpp"
+#include "runtime/schedule/thread_setup.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
 
@@ -226,6 +227,7 @@ private:
     x.sink = sink;
     x.owner = owner;
     x.thread = std::thread{[this, &x] {
+      prepare_for_crash();
       x.work->run();
       std::lock_guard ending{mutex_};
       x.has_ended = true;

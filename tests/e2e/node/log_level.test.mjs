@@ -67,7 +67,13 @@ test('each failure is logged with its object and reason, but no payload or secre
   const cast = { ref: { apiVersion: 'eventing.knative.dev/v1alpha1', kind: 'EventTransform', name: 'cast' } };
   await at.share({}, { subscriber: cast }, 'casts');
   await at.create('PingSource', 'caster', { spec: { schedule: '* * * * * *', data, sink: cast } });
-  await logs(node, /debug .*casts: .*the transform at/, /warn .*caster: its sink fails/);
+  await logs(node, /debug .*casts: .*status 422/, /warn .*caster: its sink fails/);
+
+  const moved = await at.endpoint('moved');
+  moved.each({}, (x) => x.reply(308, '', { location: `/${data}` }));
+  await at.share({}, { subscriber: { uri: moved.url } }, 'moved');
+  await at.http('POST', `groups/g/calls/${data}/progress`, {});
+  await logs(node, /debug .*npm\/moved: .*status 308/, /warn .*npm\/moved: /, /POST .*progress: 4/);
 
   await (await at.connect()).ask({ op: 'publish', channel: 'npm/gone', event: event(1, { data }) });
   await logs(node, /trace .*WebSocket.*publish npm\/gone/, /debug .*WebSocket.*not_found.*gone/);

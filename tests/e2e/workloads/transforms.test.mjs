@@ -76,6 +76,8 @@ it('fails an event with its error, and goes on in order', async (at) => {
   await at.holds('out', [{ id: '2', data: 3 }]);
   await until(async () => (await at.get('subscriptions/sub/failed')).items.map((x) => JSON.stringify(x)),
     [/must evaluate to a number/, /not a valid event.*time/]);
+  await until(() => at.get(at.pathOf('Subscription', 'sub')),
+    { status: { eventd: { lastError: /^EventTransform .*not a valid event/ } } });
 });
 
 it('ends a loop of transforms', async (at) => {
