@@ -90,8 +90,8 @@ public:
     if (events == 0)
       return;
     duplicates_ += events;
-    EVENTD_DEBUG("channel {}: dropped {} duplicate(s), by source and id",
-                 host_.info().name, events);
+    EVENTD_DEBUG("channel {}/{}: dropped {} duplicate(s), by source and id",
+                 host_.info().namespace_name, host_.info().name, events);
   }
   void note_damage(uint64_t offset) {
     corrupt_offset_ = corrupt_offset_.value_or(offset);

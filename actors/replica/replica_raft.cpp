@@ -155,6 +155,12 @@ void replica_state::receive(storage::raft_packet packet) {
   if (kind == storage::raft_message_kind::append_answer
       && term == driver_.term())
     sender_.heard_follower(packet.from, lacked, packet.stamp_us);
+  if (term != logged_term_ && kind == storage::raft_message_kind::append
+      && term == driver_.term()) {
+    logged_term_ = term;
+    EVENTD_DEBUG("shard {}: node {} leads in term {}", shard_.value,
+                 storage::node_of(packet.from), term.value);
+  }
   if (!catch_up_to_ && kind == storage::raft_message_kind::append)
     catch_up_to_ = committed;
   if (kind == storage::raft_message_kind::append
@@ -244,7 +250,7 @@ void replica_state::tick() {
     storage::raft_driver::jobs jobs;
     if (!host_.check(driver_.tick(host_.now_ms(), jobs)))
       return;
-    if (driver_.is_electing())
+    if (driver_.role() == storage::raft_role::candidate)
       EVENTD_DEBUG("shard {}: election: asking for votes, because no leader of "
                    "term {} was heard within the election timeout",
                    shard_.value, driver_.term().value);
@@ -340,10 +346,6 @@ void replica_state::publish() {
     owner = ready_ && !stopping_ ? wiring_.map->self() : 0;
   else if (auto leader = driver_.leader(); leader != 0)
     owner = storage::node_of(leader);
-  if (owner != 0
-      && std::exchange(logged_term_, driver_.term()) != driver_.term())
-    EVENTD_DEBUG("shard {}: node {} leads in term {}", shard_.value, owner,
-                 driver_.term().value);
   watchers_.tell_owner(owner, *wiring_.map);
 }
 

@@ -91,14 +91,14 @@ test('an election is logged with its cause and its winner', async (t) => {
   has(await eventctl(all, 'log-level', 'debug'), { stdout: /node\/1 .*\nnode\/2 .*\nnode\/3 .*debug/ });
   const others = cluster.nodes.slice(1).map((node) => [node, node.log.length]);
   await cluster.killLeader();
-  for (const pattern of [/shard 0: election: asking for votes, because/, /shard 0: node \d leads in term/])
+  for (const pattern of [/shard 0: election: asking for votes, because/, /shard 0: node [23] leads in term/])
     await until(() => others.map(([node, from]) => node.log.slice(from)).join(''), pattern);
   await assert.rejects(eventctl(all, 'log-level'), { code: 6 });
 });
 
 test('a failed TLS handshake is logged with its cause', async (t) => {
   const { node } = await startSecured(t, ['--log-level', 'debug']);
-  await assert.rejects(fetch(node.url.replace('https', 'http')));
+  has((await fetch(node.url.replace('https', 'http'))).status, 400);
   await logs(node, /TLS has failed: http request/);
 });
 
