@@ -13,6 +13,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/system/file_limit.hpp"
 #include "tools/client/event_text.hpp"
 
 namespace eventd::tests {
@@ -66,6 +67,7 @@ std::string crash_lines(const std::string& logs) {
 
 trial::trial(std::string fault, trial_options options)
   : fault_(std::move(fault)), fills_disks_(options.fills_disks) {
+  need_files(4'096); // Each leader keeps 256 connections to each sink.
   if (options.own_net)
     network_ = std::make_unique<own_network>();
   auto look = [this](const delivery& x, size_t) {
