@@ -3,6 +3,7 @@
 
 #include "runtime/net/tls_session.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <string_view>
@@ -297,6 +298,19 @@ void tls_session::note_problem(unsigned long error) {
     return;
   const auto* text = ERR_reason_error_string(error);
   problem_ = "TLS with " + host_ + " failed: " + (text ? text : "no reason");
+}
+
+bool tls_session::has_certificate_problem() const {
+  constexpr std::array reasons{SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE,
+                               SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED,
+                               SSL_R_TLSV1_ALERT_UNKNOWN_CA,
+                               SSL_R_SSLV3_ALERT_BAD_CERTIFICATE,
+                               SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED,
+                               SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED,
+                               SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN,
+                               SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE};
+  return (!problem_.empty() && SSL_get_verify_result(ssl_.get()) != X509_V_OK)
+         || std::ranges::count(reasons, ERR_GET_REASON(error_)) > 0;
 }
 
 tls_session::progress tls_session::handshake_now() {

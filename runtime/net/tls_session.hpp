@@ -83,6 +83,8 @@ public:
   const std::string& problem() const { return problem_; }
   /// The same as OpenSSL's number, or 0.
   unsigned long error() const { return error_; }
+  /// Whether one side has refused the certificate of the other, or missed it.
+  bool has_certificate_problem() const;
 
 private:
   progress progress_of(int returned, size_t bytes);

@@ -132,8 +132,7 @@ struct http_client::connection {
       return {ec::timeout, where + " did not answer in time"};
     auto words = stream.explain(why);
     // TLS also fails when a server ends, but this failure does not pass.
-    auto is_untrusted
-      = stream.has_tls_problem() && words.find(" certificate") != words.npos;
+    auto is_untrusted = stream.has_certificate_problem();
     return {ec::unreachable, where + ": " + words,
             because{is_untrusted ? "BadCertificate" : ""}};
   }

@@ -36,6 +36,9 @@ public:
 
   /// Whether TLS itself has failed, as with a wrong certificate.
   bool has_tls_problem() const { return tls_ && !tls_->problem().empty(); }
+  bool has_certificate_problem() const {
+    return tls_ && tls_->has_certificate_problem();
+  }
 
   /// Describes the error of the last operation for the user.
   std::string explain(const error_code& why) const;
