@@ -441,8 +441,7 @@ private:
     host_.self()->quit(reason);
   }
 
-  // -- settings and housekeeping
-  // ----------------------------------------------------
+  // -- settings and housekeeping ----------------------------------------------
 
   void configure(const channel_settings& settings) {
     host_.configure(settings);

@@ -170,7 +170,7 @@ void call_table::take(record& x, size_t row, job_update&& update) {
   EVENTD_ASSERT(x.rows_open > 0 && !x.view.has_ended());
   auto& view = x.view;
   if (update.what == job_update::kind::started) {
-    // A caller that only waits for the answer does not need this news.
+    // A caller that only waits for the answer does not need this update.
     if (std::exchange(view.state, call_state::running) == call_state::pending
         && x.is_operation) {
       ++view.revision;

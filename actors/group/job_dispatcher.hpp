@@ -92,7 +92,7 @@ public:
   /// Cancels a job that nobody waits for. Does nothing if it has ended.
   void drop(job_id id) { extract(id, true); }
 
-  /// Ends a job, and passes the news to `job_order::tell`.
+  /// Ends a job, and passes the update to `job_order::tell`.
   void finish(job_id id, job_update update);
 
   void take(const group_verb::take& x, group_reply reply, group_reply push);
@@ -152,7 +152,7 @@ private:
   std::unordered_map<std::string, job_outbox>
     outboxes_; ///< Of connected sessions.
   poller_table pollers_;
-  std::vector<std::string> filled_; ///< Leases of outboxes with news.
+  std::vector<std::string> filled_; ///< Leases of outboxes with updates.
   std::unordered_map<std::string, open_receipt> receipts_; ///< By token.
   /// Resources whose job was just answered, by the end of their pause.
   std::multimap<int64_t, std::string> reserved_;

@@ -74,8 +74,8 @@ public:
   /// Whether this is a poller whose answer with this job may have arrived.
   bool may_have_got(const std::string& lease, uint64_t place) const;
 
-  /// Answers the polls that have news, and asks the scheduler for jobs for new
-  /// ones. Call it when all jobs that have started are in their outboxes.
+  /// Answers the polls that have updates, and asks the scheduler for jobs for
+  /// new ones. Call it when all jobs that have started are in their outboxes.
   /// @returns whether it must be called again
   bool flush();
 

@@ -30,7 +30,7 @@ struct inbox_page {
   event_batch events; ///< At most 1 000.
   /// With `receipts`, there is one for each event.
   std::vector<inbox_message> messages = {};
-  /// Takes the news of each message. All pages of an inbox have the same.
+  /// Takes the update of each message. All pages of an inbox have the same.
   std::shared_ptr<inbox_receipts> receipts = {};
 
   uint64_t warnings = 0;    ///< How often something was dropped or changed.

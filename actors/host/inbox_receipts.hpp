@@ -28,7 +28,7 @@ struct inbox_receipt {
 class inbox_receipts {
 public:
   /// @param is_cumulative the engine keeps only a position in each stream
-  /// @param wake is called when there is news for `due`, until `write_off`
+  /// @param wake is called when there are updates for `due`, until `write_off`
   explicit inbox_receipts(bool is_cumulative, std::function<void()> wake = {});
 
   // -- for the driver

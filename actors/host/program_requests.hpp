@@ -101,8 +101,8 @@ struct pull_login {
 
 /// Starts a program or a container, without a shell. HOST answers with
 /// `program_update` as soon as it runs, and `next_piece` waits for more, or
-/// gets empty news after its timeout. It ends with its reader. If the reader
-/// had another one, the new one starts once that has ended.
+/// gets an empty update after its timeout. It ends with its reader. If the
+/// reader had another one, the new one starts once that has ended.
 ///
 /// If it cannot be started, the `reason` of the failure is Kubernetes':
 /// ErrImagePull, CreateContainerError, RunContainerError or Unschedulable.
@@ -160,9 +160,9 @@ struct run_program {
 };
 
 /// Sends SIGTERM to what the reader runs, and later SIGKILL. The reader may
-/// send this while it waits for other news: that request then gets empty news.
-/// HOST answers this one like `next_piece`. A start that is in progress is
-/// given up.
+/// send this while it waits for other updates: that request then gets an empty
+/// update. HOST answers this one like `next_piece`. A start that is in progress
+/// is given up.
 struct end_program {
   int64_t grace_ms = 5'000;
 };
@@ -172,8 +172,8 @@ struct end_program {
 inline constexpr std::string_view mark_variable = "K_SOURCE_RUN";
 
 struct program_update {
-  /// What the program has written since the last news. It is UTF-8, and has no
-  /// control characters except tabs and line ends.
+  /// What the program has written since the last update. It is UTF-8, and has
+  /// no control characters except tabs and line ends.
   std::string output;
   /// Set when the program has ended: "exit code 1", "killed by signal 9".
   std::optional<std::string> end;
@@ -184,8 +184,8 @@ struct program_update {
   /// Set when the verdict of its probes for start and readiness changes: why it
   /// is not ready, or an empty text once it is.
   std::optional<std::string> probe_problem = {};
-  image_pin pin = {}; ///< Of a container, in its first news.
-  /// In its first news: how it runs otherwise than its manifest says.
+  image_pin pin = {}; ///< Of a container, in its first update.
+  /// In its first update: how it differs from its manifest.
   std::string warning = {};
 };
 

@@ -63,7 +63,7 @@ struct backlog {
   int64_t lost_ms = 0;    ///< When that last happened, also before a restart.
   bool is_losing = false; ///< That was a short while ago.
   bool filter_fails = false; ///< It has failed a short while ago.
-  /// A transform has failed, so the errors in this report must not be logged.
+  /// The errors in this report may quote an event or a secret, so log none.
   bool may_quote_events = false;
 };
 

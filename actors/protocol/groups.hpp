@@ -15,7 +15,7 @@
 namespace eventd::actors {
 
 /// What can be asked of a GROUP. With a `wait_ms`, it holds its answer back for
-/// at most so long, until it has news.
+/// at most so long, until it has updates.
 namespace group_verb {
 
 /// Answers the changes since the revision `after`, or else all members.
@@ -234,7 +234,8 @@ inline constexpr int64_t job_extensions_max = 10;
 /// How long a planned stop or change of leader waits for open calls.
 inline constexpr int64_t call_rest_ms_max = 500;
 
-/// The longest time that a request waits for news. The asker then asks again.
+/// The longest time that a request waits for updates. The asker then asks
+/// again.
 inline constexpr int64_t group_wait_ms_max = 10'000;
 
 // -- as text ------------------------------------------------------------------

@@ -110,7 +110,7 @@ public:
   /// All that the receiver has goes back to the queue.
   void drop(uint64_t id);
 
-  /// Returns the receivers for which `take` has news.
+  /// Returns the receivers for which `take` has updates.
   std::set<uint64_t> take_due() { return std::exchange(due_, {}); }
   std::vector<queue_delivery> take(uint64_t id);
 
@@ -222,7 +222,7 @@ private:
   std::map<uint64_t, receiver> receivers_;
   std::set<rank> consumers_;
   std::set<rank> with_credit_;
-  std::set<rank> getters_; ///< They demand for `one`.
+  std::set<rank> getters_; ///< They ask for `one`.
   std::set<uint64_t> due_;
   uint64_t exclusive_ = 0;
   uint64_t active_ = 0; ///< The single active consumer.

@@ -14,8 +14,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// A message that merely waits for its turn or its ack is news after this long.
-/// A loss is news for as long.
+/// A message that merely waits for its turn or its ack is reported after this
+/// long. A loss is reported for as long.
 constexpr int64_t queue_update_ms = 60'000;
 
 std::string_view queue_in_a_word(const queue_report& x, int64_t now_ms) {

@@ -9,7 +9,7 @@
 
 namespace eventd::actors {
 
-/// The part of a QUEUE that sets open messages aside when they pin its log
+/// The part of a QUEUE that spills open messages when they pin its log
 /// (decision 45). One round at a time goes through `check`, `read` and `store`.
 class spill_keeper {
 public:
@@ -44,7 +44,7 @@ public:
     return is_durable_ ? log_offset{written_.first_in_log(line_)} : at.low;
   }
 
-  /// Returns the unfinished message that could not be set aside, if any.
+  /// Returns the unfinished message that could not be spilled, if any.
   std::optional<uint64_t> stuck_offset() const {
     return stuck_ && line_.unfinished().contains(*stuck_) ? stuck_
                                                           : std::nullopt;
@@ -65,7 +65,7 @@ public:
   }
 
 private:
-  /// A message is set aside if it has pinned the log for this long.
+  /// A message is spilled if it has pinned the log for this long.
   static constexpr int64_t pinned_ms = 500;
 
   /// While nothing changes, the time between two rounds grows to this.

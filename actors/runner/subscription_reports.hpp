@@ -28,7 +28,7 @@ public:
     void add(const std::string& what, bool is_bad_too, const char* why);
   };
 
-  /// The first report after a start is news only if it is bad.
+  /// The first report after a start is reported only if it is bad.
   update take(const subscription_status& now);
 
   /// Returns the fields of the last report that conditions need, if any.

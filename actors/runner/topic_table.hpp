@@ -19,7 +19,7 @@ namespace eventd::actors {
 /// The part of `log_runner` that knows the topics of logs. Each node keeps
 /// their plans. The leader of shard 0 also creates, checks and deletes them. It
 /// never waits for an engine while it reconciles: a check marks its object when
-/// it has news.
+/// it has updates.
 class topic_table {
 public:
   explicit topic_table(controller_core& core) : core_(core) {}

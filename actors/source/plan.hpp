@@ -64,8 +64,7 @@ inline std::string_view mark_value(const source_marks& marks,
   return found == marks.end() ? std::string_view{} : found->second;
 }
 
-// -- what a reader can do next
-// --------------------------------------------------
+// -- what a reader can do next ------------------------------------------------
 
 /// The reader has nothing to do before this time, in ms since 1970.
 struct sleep_until {

@@ -359,7 +359,7 @@ private:
     retry(why);
   }
 
-  /// Also resumes the events that an earlier SOURCE has set aside.
+  /// Also resumes the events that an earlier SOURCE has parked.
   void start_readers() {
     auto readers = readers_.make_readers();
     sender_.clear();

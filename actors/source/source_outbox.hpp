@@ -37,8 +37,8 @@ struct outgoing_event {
   enum class holder : uint8_t {
     batch,    ///< Its reader or webhook waits for it.
     reader,   ///< Its reader goes on, and settles it later.
-    position, ///< It is set aside, and stored as `mark`.
-    origin,   ///< It is set aside, and its origin will send it again.
+    position, ///< It is parked, and stored as `mark`.
+    origin,   ///< It is parked, and its origin will send it again.
   };
 
   event_batch record;

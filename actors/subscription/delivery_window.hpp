@@ -65,7 +65,7 @@ public:
   /// forgotten, its attempts on the wire still count as such.
   void reset(incarnation epoch, log_offset low);
 
-  // -- reading ---------------------------------------------------------------
+  // -- reading ----------------------------------------------------------------
 
   /// What should be read from the log now, if anything. Each read may answer
   /// less. A subscriber that cannot be reached is not read ahead for.
@@ -101,7 +101,7 @@ public:
   /// Counts events that another incarnation has taken with it as skipped.
   void count_skipped(uint64_t events) { skipped_ += events; }
 
-  // -- sending ---------------------------------------------------------------
+  // -- sending ----------------------------------------------------------------
 
   delivery_step next(int64_t now_ms);
 
@@ -132,7 +132,7 @@ public:
   /// The attempt could not be made, because the log has lost the event.
   void skip(const delivery_step& sent);
 
-  // -- failed events ---------------------------------------------------------
+  // -- failed events ----------------------------------------------------------
 
   /// Returns the event if it is tracked, or else null.
   const tracked_event* find(log_offset offset) const;
@@ -162,7 +162,7 @@ public:
   /// Returns the earliest time of an event's next attempt.
   int64_t next_attempt_ms(const tracked_event& event) const;
 
-  // -- groups ----------------------------------------------------------------
+  // -- groups -----------------------------------------------------------------
 
   /// As `put_back`, if the target takes no event at all now. Nothing goes to it
   /// until then, and the event stays ahead of the newer ones.
@@ -195,7 +195,7 @@ public:
   /// that ends takes one of them back.
   void excuse(uint64_t attempts);
 
-  // -- the cursor ------------------------------------------------------------
+  // -- the cursor -------------------------------------------------------------
 
   /// Grows with each change of the cursor.
   uint64_t version() const { return version_; }
@@ -219,7 +219,7 @@ public:
 
   cursor to_cursor(int64_t now_ms) const;
 
-  // -- what it is like -------------------------------------------------------
+  // -- what it is like --------------------------------------------------------
 
   incarnation epoch() const { return epoch_; }
   log_offset low() const;
@@ -262,7 +262,7 @@ public:
   void check_invariants() const;
 
 private:
-  // -- who goes next ---------------------------------------------------------
+  // -- who goes next ----------------------------------------------------------
 
   std::optional<log_offset> pick(wake_timer& timer);
   std::optional<log_offset> pick_due(delivery_leg leg, size_t queue,
@@ -280,7 +280,7 @@ private:
   bool leg_is_open(delivery_leg leg) const;
   uint32_t in_flight_max() const;
 
-  // -- what becomes of an event ----------------------------------------------
+  // -- what becomes of an event -----------------------------------------------
 
   std::optional<event_table::entry> end_attempt(const delivery_step& sent);
   event_fate on_delivered(event_table::entry event, delivery_leg leg,

@@ -20,7 +20,7 @@ enum class verbosity : uint8_t { normal, debug, trace };
 
 using debug_writer = void (*)(verbosity level, std::string_view line);
 
-// The runtime sets these two, the writer first.
+// The runtime sets these two.
 inline std::atomic<debug_writer> debug_output{nullptr};
 inline std::atomic<verbosity> log_verbosity{verbosity::normal};
 

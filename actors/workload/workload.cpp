@@ -25,7 +25,7 @@ constexpr int64_t deleted_drain_ms = 1'000;
 /// The least time between two reports of a ContainerSource's output.
 constexpr int64_t output_report_ms = 1'000;
 
-/// HOST answers earlier if there is news.
+/// HOST answers earlier if there are updates.
 constexpr int64_t quiet_process_ms = 3'600'000;
 
 constexpr size_t tail_bytes_max = 1'024;

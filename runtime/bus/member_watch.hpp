@@ -21,7 +21,7 @@ class member_watch {
 public:
   member_watch(bus& on, std::string group, std::optional<uint64_t> since);
 
-  /// Returns the next changes, or none after some seconds without news. The
+  /// Returns the next changes, or none after some seconds without updates. The
   /// first call does not wait. Later calls also wait through a failover.
   task<result<std::vector<presence_note>>> next();
 

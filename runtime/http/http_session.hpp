@@ -87,7 +87,7 @@ public:
   bool has_whole_body() const;
   result<std::string_view> take_body(size_t bytes_max);
 
-  // -- for the handlers: who asks -------------------------------------------
+  // -- for the handlers: who asks ---------------------------------------------
 
   /// Returns the address that belongs at the end of `X-Forwarded-For` when the
   /// request is passed on.

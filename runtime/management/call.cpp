@@ -161,8 +161,7 @@ task<result<rows>> call::collect(listed what, bool sees_all) {
   co_return items;
 }
 
-// -- statistics
-// ------------------------------------------------------------------
+// -- statistics ---------------------------------------------------------------
 
 task<result<actors::queue_report>> call::report_of(actors::target_ptr queue,
                                                    uint64_t receivers) {

@@ -69,7 +69,7 @@ struct instance {
   std::string kill_reason;        ///< Why eventd has killed it.
   std::optional<failure> refusal; ///< Why it has not started.
   actors::program_update update;  ///< Not reported yet; `child` has more.
-  uint64_t requests = 0;          ///< Only the reader's latest one gets news.
+  uint64_t requests = 0; ///< Only the reader's latest one gets updates.
 };
 
 } // namespace eventd::runtime

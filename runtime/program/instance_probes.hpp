@@ -15,11 +15,11 @@
 namespace eventd::runtime {
 
 /// Tries the port of the instance until it listens or ends, and then sets the
-/// `address` of its news. The pauses grow with the time that it has taken.
+/// `address` of its update. The pauses grow with the time that it has taken.
 task<> await_listening(std::shared_ptr<instance> x, slow_work& work);
 
 /// Runs the probes until the instance ends, and sets the `probe_problem` of its
-/// news. If that for start or liveness fails, it sets `kill_at`.
+/// updates. If that for start or liveness fails, it sets `kill_at`.
 /// @param allowed must live as long as the context runs
 task<> run_probes(std::shared_ptr<instance> x, slow_work& work,
                   const source_config& allowed);

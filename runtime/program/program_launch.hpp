@@ -35,7 +35,7 @@ result<started_program> launch_beside(const instance& x,
                                       std::vector<std::string> command,
                                       const source_config& allowed);
 
-/// Sets `end` and `exit_code` in the news of an instance that has exited.
+/// Sets `end` and `exit_code` in the update of an instance that has exited.
 void describe_exit(instance& x);
 
 /// Checks that the program and its working directory exist, and may be used.

@@ -62,9 +62,9 @@ public:
   task<result<actors::program_update>> run(std::string reader,
                                            actors::run_program what);
 
-  /// Waits until the program writes, listens or ends. It returns empty news
-  /// after the timeout, or if the reader asks again. Once it has reported the
-  /// end, it forgets the program.
+  /// Waits until the program writes, listens or ends. It returns an empty
+  /// update after the timeout, or if the reader asks again. Once it has
+  /// reported the end, it forgets the program.
   /// @errors `ec::not_found`: the reader has no program
   task<result<actors::program_update>> more(std::string reader,
                                             int64_t timeout_ms);

@@ -55,7 +55,7 @@ result<group_verb::poll> poll_of(const group_question& x) {
   return made;
 }
 
-/// Polls until the GROUP has news, the time is over, or the client has left.
+/// Polls until the GROUP has updates, the time is over, or the client has left.
 task<result<actors::group_answer>>
 wait_for_jobs(group_question& x, group_verb::poll poll, const bool& has_left) {
   auto& on = x.session.bus();
