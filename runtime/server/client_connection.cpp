@@ -9,8 +9,6 @@
 #include <openssl/ssl.h>
 #include <sys/socket.h>
 
-#include <openssl/err.h>
-
 #include "actors/text/debug_log.hpp"
 #include "runtime/access/access_updater.hpp"
 #include "runtime/bus/owner.hpp"
