@@ -172,7 +172,7 @@ struct end_program {
 inline constexpr std::string_view mark_variable = "K_SOURCE_RUN";
 
 struct program_update {
-  /// What the program has written since the last update. It is UTF-8, and has
+  /// The output of the program since the last update. It is UTF-8, and has
   /// no control characters except tabs and line ends.
   std::string output;
   /// Set when the program has ended: "exit code 1", "killed by signal 9".

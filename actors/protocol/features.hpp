@@ -12,7 +12,7 @@ namespace eventd::actors::feature {
 
 using version = uint32_t;
 
-/// What this build speaks. It rises once for each release with a new feature.
+/// This build's version. It rises once for each release with a new feature.
 inline constexpr version newest = 13;
 
 // -- released in 0.1.0 --------------------------------------------------------

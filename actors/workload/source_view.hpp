@@ -29,7 +29,7 @@ public:
   void note_failure(const instance& x, const std::optional<failure>& error,
                     int64_t wall_ms);
 
-  /// Returns `base` with the standing and the statistics.
+  /// Returns `base` with the state and the statistics.
   /// @param x the newest instance; may be null
   source_report report(source_report base, const instance* x) const;
 

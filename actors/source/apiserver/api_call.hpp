@@ -20,7 +20,7 @@ struct api_access {
   std::string account; ///< "the ServiceAccount events-sa"
 };
 
-/// What one reader watches.
+/// The objects that one reader watches.
 struct watch_order {
   std::string reader; ///< The prefix of the reader's marks.
   api_access access;

@@ -21,7 +21,7 @@ inline constexpr size_t pulled_messages_max = 100;
 /// again.
 inline constexpr int64_t acknowledge_s = 60;
 
-/// What a reader has to tell Pub/Sub about some messages.
+/// A reader's answer to Pub/Sub about some messages.
 struct pull_receipt {
   std::vector<std::string> ack_ids;
   /// None acknowledges them. 0 gives them back. More asks for that much time.

@@ -18,7 +18,7 @@ namespace eventd::actors::reports {
 
 namespace {
 
-/// What the readers of a source do, and what the source reports.
+/// The steps of a source's readers, and the reports of that source.
 struct script {
   std::deque<source_step> steps; ///< After the last one, a reader sleeps.
   bool recovers = false;
