@@ -37,7 +37,7 @@ type FollowOptions struct {
 	Silence time.Duration
 }
 
-// Gap says that events have left the log before Follow got them.
+// Gap says that events have left the log before Follow or Read got them.
 type Gap struct {
 	Channel   string
 	Partition int

@@ -35,6 +35,12 @@ export interface Client {
   /** Resolves when the events are on disk. */
   publish(channel: string, event: NewEvent | NewEvent[],
     options?: PublishOptions): Promise<Published>;
+  /**
+   * Yields the events that are stored when the iteration begins, the earliest
+   * first. It throws an error with the status 410 if retention overtakes it, or
+   * if the channel is created again.
+   */
+  read(channel: string, options?: ReadOptions): AsyncIterable<CloudEvent>;
   /** Yields the events that wait for their time, the earliest first. */
   scheduled(channel: string,
     options?: RequestOptions): AsyncIterable<Scheduled>;
@@ -122,6 +128,14 @@ export interface PublishOptions extends RequestOptions {
   delayMs?: number;
   /** Each event takes the place of one that waits under its source and id. */
   replace?: boolean;
+}
+
+/** `timeoutMs` counts for each page. */
+export interface ReadOptions extends RequestOptions {
+  /** Selects the events with exactly this subject. It can be any text. */
+  subject?: string;
+  /** A condition in CloudEvents SQL, such as `data.total > 100`. */
+  filter?: string;
 }
 
 /** A request rejects if the id waits only under another source. */

@@ -27,8 +27,8 @@ type command struct {
 	LeaseMs, TimeoutMs                      time.Duration
 	DelayMs                                 *time.Duration
 	DeliverAt                               *time.Time
-	Holder, Replace                         bool
-	Source                                  string
+	Holder, Replace, Hold                   bool
+	Source, Subject, Filter                 string
 	Retry                                   *int
 }
 
@@ -148,6 +148,27 @@ func publish(
 	return due, err
 }
 
+func read(
+	ctx context.Context, client *eventd.Client, c command,
+) ([]string, error) {
+	ids := []string{}
+	options := eventd.ReadOptions{Subject: c.Subject, Filter: c.Filter}
+	err := client.Read(ctx, c.Channel, options, func(e eventd.Event) error {
+		if ids = append(ids, e.ID); len(ids) == 1 && c.Hold {
+			say(line{"reading": e.ID})
+			<-released.Done()
+		}
+		return nil
+	})
+	var gap *eventd.Gap
+	if errors.As(err, &gap) {
+		names := map[string]string{
+			"trimmed": "offset_trimmed", "epoch": "epoch_mismatch"}
+		err = &eventd.Error{Name: names[gap.Reason], Err: gap}
+	}
+	return ids, err
+}
+
 func obey(client *eventd.Client, c command) {
 	answer := line{"id": c.ID}
 	// As long as the table waits on a busy machine.
@@ -159,6 +180,8 @@ func obey(client *eventd.Client, c command) {
 		join(client, c)
 	case "publish":
 		answer["data"], err = publish(ctx, client, c)
+	case "read":
+		answer["data"], err = read(ctx, client, c)
 	case "scheduled":
 		all := [][]any{}
 		err = client.Scheduled(ctx, c.Channel, func(x eventd.Scheduled) error {

@@ -70,6 +70,16 @@ const commands = {
       { id: key, source: '/driver', type: 'work', data },
       { timeoutMs: 3000, deliverAt, delayMs, replace })).deliverAt;
   },
+  async read({ channel, subject, filter, hold }) {
+    const ids = [];
+    for await (const x of client.read(fullName(channel), { subject, filter })) {
+      if (ids.push(x.id) === 1 && hold) {
+        print({ reading: x.id });
+        await released;
+      }
+    }
+    return ids;
+  },
   async scheduled({ channel }) {
     const all = [];
     for await (const x of client.scheduled(fullName(channel)))

@@ -13,7 +13,7 @@ from typing import Any
 
 import eventd
 from driving import (Command, Work, about, answer_of, call_of, client_of,
-                     declare_of, ms, publish_of)
+                     declare_of, ms, publish_of, read_of)
 from eventd import aio
 
 client = client_of(aio.Client)
@@ -63,6 +63,16 @@ async def join(command: Command) -> None:
 
 async def publish(command: Command) -> int | None:
     return ms((await publish_of(client, command)).deliver_at)
+
+
+async def read(command: Command) -> object:
+    ids: list[str] = []
+    async for event in read_of(client, command):
+        if command.get("hold") and not ids:
+            say(reading=event.id)
+            await released.wait()
+        ids.append(event.id)
+    return ids
 
 
 async def scheduled(command: Command) -> object:

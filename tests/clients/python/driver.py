@@ -13,7 +13,7 @@ import traceback
 
 import eventd
 from driving import (Work, about, answer_of, call_of, client_of,
-                     declare_of, ms, publish_of)
+                     declare_of, ms, publish_of, read_of)
 
 client = client_of(eventd.Client)
 output = threading.Lock()
@@ -61,6 +61,16 @@ def join(command):
 
 def publish(command):
     return ms(publish_of(client, command).deliver_at)
+
+
+def read(command):
+    ids = []
+    for event in read_of(client, command):
+        if command.get("hold") and not ids:
+            say(reading=event.id)
+            released.wait()
+        ids.append(event.id)
+    return ids
 
 
 def scheduled(command):

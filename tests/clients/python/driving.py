@@ -45,6 +45,11 @@ def publish_of(client: Any, command: Command) -> Any:
                           replace=command.get("replace", False))
 
 
+def read_of(client: Any, command: Command) -> Any:
+    return client.read(command["channel"], subject=command.get("subject"),
+                       filter=command.get("filter"))
+
+
 def about(method: Any, command: Command) -> Any:
     return method(command["channel"], command["key"],
                   source=command.get("source", "/driver"))

@@ -39,7 +39,7 @@ test('the package is small and typed, and runs its README', async (t) => {
   assert.equal(JSON.parse(installed('package.json')).dependencies, undefined);
   const bytes = Buffer.byteLength(installed('dist/client.js'));
   t.diagnostic(`${bytes} bytes`);
-  assert.ok(bytes < 30_000);
+  assert.ok(bytes < 32_000);
 
   const node = await startNode(t);
   await eventctl(node, 'apply', '-f', 'docs/examples/demo/channel.yaml');

@@ -12,6 +12,7 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { buildDrivers } from './drivers.mjs';
+import { historyIsRead, partitionsAreRead, readIsOvertaken, readOutlastsNode, withKafka } from './history.mjs';
 import { answersAreLost, eventsWait, timersChange } from './later.mjs';
 import { jobsArePostponed, queueIsDeclared } from './queues.mjs';
 import { Trial, leaseMs } from './trial.mjs';
@@ -287,6 +288,10 @@ const scenarios = [
   ['a busy worker drains on SIGTERM', oneNode, workerDrains],
   ['events for later wait, and are listed and cancelled', oneNode, eventsWait],
   ['a timer is replaced, read and sent now', oneNode, timersChange],
+  ['the history of a subject is read to its end', oneNode, historyIsRead],
+  ['a read fails if its events are gone', oneNode, readIsOvertaken],
+  ['a read outlasts its node, and ends where the channel ended', threeNodes, readOutlastsNode],
+  ['a read covers all partitions', withKafka, partitionsAreRead],
   ['a queue is declared again and again', oneNode, queueIsDeclared],
   ['events for later meet a lost answer and an older node', oneNode, answersAreLost],
 ];

@@ -10,6 +10,7 @@ import {
 } from './later.js';
 import { join } from './member.js';
 import { complete } from './messages.js';
+import { read } from './read.js';
 import { Request } from './request.js';
 import { Session } from './session.js';
 
@@ -39,6 +40,7 @@ export function connect(urls, options = {}) {
         checkReplaced(await answer);
       return isAhead ? checkDelayed(await answer) : answer;
     },
+    read: (...values) => read(session, ...values),
     scheduled: (...values) => scheduled(session, ...values),
     getScheduled: (...values) => about(session, 'GET', '/event', ...values),
     sendNow: (...values) =>

@@ -7,7 +7,7 @@
 /** @import { Session } from './session.js' */
 /** @import { PublishOptions, RequestOptions } from '../types.js' */
 import { EventdError, ownSource, problem } from './messages.js';
-import { partsOf, pathOf } from './nodes.js';
+import { channelPath } from './nodes.js';
 import { repeat } from './repeat.js';
 
 /**
@@ -51,14 +51,6 @@ export function checkReplaced({ replaced, duplicates }) {
     throw problem(501, 'not_replaced', 'the node is too old to replace events');
 }
 
-/** @type {(channel: string, route: string, query: Message) => string} */
-function scheduledPath(channel, route, query) {
-  const [namespace, ...rest] = partsOf(channel);
-  return pathOf('v1', 'namespaces', namespace,
-    ...rest.length > 1 ? [] : ['channels'], ...rest, 'scheduled')
-    + `${route}?${new URLSearchParams(query)}`.replaceAll('+', '%20');
-}
-
 /** @param {any} item */
 const withTime = (item) => ({ ...item, deliverAt: Date.parse(item.deliverAt) });
 
@@ -69,7 +61,7 @@ const withTime = (item) => ({ ...item, deliverAt: Date.parse(item.deliverAt) });
  */
 export async function* scheduled(session, channel, options) {
   for (let query = {}; query;) {
-    const path = scheduledPath(channel, '', query);
+    const path = channelPath(channel, 'scheduled', query);
     const { json, error }
       = await repeat(session, path, { method: 'GET', needs: 'items' }, options);
     if (error)
@@ -98,7 +90,7 @@ export async function about(session, method, route, channel, event, options) {
   const { id, source = ownSource } = event;
   if (typeof id !== 'string')
     throw new TypeError('name the event with an object that has its id');
-  const path = scheduledPath(channel, route, { id, source });
+  const path = channelPath(channel, `scheduled${route}`, { id, source });
   // A second "send now" could fire the next timer with this id.
   const request = { method, needs: 'deliverAt', once: method === 'POST' };
   const { json, error, isRepeat }

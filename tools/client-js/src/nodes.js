@@ -52,6 +52,14 @@ export function groupPath(group, ...more) {
     ...more);
 }
 
+/** @type {(channel: string, route: string, query: Message) => string} */
+export function channelPath(channel, route, query) {
+  const [namespace, ...rest] = partsOf(channel);
+  return pathOf('v1', 'namespaces', namespace,
+    ...rest.length > 1 ? [] : ['channels'], ...rest)
+    + `/${route}?${new URLSearchParams(query)}`.replaceAll('+', '%20');
+}
+
 /** @type {(answer: Response, onBytes: () => void) => Promise<Outcome>} */
 async function read({ ok, status, headers, body: stream }, onBytes) {
   const parts = [];

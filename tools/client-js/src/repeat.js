@@ -35,12 +35,12 @@ export async function repeat(session, path, request, options = {}) {
   options.signal?.addEventListener('abort', abort);
   try {
     for (let failures = 0, isRepeat = false; ; ++failures) {
-      const { json, error, isUnsent } = await session.nodes.ask(path, {
+      const { json, headers, error, isUnsent } = await session.nodes.ask(path, {
         ...request, signal,
         silenceMs: Math.min(silentMs * (failures + 1), end - now()) });
       signal.throwIfAborted();
       if (!error || !mayPass(error.status, failures))
-        return { json, error, isRepeat };
+        return { json, headers, error, isRepeat };
       isRepeat ||= !isUnsent && error.status !== 429;
       const pauseMs = session.link.pauseMs(failures);
       if (now() + pauseMs >= end || isRepeat && request.once) {

@@ -22,6 +22,7 @@ from ._errors import Gap, NoResponders
 from ._event import Event
 from ._node import Request, segment
 from ._publish import Pages, Published, Scheduled, ask_about, publish
+from ._read import History
 from ._roster import Roster, roster_of
 from ._runtime import Runtime
 from ._stream import SILENCE_SECONDS
@@ -163,6 +164,11 @@ class Client(Generic[F, M, W]):
         path = "/{}/{}".format(*self._split(channel, may_have_kind=True))
         return await publish(self._cluster, path, events, at, delay, replace,
                              timeout)
+
+    def _history(self, channel: str, subject: str | None,
+                 filter: str | None) -> History:
+        return History(self._cluster, f"{self._channel(channel)}/events",
+                       subject, filter)
 
     def _pages(self, channel: str) -> Pages:
         return Pages(self._cluster, f"{self._channel(channel)}/scheduled")

@@ -76,6 +76,18 @@ class Client(_base.Client[Follower, Member, Watcher]):
         return finish(self._publish(channel, events, at, delay, replace,
                                     timeout))
 
+    def read(self, channel: str, *, subject: str | None = None,
+             filter: str | None = None) -> Iterator[Event]:
+        """Returns the stored events, from the earliest to the current end.
+
+        The iterator raises `Gap` if retention overtakes it, or if the channel
+        is created again.
+        """
+        history = self._history(channel, subject, filter)
+        finish(history.open())
+        pages = iter(lambda: finish(history.next()), None)
+        return (event for page in pages for event in page)
+
     def scheduled(self, channel: str) -> Iterator[Scheduled]:
         """Yields the events that wait for their time, the earliest first."""
         pages = self._pages(channel)

@@ -247,6 +247,19 @@ class Client(_base.Client[Follower, Member, Watcher]):
         """
         return await self._publish(channel, events, at, delay, replace, timeout)
 
+    async def read(self, channel: str, *, subject: str | None = None,
+                   filter: str | None = None) -> AsyncIterator[Event]:
+        """Yields the events that are stored when the iteration begins.
+
+        It raises `Gap` if retention overtakes it, or if the channel is created
+        again.
+        """
+        history = self._history(channel, subject, filter)
+        await history.open()
+        while (page := await history.next()) is not None:
+            for event in page:
+                yield event
+
     async def scheduled(self, channel: str) -> AsyncIterator[Scheduled]:
         """Yields the events that wait for their time, the earliest first."""
         pages = self._pages(channel)
