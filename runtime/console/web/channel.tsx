@@ -5,17 +5,17 @@ import { request } from './api';
 import { inputsOf } from './bindings';
 import { Chart } from './chart';
 import { Events } from './events';
-import { bytes, count, perSecond } from './format';
+import { bytes, count, moment, perSecond } from './format';
 import { CreateLink, ItemList, columns, storedEvents } from './lists';
 import { historyOf, rateOf, world } from './live';
-import { type Item, keyOfItem, shownName } from './model';
+import { type Figures, type Item, keyOfItem, shownName } from './model';
 import type { View } from './object';
 import { Scheduled } from './scheduled';
 import { canCall, canOnKind, kindById } from './session';
 import type { Action } from './state';
 import { Table } from './table';
 import { Trace } from './trace';
-import { Ask, Card, Empty, Facts, Field, Forbidden, Tile, type Values } from './ui';
+import { Ask, Card, Empty, Facts, Field, Forbidden, Notice, Tile, type Values } from './ui';
 
 const readersKind = (log: Item) => log.kind.name === 'Broker' ? 'triggers' : 'subscriptions';
 const seesReaders = (log: Item) => canOnKind(log.ns, 'list', kindById(readersKind(log))!);
@@ -49,15 +49,24 @@ const Publish = ({ item, action }: { item: Item; action: Action<string> }) => (
     <Field label="Data"><textarea name="data" rows={6} spellcheck={false} defaultValue={'{"hello": "world"}'} /></Field>
   </Ask>);
 
-const Summary = ({ item }: { item: Item }) => (
+/** The date is a note, because the whole time does not fit into a tile. */
+function DedupReach({ of: { dedupSince, dedupWarning } }: { of: Figures }) {
+  const [time, day] = moment(dedupSince).split(' ').reverse();
+  return <Tile label="Deduplicates since" value={time} note={day} tone={!!dedupWarning && 'warn'} />;
+}
+
+const Summary = ({ item }: { item: Item }) => <>
+  {item.figures.dedupWarning && <Notice tone="warn"><p class="sentence">{item.figures.dedupWarning}</p></Notice>}
   <div class="tiles">
     <Tile label="Published" value={perSecond(rateOf(item, 'endOffset'))} />
     <Tile label="Events" value={count(storedEvents(item))} />
     <Tile label="Size" value={bytes(item.figures.bytes)} />
+    {item.figures.dedupSince && <DedupReach of={item.figures} />}
     <Tile label="Subscribers" value={count(world.isLoaded && seesReaders(item) ? readersOf(item).length : undefined)} />
     {item.figures.scheduled && <Tile label="Scheduled" value={count(item.figures.scheduled)} />}
     {item.figures.partitions && <Tile label="Partitions" value={item.figures.partitions} />}
-  </div>);
+  </div>
+</>;
 
 function Readers({ item }: { item: Item }) {
   const { name, kind, state, subscriber, delivered, lag, failed } = columns;

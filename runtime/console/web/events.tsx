@@ -8,12 +8,14 @@ import { useMemo, useRef } from 'preact/hooks';
 import { type Query, root } from './api';
 import { count, counted, cut, indented, moment, positionOf, sum } from './format';
 import { type Item, linkTo } from './model';
-import { type CloudEvent, type Slice, type StoredEvent, pageEvents, read, readBackward, readForward, readOn, searchedText } from './reading';
+import {
+  type CloudEvent, type Slice, type StoredEvent, equality, hasIndex, pageEvents, read, readBackward, readForward, readOn, searchedText,
+} from './reading';
 import { ReplayButton, type Search } from './replay_dialog';
 import { canCall } from './session';
 import { go, here, isAway, route, usePoll } from './state';
 import { type Column, Table } from './table';
-import { Await, Button, Card, Code, Copy, Empty, Facts, Field, Forbidden, Form, Modal, type Values } from './ui';
+import { Await, Button, Card, Code, Copy, Empty, Facts, Field, Forbidden, Form, Modal, PollProblem, type Values } from './ui';
 
 /** So many partitions are shown together. Of more, the user chooses one. */
 const mergedMax = 16;
@@ -36,6 +38,16 @@ const linkToEvent = (x: StoredEvent) => here({ event: x.eventdoffset, in: x.even
 
 const at = (position: Query) => here({ from: '', before: '', follow: '', ...position });
 
+/** Selects the events of a subject. If the partitions are too many to show together, it stays in the given one. */
+export const historyQuery = (subject: string, log?: Item, partition?: string | number): Query => (
+  { tab: 'events', filter: equality('subject', subject), partition: log && partitionsOf(log) <= mergedMax ? '' : partition });
+
+const SubjectLink = ({ log, of: { subject, eventdpartition }, max = Infinity }: { log: Item; of: Partial<StoredEvent>; max?: number }) => (
+  !subject ? null : (
+    <a href={linkTo(log, historyQuery(subject, log, eventdpartition))} title={`Show all events of ${subject}`}>
+      <code>{cut(subject, max)}</code>
+    </a>));
+
 const previews = new WeakMap<StoredEvent, string>();
 const previewOf = (x: StoredEvent) => previews.get(x) ?? previews.set(x, cut(textOf(x), 200)).get(x);
 
@@ -44,19 +56,24 @@ const columnsOf = (log: Item): Column<StoredEvent>[] => [
   { title: 'Offset', cell: (x) => <a href={linkToEvent(x)}>{x.eventdoffset}</a> },
   { title: 'Stored', cell: (x) => <span class="muted">{moment(x.eventdtime)}</span>, look: 'extra' },
   { title: 'Type', cell: (x) => <span class="tag">{cut(x.type, 40)}</span> },
+  { title: 'Subject', cell: (x) => <SubjectLink log={log} of={x} max={32} /> },
   { title: 'Id', cell: (x) => <code>{cut(x.id, 18)}</code>, look: 'extra' },
   { title: 'Data', cell: (x) => <code class="muted">{previewOf(x)}</code>, look: 'wide' },
 ];
 
+const EventTable = ({ log, events }: { log: Item; events: StoredEvent[] }) => (
+  <Table rows={events} columns={columnsOf(log)} linkOf={linkToEvent} keyOf={(x) => `${x.eventdpartition} ${x.eventdoffset}`} />);
+
 /** `trace` is the address of its trace. */
-export function EventDetails({ of: x, trace }: { of: CloudEvent; trace: string }) {
+export function EventDetails({ log, of: x, trace }: { log: Item; of: CloudEvent; trace: string }) {
   const { data, data_base64: base64, ...attributes } = x;
   return <>
     <div class="row">
       <a class="button primary" href={trace}>Trace this event</a>
       <Copy label="Copy as JSON" text={indented(x)} />
     </div>
-    <Facts rows={Object.fromEntries(Object.entries(attributes).map(([name, y]) => [name, <code>{String(y)}</code>]))} />
+    <Facts rows={Object.fromEntries(Object.entries(attributes).map(([name, y]) => (
+      [name, name === 'subject' ? <SubjectLink log={log} of={x} /> : <code>{String(y)}</code>])))} />
     <h3>{base64 ? 'Data, in base64' : data === undefined ? 'No data' : 'Data'}</h3>
     {textOf(x) && <Code text={textOf(x, indented)} />}
   </>;
@@ -65,7 +82,8 @@ export function EventDetails({ of: x, trace }: { of: CloudEvent; trace: string }
 function EventPanel({ log, offset, partition }: { log: Item; offset: string; partition?: string }) {
   const page = usePoll(`${offset} ${partition}`, () => read(log, { from: offset, limit: 1, partition }), 0);
   const [found] = page.data?.events ?? [];
-  const body = useMemo(() => found?.eventdoffset === offset ? <EventDetails of={found} trace={linkTo(log, { tab: 'trace', offset, partition })} />
+  const body = useMemo(() => found?.eventdoffset === offset
+    ? <EventDetails log={log} of={found} trace={linkTo(log, { tab: 'trace', offset, partition })} />
     : <Empty icon="search" title="There is no event at this offset" />, [found]);
   return (
     <Modal title={`Event at offset ${offset}`} look="drawer" onClose={() => go(here({ event: '', in: '' }))}>
@@ -160,6 +178,30 @@ function NoEvents({ log }: { log: Item }) {
     </Empty>);
 }
 
+const indexed = ['id', 'subject', 'type'] as const;
+
+/** The search for a text only scans. So the index is asked too, once for each attribute. */
+function findExactly(log: Item, { filter, from, before }: Values) {
+  const text = searchedText(filter);
+  return Promise.all((text && hasIndex(log) ? indexed : []).map(async (attribute) => {
+    const query = { filter: equality(attribute, text) };
+    const { events } = await (from ? readForward(log, { ...query, from }, undefined, true)
+      : readBackward(log, query, before ? +before : Infinity));
+    return { attribute, text, events };
+  }));
+}
+
+type ExactMatches = Awaited<ReturnType<typeof findExactly>>[number];
+
+/** Returns the exact matches that the list has not reached. It leaves out a frequent value that fills the list anyway. */
+function beyond(shown: Shown | undefined, { attribute, text, events }: ExactMatches) {
+  if (!shown)
+    return events;
+  const isFrequent = Math.min(events.length, shown.events.length) >= pageEvents && shown.events.some((x) => x[attribute] === text);
+  const [{ from, to }] = shown.slices;
+  return events.filter((x) => !isFrequent && (route().query.from ? +x.eventdoffset >= to : +x.eventdoffset < from));
+}
+
 function Results({ log }: { log: Item }) {
   const { query, query: { from, before, filter, partition, follow } } = route();
   const box = useRef<HTMLDivElement>(null);
@@ -167,14 +209,23 @@ function Results({ log }: { log: Item }) {
   const isHeld = () => !!box.current?.querySelector('tbody:hover, tbody :focus-visible');
   const loaded = usePoll<Shown>(JSON.stringify([from, before, filter, partition, follow, partitionsOf(log)]),
     async (last) => last && isHeld() ? last : (from ? showFrom : showNewest)(log, query, last), before ? 0 : 1000);
+  const lookups = usePoll(JSON.stringify([from, before, filter]), () => findExactly(log, query), 0);
+  const exact = lookups.data?.map((x) => ({ ...x, events: beyond(loaded.data, x) })).filter((x) => x.events.length > 0) ?? [];
   const show = (shown: Shown) => (
     <Card>
       <Paging log={log} of={shown} isStill={isHeld() || isAway() || !!loaded.error} />
-      {shown.events.length === 0 ? <NoEvents log={log} /> : (
-        <Table rows={shown.events} columns={columnsOf(log)} linkOf={linkToEvent}
-          keyOf={(x) => `${x.eventdpartition} ${x.eventdoffset}`} />)}
+      {shown.events.length > 0 ? <EventTable log={log} events={shown.events} /> : exact.length === 0 && <NoEvents log={log} />}
     </Card>);
-  return <div ref={box} class="stack"><Await of={loaded}>{show}</Await></div>;
+  return (
+    <div ref={box} class="stack">
+      {!loaded.error && <PollProblem error={lookups.error} />}
+      {exact.map(({ attribute, text, events }) => (
+        <Card key={attribute} title={`${!loaded.data ? 'Events' : from ? 'Later events' : 'Older events'} with exactly this ${attribute}`}
+          aside={<a class="button small" href={at({ filter: equality(attribute, text) })}>All with this {attribute}</a>}>
+          <EventTable log={log} events={events} />
+        </Card>))}
+      <Await of={loaded}>{show}</Await>
+    </div>);
 }
 
 export function Events({ item: log }: { item: Item }) {

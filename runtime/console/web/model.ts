@@ -35,7 +35,7 @@ type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'parti
   | 'pending' | 'retrying' | 'refused' | 'messages' | 'unacknowledged' | 'consumers' | 'bindings' | 'acknowledged'
   | 'requeued' | 'dropped' | 'scheduled' | 'members' | 'senders' | 'published';
 type Texts = 'engine' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
-  | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue' | 'type' | 'policy' | 'operatorPolicy';
+  | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue' | 'type' | 'policy' | 'operatorPolicy' | 'dedupSince' | 'dedupWarning';
 
 export interface Client { connection: string; connectionName: string; user: string; address: string; node: number }
 export interface Holder extends Client { tag: string; channel: number; unacknowledged: number; heldSince?: string }

@@ -25,6 +25,12 @@ export const pageEvents = 50;
 /** A search for matches ends after so many offsets or requests. The user can go on. */
 const [searchedMax, requestsMax] = [100_000, 20];
 
+/** With the index, a search has no limit in offsets. So many steps can reach and bisect a billion. */
+const lookupStepsMax = 60;
+
+/** eventd ends a page that is larger than this because of its size, and not because it has scanned too much. */
+const largePageBytes = 1 << 20;
+
 /** What only a condition has. Anything else is a text to search for. */
 const operators = /[=<>(]|\b(AND|X?OR|NOT) \S|\b[Ll][Ii][Kk][Ee] *['"]|^(not )?exists \w|\bEXISTS \w/;
 
@@ -39,17 +45,36 @@ export function filterOf(typed = '') {
   return pattern ? ['id', 'type', 'source', 'subject', 'data'].map((x) => `TRY(LOWER(${x}) LIKE '%${pattern}%')`).join(' OR ') : typed.trim();
 }
 
+/** Returns the filter for an attribute that has exactly this text. */
+export function equality(attribute: string, text: string) {
+  const doubled = text.replaceAll("'", "''");
+  // No literal can have a single backslash before a quote, or at its end.
+  const split = doubled.replace(/\\\\|\\(?='|$)/g, (x) => x.length > 1 ? x : "', TRIM('\\ '), '");
+  return `${attribute} = ${split === doubled ? `'${split}'` : `CONCAT('${split}')`}`;
+}
+
+/** A log in an engine such as Kafka has no index. */
+export const hasIndex = ({ figures }: Item) => ['eventd', 'memory'].includes(figures.engine ?? 'eventd');
+
+const literals = /'(\\.|[^'\\])*'|"(\\.|[^"\\])*"/g;
+const indexedComparison = /(?<![\w.])(id|subject|type)\s*(=|IN\b)|'\s*=\s*(id|subject|type)\b/i;
+
+/** This is a guess. If it is wrong, eventd scans, and `readBackward` notices that. */
+const mayUseIndex = (log: Item, typed = '') => hasIndex(log) && !searchedText(typed)
+  && indexedComparison.test(typed.replace(literals, "''"));
+
 export async function read(log: Item, query: Query) {
   const answer = await request(callPath(log, 'events'), { query: { ...query, filter: filterOf(query.filter as string) } });
   const header = (name: string) => answer.headers.get(`eventd-${name}`) ?? '';
+  const text = await answer.text();
   return {
-    events: parseExactly(await answer.text()) as StoredEvent[], epoch: header('epoch'),
+    events: parseExactly(text) as StoredEvent[], isLarge: text.length > largePageBytes, epoch: header('epoch'),
     to: +header('next-offset'), earliest: +header('earliest-offset'), end: +header('end-offset'),
   };
 }
 
-/** Reads one page from a position. With `last`, it fills that page up. */
-export async function readForward(log: Item, query: Query, last?: Slice): Promise<Slice> {
+/** Reads one page from a position. With `last`, it fills that page up. With `scansOnce`, only large events cause a second request. */
+export async function readForward(log: Item, query: Query, last?: Slice, scansOnce = false): Promise<Slice> {
   const events = [...last?.events ?? []];
   if (last && events.length >= pageEvents)
     return last;
@@ -57,7 +82,8 @@ export async function readForward(log: Item, query: Query, last?: Slice): Promis
     const page = await read(log, { ...query, from, epoch: last?.epoch, limit: pageEvents - events.length });
     events.push(...page.events);
     from = page.to;
-    if (events.length >= pageEvents || page.to >= Math.min(page.end, Number(query.to ?? Infinity)) || i === requestsMax)
+    if (events.length >= pageEvents || page.to >= Math.min(page.end, Number(query.to ?? Infinity)) || i === requestsMax
+        || scansOnce && !page.isLarge)
       return { ...page, events, from: Number(events[0]?.eventdoffset ?? page.to) };
   }
 }
@@ -69,29 +95,37 @@ export async function readOn(log: Item, query: Query, last: Slice): Promise<Slic
   return { ...page, events, from: Number(events[0]?.eventdoffset ?? page.to) };
 }
 
-/** Reads the newest page before an offset, newest first. What `last` has is not read again. */
+/**
+ * Reads the newest page before an offset, newest first. What `last` has is not read again.
+ * eventd reads only forward, so this steps back, and the steps grow while few events match.
+ */
 export async function readBackward(log: Item, query: Query, before: number, last?: Slice): Promise<Slice> {
   const head = await read(log, { ...query, from: 'latest', limit: 1 });
-  const known = last?.epoch === head.epoch && last.to <= head.end ? last : undefined;
   const to = Math.min(before, head.end);
-  const floor = Math.max(head.earliest, known?.to ?? 0, to - searchedMax);
-  let events: StoredEvent[] = [], from = to;
-  // The steps grow while few events match. A step with more than a page of them is tried smaller.
-  for (let i = 0, step = pageEvents; from > floor && events.length < pageEvents && i < requestsMax; ++i) {
-    const begin = Math.max(floor, from - step);
-    const page = await readForward(log, { ...query, from: begin, to: from }).catch((why: ApiError) => {
+  const isLookup = mayUseIndex(log, query.filter as string), scanFloor = to - searchedMax;
+  // These older events are read already: by the last poll, or by a step that had more than a page.
+  let known: Pick<Slice, 'events' | 'from' | 'to'> | undefined = last?.epoch === head.epoch && last.to <= head.end ? last : undefined;
+  let floor = Math.max(head.earliest, known?.to ?? 0, isLookup ? 0 : scanFloor);
+  let events: StoredEvent[] = [], from = to, step = pageEvents, bisects = false;
+  for (let i = 0; from > floor && events.length < pageEvents && i < (isLookup ? lookupStepsMax : requestsMax); ++i) {
+    const isFar = from <= scanFloor;
+    const half = bisects ? Math.max(pageEvents, Math.ceil((from - floor) / 2)) : Infinity;
+    const begin = Math.max(floor, from - Math.min(step, half), isFar ? 0 : scanFloor);
+    const range = { from: begin > head.earliest ? begin : 'earliest', to: from };
+    const page = await readForward(log, { ...query, ...range }, undefined, isFar).catch((why: ApiError) => {
       if (why.status !== 410)
         throw why;
     });
-    // Retention has overtaken the search.
-    if (!page)
+    // Retention has overtaken the search, or eventd has to scan a range that is too long for one request.
+    if (!page || isFar && page.to < from && page.events.length < pageEvents)
       break;
+    page.events.reverse();
     if (page.to < from) {
-      step = Math.ceil((from - begin) / 4);
-      continue;
+      [known, floor, bisects] = [{ ...page, from: begin }, page.to, true];
+    } else {
+      events.push(...page.events);
+      [from, step] = [begin, page.events.length < pageEvents / 8 ? step * 4 : step];
     }
-    events.push(...page.events.reverse());
-    [from, step] = [begin, page.events.length < pageEvents / 8 ? step * 4 : step];
   }
   if (known && from <= known.to)
     [events, from] = [[...events, ...known.events], known.from];

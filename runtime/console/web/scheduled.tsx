@@ -34,7 +34,7 @@ function WaitingPanel({ log, id, source }: { log: Item; id: string; source: stri
   const loaded = usePoll<Waiting & { event: CloudEvent }>(JSON.stringify([id, source]), async () => (
     parseExactly(await (await request(callPath(log, 'scheduled/event'), { query: { id, source } })).text())), 0);
   const { data } = loaded;
-  const body = useMemo(() => data && <EventDetails of={data.event} trace={linkTo(log, { tab: 'trace', id, source })} />, [data]);
+  const body = useMemo(() => data && <EventDetails log={log} of={data.event} trace={linkTo(log, { tab: 'trace', id, source })} />, [data]);
   return (
     <Modal title={`Event for ${data ? moment(data.deliverAt) : 'later'}`} look="drawer" onClose={() => go(here({ id: '', source: '' }))}>
       <Await of={loaded}>{() => body}</Await>

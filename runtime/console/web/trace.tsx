@@ -5,9 +5,10 @@
 
 import { json } from './api';
 import { amqpNameOf } from './bindings';
-import { PartitionField } from './events';
+import { PartitionField, historyQuery } from './events';
 import { counted, cut, moment } from './format';
-import { type Item, type Tone, callPath, linkTo } from './model';
+import { world } from './live';
+import { type Item, type Tone, callPath, keyOf, keyOfItem, linkTo } from './model';
 import { canCall } from './session';
 import { go, link, route, usePoll } from './state';
 import { Await, Badge, Button, Card, Empty, Field, Forbidden, Form, Icon } from './ui';
@@ -74,7 +75,10 @@ function Stored({ step: { event: x, subscriptions = [], hiddenQueues, via = '', 
   if (!x)
     return <li><div class="step idle"><Icon name="idle" /><p><b>{target}</b> <span class="muted">({via}) is not followed: {unknown}</span></p></div></li>;
   const log = `${x.namespace}/${amqpNameOf(x.namespace, { kind: x.resource === 'queues' ? 'Queue' : 'Channel', name: x.channel })}`;
-  const place = link([x.namespace, x.resource, x.channel], { tab: 'events', event: x.offset, in: x.partition });
+  const path = [x.namespace, x.resource, x.channel];
+  const place = link(path, { tab: 'events', event: x.offset, in: x.partition });
+  const item = world.items.find((y) => keyOfItem(y) === keyOf(x.namespace, x.resource === 'brokers' ? 'Broker' : 'Channel', x.channel));
+  const history = link(path, historyQuery(x.subject ?? '', item, x.partition));
   return (
     <li>
       <div class="step info stored">
@@ -82,7 +86,7 @@ function Stored({ step: { event: x, subscriptions = [], hiddenQueues, via = '', 
         <div>
           <div class="row">
             <span class="tag">{x.type}</span><code>{x.id}</code><span class="muted">from</span><code>{x.source}</code>
-            {x.subject && <><span class="muted">about</span><code>{cut(x.subject, 80)}</code></>}
+            {x.subject && <><span class="muted">about</span><a href={history}><code>{cut(x.subject, 80)}</code></a></>}
           </div>
           <p class="muted">
             {x.deliverAt ? `It is scheduled, and enters ${log} at ${moment(x.deliverAt)}.` : <>
