@@ -240,6 +240,20 @@ tests:
           status.eventd.overdue says why.
 - interval: 1m
   input_series:
+  - {series: 'eventd_channel_dedup_shortfall_seconds{job="eventd",instance="a",channel="shop/bad"}', values: 3600x40}
+  - {series: 'eventd_channel_dedup_shortfall_seconds{job="eventd",instance="a",channel="shop/brief"}', values: _x30 5 stale}
+  - {series: 'eventd_channel_dedup_shortfall_seconds{job="eventd",instance="a",channel="shop/recovered"}', values: 3600x28 stale}
+  alert_rule_test:
+  - alertname: EventdDedupWindowShort
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, channel: shop/bad}
+      exp_annotations:
+        summary: >-
+          The dedup window of shop/bad is shorter than it is set, so duplicates
+          may be stored. Its status.eventd.dedupWarning says why.
+- interval: 1m
+  input_series:
   - {series: 'eventd_queue_oldest_waiting_seconds{job="eventd",instance="a",queue="shop/bad"}', values: 0+60x40}
   - {series: 'eventd_queue_waiting_reason{job="eventd",instance="a",queue="shop/bad",reason="NoConsumers"}', values: 1x40}
   - {series: 'eventd_queue_oldest_waiting_seconds{job="eventd",instance="a",queue="shop/good"}', values: 20x27 900 900 900 900 0x10}
