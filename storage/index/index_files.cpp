@@ -1,0 +1,279 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "storage/index/index_files.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+
+#include <fcntl.h>
+#include <sys/random.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "storage/codec/crc32c.hpp"
+#include "storage/model/assert.hpp"
+#include "storage/model/bytes.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::storage {
+
+namespace {
+
+constexpr std::string_view index_secret_name = "SECRET";
+
+failure index_failure(const std::string& path, int code) {
+  return {ec::io_error, path + ": " + std::generic_category().message(code)};
+}
+
+} // namespace
+
+index_secret draw_index_secret() {
+  index_secret secret{};
+  auto failed = getentropy(secret.data(), sizeof(secret));
+  EVENTD_ASSERT(failed == 0);
+  return secret;
+}
+
+index_files::index_files(options settings) : settings_(std::move(settings)) {
+  is_secret_stored_ = load_secret();
+  if (!is_secret_stored_) {
+    secret_ = settings_.new_secret;
+    settings_.ends.clear();
+  }
+  load_runs();
+  settings_.ends = {};
+}
+
+std::string index_files::path_of(channel_id channel, offset_range range) const {
+  return settings_.folder + '/' + std::to_string(channel.value) + '-'
+         + std::to_string(range.first.value) + '-'
+         + std::to_string(range.end.value);
+}
+
+uint32_t index_files::seed_of(channel_id channel, offset_range range) const {
+  std::string place;
+  for (auto word : {secret_[0], secret_[1], channel.value, range.first.value,
+                    range.end.value})
+    put_fixed(place, word);
+  return crc32c(place);
+}
+
+std::string index_files::secret_file() const {
+  std::string bytes;
+  for (auto word : secret_)
+    put_fixed(bytes, word);
+  bytes += settings_.owner;
+  put_fixed(bytes, crc32c(bytes));
+  return bytes;
+}
+
+bool index_files::load_secret() {
+  std::ifstream file{settings_.folder + '/' + std::string{index_secret_name}};
+  std::string bytes(secret_file().size(), '\0');
+  file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  byte_reader in{bytes};
+  for (auto& word : secret_)
+    word = in.fixed<uint64_t>();
+  return file && bytes == secret_file();
+}
+
+void index_files::load_runs() {
+  namespace fs = std::filesystem;
+  std::error_code failed;
+  for (fs::directory_iterator file{settings_.folder, failed};
+       !failed && file != fs::end(file); file.increment(failed)) {
+    auto path = file->path().string();
+    auto name = file->path().filename().string();
+    std::string_view rest = name;
+    auto number
+      = [&] { return parse_number(take_word(rest, '-')).value_or(0); };
+    channel_id channel{number()};
+    offset_range range{log_offset{number()}, log_offset{number()}};
+    auto end = settings_.ends.find(channel);
+    std::error_code unreadable;
+    auto bytes = file->file_size(unreadable);
+    auto is_run = !unreadable && path == path_of(channel, range)
+                  && range.first < range.end && end != settings_.ends.end()
+                  && range.end <= end->second;
+    // A crash may have left both a merged run and its parts.
+    auto other = is_run ? run_from(channel, range.first) : std::nullopt;
+    if (!is_run
+        || (other && other->first < range.end
+            && other->size() > range.size())) {
+      if (name != index_secret_name && !unreadable)
+        dropped_paths_.push_back(path);
+      continue;
+    }
+    drop(channel, range);
+    runs_[channel][range.end] = {range, bytes};
+    bytes_ += bytes;
+  }
+}
+
+std::vector<channel_id> index_files::channels() const {
+  const std::lock_guard guard{mutex_};
+  std::vector<channel_id> all;
+  all.reserve(runs_.size());
+  for (const auto& [channel, runs] : runs_)
+    all.push_back(channel);
+  return all;
+}
+
+std::vector<offset_range> index_files::runs(channel_id channel) const {
+  const std::lock_guard guard{mutex_};
+  std::vector<offset_range> all;
+  if (auto found = runs_.find(channel); found != runs_.end())
+    for (const auto& [end, run] : found->second)
+      all.push_back(run.range);
+  return all;
+}
+
+std::optional<offset_range> index_files::run_from(channel_id channel,
+                                                  log_offset at) const {
+  const std::lock_guard guard{mutex_};
+  auto found = runs_.find(channel);
+  if (found == runs_.end())
+    return {};
+  auto run = found->second.upper_bound(at);
+  if (run == found->second.end())
+    return {};
+  return run->second.range;
+}
+
+bool index_files::read(
+  channel_id channel, log_offset at,
+  const std::function<result<void>(const run_file&)>& use) {
+  for (auto range = run_from(channel, at); range && range->first <= at;) {
+    auto path = path_of(channel, *range);
+    auto file = run_file::open(path, *range, seed_of(channel, *range));
+    auto done = file ? use(*file) : file.error();
+    if (done || done.error() != ec::corrupt_record)
+      return done.has_value();
+    // A merge may have replaced the file meanwhile.
+    if (auto tried = std::exchange(range, run_from(channel, at));
+        tried != range)
+      continue;
+    ++damaged_files_;
+    settings_.warn("the index file " + path
+                   + " is damaged, and is rebuilt: " + done.error().detail);
+    const std::lock_guard guard{mutex_};
+    if (drop(channel, *range) > 0)
+      damaged_channels_.push_back(channel);
+    break;
+  }
+  return false;
+}
+
+std::optional<index_run> index_files::read_run(channel_id channel,
+                                               log_offset at) {
+  std::optional<index_run> run;
+  read(channel, at, [&run](const run_file& file) -> result<void> {
+    auto all = file.read(columns_through(), file.range());
+    if (!all)
+      return all.error();
+    run = std::move(*all);
+    return {};
+  });
+  return run;
+}
+
+size_t index_files::drop(channel_id channel, offset_range range) {
+  auto found = runs_.find(channel);
+  if (found == runs_.end())
+    return 0;
+  auto& runs = found->second;
+  size_t count = 0;
+  for (auto run = runs.upper_bound(range.first);
+       run != runs.end() && run->second.range.first < range.end; ++count) {
+    dropped_paths_.push_back(path_of(channel, run->second.range));
+    bytes_ -= run->second.bytes;
+    run = runs.erase(run);
+  }
+  if (runs.empty())
+    runs_.erase(found);
+  return count;
+}
+
+void index_files::remove(channel_id channel, offset_range range) {
+  const std::lock_guard guard{mutex_};
+  drop(channel, range);
+}
+
+result<void> index_files::store(const std::string& path, std::string_view bytes,
+                                bool is_synced) const {
+  auto partial = settings_.folder + "/partial";
+  auto file
+    = ::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+  auto code = file < 0 ? errno : 0;
+  while (code == 0 && !bytes.empty()) {
+    auto written = ::write(file, bytes.data(), bytes.size());
+    if (written >= 0)
+      bytes.remove_prefix(static_cast<size_t>(written));
+    else if (errno != EINTR)
+      code = errno;
+  }
+  if (code == 0 && is_synced && ::fdatasync(file) != 0)
+    code = errno;
+  if (file >= 0 && ::close(file) != 0 && code == 0)
+    code = errno;
+  if (code == 0 && ::rename(partial.c_str(), path.c_str()) != 0)
+    code = errno;
+  if (code == 0)
+    return {};
+  ::unlink(partial.c_str());
+  return index_failure(path, code);
+}
+
+result<void> index_files::write(channel_id channel, const index_run& run,
+                                bool is_synced) {
+  // Somebody may have deleted the folder to free space.
+  if (::mkdir(settings_.folder.c_str(), 0700) == 0 || !is_secret_stored_) {
+    auto done = store(settings_.folder + '/' + std::string{index_secret_name},
+                      secret_file(), true);
+    is_secret_stored_ = done.has_value();
+    if (!done)
+      return done;
+  }
+  offset_range range{run.first, run.end()};
+  auto path = path_of(channel, range);
+  auto bytes = encode_run(run, seed_of(channel, range));
+  if (auto done = store(path, bytes, is_synced); !done)
+    return done;
+  const std::lock_guard guard{mutex_};
+  drop(channel, range);
+  std::erase(dropped_paths_, path);
+  runs_[channel][range.end] = {range, bytes.size()};
+  bytes_ += bytes.size();
+  return {};
+}
+
+result<std::vector<channel_id>> index_files::sweep(bool is_final) {
+  std::unique_lock lock{mutex_};
+  auto paths = std::exchange(dropped_paths_, {});
+  lock.unlock();
+  std::optional<failure> problem;
+  std::erase_if(paths, [&problem](const std::string& path) {
+    if (::unlink(path.c_str()) == 0 || errno == ENOENT)
+      return true;
+    problem = index_failure(path, errno);
+    return false;
+  });
+  if (auto folder
+      = is_final ? ::open(settings_.folder.c_str(), O_RDONLY | O_CLOEXEC) : -1;
+      folder >= 0) {
+    if (::fsync(folder) != 0)
+      problem = index_failure(settings_.folder, errno);
+    ::close(folder);
+  }
+  lock.lock();
+  dropped_paths_.insert(dropped_paths_.end(), paths.begin(), paths.end());
+  if (problem)
+    return *problem;
+  return std::exchange(damaged_channels_, {});
+}
+
+} // namespace eventd::storage

@@ -1,0 +1,109 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "storage/index/run_file.hpp"
+
+namespace eventd::storage {
+
+/// The key of all hashes in one index. It never leaves the node.
+using index_secret = std::array<uint64_t, 2>;
+
+index_secret draw_index_secret();
+
+/// The folder of the index, with one file for each run. Runs of a channel never
+/// overlap, but there may be gaps between them. Few files are synced: one that
+/// fails its checksum is dropped, and leaves a gap.
+/// Threads: any may read, and one may write.
+class index_files {
+public:
+  struct options {
+    std::string folder;
+    std::string owner; ///< Names the database. Files of another are removed.
+    /// Where each channel ends. Runs beyond that are removed.
+    std::unordered_map<channel_id, log_offset> ends = {};
+    std::function<void(const std::string&)> warn = [](const std::string&) {};
+    index_secret new_secret = draw_index_secret(); ///< Unless it has one.
+  };
+
+  /// Lists the folder, if there is one. Blocks.
+  explicit index_files(options settings);
+
+  // -- these take only a short lock -------------------------------------------
+
+  const index_secret& secret() const { return secret_; }
+  uint64_t bytes() const { return bytes_; }
+  uint64_t damaged_files() const { return damaged_files_; }
+  std::vector<channel_id> channels() const;
+  std::vector<offset_range> runs(channel_id channel) const;
+
+  /// Returns the run that has this offset, or else the next one.
+  std::optional<offset_range> run_from(channel_id channel, log_offset at) const;
+
+  // -- reading blocks ---------------------------------------------------------
+
+  /// Calls `use` with the file of the run that has this offset. If it fails
+  /// because the file is damaged, the run is dropped.
+  /// @returns false if there is no such run, or it cannot be read
+  bool read(channel_id channel, log_offset at,
+            const std::function<result<void>(const run_file&)>& use);
+
+  /// Returns all rows of the run that has this offset.
+  std::optional<index_run> read_run(channel_id channel, log_offset at);
+
+  // -- writing blocks ---------------------------------------------------------
+
+  /// Stores a run in place of all that it overlaps.
+  /// @errors `ec::io_error`
+  result<void> write(channel_id channel, const index_run& run,
+                     bool is_synced = false);
+
+  /// Removes all runs that overlap the range.
+  void remove(channel_id channel, offset_range range);
+
+  /// Deletes the files of dropped runs, and returns the channels that have lost
+  /// a run to damage since the last call.
+  /// @param is_final also makes the deletions durable
+  /// @errors `ec::io_error`
+  result<std::vector<channel_id>> sweep(bool is_final = false);
+
+private:
+  struct stored_run {
+    offset_range range;
+    uint64_t bytes = 0;
+  };
+
+  std::string path_of(channel_id channel, offset_range range) const;
+  uint32_t seed_of(channel_id channel, offset_range range) const;
+  std::string secret_file() const;
+  bool load_secret();
+  void load_runs();
+  result<void> store(const std::string& path, std::string_view bytes,
+                     bool is_synced) const;
+  /// @pre `mutex_` is held
+  size_t drop(channel_id channel, offset_range range);
+
+  options settings_;
+  index_secret secret_{};
+  bool is_secret_stored_ = false;
+  std::atomic<uint64_t> bytes_{0};
+  std::atomic<uint64_t> damaged_files_{0};
+  mutable std::mutex mutex_;
+  /// The runs of each channel that has any, by their ends.
+  std::unordered_map<channel_id, std::map<log_offset, stored_run>> runs_;
+  std::vector<std::string> dropped_paths_;
+  std::vector<channel_id> damaged_channels_;
+};
+
+} // namespace eventd::storage

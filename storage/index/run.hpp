@@ -1,0 +1,92 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <vector>
+
+#include "storage/model/units.hpp"
+
+/// The lookup index has one row of numbers for each event. Each node derives it
+/// from its log, so any part of it may be missing (decision 32).
+namespace eventd::storage {
+
+/// The numbers in a row. Their order is part of the file format.
+enum class column : uint8_t {
+  // The fingerprint of the dedup key.
+  key_low,
+  key_middle,
+  key_high,
+  // The second fingerprint that a timer has. Otherwise 0.
+  alias_low,
+  alias_middle,
+  alias_high,
+  // The log time in ms, and how many seconds the wall clock was ahead of it.
+  time_low,
+  time_high,
+  lag,
+  // Short hashes for lookups.
+  id,
+  subject,
+  type,
+  cause,
+};
+
+inline constexpr size_t column_count = static_cast<size_t>(column::cause) + 1;
+
+inline constexpr std::array time_columns{column::time_low, column::time_high,
+                                         column::lag};
+
+/// Returns the columns up to and including `last`.
+template <column last = column::cause>
+constexpr auto columns_through() {
+  std::array<column, static_cast<size_t>(last) + 1> all{};
+  for (size_t i = 0; i < all.size(); ++i)
+    all[i] = static_cast<column>(i);
+  return all;
+}
+
+struct index_row {
+  std::array<uint32_t, column_count> values{};
+
+  uint32_t& operator[](column x) { return values[static_cast<size_t>(x)]; }
+  uint32_t operator[](column x) const { return values[static_cast<size_t>(x)]; }
+  bool operator==(const index_row&) const = default;
+
+  void set_times(log_time logged_at, log_time stored_at);
+  log_time logged_at() const;
+  /// Returns the wall time. If it differs from the log time, it is rounded up
+  /// by less than a second.
+  log_time stored_at() const;
+};
+
+/// The offsets from `first` up to, but not including, `end`.
+struct offset_range {
+  log_offset first;
+  log_offset end;
+
+  uint64_t size() const { return end - first; }
+  bool operator==(const offset_range&) const = default;
+};
+
+/// The rows of consecutive events of one channel.
+struct index_run {
+  log_offset first;
+  std::vector<index_row> rows = {};
+  uint64_t event_bytes = 0; ///< The size of these events, roughly.
+
+  log_offset end() const { return first + rows.size(); }
+
+  /// @pre `next.first == end()`
+  void append(const index_run& next);
+
+  /// Clears the hashes of the events below `start`, which retention has
+  /// removed. Those stored after `since` keep their fingerprints. Of the others
+  /// one row stays, with only its time, to show that they have all expired.
+  /// @returns whether anything has changed
+  bool forget(log_offset start, log_time since);
+};
+
+} // namespace eventd::storage
