@@ -3,7 +3,7 @@ eventd_module(NAME actors
   PRIVATE Boost::json Boost::url date::date-tz OpenSSL::Crypto
     PkgConfig::cjose PkgConfig::pcre2 simdjson::simdjson
   PRECOMPILED
-  HOT "(channel|log_writer|reader|text)/" "replica/"
+  HOT "(channel|index|log_writer|reader|text)/" "replica/"
     "link/(link|link_bytes|short_forms)\\.cpp|cluster/(forwarder|local_actors)"
   JOIN "(object|filter|kind|registry|store|source/.*)/"
     "(protocol|host|cluster|link|directory|mender|scrubber|reclaimer)/"

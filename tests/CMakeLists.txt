@@ -50,7 +50,7 @@ eventd_test(NAME test_storage QUICK SOAK
   FOLDERS storage
   SOURCES faulty/wal_kinds.cpp faulty/wal_kinds.hpp faulty/wal_kinds_test.cpp
   LINK eventd_fixtures eventd_simulation eventd::storage eventd::rocksdb
-  JOIN "storage/(codec|model|state)/" "storage/rocks/|faulty/")
+  JOIN "storage/(codec|index|model|state)/" "storage/rocks/|faulty/")
 
 eventd_test(NAME test_simulation QUICK SOAK
   SOURCES
@@ -78,6 +78,7 @@ eventd_test(NAME test_simulation QUICK SOAK
     simulation/workload_filter.cpp
     simulation/workload_group.cpp
     simulation/workload_later.cpp
+    simulation/workload_lookup.cpp
     simulation/workload_queue.cpp
     simulation/workload_read.cpp
     simulation/workload_replay.cpp
@@ -96,7 +97,7 @@ target_compile_definitions(test_scenario PRIVATE
 eventd_test(NAME test_actors QUICK
   FOLDERS actors
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
-  JOIN "actors/(channel|cluster|directory|link|protocol)/"
+  JOIN "actors/(channel|cluster|directory|index|link|protocol)/"
     "actors/(controller|delivery|group|rollout|runner|source)/[^/]*$"
     "actors/(log_writer|mender|reader|reclaimer|replica|later|scrubber|subscription|supervisor)/"
     "actors/(engine|queue|source|workload)/" "actors/(kind/messaging|object)/" .)

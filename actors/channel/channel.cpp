@@ -186,16 +186,19 @@ private:
   }
 
   /// The claim of a source has no events, and so needs no dedup window.
-  bool can_place(const pending_append& x) const {
-    return is_ready_ && (dedup_.is_loaded() || x.batch.empty())
-           && !later_.needs_check(x);
+  bool can_place(pending_append& x) {
+    return is_ready_ && !later_.needs_check(x)
+           && (x.batch.empty() || dedup_.can_place(x));
   }
 
   void place_parked() {
     while (is_ready_ && !parked_.empty()) {
-      if (!can_place(parked_.front()))
-        return dedup_.is_loaded() ? later_.check_parked() : dedup_.load();
-      parked_.pop_front([this](pending_append& x) { place(x); });
+      if (later_.needs_check(parked_.front()) && dedup_.is_loaded())
+        return later_.check_parked();
+      if (can_place(parked_.front()))
+        parked_.pop_front([this](pending_append& x) { place(x); });
+      else if (!dedup_.prepare(appends_.next_offset()))
+        return;
     }
   }
 
@@ -248,6 +251,8 @@ private:
     answer_durable();
     followers_.wake_for_events();
     propose();
+    if (!parked_.empty() && !dedup_.is_loaded())
+      place_parked();
   }
 
   void answer_durable() {
@@ -422,7 +427,7 @@ private:
       host_.start_clock(place.logged_at);
       log_.start_stamps(place);
       later_.start(place);
-      dedup_.reset(place.start);
+      dedup_.start();
       reads_.open(place.term);
     }
     is_ready_ = true;
@@ -458,6 +463,7 @@ private:
     trimmer_.configure();
     later_.configure();
     host_.tick_in();
+    place_parked();
   }
 
   void note_consumed(log_offset end) {
@@ -467,7 +473,6 @@ private:
   }
 
   void tick() {
-    dedup_.read_if_permitted();
     auto now_ms = host_.now_ms();
     if (!host_.take_due_ticks(now_ms))
       return;
@@ -489,6 +494,7 @@ private:
       trimmer_.trim_memory();
       followers_.wake_for_retention();
     } else if (is_ready_) {
+      trimmer_.resume();
       trimmer_.trim_disk_if_due(now_ms);
     }
     if (!log_.is_reported())
@@ -515,7 +521,8 @@ private:
   }
 
   void after_load() {
-    trimmer_.resume();
+    if (!trimmer_.awaits_index())
+      trimmer_.resume();
     place_parked();
   }
 

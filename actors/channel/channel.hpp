@@ -15,6 +15,7 @@
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "storage/index/node_index.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 
@@ -58,6 +59,7 @@ struct channel_wiring {
     = nullptr;
   /// Returns the first offset that the owner of a stored cursor still needs.
   log_offset (*first_needed)(std::string_view cursor, incarnation) = nullptr;
+  storage::index_ptr index = nullptr; ///< That of the READER; may be null.
 };
 
 /// CAF makes an actor's state without arguments, and the parts need theirs.

@@ -133,6 +133,12 @@ public:
     report_soon();
   }
 
+  /// The wall time of the newest entry.
+  log_time last_stored_at() const { return stamps_.last(); }
+
+  /// Reports include the dedup window, which this does not know.
+  std::function<dedup_report()> dedup_state = [] { return dedup_report{}; };
+
   bool knows_start_time() const { return start_time_.value != 0; }
   void note_time(log_offset at, log_time stored_at) {
     if (at != start_ || knows_start_time())
@@ -144,6 +150,7 @@ public:
   channel_status status() const {
     channel_status status{host_.info(), start_,      end_,           bytes(),
                           published_,   duplicates_, corrupt_offset_};
+    status.dedup = dedup_state();
     if (!empty())
       status.earliest_ms
         = (memory_ ? memory_->start_time() : start_time_).value;
@@ -245,9 +252,12 @@ private:
         [this, promise](read_result& found) mutable {
           found.earliest = start_;
           found.end = end_;
-          if (corrupt_offset_ && !found.batches.empty()
-              && *corrupt_offset_ >= found.batches.front().first_offset.value
-              && *corrupt_offset_ < found.next.value) {
+          if (corrupt_offset_
+              && std::ranges::any_of(
+                found.batches, [this](const event_batch& batch) {
+                  return *corrupt_offset_ - batch.first_offset.value
+                         < batch.size();
+                })) {
             // The event was repaired from another node.
             corrupt_offset_.reset();
             report();

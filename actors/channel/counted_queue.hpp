@@ -21,6 +21,7 @@ public:
   size_t requests() const { return requests_; }
   size_t bytes() const { return bytes_; }
   const T& front() const { return items_.front(); }
+  T& front() { return items_.front(); }
   auto begin() { return items_.begin(); }
   auto end() { return items_.end(); }
 

@@ -3,211 +3,119 @@
 
 #pragma once
 
-#include <caf/send.hpp>
+#include <deque>
+#include <unordered_map>
 
 #include "actors/channel/committed_log.hpp"
 #include "actors/channel/counted_queue.hpp"
+#include "actors/channel/dedup_memory.hpp"
 #include "actors/channel/pending_append.hpp"
 
 namespace eventd::actors {
 
-/// Keeps the dedup window as a cache of the end of the log. Loads it when it is
-/// needed, and unloads it when the memory is worth more (decision 32).
+/// Keeps the dedup window as a cache of the lookup index and the log. It loads
+/// the window when it is needed, checks the hits of its older part on disk, and
+/// unloads it when the memory is worth more (decision 32).
 class dedup_cache {
 public:
+  /// @param resume is called when a load or a check that had to wait has ended
   dedup_cache(const channel_host& host, committed_log& log,
               const counted_queue<pending_append>& parked,
-              std::function<void()> after_load)
-    : host_(host), log_(log), parked_(parked),
-      after_load_(std::move(after_load)) {}
+              std::function<void()> resume);
   dedup_cache(const dedup_cache&) = delete;
 
-  bool enabled() const { return window_.enabled(); }
-  bool is_loaded() const { return !unloaded_; }
+  bool enabled() const { return memory_.recent().enabled(); }
+  bool is_loaded() const { return !unloaded_ && !is_outdated_; }
   bool lacks_below(log_offset end) const {
     return unloaded_ && *unloaded_ < end;
   }
-  bool is_large() const {
-    return window_.bytes() > small_window_bytes && window_.size() > 0;
-  }
+  bool is_large() const;
   int64_t used_ms() const { return used_ms_; }
 
+  /// Call it when the channel knows its offsets and its log time.
+  void start();
+  void configure();
+
+  /// Whether all duplicates among these events are known. If not, `prepare`.
+  bool can_place(pending_append& x) {
+    return !is_reading_ && is_loaded() && (!memory_.older() || screen(x));
+  }
+
+  /// Starts the load or the check that `can_place` waits for.
+  /// @param next the offset that the next event will get
+  /// @returns true if it is done already, so that `resume` will not be called
+  bool prepare(log_offset next);
+
   /// Gives the new events of an append the offsets from `first` on.
-  void place(pending_append& x, log_offset first) {
-    EVENTD_ASSERT(is_loaded() || x.batch.empty());
-    used_ms_ = host_.now_ms();
-    x.place(first, window_, host_.log_time_at(used_ms_));
-    if (x.command)
-      add_due_timers(x.batch, first);
-    charge_.set(window_.bytes());
-  }
+  /// @pre `can_place` has just returned true, or the append is empty
+  void place(pending_append& x, log_offset first);
 
-  void forget_from(log_offset first) { window_.forget_from(first); }
+  void forget_from(log_offset first) { memory_.recent().forget_from(first); }
+  void expire();
 
-  void expire() {
-    window_.expire(host_.log_now());
-    charge_.set(window_.bytes());
-  }
+  /// Asks where the window begins. Then loads it if a publish waits, or if it
+  /// has events below `needed_below`.
+  void load(log_offset needed_below = {});
 
-  void configure() {
-    if (auto ms = host_.settings().dedup_window_ms; enabled() == (ms > 0))
-      window_.set_window(ms);
-    else
-      reset({});
-  }
-
-  /// Empties the window. It then lacks the events from `unloaded` on.
-  void reset(std::optional<log_offset> unloaded) {
-    window_ = dedup_window{host_.settings().dedup_window_ms,
-                           limits::dedup_events_max};
-    unloaded_ = enabled() && unloaded != log_.end() ? unloaded : std::nullopt;
-    charge_.set(window_.bytes());
-  }
-
-  /// Asks where the window begins, as if it were a retention. Then loads it if
-  /// a publish waits, or if it has events below `needed_below`.
-  void load(log_offset needed_below = {}) {
-    if (!unloaded_ || std::exchange(is_loading_, true))
-      return;
-    auto begin = [this, needed_below](log_offset first) {
-      if (!unloaded_)
-        return end_loading();
-      auto most = std::min<uint64_t>(log_.end() - log_.start(),
-                                     limits::dedup_events_max);
-      unloaded_ = std::clamp(std::max(first, *unloaded_),
-                             log_offset{log_.end().value - most}, log_.end());
-      if (parked_.empty() && *unloaded_ >= needed_below)
-        return end_loading();
-      ++host_.stats().dedup_loads;
-      load_more(*unloaded_, {});
-    };
-    channel_settings window;
-    window.retention_age_ms = host_.settings().dedup_window_ms;
-    host_
-      .ask(host_.reader(), atom::plan_trim_v, host_.info(), window,
-           host_.log_now())
-      .then([begin](const trim_plan& plan) { begin(plan.start); },
-            [begin](const caf::error&) { begin({}); });
-  }
-
-  /// Continues a load that has waited for memory. Call it at each tick.
-  void read_if_permitted() {
-    if (!permit_ || !permit_->is_granted())
-      return;
-    auto from = next_read_;
-    stored_read_request what{
-      host_.info(),
-      {from, limits::dedup_events_max, window_piece_bytes},
-      log_.end()};
-    host_.ask(host_.reader(), atom::read_v, what)
-      .then([this, from, held = std::exchange(permit_, nullptr)](
-              read_result& x) { load_more(from, std::move(x.batches)); },
-            [this, from](const caf::error& why) { load_past(from, why); });
-  }
+  /// Whether a trim up to `end` would remove events of the window that the
+  /// index does not have yet. If so, it asks the INDEXER for them.
+  bool awaits_index(log_offset end);
 
   /// Unloads the window if it is idle, or if memory is short.
   /// @pre no append or trim is in flight
-  void unload_if_due(int64_t idle_ms) {
-    auto all = charge_.budget().used();
-    auto most = charge_.budget().bytes_max();
-    auto is_short
-      = all > (idle_ms >= crowded_window_idle_ms ? most / 4 * 3 : most);
-    if (!is_short && idle_ms < window_idle_ms)
-      return;
-    if (!is_large() || log_.in_memory() || is_loading_
-        || window_.oldest() < log_.start())
-      return;
-    auto event_bytes = log_.bytes() / (log_.end() - log_.start());
-    if ((is_short && idle_ms >= crowded_window_idle_ms)
-        || event_bytes * window_.size() <= idle_window_read_bytes_max)
-      reset(window_.oldest());
-  }
+  void unload_if_due(int64_t idle_ms);
 
 private:
-  /// A window is loaded in pieces of this size, so other users of the READER
-  /// wait only briefly. A piece ends with an entry, so none is read twice.
-  static constexpr uint64_t window_piece_bytes = uint64_t{256} << 10;
+  struct fingerprint_hash {
+    size_t operator()(const fingerprint& print) const { return print.low; }
+  };
 
-  /// A window with less memory is never unloaded.
-  static constexpr size_t small_window_bytes = size_t{16} << 10;
-
-  /// After so long without a publish, a window is unloaded if loading it again
-  /// reads little.
-  static constexpr int64_t window_idle_ms = 120'000;
-  static constexpr uint64_t idle_window_read_bytes_max = uint64_t{32} << 20;
-
-  /// Near the limit, windows that are idle this long make room for others.
-  static constexpr int64_t crowded_window_idle_ms = 5'000;
-
-  void add_due_timers(const event_batch& events, log_offset first) {
-    auto now = host_.log_time_at(used_ms_);
-    for (size_t i = 0; i < events.size(); ++i)
-      if (auto at = window_.find(events[i], now); at && *at >= first)
-        window_.add_unmarked(events[i], *at, now);
+  /// The window's clock begins at the wall time, and never jumps.
+  log_time time_at(int64_t steady_ms) const {
+    return log_time{static_cast<uint64_t>(clock_base_ms_ + steady_ms)};
   }
+  log_time from_wall(log_time wall) const;
+  channel_time channel_now() const;
+  log_time seen_at(const storage::index_row& row, channel_time now) const;
 
-  /// @param batches what was read at `from`, if anything
-  void load_more(log_offset from, std::vector<event_batch> batches) {
-    if (!unloaded_) // The window was switched off meanwhile.
-      return end_loading();
-    // The newest may not have their rows on the disk yet, but are in the tail.
-    auto next = batches.empty() ? from : batches.back().end_offset();
-    host_.wiring().tail->read(host_.info().id, next,
-                              static_cast<uint32_t>(log_.end() - next),
-                              UINT64_MAX, batches);
-    for (const auto& batch : batches) {
-      for (size_t i = 0; i < batch.size(); ++i) {
-        auto event = batch[i];
-        window_.add(event, batch.first_offset + i, batch.logged_at);
-        window_.add_unmarked(event, batch.first_offset + i, batch.logged_at);
-      }
-      from = batch.end_offset();
-    }
-    charge_.set(window_.bytes());
-    if (from >= log_.end()) {
-      unloaded_.reset();
-      return end_loading();
-    }
-    next_read_ = from;
-    permit_ = host_.stats().dedup_reads.acquire(
-      {limits::entry_bytes_max},
-      [self = caf::actor_cast<caf::actor>(host_.self())] {
-        caf::anon_send(self, atom::tick_v);
-      });
-    read_if_permitted();
-  }
-
-  /// Skips events that are damaged or gone. Readers report the damage.
-  void load_past(log_offset from, const caf::error& why) {
-    auto x = from_caf(why);
-    if (x == ec::corrupt_record && x.offset) {
-      log_.note_damage(*x.offset);
-      load_more(std::max(from, log_offset{*x.offset}) + 1, {});
-    } else if (x == ec::offset_trimmed && x.offset > from.value) {
-      load_more(log_offset{*x.offset}, {});
-    } else {
-      // Without its window the channel would store repeats.
-      host_.stop(why);
-    }
-  }
-
-  void end_loading() {
-    EVENTD_ASSERT(is_loading_);
-    is_loading_ = false;
-    after_load_();
-  }
+  /// Empties the window. It then lacks the events from `unloaded` on.
+  void reset(std::optional<log_offset> unloaded);
+  void reload();
+  void plan_for_status();
+  bool screen(pending_append& x);
+  void begin_load(const window_plan& plan, log_offset needed_below);
+  /// @returns false if it has to wait for the READER
+  bool read_on();
+  void ask_for_rows(storage::offset_range range);
+  void read_on_and_resume();
+  void take(const storage::index_run& run);
+  void take_loaded(const storage::index_run& run);
+  void take_checked(const storage::index_run& run);
+  void skip_damage(const caf::error& why);
+  void end_reading();
+  void note_skipped(log_time until);
+  dedup_report report() const;
 
   const channel_host& host_;
   committed_log& log_;
   const counted_queue<pending_append>& parked_;
-  std::function<void()> after_load_;
-  dedup_window window_;
+  std::function<void()> resume_;
+  dedup_memory memory_{host_, log_};
+  bool is_started_ = false;
+  int64_t clock_base_ms_ = 0;
+  int64_t used_ms_ = 0;                ///< When it last placed an append.
   std::optional<log_offset> unloaded_; ///< The window lacks all from here on.
-  bool is_loading_ = false;
-  log_offset next_read_;
-  permit_ptr permit_; ///< Set while the next read waits for it.
-  byte_budget::charge charge_{host_.stats().pool(memory_pool::dedup_windows)};
-  int64_t used_ms_ = 0; ///< When it last placed an append.
+  /// The window has become longer. It is loaded again before the next append.
+  bool is_outdated_ = false;
+  bool is_reading_ = false;
+  uint64_t resets_ = 0; ///< An answer from before a reset is not taken.
+  /// The offsets that the load or check has yet to read, the next ones last.
+  std::vector<storage::offset_range> unread_;
+  log_offset recent_from_; ///< A load puts what is below into the older part.
+  std::optional<dedup_loss> skipped_; ///< Why a load lacks the rows before.
+  /// The hits of the next append, and the copies that were found for them.
+  std::unordered_map<fingerprint, std::optional<log_offset>, fingerprint_hash>
+    checked_;
 };
 
 } // namespace eventd::actors

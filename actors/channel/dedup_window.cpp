@@ -13,9 +13,10 @@
 
 namespace eventd::actors {
 
-dedup_window::dedup_window(int64_t window_ms, size_t events_max)
-  : window_ms_(window_ms), events_max_(events_max) {
-  EVENTD_ASSERT(events_max <= size_t{UINT16_MAX} + 1);
+dedup_window::dedup_window(int64_t window_ms, size_t events_max,
+                           const sip_words& secret)
+  : window_ms_(window_ms), events_max_(events_max), secret_(secret) {
+  EVENTD_ASSERT(events_max <= events_limit);
 }
 
 // -- the queue ----------------------------------------------------------------
@@ -42,12 +43,14 @@ void dedup_window::set_exact(uint32_t number, stamp x) {
 inline void dedup_window::link(uint32_t number) {
   auto& x = entry_of(number);
   auto next = std::exchange(heads_[bucket_of(x.print)], number);
-  x.back = static_cast<uint16_t>(has(next) ? number - next : 0);
+  x.back = has(next) ? number - next : 0;
 }
 
-void dedup_window::push(const fingerprint& print, stamp x) {
-  if (size_ == events_max_)
+void dedup_window::add(const fingerprint& print, stamp x) {
+  if (size_ == events_max_) {
+    evicted_until_ = std::max(evicted_until_, oldest().seen);
     drop_oldest();
+  }
   if (size_ == heads_.size())
     resize(std::max(block_entries, 2 * size_));
   auto number = next_number();
@@ -59,8 +62,8 @@ void dedup_window::push(const fingerprint& print, stamp x) {
     bytes_ += sizeof(entry_array);
   }
   auto later_ms = x.seen.value - last.base.seen.value;
-  (*last.entries)[i] = {print, 0, static_cast<uint16_t>(later_ms)};
-  if (last.exact || later_ms > UINT16_MAX || x.at != last.base.at + i)
+  (*last.entries)[i] = {print, 0, static_cast<uint32_t>(later_ms)};
+  if (last.exact || later_ms > UINT32_MAX || x.at != last.base.at + i)
     set_exact(number, x);
   link(number);
   ++size_;
@@ -91,10 +94,16 @@ void dedup_window::drop_oldest() {
   ++first_;
 }
 
+fingerprint dedup_window::take_oldest() {
+  auto print = entry_of(first_).print;
+  drop_oldest();
+  return print;
+}
+
 /// After 2^32 events, an old head may point into another chain. That only costs
 /// some comparisons.
-std::optional<log_offset> dedup_window::search(const fingerprint& print,
-                                               log_time now) const {
+std::optional<log_offset> dedup_window::find(const fingerprint& print,
+                                             log_time now) const {
   if (size_ == 0)
     return {};
   for (auto number = heads_[bucket_of(print)]; has(number);) {
@@ -119,7 +128,7 @@ void dedup_window::prepare(const event_batch& events,
   if (!enabled())
     return;
   for (size_t i = 0; i < prints.size(); ++i)
-    prints[i] = fingerprint_of(events[i]);
+    prints[i] = fingerprint_of(events[i], secret_);
   if (size_ == 0 || prints.size() < 2)
     return;
   for (const auto& print : prints)
@@ -129,24 +138,25 @@ void dedup_window::prepare(const event_batch& events,
 
 std::optional<log_offset> dedup_window::find(const event_view& event,
                                              log_time now) const {
-  return enabled() ? search(fingerprint_of(event), now) : std::nullopt;
+  return enabled() ? find(fingerprint_of(event, secret_), now) : std::nullopt;
 }
 
 void dedup_window::add(const event_view& event, log_offset at, log_time now) {
   if (enabled())
-    push(fingerprint_of(event), {at, now});
+    add(fingerprint_of(event, secret_), {at, now});
 }
 
 void dedup_window::add_unmarked(const event_view& event, log_offset at,
                                 log_time now) {
   if (enabled() && has_timer_mark(event))
-    push(plain_fingerprint_of(event), {at, now});
+    add(plain_fingerprint_of(event, secret_), {at, now});
 }
 
 std::optional<log_offset> dedup_window::find_or_add(const event_view& event,
                                                     log_offset at,
                                                     log_time now) {
-  return enabled() ? find_or_add(fingerprint_of(event), at, now) : std::nullopt;
+  return enabled() ? find_or_add(fingerprint_of(event, secret_), at, now)
+                   : std::nullopt;
 }
 
 std::optional<log_offset> dedup_window::find_or_add(const fingerprint& print,
@@ -154,9 +164,9 @@ std::optional<log_offset> dedup_window::find_or_add(const fingerprint& print,
                                                     log_time now) {
   if (!enabled())
     return {};
-  auto found = search(print, now);
+  auto found = find(print, now);
   if (!found)
-    push(print, {at, now});
+    add(print, {at, now});
   return found;
 }
 
@@ -169,8 +179,8 @@ void dedup_window::correct(uint32_t number, log_offset was,
 }
 
 void dedup_window::expire(log_time now) {
-  while (size_ > 0 && is_over(stamp_of(first_).seen, now))
-    drop_oldest();
+  for (; size_ > 0 && is_over(oldest().seen, now); drop_oldest())
+    expired_until_ = std::max(expired_until_, oldest().seen);
   auto enough
     = size_ == 0 ? 0 : std::max(block_entries, std::bit_ceil(2 * size_));
   if (enough < heads_.size())

@@ -22,21 +22,32 @@ namespace eventd::actors {
 /// again from the channel's last events. CloudEvents 1.0, "id": source + id
 /// identify an event.
 ///
-/// It is a queue of numbered entries, 16 bytes each. Those of one hash bucket
+/// It is a queue of numbered entries, 20 bytes each. Those of one hash bucket
 /// form a chain from the newest to the oldest. A chain ends at the first number
 /// that has left the queue, so the oldest entries leave without any work.
 class dedup_window {
 public:
   /// `window_ms` 0 turns it off: nothing is ever a duplicate.
-  /// @pre `events_max <= 65'536`
-  explicit dedup_window(int64_t window_ms = 0, size_t events_max = 0);
+  /// @pre `events_max <= events_limit`
+  explicit dedup_window(int64_t window_ms = 0, size_t events_max = 0,
+                        const sip_words& secret = process_secret());
+
+  static constexpr size_t events_limit = size_t{1} << 30;
+
+  struct stamp {
+    log_offset at;
+    log_time seen;
+  };
 
   /// The offset at which the event stands already, if it came in the window
   /// before `now`.
   std::optional<log_offset> find(const event_view& event, log_time now) const;
+  std::optional<log_offset> find(const fingerprint& print, log_time now) const;
 
   /// Remembers an event. Where it is in the window, the new offset counts.
   void add(const event_view& event, log_offset at, log_time now);
+  /// @pre `enabled()`
+  void add(const fingerprint& print, stamp when);
 
   /// Remembers a timer also without its mark, because a publish for now with
   /// its id is a duplicate. Does nothing for other events.
@@ -72,7 +83,15 @@ public:
   size_t size() const { return size_; }
 
   /// @pre `size() > 0`
-  log_offset oldest() const { return stamp_of(first_).at; }
+  stamp oldest() const { return stamp_of(first_); }
+
+  /// Removes the oldest event, and returns its fingerprint. @pre `size() > 0`
+  fingerprint take_oldest();
+
+  /// The time of the newest event that has left because its time was over.
+  log_time expired_until() const { return expired_until_; }
+  /// The same for those that have left because the window was full.
+  log_time evicted_until() const { return evicted_until_; }
 
   /// The memory that it has allocated.
   size_t bytes() const { return bytes_; }
@@ -80,20 +99,16 @@ public:
 private:
   static constexpr uint32_t block_entries = 64;
 
-  struct stamp {
-    log_offset at;
-    log_time seen;
-  };
   using stamps = std::array<stamp, block_entries>;
 
   struct entry {
     fingerprint print;
-    uint16_t back = 0;     ///< Distance to the next in the chain; 0: none.
-    uint16_t later_ms = 0; ///< Than the `base` of its block.
+    uint32_t back = 0;     ///< Distance to the next in the chain; 0: none.
+    uint32_t later_ms = 0; ///< Than the `base` of its block.
   };
 
   using entry_array = std::array<entry, block_entries>;
-  static_assert(sizeof(entry_array) == 1'024, "tcmalloc would round it up");
+  static_assert(sizeof(entry_array) == 1'280, "tcmalloc would round it up");
 
   /// In a busy channel, offsets follow each other and times are close, so one
   /// stamp serves a block. Other blocks have an `exact` stamp for each entry.
@@ -118,9 +133,6 @@ private:
   }
   stamp stamp_of(uint32_t number) const;
   void set_exact(uint32_t number, stamp x);
-  std::optional<log_offset> search(const fingerprint& print,
-                                   log_time now) const;
-  void push(const fingerprint& print, stamp x);
   void link(uint32_t number);
   void resize(size_t buckets);
   void free_block(uint32_t number);
@@ -128,6 +140,9 @@ private:
 
   int64_t window_ms_;
   size_t events_max_;
+  sip_words secret_;
+  log_time expired_until_;
+  log_time evicted_until_;
   uint32_t first_ = 0; ///< Number of the oldest entry; wraps around.
   uint32_t size_ = 0;
   size_t bytes_ = 0;

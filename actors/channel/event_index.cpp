@@ -28,15 +28,13 @@ uint64_t with_attribute(uint64_t key, std::string_view name,
   return (key * prime + hash(name)) * prime + hash(value);
 }
 
-/// Whether the filter may fail on an event that lacks this attribute. The
-/// filter must then see such events, so that the error is counted.
+} // namespace
+
 bool may_fail_without(const event_filter& filter, const std::string& name) {
   return name != "id" && name != "source" && name != "type"
          && filter.text().find("EXISTS " + name + ' ')
               == std::string_view::npos;
 }
-
-} // namespace
 
 std::shared_ptr<const event_interest> interest_of(const event_filter& filter) {
   auto required = filter.required_attributes();

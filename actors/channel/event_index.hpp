@@ -32,6 +32,10 @@ struct event_interest {
   std::vector<uint64_t> keys;
 };
 
+/// Whether the filter may fail on an event that lacks this attribute. The
+/// filter must then see such events, so that the error is counted.
+bool may_fail_without(const event_filter& filter, const std::string& name);
+
 /// Returns null if the filter has to check every event.
 std::shared_ptr<const event_interest> interest_of(const event_filter& filter);
 

@@ -6,10 +6,8 @@
 #include <bit>
 #include <cstring>
 
-#include <sys/random.h>
-
 #include "actors/channel/lineage.hpp"
-#include "storage/model/assert.hpp"
+#include "storage/index/index_files.hpp"
 
 namespace eventd::actors {
 
@@ -44,13 +42,6 @@ struct sip_state {
   }
 };
 
-sip_words draw_sip_secret() {
-  sip_words x{};
-  auto failed = getentropy(x.data(), sizeof(x));
-  EVENTD_ASSERT(failed == 0);
-  return x;
-}
-
 /// Adds the path and the digest of an event that did not come from a publisher.
 /// A node of an older version writes only the round, and only in a Broker.
 void add_lineage(std::string& key, const event_view& event) {
@@ -74,8 +65,7 @@ void add_lineage(std::string& key, const event_view& event) {
 }
 
 [[gnu::always_inline]] inline fingerprint
-fingerprint_of_key(std::string_view key) {
-  static const auto secret = draw_sip_secret();
+fingerprint_of_key(std::string_view key, const sip_words& secret) {
   auto [first, second] = sip_hash(secret, key);
   return {static_cast<uint32_t>(second), static_cast<uint32_t>(first >> 32U),
           static_cast<uint32_t>(first)};
@@ -113,16 +103,22 @@ void write_dedup_key(std::string& key, const event_view& event) {
   return {first, x.finish()};
 }
 
-fingerprint fingerprint_of(const event_view& event) {
-  thread_local std::string key;
-  write_dedup_key(key, event);
-  return fingerprint_of_key(key);
+const sip_words& process_secret() {
+  static const auto secret = storage::draw_index_secret();
+  return secret;
 }
 
-fingerprint plain_fingerprint_of(const event_view& event) {
+fingerprint fingerprint_of(const event_view& event, const sip_words& secret) {
+  thread_local std::string key;
+  write_dedup_key(key, event);
+  return fingerprint_of_key(key, secret);
+}
+
+fingerprint plain_fingerprint_of(const event_view& event,
+                                 const sip_words& secret) {
   std::string key;
   write_plain_key(key, event);
-  return fingerprint_of_key(key);
+  return fingerprint_of_key(key, secret);
 }
 
 } // namespace eventd::actors

@@ -21,8 +21,8 @@ using sip_words = std::array<uint64_t, 2>;
 sip_words sip_hash(const sip_words& secret, std::string_view bytes);
 
 /// Stands for the dedup key of an event. It is hashed with a secret that never
-/// leaves the process, so nobody can choose two keys with one fingerprint. By
-/// chance, one in 2^80 events matches another in a full window (decision 32).
+/// leaves the node, so nobody can choose two keys with one fingerprint. By
+/// chance, one in 2^72 events matches another in a window of ten million.
 struct fingerprint {
   uint32_t high = 0;
   uint32_t middle = 0;
@@ -31,10 +31,14 @@ struct fingerprint {
   bool operator==(const fingerprint&) const = default;
 };
 
-/// Threads: any.
-fingerprint fingerprint_of(const event_view& event);
+/// Returns the secret for fingerprints that are never stored. Threads: any.
+const sip_words& process_secret();
+
+fingerprint fingerprint_of(const event_view& event,
+                           const sip_words& secret = process_secret());
 
 /// Returns the fingerprint that the event would have without its lineage.
-fingerprint plain_fingerprint_of(const event_view& event);
+fingerprint plain_fingerprint_of(const event_view& event,
+                                 const sip_words& secret = process_secret());
 
 } // namespace eventd::actors

@@ -27,7 +27,8 @@ public:
     auto from = skip(x.from);
     auto count
       = is_indexed ? index_.span(*x.wanted, from, x.events_max) : x.events_max;
-    log_.read({from, count, x.bytes_max}, promise, skip);
+    log_.read({from, count, x.bytes_max, nullptr, x.lookup, x.lookup_end},
+              promise, skip);
   }
 
   void await(const await_request& x, promise_of<log_offset>& promise) {

@@ -18,6 +18,7 @@ public:
     : host_(host), log_(log), dedup_(dedup), followers_(followers) {}
 
   bool is_busy() const { return is_busy_; }
+  bool awaits_index() const { return index_waits_ > 0; }
   int64_t due_ms() const { return due_ms_; }
   void configure() { due_ms_ = 0; }
   void note_consumed(log_offset end) { consumed_ = end; }
@@ -92,7 +93,7 @@ public:
       trim_disk();
   }
 
-  /// Continues a trim that has waited for the dedup window.
+  /// Continues a trim that has waited for the dedup window or the index.
   void resume() {
     if (auto plan = std::exchange(held_, std::nullopt))
       propose(*plan);
@@ -101,6 +102,9 @@ public:
 private:
   static constexpr int64_t interval_ms_min = 1'000;
   static constexpr int64_t interval_ms_max = 60'000;
+
+  /// A trim waits for the index for so many rounds of housekeeping.
+  static constexpr int index_waits_max = 5;
 
   /// Copies that give way leave this much for readers who follow the log live.
   static constexpr int64_t tail_ms = 1'000;
@@ -181,6 +185,12 @@ private:
       held_ = plan;
       return dedup_.load(plan.start);
     }
+    if (index_waits_ < index_waits_max && dedup_.awaits_index(plan.start)) {
+      ++index_waits_;
+      held_ = plan;
+      return;
+    }
+    index_waits_ = 0;
     shared_bytes command{std::make_shared<const std::string>(storage::encode(
       storage::trim_channel{host_.info().id, plan.start, plan.bytes_below}))};
     host_.ask(host_.shard(), atom::propose_v, std::move(command))
@@ -202,6 +212,7 @@ private:
   bool is_busy_ = false;
   int64_t due_ms_ = 0;
   std::optional<trim_plan> held_;
+  int index_waits_ = 0;
   log_offset consumed_; ///< By the channel's QUEUE or EXCHANGE, if it has one.
 };
 

@@ -55,6 +55,10 @@ public:
   bool has_position = false; ///< Of a source, in the last event.
   bool only_finds = false;   ///< It asks for duplicates, and stores nothing.
   append_reply reply;
+  /// The fingerprints of the events, if somebody has needed them already.
+  std::vector<fingerprint> prints;
+  /// For each event, its copy in the older part of the window. Empty: none.
+  std::vector<std::optional<log_offset>> older_copies;
 
   uint32_t stored() const { return stored_; }
   uint32_t duplicates() const { return duplicates_; }
@@ -70,9 +74,13 @@ public:
   /// Drops the duplicates, gives the other events the offsets from `first` on,
   /// and fills in the reply.
   void place(log_offset first, dedup_window& window, log_time now) {
-    boost::container::small_vector<fingerprint, 64> room(batch.size());
-    std::span prints{room.data(), room.size()};
-    window.prepare(batch, prints);
+    boost::container::small_vector<fingerprint, 64> room;
+    std::span known{prints};
+    if (known.empty()) {
+      room.resize(batch.size());
+      known = {room.data(), room.size()};
+      window.prepare(batch, known);
+    }
     reply.parts.resize(requests());
     auto size = sizes.begin();
     size_t i = 0;
@@ -82,9 +90,11 @@ public:
         auto next = first + stored_;
         if (!waits.empty() && i < waits.size() && waits[i])
           drop(i, std::nullopt, part);
+        else if (!older_copies.empty() && older_copies[i])
+          drop(i, older_copies[i], part);
         else if (auto original = only_finds
-                                   ? window.find(batch[i], now)
-                                   : window.find_or_add(prints[i], next, now))
+                                   ? window.find(known[i], now)
+                                   : window.find_or_add(known[i], next, now))
           drop(i, original, part);
         else if (!only_finds)
           keep(i, next, part);

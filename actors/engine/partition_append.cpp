@@ -155,6 +155,7 @@ void partition_log::finish(write& x) {
 void partition_log::recover() {
   if (std::exchange(is_recovering_, true))
     return;
+  has_recovered_ = true;
   look([this](const result<void>& x) {
     if (!x || !unread_ || !window_.enabled())
       return end_recovery(x);
@@ -165,8 +166,16 @@ void partition_log::recover() {
 void partition_log::refill_more(refill at) {
   auto floor = std::max(at.floor, start_);
   if (at.top <= floor || at.events >= limits::partition_dedup_events_min / 2
-      || at.bytes >= limits::partition_dedup_bytes_max)
+      || at.bytes >= limits::partition_dedup_bytes_max) {
+    if (at.top > floor
+        || (at.floor < start_ && settings_.dedup_outlasts_retention()))
+      dedup_losses_.note_loss(
+        static_cast<int64_t>(std::min(at.oldest_time, now()).value),
+        at.top > floor ? dedup_loss::engine : dedup_loss::retention);
+    has_update_ = true;
+    tick_soon();
     return end_recovery({});
+  }
   auto step = std::max(first_refill_events, at.events);
   log_offset begin{at.top.value - std::min(step, at.top - floor)};
   at.events += at.top - begin;
@@ -190,6 +199,7 @@ void partition_log::refill_from(refill at, log_offset begin, log_offset from) {
         at.floor = std::max(at.floor, batch.end_offset());
         continue;
       }
+      at.oldest_time = std::min(at.oldest_time, batch.stored_at);
       for (size_t i = 0; i < batch.size() && batch.first_offset + i < at.top;
            ++i)
         window_.add(batch[i], batch.first_offset + i,

@@ -105,7 +105,7 @@ void partition_log::configure(const channel_settings& settings) {
     return window_.set_window(window_ms);
   window_
     = dedup_window{window_ms, std::max(limits::partition_dedup_events_min,
-                                       limits::dedup_events_max
+                                       limits::engine_dedup_events_max
                                          / std::max(plan.partitions, 1U))};
   unread_ = log_offset{0};
 }
@@ -308,7 +308,15 @@ void partition_log::advance(log_offset end) {
 }
 
 channel_status partition_log::current_status() const {
-  return {info_, start_, end_, 0, published_, duplicates_, {}};
+  channel_status status{info_, start_, end_, 0, published_, duplicates_, {}};
+  status.dedup = dedup_losses_;
+  status.dedup.window_ms = settings_.topic->dedup_window_ms;
+  status.dedup.is_set = settings_.is_dedup_window_set;
+  status.dedup.note_loss(static_cast<int64_t>(window_.evicted_until().value),
+                         dedup_loss::engine);
+  status.dedup.note_loss(static_cast<int64_t>(window_.expired_until().value),
+                         dedup_loss::expiry);
+  return status;
 }
 
 // -- time ---------------------------------------------------------------------
@@ -332,6 +340,10 @@ void partition_log::tick() {
     return true;
   });
   watch_end();
+  // Only a refill tells how far back the window reaches.
+  if (has_bounds_ && !has_recovered_ && window_.enabled()
+      && settings_.is_dedup_window_set)
+    recover();
   if (std::exchange(has_update_, false) && has_bounds_)
     send(wiring_.supervisor, atom::report_v, current_status());
   if (!waiters_.empty() || !pages_.empty() || window_.size() > 0)

@@ -28,9 +28,10 @@ inline constexpr size_t partition_queue_bytes_max = size_t{8} << 20;
 /// The most pages that one partition fetches at a time. Other readers wait.
 inline constexpr size_t partition_fetches_max = 4;
 
-/// The partitions of a channel share its dedup window, but each remembers at
-/// least this many events. When it starts, it reads half as many again, or so
-/// many bytes.
+/// The partitions of a channel share a dedup window of so many events, but each
+/// remembers at least the second number. When it starts, it reads half as many
+/// again, or so many bytes.
+inline constexpr size_t engine_dedup_events_max = 65'536;
 inline constexpr size_t partition_dedup_events_min = 8'192;
 inline constexpr size_t partition_dedup_bytes_max = size_t{32} << 20;
 
@@ -100,6 +101,7 @@ private:
     log_offset top;   ///< And those from here on.
     uint64_t events = 0;
     uint64_t bytes = 0;
+    log_time oldest_time{UINT64_MAX}; ///< Of the events that it has read.
   };
 
   /// A record by which we recognize the topic.
@@ -184,6 +186,8 @@ private:
   /// The window may lack the events from this offset on.
   std::optional<log_offset> unread_;
   bool is_recovering_ = false;
+  bool has_recovered_ = false;    ///< It has tried at least once.
+  dedup_report dedup_losses_;     ///< The events that a refill has left out.
   bool has_write_failed_ = false; ///< The last one that has ended.
   std::deque<write> parked_;      ///< They wait for the window.
   std::deque<write> writes_;      ///< They are answered in their order.

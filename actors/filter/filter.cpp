@@ -27,14 +27,19 @@ using requirements = std::vector<required_attribute>;
 
 requirements required_by_comparison(const cesql::node& x) {
   using kind = cesql::node::kind;
-  const auto& name = x.operands[0].text;
-  // IN casts to the type of the attribute, so '01' could match the integer 1.
-  bool compares_texts = x.applies("=") || name == "type" || name == "source"
-                        || name == "id" || name == "subject";
-  if (x.operands[0].what != kind::attribute || !compares_texts)
+  std::span operands{x.operands};
+  auto is_reversed = x.applies("=") && operands[0].what == kind::literal;
+  const auto& attribute = operands[is_reversed ? 1 : 0];
+  const auto& name = attribute.text;
+  // IN and a reversed = cast to the type of the attribute, so '01' could match
+  // the integer 1.
+  bool compares_texts = (x.applies("=") && !is_reversed) || name == "type"
+                        || name == "source" || name == "id"
+                        || name == "subject";
+  if (attribute.what != kind::attribute || !compares_texts)
     return {};
   required_attribute made{name, {}};
-  for (const auto& y : std::span{x.operands}.subspan(1)) {
+  for (const auto& y : is_reversed ? operands.first(1) : operands.subspan(1)) {
     if (y.what != kind::literal || y.is != cesql::type::string)
       return {};
     made.values.push_back(y.text);

@@ -94,6 +94,9 @@ json::object status_of(const status_frame& in, computed_status facts,
 
 /// Adds the live statistics that are shown and never stored: `status.eventd`.
 void add_figures(json::object& status, const channel_status& report);
+/// Adds how far back the dedup window of a log reaches in all its partitions.
+void add_dedup_reach(json::object& document,
+                     std::span<const channel_status> all, int64_t now_ms);
 void add_figures(json::object& status, const subscription_status& report);
 
 /// The same for partitions: their sums, and each in `byPartition`.

@@ -47,7 +47,15 @@ void each_field(auto& f, report_query& x) {
   f("chosen", x.chosen);
 }
 
+void each_field(auto& f, dedup_report& x) {
+  f("window", x.window_ms);
+  f("set", x.is_set);
+  f("lost", x.lost_until_ms);
+  f("cause", x.cause);
+}
+
 void each_field(auto& f, channel_status& x) {
+  f("dedup", x.dedup);
   f("scheduled", x.scheduled);
   f("earliest", x.earliest_ms);
 }

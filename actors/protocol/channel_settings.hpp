@@ -37,6 +37,23 @@ struct channel_settings {
   /// The uids of its Subscriptions, unless copies are `retained`. Never sent.
   std::vector<std::string> subscriptions = {};
 
+  bool is_dedup_window_set = false; ///< By a user. Never sent.
+
+  /// Whether retention may remove events that are still in the dedup window.
+  bool dedup_outlasts_retention() const {
+    return dedup_window_ms > 0
+           && (retention_bytes != 0 || retention_events != 0
+               || copies != copy_policy::retained
+               || (retention_age_ms != 0
+                   && retention_age_ms < dedup_window_ms));
+  }
+
+  /// For how long the index keeps the fingerprints of removed events. With the
+  /// default window, a queue would need more disk for them than for messages.
+  int64_t fingerprints_kept_ms() const {
+    return is_dedup_window_set ? dedup_window_ms : 0;
+  }
+
   bool operator==(const channel_settings&) const = default;
 };
 

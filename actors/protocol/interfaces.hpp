@@ -13,7 +13,9 @@
 #include <caf/unit.hpp>
 
 #include "actors/protocol/atoms.hpp"
+#include "actors/protocol/disk_interfaces.hpp"
 #include "actors/protocol/error.hpp"
+#include "actors/protocol/index.hpp"
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/node_requests.hpp"
@@ -91,6 +93,9 @@ using reader_actor = caf::typed_actor<
   // Where the settings put the channel's start, seen from a log time.
   caf::replies_to<atom::plan_trim, channel_info, channel_settings,
                   log_time>::with<trim_plan>,
+  // These two load a dedup window. The second fails: corrupt_record, io_error.
+  caf::replies_to<atom::plan_dedup, window_query>::with<window_plan>,
+  caf::replies_to<atom::read, rows_query>::with<storage::index_run>,
   // Entries of a shard's log, both ends included, all stored. It ends with the
   // entry that reaches so many bytes.
   // Fails: corrupt_record, corrupt_store, io_error.
@@ -112,29 +117,6 @@ using reader_actor = caf::typed_actor<
   // Reads the shard's applied state anew.
   caf::replies_to<atom::load,
                   shard_id>::with<std::shared_ptr<storage::shard_state>>>;
-
-/// MENDER: writes anew what is damaged here and whole on another node.
-using mender_actor = caf::typed_actor<
-  // Answers how many rows were written, all synced: read again. None: there is
-  // no such row on any node.
-  // Fails: corrupt_record (no other node has it), overloaded, timeout.
-  caf::replies_to<atom::mend, damaged_place>::with<uint64_t>,
-  // The same for the events that wait in a shard. After a failure, the repair
-  // goes on. Fails: timeout.
-  caf::replies_to<atom::mend, shard_id>::with<uint64_t>,
-  // This shard's state is damaged. It finds out where, and what can be done.
-  caf::reacts_to<atom::report, shard_id>,
-  // To itself: the next step in the repair of waiting events.
-  caf::reacts_to<atom::copy>,
-  // To itself, every few seconds: looks at damage that is not repaired.
-  caf::reacts_to<atom::check>,
-  // To itself: what waits for a node that is away.
-  caf::reacts_to<atom::tick>>;
-
-/// SCRUBBER: looks for damage where nobody reads; blocks, on its own thread.
-using scrubber_actor = caf::typed_actor<
-  // To itself: the next piece.
-  caf::reacts_to<atom::tick>>;
 
 /// REPLICA: drives one Raft group; proposes, commits, applies.
 using replica_actor = caf::typed_actor<
@@ -218,29 +200,6 @@ using log_writer_actor = caf::typed_actor<
   caf::replies_to<atom::write, storage::write_job>::with<uint64_t>,
   // To itself: writes what is staged.
   caf::reacts_to<atom::flush>, caf::reacts_to<atom::tick>>;
-
-/// RECLAIMER: gives disk space back; blocks long, so it has its own thread.
-using reclaimer_actor = caf::typed_actor<
-  // Rewrites a shard's log below an index. No answer.
-  caf::reacts_to<atom::reclaim, shard_id, raft_index>,
-  // Answers once all that is removed has left the database's files.
-  // Fails: no_space, conflict, corrupt_store, io_error.
-  caf::replies_to<atom::erase>::with<bool>,
-  // Notes that the erasure which began at this time is complete, and removes
-  // what was set aside. Fails: conflict, io_error.
-  caf::replies_to<atom::erased, int64_t>::with<bool>,
-  // To itself: the next step of the erasure.
-  caf::reacts_to<atom::erase, atom::tick>,
-  // To itself: does what was asked for.
-  caf::reacts_to<atom::tick>>;
-
-/// ERASER: sees to it that removed data leaves this node's files in time.
-using eraser_actor = caf::typed_actor<
-  // Asks for an erasure that begins after this request. Answers its ticket.
-  caf::replies_to<atom::erase>::with<uint64_t>,
-  // Whether the erasure with this ticket is complete. Fails as that has failed,
-  // or: not_found (the ticket is not of this start of the node).
-  caf::replies_to<atom::status, uint64_t>::with<bool>>;
 
 /// Hands one event to one URL. The gateway and tests implement it.
 using dispatcher_actor = caf::typed_actor<

@@ -11,11 +11,13 @@
 #include <vector>
 
 #include "actors/protocol/backlog.hpp"
+#include "actors/protocol/dedup_report.hpp"
 #include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/replay_spec.hpp"
 #include "actors/protocol/resolved_destination.hpp"
 #include "actors/protocol/resource_calls.hpp"
 #include "actors/protocol/schedule.hpp"
+#include "actors/protocol/shard_status.hpp"
 #include "storage/log/clock_steps.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
@@ -24,6 +26,7 @@ namespace eventd::actors {
 
 class event_filter;    // actors/filter/filter.hpp
 struct event_interest; // actors/channel/event_index.hpp
+struct event_lookup;   // actors/protocol/index.hpp
 
 // -- channels -----------------------------------------------------------------
 
@@ -64,6 +67,9 @@ struct read_request {
   /// Allows the channel to leave out other events before and after those that
   /// it answers. Never sent to another node.
   std::shared_ptr<const event_interest> wanted = nullptr;
+  /// Allows it to leave out any that this does not select. Never sent either.
+  std::shared_ptr<const event_lookup> lookup = nullptr;
+  log_offset lookup_end{UINT64_MAX}; ///< The reader wants nothing beyond.
 };
 
 /// The same, for one that holds the channel's id: READER's request.
@@ -75,7 +81,7 @@ struct stored_read_request {
   bool may_lag = false;
 };
 
-/// The events from `from` up to `next`. An engine's offsets may have holes:
+/// The events from `from` up to `next`. An engine or a lookup may leave holes:
 /// before the first batch, between two, and after the last.
 struct read_result {
   std::vector<event_batch> batches; ///< Ascending; may be empty.
@@ -96,6 +102,7 @@ struct channel_status {
   std::optional<uint64_t> corrupt_offset; ///< First damaged offset met.
   schedule_report scheduled = {};
   uint64_t earliest_ms = 0; ///< When the first event was stored; 0: unknown.
+  dedup_report dedup = {};
 };
 
 /// Waits until the channel's end is beyond `seen`, or `wait_ms` have passed.
@@ -110,29 +117,6 @@ struct await_request {
 };
 
 // -- the log ------------------------------------------------------------------
-
-/// One server of a shard, as the shard's replica on this node sees it.
-struct server_status {
-  uint64_t server = 0; ///< Raft server id.
-  std::string address;
-  uint8_t role = 0; ///< `storage::raft_server_role`.
-  raft_index match; ///< What it surely has; known to the leader only.
-};
-
-/// Where a replica stands.
-struct shard_status {
-  shard_id shard;
-  uint8_t role = 0;    ///< `storage::raft_role`.
-  bool ready = false;  ///< It leads, and its own barrier is applied.
-  uint64_t leader = 0; ///< Raft server id; 0: not known.
-  raft_term term;
-  raft_index start;  ///< Where the Raft log begins.
-  raft_index last;   ///< Last entry, committed or not.
-  raft_index commit; ///< Committed, and on this node's disk.
-  raft_index applied;
-  bool changing = false; ///< A change of the servers is not committed yet.
-  std::vector<server_status> servers;
-};
 
 /// To what a call from another node goes.
 enum class call_target : uint8_t {

@@ -39,6 +39,7 @@ enum class memory_pool : uint8_t {
   block_cache,
   tail_cache,
   read_cache,
+  indexer,
   parsed_data,
 };
 

@@ -15,6 +15,7 @@
 #include "actors/protocol/byte_semaphore.hpp"
 #include "actors/protocol/copy_traffic.hpp"
 #include "actors/protocol/disk_health.hpp"
+#include "actors/protocol/fair_shares.hpp"
 #include "actors/protocol/node_memory.hpp"
 #include "actors/protocol/storage_meter.hpp"
 
@@ -129,6 +130,10 @@ struct node_stats {
   counter events_trimmed{0};    ///< Events hidden by retention.
   counter follower_reads{0};    ///< Events read here, though another leads.
   counter dedup_loads{0};       ///< Windows that were read from the log.
+  counter dedup_checks{0};      ///< Publishes that waited for a look at disk.
+  counter index_bytes{0};       ///< Of the lookup index's files.
+  counter index_backlog{0};     ///< Events that it has yet to read from logs.
+  counter index_damages{0};     ///< Its files that were found damaged.
   counter flawed_messages{0};   ///< That channels have read from engines.
   counter erased_s{0};          ///< When the last complete erasure began.
   counter erasure_due_s{0};     ///< When the next is due; 0: never.
@@ -136,9 +141,8 @@ struct node_stats {
   disk_health disk;
   storage_meter storage;
   object_stats objects;
-  /// For the reads that load dedup windows. Beyond it, channels take turns.
-  byte_semaphore dedup_reads{pool(memory_pool::log_reads).bytes_max() / 4};
-  /// The same for events that are due, in each shard.
+  fair_shares dedup_shares{pool(memory_pool::dedup_windows)};
+  /// For the reads of events that are due, in each shard. Beyond it, they wait.
   byte_semaphore due_events{uint64_t{2} << 20};
 };
 

@@ -5,6 +5,7 @@
 
 #include <chrono>
 
+#include "actors/index/index_reader.hpp"
 #include "actors/protocol/actor_time.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
@@ -27,6 +28,14 @@ std::string channel_label(const channel_info& x) {
   return x.namespace_name + "/" + x.name;
 }
 
+/// Calls `read` with an `index_reader` for the channel.
+auto with_index(const reader_state& state, const channel_info& channel,
+                auto read) {
+  storage::channel_reader log{*state.database, channel.shard, channel.id,
+                              channel_label(channel), state.entries.get()};
+  return read(index_reader{state.index.get(), log, channel.id});
+}
+
 /// Counts damage in the state or the waiting events, and passes the result on.
 template <class T>
 result<T> count_damage(node_stats& stats, result<T> x) {
@@ -46,18 +55,17 @@ result<read_result> reader_state::read(const stored_read_request& x) {
       return index.error();
     applied = *index;
   }
-  storage::channel_reader from{*database, x.channel.shard, x.channel.id,
-                               channel_label(x.channel), entries.get()};
   read_result y;
   y.epoch = x.channel.epoch;
   y.end = x.end;
-  auto done = from.read(x.what.from, x.end, x.what.events_max, x.what.bytes_max,
-                        y.batches, applied);
-  if (!done)
-    return done.error();
-  y.next = y.batches.empty() ? x.what.from : y.batches.back().end_offset();
-  if (x.may_lag)
-    stats->follower_reads += y.next - x.what.from;
+  auto next = with_index(*this, x.channel, [&](index_reader from) {
+    return from.read(x.what, x.end, y.batches, applied);
+  });
+  if (!next)
+    return next.error();
+  y.next = *next;
+  for (const auto& batch : y.batches)
+    stats->follower_reads += x.may_lag ? batch.size() : 0;
   return y;
 }
 
@@ -89,6 +97,16 @@ result<trim_plan> reader_state::retain(const channel_info& channel,
   if (!point)
     return point.error();
   return trim_plan{point->start, point->bytes_below, point->stored_at};
+}
+
+window_plan reader_state::plan(const window_query& what) const {
+  return with_index(*this, what.channel,
+                    [&](index_reader from) { return from.plan_window(what); });
+}
+
+result<storage::index_run> reader_state::rows(const rows_query& what) const {
+  return with_index(*this, what.channel,
+                    [&](index_reader from) { return from.read_rows(what); });
 }
 
 template <class T>
@@ -250,17 +268,10 @@ result<state_chunk> reader_state::fetch_state(const state_request& what) {
   return failure{ec::not_found, "this copy of the state is no longer kept"};
 }
 
+namespace {
+
 reader_actor::behavior_type
-reader(reader_actor::stateful_pointer<reader_state> self,
-       const storage::database* database, std::shared_ptr<node_stats> stats,
-       mender_actor mender, log_writer_actor log_writer,
-       std::shared_ptr<storage::entry_cache> entries) {
-  self->state.self = self;
-  self->state.database = database;
-  self->state.stats = std::move(stats);
-  self->state.mender = std::move(mender);
-  self->state.log_writer = std::move(log_writer);
-  self->state.entries = std::move(entries);
+reader_behavior(reader_actor::stateful_pointer<reader_state> self) {
   return {
     [self](atom::read, const stored_read_request& x) {
       return self->state.answer<read_result>(
@@ -279,6 +290,13 @@ reader(reader_actor::stateful_pointer<reader_state> self,
       return self->state.answer<trim_plan>([self, channel, settings, now] {
         return self->state.retain(channel, settings, now);
       });
+    },
+    [self](atom::plan_dedup, const window_query& what) {
+      return self->state.plan(what);
+    },
+    [self](atom::read, const rows_query& what) {
+      return self->state.answer<storage::index_run>(
+        [self, what] { return self->state.rows(what); });
     },
     [self](atom::fetch, shard_id shard, raft_index from, raft_index upto,
            uint64_t bytes_max) {
@@ -309,6 +327,24 @@ reader(reader_actor::stateful_pointer<reader_state> self,
       });
     },
   };
+}
+
+} // namespace
+
+reader_actor::behavior_type
+reader(reader_actor::stateful_pointer<reader_state> self,
+       const storage::database* database, std::shared_ptr<node_stats> stats,
+       mender_actor mender, log_writer_actor log_writer,
+       std::shared_ptr<storage::entry_cache> entries,
+       storage::index_ptr index) {
+  self->state.self = self;
+  self->state.database = database;
+  self->state.stats = std::move(stats);
+  self->state.mender = std::move(mender);
+  self->state.log_writer = std::move(log_writer);
+  self->state.entries = std::move(entries);
+  self->state.index = std::move(index);
+  return reader_behavior(self);
 }
 
 } // namespace eventd::actors

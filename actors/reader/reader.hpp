@@ -15,6 +15,7 @@
 
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "storage/index/node_index.hpp"
 #include "storage/read/entry_cache.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/state/copy.hpp"
@@ -32,9 +33,12 @@ struct reader_state {
   mender_actor mender; ///< Null: the node is alone.
   log_writer_actor log_writer;
   std::shared_ptr<storage::entry_cache> entries; ///< May be null.
+  storage::index_ptr index;                      ///< May be null.
 
   /// Fails: offset_trimmed, corrupt_record, io_error.
   result<read_result> read(const stored_read_request& x);
+  window_plan plan(const window_query& what) const;
+  result<storage::index_run> rows(const rows_query& what) const;
   result<log_chunk> fetch(shard_id shard, raft_index from, raft_index upto,
                           uint64_t bytes_max) const;
   result<state_chunk> fetch_state(const state_request& what);
@@ -84,6 +88,6 @@ reader_actor::behavior_type
 reader(reader_actor::stateful_pointer<reader_state> self,
        const storage::database* database, std::shared_ptr<node_stats> stats,
        mender_actor mender, log_writer_actor log_writer,
-       std::shared_ptr<storage::entry_cache> entries);
+       std::shared_ptr<storage::entry_cache> entries, storage::index_ptr index);
 
 } // namespace eventd::actors

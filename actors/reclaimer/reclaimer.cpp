@@ -309,10 +309,19 @@ void reclaimer_state::continue_erasure() {
       outcome = failure{ec::conflict, erasure_->waits_for()};
   }
   erasure_.reset();
-  if (outcome)
-    erased_.deliver(true);
-  else
-    erased_.deliver(to_caf(outcome.error()));
+  auto answer = [promise = erased_, outcome]() mutable {
+    if (outcome)
+      promise.deliver(true);
+    else
+      promise.deliver(to_caf(outcome.error()));
+  };
+  if (!wiring_.indexer)
+    return answer();
+  self_->request(wiring_.indexer, caf::infinite, atom::erase_v)
+    .then([answer](bool) mutable { answer(); },
+          [promise = erased_](const caf::error& why) mutable {
+            promise.deliver(why);
+          });
 }
 
 caf::result<bool> reclaimer_state::complete_erasure(int64_t began_ms) {

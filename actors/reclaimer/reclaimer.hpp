@@ -28,6 +28,7 @@ struct reclaimer_wiring {
   storage::database* database;                    ///< Outlives the actor.
   std::shared_ptr<storage::disk_reserve> reserve; ///< Null: never low.
   std::function<void(const std::string&)> warn;   ///< A line for the log.
+  indexer_actor indexer = {}; ///< Ends each erasure; may be null.
 };
 
 /// Gives the disk space of hidden events back: in one shard when its REPLICA

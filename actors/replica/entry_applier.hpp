@@ -161,6 +161,8 @@ public:
     for (const auto& [id, row] : state_.channels())
       wiring_.rules->set_channel_start(shard_, id, row.start);
     wiring_.rules->set_raft_start(shard_, driver_.start().index);
+    if (wiring_.index)
+      wiring_.index->feed.note_missed(shard_);
   }
 
 private:
@@ -215,6 +217,8 @@ private:
     start_.on_events(record.payload->size());
     if (const auto* row = state_.channel(header->channel)) {
       meter(*row);
+      if (wiring_.index)
+        wiring_.index->feed.add(shard_, header->channel, *batch);
       wiring_.tail->add(header->channel, shard_, index, std::move(*batch));
     }
     return header->stored_at;

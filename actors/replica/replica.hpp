@@ -17,6 +17,7 @@
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "storage/index/node_index.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/rocks/disk_reserve.hpp"
@@ -49,6 +50,7 @@ struct replica_wiring {
   int64_t heartbeat_ms = 80; ///< The driver's.
   std::function<int64_t()> wall_ms = [] { return 0; };
   std::function<void(const std::string&)> warn = {};
+  storage::index_ptr index = nullptr; ///< Gets the applied events; may be null.
 };
 
 inline int64_t clock_us(caf::local_actor& self) {

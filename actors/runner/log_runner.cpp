@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/channel/event_hasher.hpp"
 #include "actors/engine/bridge.hpp"
 #include "actors/engine/partitioner.hpp"
 #include "actors/kind/core/core.hpp"
@@ -85,6 +86,8 @@ void log_runner::changed(const stored_object& x, const table_row& before) {
   if (log && !log->engine)
     core.self->send(core.wiring.directory, atom::announce_v, log->info,
                     log->settings.dedup_window_ms > 0);
+  if (log && !log->engine && core.wiring.index)
+    tell_need(*core.wiring.index, log->info, log->settings);
   if (log)
     open(*log);
   if (!core.leader)
@@ -143,8 +146,10 @@ void log_runner::open(const log_part& log) {
     if (!leads(info.shard))
       continue;
     auto settings = log.settings;
-    if (stage_of(info.shard) == lead_stage::behind)
+    if (stage_of(info.shard) == lead_stage::behind) {
       settings = {0, 0, 0, settings.dedup_window_ms};
+      settings.is_dedup_window_set = log.settings.is_dedup_window_set;
+    }
     if (settings.copies != copy_policy::retained)
       settings.subscriptions = subscriptions_of(log);
     if (log.engine)
@@ -163,6 +168,8 @@ void log_runner::open(const log_part& log) {
 void log_runner::shut(const channel_info& x) {
   core.self->send(core.wiring.directory, atom::withdraw_v, route_name(x));
   open_.erase(x.id);
+  if (core.wiring.index)
+    core.wiring.index->drop_need(x.id);
   if (leads(x.shard))
     core.command(core.wiring.supervisor, caf::infinite, {}, atom::shut_v, x.id);
 }

@@ -85,8 +85,10 @@ void channel_reader::read_on(int64_t now) {
   auto request = filter_.request_for(*plan, buffer_.portion());
   if (damage_.offset()) // Exactly up to the damage.
     request = {from, plan->events_max, request.bytes_max};
-  if (spec_.replay)
+  if (spec_.replay) {
     request.events_max = std::min<uint64_t>(request.events_max, end_ - from);
+    request.lookup_end = end_;
+  }
   host_.ask_channel(atom::read_v, std::move(request))
     .then(
       [this, asked = *plan, turn = read_turn_](const read_result& read) {
@@ -109,6 +111,7 @@ void channel_reader::read_on(int64_t now) {
 /// that the index has skipped with the old filter, while the subscription
 /// waited, stay skipped.
 void channel_reader::change_filter(bool was_paused) {
+  ++read_turn_; // An open read leaves out what the old filter does not want.
   window_.drop_untried();
   if (!awaiting_ || !awaited_)
     return;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/channel/event_hasher.hpp"
 #include "actors/channel/event_index.hpp"
 #include "actors/channel/lineage.hpp"
 #include "storage/model/limits.hpp"
@@ -65,6 +66,7 @@ bool subscription_filter::configure(
   filter_ = std::move(filter);
   paced_ = paced_filter{filter_ ? *filter_ : event_filter{}};
   interest_ = filter_ ? interest_of(*filter_) : nullptr;
+  lookup_ = filter_ ? lookup_of(*filter_, true) : nullptr;
   mark_ = mark_of(filter_.get());
   missed_ = 0;
   counted_end_ = {};
@@ -75,7 +77,7 @@ read_request
 subscription_filter::request_for(const delivery_window::read_plan& plan,
                                  uint64_t portion) const {
   return {plan.from, plan.events_max + std::min(2 * missed_, scan_events_max),
-          missed_ > 0 ? limits::entry_bytes_max : portion, interest_};
+          missed_ > 0 ? limits::entry_bytes_max : portion, interest_, lookup_};
 }
 
 void subscription_filter::add_figures(subscription_status& x) const {

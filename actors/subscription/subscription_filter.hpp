@@ -71,6 +71,7 @@ private:
   std::shared_ptr<const event_filter> filter_;
   paced_filter paced_;
   std::shared_ptr<const event_interest> interest_;
+  std::shared_ptr<const event_lookup> lookup_;
   uint32_t missed_ = 0; ///< Events of the last read that did not match.
   uint64_t mark_ = 0;
   uint64_t passed_ = 0;

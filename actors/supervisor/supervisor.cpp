@@ -407,6 +407,7 @@ caf::actor supervisor_state::spawn_log(const channel_child& x) {
   wiring.reserve = wiring_.reserve;
   wiring.map = wiring_.map;
   wiring.first_needed = first_needed_by;
+  wiring.index = wiring_.index;
   if (!partition_in(x.info.name))
     wiring.spawn_schedule = spawn_schedule_beside;
   return caf::actor_cast<caf::actor>(
@@ -487,7 +488,16 @@ void supervisor_state::report(channel_status x) {
   // An in-memory channel gets a new epoch each time that it starts.
   found->second.info.epoch = x.info.epoch;
   auto key = report_key(found->second.info);
-  x.scheduled = channel_reports_.at(key).scheduled;
+  const auto& before = channel_reports_.at(key);
+  x.scheduled = before.scheduled;
+  if (x.dedup.is_set && wiring_.warn)
+    if (auto now_ms = wiring_.wall_ms();
+        x.dedup.falls_short(now_ms) && !before.dedup.falls_short(now_ms))
+      wiring_.warn("the dedup window of " + x.info.namespace_name + '/'
+                   + x.info.name
+                   + " is shorter than it is set, so duplicates "
+                     "may be stored: "
+                   + std::string{x.dedup.explanation()});
   channel_reports_.put(key, std::move(x));
 }
 

@@ -27,6 +27,7 @@
 #include "actors/protocol/stats.hpp"
 #include "actors/supervisor/report_table.hpp"
 #include "actors/supervisor/supervision.hpp"
+#include "storage/index/node_index.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 
@@ -58,6 +59,7 @@ struct supervisor_wiring {
   std::shared_ptr<engine> engines; ///< Needed only for logs in engines.
   /// As `subscription_wiring::compute`.
   std::function<bool(size_t, size_t, std::function<void()>)> compute;
+  storage::index_ptr index; ///< That of the readers; may be null.
 };
 
 /// The parent of all CHANNELs and SUBSCRIPTIONs, which keeps their reports.

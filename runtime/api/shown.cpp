@@ -13,6 +13,7 @@
 #include "actors/object/document.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
+#include "runtime/net/clock.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {
@@ -42,8 +43,10 @@ void add_partitions_of_log(json::object& document, channel_id id,
     if (auto found = statistics.channels.find(actors::partition_id(id, i));
         found != statistics.channels.end())
       all.push_back(found->second);
-  if (!all.empty())
-    actors::add_figures(ensure_object(document["status"]), all);
+  if (all.empty())
+    return;
+  actors::add_figures(ensure_object(document["status"]), all);
+  actors::add_dedup_reach(document, all, wall_ms());
 }
 
 void add_partitions_of_subscription(
@@ -79,10 +82,12 @@ void add_figures(json::object& document, kind_role role,
   if (role == kind_role::log) {
     channel_id id{actors::number_at(document, "status.eventd.id")};
     if (auto found = statistics.channels.find(id);
-        found != statistics.channels.end())
+        found != statistics.channels.end()) {
       actors::add_figures(ensure_object(document["status"]), found->second);
-    else
+      actors::add_dedup_reach(document, {&found->second, 1}, wall_ms());
+    } else {
       add_partitions_of_log(document, id, statistics);
+    }
     add_statistics_of_queue(document, statistics);
   } else if (role == kind_role::nothing) {
     add_statistics_of_queue(document, statistics); // Those of a QueuePolicy.

@@ -231,7 +231,7 @@ bus::read(std::string channel, actors::read_request what,
   if (local && overdue_reads_ == 0) {
     auto page = co_await read_own_copy(std::move(*local));
     page.earliest = index->earliest();
-    if (!page.batches.empty())
+    if (page.next > what.from)
       co_return page;
   }
   auto found = co_await ask_channel<actors::read_result>(

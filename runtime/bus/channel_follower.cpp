@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/channel/event_hasher.hpp"
 #include "actors/protocol/partition.hpp"
 #include "runtime/bus/bus.hpp"
 
@@ -19,12 +20,17 @@ constexpr uint64_t endless_credit = uint64_t{1} << 62;
 /// events again.
 constexpr int64_t page_kept_ms = 1'000;
 
+/// The size of a page that a follower reads for itself, because it is behind.
+constexpr uint32_t catch_up_events = 512;
+constexpr uint64_t catch_up_bytes = uint64_t{64} << 10;
+
 } // namespace
 
 channel_follower::channel_follower(bus& on, std::string channel,
                                    actors::event_filter filter,
                                    std::optional<uint64_t> credit)
-  : bus_(on), at_{std::move(channel), {}, {}}, filter_(std::move(filter)),
+  : bus_(on), at_{std::move(channel), {}, {}},
+    lookup_(actors::lookup_of(filter)), filter_(std::move(filter)),
     credit_(credit.value_or(endless_credit)), wake_(on.context()) {}
 
 void channel_follower::add_credit(uint64_t events) {
@@ -61,13 +67,15 @@ task<result<void>> channel_follower::open(position from,
   if (gap_.empty() && *next > status.end)
     co_return beyond_the_end(*next, status.end);
   filter_.forget();
+  known_end_ = status.end;
   at_ = {log->key, status.info.epoch, gap_.empty() ? *next : status.earliest,
          log->partition, log->index};
   co_return result<void>{};
 }
 
 void channel_follower::take_over(feed_place at, log_offset stop,
-                                 bool has_skipped) {
+                                 bool has_skipped, log_offset end) {
+  known_end_ = end;
   at_ = std::move(at);
   stop_ = stop;
   has_skipped_ = has_skipped;
@@ -99,6 +107,10 @@ task<result<void>> channel_follower::run_until_failure(downstream& to) {
       co_await to.wait_for_memory(std::exchange(awaited_bytes_, 0));
     } else if (std::exchange(lacks_verdict_, false)) {
       co_await wake_.wait_ms(actors::filter_retry_ms);
+    } else if (lookup_ && !at_.partition
+               && at_.next + catch_up_events < known_end_) {
+      if (auto done = co_await catch_up(to); !done)
+        co_return done;
     } else if (auto page = co_await bus_.feed().follow(at_, wake_, on_page);
                !page) {
       co_return page.error();
@@ -106,6 +118,21 @@ task<result<void>> channel_follower::run_until_failure(downstream& to) {
       co_await send_rest(to, **page);
     }
   }
+  co_return result<void>{};
+}
+
+task<result<void>> channel_follower::catch_up(downstream& to) {
+  actors::read_request what{at_.next, catch_up_events, catch_up_bytes,
+                            nullptr,  lookup_,         stop_};
+  auto read = co_await bus_.read(at_.channel, what, at_.index);
+  if (auto same = check_same_log(read, at_.epoch, at_.partition); !same)
+    co_return same;
+  if (!read)
+    co_return read.error();
+  known_end_ = read->end;
+  feed_page page{std::move(*read), at_.partition};
+  if (!take(to, page))
+    co_await send_rest(to, page);
   co_return result<void>{};
 }
 

@@ -40,7 +40,9 @@ public:
   /// Instead of `open`: takes over from a read that has got as far as `at`.
   /// @param stop it ends before this offset
   /// @param has_skipped the client does not know that it is at `at`
-  void take_over(feed_place at, log_offset stop, bool has_skipped);
+  /// @param end that of the log
+  void take_over(feed_place at, log_offset stop, bool has_skipped,
+                 log_offset end = {});
 
   /// Sends events until it has ended or the connection closes. It waits through
   /// failovers, and jumps over gaps.
@@ -69,12 +71,17 @@ private:
   bool take(downstream& to, feed_page& page);
   bool send(downstream& to, feed_page& page);
   bool find_memory(downstream& to, const event_view& event);
+  task<result<void>> catch_up(downstream& to);
   task<> send_rest(downstream& to, feed_page& page);
   task<result<void>> recover(failure why);
 
   bus& bus_;
   feed_place at_;
   log_offset stop_{~uint64_t{0}};
+  std::shared_ptr<const actors::event_lookup> lookup_;
+  /// The end of the log, as far as it knows. Far below it, it uses the lookup
+  /// index instead of the feed that it shares with others.
+  log_offset known_end_;
   actors::paced_filter filter_;
   uint64_t credit_;
   wakeup wake_;

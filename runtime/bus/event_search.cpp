@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/channel/event_hasher.hpp"
 #include "actors/channel/lineage.hpp"
 #include "actors/protocol/partition.hpp"
 #include "storage/model/assert.hpp"
@@ -16,13 +17,16 @@ namespace {
 /// How far the clocks of two nodes may differ, so that a reply is still found.
 constexpr uint64_t clock_slack_ms = 10'000;
 
-/// How many events of a log are read to find those that one event has caused.
+/// How many events of a log in an engine, which has no index, are read to find
+/// those that one event has caused.
 constexpr uint64_t effect_events_max = 2'000'000;
 
 /// A search by id goes back in steps that begin small, because most people look
 /// for a recent event.
 constexpr uint64_t first_step_events = 1'000;
 constexpr uint64_t step_events_max = 100'000;
+
+using lookup_ptr = std::shared_ptr<const actors::event_lookup>;
 
 using event_visitor = std::function<void(const event_batch&, size_t)>;
 
@@ -38,11 +42,13 @@ found_event keep_found(const found_log& in, const event_batch& batch,
           in.status.info.epoch, std::move(*event)};
 }
 
-/// Shows `visit` the events from `from` up to `end` that are still there.
+/// Shows `visit` the events from `from` up to `end` that are still there, or
+/// at least those that `lookup` selects.
 /// If it evaluates a costly `filter`, it runs on another thread.
 task<result<void>> visit_events(const event_search& search, const found_log& in,
                                 log_offset from, log_offset end,
                                 const event_visitor& visit,
+                                lookup_ptr lookup = nullptr,
                                 const actors::event_filter* filter = nullptr) {
   while (from < end) {
     if (search.is_over())
@@ -50,7 +56,10 @@ task<result<void>> visit_events(const event_search& search, const found_log& in,
     actors::read_request what{from,
                               static_cast<uint32_t>(std::min<uint64_t>(
                                 end - from, limits::read_events_max)),
-                              limits::read_bytes_max};
+                              limits::read_bytes_max,
+                              nullptr,
+                              lookup,
+                              end};
     auto read = co_await search.on.read(in.key, what, in.index);
     if (!read && read.error() == ec::offset_trimmed
         && read.error().offset > from.value) {
@@ -73,6 +82,11 @@ task<result<void>> visit_events(const event_search& search, const found_log& in,
     from = read->next;
   }
   co_return result<void>{};
+}
+
+log_offset search_end(const found_log& in, log_offset from) {
+  return in.partition ? std::min(in.status.end, from + effect_events_max)
+                      : in.status.end;
 }
 
 } // namespace
@@ -125,6 +139,7 @@ event_search::by_id(std::string channel, std::string id, std::string source,
     co_return logs.error();
   std::optional<found_event> found;
   auto is_trimmed = false;
+  auto lookup = actors::lookup_of(storage::column::id, id);
   for (auto step = first_step_events; !logs->empty();
        step = std::min(2 * step, step_events_max)) {
     for (auto& log : *logs) {
@@ -135,7 +150,7 @@ event_search::by_id(std::string channel, std::string id, std::string source,
             event.id() == id && (source.empty() || event.source() == source))
           found = keep_found(log, x, i);
       };
-      auto ok = co_await visit_events(*this, log, from, end, look);
+      auto ok = co_await visit_events(*this, log, from, end, look, lookup);
       if (found)
         co_return std::move(*found);
       if (!ok)
@@ -164,6 +179,7 @@ event_search::last_matching(const found_log& in, log_offset from,
   if (auto count = std::min(most, end - from); !filter && !in.partition)
     co_return matching_events{count, log_offset{end.value - count}};
   matching_events found{0, end};
+  auto lookup = filter ? actors::lookup_of(*filter) : nullptr;
   for (auto step = first_step_events; from < end && found.count < most;
        step = std::min(2 * step, step_events_max)) {
     log_offset begin{end.value - std::min(step, end - from)};
@@ -172,7 +188,8 @@ event_search::last_matching(const found_log& in, log_offset from,
       if (!filter || filter->matches(x[i]))
         offsets.push_back(x.first_offset + i);
     };
-    if (auto ok = co_await visit_events(*this, in, begin, end, look, filter);
+    if (auto ok
+        = co_await visit_events(*this, in, begin, end, look, lookup, filter);
         !ok)
       co_return ok.error();
     if (auto taken = std::min(most - found.count, offsets.size()); taken > 0)
@@ -204,7 +221,7 @@ task<caused_events> event_search::caused_by(std::string channel,
       made.doubt = from.error().detail;
       break;
     }
-    auto end = std::min(log.status.end, *from + effect_events_max);
+    auto end = search_end(log, *from);
     if (end < log.status.end)
       made.doubt = "the search ends at offset " + std::to_string(end.value);
     if (!is_own && *from <= log.status.earliest && from->value > 0)
@@ -218,7 +235,9 @@ task<caused_events> event_search::caused_by(std::string channel,
       else
         made.doubt = "the event has caused too many others";
     };
-    auto ok = co_await visit_events(*this, log, *from, end, look);
+    auto ok
+      = co_await visit_events(*this, log, *from, end, look,
+                              actors::lookup_of(storage::column::cause, start));
     if (!ok) {
       made.doubt = ok.error().detail;
       break;
@@ -242,23 +261,29 @@ task<caused_events> event_search::copy_of(std::string channel,
   if (!from)
     co_return caused_events{{}, from.error().detail};
   caused_events made;
-  auto end = std::min(log->status.end, *from + effect_events_max);
+  auto end = search_end(*log, *from);
   if (end < log->status.end)
     made.doubt = "the search ends at offset " + std::to_string(end.value);
   if (*from <= log->status.earliest && from->value > 0)
     made.doubt = "retention has removed events of that time";
+  if (!may_be_late) {
+    position past{position::kind::time, since + clock_slack_ms};
+    if (auto at = co_await on.find_offset(log->key, log->status, past))
+      end = std::min(end, std::max(*at, *from) + first_step_events);
+  }
   auto wanted = original.event[0];
-  auto is_past = false;
+  auto lookup
+    = actors::lookup_of(storage::column::id, std::string{wanted.id()});
   event_visitor look = [&](const event_batch& x, size_t i) {
-    is_past = !may_be_late && x.stored_at.value > since + clock_slack_ms;
     if (auto event = x[i]; made.found.empty() && event.id() == wanted.id()
                            && event.source() == wanted.source() && fits(event))
       made = {{keep_found(*log, x, i)}, ""};
   };
-  for (auto at = *from; at < end && made.found.empty() && !is_past;
-       at = at + first_step_events) {
-    auto ok = co_await visit_events(
-      *this, *log, at, std::min(at + first_step_events, end), look);
+  for (auto [at, step] = std::pair{*from, first_step_events};
+       at < end && made.found.empty();
+       at = at + step, step = std::min(2 * step, step_events_max)) {
+    auto ok = co_await visit_events(*this, *log, at, std::min(at + step, end),
+                                    look, lookup);
     if (!ok && made.found.empty())
       co_return caused_events{{}, ok.error().detail};
   }

@@ -10,8 +10,7 @@
 
 #include "runtime/bus/bus.hpp"
 
-/// Finds events by reading their log. There is no index, so publishers pay
-/// nothing for it.
+/// Finds events in their log, with the lookup index where there is one.
 namespace eventd::runtime {
 
 /// What a trace needs of one stored event.

@@ -30,7 +30,7 @@ namespace {
 
 using actors::event_state;
 
-/// A trace reads whole logs, so a node works on few. Past it: `ec::overloaded`.
+/// A trace may read whole logs, so a node works on few at a time.
 constexpr size_t traces_max = 8;
 
 /// The bounds of one trace. What lies beyond them is shown as unknown.
@@ -52,6 +52,8 @@ boost::json::object traced_event(const found_event& x) {
   made["id"] = event.id();
   made["source"] = event.source();
   made["type"] = event.type();
+  if (auto subject = event.find("subject"))
+    made["subject"] = subject->value;
   if (auto header = event.find_header(actors::cause_header)) {
     auto text = actors::readable(std::string{header->value});
     auto cause = actors::event_cause::parse(text);

@@ -151,6 +151,7 @@ node::start(const config& settings, const std::function<bool()>& interrupted,
   self->gateway_ = std::move(*bound);
   if (auto done = self->open(interrupted); !done)
     return done.error();
+  self->spawn_indexer();
   self->spawn_disk_actors();
   self->spawn_shards();
   self->spawn_services();

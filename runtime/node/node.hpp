@@ -25,6 +25,7 @@
 #include "runtime/host/host_thread.hpp"
 #include "runtime/node/disk_probe.hpp"
 #include "runtime/node/gateway.hpp"
+#include "storage/index/node_index.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
@@ -101,6 +102,7 @@ private:
   result<void> recover_shards();
   void close();
   void spawn_shards();
+  void spawn_indexer();
   void spawn_disk_actors();
   void make_engines();
   void spawn_services();
@@ -142,6 +144,8 @@ private:
   std::shared_ptr<engine::engine_hub> engines_;
   actors::kube_access kubernetes_; ///< The API that sources watch, if any.
   actors::log_writer_actor log_writer_;
+  storage::index_ptr index_;
+  actors::indexer_actor indexer_;
   actors::reclaimer_actor reclaimer_;
   actors::eraser_actor eraser_;
   std::vector<actors::reader_actor> readers_; ///< For users.

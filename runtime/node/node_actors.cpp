@@ -19,6 +19,7 @@
 #include "actors/directory/directory.hpp"
 #include "actors/filter/parsed_data.hpp"
 #include "actors/group/group_forwarder.hpp"
+#include "actors/index/indexer.hpp"
 #include "actors/log_writer/log_writer.hpp"
 #include "actors/mender/mender.hpp"
 #include "actors/reader/reader.hpp"
@@ -70,7 +71,7 @@ void warn_of_clock(int64_t back_ms) {
 /// Warns at most once a minute if it is called every second.
 void warn_of_dedup_memory(const actors::node_stats& stats, uint64_t second) {
   const auto& pool = stats.pool(memory_pool::dedup_windows);
-  if (second % 60 == 0 && pool.used() > pool.bytes_max() / 10 * 9)
+  if (second % 60 == 0 && pool.used() > pool.bytes_max() / 20 * 19)
     spdlog::warn("the dedup windows are at their limit of {}, which slows "
                  "publishing down; shorten the windows of busy channels",
                  storage::in_mib(pool.bytes_max()));
@@ -103,6 +104,22 @@ void node::watch(const Handle& whom, const char* name) {
     });
 }
 
+void node::spawn_indexer() {
+  auto warn = log_for_actor<spdlog::level::warn>;
+  storage::index_files::options files{settings_.data_dir + "/index",
+                                      database_->unique_id() + ' '
+                                        + std::to_string(server_),
+                                      {},
+                                      warn};
+  for (const auto& shard : recovered_)
+    files.ends.merge(storage::channel_ends(*shard));
+  index_ = std::make_shared<storage::node_index>(
+    std::move(files), stats_->pool(memory_pool::indexer).bytes_max());
+  indexer_ = system_->spawn<caf::detached>(
+    actors::indexer, actors::indexer_wiring{database_.get(), index_, stats_,
+                                            reserve_, clock_of(map_), warn});
+}
+
 /// Those that write and read the database, and those that see to its damages.
 void node::spawn_disk_actors() {
   disk_probe_
@@ -123,7 +140,7 @@ void node::spawn_disk_actors() {
   // Blocks for as long as a compaction takes.
   reclaimer_ = system_->spawn<caf::detached>(
     actors::reclaimer,
-    actors::reclaimer_wiring{database_.get(), reserve_, warn});
+    actors::reclaimer_wiring{database_.get(), reserve_, warn, indexer_});
   if (cluster_) {
     actors::mender_wiring mending{
       database_.get(), locals_, link_.handle(), log_writer_, {},
@@ -145,11 +162,13 @@ void node::spawn_disk_actors() {
     stats_->pool(memory_pool::read_cache).bytes_max());
   // A cold read blocks on the disk.
   for (size_t i = 0; i < settings_.threads.readers; ++i)
-    readers_.push_back(system_->spawn<caf::detached>(
-      actors::reader, database_.get(), stats_, mender_, log_writer_, entries));
+    readers_.push_back(
+      system_->spawn<caf::detached>(actors::reader, database_.get(), stats_,
+                                    mender_, log_writer_, entries, index_));
   // Followers must not wait behind the reads of users.
-  raft_reader_ = system_->spawn<caf::detached>(
-    actors::reader, database_.get(), stats_, mender_, log_writer_, entries);
+  raft_reader_
+    = system_->spawn<caf::detached>(actors::reader, database_.get(), stats_,
+                                    mender_, log_writer_, entries, index_);
 }
 
 /// Tells the log and the other nodes how the disk is doing.
@@ -182,6 +201,7 @@ void node::spawn_shards() {
     wiring.reclaimer = reclaimer_;
     wiring.rules = &database_->rules();
     wiring.tail = tail_;
+    wiring.index = index_;
     wiring.stats = stats_;
     wiring.reserve = reserve_;
     wiring.server = server_;
@@ -224,6 +244,7 @@ void node::spawn_services() {
   wiring.engines = engines_;
   wiring.shards = shards_;
   wiring.readers = readers_;
+  wiring.index = index_;
   wiring.directory = directory_;
   wiring.router = router_;
   wiring.groups = group_forwarder_;
@@ -252,6 +273,7 @@ void node::spawn_services() {
   watch(directory_, "the directory");
   watch(channel_sender_, "the channel sender");
   watch(reclaimer_, "the reclaimer");
+  watch(indexer_, "the indexer");
   for (const auto& reader : readers_)
     watch(reader, "a reader");
   watch(raft_reader_, "the replicas' reader");
@@ -291,6 +313,7 @@ void node::spawn_controller() {
   wiring.hosts = hosts_;
   wiring.allowed = policy_of(settings_.sources);
   wiring.engines = engines_;
+  wiring.index = index_;
   wiring.engine_names = settings_.engines;
   wiring.checks_callers = settings_.access.checks_callers;
   start_host();
@@ -436,6 +459,7 @@ void node::end_actors() {
   end(scrubber_);
   end(mender_);
   end(reclaimer_);
+  end(indexer_);
   end(log_writer_);
 }
 

@@ -6,12 +6,9 @@
 #include <algorithm>
 #include <cstdio>
 #include <ctime>
-#include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include <openssl/ssl.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "runtime/net/clock.hpp"
@@ -113,6 +110,16 @@ void node_figures(metrics_page& out, const actors::node_stats& x) {
           x.pool(actors::memory_pool::dedup_windows).used());
   out.one("eventd_dedup_window_loads_total",
           "Dedup windows that were read from the log.", value(x.dedup_loads));
+  out.one("eventd_dedup_window_checks_total",
+          "Publishes that have waited for a check of older events on disk.",
+          value(x.dedup_checks));
+  out.one("eventd_index_bytes", "Disk space of the lookup index.",
+          value(x.index_bytes));
+  out.one("eventd_index_backlog_events",
+          "Stored events that wait to be indexed.", value(x.index_backlog));
+  out.one("eventd_index_damaged_files_total",
+          "Index files that were damaged, and are rebuilt.",
+          value(x.index_damages));
   out.one("eventd_delivery_memory_bytes",
           "Memory of the events that subscriptions hold.",
           x.pool(actors::memory_pool::subscriptions).used());
@@ -314,41 +321,6 @@ std::string escape_label(std::string_view text) {
       out += c;
   }
   return out;
-}
-
-process_figures read_process_figures() {
-  process_figures out;
-  std::ifstream stat{"/proc/self/stat"};
-  std::string line;
-  std::getline(stat, line);
-  // Fields 14, 15 and 24, counted after the name, which may hold spaces.
-  if (auto name_end = line.rfind(')'); name_end != std::string::npos) {
-    std::istringstream fields{line.substr(name_end + 1)};
-    std::string word;
-    auto ticks = static_cast<double>(::sysconf(_SC_CLK_TCK));
-    auto page_bytes = static_cast<uint64_t>(::sysconf(_SC_PAGESIZE));
-    for (int field = 3; field <= 24 && fields >> word; ++field) {
-      if (field == 14 || field == 15)
-        out.cpu_seconds += std::strtod(word.c_str(), nullptr) / ticks;
-      else if (field == 24)
-        out.resident_bytes
-          = std::strtoull(word.c_str(), nullptr, 10) * page_bytes;
-    }
-  }
-  std::error_code failed;
-  std::filesystem::directory_iterator fds{"/proc/self/fd", failed};
-  for (; !failed && fds != std::filesystem::directory_iterator{};
-       fds.increment(failed))
-    ++out.open_fds;
-  return out;
-}
-
-std::optional<disk_figures> read_disk_figures(const std::string& path) {
-  struct statvfs x{};
-  if (::statvfs(path.c_str(), &x) != 0)
-    return {};
-  return disk_figures{uint64_t{x.f_bavail} * x.f_frsize,
-                      uint64_t{x.f_blocks} * x.f_frsize};
 }
 
 std::string render_not_ready() {

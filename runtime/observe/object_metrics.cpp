@@ -98,8 +98,9 @@ uint64_t waited_s(int64_t since_ms, int64_t wall_ms) {
 size_t channel_metrics(metrics_page& out,
                        const std::vector<actors::channel_status>& all,
                        int64_t wall_ms) {
-  auto rank = [](const auto& x) {
-    return std::pair{!x.scheduled.problem.empty(),
+  auto rank = [wall_ms](const auto& x) {
+    return std::pair{!x.scheduled.problem.empty()
+                       || x.dedup.falls_short(wall_ms),
                      std::bit_width(x.bytes >> 20U)};
   };
   auto labels = [](const auto& x) {
@@ -117,6 +118,16 @@ size_t channel_metrics(metrics_page& out,
              [](const auto& x) {
                return x.info.id == actors::whole_id(x.info.id)
                         ? std::optional{x.bytes}
+                        : std::nullopt;
+             });
+  rows.write("eventd_channel_dedup_shortfall_seconds",
+             "By how much the dedup window is shorter than a user has set it, "
+             "if it is.",
+             [wall_ms](const auto& x) {
+               auto ms
+                 = x.dedup.since_ms(wall_ms) - wall_ms + x.dedup.window_ms;
+               return x.dedup.falls_short(wall_ms)
+                        ? std::optional{static_cast<uint64_t>(ms / 1'000)}
                         : std::nullopt;
              });
   auto if_any = [](const auto& x, uint64_t number) {

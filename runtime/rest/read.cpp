@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/channel/event_hasher.hpp"
 #include "runtime/bus/channel_follower.hpp"
 #include "runtime/bus/read_query.hpp"
 #include "runtime/http/event_stream.hpp"
@@ -85,6 +86,8 @@ private:
   const read_format format_;
   const read_query query_;
   actors::paced_filter filter_{query_.filter};
+  const std::shared_ptr<const actors::event_lookup> lookup_
+    = actors::lookup_of(query_.filter);
   std::string channel_; ///< As `found_log::key`.
   std::optional<uint32_t> partition_;
   std::shared_ptr<actors::read_index> index_;
@@ -169,6 +172,8 @@ task<result<bool>> read_job::next_piece() {
     std::min<uint64_t>({query_.filter.takes_all() ? left_ : stop_.value,
                         stop_ - next_, limits::read_events_max}));
   what.bytes_max = limits::read_chunk_bytes_max;
+  what.lookup = lookup_;
+  what.lookup_end = stop_;
   auto page = co_await bus_.read(channel_, what, index_);
   if (auto same = check_same_log(page, epoch_, partition_); !same)
     co_return same.error();
@@ -424,7 +429,7 @@ task<> read_job::stream_events() {
   event_stream out{session_};
   channel_follower follower{bus_, channel_, query_.filter};
   follower.take_over({channel_, epoch_, next_, partition_, index_}, stop_,
-                     told_ != next_);
+                     told_ != next_, end_);
   const auto& next = follower.place().next;
   auto epoch = std::to_string(epoch_.value) + ':';
   follower.on_event = [&](feed_page& page, size_t i) {

@@ -57,10 +57,6 @@ inline constexpr size_t joined_body_bytes_max = size_t{16} << 10;
 inline constexpr size_t channel_inflight_entries_max = 4;
 inline constexpr size_t channel_inflight_bytes_max = size_t{4} << 20;
 
-/// Window in which a second (source, id) is a duplicate, per channel: this
-/// many events or `dedup-window`, whichever is less.
-inline constexpr size_t dedup_events_max = 65'536;
-
 /// The Raft start follows the log's end at this distance, because libraft's
 /// start costs 40 bytes an entry and the log below it can be reclaimed.
 inline constexpr uint64_t raft_start_distance_entries = 100'000;

@@ -8,7 +8,6 @@
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/read/entry_cache.hpp"
-#include "storage/state/follow.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
@@ -291,15 +290,37 @@ result<log_offset> channel_reader::locate(log_time when, log_offset first,
   return *found ? std::max(low, place.first) : end;
 }
 
-result<trim_point> channel_reader::retain(const retention_limits& limits,
-                                          log_time now) {
+result<std::optional<idx_place>> channel_reader::place_of(log_offset offset) {
+  idx_place place;
+  auto found = find(offset, place);
+  if (!found)
+    return found.error();
+  return *found && place.first <= offset ? std::optional{place} : std::nullopt;
+}
+
+result<log_offset> channel_reader::start() {
+  if (auto done = look_up_start(); !done)
+    return done.error();
+  return *start_;
+}
+
+result<std::optional<idx_place>> channel_reader::last_place() {
   if (auto done = look_up_start(); !done)
     return done.error();
   idx_place last;
-  idx_.seek_for_previous(idx_key(channel_, log_offset{~uint64_t{0}}));
+  idx_.seek_for_previous(idx_key(channel_, no_offset));
   auto found = current(last);
-  if (!found || !*found)
-    return found ? result<trim_point>{trim_point{}} : found.error();
+  if (!found)
+    return found.error();
+  return *found ? std::optional{last} : std::nullopt;
+}
+
+result<trim_point> channel_reader::retain(const retention_limits& limits,
+                                          log_time now) {
+  auto newest = last_place();
+  if (!newest || !*newest)
+    return newest ? result<trim_point>{trim_point{}} : newest.error();
+  const auto& last = **newest;
   auto bytes_end = last.row.bytes_below + last.row.bytes;
   auto expired = [&](const idx_place& x) {
     if (limits.keep_from && x.end() > *limits.keep_from)
@@ -319,7 +340,7 @@ result<trim_point> channel_reader::retain(const retention_limits& limits,
   auto high = last.first;
   while (low < high) {
     auto middle = log_offset{low.value + (high - low) / 2};
-    found = find(middle, place);
+    auto found = find(middle, place);
     if (!found)
       return found.error();
     if (*found && expired(place))
@@ -328,7 +349,7 @@ result<trim_point> channel_reader::retain(const retention_limits& limits,
       high = middle;
   }
   // The last entry stays, even where it alone is beyond a limit.
-  found = find(std::min(low, last.first), place);
+  auto found = find(std::min(low, last.first), place);
   if (!found)
     return found.error();
   return trim_point{place.first, place.row.bytes_below, place.row.stored_at};

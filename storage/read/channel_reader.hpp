@@ -12,11 +12,11 @@
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/state/follow.hpp"
 
 namespace eventd::storage {
 
 class entry_cache;
-struct idx_place;
 
 /// What retention lets a channel keep, zero meaning no limit.
 struct retention_limits {
@@ -63,6 +63,15 @@ public:
 
   /// Where retention puts the start, seen from the log time `now`.
   result<trim_point> retain(const retention_limits& limits, log_time now);
+
+  /// Returns the row of the entry that holds this offset, if it is readable.
+  result<std::optional<idx_place>> place_of(log_offset offset);
+
+  /// Looks up where the channel begins now.
+  result<log_offset> start();
+
+  /// Returns the last row, unless the channel is empty.
+  result<std::optional<idx_place>> last_place();
 
 private:
   /// Tries the cache, then `walk_to_entry` if `may_walk`, then `read_entry`.

@@ -203,6 +203,11 @@ result<std::unique_ptr<database>> database::open(const options& x) {
 uint32_t database::shards() const {
   return impl_->shards;
 }
+std::string database::unique_id() const {
+  std::string id;
+  (void)impl_->db->GetDbIdentity(id); // It only copies what the start has read.
+  return id;
+}
 reclaim_rules& database::rules() {
   return impl_->rules;
 }

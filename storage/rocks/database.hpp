@@ -143,6 +143,9 @@ public:
 
   uint32_t shards() const;
 
+  /// Returns RocksDB's random id. A restore or a salvage has another one.
+  std::string unique_id() const;
+
   /// Writes all of `batch`; with `sync` it is on the disk when this returns.
   /// @errors `ec::io_error`, `ec::no_space`: what was written is unknown, the
   ///   caller must stop the node.

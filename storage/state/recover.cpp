@@ -80,4 +80,16 @@ recover(database& db, const raft_driver::options& options, int64_t now_ms) {
   return x;
 }
 
+std::unordered_map<channel_id, log_offset>
+channel_ends(const recovered_shard& shard) {
+  std::unordered_map<channel_id, log_offset> ends;
+  for (const auto& [id, channel] : shard.state.channels())
+    ends[id] = channel.end;
+  for (const auto& record : shard.unapplied)
+    if (record.type == entry_type::command && holds_events(*record.payload))
+      if (auto header = decode_events_header(*record.payload))
+        ends[header->channel] = header->first + header->count;
+  return ends;
+}
+
 } // namespace eventd::storage

@@ -33,4 +33,9 @@ result<void> bootstrap(database& db, uint64_t node_id);
 result<recovered_shard>
 recover(database& db, const raft_driver::options& options, int64_t now_ms);
 
+/// Returns where each channel ends, including the entries that are not applied
+/// yet. They may have been before a crash.
+std::unordered_map<channel_id, log_offset>
+channel_ends(const recovered_shard& shard);
+
 } // namespace eventd::storage

@@ -233,6 +233,8 @@ reader_actor::behavior_type run_disk_reader(reader_actor::pointer,
       -> caf::result<log_offset> { return caf::make_error(ec::internal); },
     [](atom::plan_trim, const channel_info&, const channel_settings&, log_time)
       -> caf::result<trim_plan> { return caf::make_error(ec::internal); },
+    [](atom::plan_dedup, const window_query&) { return window_plan{}; },
+    [](atom::read, const rows_query&) { return storage::index_run{}; },
     [disk](atom::records, shard_id, raft_index first, raft_index last,
            uint64_t room) -> caf::result<std::vector<storage::log_record>> {
       ++disk->reads;

@@ -168,6 +168,15 @@ TEST_CASE("a read at a follower is current, whatever happens",
   run_full_seeds({1, 6}, {make_read_workload});
 }
 
+TEST_CASE("a lookup finds what a scan does, whatever happens",
+          "[simulation][full][slow]") {
+  run_full_seeds({1, 6}, {make_lookup_workload});
+}
+
+TEST_CASE("fresh seeds of lookups agree with scans", "[simulation][.soak]") {
+  run_full_seeds(fresh_seeds(usual_or_long(20, 300)), {make_lookup_workload});
+}
+
 TEST_CASE("a deposed leader shows no uncommitted event while it gets a copy",
           "[simulation][full]") {
   full_cluster cluster{1, false};

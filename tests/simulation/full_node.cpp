@@ -16,6 +16,7 @@
 #include "actors/delivery/channel_target.hpp"
 #include "actors/directory/directory.hpp"
 #include "actors/group/group_forwarder.hpp"
+#include "actors/index/indexer.hpp"
 #include "actors/log_writer/log_writer.hpp"
 #include "actors/reader/reader.hpp"
 #include "actors/reclaimer/reclaimer.hpp"
@@ -101,6 +102,7 @@ full_node::full_node(uint64_t id, const std::string& directory, int64_t now_us,
     tail_(std::make_shared<storage::tail_cache>(size_t{1} << 16)),
     stats_(std::make_shared<node_stats>()) {
   open(directory);
+  open_index(directory);
   seen_servers_[id] = around_.server;
   known_servers_ = log_of(0).servers;
   reserve_ = std::make_shared<storage::disk_reserve>(
@@ -144,6 +146,7 @@ full_node::~full_node() {
   end(directory_);
   std::ranges::for_each(shards_, end);
   end(reader_);
+  caf::anon_send_exit(indexer_, caf::exit_reason::kill);
   end(reclaimer_);
   end(slow_disk_);
   end(writer_);
@@ -176,6 +179,23 @@ void full_node::open(const std::string& directory) {
   for (uint64_t id = 1; id <= around_.founders; ++id)
     who->founders.push_back({id, std::to_string(id)});
   throw_unless(storage::bootstrap_shards(*database_, *who, who->founders));
+}
+
+/// The runs are tiny, and at node 2 most hashes collide.
+void full_node::open_index(const std::string& directory) {
+  index_folder_ = directory + "/index";
+  storage::index_files::options files{index_folder_, database_->unique_id()};
+  files.new_secret = {seed_, id_};
+  for (shard_id shard; shard.value < full_shards; ++shard) {
+    auto state = storage::shard_state::load(*database_, shard);
+    throw_unless(state);
+    for (const auto& [id, channel] : state->channels())
+      files.ends[id] = channel.end;
+  }
+  index_ = std::make_shared<storage::node_index>(
+    files, 1 << 16,
+    storage::index_tuning{.run_events = 16,
+                          .hash_mask = id_ == 2 ? 7 : UINT64_MAX});
 }
 
 void full_node::spawn_port() {
@@ -213,7 +233,7 @@ void full_node::spawn_shards() {
     reclaimer, reclaimer_wiring{database_.get(), nullptr, around_.note});
   reader_
     = system.spawn(reader, database_.get(), stats_, mender_actor{}, writer_,
-                   std::make_shared<storage::entry_cache>(1 << 20));
+                   std::make_shared<storage::entry_cache>(1 << 20), index_);
   std::vector<caf::actor> replicas;
   for (uint32_t i = 0; i < full_shards; ++i) {
     storage::raft_driver::options options;
@@ -232,6 +252,7 @@ void full_node::spawn_shards() {
     wiring.reclaimer = reclaimer_;
     wiring.rules = &database_->rules();
     wiring.tail = tail_;
+    wiring.index = index_;
     wiring.stats = stats_;
     wiring.reserve = reserve_;
     wiring.server = around_.server;
@@ -254,6 +275,9 @@ void full_node::spawn_shards() {
 
 void full_node::spawn_services() {
   auto& system = world_.system;
+  indexer_ = system.spawn(
+    indexer, indexer_wiring{database_.get(), index_, stats_, reserve_,
+                            [this] { return wall_ms(); }, around_.note});
   directory_wiring names;
   names.forwarding = forwarding_;
   directory_ = system.spawn(actors::directory, std::move(names));
@@ -267,6 +291,7 @@ void full_node::spawn_services() {
   wiring.shards = shards_;
   wiring.reserve = reserve_;
   wiring.readers = {reader_};
+  wiring.index = index_;
   wiring.directory = directory_;
   wiring.router = router_;
   wiring.groups = group_forwarder_;
@@ -307,6 +332,7 @@ void full_node::spawn_controller() {
   wiring.outlets.router = router_;
   wiring.groups = group_forwarder_;
   wiring.hosts = hosts_;
+  wiring.index = index_;
   wiring.allowed.program_dirs = {"/opt"};
   wiring.outlets.own_url = "http://eventd.invalid";
   wiring.outlets.cluster.url = "http://kubernetes.invalid";

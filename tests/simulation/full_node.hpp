@@ -21,6 +21,7 @@
 #include "actors/protocol/stats.hpp"
 #include "actors/protocol/workload_interfaces.hpp"
 #include "actors/queue/hub.hpp"
+#include "storage/index/node_index.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
@@ -125,6 +126,7 @@ public:
 
   caf::actor controller() const { return untyped(controller_); }
   caf::actor directory() const { return untyped(directory_); }
+  const std::string& index_folder() const { return index_folder_; }
   caf::actor disk_reader() const { return untyped(reader_); }
   caf::actor membership() const { return untyped(membership_); }
   caf::actor groups() const { return untyped(group_forwarder_); }
@@ -139,6 +141,7 @@ private:
 
   void open(const std::string& directory);
   void spawn_port();
+  void open_index(const std::string& directory);
   void spawn_shards();
   void spawn_services();
   void spawn_controller();
@@ -178,6 +181,9 @@ private:
   actors::log_writer_actor writer_;
   actors::log_writer_actor slow_disk_;
   actors::reclaimer_actor reclaimer_;
+  std::string index_folder_;
+  storage::index_ptr index_;
+  actors::indexer_actor indexer_;
   actors::reader_actor reader_;
   std::vector<actors::shard_actor> shards_;
   actors::channel_sender_actor channel_sender_;

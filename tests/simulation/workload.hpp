@@ -61,6 +61,10 @@ std::unique_ptr<workload> make_watch_workload(full_cluster& cluster);
 /// that was acknowledged before it began, and nothing that was not committed.
 std::unique_ptr<workload> make_read_workload(full_cluster& cluster);
 
+/// Looks events up in the copy of each node, while its index files are damaged.
+/// A lookup finds exactly what a scan of the same copy does.
+std::unique_ptr<workload> make_lookup_workload(full_cluster& cluster);
+
 /// Changes the filter of a Subscription. It applies to all later events.
 std::unique_ptr<workload> make_filter_workload(full_cluster& cluster);
 

@@ -11,8 +11,6 @@
 #include <string_view>
 #include <utility>
 
-#include "storage/model/limits.hpp"
-
 namespace eventd::tests {
 
 namespace {
@@ -80,21 +78,13 @@ private:
 
   void check_log() {
     for (auto& x : log_) {
-      if (auto [before, is_new] = stored_.emplace(x.id, x.offset); !is_new)
-        check_repeat(std::exchange(before->second, x.offset), x);
+      if (!stored_.emplace(x.id, x.offset).second)
+        note(found_.duplicates, "duplicate", x);
       if (!sent_.contains(x.id))
         note(found_.unexpected, "unexpected", x);
       if (refused_.contains(x.id))
         note(found_.aborted, "aborted read", x);
     }
-  }
-
-  /// A client may wait in vain while the others fill the whole dedup window.
-  void check_repeat(uint64_t offset_before, const sighting& x) {
-    if (x.offset <= offset_before + limits::dedup_events_max)
-      return note(found_.duplicates, "duplicate", x);
-    ++found_.late_repeats;
-    forgotten_.insert(offset_before);
   }
 
   /// Counters of one publisher's events that were acknowledged and are there.
@@ -142,7 +132,7 @@ private:
     auto place = stored_.emplace(x.id, x.offset).first;
     if (value->second != x.id)
       note(found_.inconsistent, "offset has also " + value->second, x);
-    else if (place->second != x.offset && !forgotten_.contains(x.offset))
+    else if (place->second != x.offset)
       note(found_.inconsistent,
            "event is also at " + std::to_string(place->second), x);
   }
@@ -170,8 +160,7 @@ private:
   verdict found_;
   size_t lines_ = 0;
   std::set<std::string> sent_, acknowledged_, unknown_, refused_;
-  std::map<std::string, uint64_t> stored_; ///< Event to its last offset.
-  std::set<uint64_t> forgotten_; ///< Offsets whose event has a late repeat.
+  std::map<std::string, uint64_t> stored_; ///< Event to its offset.
   std::map<uint64_t, std::string> values_;
 };
 

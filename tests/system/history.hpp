@@ -82,9 +82,8 @@ std::string double_elections(const std::vector<std::string>& logs);
 /// The result of `judge`. Each count from `lost_prefix` on must be 0.
 struct verdict {
   size_t acknowledged = 0;
-  size_t unknown = 0;      ///< Never got a definite answer.
-  size_t refused = 0;      ///< Got one that says no.
-  size_t late_repeats = 0; ///< Stored again after the dedup window had ended.
+  size_t unknown = 0; ///< Never got a definite answer.
+  size_t refused = 0; ///< Got one that says no.
 
   /// Acknowledged and not in the log: before all, between and after those of
   /// the same publisher that are there.

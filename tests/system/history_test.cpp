@@ -55,20 +55,17 @@ TEST_CASE("a history that the log agrees with is clean", "[system][history]") {
   CHECK(found.refused == 1);
 }
 
-TEST_CASE("an event may be stored again only beyond the dedup window",
+TEST_CASE("an event must not be stored again, however many come between",
           "[system][history]") {
-  for (uint64_t distance : {65'536, 65'537}) {
-    history what;
-    std::vector<sighting> log{{0, "1-0"}};
-    for (uint64_t i = 1; i <= distance; ++i) {
-      log.push_back({i, "1-" + std::to_string(i % distance)});
-      what.publishers.push_back(sent(log.back().id, outcome::ok, i));
-    }
-    what.readers.push_back(log);
-    auto found = judge(what, log);
-    CHECK(found.clean() == (distance == 65'537));
-    CHECK(found.duplicates + found.late_repeats == 1);
+  constexpr uint64_t distance = 70'000;
+  history what;
+  std::vector<sighting> log{{0, "1-0"}};
+  for (uint64_t i = 1; i <= distance; ++i) {
+    log.push_back({i, "1-" + std::to_string(i % distance)});
+    what.publishers.push_back(sent(log.back().id, outcome::ok, i));
   }
+  what.readers.push_back(log);
+  CHECK(judge(what, log).duplicates == 1);
 }
 
 TEST_CASE("losses are located within their publisher", "[system][history]") {

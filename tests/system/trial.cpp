@@ -137,9 +137,8 @@ verdict trial::settle(size_t acknowledged_min) {
   auto found = judge(all, sightings_of(log));
   std::cout << fault_ << ": acknowledged " << found.acknowledged << ", lost "
             << found.lost() << ", duplicates " << found.duplicates
-            << ", late repeats " << found.late_repeats << ", longest gap "
-            << gap_.count() << " ms, of one client " << client_gap_.count()
-            << " ms\n"
+            << ", longest gap " << gap_.count() << " ms, of one client "
+            << client_gap_.count() << " ms\n"
             << std::flush;
   if (!found.clean())
     save(all);

@@ -58,8 +58,9 @@ channel_settings read_settings(annotation_reader& own) {
     = own.duration("retention-age").value_or(made.retention_age_ms);
   made.retention_bytes = own.number("retention-bytes", 0, most).value_or(0);
   made.retention_events = own.number("retention-events", 0, most).value_or(0);
-  made.dedup_window_ms
-    = own.duration("dedup-window").value_or(made.dedup_window_ms);
+  auto window_ms = own.duration("dedup-window");
+  made.dedup_window_ms = window_ms.value_or(made.dedup_window_ms);
+  made.is_dedup_window_set = window_ms.has_value();
   return made;
 }
 

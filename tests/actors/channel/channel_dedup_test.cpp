@@ -185,6 +185,7 @@ TEST_CASE_METHOD(node_fixture, "a window can be switched off and on",
   configure(orders, window_of(0));
   CHECK(publish(orders, {"a"}).stored == 1);
   configure(orders, window_of(10'000));
-  CHECK(publish(orders, {"a"}).stored == 1);
   CHECK(publish(orders, {"a"}).duplicates == 1);
+  CHECK(publish(orders, {"b"}).stored == 1);
+  CHECK(publish(orders, {"b"}).duplicates == 1);
 }

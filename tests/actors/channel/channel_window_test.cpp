@@ -8,7 +8,6 @@
 #include <catch2/generators/catch_generators.hpp>
 
 #include "actors/channel/channel.hpp"
-#include "storage/model/limits.hpp"
 #include "tests/fixtures/node_fixture.hpp"
 #include "tests/fixtures/print.hpp"
 
@@ -75,14 +74,13 @@ TEST_CASE_METHOD(busy_channels,
 }
 
 TEST_CASE_METHOD(busy_channels,
-                 "a full window is loaded from the middle of an entry",
+                 "without an index, a long window is loaded from the log",
                  "[actors][channel][dedup]") {
-  auto orders = fill("orders", 66'000);
+  auto orders = fill("orders", 68'000);
+  CHECK(knows(orders, 0));
   restart();
-  auto oldest = 66'000 - limits::dedup_events_max;
-  CHECK(knows(orders, oldest));
-  CHECK(knows(orders, 65'999));
-  CHECK_FALSE(knows(orders, oldest - 1));
+  for (uint64_t offset : {0, 2'463, 2'464, 67'999})
+    CHECK(knows(orders, offset));
 }
 
 TEST_CASE_METHOD(busy_channels,

@@ -247,7 +247,7 @@ TEST_CASE("a dedup window says what a plain list would say",
   }
 }
 
-TEST_CASE("a dedup window takes 22 bytes for an event, and gives them back",
+TEST_CASE("a dedup window takes 26 bytes for an event, and gives them back",
           "[actors][dedup_window]") {
   dedup_window window{120'000, 65'536};
   auto event = [](uint64_t i) {
@@ -255,10 +255,10 @@ TEST_CASE("a dedup window takes 22 bytes for an event, and gives them back",
   };
   for (uint64_t i = 0; i < 15'000; ++i)
     window.add(event(i)[0], log_offset{i}, log_time{8 * i});
-  CHECK(window.bytes() < 22 * 15'000);
+  CHECK(window.bytes() < 26 * 15'000);
   log_time later{120'000 + 8 * 14'899};
   window.expire(later);
-  CHECK(window.bytes() < 5'000);
+  CHECK(window.bytes() < 6'000);
   for (uint64_t i = 14'900; i < 15'000; ++i)
     CHECK(window.find(event(i)[0], later) == log_offset{i});
   window.expire(log_time{240'000});

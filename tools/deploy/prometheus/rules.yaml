@@ -167,6 +167,14 @@ groups:
       summary: >-
         An event for later is due for {{ humanizeDuration $value }}, and has not
         entered {{ $labels.channel }}. Its status.eventd.overdue says why.
+  - alert: EventdDedupWindowShort
+    expr: max by (job, channel) (eventd_channel_dedup_shortfall_seconds) > 0
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        The dedup window of {{ $labels.channel }} is shorter than it is set, so
+        duplicates may be stored. Its status.eventd.dedupWarning says why.
   - alert: EventdMessagesWait
     expr: max by (job, queue) (eventd_queue_oldest_waiting_seconds) > 300
     for: 5m

@@ -1,0 +1,382 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/channel/dedup_cache.hpp"
+
+#include <algorithm>
+
+namespace eventd::actors {
+
+using storage::index_run, storage::offset_range;
+
+namespace {
+
+/// A window with less memory is never unloaded.
+constexpr size_t small_window_bytes = size_t{16} << 10;
+
+/// After so long without a publish, a window is unloaded if loading it again
+/// reads little of the log.
+constexpr int64_t window_idle_ms = 120'000;
+constexpr uint64_t idle_window_read_bytes_max = uint64_t{32} << 20;
+
+/// Near the limit, windows that are idle this long make room for others.
+constexpr int64_t crowded_window_idle_ms = 5'000;
+
+/// Sorts the ranges from the last to the first, and joins those that touch.
+void join_ranges(std::vector<offset_range>& ranges) {
+  std::ranges::sort(ranges, std::greater{}, &offset_range::first);
+  size_t kept = 0;
+  for (auto range : ranges)
+    if (kept > 0 && range.end >= ranges[kept - 1].first)
+      ranges[kept - 1].first = range.first;
+    else if (range.first < range.end)
+      ranges[kept++] = range;
+  ranges.resize(kept);
+}
+
+} // namespace
+
+dedup_cache::dedup_cache(const channel_host& host, committed_log& log,
+                         const counted_queue<pending_append>& parked,
+                         std::function<void()> resume)
+  : host_(host), log_(log), parked_(parked), resume_(std::move(resume)) {
+  log.dedup_state = [this] { return report(); };
+}
+
+// -- life ---------------------------------------------------------------------
+
+void dedup_cache::start() {
+  is_started_ = true;
+  clock_base_ms_ = host_.wiring().wall_ms() - host_.now_ms();
+  reset(log_offset{0});
+  if (log_.in_memory())
+    memory_.note_loss(time_at(host_.now_ms()), dedup_loss::restart);
+  plan_for_status();
+}
+
+void dedup_cache::configure() {
+  auto window_ms = host_.settings().dedup_window_ms;
+  auto is_longer = window_ms > memory_.window_ms();
+  if (!is_started_)
+    return;
+  log_.report_soon();
+  if (enabled() != (window_ms > 0))
+    reset({});
+  memory_.set_window(window_ms);
+  // If the log lacks some events of the window, it has no older ones either.
+  if (is_longer && unloaded_)
+    reload();
+  else if (is_longer && !log_.in_memory() && memory_.oldest() >= log_.start())
+    is_outdated_ = true;
+  plan_for_status();
+}
+
+void dedup_cache::reload() {
+  reset(log_offset{0});
+  memory_.forget_losses();
+}
+
+void dedup_cache::reset(std::optional<log_offset> unloaded) {
+  ++resets_;
+  memory_.clear();
+  checked_.clear();
+  unread_.clear();
+  skipped_.reset();
+  is_outdated_ = false;
+  unloaded_ = enabled() && unloaded != log_.end() ? unloaded : std::nullopt;
+}
+
+/// Until the first publish, only a plan tells how far the window reaches.
+void dedup_cache::plan_for_status() {
+  const auto& settings = host_.settings();
+  if (settings.is_dedup_window_set || settings.dedup_outlasts_retention())
+    load();
+}
+
+void dedup_cache::expire() {
+  if (!is_reading_)
+    memory_.expire(time_at(host_.now_ms()));
+}
+
+bool dedup_cache::is_large() const {
+  return memory_.bytes() > small_window_bytes && memory_.oldest() < log_.end();
+}
+
+void dedup_cache::unload_if_due(int64_t idle_ms) {
+  if (is_outdated_ && !is_reading_) {
+    reload();
+    return plan_for_status();
+  }
+  const auto& pool = host_.stats().pool(memory_pool::dedup_windows);
+  auto is_idle = idle_ms >= crowded_window_idle_ms;
+  auto is_short = pool.used() > pool.bytes_max() / 4 * (is_idle ? 3 : 4);
+  if (!is_short && idle_ms < window_idle_ms)
+    return;
+  // A window with an older part keeps within its share of the memory instead.
+  auto oldest = memory_.oldest();
+  if (!is_large() || memory_.older() || log_.in_memory() || is_reading_
+      || oldest < log_.start())
+    return;
+  auto event_bytes = log_.bytes() / (log_.end() - log_.start());
+  auto unindexed = log_.end() - memory_.indexed_end(oldest);
+  if ((is_short && is_idle)
+      || event_bytes * unindexed <= idle_window_read_bytes_max)
+    reset(oldest);
+}
+
+bool dedup_cache::awaits_index(log_offset end) {
+  const auto& wiring = host_.wiring();
+  const auto& settings = host_.settings();
+  // On a tight disk, the index keeps nothing of removed events.
+  if (!wiring.index || settings.fingerprints_kept_ms() == 0
+      || !settings.dedup_outlasts_retention()
+      || (wiring.reserve && wiring.reserve->is_tight())
+      || memory_.indexed_end(std::max(log_.start(), memory_.oldest())) >= end)
+    return false;
+  wiring.index->feed.hurry(host_.info().id);
+  return true;
+}
+
+dedup_report dedup_cache::report() const {
+  auto report = memory_.report();
+  // The wall clock may have been set since the start.
+  if (report.lost_until_ms != 0)
+    report.lost_until_ms
+      += host_.wiring().wall_ms() - host_.now_ms() - clock_base_ms_;
+  return report;
+}
+
+log_time dedup_cache::from_wall(log_time wall) const {
+  auto age_ms = host_.wiring().wall_ms() - static_cast<int64_t>(wall.value);
+  return wall.value == 0 ? wall : time_at(host_.now_ms() - age_ms);
+}
+
+// -- appends ------------------------------------------------------------------
+
+void dedup_cache::place(pending_append& x, log_offset first) {
+  EVENTD_ASSERT(is_loaded() || x.batch.empty());
+  used_ms_ = host_.now_ms();
+  auto now = time_at(used_ms_);
+  auto& recent = memory_.recent();
+  x.place(first, recent, now);
+  if (x.batch.empty())
+    return;
+  for (size_t i = 0; x.command && i < x.batch.size(); ++i)
+    if (auto at = recent.find(x.batch[i], now); at && *at >= first)
+      recent.add_unmarked(x.batch[i], *at, now);
+  if (!checked_.empty())
+    checked_ = {};
+  memory_.after_append(now);
+}
+
+/// Looks the events up in the older part, and notes the hits that are new.
+/// @returns whether all hits have been checked
+bool dedup_cache::screen(pending_append& x) {
+  const auto& older = *memory_.older();
+  const auto& hasher = memory_.hasher();
+  if (x.prints.empty()) {
+    x.prints.resize(x.batch.size());
+    memory_.recent().prepare(x.batch, x.prints);
+  }
+  for (const auto& print : x.prints)
+    older.prefetch(hasher.filter_hash(print));
+  x.older_copies.clear();
+  for (size_t i = 0; i < x.prints.size(); ++i) {
+    const auto& print = x.prints[i];
+    auto known = unread_.size();
+    older.find(hasher.filter_hash(print), unread_);
+    if (unread_.size() == known)
+      continue;
+    if (memory_.recent().find(print, time_at(host_.now_ms()))) {
+      unread_.resize(known);
+    } else if (auto [hit, is_new] = checked_.try_emplace(print); !is_new) {
+      unread_.resize(known);
+      x.older_copies.resize(x.prints.size());
+      x.older_copies[i] = hit->second;
+    }
+  }
+  return unread_.empty();
+}
+
+bool dedup_cache::prepare(log_offset next) {
+  if (is_reading_ || (is_outdated_ && next != log_.end()))
+    return false;
+  if (is_outdated_) {
+    reload();
+    return true;
+  }
+  if (unloaded_) {
+    load();
+    return false;
+  }
+  ++host_.stats().dedup_checks;
+  join_ranges(unread_);
+  is_reading_ = !read_on();
+  return !is_reading_;
+}
+
+void dedup_cache::take_checked(const index_run& run) {
+  auto now = channel_now();
+  auto since
+    = static_cast<int64_t>(time_at(host_.now_ms()).value) - memory_.window_ms();
+  for (size_t i = 0; i < run.rows.size(); ++i)
+    each_fingerprint(run.rows[i], [&](const fingerprint& print) {
+      if (auto hit = checked_.find(print);
+          hit != checked_.end()
+          && std::cmp_greater(seen_at(run.rows[i], now).value, since))
+        hit->second = run.first + i;
+    });
+}
+
+// -- loading ------------------------------------------------------------------
+
+channel_time dedup_cache::channel_now() const {
+  return {host_.log_now(),
+          log_time{static_cast<uint64_t>(host_.wiring().wall_ms())}};
+}
+
+log_time dedup_cache::seen_at(const storage::index_row& row,
+                              channel_time now) const {
+  auto age_ms = dedup_age_ms({row.logged_at(), row.stored_at()}, now,
+                             memory_.window_ms());
+  auto time = time_at(host_.now_ms()).value;
+  return log_time{time - std::min(time, age_ms)};
+}
+
+void dedup_cache::load(log_offset needed_below) {
+  if (!unloaded_ || std::exchange(is_reading_, true))
+    return;
+  window_query what{
+    host_.info(),          {log_.start(), log_.end()},
+    log_.last_stored_at(), memory_.window_ms(),
+    channel_now(),         memory_.events_max(log_.end() - *unloaded_)};
+  host_.ask(host_.reader(), atom::plan_dedup_v, what)
+    .then(
+      [this, needed_below, resets = resets_](const window_plan& plan) {
+        resets == resets_ ? begin_load(plan, needed_below) : end_reading();
+      },
+      [this](const caf::error& why) { host_.stop(why); });
+}
+
+void dedup_cache::begin_load(const window_plan& plan, log_offset needed_below) {
+  if (*unloaded_ < log_.start() && plan.removed_until.value != 0)
+    memory_.note_gap(from_wall(plan.removed_until));
+  if (*unloaded_ < plan.first && plan.cut_until.value != 0)
+    memory_.note_loss(from_wall(plan.cut_until), dedup_loss::memory);
+  unloaded_ = std::min(std::max(plan.first, *unloaded_), log_.end());
+  auto events = log_.end() - *unloaded_;
+  memory_.want(events);
+  if (parked_.empty() && *unloaded_ >= needed_below)
+    return end_reading();
+  ++host_.stats().dedup_loads;
+  // Other windows may have claimed their shares since the plan.
+  if (auto most = memory_.events_max(events); events > most) {
+    events = most;
+    skipped_ = dedup_loss::memory;
+  }
+  auto recent = std::min<uint64_t>(events, memory_.recent_max());
+  recent_from_ = log_offset{log_.end().value - recent};
+  memory_.reserve_older(events - recent);
+  unread_ = {{recent_from_, log_.end()},
+             {log_offset{log_.end().value - events}, recent_from_}};
+  read_on_and_resume();
+}
+
+/// Notes that the load lacks events before this time, if it has skipped any.
+void dedup_cache::note_skipped(log_time until) {
+  if (auto cause = std::exchange(skipped_, {}); cause == dedup_loss::memory)
+    memory_.note_loss(until, *cause);
+  else if (cause)
+    memory_.note_gap(until);
+}
+
+void dedup_cache::take_loaded(const index_run& run) {
+  auto now = channel_now();
+  auto is_older = run.first < recent_from_;
+  note_skipped(seen_at(is_older ? run.rows.back() : run.rows.front(), now));
+  if (is_older)
+    return memory_.add_older(run, seen_at(run.rows.back(), now));
+  for (size_t i = 0; i < run.rows.size(); ++i)
+    each_fingerprint(run.rows[i], [&](const fingerprint& print) {
+      memory_.recent().add(print, {run.first + i, seen_at(run.rows[i], now)});
+    });
+}
+
+// -- reading rows, for a load or a check --------------------------------------
+
+bool dedup_cache::read_on() {
+  constexpr uint64_t piece_events = 8'192;
+  while (!unread_.empty()) {
+    auto range = unread_.back();
+    if (range.first >= range.end) {
+      unread_.pop_back();
+      continue;
+    }
+    // The newest events may not have their rows on the disk yet.
+    auto count = static_cast<uint32_t>(std::min(range.size(), piece_events));
+    index_run run{range.first};
+    for (const auto& batch : log_.read_memory({range.first, count, UINT64_MAX}))
+      memory_.hasher().add_rows(batch, run);
+    if (run.rows.empty()) {
+      ask_for_rows(range);
+      return false;
+    }
+    take(run);
+  }
+  unloaded_.reset();
+  note_skipped(from_wall(log_.last_stored_at()));
+  memory_.update_charge();
+  return true;
+}
+
+void dedup_cache::read_on_and_resume() {
+  if (read_on())
+    end_reading();
+}
+
+void dedup_cache::ask_for_rows(offset_range range) {
+  auto is_brief = unloaded_ && range.first < recent_from_;
+  host_
+    .ask(host_.reader(), atom::read_v,
+         rows_query{host_.info(), range, is_brief})
+    .then(
+      [this, resets = resets_](const index_run& run) {
+        if (resets != resets_)
+          return end_reading();
+        take(run);
+        read_on_and_resume();
+      },
+      [this, resets = resets_](const caf::error& why) {
+        resets == resets_ ? skip_damage(why) : end_reading();
+      });
+}
+
+void dedup_cache::take(const index_run& run) {
+  auto from = std::exchange(unread_.back().first, run.end());
+  if (unloaded_ && run.first > from)
+    skipped_ = dedup_loss::retention;
+  else if (run.first > from)
+    if (auto time = memory_.older()->time_at(log_offset{run.first.value - 1}))
+      memory_.note_loss(*time, dedup_loss::retention);
+  if (!run.rows.empty())
+    unloaded_ ? take_loaded(run) : take_checked(run);
+}
+
+/// Readers report the damage.
+void dedup_cache::skip_damage(const caf::error& why) {
+  auto problem = from_caf(why);
+  if (problem != ec::corrupt_record || !problem.offset)
+    return host_.stop(why); // Without its window it would store duplicates.
+  log_.note_damage(*problem.offset);
+  auto& from = unread_.back().first;
+  from = std::max(from, log_offset{*problem.offset}) + 1;
+  read_on_and_resume();
+}
+
+void dedup_cache::end_reading() {
+  EVENTD_ASSERT(is_reading_);
+  is_reading_ = false;
+  resume_();
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,81 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "actors/channel/fingerprint.hpp"
+#include "actors/filter/filter.hpp"
+#include "actors/protocol/index.hpp"
+#include "storage/index/node_index.hpp"
+
+namespace eventd::actors {
+
+/// Turns events into rows of the lookup index. All hashes have the node's
+/// secret as their key, so nobody can choose values that collide.
+/// Threads: any.
+class event_hasher {
+public:
+  /// Without an index, it uses a secret of the process.
+  explicit event_hasher(const storage::node_index* index)
+    : secret_(index ? index->files.secret() : process_secret()),
+      mask_(index ? index->tuning.hash_mask : UINT64_MAX) {}
+
+  const sip_words& secret() const { return secret_; }
+
+  /// Returns the hash of an attribute's value. That of no value is 0.
+  uint32_t short_hash(std::string_view value) const {
+    return value.empty()
+             ? 0
+             : static_cast<uint32_t>(sip_hash(secret_, value)[0] & mask_);
+  }
+
+  /// Returns the part of a fingerprint that a `dedup_filter` takes.
+  uint64_t filter_hash(const fingerprint& print) const {
+    return (uint64_t{print.middle} << 32U | print.low) & mask_;
+  }
+
+  /// @pre `events.first_offset == run.end()`
+  void add_rows(const event_batch& events, storage::index_run& run) const;
+
+private:
+  sip_words secret_;
+  uint64_t mask_;
+};
+
+/// Calls `visit` with the fingerprint in a row, and with a timer's second one.
+void each_fingerprint(const storage::index_row& row, auto visit) {
+  using enum storage::column;
+  for (fingerprint print :
+       {fingerprint{row[key_high], row[key_middle], row[key_low]},
+        fingerprint{row[alias_high], row[alias_middle], row[alias_low]}})
+    if (print != fingerprint{})
+      visit(print);
+}
+
+/// Returns the age of a stored event, for a dedup window of this length. The
+/// wall clock tells it best, but may be wrong. So the result stays near the age
+/// in log time, which is late after a stop, and then runs twice as fast.
+uint64_t dedup_age_ms(channel_time stored, channel_time now, int64_t window_ms);
+
+/// Tells the index what the channel's dedup window needs.
+inline void tell_need(storage::node_index& index, const channel_info& channel,
+                      const channel_settings& settings) {
+  auto kept_ms = settings.fingerprints_kept_ms();
+  index.set_need(channel.shard, channel.id,
+                 {kept_ms, kept_ms > 0 && settings.dedup_outlasts_retention()});
+}
+
+/// Returns what the lookup index can select for a filter, or null.
+/// @param counts_errors also selects the events on which the filter fails
+///   because they have no subject
+std::shared_ptr<const event_lookup> lookup_of(const event_filter& filter,
+                                              bool counts_errors = false);
+
+/// Selects the events with this value.
+std::shared_ptr<const event_lookup> lookup_of(storage::column attribute,
+                                              std::string value);
+
+} // namespace eventd::actors

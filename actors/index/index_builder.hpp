@@ -1,0 +1,110 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <map>
+#include <set>
+#include <unordered_map>
+
+#include "actors/channel/event_hasher.hpp"
+#include "storage/read/channel_reader.hpp"
+
+namespace eventd::actors {
+
+/// Keeps a node's lookup index in step with its logs. New events come from the
+/// feed, and wait in a buffer until they are worth a file. All others are read
+/// from the log. Threads: one. Blocking: all calls.
+class index_builder {
+public:
+  static constexpr int64_t tick_ms = 250;
+
+  enum class disk_space : uint8_t {
+    plenty,
+    tight, ///< The index keeps nothing of removed events.
+    full,  ///< It writes nothing either.
+  };
+
+  /// Both must outlive it. All shards must have been recovered.
+  index_builder(storage::database& database, storage::node_index& index)
+    : database_(database), index_(index), hasher_(&index) {}
+
+  void take_feed();
+
+  /// Writes the buffers that are due, and removes what retention has left over.
+  /// Call it every `tick_ms`.
+  void tick(log_time wall, disk_space space);
+
+  /// Indexes a piece of what the feed has not brought, the newest first.
+  /// @returns whether to call it again before the next tick
+  bool fill_gap();
+
+  /// Rewrites all files that have hashes of removed events, but for the
+  /// fingerprints that a dedup window still needs.
+  /// @errors `ec::io_error`
+  result<void> erase(log_time wall);
+
+  /// Writes the buffers whose events may leave the log before the next start.
+  void stop();
+
+  /// Returns how many events it has yet to read from the log.
+  uint64_t backlog_events() const { return backlog_events_; }
+
+  /// Returns the newest failure since the last call. The work is tried again.
+  std::optional<failure> take_failure() { return std::exchange(failure_, {}); }
+
+private:
+  struct buffer {
+    storage::index_run run;
+    uint64_t used_at = 0; ///< Unit: ticks.
+  };
+
+  struct known_channel {
+    shard_id shard;
+    log_offset start;
+  };
+
+  void add(channel_id channel, event_batch events);
+  void close(channel_id channel, bool is_kept);
+  void limit_buffers();
+  void close_idle_buffers();
+  bool store(channel_id channel, storage::index_run run);
+  void merge_up_to(channel_id channel, log_offset end);
+  void refresh_channels();
+  void prune(channel_id channel);
+  void survey(std::optional<shard_id> shard);
+  void set_backlog(channel_id channel, std::optional<uint64_t> events);
+  result<std::vector<storage::offset_range>>
+  find_gaps(channel_id channel, storage::channel_reader& log) const;
+  result<bool> fill(channel_id channel, storage::channel_reader& log,
+                    storage::offset_range gap);
+  void fail(failure why);
+  log_offset start_of(channel_id channel) const;
+  bool keeps_removed(channel_id channel) const;
+  bool is_urgent(channel_id channel) const;
+  /// Removed events up to this time need no fingerprints.
+  log_time expired_until(channel_id channel) const;
+
+  storage::database& database_;
+  storage::node_index& index_;
+  event_hasher hasher_;
+  uint64_t ticks_ = 0;
+  log_time wall_;
+  disk_space space_ = disk_space::plenty;
+  std::unordered_map<channel_id, known_channel> channels_;
+  std::optional<uint64_t> rules_version_; ///< That `channels_` is of.
+  std::unordered_map<channel_id, buffer> buffers_;
+  size_t buffer_bytes_ = 0;
+  std::set<channel_id> due_; ///< Their buffers are worth a file.
+  /// The channels that may have gaps, with the events in those as last seen.
+  std::map<channel_id, uint64_t> backlog_;
+  uint64_t backlog_events_ = 0;
+  channel_id last_filled_;
+  std::set<shard_id> incomplete_;
+  /// Damaged parts of the log, which are left alone until the next survey.
+  std::multimap<channel_id, storage::offset_range> unreadable_;
+  uint64_t survey_at_ = 0; ///< When to look at all channels. Unit: ticks.
+  std::optional<failure> failure_;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,56 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/channel/event_hasher.hpp"
+#include "storage/read/channel_reader.hpp"
+
+namespace eventd::actors {
+
+/// Answers questions about one channel from the lookup index, and from the log
+/// where the index has a gap. Threads: one. Blocking: all calls.
+class index_reader {
+public:
+  /// `index` may be null. Both must outlive this.
+  index_reader(storage::node_index* index, storage::channel_reader& log,
+               channel_id channel)
+    : index_(index), hasher_(index), log_(log), channel_(channel) {}
+
+  /// Reads like `channel_reader::read`, but may leave out the events that
+  /// `what.lookup` does not select.
+  /// @returns the offset at which the next read begins
+  result<log_offset> read(const read_request& what, log_offset end,
+                          std::vector<event_batch>& out,
+                          std::optional<raft_index> applied);
+
+  /// @errors `ec::corrupt_record` with the damaged offset; `ec::io_error`
+  result<storage::index_run> read_rows(const rows_query& what);
+
+  window_plan plan_window(const window_query& what);
+
+private:
+  struct hashed_term {
+    storage::column attribute;
+    std::vector<uint32_t> hashes; ///< Sorted.
+  };
+
+  /// Like `read`, but stops where the index ends or the log cannot be read.
+  log_offset read_selected(read_request what, log_offset end,
+                           std::vector<event_batch>& out,
+                           std::optional<raft_index> applied);
+  std::vector<hashed_term> hash_terms(const event_lookup& lookup) const;
+  static result<std::vector<storage::offset_range>>
+  select(const storage::run_file& file, storage::offset_range part,
+         const std::vector<hashed_term>& terms);
+  std::optional<channel_time> time_at(log_offset at);
+  log_offset first_in_window(const window_query& what);
+  void plan_removed(const window_query& what, window_plan& plan);
+
+  storage::node_index* index_;
+  event_hasher hasher_;
+  storage::channel_reader& log_;
+  channel_id channel_;
+};
+
+} // namespace eventd::actors

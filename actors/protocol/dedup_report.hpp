@@ -1,0 +1,65 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+
+namespace eventd::actors {
+
+/// Why a dedup window has forgotten events. Nodes send these numbers.
+enum class dedup_loss : uint8_t {
+  expiry,    ///< Their time was over, by the length that the window had then.
+  memory,    ///< The node's memory budget was used up.
+  retention, ///< Neither the log nor the index has them.
+  engine,    ///< A window in an engine holds a fixed number of events.
+  restart,   ///< A channel in memory begins empty.
+};
+
+/// How far back the dedup window of a channel reaches.
+struct dedup_report {
+  int64_t window_ms = 0;     ///< 0: it is off, or an older node has reported.
+  bool is_set = false;       ///< A user has chosen the length.
+  int64_t lost_until_ms = 0; ///< It may lack the events up to this wall time.
+  dedup_loss cause = dedup_loss::expiry;
+
+  int64_t since_ms(int64_t now_ms) const {
+    return std::max(now_ms - window_ms, std::min(lost_until_ms, now_ms));
+  }
+
+  /// Whether it is shorter than a user has asked for. Whoever keeps a channel
+  /// in memory has accepted that a restart empties it.
+  bool falls_short(int64_t now_ms) const {
+    constexpr int64_t clock_slack_ms = 1'000;
+    return is_set && window_ms > 0 && cause != dedup_loss::restart
+           && since_ms(now_ms) > now_ms - window_ms + clock_slack_ms;
+  }
+
+  /// Says why it `falls_short`, and what to do about it.
+  std::string_view explanation() const {
+    switch (cause) {
+    case dedup_loss::memory:
+      return "the node's memory cannot hold all its events; raise "
+             "--memory-bytes-max, or shorten the window";
+    case dedup_loss::retention:
+      return "retention has removed events of which this node has no "
+             "fingerprints; keep events for as long as the window";
+    case dedup_loss::engine:
+      return "in Kafka, it holds a fixed number of events; use eventd's own "
+             "log, or shorten the window";
+    default:
+      return "it was shorter before, and the older events are gone";
+    }
+  }
+
+  void note_loss(int64_t until_ms, dedup_loss why) {
+    if (until_ms <= lost_until_ms)
+      return;
+    lost_until_ms = until_ms;
+    cause = why;
+  }
+};
+
+} // namespace eventd::actors

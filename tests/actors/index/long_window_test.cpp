@@ -1,0 +1,212 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <catch2/generators/catch_generators.hpp>
+#include <catch2/generators/catch_generators_range.hpp>
+
+#include "tests/actors/index/index_world.hpp"
+#include "tests/fixtures/index_damage.hpp"
+
+using namespace eventd;
+using namespace eventd::actors;
+using namespace eventd::tests;
+
+namespace {
+
+struct long_windows : index_world {
+  dedup_report window_of(const channel_info& channel) {
+    return status(channel).dedup;
+  }
+
+  bool falls_short(const channel_info& channel) {
+    return window_of(channel).falls_short(wall_ms());
+  }
+};
+
+} // namespace
+
+TEST_CASE_METHOD(long_windows, "each event is stored once, whatever happens",
+                 "[actors][index][dedup][slow]") {
+  auto seed = GENERATE(range(1, 7));
+  CAPTURE(seed);
+  std::mt19937_64 dice(seed);
+  index_tuning->hash_mask = seed % 2 == 0 ? 0x3f : UINT64_MAX;
+  start();
+  auto orders = open("orders", day);
+  uint64_t sent = 0;
+  for (int step = 0; step < 80; ++step) {
+    // The events' numbers are their offsets.
+    auto first = sent - dice() % std::min<uint64_t>(sent + 1, 200);
+    auto end = sent + dice() % 100;
+    REQUIRE(send(orders, first, end - first, 1 + dice() % 90) == end - sent);
+    sent = end;
+    if (auto fate = dice() % 12; fate == 0)
+      restart();
+    else if (fate < 3)
+      damage_index(index_folder(), dice());
+    pass(static_cast<int64_t>(dice() % 2) * 250);
+    auto old = dice() % (sent + 1);
+    auto again = append(orders, numbered(old, 1)).value();
+    REQUIRE(again.first == log_offset{old});
+    sent += again.stored;
+  }
+  CHECK_FALSE(falls_short(orders));
+}
+
+TEST_CASE_METHOD(long_windows,
+                 "a window ends at its time, also in its older part",
+                 "[actors][index][dedup]") {
+  day.dedup_window_ms = 60'000;
+  start();
+  auto orders = open("orders", day);
+  send(orders, 0, 10);
+  pass(10'000);
+  send(orders, 10, 1'000);
+  if (GENERATE(false, true))
+    restart();
+  pass(48'000);
+  CHECK(send(orders, 0, 1'010) == 0);
+  pass(3'000);
+  CHECK(send(orders, 0, 1'010) == 10);
+  pass(75'000);
+  CHECK(stats->pool(memory_pool::dedup_windows).used() == 0);
+}
+
+TEST_CASE_METHOD(long_windows,
+                 "a window keeps its time while log time catches up",
+                 "[actors][index][dedup]") {
+  day.dedup_window_ms = 60'000;
+  start();
+  auto orders = open("orders", day);
+  send(orders, 1'000, 1);
+  wall_ahead_ms = 3'600'000;
+  restart();
+  send(orders, 0, 500);
+  pass(40'000);
+  send(orders, 500, 1);
+  if (GENERATE(false, true))
+    restart();
+  pass(15'000);
+  CHECK(send(orders, 0, 500) == 0);
+  pass(7'000);
+  CHECK(send(orders, 0, 500) == 500);
+}
+
+TEST_CASE_METHOD(long_windows,
+                 "a window that a user has set outlasts retention",
+                 "[actors][index][dedup]") {
+  day.retention_age_ms = 2'000;
+  start();
+  auto orders = open("orders", day);
+  send(orders, 0, 1'010);
+  pass(1'000);
+  send(orders, 1'010, 5);
+  auto last_ms = wall_ms();
+  pass(10'000);
+  REQUIRE(status(orders).earliest == log_offset{1'015});
+  REQUIRE(ask<bool>(indexer, atom::erase_v).value());
+  CHECK(send(orders, 0, 1'015) == 0);
+  SECTION("also after a crash") {
+    restart();
+    CHECK_FALSE(falls_short(orders));
+    CHECK(send(orders, 0, 1'015) == 0);
+  }
+  SECTION("also after the retention was raised, or was off in a failover") {
+    day.retention_age_ms = 0;
+    configure(orders, day);
+    pass(10'000);
+    CHECK(send(orders, 0, 1'015) == 0);
+    restart();
+    CHECK(send(orders, 0, 1'015) == 0);
+  }
+  SECTION("and if a run of removed events is damaged, it says so") {
+    auto first = index->files.runs(orders.id)[0];
+    std::fstream file{index_folder() + "/1-0-"
+                      + std::to_string(first.end.value)};
+    file.seekp(100).write("damage", 6).flush();
+    restart();
+    CHECK(send(orders, 1'014, 1) == 0);
+    CHECK(falls_short(orders));
+  }
+  SECTION("and without its index, it says so") {
+    stop();
+    std::filesystem::remove_all(index_folder());
+    start();
+    pass(2'000);
+    CHECK(falls_short(orders));
+    CHECK(window_of(orders).cause == dedup_loss::retention);
+    CHECK(window_of(orders).since_ms(wall_ms()) == last_ms);
+    CHECK(warnings.size() == 1);
+  }
+}
+
+TEST_CASE_METHOD(long_windows, "a crash just after a trim loses no fingerprint",
+                 "[actors][index][dedup]") {
+  day.retention_events = 10;
+  start();
+  auto orders = open("orders", day);
+  send(orders, 0, 30, 10);
+  while (status(orders).earliest == log_offset{0})
+    advance(10);
+  restart();
+  CHECK(send(orders, 0, 30) == 0);
+}
+
+TEST_CASE_METHOD(long_windows,
+                 "events that have expired are not reported as lost",
+                 "[actors][index][dedup]") {
+  day.dedup_window_ms = 20'000;
+  day.retention_age_ms = 2'000;
+  start();
+  auto orders = open("orders", day);
+  send(orders, 0, 300);
+  pass(40'000);
+  REQUIRE(ask<bool>(indexer, atom::erase_v).value());
+  send(orders, 300, 1);
+  stop();
+  start();
+  CHECK_FALSE(falls_short(orders));
+  CHECK(send(orders, 0, 301) == 300);
+}
+
+TEST_CASE_METHOD(long_windows,
+                 "a window that is made longer finds older events",
+                 "[actors][index][dedup]") {
+  start();
+  auto orders = open("orders", {.dedup_window_ms = GENERATE(0, 1'000)});
+  send(orders, 0, 500);
+  pass(5'000);
+  hold_writes();
+  auto in_flight = append(orders, numbered(500, 1));
+  configure(orders, day);
+  auto again = append(orders, numbered(0, 501));
+  release_writes();
+  CHECK(in_flight.value().stored == 1);
+  CHECK(again.value().duplicates == 501);
+  CHECK_FALSE(falls_short(orders));
+}
+
+TEST_CASE_METHOD(long_windows, "only the busy channel's window ends for memory",
+                 "[actors][index][dedup][slow]") {
+  auto in_memory = GENERATE(false, true);
+  start();
+  auto& pool = stats->pool(memory_pool::dedup_windows);
+  pool.set_bytes_max(in_memory ? 200'000 : 700'000);
+  auto quiet = open("quiet", day, in_memory);
+  auto busy = open("busy", day, in_memory);
+  send(quiet, 0, 1'000);
+  pass(1'000);
+  for (uint64_t i = 0; i < 60; ++i) {
+    send(busy, 1'000 * i, 1'000, 500);
+    pass(250);
+  }
+  pass(2'000);
+  CHECK(send(quiet, 0, 1'000) == 0);
+  CHECK_FALSE(falls_short(quiet));
+  CHECK(falls_short(busy));
+  CHECK(window_of(busy).cause == dedup_loss::memory);
+  CHECK(window_of(busy).since_ms(wall_ms()) < wall_ms() - 2'500);
+  CHECK(warnings.size() == 1);
+  CHECK(send(busy, 58'000, 2'000) == 0);
+  CHECK(send(busy, 0, 50) == 50);
+}

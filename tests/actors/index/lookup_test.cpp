@@ -1,0 +1,179 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <catch2/generators/catch_generators.hpp>
+#include <catch2/generators/catch_generators_range.hpp>
+
+#include "actors/index/index_reader.hpp"
+#include "tests/actors/index/index_world.hpp"
+#include "tests/fixtures/index_damage.hpp"
+
+using namespace eventd;
+using namespace eventd::actors;
+using namespace eventd::tests;
+
+TEST_CASE_METHOD(index_world, "an equality in a filter selects by the index",
+                 "[actors][index]") {
+  start();
+  auto orders = open("orders");
+  send(orders, 0, 3'000);
+  pass(500);
+  auto [text, matches, read_max]
+    = GENERATE(table<std::string, size_t, uint64_t>({
+      {"id = 'e7'", 1, 1},
+      {"'e7' = id", 1, 1},
+      {"id = 'none'", 0, 0},
+      {"id IN ('e7', 'e2999') OR id = 'e1000'", 3, 3},
+      {"subject = 's5'", 30, 30},
+      {"subject = 's5' AND type = 't0' AND source = '/tests'", 5, 5},
+      {"type = 't1'", 429, 3'000},
+      {"id = 'e7' OR subject = 's5'", 31, 3'000},
+      {"NOT (id = 'e7')", 2'999, 3'000},
+    }));
+  CAPTURE(text);
+  auto scanned = find(orders, text, false);
+  CHECK(scanned.size() == matches);
+  CHECK(find(orders, text) == scanned);
+  CHECK(events_read <= read_max);
+}
+
+TEST_CASE("a subscription also looks at the events on which its filter fails",
+          "[actors][index]") {
+  auto values = [](const char* text) {
+    return lookup_of(event_filter::parse(text).value(), true)->terms[0].values;
+  };
+  CHECK(values("subject = 'a'") == std::vector<std::string>{"a", ""});
+  CHECK(values("EXISTS subject AND subject = 'a'").size() == 1);
+  CHECK(values("type = 'a'").size() == 1);
+}
+
+TEST_CASE_METHOD(index_world, "a missing index is built in the background",
+                 "[actors][index]") {
+  auto tuning = std::exchange(index_tuning, std::nullopt);
+  start();
+  auto orders = open("orders");
+  send(orders, 0, 3'000);
+  stop();
+  index_tuning = tuning;
+  start();
+  for (int round = 0; round < 3; ++round) {
+    CHECK(find(orders, "id = 'e7'") == std::vector<uint64_t>{7});
+    pass(750);
+    CHECK(find(orders, "id = 'e7'") == std::vector<uint64_t>{7});
+    CHECK(events_read == 1);
+    CHECK(stats->index_backlog == 0);
+    std::filesystem::remove_all(index_folder());
+  }
+  CHECK(stats->index_damages == 2);
+}
+
+TEST_CASE_METHOD(index_world, "a lookup does not pass over removed events",
+                 "[actors][index]") {
+  start();
+  auto orders = open("orders", {.retention_events = 100});
+  send(orders, 0, 500);
+  pass(3'000);
+  storage::channel_reader log{*database, orders.shard, orders.id, "orders"};
+  read_request what{log_offset{399}, 10, 1 << 20, nullptr,
+                    lookup_of(storage::column::id, "e450")};
+  std::vector<event_batch> found;
+  auto read = [&] {
+    return index_reader{index.get(), log, orders.id}.read(what, log_offset{500},
+                                                          found, {});
+  };
+  CHECK(read().error() == ec::offset_trimmed);
+  what.from = log_offset{400};
+  CHECK(read().value() == log_offset{500});
+  CHECK(found.size() == 1);
+}
+
+TEST_CASE_METHOD(index_world, "small runs are merged", "[actors][index]") {
+  start();
+  auto orders = open("orders");
+  for (uint64_t i = 0; i < 100; ++i) {
+    send(orders, 64 * i, 64);
+    pass(250);
+  }
+  CHECK(index->files.runs(orders.id).size() < 15);
+  CHECK(stats->index_bytes < 32 * 6'400);
+}
+
+TEST_CASE_METHOD(index_world, "the events of a quiet channel get no file",
+                 "[actors][index]") {
+  start();
+  auto orders = open("orders");
+  send(orders, 0, 40);
+  pass(70'000);
+  CHECK_FALSE(std::filesystem::exists(index_folder()));
+  send(orders, 40, 40);
+  pass(70'000);
+  CHECK(find(orders, "id = 'e7'").size() == 1);
+  CHECK(events_read == 1);
+}
+
+TEST_CASE_METHOD(index_world, "the index goes with its events",
+                 "[actors][index]") {
+  start();
+  auto is_kept = GENERATE(false, true);
+  day.retention_events = 150;
+  day.is_dedup_window_set = is_kept;
+  auto orders = open("orders", day);
+  for (uint64_t i = 0; i < 5; ++i) {
+    send(orders, 100 * i, 100);
+    pass(250);
+  }
+  pass(7'000);
+  REQUIRE(status(orders).earliest == log_offset{350});
+  CHECK(index->files.runs(orders.id)[0].first == log_offset(is_kept ? 0 : 300));
+
+  REQUIRE(ask<bool>(indexer, atom::erase_v).value());
+  for (auto range : index->files.runs(orders.id)) {
+    auto run = index->files.read_run(orders.id, range.first).value();
+    for (size_t i = 0; i < run.rows.size(); ++i) {
+      auto is_stored = run.first + i >= log_offset{350};
+      CHECK((run.rows[i][storage::column::id] != 0) == is_stored);
+      CHECK((run.rows[i][storage::column::key_low] != 0)
+            == (is_stored || is_kept));
+    }
+  }
+
+  propose(orders.shard, storage::close_channel{orders.id});
+  pass(6'000);
+  CHECK(std::distance(std::filesystem::directory_iterator{index_folder()}, {})
+        == 1);
+}
+
+TEST_CASE_METHOD(index_world, "a lookup finds exactly what a scan does",
+                 "[actors][index][slow]") {
+  auto seed = GENERATE(range(1, 9));
+  CAPTURE(seed);
+  std::mt19937_64 dice(seed);
+  index_tuning->hash_mask = seed % 2 == 0 ? 7 : UINT64_MAX;
+  start();
+  day.retention_events = 1'500;
+  day.is_dedup_window_set = seed % 4 < 2;
+  auto orders = open("orders", day);
+  uint64_t sent = 0;
+  uint64_t skipped = 0;
+  for (int step = 0; step < 100; ++step) {
+    auto count = dice() % 150;
+    send(orders, std::exchange(sent, sent + count), count, 1 + dice() % 60);
+    if (auto fate = dice() % 20; fate == 0)
+      restart();
+    else if (fate == 1)
+      REQUIRE(ask<bool>(indexer, atom::erase_v).value());
+    else if (fate < 6)
+      damage_index(index_folder(), dice());
+    pass(static_cast<int64_t>(dice() % 3) * 250);
+    auto subject = "subject = 's" + std::to_string(dice() % 100) + "'";
+    auto type = "type = 't" + std::to_string(dice() % 7) + "'";
+    std::array texts{"id = 'e" + std::to_string(dice() % (sent + 1)) + "'",
+                     subject, type, subject + " AND " + type};
+    const auto& text = texts[dice() % texts.size()];
+    auto scanned = find(orders, text, false);
+    skipped += events_read;
+    REQUIRE(find(orders, text, true, 1 + dice() % 100) == scanned);
+    skipped -= events_read;
+  }
+  CHECK(skipped > 0);
+}
