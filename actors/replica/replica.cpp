@@ -313,28 +313,33 @@ result<uint64_t> replica_state::term_of(raft_index index) const {
 caf::result<caf::unit_t> replica_state::stop() {
   cursors_.flush(ready_);
   auto promise = self_->make_response_promise<caf::unit_t>();
-  auto fail
-    = [promise](const caf::error& why) mutable { promise.deliver(why); };
-  // Behind the cursors, which are proposed by messages to ourselves.
+  auto write_held = [this, promise](const caf::error& outcome) {
+    auto job = host_.new_job(driver_.last(), true);
+    auto settle = applier_.take_held(job);
+    self_
+      ->request(wiring_.log_writer, caf::infinite, atom::write_v,
+                std::move(job))
+      .then(
+        [promise, settle, outcome](uint64_t) mutable {
+          if (settle)
+            settle();
+          if (outcome)
+            promise.deliver(outcome);
+          else
+            promise.deliver(caf::unit);
+        },
+        [promise](const caf::error& why) mutable { promise.deliver(why); });
+  };
+  // Behind the cursors, which are proposed by messages to ourselves. A follower
+  // gets an error, but has rows to write, too.
   self_
     ->request(shard_actor{self_}, caf::infinite, atom::place_v, channel_id{0})
     .then(
-      [this, promise, fail](const channel_place&) {
+      [this, write_held](const channel_place&) {
         stopping_ = true;
-        auto job = host_.new_job(driver_.last(), true);
-        auto settle = applier_.take_held(job);
-        self_
-          ->request(wiring_.log_writer, caf::infinite, atom::write_v,
-                    std::move(job))
-          .then(
-            [promise, settle](uint64_t) mutable {
-              if (settle)
-                settle();
-              promise.deliver(caf::unit);
-            },
-            fail);
+        write_held({});
       },
-      fail);
+      [write_held](const caf::error& why) { write_held(why); });
   return promise;
 }
 
