@@ -262,7 +262,8 @@ TEST_CASE("a connection takes 32 KiB at most before its header is complete, "
     second += "X-A: " + std::string(32, 'a') + "\r\n";
   second += "X-B: ";
   second.append(16'300 - second.size(), 'b');
-  auto before = node.running().resident_bytes();
+  // Pages of code do not count, because they are loaded at their first use.
+  auto before = static_cast<int64_t>(node.running().data_bytes());
   std::vector<wire> held;
   for (size_t i = 0; i < n; ++i) {
     held.emplace_back(node.port());
@@ -272,7 +273,7 @@ TEST_CASE("a connection takes 32 KiB at most before its header is complete, "
   for (auto& x : held)
     x.send(second);
   node.publish(limits_channel, "last");
-  auto grown = grown_since(before, node);
+  auto grown = static_cast<int64_t>(node.running().data_bytes()) - before;
   std::cout << n << " connections before their header's end took "
             << grown / static_cast<int64_t>(n) << " bytes each\n";
   // For each: the header (16 KiB, and one step of 4 KiB), copies of its parts
@@ -339,9 +340,8 @@ TEST_CASE("an address beyond loopback has as many connections as it may and "
            != std::string::npos;
   }));
   held.pop_back();
-  CHECK(eventually([&] {
-    return wire{port, *outer}.ask("/healthz") == "200 OK";
-  }));
+  CHECK(
+    eventually([&] { return wire{port, *outer}.ask("/healthz") == "200 OK"; }));
 }
 
 TEST_CASE("eventd raises its limit of open files, and refuses more connections "

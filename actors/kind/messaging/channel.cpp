@@ -3,6 +3,7 @@
 
 #include "actors/kind/messaging/channel.hpp"
 
+#include <algorithm>
 #include <array>
 #include <limits>
 #include <string>
@@ -59,7 +60,10 @@ channel_settings read_settings(annotation_reader& own) {
   made.retention_bytes = own.number("retention-bytes", 0, most).value_or(0);
   made.retention_events = own.number("retention-events", 0, most).value_or(0);
   auto window_ms = own.duration("dedup-window");
-  made.dedup_window_ms = window_ms.value_or(made.dedup_window_ms);
+  // Times begin in 1970, and a window must not reach back further.
+  constexpr int64_t fifty_years_ms = 50 * 365 * 86'400'000LL;
+  made.dedup_window_ms
+    = std::min(window_ms.value_or(made.dedup_window_ms), fifty_years_ms);
   made.is_dedup_window_set = window_ms.has_value();
   return made;
 }

@@ -81,7 +81,10 @@ T with_local_fields(T x) {
     x.keep_from = log_offset{1};
     x.copies = copy_policy::none;
     x.subscriptions = {"uid"};
+    x.is_dedup_window_set = true;
   }
+  if constexpr (requires { x.lookup_end; })
+    x.lookup_end = log_offset{1};
   if constexpr (requires { x.start_group; })
     x.start_group = "group";
   if constexpr (std::is_same_v<T, append_result>) {
@@ -92,6 +95,7 @@ T with_local_fields(T x) {
   if constexpr (std::is_same_v<T, channel_status>) {
     x.scheduled = filled<schedule_report>(); // These go in the tail.
     x.earliest_ms = 1;
+    x.dedup = filled<dedup_report>();
   }
   if constexpr (std::is_same_v<T, subscription_status>) {
     // These go in the tail: see translation_test.cpp.

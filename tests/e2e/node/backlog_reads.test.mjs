@@ -81,7 +81,6 @@ const readers = {
     for (let from = 0; from < count;)
       from += has((await at.get(`channels/c/events?from=${from}&limit=6`)).length, (n) => n > 0);
   },
-  'the dedup window': (at) => at.publish([event(0)]),
 };
 
 /** Fills the channel, and returns the size of the backlog. */
@@ -101,7 +100,9 @@ async function checkReads({ t, node }, size, read) {
   await read();
   const ratio = (bytesRead(node) - before) / size;
   t.diagnostic(`${t.name}: ${ratio.toFixed(2)} bytes read for each byte`);
-  has(ratio, (x) => x > 0.1 && x <= 2);
+  has(ratio, (x) => x <= 2);
+  // The counter works. A priority queue may have read all its messages at the start.
+  has(bytesRead(node) / size, (x) => x > 0.1);
 }
 
 for (const { options = soakOnly, bytes, batch, count } of backlogs) {
@@ -119,6 +120,12 @@ for (const { options = soakOnly, bytes, batch, count } of backlogs) {
         await checkReads(at, name === 'three subscriptions' ? 3 * size : size, () => read(at, count));
       });
     }
+    await t.test('the dedup window', options, async (own) => {
+      const at = new BrokerScene(own, await launch(own, [], copy));
+      const before = bytesRead(at.node);
+      await at.publish([event(0)]);
+      has((bytesRead(at.node) - before) / size, (x) => x < 0.25);
+    });
     for (const [name, { prefetch, maxPriority }] of Object.entries(queues)) {
       await t.test(name, options, async (own) => {
         const at = new AmqpScene(own, await launchAmqp(own));

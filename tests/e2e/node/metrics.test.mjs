@@ -74,7 +74,7 @@ test('every alert fires when it should, and only then', needsPrometheus, () => {
 /** Creates objects that work, fail and wait, so that each metric has a value. */
 async function createTrouble(admin) {
   await admin.createChannel();
-  await admin.createChannel('copy');
+  await admin.createChannel('copy', { 'dedup-window': 'PT1H' });
   await publishLater(admin, [event('later')], 'P1D');
   await admin.create('KafkaChannel', 'waits');
   await subscribe(admin, 'copies', admin.url('/npm/copy'));

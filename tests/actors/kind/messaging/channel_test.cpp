@@ -38,6 +38,13 @@ TEST_CASE("a Channel's annotations become its settings",
   CHECK(read->in_memory);
 }
 
+TEST_CASE("a dedup window never reaches back before 1970",
+          "[resource][channel]") {
+  auto read
+    = read_channel(channel("{}", R"({"eventd.dev/dedup-window": "P36500D"})"));
+  CHECK(read.value().settings.dedup_window_ms == 18'250 * 86'400'000LL);
+}
+
 TEST_CASE("valid Channels are admitted", "[resource][channel]") {
   for (auto spec : std::vector<const char*>{
          "{}",
