@@ -7,7 +7,7 @@
 
 namespace eventd::actors {
 
-using storage::index_run, storage::offset_range;
+using storage::index_run;
 
 namespace {
 
@@ -23,8 +23,8 @@ constexpr uint64_t idle_window_read_bytes_max = uint64_t{32} << 20;
 constexpr int64_t crowded_window_idle_ms = 5'000;
 
 /// Sorts the ranges from the last to the first, and joins those that touch.
-void join_ranges(std::vector<offset_range>& ranges) {
-  std::ranges::sort(ranges, std::greater{}, &offset_range::first);
+void join_ranges(std::vector<storage::offset_range>& ranges) {
+  std::ranges::sort(ranges, std::greater{}, &storage::offset_range::first);
   size_t kept = 0;
   for (auto range : ranges)
     if (kept > 0 && range.end >= ranges[kept - 1].first)
@@ -334,7 +334,7 @@ void dedup_cache::read_on_and_resume() {
     end_reading();
 }
 
-void dedup_cache::ask_for_rows(offset_range range) {
+void dedup_cache::ask_for_rows(storage::offset_range range) {
   auto is_brief = unloaded_ && range.first < recent_from_;
   host_
     .ask(host_.reader(), atom::read_v,

@@ -31,7 +31,7 @@ uint64_t tag_of(uint64_t hash) {
                                  & ((1U << filter_tag_bits) - 1));
 }
 
-size_t home_of(uint64_t tag, uint32_t homes) {
+size_t home_slot(uint64_t tag, uint32_t homes) {
   return tag * homes >> filter_tag_bits;
 }
 
@@ -82,7 +82,7 @@ void dedup_filter::rebuild(table& old, size_t events_min) {
   made.slots.resize(made.homes + spare_slots);
   for (size_t i = 0, next = 0; i < live; ++i, ++next) {
     auto tag = unpack_slot(old.slots[i]) >> filter_page_bits;
-    next = std::max(next, home_of(tag, made.homes));
+    next = std::max(next, home_slot(tag, made.homes));
     made.slots[next] = old.slots[i];
     keep_last_empty(made.slots, next);
   }
@@ -98,7 +98,7 @@ void dedup_filter::insert(uint64_t hash, log_offset at) {
   auto value = tag << filter_page_bits
                | (at.value / storage::run_page_rows & filter_page_mask);
   // The larger of two values moves on, until one finds an empty slot.
-  auto i = home_of(tag, own.homes);
+  auto i = home_slot(tag, own.homes);
   for (uint64_t there = 0; (there = unpack_slot(own.slots[i])) != 0; ++i) {
     own.slots[i] = pack_slot(std::min(there, value));
     value = std::max(there, value);
@@ -132,7 +132,7 @@ void dedup_filter::add(std::span<const entry> events, log_time newest) {
 
 void dedup_filter::prefetch(uint64_t hash) const {
   const auto& own = tables_[table_of(hash)];
-  auto home = home_of(tag_of(hash), own.homes);
+  auto home = home_slot(tag_of(hash), own.homes);
   __builtin_prefetch(&own.slots[home]);
   __builtin_prefetch(&own.slots[std::min(home + 10, own.slots.size() - 1)]);
 }
@@ -141,7 +141,7 @@ void dedup_filter::find(uint64_t hash,
                         std::vector<storage::offset_range>& pages) const {
   const auto& own = tables_[table_of(hash)];
   auto tag = tag_of(hash);
-  for (auto i = home_of(tag, own.homes);; ++i) {
+  for (auto i = home_slot(tag, own.homes);; ++i) {
     auto value = unpack_slot(own.slots[i]);
     if (value == 0 || value >> filter_page_bits > tag)
       return;

@@ -10,16 +10,16 @@
 
 namespace eventd::actors {
 
-using storage::index_run, storage::offset_range;
+using storage::index_run;
 
 namespace {
 
-constexpr uint64_t ticks_a_second = 1'000 / index_builder::tick_ms;
-constexpr uint64_t prune_ticks = 5 * ticks_a_second;
-constexpr uint64_t retry_ticks = 10 * ticks_a_second;
-constexpr uint64_t idle_buffer_ticks = 60 * ticks_a_second;
+constexpr uint64_t second_ticks = 1'000 / index_builder::tick_ms;
+constexpr uint64_t prune_ticks = 5 * second_ticks;
+constexpr uint64_t retry_ticks = 10 * second_ticks;
+constexpr uint64_t idle_buffer_ticks = 60 * second_ticks;
 /// After this time, another node may have repaired a damaged event.
-constexpr uint64_t damage_ticks = 600 * ticks_a_second;
+constexpr uint64_t damage_ticks = 600 * second_ticks;
 
 /// A buffer is written at once when it has this many rows.
 constexpr size_t buffer_rows_max = 32'768;
@@ -36,7 +36,7 @@ constexpr uint64_t merged_rows_max = 65'536;
 constexpr uint64_t filled_bytes_max = uint64_t{4} << 20;
 constexpr uint64_t filled_piece_bytes = uint64_t{1} << 20;
 
-size_t memory_of(const index_run& run) {
+size_t run_memory(const index_run& run) {
   constexpr size_t node_bytes = 96;
   return node_bytes + run.rows.capacity() * sizeof(storage::index_row);
 }
@@ -113,13 +113,13 @@ void index_builder::add(channel_id channel, event_batch events) {
       events = events.slice(run->end - events.first_offset, events.size());
     }
     found = buffers_.emplace(channel, buffer{{events.first_offset}}).first;
-    buffer_bytes_ += memory_of(found->second.run);
+    buffer_bytes_ += run_memory(found->second.run);
   }
   auto& [run, used_at] = found->second;
   used_at = ticks_;
-  buffer_bytes_ -= memory_of(run);
+  buffer_bytes_ -= run_memory(run);
   hasher_.add_rows(events, run);
-  buffer_bytes_ += memory_of(run);
+  buffer_bytes_ += run_memory(run);
   if (run.rows.size() >= buffer_rows_max)
     close(channel, true);
   else if (run.rows.size() >= index_.tuning.run_events
@@ -132,7 +132,7 @@ void index_builder::add(channel_id channel, event_batch events) {
 /// Ends a buffer. It is written if it `is_kept`, and otherwise becomes a gap.
 void index_builder::close(channel_id channel, bool is_kept) {
   auto run = std::move(buffers_.extract(channel).mapped().run);
-  buffer_bytes_ -= memory_of(run);
+  buffer_bytes_ -= run_memory(run);
   due_.erase(channel);
   if (is_kept)
     store(channel, std::move(run));
@@ -195,10 +195,10 @@ bool index_builder::store(channel_id channel, index_run run) {
 /// each row is rewritten only a few times.
 void index_builder::merge_up_to(channel_id channel, log_offset end) {
   auto runs = index_.files.runs(channel);
-  offset_range whole{end, end};
+  storage::offset_range whole{end, end};
   size_t count = 0;
-  for (auto run
-       = std::ranges::find(runs.rbegin(), runs.rend(), end, &offset_range::end);
+  for (auto run = std::ranges::find(runs.rbegin(), runs.rend(), end,
+                                    &storage::offset_range::end);
        run != runs.rend() && run->end == whole.first
        && (count == 0 || run->size() <= 2 * whole.size())
        && whole.size() + run->size() <= merged_rows_max;
@@ -281,7 +281,7 @@ void index_builder::tick(log_time wall, disk_space space) {
   wall_ = wall;
   space_ = space;
   take_feed();
-  if (ticks_ % ticks_a_second == 0 || !incomplete_.empty()) {
+  if (ticks_ % second_ticks == 0 || !incomplete_.empty()) {
     refresh_channels();
     close_idle_buffers();
   }
@@ -322,14 +322,14 @@ void index_builder::set_backlog(channel_id channel,
 }
 
 /// The events after the last run are a gap only if they are worth a file.
-result<std::vector<offset_range>>
+result<std::vector<storage::offset_range>>
 index_builder::find_gaps(channel_id channel,
                          storage::channel_reader& log) const {
   auto covered = index_.files.runs(channel);
   for (auto [at, end] = unreadable_.equal_range(channel); at != end; ++at)
     covered.push_back(at->second);
-  std::ranges::sort(covered, {}, &offset_range::first);
-  std::vector<offset_range> gaps;
+  std::ranges::sort(covered, {}, &storage::offset_range::first);
+  std::vector<storage::offset_range> gaps;
   auto from = start_of(channel);
   for (auto range : covered) {
     if (from < range.first)
@@ -373,7 +373,7 @@ bool index_builder::fill_gap() {
   auto gaps = find_gaps(channel, log);
   result<bool> has_moved = gaps ? result<bool>{true} : gaps.error();
   uint64_t events = 0;
-  for (auto gap : gaps ? *gaps : std::vector<offset_range>{})
+  for (auto gap : gaps ? *gaps : std::vector<storage::offset_range>{})
     events += gap.size();
   if (events > 0)
     has_moved = space_ == disk_space::full ? result<bool>{false}
@@ -388,7 +388,7 @@ bool index_builder::fill_gap() {
 /// @returns false if the rows of the first event are not on the disk yet
 result<bool> index_builder::fill(channel_id channel,
                                  storage::channel_reader& log,
-                                 offset_range gap) {
+                                 storage::offset_range gap) {
   auto& known = channels_.at(channel);
   auto applied
     = storage::load_index(database_, storage::state_row::applied, known.shard);

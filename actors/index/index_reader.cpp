@@ -7,7 +7,7 @@
 
 namespace eventd::actors {
 
-using storage::column, storage::index_run, storage::offset_range;
+using storage::index_run;
 
 namespace {
 
@@ -43,10 +43,11 @@ std::vector<uint32_t> positions_of(const std::vector<uint32_t>& values,
 }
 
 result<index_run> read_dedup_rows(const storage::run_file& file,
-                                  offset_range part, bool is_brief) {
-  static constexpr auto whole = storage::columns_through<column::lag>();
-  static constexpr std::array brief{column::key_low, column::key_middle,
-                                    column::alias_low, column::alias_middle};
+                                  storage::offset_range part, bool is_brief) {
+  using enum storage::column;
+  static constexpr auto whole = storage::columns_through<lag>();
+  static constexpr std::array brief{key_low, key_middle, alias_low,
+                                    alias_middle};
   if (!is_brief)
     return file.read(whole, part);
   auto last = file.read(whole, {log_offset{part.end.value - 1}, part.end});
@@ -94,8 +95,8 @@ index_reader::hash_terms(const event_lookup& lookup) const {
 }
 
 /// Returns the ranges to read. Hits that are close together share one.
-result<std::vector<offset_range>>
-index_reader::select(const storage::run_file& file, offset_range part,
+result<std::vector<storage::offset_range>>
+index_reader::select(const storage::run_file& file, storage::offset_range part,
                      const std::vector<hashed_term>& terms) {
   std::vector<uint32_t> hits;
   for (const auto& term : terms) {
@@ -112,7 +113,7 @@ index_reader::select(const storage::run_file& file, offset_range part,
   }
   auto gap_max = skipped_bytes_min * file.range().size()
                  / std::max<uint64_t>(file.event_bytes(), 1);
-  std::vector<offset_range> ranges;
+  std::vector<storage::offset_range> ranges;
   for (auto i : hits) {
     auto at = part.first + i;
     if (!ranges.empty() && at - ranges.back().end <= gap_max)
@@ -132,8 +133,8 @@ log_offset index_reader::read_selected(read_request what, log_offset end,
   // The steps begin small, because the first rows may fill the answer.
   for (auto step = storage::run_page_rows; from < end;
        step = std::min(8 * step, searched_rows_max)) {
-    offset_range part;
-    std::vector<offset_range> ranges;
+    storage::offset_range part;
+    std::vector<storage::offset_range> ranges;
     auto search = [&](const storage::run_file& file) -> result<void> {
       part = {from, std::min({end, file.range().end, from + step})};
       auto found = select(file, part, terms);
@@ -256,8 +257,8 @@ void index_reader::plan_removed(const window_query& what, window_plan& plan) {
   auto known_since = time ? time->wall : what.last_stored_at;
   auto note_gap
     = [&] { plan.removed_until = std::max(plan.removed_until, known_since); };
-  auto runs
-    = index_ ? index_->files.runs(channel_) : std::vector<offset_range>{};
+  auto runs = index_ ? index_->files.runs(channel_)
+                     : std::vector<storage::offset_range>{};
   for (auto run = runs.rbegin(); run != runs.rend(); ++run) {
     time = run->first < plan.first ? time_at(run->first) : std::nullopt;
     if (!time)

@@ -36,7 +36,7 @@ constexpr std::array<memory_share, memory_pool_count> memory_shares{{
   {memory_pool::block_cache, "block_cache", {4, 8, 256}},
   {memory_pool::tail_cache, "tail_cache", {4, 8, 32}},
   {memory_pool::read_cache, "read_cache", {8, 32, 128}},
-  {memory_pool::indexer, "indexer", {2, 64, 256}},
+  {memory_pool::indexer, "indexer", {2, 32, 256}},
   {memory_pool::parsed_data, "parsed_data", {4, 16, 128}},
 }};
 

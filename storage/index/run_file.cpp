@@ -27,7 +27,7 @@ constexpr size_t word_bytes = sizeof(uint32_t);
 constexpr size_t run_header_bytes = (5 + column_count) * word_bytes;
 
 /// Returns how many words so many rows take in a column, with checksums.
-size_t words_for(size_t rows) {
+size_t column_words(size_t rows) {
   return rows + (rows + run_page_rows - 1) / run_page_rows;
 }
 
@@ -61,7 +61,7 @@ std::string encode_run(const index_run& run, uint32_t seed) {
     varying |= differences[i] != 0 ? 1U << i : 0;
   std::string out;
   out.reserve(run_header_bytes
-              + std::popcount(varying) * words_for(run.rows.size())
+              + std::popcount(varying) * column_words(run.rows.size())
                   * word_bytes);
   put_fixed(out, run_format);
   put_fixed(out, varying);
@@ -139,10 +139,10 @@ result<std::vector<uint32_t>> run_file::read(column which,
                                              / run_page_rows * run_page_rows);
   auto position
     = run_header_bytes
-      + (std::popcount(varying_ & (bit - 1)) * words_for(range_.size())
-         + words_for(row))
+      + (std::popcount(varying_ & (bit - 1)) * column_words(range_.size())
+         + column_words(row))
           * word_bytes;
-  std::vector<uint32_t> words(words_for(pages_end - row));
+  std::vector<uint32_t> words(column_words(pages_end - row));
   if (auto done = read_bytes(position, {reinterpret_cast<char*>(words.data()),
                                         words.size() * word_bytes});
       !done)
