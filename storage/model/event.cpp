@@ -23,6 +23,22 @@ constexpr size_t length_bytes = sizeof(uint32_t);
 /// Inlined, so that a caller reads only the fields that it needs.
 [[gnu::always_inline, gnu::flatten]] inline attribute_view
 read_attribute(byte_reader& in) {
+  // Most have no raw value, and both of their lengths fit into one byte.
+  auto rest = in.rest();
+  auto byte = [rest](size_t at) -> size_t {
+    return at < rest.size() ? static_cast<uint8_t>(rest[at]) : 0x80;
+  };
+  auto name_bytes = byte(1);
+  auto value_bytes = byte(2 + name_bytes);
+  if (auto bytes = 3 + name_bytes + value_bytes;
+      (byte(0) | name_bytes | value_bytes) < 0x80 && bytes <= rest.size())
+    [[likely]] {
+    in.take(bytes);
+    return {{&rest[2], name_bytes},
+            {rest.data() + 3 + name_bytes, value_bytes},
+            static_cast<attribute_type>(rest[0]),
+            {}};
+  }
   attribute_view x;
   auto tag = in.fixed<uint8_t>();
   x.type = static_cast<attribute_type>(tag & ~has_raw_bit);
