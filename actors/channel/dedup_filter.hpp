@@ -29,7 +29,7 @@ public:
   static constexpr size_t event_bytes_max = 9;
 
   struct entry {
-    uint64_t hash;
+    uint64_t hash = 0;
     log_offset at;
   };
 
@@ -54,7 +54,7 @@ public:
   struct group {
     storage::offset_range offsets;
     log_time newest;
-    size_t size;
+    size_t size = 0;
   };
 
   /// @pre `!empty()`

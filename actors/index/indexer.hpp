@@ -14,7 +14,7 @@
 namespace eventd::actors {
 
 struct indexer_wiring {
-  storage::database* database; ///< Outlives the actor.
+  storage::database* database = nullptr; ///< Outlives the actor.
   storage::index_ptr index;
   std::shared_ptr<node_stats> stats;
   std::shared_ptr<storage::disk_reserve> reserve; ///< Null: never low.

@@ -4,6 +4,7 @@
 #include "storage/index/run.hpp"
 
 #include <algorithm>
+#include <cstddef>
 
 #include "storage/model/assert.hpp"
 
@@ -55,7 +56,8 @@ bool index_run::forget(log_offset start, log_time since) {
   if (expired < 2)
     return has_changed;
   event_bytes -= event_bytes / rows.size() * (expired - 1);
-  rows.erase(rows.begin(), rows.begin() + static_cast<ptrdiff_t>(expired - 1));
+  rows.erase(rows.begin(),
+             rows.begin() + static_cast<std::ptrdiff_t>(expired - 1));
   first = first + (expired - 1);
   return true;
 }

@@ -11,6 +11,7 @@
 
 #include "storage/codec/crc32c.hpp"
 #include "storage/index/node_index.hpp"
+#include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/fixtures/test_events.hpp"
 
