@@ -190,7 +190,12 @@ void dedup_memory::limit(log_time now) {
 // -- status -------------------------------------------------------------------
 
 void dedup_memory::note_loss(log_time until, dedup_loss cause) {
-  losses_.note_loss(static_cast<int64_t>(until.value), cause);
+  // An event enters the window before its entry gets the time that users see.
+  constexpr int64_t stored_later_ms = 1'000;
+  auto is_early = cause == dedup_loss::memory || cause == dedup_loss::retention;
+  losses_.note_loss(static_cast<int64_t>(until.value)
+                      + (is_early ? stored_later_ms : 0),
+                    cause);
   if (cause != dedup_loss::expiry)
     log_.report_soon();
 }

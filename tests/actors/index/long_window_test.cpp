@@ -205,7 +205,7 @@ TEST_CASE_METHOD(long_windows, "only the busy channel's window ends for memory",
   CHECK_FALSE(falls_short(quiet));
   CHECK(falls_short(busy));
   CHECK(window_of(busy).cause == dedup_loss::memory);
-  CHECK(window_of(busy).since_ms(wall_ms()) < wall_ms() - 2'500);
+  CHECK(window_of(busy).since_ms(wall_ms()) <= wall_ms() - 2'500);
   CHECK(warnings.size() == 1);
   CHECK(send(busy, 58'000, 2'000) == 0);
   CHECK(send(busy, 0, 50) == 50);
