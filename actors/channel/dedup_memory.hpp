@@ -10,7 +10,7 @@
 
 namespace eventd::actors {
 
-/// What a channel holds of its dedup window: the fingerprints of the recent
+/// The in-memory part of a dedup window: the fingerprints of the recent
 /// events, and a filter for the older ones. It keeps both within the channel's
 /// share of the node's memory, and knows which events it has had to forget.
 /// All times are of the window's own clock.

@@ -27,7 +27,7 @@ constexpr size_t buffer_rows_max = 32'768;
 /// costs less than a file for each few of them.
 constexpr size_t written_rows_min = 256;
 
-/// So many neighbours are merged, unless the result would have more rows.
+/// A merge needs at least this many runs, and makes at most this many rows.
 constexpr size_t merged_runs_min = 8;
 constexpr uint64_t merged_rows_max = 65'536;
 

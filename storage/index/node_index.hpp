@@ -85,7 +85,7 @@ struct index_tuning {
   uint64_t hash_mask = UINT64_MAX; ///< The bits of a short hash that count.
 };
 
-/// What a channel's dedup window needs of the events that retention removes.
+/// How long the index keeps the fingerprints of a channel's removed events.
 struct fingerprint_need {
   int64_t kept_ms = 0; ///< Their fingerprints stay until they are this old.
   /// Retention may be that short, so even a few events are worth a file.
