@@ -36,8 +36,7 @@ kind: PrometheusRule
   {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   groups:
-    {{- range (.Files.Get "files/rules.yaml" | fromYaml).groups
-      | required "files/rules.yaml must be a link to the rules, or a copy" }}
+    {{- range (.Files.Get "files/rules.yaml" | fromYaml).groups }}
     - name: {{ .name }}
       rules:
         {{- range .rules }}
