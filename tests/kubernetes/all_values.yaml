@@ -8,6 +8,16 @@ storage: {className: fast}
 imagePullSecrets: [{name: pull}]
 allowTargets: ["*"]
 publicUrl: https://events.example.com
+ipv6: true
+ingress:
+  enabled: true
+  className: nginx
+  host: events.example.com
+  tlsSecret: acme
+  trustedProxies: [10.1.0.0/24, "fd00::/64"]
+apiServerSource:
+  enabled: true
+  rules: [{apiGroups: [""], resources: [pods], verbs: [get, list, watch]}]
 service: {type: LoadBalancer, annotations: {a: b}}
 amqp: {enabled: true, plain: true, management: true}
 secrets: {tokens: eventd-tokens}

@@ -16,18 +16,23 @@ from pathlib import Path
 from typing import Any
 
 TOKEN = secrets.token_hex(16)
+# Pods reach the Service eventd and the API server at this address.
+SERVICE = "10.77.0.254"
 SERVERS = [
     """etcd --data-dir etcd --listen-client-urls http://127.0.0.1:2379
     --advertise-client-urls http://127.0.0.1:2379
     --listen-peer-urls http://127.0.0.1:2380""",
     """kube-apiserver --etcd-servers http://127.0.0.1:2379 --secure-port 6443
-    --bind-address 127.0.0.1 --advertise-address 127.0.0.1
+    --bind-address 0.0.0.0 --advertise-address 127.0.0.1
+    --authorization-mode RBAC
     --endpoint-reconciler-type none --token-auth-file api.csv
     --tls-cert-file api.crt --tls-private-key-file api.key
     --service-account-key-file api.key --service-account-issuer test
     --service-account-signing-key-file api.key""",
     """kube-controller-manager --kubeconfig kubeconfig --secure-port 0
     --leader-elect=false --controllers statefulset,serviceaccount,disruption
+    --controllers serviceaccount-token --root-ca-file api.crt
+    --service-account-private-key-file api.key
     --controllers deployment,replicaset,job,garbagecollector,pvc-protection"""]
 
 
@@ -84,7 +89,7 @@ def start(cleanup: ExitStack) -> None:
     os.environ["KUBECONFIG"] = str(Path("kubeconfig").resolve())
     sh(f"""ip link set lo up
       openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=api -keyout api.key \
-        -out api.crt -addext subjectAltName=IP:127.0.0.1
+        -out api.crt -addext subjectAltName=IP:127.0.0.1,IP:{SERVICE}
       echo {TOKEN},admin,1,system:masters >api.csv
       kubectl config set-cluster test --server https://127.0.0.1:6443 \
         --certificate-authority api.crt

@@ -19,14 +19,13 @@ import threading
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from http.client import HTTPSConnection
+from http.client import HTTPConnection, HTTPSConnection
 from pathlib import Path
 from typing import Any
 
-from control_plane import api, sh
+from control_plane import SERVICE, api, sh
 
 PREFIX = f"eventd-test-{os.getpid()}"
-SERVICE = "10.77.0.254"
 # Probes do not check certificates.
 PROBE_TLS = ssl._create_unverified_context()
 # These two commands of kubectl would need a real kubelet.
@@ -91,6 +90,10 @@ class Pod(threading.Thread):
                 assert files or source.get("optional")
             elif source := volume.get("configMap"):
                 files = files_of("configmaps", source["name"])
+            elif volume["name"].startswith("kube-api-access"):
+                source = volume["projected"]
+                files = {"ca.crt": Path("api.crt").read_text(), "token": sh(
+                    "kubectl create token " + self.spec["serviceAccountName"])}
             else:
                 source = volume["projected"]
                 files = {item["path"]: files_of(
@@ -117,6 +120,8 @@ class Pod(threading.Thread):
 
     def command(self, container: Any, folders: dict[str, Path]) -> list[str]:
         env = {x["name"]: self.value(x) for x in container.get("env", [])}
+        env.update(KUBERNETES_SERVICE_HOST=SERVICE,
+                   KUBERNETES_SERVICE_PORT="6443")
         words = [re.sub(r"\$\((\w+)\)", lambda x: env.get(x[1], x[0]), word)
                  for word in container["command"] + container.get("args", [])]
         user = self.spec["securityContext"]
@@ -124,22 +129,24 @@ class Pod(threading.Thread):
             "--pull=never", "--no-hosts", "--dns=none", "--no-healthcheck",
             f"--network=ns:/run/netns/{self.network}", "--http-proxy=false",
             f"--volume={Path.cwd()}/hosts:/etc/hosts:ro", "--read-only",
+            f"--volume={Path.cwd()}/nsswitch.conf:/etc/nsswitch.conf:ro",
             "--read-only-tmpfs=false", "--image-volume=ignore",
             "--cap-drop=ALL", "--security-opt=no-new-privileges",
             f"--user={user['runAsUser']}:{user['runAsGroup']}",
             "--workdir=" + container.get("workingDir", "/"),
             *(f"--volume={folders[x['name']]}:{x['mountPath']}"
               + (":ro" if x.get("readOnly") else "")
-              for x in container["volumeMounts"]),
+              for x in container.get("volumeMounts", [])),
             *(f"--env={name}={value}" for name, value in env.items()),
             *self.kubelet.options, "--entrypoint", words[0],
             self.kubelet.image, *words[1:]]
 
     def passes(self, probe: Any) -> bool:
-        assert probe["httpGet"]["scheme"] == "HTTPS"
-        server = HTTPSConnection(
-            self.address, self.port(probe["httpGet"]["port"]),
-            timeout=probe["timeoutSeconds"], context=PROBE_TLS)
+        address = f"{self.address}:{self.port(probe['httpGet']['port'])}"
+        server = (HTTPSConnection(address, context=PROBE_TLS)
+                  if probe["httpGet"]["scheme"] == "HTTPS"
+                  else HTTPConnection(address))
+        server.timeout = probe["timeoutSeconds"]
         with suppress(OSError):
             server.request("GET", probe["httpGet"]["path"])
             return server.getresponse().status == 200
@@ -192,7 +199,8 @@ class Pod(threading.Thread):
           ip -n {self.network} link set eth0 up
           ip -n {self.network} address add {self.address}/24 dev eth0""")
         try:
-            folders = {x["name"]: self.folder(x) for x in self.spec["volumes"]}
+            folders = {x["name"]: self.folder(x)
+                       for x in self.spec.get("volumes", [])}
             for container in (self.spec.get("initContainers", [])
                               + self.spec["containers"]):
                 if code := self.run_container(container, folders):
@@ -214,6 +222,7 @@ class Kubelet(threading.Thread):
         self.pods: dict[str, Pod] = {}  # The latest of each name.
         self.ending = threading.Event()
         Path("hosts").touch()
+        Path("nsswitch.conf").write_text("hosts: files\n")
         sh(f"""ip link add switch address 02:00:00:00:00:01 up type bridge
           ip address add {SERVICE}/24 dev switch""")
         for port in 443, 5671:
@@ -240,10 +249,11 @@ class Kubelet(threading.Thread):
     def write_hosts(self) -> None:
         lines = ["127.0.0.1 localhost", f"{SERVICE} eventd.eventd.svc"]
         lines += [f"{pod.address} {name}.{pod.spec['subdomain']}"
-                  for name, pod in self.pods.items() if "subdomain" in pod.spec]
-        # The text only grows, and a reader must never find it empty.
+                  for name, pod in self.pods.items()
+                  if "subdomain" in pod.spec and pod.is_alive()]
+        # A reader must never find the file empty, so it keeps its size.
         with open("hosts", "r+") as hosts:
-            hosts.write("\n".join(lines) + "\n")
+            hosts.write("\n".join(lines).ljust(2000, "\n"))
 
     def run(self) -> None:
         numbers = itertools.count(1)
@@ -255,10 +265,10 @@ class Kubelet(threading.Thread):
                 if not pod or pod.uid != item["metadata"]["uid"]:
                     pod = Pod(self, item, next(numbers))
                     self.pods[pod.name] = pod
-                    self.write_hosts()
                     pod.start()
                 if "deletionTimestamp" in item["metadata"]:
                     pod.deleted.set()
+            self.write_hosts()
 
     def close(self) -> None:
         self.ending.set()

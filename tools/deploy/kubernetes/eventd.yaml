@@ -35,6 +35,7 @@ data:
     set -u
     [[ ${WAIT-} = true && $POD_NAME = *-1 && ! -d $EVENTD_DATA_DIR ]] || exit 0
     trap 'exit 1' TERM
+    [ ! -e /scripts/transfer.cjs ] || node /scripts/transfer.cjs receive &
   
     echo "waiting for: kubectl -n $POD_NAMESPACE exec -i $POD_NAME -c restore" \
       "-- /scripts/restore <FILE"
@@ -47,7 +48,8 @@ data:
       esac
       sleep 1
     done
-    sleep 2 # The end of this container would cut off kubectl exec.
+    # The sender needs its answer before this container ends.
+    flock "$EVENTD_DATA_DIR.lock" sleep 2
   restore: |
     #!/bin/bash
     #
@@ -92,10 +94,9 @@ data:
     fi
     # A restored node is alone. The mark stays until all others have joined.
     if [ -e "$EVENTD_DATA_DIR.alone" ]; then
-      others=${EVENTD_PEERS#*,}
       {
-        for peer in ${others//,/ }; do
-          retry eventctl cluster add "$peer"
+        for peer in ${EVENTD_PEERS//,/ }; do
+          [[ $peer = 1=* ]] || retry eventctl cluster add "$peer"
         done
         rm "$EVENTD_DATA_DIR.alone"
       } &
@@ -162,7 +163,6 @@ spec:
     spec:
       # These links are variables such as EVENTD_PORT, which look like settings.
       enableServiceLinks: false
-      automountServiceAccountToken: false
       securityContext:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
@@ -171,6 +171,7 @@ spec:
         runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
+      automountServiceAccountToken: false
       # After preStop come the 7 s of --shutdown-delay, and 30 s for the stop.
       terminationGracePeriodSeconds: 100
       affinity:
@@ -216,6 +217,7 @@ spec:
             - {name: data, mountPath: /var/lib/eventd}
             - {name: scripts, mountPath: /scripts, readOnly: true}
             - {name: tls, mountPath: /run/eventd/tls, readOnly: true}
+            - {name: cluster, mountPath: /run/eventd/cluster, readOnly: true}
       containers:
         - name: eventd
           image: localhost/eventd:0.13.0
@@ -228,6 +230,8 @@ spec:
           command: [/scripts/start]
           args:
             - --listen=0.0.0.0:8443
+            # Clients cannot use up the connections of this port.
+            - --probe-listen=0.0.0.0:8081
             - --plain-listen=127.0.0.1:8080
             - --public-url=https://eventd.$(POD_NAMESPACE).svc
             - --shards=8
@@ -254,22 +258,23 @@ spec:
             - {name: EVENTD_MEMORY_BYTES_MAX, value: "1Gi"}
           ports:
             - {name: https, containerPort: 8443}
+            - {name: probes, containerPort: 8081}
             - {name: cluster, containerPort: 7001}
           # Opening large data takes its time, so this waits for ten minutes.
           startupProbe:
-            httpGet: {scheme: HTTPS, port: https, path: /livez}
+            httpGet: {port: probes, path: /livez}
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 60
           livenessProbe:
-            httpGet: {scheme: HTTPS, port: https, path: /livez}
+            httpGet: {port: probes, path: /livez}
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
           # It passes once the node has the objects and knows all leaders. It
           # also passes on a full disk, so that you can still make room.
           readinessProbe:
-            httpGet: {scheme: HTTPS, port: https, path: /readyz/balancer}
+            httpGet: {port: probes, path: /readyz/balancer}
             periodSeconds: 2
             timeoutSeconds: 2
           lifecycle:

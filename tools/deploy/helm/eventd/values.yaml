@@ -14,19 +14,46 @@ image:
 imagePullSecrets: []
 
 # An upgrade alone cannot change these three: see the manual.
-replicas: 3  # or 5
+replicas: 3  # or 5; or 1, without high availability
 shards: 8  # Take 15 for five nodes.
 storage: {size: 20Gi, className: ""}
 
-# Hosts, .DOMAINs and networks for deliveries, such as .shop.svc.cluster.local.
+# An upgrade is refused while a node is down. Set this if it is the repair.
+repair: false
+
+# Hosts, .DOMAINs and networks for deliveries, such as .shop.svc.
 allowTargets: []
-publicUrl: ""  # The default is https://NAME.NAMESPACE.svc.
+# The default is the host of the Ingress, or else https://NAME.NAMESPACE.svc.
+publicUrl: ""
+ipv6: false  # Listen on IPv6 as well as IPv4.
 service: {type: ClusterIP, annotations: {}}
 amqp:
   enabled: false  # Port 5671, with TLS.
   plain: false  # Port 5672. It checks logins, but does not encrypt them.
   management: false  # RabbitMQ's API at 15672; with TLS, unless plain is on.
   definitionsSecret: ""  # A Secret with the key definitions.json.
+
+ingress:
+  enabled: false
+  className: ""
+  host: ""
+  tlsSecret: ""  # The certificate for that host. The default is NAME-ingress.
+  # The networks of the controller, whose X-Forwarded-For eventd then believes.
+  trustedProxies: []
+  # The backend has TLS. WebSockets and streams last long, and bodies are large.
+  annotations:
+    nginx.ingress.kubernetes.io/backend-protocol: HTTPS
+    nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
+    nginx.ingress.kubernetes.io/proxy-send-timeout: "3600"
+    nginx.ingress.kubernetes.io/proxy-body-size: "0"
+    nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
+    haproxy.org/server-ssl: "true"
+
+apiServerSource:
+  # Mounts the Pod's token, so that sources watch Kubernetes instead of eventd.
+  enabled: false
+  # Creates the ServiceAccount NAME-source, with these rules in all namespaces.
+  rules: []
 
 # The names of your Secrets, if they are not NAME-tls and so on.
 secrets:

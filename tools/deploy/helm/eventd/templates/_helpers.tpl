@@ -51,7 +51,6 @@ metadata:
 {{- define "eventd.pod" -}}
 # These links are variables such as EVENTD_PORT, which look like settings.
 enableServiceLinks: false
-automountServiceAccountToken: false
 securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 {{- range $key, $value := pick .Values
   "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
@@ -63,7 +62,10 @@ securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 
 {{- define "eventd.container" -}}
 {{- $image := .Values.image -}}
-image: {{ $image.repository }}:{{ $image.tag | default .Chart.AppVersion }}
+{{- $tag := $image.tag -}}
+{{- /* Helm would print the tag 1234567 from a file as 1.234567e+06. */ -}}
+{{- if kindIs "float64" $tag }}{{ $tag = int64 $tag }}{{ end -}}
+image: {{ $image.repository }}:{{ $tag | default .Chart.AppVersion }}
 imagePullPolicy: {{ $image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:

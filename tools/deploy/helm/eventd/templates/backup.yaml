@@ -4,7 +4,8 @@ SPDX-License-Identifier: Apache-2.0
 */ -}}
 {{- if .Values.backup.enabled }}
 {{- $backup := .Values.backup }}
-{{- $name := print (include "eventd.name" .) "-backup" }}
+{{- $nodes := include "eventd.name" . }}
+{{- $name := print $nodes "-backup" }}
 {{- $claim := $backup.existingClaim | default $name }}
 {{- if not $backup.existingClaim }}
 apiVersion: v1
@@ -16,8 +17,8 @@ kind: PersistentVolumeClaim
 spec: {{- include "eventd.claim" $backup.storage | nindent 2 }}
 {{- end }}
 ---
-# This idle Pod lets you list and read the backups. It also binds the claim, for
-# which helm --wait would otherwise wait until the first night.
+# This idle Pod lets you list, read and restore the backups. It also binds the
+# claim, for which helm --wait would otherwise wait until the first night.
 apiVersion: apps/v1
 kind: Deployment
 {{ include "eventd.metadata" (list . "-backup") }}
@@ -30,15 +31,26 @@ spec:
       labels: {app.kubernetes.io/name: {{ $name }}}
     spec:
       {{- include "eventd.pod" . | nindent 6 }}
+      automountServiceAccountToken: false
       containers:
         - name: files
           {{- include "eventd.container" . | nindent 10 }}
           command: [sh, -c, "trap 'exit 0' TERM; sleep infinity & wait"]
           workingDir: /backups
+          env: [{name: RESTORE_HOST, value: {{ $nodes }}-1.{{ $nodes }}-nodes}]
           resources: {{ toJson $backup.resources }}
-          volumeMounts: [{name: backups, mountPath: /backups}]
+          volumeMounts:
+            - {name: backups, mountPath: /backups}
+            - {name: scripts, mountPath: /scripts, readOnly: true}
+            - {name: cluster, mountPath: /run/eventd/cluster, readOnly: true}
       volumes:
         - {name: backups, persistentVolumeClaim: {claimName: {{ $claim }}}}
+        - name: scripts
+          configMap: {name: {{ $nodes }}-scripts, defaultMode: 365}
+        - name: cluster
+          secret:
+            secretName: {{ include "eventd.secret" (list . "cluster") }}
+            defaultMode: 288
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -55,6 +67,7 @@ spec:
           labels: {app.kubernetes.io/name: {{ $name }}-job}
         spec:
           {{- include "eventd.pod" . | nindent 10 }}
+          automountServiceAccountToken: false
           restartPolicy: Never
           # Only one machine can mount the claim.
           affinity:

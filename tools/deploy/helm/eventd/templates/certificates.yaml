@@ -47,7 +47,8 @@ spec:
   {{- else }}
   usages: [digital signature, server auth]
   dnsNames: {{ concat $values.extraDnsNames (list $name $host
-    (print $host "." $values.clusterDomain) "localhost") | toJson }}
+    (trimSuffix ".svc" $host) (print $host "." $values.clusterDomain)
+    "localhost") | toJson }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -6,6 +6,11 @@ SPDX-License-Identifier: Apache-2.0
 {{- $selector := printf "{%s}" (include "eventd.selector" .) }}
 {{- $hasTokens := or .Values.backup.enabled .Values.monitoring.enabled }}
 {{- $secrets := list "tls" "cluster" (ternary "tokens" "" $hasTokens) }}
+{{- $any := .Values.ipv6 | default false | ternary "[::]" "0.0.0.0" }}
+{{- /* After helm upgrade --reuse-values, newer values are missing. */}}
+{{- $ingress := .Values.ingress | default dict }}
+{{- $source := .Values.apiServerSource | default dict }}
+{{- $url := print "https://" $name ".$(POD_NAMESPACE).svc" }}
 {{- $peers := list }}
 {{- range untilStep 1 (add1 .Values.replicas | int) 1 }}
 {{- $peers = printf "%d=%s-%d.%s-nodes:7001" . $name . $name | append $peers }}
@@ -24,6 +29,9 @@ kind: ConfigMap
 data:
   {{- (.Files.Glob "files/{start,await-restore,restore}").AsConfig
     | nindent 2 }}
+  {{- if .Values.backup.enabled }}
+  {{- (.Files.Glob "files/transfer.cjs").AsConfig | nindent 2 }}
+  {{- end }}
   {{- if $hasTokens }}
   {{- (.Files.Glob "files/roles.yaml").AsConfig | nindent 2 }}
   {{- end }}
@@ -51,6 +59,7 @@ spec:
           .Values.podAnnotations | toYaml | nindent 8 }}
     spec:
       {{- include "eventd.pod" . | nindent 6 }}
+      automountServiceAccountToken: {{ $source.enabled | default false }}
       {{- with .Values.serviceAccountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}
@@ -93,20 +102,33 @@ spec:
             - {name: data, mountPath: /var/lib/eventd}
             - {name: scripts, mountPath: /scripts, readOnly: true}
             - {name: tls, mountPath: /run/eventd/tls, readOnly: true}
+            - {name: cluster, mountPath: /run/eventd/cluster, readOnly: true}
       containers:
         - name: eventd
           {{- include "eventd.container" . | nindent 10 }}
           command: [/scripts/start]
           args:
-            - --listen=0.0.0.0:8443
+            - --listen={{ $any }}:8443
+            # Clients cannot use up the connections of this port.
+            - --probe-listen={{ $any }}:8081
             - --plain-listen=127.0.0.1:8080
-            - --public-url={{ .Values.publicUrl
-                | default (print "https://" $name ".$(POD_NAMESPACE).svc") }}
+            {{- if $ingress.enabled }}
+            - --allow-origin={{ $url }}
+            {{- $url = print "https://" $ingress.host }}
+            {{- end }}
+            - --public-url={{ .Values.publicUrl | default $url }}
+            {{- if and $ingress.enabled $ingress.trustedProxies }}
+            - --trusted-proxy={{ join "," $ingress.trustedProxies }}
+            - --proxy-header=x-forwarded-for
+            {{- else if or $ingress.enabled .Values.ipv6 }}
+            # Many clients share a proxy's address, or an IPv6 /64 network.
+            - --connections-per-address-max=16384
+            {{- end }}
             - --shards={{ .Values.shards }}
             # With a certificate, eventd also checks its callers.
             - --tls-cert=/run/eventd/tls/tls.crt
             - --tls-key=/run/eventd/tls/tls.key
-            - --cluster-listen=0.0.0.0:7001
+            - --cluster-listen={{ $any }}:7001
             - --cluster-tls-cert=/run/eventd/cluster/tls.crt
             - --cluster-tls-key=/run/eventd/cluster/tls.key
             - --cluster-tls-ca=/run/eventd/cluster/ca.crt
@@ -114,13 +136,13 @@ spec:
             - --token-auth-file=/run/eventd/tokens/tokens.csv
             {{- end }}
             {{- if .Values.amqp.enabled }}
-            - --amqp-listen=0.0.0.0:5671
+            - --amqp-listen={{ $any }}:5671
             {{- end }}
             {{- with .Values.amqp.plain }}
-            - --amqp-plain-listen=0.0.0.0:5672
+            - --amqp-plain-listen={{ $any }}:5672
             {{- end }}
             {{- with .Values.amqp.management }}
-            - --amqp-management-listen=0.0.0.0:15672
+            - --amqp-management-listen={{ $any }}:15672
             {{- end }}
             {{- with .Values.amqp.definitionsSecret }}
             - --amqp-definitions=/run/eventd/amqp/definitions.json
@@ -149,6 +171,7 @@ spec:
             {{- end }}
           ports:
             - {name: https, containerPort: 8443}
+            - {name: probes, containerPort: 8081}
             - {name: cluster, containerPort: 7001}
             {{- if .Values.amqp.enabled }}
             - {name: amqps, containerPort: 5671}
@@ -161,21 +184,22 @@ spec:
             {{- end }}
           # Opening large data takes its time, so this waits for ten minutes.
           startupProbe:
-            httpGet: {scheme: HTTPS, port: https, path: /livez}
+            httpGet: {port: probes, path: /livez}
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 60
           livenessProbe:
-            httpGet: {scheme: HTTPS, port: https, path: /livez}
+            httpGet: {port: probes, path: /livez}
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
           # It passes once the node has the objects and knows all leaders. It
           # also passes on a full disk, so that you can still make room.
           readinessProbe:
-            httpGet: {scheme: HTTPS, port: https, path: /readyz/balancer}
+            httpGet: {port: probes, path: /readyz/balancer}
             periodSeconds: 2
             timeoutSeconds: 2
+          {{- if gt (int .Values.replicas) 1 }}
           lifecycle:
             preStop:
               exec:
@@ -185,6 +209,7 @@ spec:
                   - -c
                   - timeout {{ .Values.preStopSeconds }} eventctl cluster
                     safe-to-stop "${POD_NAME##*-}" --wait --timeout 86400
+          {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/eventd}

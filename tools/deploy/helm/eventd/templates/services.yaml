@@ -11,8 +11,11 @@ kind: Service
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- if .Values.ipv6 }}
+  ipFamilyPolicy: PreferDualStack
+  {{- end }}
   {{- if ne .Values.service.type "ClusterIP" }}
-  # Otherwise clients would share the kubelet's address, and its connections.
+  # Otherwise clients would share their machine's address, and its limit.
   externalTrafficPolicy: Local
   {{- end }}
   selector: { {{- include "eventd.selector" . -}} }
