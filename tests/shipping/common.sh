@@ -97,12 +97,68 @@ remove_podman() {
   rm -rf --one-file-system "$1"
 }
 
-# import_base RELEASE: makes localhost/base. "" is this machine's release.
+# import_base RELEASE: makes localhost/base.
 import_base() {
-  local release=${1:-$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)}
-  bare_debian "$release"
+  bare_debian "$1"
   podman import --quiet --change 'ENV PATH=/usr/sbin:/usr/bin:/sbin:/bin' \
-    "build/debian/$release.tar" localhost/base
+    "build/debian/$1.tar" localhost/base
+}
+
+# Sets $package to TEST_PACKAGE, or to a new package, unless it is set.
+need_package() {
+  package=${package:-${TEST_PACKAGE-}}
+  [ -z "$package" ] || return 0
+  DPKG_DEB_COMPRESSOR_LEVEL=1 tools/package
+  package=$(echo build/eventd_*.deb)
+}
+
+need_compose() {
+  PATH=$PATH:$(tools/conda-install docker-compose)
+  need_root_and mmdebstrap podman runc podman-compose docker-compose curl jq ip
+  docker-compose up --help | grep -- --wait >/dev/null \
+    || not_run "needs docker-compose 2 or newer"
+  /usr/bin/python3 -c 'import pika' || not_run "needs python3-pika"
+  [ -e /usr/lib/podman/aardvark-dns ] || [ -e /usr/lib/cni/dnsname ] \
+    || not_run "needs aardvark-dns, or podman's plugin dnsname"
+}
+
+# check_chart IMAGE
+check_chart() {
+  # podman's own limits are higher than some machines allow.
+  tests/kubernetes/cluster "$1" --runtime=runc \
+    --ulimit=nofile=4096:4096 --ulimit=nproc=4096:4096
+}
+
+# check_transform EVENTCTL...: that command must pass its standard input on.
+check_transform() {
+  "$@" create channel sums
+  "$@" apply -f - <<END
+apiVersion: eventing.knative.dev/v1alpha1
+kind: EventTransform
+metadata: {name: sum}
+spec:
+  jsonata:
+    expression: >-
+      {"specversion": "1.0", "id": id, "source": source, "type": "sum",
+       "data": "sum is " & (data.a + data.b)}
+  sink:
+    ref: {apiVersion: messaging.knative.dev/v1, kind: Channel, name: sums}
+---
+apiVersion: sources.knative.dev/v1
+kind: PingSource
+metadata: {name: sum}
+spec:
+  schedule: "* * * * * *"
+  contentType: application/json
+  data: '{"a": 40, "b": 2}'
+  sink:
+    ref:
+      apiVersion: eventing.knative.dev/v1alpha1
+      kind: EventTransform
+      name: sum
+END
+  eventually prints 'sum is 42' "$@" read sums
+  "$@" delete pingsource sum
 }
 
 # check_image IMAGE FOLDER: its defaults, and its licences, copied to FOLDER.
@@ -112,7 +168,12 @@ check_image() {
   eventually prints 'ready https://.*:8443' podman logs "$id"
   prints 'uid=10001\(eventd\) gid=10001' podman exec "$id" sh -c id
   prints 'kind.*Config' podman exec "$id" eventctl kubeconfig --admin
+  podman exec --interactive "$id" eventctl create user shop <<<a-long-password
+  check_transform podman exec --interactive "$id" eventctl
   podman cp "$id:/usr/share/doc/eventd" "$2"
   has_licences "$2"
   podman rm --force --volumes "$id"
+  mkdir -m 755 "$2/volume"
+  prints 'chown .*10001' sh -c '! "$@" 2>&1' - podman run --rm --pull=never \
+    --network=none --volume "$2/volume:/var/lib/eventd" "$1"
 }

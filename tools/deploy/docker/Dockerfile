@@ -5,8 +5,8 @@
 #
 #   docker build -f tools/deploy/docker/Dockerfile -t localhost/eventd .
 
-# Debian 12 or 13. An archive from 12 runs on more systems.
-ARG BASE=debian:12-slim
+# Or debian:12-slim, whose archive runs on more systems.
+ARG BASE=debian:13-slim
 
 FROM ${BASE} AS toolchain
 WORKDIR /src
@@ -51,7 +51,7 @@ RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive \
     apt-get install --yes --no-install-recommends \
     -o 'DPkg::Options::=--path-include=/usr/share/doc/eventd/*' \
-    ca-certificates openssl /tmp/eventd.deb \
+    ca-certificates nodejs openssl /tmp/eventd.deb \
   && apt-get clean && rm -rf /var/lib/apt/lists/* /tmp/eventd.deb \
   && groupmod --gid 10001 eventd && usermod --uid 10001 eventd \
   && install -d -o eventd -g eventd -m 700 \
@@ -63,6 +63,9 @@ LABEL org.opencontainers.image.title="eventd" \
   org.opencontainers.image.licenses="Apache-2.0"
 USER 10001:10001
 ENV PATH=/usr/bin EVENTD_CONFIG=/etc/eventd/eventd.yaml
+ENV EVENTD_TRANSFORM_RUNTIME=node
+# A secured node writes this file, so that eventctl is its administrator.
+ENV KUBECONFIG=/var/lib/eventd/access/admin.kubeconfig
 WORKDIR /var/lib/eventd
 VOLUME /var/lib/eventd
 EXPOSE 8443 5672 15672

@@ -10,6 +10,10 @@ x-settings: &settings
   EVENTD_INSECURE: "true"
   # All clients come from haproxy's address.
   EVENTD_CONNECTIONS_PER_ADDRESS_MAX: "16384"
+  # Some WebSocket libraries send the server's address as their Origin.
+  EVENTD_ALLOW_ORIGIN: http://haproxy:8080
+  # For eventctl, even if a secured node has left its kubeconfig here.
+  EVENTD_SERVER: http://127.0.0.1:8080
   EVENTD_CLUSTER_LISTEN: 0.0.0.0:7001
   EVENTD_PEERS: 1=node1:7001,2=node2:7001,3=node3:7001
   EVENTD_CLUSTER_TLS_CA: /var/lib/eventd-cluster/tls.crt

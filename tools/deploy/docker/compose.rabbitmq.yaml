@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # One secured node in the place of RabbitMQ: AMQP at 5672 and the management API
-# at 15672, with a password but without TLS. See docs/how-to/containers.md.
+# at 15672, with a password but without TLS. The console is at
+# https://127.0.0.1:8443/console. See docs/how-to/containers.md.
 name: eventd-rabbitmq
 
 services:
@@ -14,7 +15,8 @@ services:
       dockerfile: tools/deploy/docker/Dockerfile
     environment:
       RABBITMQ_DEFAULT_USER: ${RABBITMQ_DEFAULT_USER:-admin}
-      RABBITMQ_DEFAULT_PASS: ${RABBITMQ_DEFAULT_PASS:?choose a password}
+      # There is no user until you start it once with a password.
+      RABBITMQ_DEFAULT_PASS: ${RABBITMQ_DEFAULT_PASS:-}
       EVENTD_AMQP_PLAIN_LISTEN: 0.0.0.0:5672
       EVENTD_AMQP_MANAGEMENT_LISTEN: 0.0.0.0:15672
       # All clients on the host seem to come from one address.
@@ -24,11 +26,12 @@ services:
     ports:
       - "127.0.0.1:5672:5672"
       - "127.0.0.1:15672:15672"
+      - "127.0.0.1:${EVENTD_HTTPS_PORT:-8443}:8443"
     volumes:
       - data:/var/lib/eventd
       # - ./definitions.json:/etc/eventd/definitions.json:ro
     healthcheck:
-      test: eventctl --kubeconfig access/admin.kubeconfig get users -o name
+      test: eventctl get users -o name
       interval: 5s
       timeout: 5s
       start_period: 60s

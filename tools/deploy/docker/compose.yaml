@@ -18,13 +18,17 @@ services:
       EVENTD_INSECURE: "true"
       # All clients on the host seem to come from one address.
       EVENTD_CONNECTIONS_PER_ADDRESS_MAX: "16384"
+      # Some WebSocket libraries send the server's address as their Origin.
+      EVENTD_ALLOW_ORIGIN: http://eventd:8080
+      # For eventctl, even if a secured node has left its kubeconfig here.
+      EVENTD_SERVER: http://127.0.0.1:8080
     ports:
       - "127.0.0.1:${EVENTD_HTTP_PORT:-8080}:8080"
       - "127.0.0.1:${EVENTD_AMQP_PORT:-5672}:5672"
     volumes:
       - data:/var/lib/eventd
     healthcheck:
-      test: eventctl --server http://127.0.0.1:8080 get namespaces -o name
+      test: eventctl get namespaces -o name
       interval: 5s
       timeout: 5s
       start_period: 60s
