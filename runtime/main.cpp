@@ -51,6 +51,23 @@ int refuse(const eventd::failure& why) {
   return exit_refused;
 }
 
+/// A volume often belongs to root, or to the user of another image.
+eventd::failure advise_owner(eventd::failure why, const std::string& data_dir) {
+  if (why.detail.find("Permission denied") == std::string::npos
+      || why.detail.find(data_dir) == std::string::npos)
+    return why;
+  std::error_code ignored;
+  why.detail += fmt::format(
+    fmt::runtime(std::filesystem::exists(data_dir, ignored)
+                   ? "; eventd runs as user {0}, so as root, run: chown -R "
+                     "{0}:{1} {2}"
+                   : "; eventd runs as user {0}, so as root, run: install -d "
+                     "-m 700 -o {0} -g {1} {2}"),
+    ::geteuid(), ::getegid(), data_dir);
+  why.detail += " (if a container mounts it, use its path on the host)";
+  return why;
+}
+
 int print_help_or_version(const command_line& asked) {
   std::fputs(asked.print.value_or("").c_str(), stdout);
   if (asked.version)
@@ -260,7 +277,12 @@ bool await_ready(const node& which, const sigset_t& signals) {
 
 void announce_ready(const config& settings, const std::string& url) {
   notify("READY=1\nSTATUS=listening at " + url);
-  spdlog::info("ready at {0} with the console at {0}/console", url);
+  // Browsers refuse an address such as 0.0.0.0.
+  auto console = url;
+  if (settings.host == "0.0.0.0" || settings.host == "::")
+    console.replace(url.find("//") + 2, url.rfind(':') - url.find("//") - 2,
+                    "127.0.0.1");
+  spdlog::info("ready at {} with the console at {}/console", url, console);
   if (!settings.amqp_listen.empty())
     spdlog::info("clients of RabbitMQ connect to {}://{}",
                  settings.access.tls ? "amqps" : "amqp", settings.amqp_listen);
@@ -299,7 +321,7 @@ int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
   warn_of_sandbox(settings);
   if (auto done = prepare_data(*asked, signals); !done)
-    return refuse(done.error());
+    return refuse(advise_owner(done.error(), settings.data_dir));
   if (asked->restore_only || !asked->downgrade.empty())
     return 0;
   if (!asked->restore.empty())
@@ -311,8 +333,9 @@ int main(int argc, char** argv) {
   if (!node && node.error() == eventd::ec::shutting_down)
     return 0;
   if (!node)
-    return refuse(settings.cluster ? node.error()
-                                   : advise_salvage(node.error()));
+    return refuse(advise_owner(settings.cluster ? node.error()
+                                                : advise_salvage(node.error()),
+                               settings.data_dir));
   report_memory(settings.memory_bytes_max);
   if (settings.insecure)
     spdlog::warn("--insecure: anyone who reaches {} may publish, read and "

@@ -247,6 +247,7 @@ struct kube_access {
   http_trust trust;
   /// Returns all this as its files have it now. May be empty. Threads: any.
   std::function<kube_access()> renew = {};
+  bool lacks_pod_token = false; ///< That is why a node in a Pod has no `url`.
 
   kube_access now() const { return renew ? renew() : *this; }
 };
@@ -276,6 +277,7 @@ struct source_context {
   /// Whether eventd runs a subject of this SinkBinding. May be empty.
   std::function<bool(const json::object& binding)> runs_subject = {};
   bool sink_is_log = false; ///< It takes many events at once.
+  bool sink_is_queue = false;
 };
 
 } // namespace eventd::actors

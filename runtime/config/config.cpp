@@ -65,8 +65,7 @@ void add_options(CLI::App& app, config& x) {
   add_access_options(app, x.access);
 }
 
-/// Such a file has always started a node, so it still does. The log is not
-/// open yet.
+/// The node starts in spite of this. The log is not open yet.
 void warn_of_ignored(const std::string& what) {
   std::fprintf(stderr, "eventd: warning: %s\n", what.c_str());
 }
@@ -171,6 +170,13 @@ void take_ignored_variables(CLI::App& app) {
     if (option->count() == 0 && value != nullptr && *value != '\0')
       option->add_result(value)->run_callback();
   }
+}
+
+void warn_of_repeated_flags(const CLI::App& app) {
+  for (const auto* option : app.get_options())
+    if (option->count() > 1 && option->get_items_expected_max() == 1)
+      warn_of_ignored(option->get_name()
+                      + " is repeated, and only its last value counts");
 }
 
 /// A variable that is misspelt would else be silently without effect.
@@ -301,6 +307,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   try {
     app.parse(argc, const_cast<char**>(argv));
     take_ignored_variables(app);
+    warn_of_repeated_flags(app);
   } catch (const CLI::CallForHelp&) {
     x.print = app.help();
     return x;

@@ -28,6 +28,7 @@ namespace eventd::runtime {
 struct config {
   std::string listen = "127.0.0.1:8080";
   std::string plain_listen; ///< Beside a `listen` with TLS.
+  std::string probe_listen; ///< Only for health checks, without TLS.
   std::string amqp_listen;  ///< With TLS if `listen` has it.
   std::string amqp_plain_listen;
   std::string amqp_management_listen;
@@ -57,6 +58,8 @@ struct config {
   uint16_t port = 0;
   std::string plain_host = "127.0.0.1";
   uint16_t plain_port = 0;
+  std::string probe_host;
+  uint16_t probe_port = 0;
   std::string amqp_host;
   uint16_t amqp_port = 0;
   std::string amqp_plain_host;

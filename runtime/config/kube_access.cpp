@@ -210,9 +210,10 @@ actors::kube_access access_of_pod(const pod_environment& pod) {
   actors::kube_access made;
   fs::path folder{pod.folder};
   std::error_code problem;
-  // A pod can be set up without a token, and then cannot use the API.
-  if (pod.host.empty() || pod.port.empty()
-      || !fs::exists(folder / "token", problem))
+  if (pod.host.empty() || pod.port.empty())
+    return made;
+  made.lacks_pod_token = !fs::exists(folder / "token", problem);
+  if (made.lacks_pod_token)
     return made;
   auto is_ipv6 = pod.host.find(':') != pod.host.npos;
   made.url

@@ -96,6 +96,9 @@ void add_listen_options(CLI::App& app, config& x) {
   add_setting(app, "--listen", x.listen, "HOST:PORT of the HTTP gateway");
   add_setting(app, "--plain-listen", x.plain_listen,
               "HOST:PORT on loopback for plain HTTP, beside TLS");
+  add_setting(app, "--probe-listen", x.probe_listen,
+              "HOST:PORT for health checks alone, without TLS, and with "
+              "connections of its own");
   add_setting(app, "--amqp-listen", x.amqp_listen,
               "HOST:PORT for clients of RabbitMQ; with TLS if --listen has it");
   add_setting(
@@ -116,6 +119,11 @@ result<void> check_listen(config& x) {
                                x.sources.sink_host, x.sources.sink_port);
       !sinks)
     return sinks.error();
+  if (!x.probe_listen.empty())
+    if (auto probes = read_listen("probe-listen", x.probe_listen, x.probe_host,
+                                  x.probe_port);
+        !probes)
+      return probes.error();
   auto is_local = read_listen("listen", x.listen, x.host, x.port);
   auto ok = is_local ? check_access(x.access, *is_local, x.insecure)
                      : is_local.error();

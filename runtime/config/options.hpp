@@ -24,7 +24,7 @@ inline failure bad_option(const std::string& name, const std::string& why) {
 
 /// Adds an option that an environment variable can also set: `--data-dir` is
 /// `EVENTD_DATA_DIR`. The help shows a number or text in `value` as the
-/// default.
+/// default. If a flag with one value is repeated, the last value counts.
 /// @pre `value` outlives `app`
 template <class T>
 CLI::Option* add_setting(CLI::App& app, const std::string& flag, T& value,
@@ -34,6 +34,8 @@ CLI::Option* add_setting(CLI::App& app, const std::string& flag, T& value,
   auto* option = app.add_option(flag, value, help)->envname(variable);
   if constexpr (std::is_arithmetic_v<T> || std::is_same_v<T, std::string>)
     option->capture_default_str();
+  if (option->get_items_expected_max() == 1)
+    option->take_last();
   return option;
 }
 

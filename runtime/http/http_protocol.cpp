@@ -32,7 +32,8 @@ std::string http_protocol::refusal(io_worker& worker, std::string_view heard,
 
 std::vector<std::string> http_protocol::urls_of(const tcp::endpoint& here,
                                                 listener_kind kind) const {
-  if (kind == listener_kind::containers || !routes.takes_events())
+  if (kind == listener_kind::containers || kind == listener_kind::probes
+      || !routes.takes_events())
     return {};
   return origins_of(here, kind == listener_kind::tls);
 }

@@ -222,8 +222,10 @@ void http_session::begin_request() {
   idle_ = begin_ == end_;
   keep_alive_ = true;
   body_done_ = true;
-  // A handshake gets no more time than a header.
-  if (idle_ && !(socket_->tls() && input_.empty()))
+  // A handshake or a probe gets no more time than a header.
+  if (idle_
+      && !(input_.empty()
+           && (socket_->tls() || listener_ == listener_kind::probes)))
     set_deadline(bounds().idle_timeout_s);
   else
     set_header_deadline();
@@ -304,8 +306,11 @@ task<> http_session::serve() {
                || (framing_.kind == body_framing::length
                    && framing_.content_length == 0);
   find_route();
-  if (listener_ == listener_kind::containers)
-    if (auto ok = admit_container(); !ok) {
+  if (listener_ == listener_kind::containers
+      || listener_ == listener_kind::probes)
+    if (auto ok = listener_ == listener_kind::probes ? admit_probe()
+                                                     : admit_container();
+        !ok) {
       routed_ = {};
       return fail(ok.error());
     }

@@ -228,6 +228,7 @@ private:
   bool frame_for_service();
   void find_route();
   result<void> admit_container();
+  result<void> admit_probe();
   task<bool> admit_page();
   bool is_at_broker_ingress() const;
   task<> prepare_and_handle();

@@ -65,6 +65,7 @@ struct http_route {
   bool has_event_stream = false;
   bool needs_websocket = false;
   bool serves_containers = false;
+  bool serves_probes = false;
 
   /// Whether it may be called with this method.
   bool allows(std::string_view method) const;
@@ -103,8 +104,10 @@ constexpr http_route from_the_start(http_route x) {
   return x;
 }
 
+/// A health check, which --probe-listen serves too.
 constexpr http_route for_probes(http_route x) {
-  return for_everybody(from_the_start(x));
+  x.serves_probes = true;
+  return for_everybody(x);
 }
 
 /// Events are published here. Metrics count such requests by channel.

@@ -86,6 +86,14 @@ result<void> http_session::admit_container() {
                                   + ", and this path takes no events"};
 }
 
+result<void> http_session::admit_probe() {
+  keep_alive_ = false; // An idle connection could keep another probe out.
+  if (routed_.row->serves_probes)
+    return {};
+  return failure{ec::not_found, "this port has only health checks, such as "
+                                "/livez and /readyz"};
+}
+
 result<void> http_session::identify() {
   auto query
     = target().substr(std::min(request().path.size() + 1, target().size()));

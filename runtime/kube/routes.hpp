@@ -47,7 +47,7 @@ inline constexpr auto kube_routes = std::to_array<http_route>({
     {"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}", "GET",
      handle_definitions}),
 
-  for_probes({"/version", read_only, handle_discovery}),
+  for_everybody(from_the_start({"/version", read_only, handle_discovery})),
   for_identified({"/api", read_only, handle_discovery}),
   for_identified({"/apis", read_only, handle_discovery}),
   for_identified({"/apis/{group}", read_only, handle_discovery}),

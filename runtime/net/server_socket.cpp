@@ -4,6 +4,7 @@
 #include "runtime/net/server_socket.hpp"
 
 #include <boost/asio/ip/basic_resolver.hpp>
+#include <boost/asio/ip/v6_only.hpp>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <poll.h>
@@ -95,6 +96,9 @@ boost::system::error_code listen_at(tcp_acceptor& acceptor,
   acceptor.open(at.protocol(), failed);
   if (!failed)
     acceptor.set_option(net::socket_base::reuse_address{true}, failed);
+  // Whatever the system's default is, [::] also takes IPv4.
+  if (!failed && at.address().is_v6())
+    acceptor.set_option(net::ip::v6_only{false}, failed);
   if (!failed)
     acceptor.bind(at, failed);
   if (!failed)

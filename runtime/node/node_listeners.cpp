@@ -78,6 +78,11 @@ std::vector<listener_spec> node::listeners() {
                  rows.back().kind == tls ? "https" : "http",
                  x.amqp_management_listen);
   }
+  if (!x.probe_listen.empty()) {
+    auto health = std::make_shared<http_protocol>(web->routes);
+    health->load = web->load;
+    rows.push_back({x.probe_host, x.probe_port, probes, health});
+  }
   if (x.access.expects_passwords && x.amqp_listen.empty()
       && x.amqp_plain_listen.empty())
     spdlog::warn(

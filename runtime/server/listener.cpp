@@ -76,6 +76,12 @@ task<> listener::refuse(tcp_socket socket, failure why) {
 result<connection_ticket> listener::admit(const tcp_socket& socket,
                                           net::ip::address from,
                                           bool is_shared) {
+  if (kind() == listener_kind::probes) {
+    auto ticket = home_.shared().probes.enter(from);
+    if (!ticket)
+      return failure{ec::overloaded, "--probe-listen has too many connections"};
+    return ticket;
+  }
   auto is_container = kind() == listener_kind::containers;
   // All of podman's containers have the machine's own address. Like loopback
   // and a proxy, it is not limited as if it were one client.
@@ -127,6 +133,7 @@ void listener::hand_over(io_worker& worker, tcp_socket socket,
                          const tcp::endpoint& from,
                          std::shared_ptr<const pod_call> pod) {
   auto is_proxy = kind() != listener_kind::containers
+                  && kind() != listener_kind::probes
                   && home_.shared().options.balancers.contains(from.address());
   auto ticket = admit(socket, from.address(), is_proxy || pod);
   if (!ticket)

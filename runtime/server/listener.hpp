@@ -22,6 +22,7 @@ enum class listener_kind : uint8_t {
   tls,
   containers, ///< Plain, and for the containers of workloads.
   exposed,    ///< Plain, and needs a login even if the node checks nobody.
+  probes,     ///< Plain, only for health checks, and with limits of its own.
 };
 
 /// A socket that was let in, and the I/O thread that it belongs to.

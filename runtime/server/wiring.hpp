@@ -59,6 +59,11 @@ inline constexpr uint64_t memory_wait_s = 3 * slow_client_s;
 /// clients. Otherwise one address could use up all places at the actors.
 inline constexpr size_t abandoned_waits_max = 4'096;
 
+/// The connections at --probe-listen, in all and from one address. Each ends
+/// with its first answer. They take their files from `limits::other_files_min`.
+inline constexpr size_t probe_connections_max = 32;
+inline constexpr size_t probe_connections_per_address_max = 8;
+
 /// What the I/O threads of one node share, beyond what their buses share.
 /// Each member is atomic, or is written before the first connection comes.
 struct server_shared : bus_shared {
@@ -114,6 +119,8 @@ struct server_shared : bus_shared {
   const access::sink_tokens sinks = {};
   access_updater* updater = nullptr; ///< Null without TLS, checks and AMQP.
   connection_counter clients;
+  connection_counter probes{probe_connections_max,
+                            probe_connections_per_address_max};
   sampled<process_figures> process{read_process_figures};
   sampled<std::optional<disk_figures>> disk{
     std::bind_front(read_disk_figures, options.data_dir)};

@@ -17,6 +17,7 @@
 #include "runtime/text/json_check.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/client/progress.hpp"
+#include "tools/eventctl/table.hpp"
 
 namespace eventd::eventctl {
 
@@ -31,6 +32,7 @@ struct backup_options {
   bool without_majority = false;
   bool only_confirms = false;
   bool never_confirms = false;
+  bool only_verifies = false;
 };
 
 /// Writes the answer of the server into a file, and checks it on the way.
@@ -251,12 +253,62 @@ result<void> confirm_backup(tools::http_client& server) {
   return answer ? result<void>{} : answer.error();
 }
 
+/// Reads a whole backup, and returns its description.
+result<boost::json::object> read_to_end(const runtime::synced_file& in) {
+  boost::json::object about;
+  auto take = [&about](runtime::backup_frame kind,
+                       std::string_view payload) -> result<void> {
+    if (kind == runtime::backup_frame::about)
+      if (auto text = runtime::parse_json(payload); text && text->is_object())
+        about = text->get_object();
+    if (kind != runtime::backup_frame::end || payload.empty())
+      return {};
+    return failure{ec::corrupt_store,
+                   "is complete, but its node had a damaged file: "
+                     + tools::printable(payload)};
+  };
+  runtime::backup_reader reader{take};
+  std::string buffer(runtime::backup_frame_bytes_max, '\0');
+  for (;;) {
+    if (!in.await(POLLIN))
+      continue;
+    auto n = in.read(buffer);
+    if (!n)
+      return n.error();
+    auto ok = *n == 0 ? reader.finish() : reader.feed({buffer.data(), *n});
+    if (!ok)
+      return failure{ok.error().code, in.path() + ' ' + ok.error().detail};
+    if (*n == 0)
+      return about;
+  }
+}
+
+result<void> verify_backup(const backup_options& x) {
+  if (x.only_confirms || x.never_confirms || x.without_majority)
+    return failure{ec::invalid_config, "--verify takes only a FILE"};
+  runtime::synced_file in;
+  auto ok = x.file == "-" ? in.share(STDIN_FILENO, "standard input")
+                          : in.open(x.file, O_RDONLY);
+  if (ok && isatty(in.descriptor()) != 0)
+    ok = failure{ec::invalid_config,
+                 in.path() + " is a terminal; in a container, leave out -t"};
+  auto about = ok ? read_to_end(in) : ok.error();
+  if (!about)
+    return about.error();
+  std::cout << in.path() << " is a complete backup of node " << (*about)["node"]
+            << ", taken at " << tools::printable(text_at(*about, {"takenAt"}))
+            << '\n';
+  return {};
+}
+
 result<void> take_backup(const globals& shared, const backup_options& x) {
   if (x.only_confirms && (!x.file.empty() || x.never_confirms))
     return failure{ec::invalid_config,
                    "--confirm takes no backup, so use it alone"};
   if (!x.only_confirms && x.file.empty())
     return failure{ec::invalid_config, "FILE is required"};
+  if (x.only_verifies)
+    return verify_backup(x);
   auto server = client_of(shared);
   if (!server)
     return server.error();
@@ -289,6 +341,9 @@ void add_backup(tools::command app, const globals& shared) {
   command.add_flag(
     "--confirm", x->only_confirms,
     "Only tell the node that a backup is safely stored, for its metrics");
+  command.add_flag("--verify", x->only_verifies,
+                   "Only check that FILE is a complete backup; - is standard "
+                   "input. This needs no node");
   command.add_flag("--without-majority", x->without_majority,
                    "Take what this node has, as the other nodes are lost");
   command.runs([&shared, x] {

@@ -32,6 +32,10 @@ constexpr auto watched_keys = std::to_array<std::string_view>(
    "uid", "resourceVersion", "creationTimestamp", "ownerReferences",
    "apiVersion", "kind", "controller"});
 
+constexpr std::string_view no_pod_token
+  = "the source watches eventd's own API and not Kubernetes, because eventd's "
+    "Pod has no service account token; mount one, or set --kubeconfig";
+
 json_items list_reader() {
   return {3, watched_keys, watch_reader::answer_bytes_max};
 }
@@ -66,7 +70,10 @@ watch_reader::watch_reader(std::shared_ptr<const watch_order> order,
   : order_(std::move(order)),
     tracker_(order_, marks, now_ms,
              [this](std::string sentence) { warn(std::move(sentence)); }),
-    must_list_(tracker_.position().needs_list()), items_(list_reader()) {}
+    must_list_(tracker_.position().needs_list()), items_(list_reader()) {
+  if (order_->access.api.lacks_pod_token)
+    warn(std::string{no_pod_token});
+}
 
 // -- what to do ---------------------------------------------------------------
 

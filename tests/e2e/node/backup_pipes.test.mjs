@@ -46,6 +46,17 @@ test('a backup goes through a pipe into a restore', async (t) => {
   has(await new Scene(t, copy).get('channels/c/events').finally(() => stop(copy)), stored);
 });
 
+test('--verify passes only a whole backup, and needs no node', async (t) => {
+  const { node, sh } = await start(t);
+  has(await sh(`${backUp} file`), { code: 0 });
+  await stop(node);
+  for (const line of ['--verify file', '--verify - <file'])
+    has(await sh(`${backUp} ${line}`), { code: 0, stdout: /complete backup of node 1, taken at 20/ });
+  for (const input of ['true', 'head -c 100000 file', 'head -c -1 file', 'cat file file', 'tr a b <file', 'echo text'])
+    has({ input, ...await sh(`${input} >other; ${backUp} --verify other`) }, { code: (x) => x > 0, stderr: /other / });
+  has(await sh(`${backUp} --verify none`), { code: (x) => x > 0, stderr: /none: No such file/ });
+});
+
 test('a restore leaves nothing if its input is not a whole backup, or if it is stopped', async (t) => {
   const { folder, sh } = await start(t);
   has(await sh(`${backUp} - >file`), { code: 0 });

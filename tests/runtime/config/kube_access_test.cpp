@@ -103,6 +103,8 @@ TEST_CASE("in a pod it is the API of the cluster, unless the pod has no token",
   tests::temp_dir dir;
   pod_environment pod{"10.96.0.1", "443", dir / "account"};
   CHECK(find_kube_access("", pod)->url.empty());
+  CHECK(find_kube_access("", pod)->lacks_pod_token);
+  CHECK_FALSE(find_kube_access("", {})->lacks_pod_token);
   std::filesystem::create_directory(dir / "account");
   write(dir / "account/token", "t");
   write(dir / "account/ca.crt", "CA");
