@@ -54,6 +54,14 @@ struct node_fault {
   bool is_over = false; ///< It ended a moment ago, and may come back.
 };
 
+/// What a node tells for the sake of monitoring. No decision depends on it.
+struct node_usage {
+  uint64_t memory_bytes = 0;
+  uint64_t memory_alarm_bytes = 0; ///< 0 if an older version does not tell.
+  bool has_memory_alarm = false;
+  uint64_t uptime_ms = 0;
+};
+
 /// A node sends this to all others every second.
 struct node_report {
   int64_t wall_ms = 0;
@@ -66,7 +74,15 @@ struct node_report {
   std::optional<uint64_t> free_bytes = {}; ///< Older versions do not tell.
   int64_t agreed_ms = 0; ///< The cluster's time; 0: it does not know that.
   int64_t election_ms = 0;
+  node_usage usage = {};
 };
+
+void each_field(auto& f, node_usage& x) {
+  f("memory", x.memory_bytes);
+  f("limit", x.memory_alarm_bytes);
+  f("alarm", x.has_memory_alarm);
+  f("uptime", x.uptime_ms);
+}
 
 void each_field(auto& f, node_fault& x) {
   f("kind", x.kind);
@@ -88,6 +104,7 @@ void each_field(auto& f, node_report& x) {
   f("free", x.free_bytes);
   f("agreed", x.agreed_ms);
   f("election", x.election_ms);
+  f("usage", x.usage);
 }
 
 /// All that one node knows about the fitness of the cluster's nodes.

@@ -60,6 +60,7 @@ struct membership_wiring {
   /// Why this node does not take events at the moment; empty: it does.
   std::function<std::string()> waits_for = {};
   int64_t election_ms = 400;
+  std::function<node_usage()> usage = [] { return node_usage{}; };
 };
 
 /// Keeps the servers of all shards as they shall be. The node that leads shard

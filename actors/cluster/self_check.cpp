@@ -64,6 +64,7 @@ const node_report& self_check::check(const node_facts& facts) {
   own.is_stopping = facts.is_stopping;
   own.free_bytes = facts.free_bytes;
   own.election_ms = facts.election_ms;
+  own.usage = facts.usage;
   for (auto& seen : find_faults(facts))
     own.faults.push_back(follow(std::move(seen)));
   own.faults.push_back(probation());

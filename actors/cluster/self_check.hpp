@@ -32,6 +32,7 @@ struct node_facts {
   bool has_diverged = false;
   bool knows_time = true;
   int64_t election_ms = 0;
+  node_usage usage = {};
 };
 
 /// Finds a node's own faults, by comparing it with the reports of the others.

@@ -104,6 +104,10 @@ struct inbox_plan {
   std::set<std::string> known = {};
   /// RabbitMQ: the type of a new queue. If empty, the server chooses.
   std::string queue_type = {};
+  /// RabbitMQ: the sink is a Queue, whose consumers get each message unchanged.
+  bool moves_messages = false;
+  /// Otherwise a moved message has its user_id in a header.
+  bool trusts_user_id = false;
 };
 
 } // namespace eventd::actors

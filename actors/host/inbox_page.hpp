@@ -42,6 +42,7 @@ struct inbox_page {
   std::optional<std::set<std::string>> known = {};
   /// If set, the call has failed, and the page only brings `known`.
   std::optional<failure> problem = {};
+  bool is_final = false; ///< Another try after the problem would do harm.
 
   void warn(std::string sentence, uint64_t count = 1) {
     warnings += count;

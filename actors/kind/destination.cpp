@@ -10,6 +10,7 @@
 #include <boost/url/url_view.hpp>
 
 #include "actors/kind/kind.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -78,6 +79,10 @@ reference read_receiver(strict_reader fields, std::string_view own_namespace) {
   made.api_version = fields.string("apiVersion").value_or("");
   made.kind = fields.string("kind").value_or("");
   made.name = fields.string("name").value_or("");
+  // People know a Queue by its name in AMQP.
+  if (!made.name.empty()
+      && kind_of_manifest(made.api_version, made.kind) == &queue_kind)
+    made.name = object_name_for(made.name);
   made.namespace_name = fields.string("namespace").value_or("");
   if (made.namespace_name.empty())
     made.namespace_name = own_namespace;

@@ -75,6 +75,9 @@ public:
 
   uint64_t bytes_max() const { return bytes_max_; }
   bool is_under_pressure() const { return is_under_pressure_; }
+  uint64_t heap_bytes() const { return heap_bytes_; }
+  /// A larger heap starts the pressure.
+  uint64_t pressure_bytes() const { return bytes_max_ / 10 * 7; }
 
   byte_budget& operator[](memory_pool pool) {
     return pools_[static_cast<size_t>(pool)];
@@ -84,7 +87,9 @@ public:
   /// counts. Pressure begins above 70 % of the node's memory, and ends at 60 %.
   /// Only one thread may call it.
   void observe(uint64_t heap_bytes) {
-    auto is_high = heap_bytes > bytes_max_ / 10 * (is_under_pressure_ ? 6 : 7);
+    heap_bytes_ = heap_bytes;
+    auto is_high = heap_bytes > (is_under_pressure_ ? bytes_max_ / 10 * 6
+                                                    : pressure_bytes());
     if (is_under_pressure_.exchange(is_high) != is_high)
       size_pools();
   }
@@ -98,6 +103,7 @@ private:
   }
 
   const uint64_t bytes_max_;
+  std::atomic<uint64_t> heap_bytes_{0};
   std::atomic<bool> is_under_pressure_{false};
   std::array<byte_budget, memory_pool_count> pools_;
 };

@@ -12,6 +12,7 @@
 #include <caf/send.hpp>
 
 #include "actors/delivery/channel_target.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/workloads.hpp"
@@ -246,6 +247,8 @@ void source_runner::order(child& x, const resource_kind& kind,
   mix(mark, sink.uri + sink.reason + made.engine_log + log);
   auto context = context_for(sink.uri, log, core.wiring.outlets);
   context.sink_is_log = !made.channel.empty() || !made.engine_log.empty();
+  context.sink_is_queue
+    = !log.empty() && named_by(kind_role::log, log).kind == &queue_kind;
   context.find = [&](const reference& to) { return look_up(x, to, mark); };
   context.runs_subject = [&](const json::object& binding) {
     auto is_run = runs_subject(binding);

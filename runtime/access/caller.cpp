@@ -62,7 +62,7 @@ void caller::catch_up() {
 
 bool caller::is_on_this_machine() const {
   boost::system::error_code ignored;
-  return !is_forwarded_ && !fixed_
+  return !is_forwarded_ && !is_proxy_ && !fixed_
          && net::ip::make_address(counted_as_, ignored).is_loopback();
 }
 

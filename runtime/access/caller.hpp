@@ -43,6 +43,9 @@ public:
     is_forwarded_ = is_forwarded;
   }
 
+  /// The connection comes from a trusted proxy, even if that names no client.
+  void note_proxy() { is_proxy_ = true; }
+
   /// The connection itself proves who the client is.
   void fix_identity(identity who) {
     fixed_ = std::make_shared<const identity>(std::move(who));
@@ -149,6 +152,7 @@ private:
   std::string from_;
   std::string counted_as_;
   bool is_forwarded_ = false;
+  bool is_proxy_ = false;
   bool is_checked_ = node_.options.config.checks_callers;
   std::unique_ptr<password_login> login_; ///< Null without a password.
   SSL* const tls_;

@@ -60,8 +60,11 @@ outcome<actors::exchange_spec> exchange_of(const method& x) {
     return refusal{reply_code::precondition_failed,
                    "Invalid argument, 'x-delayed-type' must be an existing "
                    "exchange type: direct, fanout, topic or headers"};
+  // RabbitMQ's federation falls back to a fanout exchange only after a 503.
   if (type == actors::exchange_types.end())
-    return refusal{reply_code::precondition_failed,
+    return refusal{x.type == "x-federation-upstream"
+                     ? reply_code::command_invalid
+                     : reply_code::precondition_failed,
                    "unknown exchange type '" + std::string{x.type}
                      + "'; eventd has direct, fanout, topic, headers and "
                        "x-delayed-message"};

@@ -22,7 +22,8 @@ std::string server_properties() {
   for (const auto* name :
        {"publisher_confirms", "exchange_exchange_bindings", "basic.nack",
         "consumer_cancel_notify", "connection.blocked",
-        "authentication_failure_close", "per_consumer_qos", "direct_reply_to"})
+        "authentication_failure_close", "per_consumer_qos", "direct_reply_to",
+        "consumer_priorities"})
     actors::add_field(capabilities, {name, 't', "\1"});
   std::string made;
   actors::add_field(made, {"capabilities", 'F', capabilities});

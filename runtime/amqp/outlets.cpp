@@ -9,7 +9,6 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/queue/queue_core.hpp"
-#include "actors/text/debug_log.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime::amqp {
@@ -46,7 +45,7 @@ ledger::entry& count_answer(ledger& publishes, uint64_t number) {
 
 void outlets::publish(const std::shared_ptr<ledger>& from,
                       const std::vector<actors::target_ptr>& targets,
-                      const message_events& events) {
+                      const engine::message_events& events) {
   auto number = from->first + from->entries.size();
   from->entries.push_back({static_cast<uint32_t>(targets.size())});
   ++entries_;
@@ -232,6 +231,10 @@ void outlets::set_blocked(outlet& x, const failure* why) {
   if (std::exchange(x.is_blocked, why != nullptr) == (why != nullptr))
     return;
   client_.progress.notify();
+  if (why)
+    client_.worker().warn_rarely("an AMQP publisher is blocked",
+                                 client_.caller()->address() + ": "
+                                   + why->detail);
   auto has_changed = why ? blocked_++ == 0 : --blocked_ == 0;
   if (!has_changed || !client_.hears_blocked || !client_.is_live())
     return;
@@ -273,10 +276,16 @@ void outlets::conclude(outlet& x, size_t count,
   EVENTD_ASSERT(bytes <= bytes_.bytes());
   bytes_.set(bytes_.bytes() - bytes);
   client_.progress.notify();
-  if (how && !how->refused.empty())
-    EVENTD_DEBUG("AMQP client {}: {} is full, and has rejected {} messages",
-                 client_.caller()->address(), x.target->log_key,
-                 how->refused.size());
+  if (how && !how->refused.empty() && unnoticed == 0 && x.target->object)
+    client_.worker().warn_rarely_of(
+      how->lacks_memory ? "a transient queue is out of memory"
+                        : "a queue is at its length limit",
+      x.target->log_key,
+      fmt::format("{} has rejected {} messages of AMQP client {}; {}",
+                  x.target->log_key, how->refused.size(),
+                  client_.caller()->address(),
+                  how->lacks_memory ? "give it a consumer, or delete it"
+                                    : "its x-overflow is reject-publish"));
   if (how && unnoticed == 0)
     return;
   auto why = how ? failure{ec::overloaded, "its memory is full"} : how.error();

@@ -7,8 +7,8 @@
 #include <map>
 #include <memory>
 
-#include "runtime/amqp/message_event.hpp"
 #include "runtime/amqp/session.hpp"
+#include "runtime/engine/amqp_event.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -44,7 +44,7 @@ public:
 
   void publish(const std::shared_ptr<ledger>& from,
                const std::vector<actors::target_ptr>& targets,
-               const message_events& events);
+               const engine::message_events& events);
 
   /// The body of a large message follows. The connection reads it only after
   /// `admit_large`, because storing it takes several copies.

@@ -38,9 +38,9 @@ int64_t delay_on_the_way(const std::vector<actors::target_ptr>& targets,
 
 /// No consumer sees the header BCC. But an exchange that routes the message
 /// later needs it, and must not take the message for a repeat.
-message_events events_to_send(const actors::envelope& message,
-                              std::string_view body, std::string_view id,
-                              std::string_view source, bool is_delayed) {
+engine::message_events
+events_to_send(const actors::envelope& message, std::string_view body,
+               std::string_view id, std::string_view source, bool is_delayed) {
   auto shown = message;
   std::string changed;
   auto properties = message.parsed();
@@ -50,11 +50,12 @@ message_events events_to_send(const actors::envelope& message,
     properties[property::headers] = rest;
     shown.properties = changed = properties.encode();
   }
-  auto made = events_of(shown, body, id, source);
+  auto made = engine::events_of(shown, body, id, source);
   if (is_delayed)
-    made.for_exchange = changed.empty()
-                          ? made.for_queue
-                          : events_of(message, body, id, source).for_queue;
+    made.for_exchange
+      = changed.empty()
+          ? made.for_queue
+          : engine::events_of(message, body, id, source).for_queue;
   return made;
 }
 

@@ -44,7 +44,7 @@ public:
 private:
   struct routed {
     std::vector<actors::target_ptr> targets;
-    message_events events;
+    engine::message_events events;
     bool is_mandatory = false;
   };
 

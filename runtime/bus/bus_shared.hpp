@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/cluster/fitness.hpp"
 #include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/delivery_router.hpp"
@@ -71,6 +72,8 @@ struct bus_wiring {
   std::vector<actors::shard_actor> replicas; ///< Of this node, by shard.
   std::vector<actors::reader_actor> readers; ///< Of this node.
   std::function<cluster_figures()> figures;
+  std::function<actors::node_usage()> usage; ///< Of this node.
+  std::function<uint64_t()> free_bytes;      ///< On its disk.
   /// Returns why the node cannot serve, if it cannot.
   std::function<result<void>()> ready;
   /// Returns what the start still waits for. A full disk does not hold it up.

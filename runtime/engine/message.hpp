@@ -99,6 +99,11 @@ public:
 
   /// @pre for `take_page`, offsets ascend
   void add(const message_view& x);
+  /// Adds events that need no conversion. Not for `take_page`.
+  void add(const event_batch& events) {
+    records_ += events.records();
+    count_ += events.size();
+  }
 
   size_t size() const { return count_; }
   size_t bytes() const { return records_.size(); }

@@ -220,9 +220,13 @@ answering delete_vhost(call& request) {
   if (ok)
     ok = request.check(administrator, on_kind("update", actors::namespace_kind,
                                               "", request.host->space));
-  co_return ok
-    ? co_await request.confirm(co_await request.delete_vhost(*request.host))
-    : ok;
+  if (ok) // Otherwise clients would only see that their permissions are gone.
+    ok = co_await close_connections(request);
+  if (ok)
+    ok = co_await request.delete_vhost(*request.host);
+  if (ok) // Some may have connected again meanwhile.
+    ok = co_await close_connections(request);
+  co_return co_await request.confirm(ok);
 }
 
 // -- users --------------------------------------------------------------------

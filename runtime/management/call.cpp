@@ -206,8 +206,11 @@ json::object call::show_live(const row& queue,
     return fields;
   fields["consumers"] = report->consumers;
   add_figures(fields, *report);
-  if (report->idle_ms >= idle_ms_min)
-    fields["idle_since"] = format_time(hub().wall_ms() - report->idle_ms);
+  if (report->idle_ms >= idle_ms_min) {
+    // The Prometheus exporter cannot parse a Z.
+    auto time = to_rfc3339(hub().wall_ms() - report->idle_ms);
+    fields["idle_since"] = time.replace(time.size() - 1, 1, "+00:00");
+  }
   return fields;
 }
 

@@ -8,8 +8,13 @@
 #include <fstream>
 #include <set>
 
+#include <spdlog/fmt/fmt.h>
+
+#include "actors/kind/queues/policy.hpp"
+#include "actors/text/utf8.hpp"
 #include "runtime/text/json_check.hpp"
 #include "runtime/text/unicode.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime::management {
 
@@ -33,9 +38,15 @@ void lift(json::object& entry, std::string_view key) {
 void name_unknown(definitions& out, const definition_list& list,
                   const json::object& given, const json::object& entry) {
   static const std::set<std::string_view> other_fields{
-    "component", "durable",        "limits",
-    "metadata",  "properties_key", "protected_from_deletion",
-    "tracing",   "value"};
+    "component",
+    "durable",
+    "exclusive",
+    "limits",
+    "metadata",
+    "properties_key",
+    "protected_from_deletion",
+    "tracing",
+    "value"};
   static const std::set<std::string_view> known_tags{
     "",           "administrator", "impersonator", "management",
     "monitoring", "none",          "None",         "policymaker"};
@@ -54,6 +65,74 @@ void name_unknown(definitions& out, const definition_list& list,
     for (const auto& tag : actors::strings_in(entry.if_contains("tags")))
       if (!known_tags.contains(tag))
         return note("the rights for the tag", tag);
+}
+
+/// A queue without one of its arguments is better than no queue. But a stream
+/// is not a queue: its consumers would take each other's messages.
+void drop_invalid_arguments(definitions& out, json::object& queue) {
+  auto& arguments = queue.at("arguments").get_object();
+  while (string_at(arguments, "x-queue-type") != "stream") {
+    auto rules = actors::read_queue_rules(arguments, "");
+    auto key = rules ? "" : rules.error().field;
+    if (rules || !arguments.contains(key))
+      return;
+    if (auto number = parse_number(string_at(arguments, key));
+        number && *number <= INT64_MAX) {
+      arguments[key] = static_cast<int64_t>(*number);
+      continue;
+    }
+    arguments.erase(key);
+    if (key == "x-overflow") // The default would drop messages.
+      arguments[key] = "reject-publish";
+    out.left_out.push_back("the argument " + key + " of "
+                           + title_of("queue", queue)
+                           + ", but not the queue: " + rules.error().detail);
+  }
+}
+
+/// The same for the keys of a policy, which may have a dead letter exchange.
+void drop_invalid_keys(definitions& out, std::string_view noun,
+                       json::object& policy) {
+  auto& keys = policy.at("definition").get_object();
+  for (const auto& [key, value] : json::object{keys}) {
+    auto valid = actors::check_policy_key(key, value);
+    if (valid || keys.size() == 1)
+      continue;
+    keys.erase(key);
+    out.left_out.push_back("a key of " + title_of(noun, policy) + ": "
+                           + valid.error().detail);
+  }
+}
+
+/// Whether the queue lives only as long as the program that has declared it.
+/// An export has those of all connected programs. Here they would never get a
+/// consumer, and so fill up and stop the publishers.
+bool is_temporary(const definitions& out, const json::object& given,
+                  const json::object& queue) {
+  if (actors::is_true_at(given, "exclusive")
+      || string_at(queue, "name").starts_with("amq.gen-"))
+    return true;
+  auto auto_deletes = queue.at("auto_delete") == true;
+  if (queue.at("durable") == true)
+    return auto_deletes && out.is_export;
+  return auto_deletes || actors::find_path(queue, "arguments.x-expires");
+}
+
+/// Drops the bindings of the temporary queues, and notes all in one line.
+void drop_temporary(definitions& out) {
+  if (out.temporary.empty())
+    return;
+  std::erase_if(out.lists.at("bindings"), [&](const json::object& x) {
+    return x.at("destination_type") == "queue"
+           && out.temporary.contains(
+             {bytes_at(x, "vhost"), bytes_at(x, "destination")});
+  });
+  std::set<std::string> names;
+  for (const auto& [host, name] : out.temporary)
+    names.insert(name);
+  out.left_out.push_back(
+    "the temporary queues, because their programs declare them again: "
+    + some_of(names));
 }
 
 /// @errors `ec::invalid_request`, which begins with the member's key
@@ -80,11 +159,25 @@ result<void> add_entry(definitions& out, const definition_list& list,
       !to.empty() && to != "queue" && to != "exchange")
     return failure{ec::invalid_request,
                    "destination_type must be queue or exchange"};
+  if (list.key == "queues" && is_temporary(out, given, *entry)) {
+    out.temporary.emplace(bytes_at(*entry, "vhost"), bytes_at(*entry, "name"));
+    return {};
+  }
+  // The default exchange has no topics, so this restricts nothing.
+  if (list.key == "topic_permissions" && bytes_at(*entry, "exchange").empty()) {
+    out.left_out.push_back(title_of(list.noun, *entry)
+                           + ": it has no effect on the default exchange");
+    return {};
+  }
   // rabbitmqctl writes the type beside the arguments.
   if (auto type = string_at(*entry, "type");
       list.key == "queues"
       && (type == "classic" || type == "quorum" || type == "stream"))
     entry->at("arguments").get_object().emplace("x-queue-type", type);
+  if (list.key == "queues")
+    drop_invalid_arguments(out, *entry);
+  if (entry->contains("definition"))
+    drop_invalid_keys(out, list.noun, *entry);
   name_unknown(out, list, given, *entry);
   out.lists[list.key].push_back(std::move(*entry));
   return {};
@@ -157,6 +250,17 @@ void name_the_rest(definitions& out, const json::object& all) {
 
 } // namespace
 
+std::string some_of(const std::set<std::string>& names) {
+  constexpr size_t shown_max = 20;
+  std::string text;
+  for (size_t i = 0; const auto& name : names) {
+    if (i == shown_max)
+      return fmt::format("{}, and {} more", text, names.size() - i);
+    text.append(i++ == 0 ? "" : ", ").append(actors::readable(name));
+  }
+  return text;
+}
+
 std::string title_of(std::string_view noun, const json::object& entry) {
   auto title = "the " + std::string{noun};
   for (auto [key, words] : {std::pair{"name", ""},
@@ -175,8 +279,10 @@ result<definitions> read_definitions(std::string_view bytes,
                                      std::string_view host) {
   std::string memory;
   auto text = decoded(bytes, memory);
-  auto all
-    = text ? parse_json(*text, limits::definitions_values_max) : text.error();
+  // RabbitMQ 3 takes trailing commas, so people have such files.
+  auto all = text ? parse_json(*text, limits::definitions_values_max,
+                               /*allows_trailing_commas=*/true)
+                  : text.error();
   if (!all)
     return all.error();
   if (!all->is_object())
@@ -188,10 +294,12 @@ result<definitions> read_definitions(std::string_view bytes,
                      + std::string{error}};
   definitions out;
   out.is_seed = actors::is_true_at(all->get_object(), "eventd_seed");
+  out.is_export = all->get_object().contains("rabbit_version");
   auto fallback = host.empty() ? settle_vhost(all->get_object()) : "";
   for (const auto& list : definition_lists)
     if (auto ok = add_list(out, list, all->get_object(), host, fallback); !ok)
       return ok.error();
+  drop_temporary(out);
   name_the_rest(out, all->get_object());
   return out;
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "runtime/management/shapes.hpp"
 #include "runtime/net/net.hpp"
@@ -49,7 +50,10 @@ struct definitions {
   /// Has each key of `definition_lists`. The entries have passed `read_shape`.
   std::map<std::string_view, std::vector<json::object>> lists;
   std::vector<std::string> left_out; ///< Entries that eventd cannot import.
+  /// The virtual host and name of each queue that is left out as temporary.
+  std::set<std::pair<std::string, std::string>> temporary;
   std::string assumed_vhost; ///< For entries that name none, if there are any.
+  bool is_export = false;    ///< A broker has written it.
   bool is_seed = false; ///< Only for a start with data that never had users.
 };
 
@@ -58,6 +62,9 @@ struct definitions {
 /// @errors `ec::invalid_request`, with the place
 result<definitions> read_definitions(std::string_view bytes,
                                      std::string_view host = {});
+
+/// Returns the first few names, for one line of the log.
+std::string some_of(const std::set<std::string>& names);
 
 /// "the queue 'jobs' in the virtual host '/'"
 std::string title_of(std::string_view noun, const json::object& entry);

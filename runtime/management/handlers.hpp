@@ -37,6 +37,14 @@ answering delete_policy(call& request);
 answering get_definitions(call& request);
 answering post_definitions(call& request);
 
+// -- node_handlers.cpp --------------------------------------------------------
+
+bool sees_nodes(const call& request);
+
+answering get_health(call& request);
+answering get_nodes(call& request);
+answering get_node_memory(call& request);
+
 // -- status_handlers.cpp ------------------------------------------------------
 
 /// Clients choose their features by it.
@@ -48,11 +56,13 @@ add_up(call& request, const rows& queues);
 
 answering get_overview(call& request);
 answering get_whoami(call& request);
-answering get_health(call& request);
 answering get_feature_flags(call& request);
-answering get_nodes(call& request);
 answering get_consumers(call& request);
 answering get_connections(call& request);
 answering delete_connection(call& request);
+
+/// Closes all connections of the virtual host that is being deleted. It checks
+/// no rights, and sends no answer.
+answering close_connections(call& request);
 
 } // namespace eventd::runtime::management

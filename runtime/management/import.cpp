@@ -49,18 +49,6 @@ task<result<void>> await_users(backend& to) {
   co_return result<void>{};
 }
 
-/// Returns the first few names, for one line of the log.
-std::string some_of(const std::set<std::string>& names) {
-  constexpr size_t shown_max = 20;
-  std::string text;
-  for (size_t i = 0; const auto& name : names) {
-    if (i == shown_max)
-      return fmt::format("{}, and {} more", text, names.size() - i);
-    text.append(i++ == 0 ? "" : ", ").append(actors::readable(name));
-  }
-  return text;
-}
-
 /// Warns of users, permissions and policies that the file lacks, because its
 /// author may think that they are gone.
 task<> warn_of_others(backend& to, const definitions& given) {
@@ -132,7 +120,17 @@ public:
       co_return ok.error();
     }
     log_summary();
-    co_return report_;
+    auto report = report_;
+    for (const auto& [argument, owners] : ignored_) {
+      auto text = actors::readable(fmt::format(
+        "the argument {} of {}{}: it has no effect", argument.first,
+        owners.first,
+        owners.count > 1 ? fmt::format(", and of {} more", owners.count - 1)
+                         : ""));
+      spdlog::info("definitions: ignored {}", text);
+      report.left_out.push_back(std::move(text));
+    }
+    co_return report;
   }
 
 private:
@@ -143,7 +141,17 @@ private:
     std::set<std::string_view> barred; ///< Virtual hosts with a bad pattern.
   };
 
+  /// The queues or exchanges that have one argument without effect.
+  struct argument_owners {
+    std::string first; ///< Its title.
+    size_t count = 0;
+  };
+
   void log_summary() {
+    if (has_local_guest_)
+      spdlog::warn("definitions: guest may log in only over loopback, and so "
+                   "not from another machine or container; to allow that, give "
+                   "that user \"loopback_only\": false");
     if (!given_.assumed_vhost.empty())
       spdlog::info("definitions: entries without a virtual host went into '{}'",
                    actors::readable(given_.assumed_vhost));
@@ -166,8 +174,11 @@ private:
 
   void note_ignored(std::string_view argument, std::string_view noun,
                     const json::object& entry) {
-    note("the argument " + std::string{argument} + " of "
-         + title_of(noun, entry) + ": it has no effect");
+    std::pair key{std::string{argument}, noun};
+    if (ignored_.size() >= named_omissions_max && !ignored_.contains(key))
+      ++unnamed_;
+    else if (auto& owners = ignored_[key]; owners.count++ == 0)
+      owners.first = title_of(noun, entry);
   }
 
   /// Notes a failure as an omission, unless another try may help.
@@ -289,6 +300,11 @@ private:
     auto name = bytes_at(entry, "name");
     if (name.empty())
       co_return result<void>{};
+    // RabbitMQ makes these by itself. Only a binding to one is worth a warning.
+    if (name.starts_with("amq.rabbitmq.")) {
+      omitted_.emplace(string_at(entry, "vhost"), string_at(entry, "name"));
+      co_return result<void>{};
+    }
     auto is_there
       = [&] { return to_.hub().routes.exchange(space, name) != nullptr; };
     for (const auto* kind : actors::kinds()) {
@@ -331,6 +347,22 @@ private:
     return {};
   }
 
+  /// A user with an unreadable hash still gets its tags and permissions, unless
+  /// it has an old password, which would get them too.
+  task<result<void>> set_login(amqp_user& user, bool is_new,
+                               const json::object& entry) {
+    auto ok = co_await to_.set_login(user, is_new, entry, keeps_passwords_);
+    has_local_guest_ |= user.is_loopback_only
+                        && !entry.contains("loopback_only")
+                        && user.name == "guest";
+    if (ok || !user.password_hash.empty() || ok.error() != ec::invalid_request)
+      co_return ok;
+    note("the password of " + title_of("user", entry) + ": " + ok.error().detail
+         + "; so it cannot log in yet");
+    report_.has_all_users = false; // Each start must warn again.
+    co_return result<void>{};
+  }
+
   /// It writes the user once, so no permission is there before its limits.
   task<result<bool>> write_user(std::string name, account& wanted) {
     // Admission has the exact limit, but the work before it is quadratic.
@@ -358,8 +390,7 @@ private:
         });
         result<void> ok;
         if (wanted.login)
-          ok = co_await to_.set_login(user, is_new, *wanted.login,
-                                      keeps_passwords_);
+          ok = co_await set_login(user, is_new, *wanted.login);
         else if (is_new)
           ok = failure{ec::not_found, "there is no such user"};
         wanted.is_changed = is_new || user != before;
@@ -412,6 +443,9 @@ private:
   bool keeps_passwords_ = false;
   std::set<const json::object*> finished_; ///< Imported or left out.
   size_t logged_ = 0;
+  bool has_local_guest_ = false;
+  /// By argument and noun.
+  std::map<std::pair<std::string, std::string_view>, argument_owners> ignored_;
   std::map<std::string_view, size_t> imported_; ///< By list.
   std::map<std::string_view, std::set<std::string>>
     written_users_; ///< By verb.

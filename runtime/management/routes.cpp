@@ -34,6 +34,8 @@ constexpr auto all_routes = std::to_array<route>({
   {"GET", "whoami", get_whoami},
   {"GET", "nodes", get_nodes},
   {"GET", "nodes/:name", get_nodes},
+  {"GET", "nodes/:name/memory", get_node_memory},
+  {"GET", "federation-links", [](call& x) { return x.send_list({}); }},
   {"GET", "cluster-name", [](call& x) { return x.send({{"name", "eventd"}}); }},
   {"GET", "feature-flags", get_feature_flags},
   {"GET", "aliveness-test/:vhost", get_health},
@@ -102,8 +104,8 @@ constexpr auto all_routes = std::to_array<route>({
 
 /// These do not look at `backend::hosts`.
 constexpr std::array without_hosts{
-  get_health, get_whoami,  get_nodes,       get_feature_flags, get_users,
-  put_user,   delete_user, get_connections, delete_connection};
+  get_health, get_whoami, get_nodes,   get_node_memory, get_feature_flags,
+  get_users,  put_user,   delete_user, get_connections, delete_connection};
 
 /// Each is looked up in each row.
 constexpr size_t columns_max = 128;

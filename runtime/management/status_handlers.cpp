@@ -1,9 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// The overview, health, consumers and connections.
-
-#include <boost/json/serialize.hpp>
+// The overview, consumers and connections.
 
 #include "runtime/bus/connections.hpp"
 #include "runtime/management/handlers.hpp"
@@ -47,6 +45,19 @@ json::object show_connection(const actors::connection_report& x) {
   if (!x.client.name.empty())
     fields["user_provided_name"] = to_stored(x.client.name);
   return fields;
+}
+
+/// Returns the AMQP ports of this node.
+json::array show_listeners(const call& request) {
+  json::array items;
+  for (const auto& x : request.shared().options.listeners)
+    if (x.protocol == request.session.protocol().amqp && sees_nodes(request))
+      items.push_back(json::object{
+        {"node", node_title(request.hub().node())},
+        {"protocol", x.kind == listener_kind::tls ? "amqp/ssl" : "amqp"},
+        {"ip_address", x.host},
+        {"port", x.port}});
+  return items;
 }
 
 /// Calls `take` for the connections that fit the path, if the caller may see
@@ -131,6 +142,7 @@ answering get_overview(call& request) {
                       {"rates_mode", "basic"},
                       {"disable_stats", false},
                       {"enable_queue_totals", false},
+                      {"listeners", show_listeners(request)},
                       {"message_stats", rates},
                       {"queue_totals", messages},
                       {"object_totals", objects}};
@@ -148,16 +160,6 @@ answering get_whoami(call& request) {
   return request.send({{"name", to_stored(request.user())}, {"tags", tags}});
 }
 
-answering get_health(call& request) {
-  auto& node = request.shared();
-  auto ready = node.stopping ? node_stops() : node.wiring.ready();
-  if (ready)
-    co_return co_await request.send({{"status", "ok"}});
-  json::object fields{{"status", "failed"}, {"reason", ready.error().detail}};
-  co_await request.session.answer_json(json::serialize(fields), 503);
-  co_return result<void>{};
-}
-
 /// NServiceBus takes stream_queue as a sign that quorum queues are complete.
 answering get_feature_flags(call& request) {
   rows items;
@@ -168,27 +170,9 @@ answering get_feature_flags(call& request) {
   return request.send_list(std::move(items));
 }
 
-answering get_nodes(call& request) {
-  if (!request.has_tag(monitoring))
-    if (auto ok = request.check(monitoring, {"get", "eventd.dev", "cluster"});
-        !ok)
-      co_return ok;
-  auto nodes = request.shared().wiring.figures().peers;
-  nodes[request.hub().node()] = true;
-  rows items;
-  auto name = request.part("name");
-  for (auto [node, is_connected] : nodes)
-    if (name.empty() || name == node_title(node))
-      items.push_back({json::object{{"name", node_title(node)},
-                                    {"type", "disc"},
-                                    {"running", is_connected}}});
-  if (!name.empty())
-    co_return co_await request.send_first(items);
-  co_return co_await request.send_list(std::move(items));
-}
-
 answering get_consumers(call& request) {
-  auto queues = co_await request.collect(listed::queues);
+  auto sees_all = !request.host && request.has_tag(monitoring);
+  auto queues = co_await request.collect(listed::queues, sees_all);
   if (!queues)
     co_return queues.error();
   rows items;
@@ -196,8 +180,9 @@ answering get_consumers(call& request) {
     *queues, limits::listed_clients_max, [&](size_t i, const auto& report) {
       const auto& queue = (*queues)[i];
       if (report
-          && request.may(any_tag,
-                         amqp::action_on(*queue.target, "get", "consumers")))
+          && (sees_all
+              || request.may(
+                any_tag, amqp::action_on(*queue.target, "get", "consumers"))))
         for (auto& consumer : show_consumers(queue, *report))
           items.push_back({std::move(consumer.get_object())});
     });
@@ -219,6 +204,26 @@ answering get_connections(call& request) {
   co_return co_await (request.path.contains("name")
                         ? request.send_first(items)
                         : request.send_list(std::move(items)));
+}
+
+answering close_connections(call& request) {
+  const auto& host = *request.host;
+  actors::connection_query query{host.space};
+  do {
+    auto page = co_await ask_connections(request.bus(), query);
+    auto ok = co_await for_each_index(
+      request.bus(), page.items.size(), [&](size_t i) -> answering {
+        // If this fails, the connection still loses its permissions.
+        co_await close_connection(request.bus(), host.space,
+                                  page.items[i].client.connection,
+                                  "vhost '" + host.name + "' is deleted");
+        co_return result<void>{};
+      });
+    if (!ok)
+      co_return ok;
+    query.after = page.next;
+  } while (!query.after.empty());
+  co_return result<void>{};
 }
 
 answering delete_connection(call& request) {

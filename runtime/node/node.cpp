@@ -101,7 +101,7 @@ system_config::system_config() {
 }
 
 node::node(const config& settings)
-  : settings_(settings),
+  : settings_(settings), started_us_(steady_us()),
     stats_(std::make_shared<actors::node_stats>(settings.memory_bytes_max)),
     tail_(std::make_shared<storage::tail_cache>(
       stats_->pool(memory_pool::tail_cache).bytes_max())),
@@ -382,6 +382,13 @@ result<void> node::has_leaders() const {
   return {};
 }
 
+actors::node_usage node::usage() const {
+  const auto& memory = *stats_->memory;
+  return {memory.heap_bytes(), memory.pressure_bytes(),
+          memory.is_under_pressure(),
+          static_cast<uint64_t>(steady_us() - started_us_) / 1'000};
+}
+
 void node::serve() {
   bus_wiring wiring;
   wiring.directory = directory_;
@@ -401,6 +408,8 @@ void node::serve() {
   wiring.replicas = shards_;
   wiring.readers = readers_;
   wiring.figures = [this] { return figures_of(*map_, cluster_.get()); };
+  wiring.usage = [this] { return usage(); };
+  wiring.free_bytes = [reserve = reserve_] { return reserve->last_free(); };
   wiring.backups = backups_ = std::make_shared<backup_maker>(backup_wiring{
     settings_.data_dir, database_.get(), system_.get(), shards_,
     link_ ? link_.handle() : caf::actor{}, map_, reserve_, queues_->members});

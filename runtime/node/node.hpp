@@ -90,6 +90,7 @@ private:
   result<void> has_its_shards() const;
   result<void> has_leaders() const;
   result<void> has_roles() const;
+  actors::node_usage usage() const;
   result<void> has_started() const;
 
   /// Opens the directory, and where it is damaged and other nodes have the
@@ -121,6 +122,7 @@ private:
   void watch(const Handle& whom, const char* name);
 
   config settings_;
+  const int64_t started_us_; ///< By the steady clock.
   std::shared_ptr<actors::node_stats> stats_;
   std::shared_ptr<storage::tail_cache> tail_;
   std::shared_ptr<storage::disk_reserve> reserve_;

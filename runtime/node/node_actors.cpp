@@ -382,6 +382,7 @@ void node::spawn_membership() {
   };
   members.note = log_for_actor<spdlog::level::info>;
   members.warn = log_for_actor<spdlog::level::warn>;
+  members.usage = [this] { return usage(); };
   members.peers = cluster_.get();
   members.wall_ms = wall_ms;
   members.election_ms = settings_.cluster->election_ms;

@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 
 #include "actors/text/debug_log.hpp"
+#include "actors/text/utf8.hpp"
 #include "runtime/access/access_updater.hpp"
 #include "runtime/bus/owner.hpp"
 #include "runtime/net/deadline.hpp"
@@ -22,6 +23,11 @@ namespace {
 
 /// Between two looks at a PROXY header that comes in pieces, which is rare.
 constexpr int64_t preface_pause_ms = 20;
+
+constexpr auto only_loopback
+  = "the user may log in only over loopback, and not through a proxy; to allow "
+    "that, give it \"loopback_only\": false in the definitions, or remove its "
+    "spec.loopbackOnly";
 
 std::string flags_for_preface(const tcp::endpoint& peer) {
   return "the PROXY protocol needs --proxy-header proxy-protocol and "
@@ -65,6 +71,8 @@ client_connection::client_connection(accepted_socket x)
       socket_->tls() ? socket_->tls()->native() : nullptr)),
     ticket_(std::move(x.ticket)) {
   ++(pod_ ? shared().pod_connections : shared().connections);
+  if (x.is_trusted_proxy)
+    caller_->note_proxy();
   if (pod_) {
     const auto& [space, name, uid] = *pod_->from;
     auto who = access::identity_of(access::account_user(space, name));
@@ -308,7 +316,7 @@ task<result<void>> client_connection::try_password(std::string user,
   if (!account)
     problem = "there is no such user";
   else if (account->user.is_loopback_only && !caller_->is_on_this_machine())
-    problem = "the user may log in only over loopback (spec.loopbackOnly)";
+    problem = only_loopback;
   else
     attempt.stored = account->user.password_hash;
   auto is_right = co_await shared().authority.passwords.check(
@@ -344,10 +352,15 @@ task<result<void>> client_connection::log_in(std::string user,
   auto reason = known.error().detail + as_token;
   auto hint = shared().authority.refused(
     {.what = what, .user = name, .from = caller_->address(), .reason = reason});
-  if (!shared().authority.audit.is_open())
-    worker_.warn_rarely("a login was refused",
-                        caller_->address() + ": " + reason
-                          + "; --audit-dir records each refusal");
+  // An unknown name may be a password in the wrong place.
+  auto who = user == "guest" || caller_->rights().login(user)
+               ? "'" + actors::readable(user) + "'"
+               : "a client";
+  worker_.warn_rarely_of("a login was refused", who,
+                         who + " from " + caller_->address() + ": " + reason
+                           + (shared().authority.audit.is_open()
+                                ? hint
+                                : "; --audit-dir records each refusal"));
   if (known.error() != ec::unauthorized)
     co_return known;
   co_return access::unknown_caller(

@@ -113,6 +113,17 @@ void io_worker::warn_rarely(std::string_view topic, std::string_view detail) {
     EVENTD_DEBUG("{}: {}", topic, detail);
 }
 
+void io_worker::warn_rarely_of(std::string_view topic, std::string_view subject,
+                               std::string_view detail) {
+  if (may_log("subjects"))
+    warned_.clear();
+  if (warned_.size() < warned_subjects_max
+      && warned_.emplace(topic, subject).second)
+    spdlog::warn("{}: {}", topic, detail);
+  else
+    EVENTD_DEBUG("{}: {}", topic, detail);
+}
+
 void io_worker::note_slow_client(std::string_view address) {
   if (!may_log("slow clients"))
     return;

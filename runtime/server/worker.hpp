@@ -4,6 +4,8 @@
 #pragma once
 
 #include <map>
+#include <memory>
+#include <set>
 #include <string_view>
 #include <unordered_set>
 #include <vector>
@@ -49,6 +51,11 @@ public:
   /// @param topic a literal
   void warn_rarely(std::string_view topic, std::string_view detail);
 
+  /// The same for each subject, such as a user, so that one does not hide the
+  /// others. It logs at most `warned_subjects_max` of them a minute.
+  void warn_rarely_of(std::string_view topic, std::string_view subject,
+                      std::string_view detail);
+
   /// Logs that a client loses its connection, at most once a minute.
   void note_slow_client(std::string_view address);
 
@@ -68,6 +75,8 @@ private:
   std::unordered_set<client_connection*> connections_;
   std::vector<io_worker*> peers_;
   std::map<std::string_view, uint64_t> silent_until_s_; ///< By topic.
+  static constexpr size_t warned_subjects_max = 32;
+  std::set<std::pair<std::string_view, std::string>> warned_; ///< This minute.
   // Destroyed before the above: frames of coroutines end with the context.
   net::io_context context_{1};
   net::executor_work_guard<io_executor> work_;

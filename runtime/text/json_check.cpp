@@ -90,8 +90,10 @@ struct key_watcher {
 
 } // namespace
 
-result<json::value> parse_json(std::string_view text, size_t values_max) {
+result<json::value> parse_json(std::string_view text, size_t values_max,
+                               bool allows_trailing_commas) {
   json::parse_options options;
+  options.allow_trailing_commas = allows_trailing_commas;
   options.max_depth = limits::json_depth_max;
   json::basic_parser<key_watcher> watcher{options};
   watcher.handler().values_max = values_max;

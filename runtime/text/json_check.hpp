@@ -17,6 +17,7 @@ namespace eventd::runtime {
 /// @errors `ec::invalid_request` as `parse_manifests`, with line and column
 result<boost::json::value> parse_json(std::string_view text,
                                       size_t values_max
-                                      = limits::manifest_values_max);
+                                      = limits::manifest_values_max,
+                                      bool allows_trailing_commas = false);
 
 } // namespace eventd::runtime

@@ -7,7 +7,7 @@
 
 #include "actors/queue/topology.hpp"
 #include "runtime/amqp/frames.hpp"
-#include "runtime/amqp/message_event.hpp"
+#include "runtime/engine/amqp_event.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;
@@ -49,7 +49,7 @@ envelope stored_envelope(const event_batch& x, std::string_view body) {
 void try_message(const envelope& x, std::string_view body) {
   require(x.parsed().encode() == x.properties);
   table_to_json(x.parsed().get(property::headers));
-  auto events = events_of(x, body, "1", "/fuzz");
+  auto events = eventd::runtime::engine::events_of(x, body, "1", "/fuzz");
   for (const auto& each : {events.for_exchange, events.for_queue})
     require(stored_envelope(each, body).encode() == x.encode());
   queue_spec queue;

@@ -125,16 +125,22 @@ void check_value(strict_reader& from, std::string_view key,
       key, rules.error().detail.substr(rules.error().detail.find(": ") + 2));
 }
 
+void check_key(strict_reader& from, std::string_view key,
+               const json::value& value) {
+  const auto* known = find_word(keys, key);
+  if (!known)
+    from.refuse(key, "is not a setting that a policy can have");
+  else if (known->why_ignored.empty() && key != strategy_argument.substr(2))
+    check_value(from, key, value);
+}
+
 void read_definition(strict_reader from, queue_policy& policy) {
   if (policy.definition.empty())
     from.refuse("must not be empty");
   for (const auto& [key, value] : policy.definition) {
-    const auto* known = find_word(keys, key);
-    if (!known)
-      return from.refuse(key, "is not a setting that a policy can have");
-    policy.targets &= known->targets;
-    if (known->why_ignored.empty() && key != strategy_argument.substr(2))
-      check_value(from, key, value);
+    check_key(from, key, value);
+    if (const auto* known = find_word(keys, key))
+      policy.targets &= known->targets;
   }
   policy.dead_letter_exchange = read_short_string(from, "dead-letter-exchange");
   policy.dead_letter_key = read_short_string(from, "dead-letter-routing-key");
@@ -196,6 +202,14 @@ std::vector<reference> refers_to(const json::object& document) {
 
 std::string policy_object_name(std::string_view name, bool is_operator) {
   return object_name_for(name) + (is_operator ? ".operator" : "");
+}
+
+result<void> check_policy_key(std::string_view key, const json::value& value) {
+  std::optional<failure> problem;
+  json::object definition{{key, value}};
+  strict_reader from{definition, "", problem};
+  policy_parts::check_key(from, key, value);
+  return problem ? *problem : result<void>{};
 }
 
 result<queue_policy> read_policy(const json::object& document) {

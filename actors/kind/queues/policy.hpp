@@ -63,6 +63,9 @@ std::string policy_object_name(std::string_view name, bool is_operator);
 /// @errors `ec::invalid_resource`
 result<queue_policy> read_policy(const json::object& document);
 
+/// Checks one key of a policy's definition. @errors `ec::invalid_resource`
+result<void> check_policy_key(std::string_view key, const json::value& value);
+
 /// Whether `x` wins if both match.
 bool outranks(const policy_ptr& x, const policy_ptr& y);
 

@@ -45,7 +45,8 @@ public:
     if (auto changes = changed_marks(); !changes.empty())
       return emit_events{{}, std::move(changes)};
     if (page_.problem)
-      return give_up{page_.problem->reason, page_.problem->detail};
+      return give_up{page_.problem->reason, page_.problem->detail,
+                     page_.is_final};
     if (emitted_ < page_.events.size())
       return emit();
     page_.events = {};

@@ -114,6 +114,11 @@ plan_rabbitmq_source(const json::object& document, const source_context& in) {
   order->are_independent = !in.sink_is_log;
   if (in.sink_is_log)
     order->inbox.prefetch = rabbitmq_source_parts::log_prefetch;
+  order->inbox.moves_messages
+    = in.sink_is_queue
+      && object_at(document, "spec.ceOverrides.extensions").empty();
+  // Where callers are checked, nobody may forge one with a server of their own.
+  order->inbox.trusts_user_id = in.tokens == nullptr;
   return plan_inbox(std::move(*order));
 }
 

@@ -345,6 +345,7 @@ result<void> connection::take_method(const amqp_method_t& x) {
   if (x.id == AMQP_BASIC_DELIVER_METHOD) {
     const auto* said = static_cast<amqp_basic_deliver_t*>(x.decoded);
     partial_.tag = said->delivery_tag;
+    partial_.exchange = text_of(said->exchange);
     partial_.original.key = text_of(said->routing_key);
     partial_.is_redelivered = said->redelivered != 0;
     partial_.rest_hash = actors::lineage_hash(

@@ -21,7 +21,7 @@ namespace eventd::runtime::engine::rabbitmq {
 /// The limit of AMQP for names, routing keys and most properties.
 inline constexpr size_t name_bytes_max = 255;
 
-/// A larger body is skipped. RabbitMQ 4 has the same limit by default.
+/// A larger body is not kept. RabbitMQ 4 has the same limit by default.
 inline constexpr size_t body_bytes_max = size_t{16} << 20;
 
 inline amqp_bytes_t bytes_of(std::string_view x) {
@@ -49,6 +49,7 @@ struct incoming {
   std::string id;
   std::string content_type;
   std::string content_encoding;
+  std::string exchange;
   actors::carried_message original; ///< The key and properties, as they came.
   int64_t time_ms = 0;
   uint64_t body_bytes = 0;

@@ -6,6 +6,9 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/host/inbox_receipts.hpp"
+#include "actors/text/utf8.hpp"
+#include "runtime/cloudevents/validate.hpp"
+#include "runtime/engine/amqp_event.hpp"
 #include "runtime/engine/message.hpp"
 #include "runtime/engine/rabbitmq/queue_setup.hpp"
 #include "runtime/engine/rabbitmq/worker.hpp"
@@ -21,6 +24,17 @@ constexpr size_t read_ahead_bytes_max = size_t{16} << 20;
 
 /// How long `next` waits for a message.
 constexpr std::chrono::seconds empty_page_wait{2};
+
+/// The source reads past so many messages that it cannot take, and then stops.
+constexpr size_t left_messages_max = 1'000;
+
+/// Whether a quorum queue has had the message back. It drops one that returns
+/// too often: 20 times by default.
+bool has_returned(const incoming& x) {
+  return std::ranges::any_of(x.headers, [](const auto& header) {
+    return header.first == "x-delivery-count" && header.second != "0";
+  });
+}
 
 size_t held_bytes_of(const incoming& x) {
   auto bytes = x.body.size() + x.original.properties.size();
@@ -55,7 +69,10 @@ public:
   }
 
   void run() override {
-    auto state = setup_->begin(page_);
+    auto state
+      = plan_.known.contains(stop_mark_)
+          ? stop_for_good("a message that eventd cannot take stays in RabbitMQ")
+          : setup_->begin(page_);
     if (state)
       state = consume();
     while (state && !is_stopped_)
@@ -76,10 +93,15 @@ public:
 private:
   result<void> consume() {
     amqp_basic_qos_t limit{0, plan_.prefetch, 0};
+    auto done = link_.open_and_call(AMQP_BASIC_QOS_METHOD, &limit);
+    auto demand = new_consumer();
+    return done ? link_.call(AMQP_BASIC_CONSUME_METHOD, &demand) : done;
+  }
+
+  amqp_basic_consume_t new_consumer() const {
     amqp_basic_consume_t demand{};
     demand.queue = bytes_of(setup_->queue);
-    auto done = link_.open_and_call(AMQP_BASIC_QOS_METHOD, &limit);
-    return done ? link_.call(AMQP_BASIC_CONSUME_METHOD, &demand) : done;
+    return demand;
   }
 
   /// Returns whether a call of `next` is open.
@@ -96,11 +118,14 @@ private:
 
   void answer() {
     page_.receipts = receipts_;
+    if (page_.obstacle.empty())
+      page_.obstacle = why_left_;
     std::exchange(then_, {})(std::exchange(page_, {}));
   }
 
   void fail(const failure& why) {
     page_.problem = why;
+    page_.is_final = has_given_up_;
     if (has_call())
       answer();
   }
@@ -140,11 +165,56 @@ private:
                        because{"TopicNotFound"}};
       if (got->method == AMQP_BASIC_DELIVER_METHOD) {
         setup_->note_message(page_);
-        held_bytes_ += held_bytes_of(*got);
-        held_.push_back(std::move(*got));
+        if (auto done = take(std::move(*got)); !done)
+          return done;
       }
     }
     return {};
+  }
+
+  result<void> take(incoming x) {
+    if (x.body_bytes > body_bytes_max)
+      return leave(x, "it has " + std::to_string(x.body_bytes)
+                        + " bytes, and eventd takes at most 16 MiB");
+    if (plan_.moves_messages)
+      if (auto valid = actors::carried_message::parse(x.original.encode());
+          !valid)
+        return leave(x, valid.error().detail);
+    held_bytes_ += held_bytes_of(x);
+    held_.push_back(std::move(x));
+    return {};
+  }
+
+  /// The mark makes the stop outlast a restart, which would cost the message
+  /// another of its returns.
+  result<void> stop_for_good(const std::string& sentence) {
+    has_given_up_ = true;
+    page_.known = std::set{stop_mark_};
+    return failure{ec::payload_too_large,
+                   sentence
+                     + ". The source has stopped, so that RabbitMQ drops "
+                       "nothing; take the message out of the queue, and create "
+                       "the source again",
+                   because{"Unreadable"}};
+  }
+
+  /// Keeps a message unacknowledged, because a rejection could destroy it.
+  result<void> leave(const incoming& x, const std::string& why) {
+    auto sentence
+      = (x.id.empty() ? "a message"
+                      : "the message '" + actors::readable(x.id) + "'")
+        + " stays in RabbitMQ, because " + why;
+    if (has_returned(x) || ++left_ > left_messages_max)
+      return stop_for_good(sentence);
+    why_left_ = sentence
+                + ". Delete the source, take the message out of the queue, "
+                  "and create the source again";
+    page_.warn(sentence);
+    // Each takes a place of the prefetch, and a new consumer has new places.
+    if (left_ % plan_.prefetch != 0)
+      return {};
+    auto demand = new_consumer();
+    return link_.send(AMQP_BASIC_CONSUME_METHOD, &demand);
   }
 
   /// Acknowledges what has arrived, and rejects what was given up.
@@ -181,10 +251,9 @@ private:
       actors::inbox_message message{x.tag, 0, digest_of_message(x),
                                     !x.is_redelivered};
       receipts_->expect({&message, 1});
-      if (x.body_bytes > body_bytes_max) {
-        page_.warn("a message of more than 16 MiB was rejected; RabbitMQ drops "
-                   "it, unless the queue has a dead letter exchange");
-        receipts_->settle(x.tag, false);
+      page_.messages.push_back(message);
+      if (plan_.moves_messages) {
+        move(x);
         continue;
       }
       headers.clear();
@@ -201,12 +270,31 @@ private:
                    .digest = message.digest,
                    .content_encoding = x.content_encoding,
                    .carried = x.original.encode()});
-      page_.messages.push_back(message);
     }
     events_.move_to(page_);
   }
 
+  /// Adds the event that a publish to the sink's queue would store.
+  void move(incoming& x) {
+    auto& message = x.original;
+    if (!plan_.trusts_user_id && message.parsed()[actors::property::user_id]) {
+      message.demote_user_id();
+      page_.warn("the user_id of a message has become its header "
+                 "x-eventd-user-id, because eventd cannot check it; "
+                 "RabbitMQ's shovel would keep it");
+    }
+    events_.add(events_of({x.exchange, message.key, message.properties}, x.body,
+                          new_uuid(), source_)
+                  .for_queue);
+  }
+
   const actors::inbox_plan plan_;
+  const std::string stop_mark_ = "stopped at "
+                                 + (plan_.names.empty() ? "" : plan_.names[0])
+                                 + " in " + plan_.access.space;
+  /// The name of the queue in it may have any characters.
+  const std::string source_
+    = cloudevents::is_uri_reference(plan_.source) ? plan_.source : "/";
   std::optional<queue_setup>
     setup_; ///< Its destructor blocks, so `run` ends it.
 
@@ -218,6 +306,9 @@ private:
     = std::make_shared<actors::inbox_receipts>(false, [this] { wake(); });
   uint64_t confirmed_ = 0;      ///< How many messages the server was told of.
   uint64_t last_confirmed_ = 0; ///< The highest of their tags.
+  size_t left_ = 0;             ///< Messages that stay unacknowledged.
+  std::string why_left_;        ///< The last of them.
+  bool has_given_up_ = false;
 
   actors::engine_handler<actors::inbox_page> then_;
   bool has_begun_ = false;

@@ -123,6 +123,7 @@ it('deleting a virtual host leaves what is not of AMQP', async (at, ch) => {
   has(await api('GET vhosts/V'), { status: 404 });
   has(pluck(pluck((await at.get(at.pathOf('Channel'))).items, 'metadata'), 'name'), ['events', 'shared']);
   await at.audited({ verb: 'delete', resource: /queuepolicies/ }, 'changes');
+  has(await ch.news.next('closed'), { code: 320, message: /is deleted/ });
 });
 
 it('an import names what it leaves out, and widens no right', async (at) => {
@@ -174,6 +175,41 @@ test('each import tells of typos, and a start of what the file lacks', async (t)
   await stop(node, 'SIGTERM').then(node.start);
   for (const line of [/users\/NAME: new"/, /permissions\/NAME: %2F\/new"/, /policies\/NAME: prod\/My%20HA"/])
     await until(() => node.log, line);
+});
+
+test('the export of a running broker loses no user or queue, and brings no temporary one', async (t) => {
+  const queue = (name, more) => ({ name, vhost: '/', durable: true, auto_delete: false, arguments: { 'x-queue-mode': 'lazy' }, ...more });
+  const queues = [
+    queue('a'), queue('b'), queue('odd', { arguments: { 'x-queue-type': 'undefined', 'x-expires': 0, 'x-max-length': '5' } }),
+    queue('pod-1', { durable: false, auto_delete: true }), queue('pod-2', { auto_delete: true }), queue('amq.gen-x'),
+  ];
+  const text = JSON.stringify({
+    rabbit_version: '3.13.0',
+    policies: [{ vhost: '/', name: 'p', pattern: '^a', definition: { 'message-deduplication': true, 'dead-letter-exchange': 'x' } }],
+    vhosts: [{ name: '/' }],
+    users: [{ name: 'guest', password: 'guest', tags: 'administrator' }, { name: 'odd', password_hash: 'AAAA', tags: 'monitoring' }],
+    permissions: ['guest', 'odd'].map((user) => ({ user, vhost: '/', ...everything })),
+    topic_permissions: ['', 'amq.topic'].map((exchange) => ({ user: 'guest', vhost: '/', exchange, write: '^a', read: '' })),
+    exchanges: [{ name: 'amq.rabbitmq.log', vhost: '/', type: 'topic', internal: true }],
+    queues,
+    bindings: queues.map(({ name }) => ({ vhost: '/', source: 'amq.fanout', destination: name, destination_type: 'queue' })),
+  }).replace(/]}$/, ',],}');
+  const node = await launchManaged(t, ['--log-level', 'info', ...importing(t, Buffer.from(text))]);
+  has((await apiAt(node.apiUrl)('GET definitions')).body, {
+    users: [{ name: 'guest' }, { name: 'odd', password_hash: '', tags: ['monitoring'] }],
+    permissions: [{ user: 'guest' }, { user: 'odd' }],
+    policies: [{ definition: { 'dead-letter-exchange': 'x' } }],
+    topic_permissions: [{ exchange: 'amq.topic', write: '^a' }],
+    queues: [{ name: 'a' }, { name: 'b' }, { name: 'odd', arguments: { 'x-max-length': 5, 'x-expires': undefined } }],
+    bindings: [{ destination: 'a' }, { destination: 'b' }, { destination: 'odd' }],
+  });
+  has(await codeAt(node.amqpPort, 'odd:AAAA', '/'), 403);
+  await until(() => node.log, /a login was refused: 'odd' from 127.0.0.1: the password is wrong/);
+  has(node.log.match(/definitions: (left out|ignored|guest).*/g), [
+    /key of the policy 'p'.*message-deduplication/, /x-queue-type of the queue 'odd'/, /x-expires of the queue 'odd'/, /no effect on the default exchange/,
+    /amq.gen-x, pod-1, pod-2/, /password of the user 'odd'.*cannot log in/, /guest may log in only over loopback/,
+    /ignored the argument x-queue-mode .* and of 1 more/,
+  ]);
 });
 
 test('its own port has nothing else, and kubectl keeps its routes', async (t) => {

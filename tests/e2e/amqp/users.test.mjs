@@ -19,7 +19,7 @@ import { has, range, until } from '../support/inbox.mjs';
 import { bindingOf, launchChecking, launchSecured, named, newFolder, startSecuredCluster } from '../support/secured.mjs';
 
 import { AmqpScene, deadTo, launchAmqp, stop, withAmqp } from './amqp_scene.mjs';
-import { apiAt, importing } from './management_client.mjs';
+import { apiAt, everything, importing } from './management_client.mjs';
 import { Wire, bytes, greeting, method } from './wire.mjs';
 
 const users = '/apis/eventd.dev/v1/amqpusers';
@@ -205,10 +205,11 @@ test('at a plain port alone', async (t) => {
     has([...new Set(await Promise.all(guesses))], [403]);
   });
 
-  await t.test('a user can be limited to loopback', async () => {
+  await t.test('a user who is limited to loopback cannot come from a proxy, even without its header', async () => {
     has(await tryLogin(t, port, 'shop', 'secret', from(1)), 200);
     await patch(at, 'shop', { spec: { loopbackOnly: true } });
-    has([await tryLogin(t, port, 'shop', 'secret', from(2)), await tryLogin(t, port, 'shop', 'secret')], [403, 200]);
+    has([await tryLogin(t, port, 'shop', 'secret', from(2)), await tryLogin(t, port, 'shop', 'secret')], [403, 403]);
+    await patch(at, 'shop', { spec: { loopbackOnly: null } });
   });
 
   await t.test('one connection too many is told the flag', async () => {
@@ -226,6 +227,19 @@ test('at a plain port alone', async (t) => {
     }));
     assert(Math.max(...waits) >= 1000);
   });
+});
+
+test('the log tells why guest is refused from another address, and why a publisher gets a nack', async (t) => {
+  const node = await launchAmqp(t, ['--log-level', 'warn', '--trusted-proxy', '127.0.0.2', '--proxy-header', 'none', ...importing(t, {
+    vhosts: [{ name: '/' }], users: [{ name: 'guest', password: 'guest' }],
+    permissions: [{ user: 'guest', vhost: '/', ...everything }],
+  })]);
+  await assert.rejects(amqp.connect(`amqp://guest:guest@127.0.0.1:${node.amqpPort}`, { localAddress: '127.0.0.2' }), /403/);
+  await until(() => node.log, /'guest' from 127.0.0.2: .*only over loopback.*loopback_only/);
+  const ch = await new AmqpScene(t, node).client({ namespace: '/' });
+  await ch.assertQueue('full', { maxLength: 0, overflow: 'reject-publish' });
+  has(await ch.post('', 'full'), false);
+  await until(() => node.log, /length limit: default.queues.full has rejected 1 messages of AMQP client 127.0.0.1/);
 });
 
 const startImage = (t, variables, ...flags) => inFolder(t, (dir) => startServer(t, '/usr/bin/env', [

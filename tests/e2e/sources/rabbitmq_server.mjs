@@ -76,7 +76,7 @@ export const startRabbit = (t, settings = [], advanced = '') => inFolder(t, asyn
   ].join('\n'));
   writeFileSync(join(dir, 'advanced.config'), `[{rabbit, [${advanced}]}].\n`);
   if (settings.some((x) => x.startsWith('management.')))
-    writeFileSync(join(dir, 'plugins'), '[rabbitmq_management].\n');
+    writeFileSync(join(dir, 'plugins'), '[rabbitmq_management, rabbitmq_shovel, rabbitmq_federation].\n');
   const variables = environment(dir, epmdPort, nodePort);
   await startServer(owner, 'env',
     [...variables, 'epmd', '-d', '-address', '127.0.0.1', '-port', String(epmdPort)], /epmd running/);

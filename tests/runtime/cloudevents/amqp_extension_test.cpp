@@ -7,8 +7,8 @@
 
 #include "actors/channel/fingerprint.hpp"
 #include "actors/queue/carried_message.hpp"
-#include "runtime/amqp/message_event.hpp"
 #include "runtime/bus/event_json.hpp"
+#include "runtime/engine/amqp_event.hpp"
 #include "storage/model/base64.hpp"
 #include "tests/actors/queue/messages.hpp"
 
@@ -29,7 +29,8 @@ std::string line_of(const event_batch& message, uint64_t offset = 0) {
 }
 
 event_batch sent(const std::string& properties, std::string_view body = "1") {
-  return amqp::events_of({"ex", "key", properties}, body, "1", "/ex").for_queue;
+  return engine::events_of({"ex", "key", properties}, body, "1", "/ex")
+    .for_queue;
 }
 
 result<event_batch> published(std::string_view line) {

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/amqp/message_event.hpp"
+#include "runtime/engine/amqp_event.hpp"
 
 #include <map>
 
@@ -10,7 +10,7 @@
 #include "actors/channel/fingerprint.hpp"
 #include "tests/actors/queue/messages.hpp"
 
-namespace eventd::runtime::amqp {
+namespace eventd::runtime::engine {
 
 using actors::property;
 
@@ -66,4 +66,4 @@ TEST_CASE("a repeated CloudEvent is a duplicate only for the exchange",
   }
 }
 
-} // namespace eventd::runtime::amqp
+} // namespace eventd::runtime::engine

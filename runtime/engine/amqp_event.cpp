@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/amqp/message_event.hpp"
+#include "runtime/engine/amqp_event.hpp"
 
 #include <forward_list>
 
@@ -14,7 +14,7 @@
 #include "runtime/engine/message_repair.hpp"
 #include "storage/model/calendar.hpp"
 
-namespace eventd::runtime::amqp {
+namespace eventd::runtime::engine {
 
 namespace {
 
@@ -44,7 +44,7 @@ public:
     view.content_encoding = x.get(property::content_encoding);
   }
 
-  engine::message_view view;
+  message_view view;
 
 private:
   std::vector<cloudevents::field> headers_;
@@ -69,7 +69,7 @@ bool can_be_extension(const cloudevents::field& x) {
 
 event_batch plain_event(const actors::envelope& message,
                         const actors::message_properties& properties,
-                        const engine::message_view& x) {
+                        const message_view& x) {
   cloudevents::draft out{cloudevents::origin::reply};
   auto add = [&out](std::string_view name, std::string_view value) {
     return !value.empty() && actors::is_utf8(value)
@@ -83,7 +83,7 @@ event_batch plain_event(const actors::envelope& message,
     add("datacontenttype", x.content_type);
   auto time = time_in(properties);
   add("time", time);
-  add(engine::encoding_extension, engine::encoding_of(x));
+  add(encoding_extension, encoding_of(x));
   add("messageid", properties.get(property::message_id));
   add("correlationid", properties.get(property::correlation_id));
   add("replyto", properties.get(property::reply_to));
@@ -112,11 +112,11 @@ message_events events_of(const actors::envelope& message, std::string_view body,
   text.view.id = id;
   text.view.source = source;
   if (!cloudevents::names_mode(text.view.content_type)
-      && !engine::has_prefixed(text.view, "type")) {
+      && !has_prefixed(text.view, "type")) {
     auto event = plain_event(message, properties, text.view);
     return {event, event};
   }
-  engine::page_builder reader{actors::engine_kind::rabbitmq, false};
+  page_builder reader{actors::engine_kind::rabbitmq, false};
   reader.add(text.view);
   auto claimed = reader.take_events();
   return {actors::with_envelope(claimed[0], message, body, 0),
@@ -124,4 +124,4 @@ message_events events_of(const actors::envelope& message, std::string_view body,
                                 actors::lineage_hash(0, {id}))};
 }
 
-} // namespace eventd::runtime::amqp
+} // namespace eventd::runtime::engine

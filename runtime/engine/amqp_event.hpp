@@ -7,7 +7,7 @@
 
 #include "actors/queue/message.hpp"
 
-namespace eventd::runtime::amqp {
+namespace eventd::runtime::engine {
 
 /// The two differ only for a message that is a CloudEvent. An exchange's log
 /// drops its repeats, as over HTTP, but a queue delivers them.
@@ -23,4 +23,4 @@ struct message_events {
 message_events events_of(const actors::envelope& message, std::string_view body,
                          std::string_view id, std::string_view source);
 
-} // namespace eventd::runtime::amqp
+} // namespace eventd::runtime::engine
