@@ -266,6 +266,10 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
     set_tests_properties(soak/shipping/${name} PROPERTIES
       LABELS soak-long SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
   endforeach()
+  add_test(NAME soak/arm64
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/arm64/run $<TARGET_FILE_DIR:eventd>)
+  set_tests_properties(soak/arm64 PROPERTIES
+    LABELS soak-long SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
 endif()
 
 # The programs run from where they are installed.
