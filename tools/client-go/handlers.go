@@ -18,6 +18,10 @@ type Delivery struct {
 	Fence        uint64 // Only from an exclusive Subscription.
 	// Reply is for the handler to set. It goes to the Subscription's reply.
 	Reply *Event
+	// Trace is the W3C trace context of this attempt, or nil. It has the key
+	// "traceparent", and perhaps "tracestate". OpenTelemetry extracts it from
+	// propagation.MapCarrier(d.Trace).
+	Trace map[string]string
 }
 
 // Events are the handlers of a member, by the type of the event.
@@ -151,6 +155,7 @@ func (ms *membership) handleEvent(
 	ack := message{Op: "ack"}
 	d := Delivery{
 		Subscription: x.Subscription, Attempt: x.Attempt, Fence: x.Fence,
+		Trace: x.trace(),
 	}
 	failure, stack := ms.outcome("OnEvent", func() error {
 		err := d.UnmarshalJSON(x.Event)

@@ -15,6 +15,7 @@ import (
 type item struct {
 	CallInfo
 	Op, Delivery, Job, Call, Subscription string
+	Traceparent, Tracestate               string
 	Attempt                               int
 	TimeoutMs                             int64
 	Event, Data, DataBase64               json.RawMessage
@@ -30,6 +31,17 @@ func (x *item) key() string {
 
 func (x *item) timeout() time.Duration {
 	return time.Duration(x.TimeoutMs) * time.Millisecond
+}
+
+func (x *item) trace() map[string]string {
+	if x.Traceparent == "" {
+		return nil
+	}
+	trace := map[string]string{"traceparent": x.Traceparent}
+	if x.Tracestate != "" {
+		trace["tracestate"] = x.Tracestate
+	}
+	return trace
 }
 
 func (x *item) name() string {

@@ -289,6 +289,11 @@ export interface Delivery {
   attempt?: number;
   /** Only from an `exclusive` Subscription. */
   fence?: number;
+  /**
+   * The W3C trace context of this attempt, or `{}`. It is a carrier for
+   * OpenTelemetry's `propagation.extract`.
+   */
+  trace: { traceparent?: string; tracestate?: string };
 }
 
 // -- calls --------------------------------------------------------------------

@@ -30,12 +30,13 @@ type command struct {
 	Holder, Replace, Hold                   bool
 	Source, Subject, Filter                 string
 	Retry                                   *int
+	Attributes                              map[string]any
 }
 
 type job struct {
-	Key                     string
-	Crash, Hold, Hang, Fail bool
-	PostponeMs              time.Duration
+	Key                            string
+	Crash, Hold, Hang, Fail, Trace bool
+	PostponeMs                     time.Duration
 }
 
 type line map[string]any
@@ -84,6 +85,9 @@ func work(ctx context.Context, j job) (line, error) {
 func onEvent(ctx context.Context, d *eventd.Delivery) error {
 	var j job
 	err := d.DataAs(&j)
+	if j.Trace {
+		say(line{"traced": j.Key, "trace": d.Trace})
+	}
 	if j.PostponeMs > 0 && d.Attempt == 1 {
 		return &eventd.Failure{RetryAfter: j.PostponeMs * time.Millisecond}
 	}
@@ -130,6 +134,7 @@ func publish(
 	ctx context.Context, client *eventd.Client, c command,
 ) (due any, err error) {
 	e := eventd.Event{ID: c.Key, Source: "/driver", Type: "work", Data: c.Data}
+	e.Extensions = c.Attributes
 	var got eventd.Receipt
 	switch {
 	case c.Replace:

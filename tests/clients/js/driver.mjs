@@ -30,7 +30,9 @@ function die(error) {
 let release;
 const released = new Promise((resolve) => { release = resolve; });
 
-async function work({ key, crash, hold, hang, fail, postponeMs }, job) {
+async function work({ key, crash, hold, hang, fail, postponeMs, trace }, job) {
+  if (trace)
+    print({ traced: key, trace: job.trace });
   if (postponeMs && job.attempt === 1)
     throw Object.assign(new Error('not yet'), { retryAfterMs: postponeMs });
   print({ began: key });
@@ -65,9 +67,9 @@ const commands = {
     }, die));
     await member.ready;
   },
-  async publish({ channel, key, data, deliverAt, delayMs, replace }) {
+  async publish({ channel, key, data, attributes, deliverAt, delayMs, replace }) {
     return (await client.publish(fullName(channel),
-      { id: key, source: '/driver', type: 'work', data },
+      { id: key, source: '/driver', type: 'work', data, ...attributes },
       { timeoutMs: 3000, deliverAt, delayMs, replace })).deliverAt;
   },
   async read({ channel, subject, filter, hold }) {

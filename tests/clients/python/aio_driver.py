@@ -51,6 +51,8 @@ async def join(command: Command) -> None:
 
     @member.on_event("work")
     async def on_event(x: Work, context: aio.Context) -> None:
+        if x.trace:
+            say(traced=x.key, trace=context.trace)
         x.postpone(context.attempt)
         await handle(x, RuntimeError("it failed"))
 

@@ -49,8 +49,11 @@ def join(command):
 
     @member.on_event("work")
     def on_event(event, context):
-        event.data_as(Work).postpone(context.attempt)
-        handle(event.data_as(Work), context, RuntimeError("it failed"))
+        x = event.data_as(Work)
+        if x.trace:
+            say(traced=x.key, trace=context.trace)
+        x.postpone(context.attempt)
+        handle(x, context, RuntimeError("it failed"))
 
     @member.method
     def work(x: Work, context):

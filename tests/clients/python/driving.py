@@ -21,6 +21,7 @@ class Work:
     hold: bool = False
     hang: bool = False
     fail: bool = False
+    trace: bool = False
     postponeMs: int = 0
 
     def postpone(self, attempt: int) -> None:
@@ -38,7 +39,8 @@ def client_of(kind: Any) -> Any:
 def publish_of(client: Any, command: Command) -> Any:
     at, delay = command.get("deliverAt"), command.get("delayMs")
     event = eventd.Event("work", command["data"], id=command["key"],
-                         source="/driver")
+                         source="/driver",
+                         extensions=command.get("attributes", {}))
     return client.publish(command["channel"], event,
                           at=at and datetime.fromisoformat(at),
                           delay=delay and delay / 1000,

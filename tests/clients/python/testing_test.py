@@ -51,6 +51,16 @@ class Outcomes(unittest.TestCase):
             got = testing.deliver(work, data)
             self.assertEqual((got.status, got.message, got.retry_after), wanted)
 
+    def test_a_handler_gets_the_trace_context(self) -> None:
+        async def echo(context: aio.Context) -> Event:
+            return Event("traced", context.trace)
+
+        for trace in ({}, {"traceparent": "p"},
+                      {"traceparent": "p", "tracestate": "s"}):
+            for got in (testing.deliver(echo, trace=trace),
+                        asyncio.run(testing.deliver_async(echo, trace=trace))):
+                self.assertEqual(got.reply.data, trace)
+
     def test_a_decorator_that_names_its_argument_gets_the_event(self) -> None:
         def price(job: Job) -> Event:
             return Event("priced", job.price)

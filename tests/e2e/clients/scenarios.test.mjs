@@ -19,7 +19,7 @@ import { Trial, leaseMs } from './trial.mjs';
 import { settled, startCluster } from '../support/cluster.mjs';
 import { alsoInSoak, freePort, launch, notInSoak, soakOnly } from '../support/fixture.mjs';
 import { has, pluck, range, until } from '../support/inbox.mjs';
-import { channelRef } from '../support/scene.mjs';
+import { channelRef, event } from '../support/scene.mjs';
 import { User, launchSecured, newFolder, replaceFile } from '../support/secured.mjs';
 import { sendSignal } from '../support/threads.mjs';
 
@@ -143,6 +143,30 @@ async function handlerThrows(trial, [node]) {
   assert.equal(trial.worker.all({ began: key }).length, 3);
   has(trial.worker.all({ began: 'unknown' }), []);
   await trial.neverLeft();
+}
+
+/** A node without an OTLP endpoint passes the context on unchanged. */
+async function traceArrives(trial, [node]) {
+  await trial.start({ urls: [node.url] });
+  const { at, caller, worker } = trial;
+  const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01';
+  const both = { traceparent, tracestate: 'congo=t61rcWkgMzE,rojo=00f067aa0ba902b7' };
+  const inHeaders = async (key, data, headers) => has(await at.http('POST', `/${at.channel}`,
+    event(key, { type: 'work', data }), { 'content-type': 'application/cloudevents+json', ...headers }), { status: 202 });
+  const inAttributes = (when) => (key, data, attributes) =>
+    until(() => caller.ask('publish', { channel: 'c', key, data, attributes, ...when }), { error: undefined });
+  for (const [key, publish, trace] of [
+    ['none', inHeaders, {}],
+    ['headers', inHeaders, both],
+    ['no state', inHeaders, { traceparent }],
+    ['attributes', inAttributes(), both],
+    ['delayed', inAttributes({ delayMs: 100 }), both],
+  ]) {
+    await publish(key, { key, trace: true }, trace);
+    const line = await worker.next({ traced: key });
+    // Go prints its nil map as null.
+    assert.deepEqual({ ...line, trace: line.trace === null ? {} : line.trace }, { traced: key, trace });
+  }
 }
 
 async function workerDrains(trial, [node]) {
@@ -285,6 +309,7 @@ const scenarios = [
   ['the token expires', async (t) => [await launchSecured(t)], tokenExpires],
   ['a deadline passes', oneNode, deadlinePasses],
   ['a handler throws', oneNode, handlerThrows],
+  ['the trace context reaches the handler', oneNode, traceArrives],
   ['a busy worker drains on SIGTERM', oneNode, workerDrains],
   ['events for later wait, and are listed and cancelled', oneNode, eventsWait],
   ['a timer is replaced, read and sent now', oneNode, timersChange],

@@ -56,6 +56,8 @@ func Deliver(
 		"op": "event", "delivery": "test", "timeoutMs": 30_000,
 		"event": d.Event, "subscription": d.Subscription,
 		"attempt": d.Attempt, "fence": d.Fence,
+		"traceparent": d.Trace["traceparent"],
+		"tracestate":  d.Trace["tracestate"],
 	})
 	return outcome
 }

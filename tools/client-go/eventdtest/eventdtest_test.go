@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -81,6 +82,23 @@ func TestAnOutcomeIsWhatEventdWouldHear(t *testing.T) {
 		}
 		if !strings.HasPrefix(text, x.wanted) {
 			t.Errorf("got %q, wanted %q", text, x.wanted)
+		}
+	}
+}
+
+func TestAHandlerGetsTheTraceContext(t *testing.T) {
+	event, _ := eventd.NewEvent("/test", "a", nil)
+	for _, trace := range []map[string]string{
+		nil, {"traceparent": "p"}, {"traceparent": "p", "tracestate": "s"},
+	} {
+		var got map[string]string
+		eventdtest.Deliver(context.Background(),
+			func(_ context.Context, d *eventd.Delivery) error {
+				got = d.Trace
+				return nil
+			}, eventd.Delivery{Event: event, Trace: trace})
+		if !reflect.DeepEqual(got, trace) {
+			t.Errorf("got %v, wanted %v", got, trace)
 		}
 	}
 }

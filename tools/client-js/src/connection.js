@@ -19,6 +19,19 @@ const steadyMs = 1000;
 
 export const now = () => performance.now();
 
+/**
+ * Resolves after `ms`, or as soon as the signal is aborted.
+ * @type {(ms: number, signal?: AbortSignal) => Promise<void>}
+ */
+export const sleep = (ms, signal) => new Promise((resolve) => {
+  const wake = () => {
+    signal?.removeEventListener('abort', wake);
+    resolve(clearTimeout(timer));
+  };
+  const timer = setTimeout(wake, signal?.aborted ? 0 : ms);
+  signal?.addEventListener('abort', wake);
+});
+
 /** @param {string} text */
 export function sessionUrl(text) {
   if (!/^(http|ws)s?:\/\//.test(text))

@@ -122,7 +122,8 @@ export class Deliveries {
 
   /** Runs the handler. Returns whether its result counts. @param {Job} job */
   async #run(job) {
-    const { op, sid, delivery, deadline, event, ...facts } = job.message;
+    const { op, sid, delivery, deadline, event, traceparent, tracestate,
+      ...facts } = job.message;
     const { signal } = job.stop = new AbortController();
     let hasSignal = false;
     // A handler that has seen its signal may have stopped halfway.
@@ -130,6 +131,8 @@ export class Deliveries {
     try {
       noGenerator(await this.#member.onEvent?.(event, {
         ...facts,
+        trace: { ...traceparent && { traceparent },
+          ...tracestate && { tracestate } },
         get signal() {
           hasSignal = true;
           return signal;

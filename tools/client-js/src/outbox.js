@@ -5,6 +5,7 @@
 // The member's `credit` and `calls` limit how many acks and answers can wait.
 
 /** @import { Message } from './messages.js' */
+import { sleep } from './connection.js';
 import { stringify } from './json.js';
 
 // A batch stays within the limits of eventd, unless one message is larger.
@@ -44,7 +45,7 @@ export class Outbox {
 
   async #sendAll() {
     // Handlers that end at the same moment share a request.
-    await new Promise((resolve) => setTimeout(resolve));
+    await sleep(0);
     while (this.#waiting.length) {
       let chars = 0;
       const end = this.#waiting.findIndex((x, i) =>

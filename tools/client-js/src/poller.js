@@ -7,7 +7,7 @@
 
 /** @import { Message } from './messages.js' */
 /** @import { Nodes, Outcome } from './nodes.js' */
-import { closeMsMax, now } from './connection.js';
+import { closeMsMax, now, sleep } from './connection.js';
 import { stringify } from './json.js';
 import { newId } from './messages.js';
 import { groupPath } from './nodes.js';
@@ -216,23 +216,11 @@ export class Poller {
       if (this.#isLeaving && !this.#lease)
         break;
       // A longer pause could cost the lease.
-      await this.#sleep(Math.min(this.#pauseMs(failures),
-        this.#lease ? Math.min(this.#quarterMs / 2, pauseMsMax) : Infinity));
+      const msMax
+        = this.#lease ? Math.min(this.#quarterMs / 2, pauseMsMax) : Infinity;
+      await sleep(Math.min(this.#pauseMs(failures), msMax), signal);
     }
     return { error: ended };
-  }
-
-  /** @param {number} ms */
-  #sleep(ms) {
-    const { signal } = this.#stop;
-    return new Promise((resolve) => {
-      const wake = () => {
-        signal.removeEventListener('abort', wake);
-        resolve(clearTimeout(timer));
-      };
-      const timer = setTimeout(wake, signal.aborted ? 0 : ms);
-      signal.addEventListener('abort', wake);
-    });
   }
 
   /** @type {(message: Message, answer: Message) => void} */

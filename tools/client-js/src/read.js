@@ -5,6 +5,7 @@
 
 /** @import { Message } from './messages.js' */
 /** @import { Session } from './session.js' */
+import { sleep } from './connection.js';
 import { EventdError, problem } from './messages.js';
 import { channelPath } from './nodes.js';
 import { omissionsOf } from './omissions.js';
@@ -68,7 +69,7 @@ export async function* read(session, channel, options = {}) {
       if (stalls > stallsMax)
         throw problem(504, 'timeout', `the read is stuck at offset ${from}`);
       if (stalls)
-        await new Promise((resolve) => setTimeout(resolve, stallPauseMs));
+        await sleep(stallPauseMs);
       range.from = from;
     }
   }

@@ -5,7 +5,7 @@
 
 /** @import { Session } from './session.js' */
 /** @import { RequestOptions } from '../types.js' */
-import { now, silentMs } from './connection.js';
+import { now, silentMs, sleep } from './connection.js';
 import { problem } from './messages.js';
 import { timeoutOf } from './request.js';
 
@@ -48,10 +48,7 @@ export async function repeat(session, path, request, options = {}) {
           throw problem(504, 'outcome-unknown', error.detail);
         throw problem(503, 'unreachable', error.detail);
       }
-      await new Promise((resolve) => {
-        const timer = setTimeout(resolve, pauseMs);
-        signal.onabort = () => resolve(clearTimeout(timer));
-      });
+      await sleep(pauseMs, signal);
     }
   } finally {
     session.remove(id);

@@ -61,6 +61,15 @@ class Context:
         return int(self._item.get("fence", 0))
 
     @property
+    def trace(self) -> dict[str, str]:
+        """The W3C trace context of this attempt. Empty if there is none.
+
+        It is a carrier for `opentelemetry.propagate.extract`.
+        """
+        return {name: self._item[name] for name in ("traceparent", "tracestate")
+                if name in self._item}
+
+    @property
     def kept_number(self) -> int:
         """The number of a kept call, or else 0."""
         return int(self._item.get("keptNumber", 0))

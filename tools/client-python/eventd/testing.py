@@ -11,7 +11,7 @@ The data goes through JSON in both directions, as it does with eventd.
 
 import asyncio
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 from math import inf
@@ -47,9 +47,10 @@ class Outcome:
 
 
 def deliver(handler: Callable[..., Any], event: object = None, *,
-            attempt: int = 1, fence: int = 0, timeout: float = 30) -> Outcome:
+            attempt: int = 1, fence: int = 0, timeout: float = 30,
+            trace: Mapping[str, str] | None = None) -> Outcome:
     """Gives an `Event`, or one with this data, to a handler of events."""
-    return _block(handler, _delivery(event, attempt, fence, timeout))
+    return _block(handler, _delivery(event, attempt, fence, timeout, trace))
 
 
 def call(handler: Callable[..., Any], data: object = None, *,
@@ -59,10 +60,10 @@ def call(handler: Callable[..., Any], data: object = None, *,
 
 
 async def deliver_async(handler: Callable[..., Any], event: object = None, *,
-                        attempt: int = 1, fence: int = 0,
-                        timeout: float = 30) -> Outcome:
+                        attempt: int = 1, fence: int = 0, timeout: float = 30,
+                        trace: Mapping[str, str] | None = None) -> Outcome:
     """Is `deliver` for a handler of `eventd.aio`, in the running loop."""
-    item = _delivery(event, attempt, fence, timeout)
+    item = _delivery(event, attempt, fence, timeout, trace)
     return await _run(Loop(), handler, item, Any)
 
 
@@ -73,11 +74,11 @@ async def call_async(handler: Callable[..., Any], data: object = None, *,
     return await _run(Loop(), handler, _call(data, fence, timeout), returns)
 
 
-def _delivery(event: object, attempt: int, fence: int,
-              timeout: float) -> Message:
+def _delivery(event: object, attempt: int, fence: int, timeout: float,
+              trace: Mapping[str, str] | None) -> Message:
     whole = event if isinstance(event, Event) else Event("test", event)
-    return {"delivery": "test", "event": whole.to_dict(), "attempt": attempt,
-            "fence": fence, "timeoutMs": timeout * 1000}
+    return {**(trace or {}), "delivery": "test", "event": whole.to_dict(),
+            "attempt": attempt, "fence": fence, "timeoutMs": timeout * 1000}
 
 
 def _call(data: object, fence: int, timeout: float) -> Message:
