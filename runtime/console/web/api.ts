@@ -95,7 +95,7 @@ export class Pace {
 
   async read(path: string, options?: Options) {
     const text = await (await request(path, options)).text();
-    // The limit keeps two samples in the five minutes that a chart covers.
+    // The limit keeps two samples in the five minutes that an object's chart covers.
     [this.readAt, this.pauseMs] = [performance.now(), Math.min(1000 * text.length / this.bytesPerS, 240_000)];
     return text;
   }

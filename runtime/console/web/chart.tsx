@@ -5,7 +5,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 
 import { bytes, compact, moment } from './format';
-import type { Sample } from './live';
+import type { Sample } from './timeline';
 import { Card } from './ui';
 
 /** `colour` names a variable of the style sheet. */
@@ -31,7 +31,11 @@ function optionsOf(lines: Line[], format: Format, onPoint: (plot: uPlot) => void
       y: { range: (_, __, max) => [0, Math.max(max * 1.2, 2)] },
     },
     axes: [
-      { ...axis, size: 28, space: 90, grid: { show: false }, values: (_, all) => all.map((x) => moment(x * 1000)) },
+      {
+        ...axis, size: 28, space: 64, grid: { show: false },
+        // No date, and no seconds if the ticks are whole minutes.
+        values: (_, all, __, ___, stepS) => all.map((x) => moment(x * 1000).slice(-8, stepS < 60 ? undefined : -3)),
+      },
       {
         ...axis, size: 44, space: 30, values: (_, all) => all.map(format),
         ...format === bytes && { size: 64, incrs: Array.from({ length: 52 }, (_, i) => 2 ** i) },
@@ -63,8 +67,10 @@ export function Chart({ title, history, lines, format = compact }: {
       made.destroy();
     };
   }, []);
+  // The first live sample has no rates yet, and would break the line.
+  const shown = history.filter((x) => lines.some(({ name }) => x[name] !== undefined));
   useEffect(() => plot.current!.setData(
-    [history.map((x) => x.time), ...lines.map(({ name }) => history.map((x) => x[name] ?? null))]));
+    [shown.map((x) => x.time), ...lines.map(({ name }) => shown.map((x) => x[name] ?? null))]));
   const legend = lines.map(({ label, colour }, i) => (
     <span class="legend">
       <i style={{ background: `var(--${colour})` }} /><b ref={(x) => void (values.current[i] = x)} /> {label}

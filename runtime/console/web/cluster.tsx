@@ -81,7 +81,7 @@ export function Cluster() {
       {view && <>
         <div class="grid three">{view.nodes.map((x) => <Node key={x.id} of={x} />)}</div>
         <Shards view={view} />
-        {node.cluster && <Chart title="Largest lag of a copy" history={node.history}
+        {node.cluster && <Chart title="Largest lag of a copy" history={node.history.samples}
           lines={[{ name: 'replicaLag', label: 'log entries', colour: 'amber' }]} />}
         <NodeCharts />
       </>}

@@ -2,31 +2,24 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // What is going on: the objects that move events, this node, and their recent past.
-// eventd keeps no history, so the charts begin when the console is opened.
+// eventd keeps no history of single objects, so their charts begin when the console is opened.
 
 import { type ApiError, Pace, request } from './api';
 import { sum } from './format';
 import { Listing } from './listing';
 import { type Item, type Kind, keyOfItem } from './model';
 import { canOnKind, canSeeCluster, canSeeMetrics, session } from './session';
-import { changed, repeat } from './state';
+import { changed, everywhere, repeat } from './state';
+import { type Sample, Timeline, append } from './timeline';
 
-export const historyS = 300;
+/** How far back the charts of an object go. */
+const historyS = 300;
 /** Beyond so many objects, each keeps only the samples that its rate needs. */
 const historiesMax = 300;
 const rateWindowS = 6;
 
-/** `time` is in seconds since 1970. */
-export type Sample = { time: number } & Partial<Record<string, number>>;
-
 const histories = new Map<string, Sample[]>();
 const counters = ['endOffset', 'events', 'delivered', 'attemptsFailed', 'deadLettered', 'givenUp'] as const;
-
-function append(history: Sample[], sample: Sample, keepS = historyS) {
-  history.push(sample);
-  while (history.length > 2 && history[0].time < sample.time - keepS)
-    history.shift();
-}
 
 /** Notes the figures of an object. A counter `x` also gives the rate `xRate`. */
 export function record({ object, figures }: Item, keepS = historyS) {
@@ -48,9 +41,9 @@ export function record({ object, figures }: Item, keepS = historyS) {
 export const historyOf = (x: Item) => histories.get(x.object.metadata.uid) ?? [];
 export const rateOf = (x: Item, name: typeof counters[number]) => historyOf(x).at(-1)?.[`${name}Rate`];
 
-const emptyWorld = () => ({
+const emptyWorld = (ns = everywhere) => ({
   items: [] as Item[], others: [] as Item[], lists: new Map<Kind, Listing>(),
-  totals: [] as Sample[], isLoaded: false, isCut: false,
+  totals: new Timeline(ns === everywhere ? undefined : ns), isLoaded: false, isCut: false,
   error: undefined as Error | undefined,
 });
 
@@ -66,8 +59,7 @@ function addTotals() {
   const readers = [...withRole('subscription'), ...withRole('queue')];
   const total = (all: Item[], name: typeof counters[number]) => (
     world.isLoaded ? sum(all.map((x) => rateOf(x, name))) : undefined);
-  append(world.totals, {
-    time: Date.now() / 1000,
+  return world.totals.add({
     published: total(logs(), 'endOffset'),
     delivered: total(readers, 'delivered'),
     failures: total(readers, 'attemptsFailed'),
@@ -90,7 +82,7 @@ async function forEach(kinds: Kind[], load: (kind: Kind) => Promise<void>) {
 
 /** Keeps `world` up to date until the function that it returns is called. */
 export function watchNamespace(ns: string) {
-  const own = world = emptyWorld();
+  const own = world = emptyWorld(ns);
   const { lists } = own;
   let round = 0;
   async function load(kind: Kind, isForced: boolean) {
@@ -113,7 +105,7 @@ export function watchNamespace(ns: string) {
     const all = kinds.flatMap((x) => lists.get(x)?.items ?? []);
     [own.items, own.others] = [all.filter((x) => x.kind.role), all.filter((x) => !x.kind.role)];
     if (!own.error)
-      addTotals();
+      await addTotals();
     own.isLoaded = true;
     for (const [uid, history] of histories) {
       if (history.at(-1)!.time < Date.now() / 1000 - historyS)
@@ -138,7 +130,7 @@ export interface Cluster {
 
 /** The node that serves the page. What the caller may not see is missing. */
 export const node = {
-  history: [] as Sample[], isLoaded: false, isAlone: false, notReady: '',
+  history: new Timeline(), isLoaded: false, isAlone: false, notReady: '',
   metrics: undefined as string | undefined,
   cluster: undefined as Cluster | undefined,
   error: undefined as Error | undefined,
@@ -160,8 +152,7 @@ async function loadNode() {
     node.isAlone = !answer.ok;
     node.cluster = answer.ok ? await answer.json() : undefined;
   }
-  append(node.history, {
-    time: Date.now() / 1000,
+  await node.history.add({
     diskFree: metric('eventd_disk_free_bytes').at(0),
     nodes: node.cluster?.nodes.filter((x) => x.member && x.connected).length ?? 1,
     replicaLag: Math.max(0, ...node.cluster?.shards.flatMap((x) => x.replicas.map((y) => y.lag ?? 0)) ?? []),

@@ -62,13 +62,13 @@ function Attention() {
 }
 
 function Tiles() {
-  const now = world.totals.at(-1);
+  const now = world.totals.samples.at(-1);
   const subscriptions = withRole('subscription');
   const queues = withRole('queue').length;
   const failed = sum(subscriptions.map((x) => x.figures.failed));
   const [free] = metric('eventd_disk_free_bytes');
   const members = node.cluster?.nodes.filter((x) => x.member).length ?? 1;
-  const up = node.history.at(-1)?.nodes ?? members;
+  const up = node.history.samples.at(-1)?.nodes ?? members;
   return (
     <div class="tiles">
       <Tile label="Published" value={<>{compact(now?.published)}<small>/s</small></>} note={`to ${counted(logs().length, 'channel')}`} />
@@ -109,10 +109,10 @@ export const FirstSteps = () => (
 const Traffic = () => <>
   <Tiles />
   <div class="grid three">
-    <Chart title="Events a second" history={world.totals} lines={[
+    <Chart title="Events a second" history={world.totals.samples} lines={[
       { name: 'published', label: 'in', colour: 'accent' }, { name: 'delivered', label: 'out', colour: 'teal' }]} />
-    <Chart title="Lag" history={world.totals} lines={[{ name: 'lag', label: 'events', colour: 'amber' }]} />
-    <Chart title="Failed attempts" history={world.totals} lines={[{ name: 'failures', label: 'a second', colour: 'red' }]} />
+    <Chart title="Lag" history={world.totals.samples} lines={[{ name: 'lag', label: 'events', colour: 'amber' }]} />
+    <Chart title="Failed attempts" history={world.totals.samples} lines={[{ name: 'failures', label: 'a second', colour: 'red' }]} />
   </div>
   <div class="grid">
     <Top title="Busiest channels" page="channels" rows={logs()} by={(x) => rateOf(x, 'endOffset')}
@@ -126,9 +126,9 @@ const Traffic = () => <>
 
 export const NodeCharts = () => (
   <div class="grid">
-    {node.metrics && <Chart key="disk" title="Disk of this node" history={node.history} format={bytes}
+    {node.metrics && <Chart key="disk" title="Disk of this node" history={node.history.samples} format={bytes}
       lines={[{ name: 'diskFree', label: 'free', colour: 'teal' }]} />}
-    {(node.cluster || node.isAlone) && <Chart key="nodes" title="Nodes" history={node.history}
+    {(node.cluster || node.isAlone) && <Chart key="nodes" title="Nodes" history={node.history.samples}
       lines={[{ name: 'nodes', label: 'connected', colour: 'accent' }]} />}
   </div>);
 

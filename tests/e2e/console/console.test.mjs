@@ -276,6 +276,34 @@ async function searching(browser, scene) {
   await tab.close();
 }
 
+/** Publishes on a new node, and waits until its history shows that. Returns the highest rate. */
+async function burst(t) {
+  const scene = new Scene(t, await launch(t));
+  const rates = async () => (await scene.get('/v1/history?namespace=npm')).samples.map((x) => x.published ?? 0);
+  await scene.createChannel();
+  // A rate needs a sample before the events.
+  const { length } = await rates();
+  await until(rates, (all) => all.length > length);
+  await scene.publish(range(1000).map((i) => event(i)));
+  return { scene, peak: Math.max(...await until(rates, (all) => all.some(Boolean))) };
+}
+
+async function lastHour(browser, { scene, peak }) {
+  const tab = await Tab.open(browser, scene.node.url, 'console#/other/overview');
+  // By this clock, the node's samples would be too old to keep.
+  await tab.page.clock.setSystemTime(Date.now() + 7_200_000);
+  await tab.go('npm/overview');
+  const plot = tab.page.getByRole('img', { name: 'Chart: Events a second' }).locator('.u-over');
+  // The legend shows the value below the pointer. The console itself has seen no event.
+  let x = 0;
+  await until(async () => {
+    const { width } = await plot.boundingBox();
+    await plot.hover({ position: { x: x = (x + 3) % (width - 1), y: 20 } });
+    return +await tab.page.locator('.legend b').first().textContent();
+  }, (shown) => shown > 0 && Math.abs(shown - peak) <= 1);
+  await tab.close();
+}
+
 async function longList(browser, scene) {
   const tab = await Tab.open(browser, scene.node.url);
   // The server would take a minute to create so many.
@@ -336,6 +364,9 @@ test('in Chromium', async (t) => {
   const browser = await startBrowser();
   t.after(() => browser.close());
   const [admin, node] = await Promise.all([startSecured(t), launch(t)]);
+  // It waits for two samples of the history, so it runs beside the first cases.
+  const earlier = burst(t);
+  earlier.catch(() => {}); // Its case reports the error.
   const got = await furnish(t, admin);
   await t.test('a viewer finds out why a subscriber fails, but changes nothing', () => asViewer(browser, admin));
   await t.test('an operator repairs it, and sends its failed events again', () => asOperator(browser, admin, got));
@@ -343,6 +374,7 @@ test('in Chromium', async (t) => {
   await t.test('a channel is followed, paged and filtered', (own) => browsing(browser, new Scene(own, node)));
   await t.test('a plain word searches for that text', (own) => searching(browser, new Scene(own, node, 'searched')));
   await t.test('a full quota, missing channels and a lost node show', (own) => troubles(browser, new Scene(own, node, 'troubled')));
+  await t.test('the overview opens with earlier traffic, whatever the clock of the browser says', async () => lastHour(browser, await earlier));
   await t.test('a list of 10 000 objects is sorted, paged and searched', (own) => longList(browser, new Scene(own, node)));
   await t.test('partitions are shown together, or one by one', (own) => partitions(own, browser));
 });
