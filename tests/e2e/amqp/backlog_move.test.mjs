@@ -76,6 +76,10 @@ test('a backlog', needsRabbit, async (t) => {
     await until(async () => await ours.post('federated', 'order.paid') && theirs.get('plain'));
   });
 
+  await trySources(t, { at, rabbit, ours, theirs, declare, fill, wanted });
+});
+
+async function trySources(t, { at, rabbit, ours, theirs, declare, fill, wanted }) {
   await at.create('Secret', 'rabbit', { stringData: { uri: '127.0.0.1', port: String(rabbit.port), username: rabbit.user, password: rabbit.password } });
   const sources = '/apis/sources.knative.dev/v1alpha1/namespaces/shop/rabbitmqsources';
   const addSource = async (name, queueName, sink) => has(await at.http('POST', sources, {
@@ -119,4 +123,4 @@ test('a backlog', needsRabbit, async (t) => {
     await says('limited', /cannot take stays in RabbitMQ. The source has stopped/);
     await until(() => theirs.checkQueue('limited'), { messageCount: 1 });
   });
-});
+}
