@@ -6,6 +6,6 @@ eventd_module(NAME actors
   HOT "(channel|index|log_writer|reader|text)/" "replica/"
     "link/(link|link_bytes|short_forms)\\.cpp|cluster/(forwarder|local_actors)"
   JOIN "(object|filter|kind|registry|store|source/.*)/"
-    "(protocol|host|cluster|link|directory|mender|scrubber|reclaimer)/"
+    "(protocol|tracing|host|cluster|link|directory|mender|scrubber|reclaimer)/"
     "(later|subscription|supervisor|delivery)/" "(engine|source|group|workload)/"
     "(controller|runner|rollout)/")

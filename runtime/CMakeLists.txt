@@ -19,16 +19,25 @@ endfunction()
 eventd_bundle(console console/web web)
 eventd_bundle(transform transform/node transform)
 
+set(openapi ${CMAKE_SOURCE_DIR}/docs/reference/openapi.yaml)
+add_custom_command(OUTPUT openapi_yaml.cpp DEPENDS ${openapi}
+  COMMAND ${CMAKE_COMMAND} -DINPUT=${openapi} -DOUTPUT=openapi_yaml.cpp
+    -DHEADER=runtime/rest/openapi.hpp -DFUNCTION=eventd::runtime::openapi_yaml
+    -P ${CMAKE_SOURCE_DIR}/tools/cmake/embed_text.cmake)
+add_library(eventd_openapi_files STATIC openapi_yaml.cpp)
+target_link_libraries(eventd_openapi_files PRIVATE eventd_rules)
+
 eventd_module(NAME runtime
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
   PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
     PkgConfig::rdkafka PkgConfig::engines eventd_console_files eventd_transform_files
+    eventd_openapi_files
   PRECOMPILED
   HOT "(text|cloudevents)/|bus/(append_joiner|bridge|bus)\\.cpp"
     "(http|server)/|net/(server_socket|request_head|response|framing|io_actor)"
     "schedule/(io_loop|run_queue)|cluster/(acceptor|dialer|frame|link_stream|outbox)"
   JOIN "(config|observe|api|access|backup)/" "(engine|file|podnet|program)/"
-    "(schedule|net|delivery|host|cluster)/"
+    "(schedule|net|otlp|delivery|host|cluster)/"
     "(bus|serving|console|websocket|session|rancher)/" "(rest|kube)/")
 target_compile_definitions(eventd_runtime PRIVATE
   EVENTD_VERSION="${PROJECT_VERSION}")

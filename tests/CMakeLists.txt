@@ -105,7 +105,7 @@ eventd_test(NAME test_actors QUICK
 eventd_test(NAME test_runtime
   FOLDERS runtime
   LINK OpenSSL::SSL eventd::runtime simdjson::simdjson yaml-cpp OpenSSL::Crypto CLI11::CLI11
-  JOIN "runtime/(access|cluster|delivery|file|host|net|podnet|program)/"
+  JOIN "runtime/(access|cluster|delivery|file|host|net|otlp|podnet|program)/"
     "runtime/(bus|http|kube|node|rancher|rest|server|websocket)/"
     "runtime/config/" .)
 target_compile_definitions(test_runtime PRIVATE

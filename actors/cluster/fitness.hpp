@@ -54,12 +54,23 @@ struct node_fault {
   bool is_over = false; ///< It ended a moment ago, and may come back.
 };
 
+/// The recent traffic of the shards that one node leads, in one namespace.
+struct namespace_traffic {
+  std::string name;
+  // In 1 000 s, at the pace of the last interval:
+  uint64_t published = 0;
+  uint64_t delivered = 0;
+  uint64_t failures = 0;
+  uint64_t lag = 0; ///< Events and messages that wait.
+};
+
 /// What a node tells for the sake of monitoring. No decision depends on it.
 struct node_usage {
   uint64_t memory_bytes = 0;
   uint64_t memory_alarm_bytes = 0; ///< 0 if an older version does not tell.
   bool has_memory_alarm = false;
   uint64_t uptime_ms = 0;
+  std::vector<namespace_traffic> traffic = {};
 };
 
 /// A node sends this to all others every second.
@@ -77,11 +88,20 @@ struct node_report {
   node_usage usage = {};
 };
 
+void each_field(auto& f, namespace_traffic& x) {
+  f("name", x.name);
+  f("in", x.published);
+  f("out", x.delivered);
+  f("failed", x.failures);
+  f("lag", x.lag);
+}
+
 void each_field(auto& f, node_usage& x) {
   f("memory", x.memory_bytes);
   f("limit", x.memory_alarm_bytes);
   f("alarm", x.has_memory_alarm);
   f("uptime", x.uptime_ms);
+  f("traffic", x.traffic);
 }
 
 void each_field(auto& f, node_fault& x) {

@@ -11,6 +11,7 @@
 #include "actors/queue/carried_message.hpp"
 #include "actors/queue/field_table.hpp"
 #include "actors/text/utf8.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/scheduled.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/source_rows.hpp"
@@ -85,6 +86,13 @@ event_batch with_headers(const event_view& event,
     out.attribute(each);
   out.data(event.data());
   return lone_event(std::move(record));
+}
+
+void add_trace_fields(std::string& headers, trace_context trace) {
+  if (!trace.parent.empty())
+    add_field(headers, {"traceparent", 'S', trace.parent});
+  if (!trace.state.empty())
+    add_field(headers, {"tracestate", 'S', trace.state});
 }
 
 /// Whether eventd has set an extension anew on the way, as for a dead letter.
@@ -186,8 +194,10 @@ envelope envelope::of(const event_view& event, std::string& memory) {
     if (x.name != "datacontenttype")
       add_field(headers, {"ce-" + std::string{x.name}, 'S', x.value});
   for (const auto& x : event.headers())
-    if (!x.name.starts_with("eventd-"))
+    if (!x.name.starts_with("eventd-") && !ascii::iequals(x.name, "traceparent")
+        && !ascii::iequals(x.name, "tracestate"))
       add_field(headers, {x.name, 'S', x.value});
+  add_trace_fields(headers, trace_of(event));
   if (auto carried = carried_envelope(event)) {
     carried->properties = memory = with_event_headers(*carried, headers);
     return *carried;
@@ -251,30 +261,16 @@ uint64_t deaths_of(const event_view& event) {
   return own ? parse_number(own->value).value_or(0) : 0;
 }
 
-int64_t delay_of(std::string_view headers) {
-  auto field = find_field(headers, "x-delay");
-  if (!field)
-    return 0;
-  auto x = field->to_json();
-  if (const auto* text = x.if_string())
-    if (auto parsed = parse_json(text->subview(text->starts_with('+') ? 1 : 0)))
-      x = std::move(*parsed);
-  constexpr auto too_long = static_cast<double>(limits::delay_ms_max + 1);
-  auto ms = x.is_number() ? x.to_number<double>() : 0.0;
-  return ms >= 1 ? static_cast<int64_t>(std::min(ms, too_long)) : 0;
-}
-
-std::string properties_after_delay(const envelope& x) {
+std::string properties_with_trace(const envelope& x, trace_context trace) {
   auto properties = x.parsed();
   auto given = properties.get(property::headers);
-  auto headers = without_field(without_field(given, "x-delay"), "BCC");
-  auto ms = -delay_of(given);
-  // Some clients read it only as 32 bits, as the plugin writes it.
-  std::string bytes;
-  storage::put_big_endian(bytes, static_cast<uint64_t>(ms));
-  auto is_short = ms >= INT32_MIN;
-  add_field(headers, {"x-delay", is_short ? 'I' : 'l',
-                      std::string_view{bytes}.substr(is_short ? 4 : 0)});
+  auto trace_id = trace.parent.substr(0, 35);
+  for (const auto& each : fields_of(given))
+    if (ascii::iequals(each.name, "traceparent")
+        && (each.name != "traceparent" || !each.value.starts_with(trace_id)))
+      return std::string{x.properties};
+  auto headers = without_field(given, "traceparent");
+  add_field(headers, {"traceparent", 'S', trace.parent});
   properties[property::headers] = headers;
   return properties.encode();
 }

@@ -11,6 +11,7 @@
 
 #include <boost/container/small_vector.hpp>
 
+#include "actors/tracing/trace_context.hpp"
 #include "storage/model/event.hpp"
 
 /// An AMQP message is an event whose data is the body. All else that a consumer
@@ -127,6 +128,10 @@ event_batch mark_delayed(const event_view& event, std::string_view uid);
 /// Returns the properties with which a delayed message goes on. Its x-delay is
 /// negative, so no other exchange holds it back, and it has no BCC.
 std::string properties_after_delay(const envelope& x);
+
+/// Returns the properties with this `traceparent`, unless they have one that
+/// names another trace, or that eventd cannot read.
+std::string properties_with_trace(const envelope& x, trace_context trace);
 
 /// Returns the properties without as many of the largest headers as it takes to
 /// fit. The header x-eventd-omitted-headers counts them.

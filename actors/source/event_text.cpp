@@ -41,6 +41,8 @@ void write(std::string& out, const source_event& x,
   else
     for (const auto& header : old.headers())
       all.push_back(header);
+  for (const auto& [name, value] : x.headers)
+    all.push_back({name, value, attribute_type::header, {}});
   if (!position.empty())
     all.push_back({position_header, position, attribute_type::header, {}});
   event_writer writer{out, is_new ? spec_version::v1_0 : old.version(),

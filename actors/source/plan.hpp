@@ -49,7 +49,8 @@ struct source_event {
   /// If set, SOURCE tells the reader what has become of the event: see
   /// `settle`.
   std::optional<uint64_t> ticket = {};
-  bool is_new = false; ///< The origin says that it has not sent it before.
+  bool is_new = false;      ///< The origin says that it has not sent it before.
+  header_list headers = {}; ///< The trace context of a webhook.
 };
 
 /// The position of a source, as a few short named values that the source

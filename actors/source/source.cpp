@@ -47,6 +47,7 @@ private:
       return to_caf(
         failure{ec::not_ready, "the source is starting or stopping"});
     const auto& receive = env_.order().plan->receive;
+    auto trace = trace_headers_of(request);
     auto answer
       = receive ? receive(std::move(request), position_.marks(), env_.wall_ms())
                 : hook_answer{404, "this source does not accept requests", {}};
@@ -65,6 +66,8 @@ private:
       return to_caf(failure{ec::overloaded, why});
     }
     auto events = std::exchange(answer.events, {});
+    for (auto& event : events)
+      event.headers = trace;
     auto marks = std::exchange(answer.marks, {});
     auto promise = env_.self()->make_response_promise<hook_answer>();
     waiting_hook waiting{promise, std::move(answer)};
@@ -229,6 +232,8 @@ private:
         sent(false);
       } else if (is_refusal(answer.error().code)) {
         current().is_too_large = true;
+        for (const auto& span : current().spans)
+          end_publish(*span, answer.error());
         sink_.reset_failures();
         take_turn();
       } else {
@@ -275,6 +280,8 @@ private:
     auto payload = std::move(current());
     payloads_.pop_front();
     position_.forget(payload.done);
+    for (const auto& span : payload.spans)
+      span->end(payload.events.empty() ? "overloaded" : "");
     if (!payload.events.empty()) {
       sink_.reset_failures();
       reporter_.note_event_time();

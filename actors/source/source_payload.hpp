@@ -5,7 +5,10 @@
 
 #include "actors/object/metadata.hpp"
 #include "actors/source/event_text.hpp"
+#include "actors/source/origin_reply.hpp"
 #include "actors/source/source.hpp"
+#include "actors/tracing/event_spans.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
@@ -20,6 +23,21 @@ inline uint64_t hash_of_event(const source_event& event) {
 /// Returns what the position remembers of an event with a ticket.
 inline uint64_t hash_of_receipt(uint64_t event, bool has_arrived) {
   return has_arrived ? event : ~event;
+}
+
+/// Returns the headers of a webhook that have its trace context.
+inline header_list trace_headers_of(const hook_request& request) {
+  header_list found;
+  for (const auto& [name, value] : request.headers)
+    if (ascii::iequals(name, "traceparent") && is_traceparent(value)) {
+      found.emplace_back("traceparent", value);
+      break;
+    }
+  if (!found.empty())
+    if (auto state = header_in(request.headers, "tracestate");
+        !state.empty() && state.size() <= limits::trace_header_bytes_max)
+      found.emplace_back("tracestate", state);
+  return found;
 }
 
 /// A webhook whose sender waits for the answer.
@@ -41,6 +59,7 @@ struct source_payload {
   uint64_t last_hash = 0;          ///< Tells it from other batches.
   bool is_too_large = false;       ///< An engine has refused it as one batch.
   std::vector<uint64_t> done = {}; ///< Hashes of the finished events.
+  std::vector<span_ptr> spans = {};
 
   /// Whether this webhook's event can still go into the same append.
   bool can_add(const hook_answer& answer) const {
@@ -74,6 +93,23 @@ struct source_payload {
     if (!order.channel.empty())
       changes = order.uid + " " + position.changes_with(marks, last_hash);
     batch = to_batch(events, order.overrides, changes);
+    const auto& log = order.channel.empty() ? order.engine_log : order.channel;
+    if (is_tracing() && !log.empty())
+      begin_spans(order.namespace_name + '/' + log);
+  }
+
+  /// Each event gets a span of its own, because they only share the append.
+  void begin_spans(const std::string& channel) {
+    spans.clear();
+    auto records = std::make_shared<std::string>();
+    for (size_t i = 0; i < batch.size(); ++i) {
+      auto begin = records->size();
+      records->append(batch.slice(i, i + 1).records());
+      if (auto span = begin_publish(channel, *records, begin, 1))
+        spans.push_back(std::move(span));
+    }
+    if (!spans.empty())
+      batch = event_batch::reopen(records, 0, batch.size()).value();
   }
 
   void settle(uint64_t hash, std::optional<uint64_t> ticket, bool has_arrived) {

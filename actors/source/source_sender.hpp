@@ -156,23 +156,35 @@ private:
         outbox_->record_of(step),
         [answered](const auto& x) { answered(outcome_of(x)); });
     auto request = request_for(step);
+    auto span = is_tracing()
+                  ? begin_attempt(order_.namespace_name + '/' + order_.name,
+                                  request, attempt_origin::source)
+                  : nullptr;
     const auto& router = env_.wiring().router;
     const auto& receiver = router.route(request);
     request.timeout_ms
       = router.timeout_ms_for(order_.delivery.policy, request.to);
     env_.ask(receiver, atom::deliver_v, std::move(request))
-      .then(answered, [this, own, step](const caf::error& error) {
-        if (own.expired())
-          return;
-        auto why = from_caf(error);
-        EVENTD_DEBUG("{} {}/{}: an event waits: {}", order_.kind,
-                     order_.namespace_name, order_.name, loggable(why));
-        if (auto failed = outbox_->on_obstacle(step, why, env_.now_ms()))
-          on_outcome(step, *failed);
-        else
-          note_failed_attempt(step, why.detail);
-        on_answer_();
-      });
+      .then(
+        [answered, span](const delivery_outcome& outcome) {
+          if (span)
+            end_attempt(*span, outcome, outcome.status / 100 != 2);
+          answered(outcome);
+        },
+        [this, own, step, span](const caf::error& error) {
+          if (span) // The event has not left.
+            span->discard();
+          if (own.expired())
+            return;
+          auto why = from_caf(error);
+          EVENTD_DEBUG("{} {}/{}: an event waits: {}", order_.kind,
+                       order_.namespace_name, order_.name, loggable(why));
+          if (auto failed = outbox_->on_obstacle(step, why, env_.now_ms()))
+            on_outcome(step, *failed);
+          else
+            note_failed_attempt(step, why.detail);
+          on_answer_();
+        });
   }
 
   delivery_request request_for(const delivery_step& step) const {

@@ -10,12 +10,14 @@
 #include "actors/channel/lineage.hpp"
 #include "actors/protocol/delivery_notes.hpp"
 #include "actors/protocol/group_hints.hpp"
+#include "actors/protocol/partition.hpp"
 #include "actors/protocol/storage_meter.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/replay.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "actors/text/debug_log.hpp"
+#include "actors/tracing/event_spans.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -32,6 +34,14 @@ constexpr int64_t regroup_ms = 10;
 /// that has brought none.
 constexpr int64_t room_wait_ms = 5'000;
 constexpr int64_t room_pause_ms = 20;
+
+void end_span(const delivery_window& window, const open_attempt& sent,
+              const delivery_outcome& outcome) {
+  if (outcome.hints.busy_member) // No member has got it.
+    sent.span->discard();
+  else
+    end_attempt(*sent.span, outcome, window.is_failure(sent.step.leg, outcome));
+}
 
 /// Who signs the certificate of the server that a leg leads to; null: that is
 /// not known.
@@ -203,6 +213,7 @@ void event_sender::dispatch(const delivery_step& step, event_batch event) {
   auto request = request_for(step, std::move(event));
   if (step.leg == delivery_leg::dead_letter)
     failures_.trouble_of(step.offset, window_.at(step));
+  auto span = is_tracing() ? trace(step, request) : nullptr;
   auto max_wait_ms = request.timeout_ms;
   if (std::holds_alternative<group_destination>(request.to)) {
     tell_group_about(step, request);
@@ -216,7 +227,8 @@ void event_sender::dispatch(const delivery_step& step, event_batch event) {
        began_us,
        began_us / 1'000 + max_wait_ms + answer_grace_ms,
        inherited_by_reply(spec_, request),
-       step.leg == delivery_leg::reply ? event_batch{} : request.event};
+       step.leg == delivery_leg::reply ? event_batch{} : request.event,
+       std::move(span)};
   if (!sent.event.empty()) {
     last_bytes_ = sent.event.records().size();
     attempt_bytes_ += last_bytes_;
@@ -241,8 +253,31 @@ void event_sender::dispatch(const delivery_step& step, event_batch event) {
       });
 }
 
+span_ptr event_sender::trace(const delivery_step& step,
+                             delivery_request& request) const {
+  auto span = begin_attempt(
+    spec_.namespace_name + '/' + std::string{whole_name(spec_.channel)},
+    request,
+    spec_.replay ? attempt_origin::replay : attempt_origin::subscription);
+  if (!span)
+    return span;
+  span->set("messaging.destination.subscription.name",
+            spec_.replay ? spec_.replay->through : whole_name(spec_.name));
+  if (auto to = group_target_of(request.target))
+    span->set("messaging.consumer.group.name", to->group);
+  span->set("eventd.offset", step.offset.value);
+  span->set("eventd.attempt", step.attempt);
+  return span;
+}
+
 void event_sender::tell_group_about(const delivery_step& step,
                                     delivery_request& request) {
+  // A member gets only the event, and a reply has its trace beside that.
+  if (step.leg == delivery_leg::reply)
+    if (auto parent = header_value(request.headers, "traceparent");
+        !parent.empty())
+      request.event = with_trace(
+        request.event, {parent, header_value(request.headers, "tracestate")});
   const auto& tracked = window_.at(step);
   request.origin = {name_in_group(spec_, request.target), window_.epoch(),
                     step.offset, step.attempt, tracked.key};
@@ -327,6 +362,8 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   if (entry == attempts_.end())
     return; // It was not waited for any more.
   auto sent = close(entry);
+  if (sent.span)
+    end_span(window_, sent, outcome);
   // An answer that a poller may never have got is no reason to give up.
   if (outcome.hints.is_unconfirmed
       && window_.spare(sent.step, host_.now_ms())) {
@@ -422,6 +459,11 @@ void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
   }
   EVENTD_DEBUG("subscription {}: offset {} waits for {}: {}", key_,
                sent.step.offset.value, sent.url, loggable(lost));
+  // Waiting for a member or for space is no attempt, and repeats quickly.
+  if (sent.span && is_loss_of_member(lost))
+    sent.span->end("member_lost");
+  else if (sent.span)
+    sent.span->discard();
   // Otherwise the event is not to blame, so nothing is counted.
   if (why != ec::no_responders)
     watch_.on_error(lost.detail);

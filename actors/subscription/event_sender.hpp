@@ -54,6 +54,7 @@ private:
                                event_batch event) const;
   bool needs_lineage(const delivery_request& x) const;
   void dispatch(const delivery_step& step, event_batch event);
+  span_ptr trace(const delivery_step& step, delivery_request& request) const;
   void tell_group_about(const delivery_step& step, delivery_request& request);
   void on_answer(uint64_t attempt_id, delivery_outcome outcome);
   void report_failure(const open_attempt& sent, const delivery_outcome& outcome,

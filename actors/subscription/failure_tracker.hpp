@@ -6,6 +6,7 @@
 #include "actors/subscription/cursor_history.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/failure_list.hpp"
+#include "actors/tracing/span.hpp"
 
 namespace eventd::actors {
 
@@ -20,6 +21,7 @@ struct open_attempt {
   int64_t deadline_ms = 0;
   header_list inherited; ///< What a reply gets from the event.
   event_batch event;     ///< Empty on the reply leg.
+  span_ptr span = {};
 };
 
 /// Knows why the events of a subscription have failed, both those in the window

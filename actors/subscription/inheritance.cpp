@@ -48,36 +48,6 @@ std::string_view header_value(const header_list& headers,
   return {};
 }
 
-bool is_traceparent(std::string_view text) {
-  if (text.size() != 55)
-    return false;
-  for (size_t i = 0; i < text.size(); ++i) {
-    auto c = text[i];
-    bool dash = i == 2 || i == 35 || i == 52;
-    bool hex = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-    if (dash ? c != '-' : !hex)
-      return false;
-  }
-  return true;
-}
-
-trace_context trace_of(const event_view& event) {
-  trace_context out;
-  for (const auto& x : event.headers()) {
-    if (ascii::iequals(x.name, "traceparent") && is_traceparent(x.value))
-      out.parent = x.value;
-    else if (ascii::iequals(x.name, "tracestate"))
-      out.state = x.value;
-  }
-  if (!out.parent.empty())
-    return out;
-  auto parent = event.find("traceparent");
-  if (!parent || !is_traceparent(parent->value))
-    return {};
-  auto state = event.find("tracestate");
-  return {parent->value, state ? state->value : std::string_view{}};
-}
-
 header_list::value_type lineage_after(const subscription_spec& spec,
                                       const channel_info& channel,
                                       log_offset offset,

@@ -8,6 +8,7 @@
 #include <unordered_map>
 
 #include "actors/protocol/messages.hpp"
+#include "actors/tracing/trace_context.hpp"
 
 /// What a reply, a dead letter or a forwarded event inherits from the event
 /// that a subscription has read: its lineage and its trace.
@@ -16,18 +17,6 @@ namespace eventd::actors {
 /// Returns the value of the first header with exactly this name, or else "".
 std::string_view header_value(const header_list& headers,
                               std::string_view name);
-
-/// Whether `text` has the form of a `traceparent` of W3C Trace Context.
-bool is_traceparent(std::string_view text);
-
-struct trace_context {
-  std::string_view parent; ///< Empty: there is no trace.
-  std::string_view state;
-};
-
-/// Returns the trace of the request that brought the event, or else the one in
-/// its attributes. The result points into the event.
-trace_context trace_of(const event_view& event);
 
 /// Returns the header with the lineage that the event has when this
 /// subscription passes it on. It is the same for every attempt.

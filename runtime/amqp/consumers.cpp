@@ -11,6 +11,7 @@
 #include "actors/queue/carried_message.hpp"
 #include "actors/queue/queue.hpp"
 #include "actors/text/token.hpp"
+#include "actors/tracing/event_spans.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime::amqp {
@@ -91,6 +92,23 @@ std::string fit_into_frame(const actors::envelope& x, const event_view& event,
               - header_frame_overhead;
   return x.properties.size() > most ? actors::properties_within(x, most)
                                     : std::string{x.properties};
+}
+
+/// A consumer may hold any number of messages, and each span takes a KiB.
+constexpr size_t traced_open_deliveries_max = 1'024;
+
+actors::span_ptr trace_delivery(std::string_view channel,
+                                const event_view& event,
+                                const actors::queue_delivery& what,
+                                size_t open) {
+  auto span = actors::begin_delivery(channel, event);
+  if (span && open >= traced_open_deliveries_max) {
+    std::exchange(span, nullptr)->drop();
+  } else if (span) {
+    span->set("eventd.offset", what.offset);
+    span->set("eventd.attempt", uint64_t{what.returns} + 1);
+  }
+  return span;
 }
 
 } // namespace
@@ -316,6 +334,13 @@ bool consumers::deliver(receiver& x, const actors::queue_delivery& what,
   auto message = actors::envelope::of(event, memory);
   if (what.returns > 0 && x.target->queue.value().rules.shows_delivery_count)
     message.properties = memory = with_delivery_count(message, what.returns);
+  auto span = actors::is_tracing()
+                ? trace_delivery(x.target->log_key, event, what, open_.size())
+                : nullptr;
+  if (span)
+    if (auto traced = actors::properties_with_trace(message, span->context());
+        traced.size() + header_frame_overhead <= client_.frame_bytes_max)
+      message.properties = memory = std::move(traced);
   if (message.properties.size() + header_frame_overhead
       > client_.frame_bytes_max)
     message.properties = memory
@@ -332,6 +357,8 @@ bool consumers::deliver(receiver& x, const actors::queue_delivery& what,
                        actors::body_of(event, message));
   if (x.no_ack) {
     x.settle(what.offset, verdict::ack);
+    if (span)
+      span->end();
     return true;
   }
   EVENTD_ASSERT(open_.empty() || open_.rbegin()->first < tags_);
@@ -343,9 +370,10 @@ bool consumers::deliver(receiver& x, const actors::queue_delivery& what,
     std::erase(receivers_, from);
     receivers_.push_back(from);
   }
-  open_.emplace_hint(
-    open_.end(), tags_,
-    delivery{std::move(from), what.offset, client_.bus().now_s(), is_got});
+  open_.emplace_hint(open_.end(), tags_,
+                     delivery{std::move(from), what.offset,
+                              client_.bus().now_s(), is_got, verdict::ack,
+                              std::move(span)});
   return true;
 }
 
@@ -388,6 +416,8 @@ void consumers::pass_on(const delivery& x) {
   --x.from->open;
   consumed_ -= x.is_got ? 0 : 1;
   x.from->settle(x.offset, x.how);
+  if (x.span)
+    x.span->end(x.how == verdict::ack ? "" : "nack");
 }
 
 void consumers::commit() {

@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/tracing/span.hpp"
 #include "runtime/amqp/receiver.hpp"
 #include "storage/model/assert.hpp"
 
@@ -71,6 +72,7 @@ private:
     uint64_t at_s = 0;
     bool is_got = false;
     verdict how = verdict::ack; ///< Once it is settled.
+    actors::span_ptr span = {};
   };
 
   void state_demand(const receiver& x, actors::receiver_sync& out) override;

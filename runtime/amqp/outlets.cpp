@@ -45,9 +45,11 @@ ledger::entry& count_answer(ledger& publishes, uint64_t number) {
 
 void outlets::publish(const std::shared_ptr<ledger>& from,
                       const std::vector<actors::target_ptr>& targets,
-                      const engine::message_events& events) {
+                      const engine::message_events& events,
+                      actors::span_ptr span) {
   auto number = from->first + from->entries.size();
-  from->entries.push_back({static_cast<uint32_t>(targets.size())});
+  from->entries.push_back(
+    {static_cast<uint32_t>(targets.size()), false, std::move(span)});
   ++entries_;
   std::shared_ptr<charge> shared;
   if (targets.size() > plain_targets_max) {
@@ -302,8 +304,11 @@ void outlets::confirm(ledger& x) {
   while (is_due()) {
     auto has_failed = x.entries[0].has_failed;
     size_t count = 0;
-    for (; is_due() && x.entries[0].has_failed == has_failed; ++count)
+    for (; is_due() && x.entries[0].has_failed == has_failed; ++count) {
+      if (const auto& span = x.entries[0].span)
+        span->end(has_failed ? "nack" : "");
       x.entries.pop_front();
+    }
     x.first += count;
     EVENTD_ASSERT(count <= entries_);
     entries_ -= count;

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 
+#include "actors/tracing/span.hpp"
 #include "runtime/amqp/session.hpp"
 #include "runtime/engine/amqp_event.hpp"
 
@@ -19,6 +20,7 @@ struct ledger {
   struct entry {
     uint32_t open = 0; ///< Targets that have not answered.
     bool has_failed = false;
+    actors::span_ptr span = {};
   };
 
   uint16_t channel = 0;
@@ -44,7 +46,7 @@ public:
 
   void publish(const std::shared_ptr<ledger>& from,
                const std::vector<actors::target_ptr>& targets,
-               const engine::message_events& events);
+               const engine::message_events& events, actors::span_ptr span);
 
   /// The body of a large message follows. The connection reads it only after
   /// `admit_large`, because storing it takes several copies.

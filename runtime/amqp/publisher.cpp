@@ -6,6 +6,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/queue/carried_message.hpp"
 #include "actors/text/debug_log.hpp"
+#include "actors/tracing/event_spans.hpp"
 #include "runtime/amqp/permissions.hpp"
 #include "storage/model/assert.hpp"
 
@@ -34,6 +35,21 @@ int64_t delay_on_the_way(const std::vector<actors::target_ptr>& targets,
   auto delays
     = [](const auto& x) { return x->exchange && x->exchange->is_delayed; };
   return std::ranges::any_of(targets, delays) ? actors::delay_of(headers) : 0;
+}
+
+actors::span_ptr trace_publish(std::string_view channel,
+                               std::string_view exchange, std::string_view key,
+                               engine::message_events& events) {
+  auto are_same = events.for_exchange.buffer() == events.for_queue.buffer();
+  auto span = actors::begin_publish(channel, events.for_queue);
+  if (!span)
+    return span;
+  span->set("messaging.rabbitmq.destination.routing_key", key);
+  span->set("eventd.exchange", exchange);
+  events.for_exchange
+    = are_same ? events.for_queue
+               : actors::with_trace(events.for_exchange, span->context());
+  return span;
 }
 
 /// No consumer sees the header BCC. But an exchange that routes the message
@@ -265,6 +281,9 @@ outcome<> publisher::finish(std::string_view body,
     source_ += origin->log_key;
   made.events
     = events_to_send(message, body, client_.new_id(), source_, delay_ms > 0);
+  if (actors::is_tracing())
+    made.span = trace_publish(std::string_view{source_}.substr(1),
+                              message.exchange, key_, made.events);
   client_.caller()->count_more(body.size());
   if (mode() != ledger::mode::transactions) {
     pass_on(made, exchange_);
@@ -301,7 +320,7 @@ void publisher::pass_on(const routed& x, const actors::target_ptr& exchange) {
     client_.send_content(ledger_->channel, message.properties,
                          actors::body_of(event));
   }
-  out_.publish(ledger_, x.targets, x.events);
+  out_.publish(ledger_, x.targets, x.events, x.span);
 }
 
 outcome<> publisher::select(ledger::mode wanted) {

@@ -46,6 +46,7 @@ private:
     std::vector<actors::target_ptr> targets;
     engine::message_events events;
     bool is_mandatory = false;
+    actors::span_ptr span = {};
   };
 
   refusal report(refusal why) const;

@@ -9,8 +9,10 @@
 
 #include <boost/asio/post.hpp>
 
+#include "actors/tracing/event_spans.hpp"
 #include "runtime/bus/bus.hpp"
 #include "runtime/bus/later.hpp"
+#include "runtime/net/framing_guard.hpp"
 #include "runtime/net/status.hpp"
 #include "runtime/schedule/io_loop.hpp"
 #include "storage/model/assert.hpp"
@@ -34,7 +36,30 @@ size_t room_for_publish(const bus_shared& node, size_t bytes) {
            : node.bodies.bytes_max() / 8 * 7;
 }
 
+/// Lets the answer to a publish end its span, if it has one.
+void end_with_answer(actors::span_ptr span, publish_handler& done) {
+  if (span)
+    done = [span = std::move(span),
+            then = std::move(done)](result<append_result> stored) mutable {
+      actors::end_publish(*span, stored);
+      std::move(then)(std::move(stored));
+    };
+}
+
 } // namespace
+
+void trace_refusal(std::string_view channel,
+                   std::span<const cloudevents::field> fields,
+                   const failure& why) {
+  if (!actors::is_tracing())
+    return;
+  auto parent = find_field(fields, "traceparent");
+  actors::trace_refused_publish(
+    channel,
+    {parent.empty() ? find_field(fields, "ce-traceparent") : parent,
+     find_field(fields, "tracestate")},
+    why);
+}
 
 /// Requests that go to their channel in one message.
 struct append_joiner::group {
@@ -65,15 +90,18 @@ append_joiner::~append_joiner() = default;
 /// @param size of the request. `whole()` returns the events of a large one, and
 ///   `into(records)` appends those of a small one and returns their number
 template <class Whole, class Into>
-void append_joiner::add(std::string_view key, size_t size, size_t bytes,
-                        publish_handler& done, Whole whole, Into into,
-                        const later_options* when) {
+void append_joiner::add(std::string_view key,
+                        std::span<const cloudevents::field> fields, size_t size,
+                        size_t bytes, publish_handler& done, Whole whole,
+                        Into into, const later_options* when) {
   auto alone = [&] {
     auto made = std::make_unique<group>(key);
     made->add(std::move(done), bytes);
     return made;
   };
   auto answer_alone = [&](outcome x) {
+    if (!x)
+      trace_refusal(key, fields, x.error());
     spawn(bus_.context(), answer_soon(alone(), std::move(x)));
   };
   auto& shared = bus_.shared();
@@ -89,6 +117,8 @@ void append_joiner::add(std::string_view key, size_t size, size_t bytes,
       return answer_alone(events.error());
     if (events->empty() && !when)
       return answer_alone(std::vector<append_result>(1));
+    if (actors::is_tracing())
+      end_with_answer(actors::begin_publish(key, *events), done);
     groups_.push_back(alone());
     groups_.back()->message.events = std::move(*events);
     if (when)
@@ -97,11 +127,15 @@ void append_joiner::add(std::string_view key, size_t size, size_t bytes,
     return send_all();
   }
   auto& mine = group_of(key);
+  auto begin = mine.records->size();
   result<uint32_t> count = into(*mine.records);
   if (!count)
     return answer_alone(count.error());
   if (*count == 0)
     return answer_alone(std::vector<append_result>(1));
+  if (actors::is_tracing())
+    end_with_answer(actors::begin_publish(key, *mine.records, begin, *count),
+                    done);
   mine.message.sizes.push_back(*count);
   mine.events += *count;
   mine.add(std::move(done), bytes);
@@ -121,14 +155,14 @@ void append_joiner::append(std::string_view key,
   auto into = [&](std::string& records) {
     return cloudevents::append_request(records, fields, body, bounds);
   };
-  add(key, body.size(), bytes, done, whole, into, when);
+  add(key, fields, body.size(), bytes, done, whole, into, when);
 }
 
 void append_joiner::append(std::string_view key, event_batch events,
                            publish_handler done) {
   auto size = events.records().size();
   auto whole = [&] { return std::move(events); };
-  add(key, size, size, done, whole, [&](std::string& records) {
+  add(key, {}, size, size, done, whole, [&](std::string& records) {
     records.append(events.records());
     return static_cast<uint32_t>(events.size());
   });

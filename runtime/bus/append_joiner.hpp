@@ -23,6 +23,11 @@ struct later_options;
 using publish_handler
   = net::any_completion_handler<void(result<actors::append_result>)>;
 
+/// Records the span of a publish that is refused before it has any events.
+void trace_refusal(std::string_view channel,
+                   std::span<const cloudevents::field> fields,
+                   const failure& why);
+
 /// Joins what one turn of the I/O thread brings for a channel to one message,
 /// so that the hops to the channel and back cost once for all of it. Nothing
 /// waits for more to come: what came by the end of the turn goes.
@@ -44,9 +49,9 @@ private:
   using outcome = result<std::vector<actors::append_result>>;
 
   template <class Whole, class Into>
-  void add(std::string_view key, size_t size, size_t bytes,
-           publish_handler& done, Whole whole, Into into,
-           const later_options* when = nullptr);
+  void add(std::string_view key, std::span<const cloudevents::field> fields,
+           size_t size, size_t bytes, publish_handler& done, Whole whole,
+           Into into, const later_options* when = nullptr);
   group& group_of(std::string_view key);
   void send_all();
   void send(group_ptr x);

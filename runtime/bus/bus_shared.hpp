@@ -39,6 +39,7 @@ struct queue_hub;
 
 namespace eventd::runtime {
 
+class node_history;
 class backup_maker;
 
 /// The messages of the CONTROLLER that are about sources.
@@ -74,6 +75,7 @@ struct bus_wiring {
   std::function<cluster_figures()> figures;
   std::function<actors::node_usage()> usage; ///< Of this node.
   std::function<uint64_t()> free_bytes;      ///< On its disk.
+  std::shared_ptr<const node_history> history;
   /// Returns why the node cannot serve, if it cannot.
   std::function<result<void>()> ready;
   /// Returns what the start still waits for. A full disk does not hold it up.

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/tracing/trace_context.hpp"
 #include "runtime/cloudevents/amqp_extension.hpp"
 #include "runtime/cloudevents/copy_extensions.hpp"
 #include "storage/model/calendar.hpp"
@@ -27,7 +28,8 @@ inline void join_lines(std::string& out, size_t begin) {
 class event_json {
 public:
   /// @pre `events` outlives it
-  /// @param is_exact an event whose data a line changes gets `eventdspacing`
+  /// @param is_exact an event whose data a line changes gets `eventdspacing`,
+  ///   and one with a trace context `eventdtrace`
   event_json(const event_batch& events, std::optional<uint32_t> partition,
              bool is_exact = false)
     : events_(events), is_exact_(is_exact),
@@ -44,9 +46,12 @@ public:
     auto offset = (events_.first_offset + i).value;
     auto marks = extra_.size();
     extra_[0].second = std::to_string(offset);
+    if (is_exact_)
+      add_trace(event);
+    auto before_amqp = extra_.size();
     cloudevents::add_amqp_extension(extra_, event, true,
                                     (events_.stored_at.value << 20U) + offset);
-    if (is_exact_ && extra_.size() == marks)
+    if (is_exact_ && extra_.size() == before_amqp)
       cloudevents::add_spacing_extension(extra_, event);
     cloudevents::append_json(out, event, extra_);
     extra_.resize(marks);
@@ -60,6 +65,18 @@ public:
   }
 
 private:
+  /// The value is the `traceparent`, and after a space the `tracestate`.
+  void add_trace(const event_view& event) {
+    auto [parent, state] = actors::trace_of(event);
+    if (parent.empty())
+      return;
+    auto& text = extra_.emplace_back("eventdtrace", parent).second;
+    auto needs_escape
+      = [](char c) { return c < ' ' || c > '~' || c == '"' || c == '\\'; };
+    if (!state.empty() && std::ranges::none_of(state, needs_escape))
+      text.append(" ").append(state);
+  }
+
   const event_batch& events_;
   bool is_exact_;
   cloudevents::extra_attributes extra_;

@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "actors/subscription/dead_letter.hpp"
+#include "actors/tracing/trace_context.hpp"
 #include "runtime/bus/call_text.hpp"
 #include "runtime/bus/problem.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
@@ -37,7 +38,11 @@ std::string delivery_message(const message_tag& tag,
       .string("job", actors::job_name(from, x.event[0]));
   if (from.fence != 0)
     out.number("fence", from.fence);
-  return out.raw("event", event).end();
+  auto trace = actors::trace_of(x.event[0]);
+  return out.string("traceparent", trace.parent)
+    .string("tracestate", trace.state)
+    .raw("event", event)
+    .end();
 }
 
 } // namespace

@@ -13,6 +13,7 @@
 #include "runtime/cloudevents/validate.hpp"
 #include "runtime/engine/message_repair.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/limits.hpp"
 
 namespace eventd::runtime::engine {
 
@@ -67,6 +68,12 @@ bool can_be_extension(const cloudevents::field& x) {
          && x.name != "specversion";
 }
 
+/// These become extensions however many other headers there are.
+bool is_trace_header(const cloudevents::field& x) {
+  return (x.name == "traceparent" || x.name == "tracestate")
+         && x.value.size() <= limits::trace_header_bytes_max;
+}
+
 event_batch plain_event(const actors::envelope& message,
                         const actors::message_properties& properties,
                         const message_view& x) {
@@ -89,7 +96,9 @@ event_batch plain_event(const actors::envelope& message,
   add("replyto", properties.get(property::reply_to));
   size_t extensions = 0;
   for (const auto& each : x.headers)
-    if (extensions < header_extensions_max && can_be_extension(each))
+    if (is_trace_header(each))
+      add(each.name, each.value);
+    else if (extensions < header_extensions_max && can_be_extension(each))
       extensions += add(each.name, each.value) ? 1 : 0;
   auto encoded = message.encode();
   attribute_view header{

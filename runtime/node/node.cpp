@@ -34,6 +34,7 @@
 #include "storage/rocks/set_aside.hpp"
 #include "storage/state/identity.hpp"
 #include "storage/state/recover.hpp"
+#include "runtime/otlp/exporter.hpp"
 
 namespace eventd::runtime {
 
@@ -101,7 +102,10 @@ system_config::system_config() {
 }
 
 node::node(const config& settings)
-  : settings_(settings), started_us_(steady_us()),
+  : settings_(settings),
+    spans_(otlp::start_export(server_options_of(settings).node_id,
+                              settings.proxy)),
+    started_us_(steady_us()),
     stats_(std::make_shared<actors::node_stats>(settings.memory_bytes_max)),
     tail_(std::make_shared<storage::tail_cache>(
       stats_->pool(memory_pool::tail_cache).bytes_max())),
@@ -386,7 +390,8 @@ actors::node_usage node::usage() const {
   const auto& memory = *stats_->memory;
   return {memory.heap_bytes(), memory.pressure_bytes(),
           memory.is_under_pressure(),
-          static_cast<uint64_t>(steady_us() - started_us_) / 1'000};
+          static_cast<uint64_t>(steady_us() - started_us_) / 1'000,
+          history_->own()};
 }
 
 void node::serve() {
@@ -410,6 +415,7 @@ void node::serve() {
   wiring.figures = [this] { return figures_of(*map_, cluster_.get()); };
   wiring.usage = [this] { return usage(); };
   wiring.free_bytes = [reserve = reserve_] { return reserve->last_free(); };
+  wiring.history = history_;
   wiring.backups = backups_ = std::make_shared<backup_maker>(backup_wiring{
     settings_.data_dir, database_.get(), system_.get(), shards_,
     link_ ? link_.handle() : caf::actor{}, map_, reserve_, queues_->members});
@@ -419,6 +425,8 @@ void node::serve() {
   wiring.is_behind = [map = map_] { return map->is_behind(); };
   wiring.version = EVENTD_VERSION;
   gateway_->serve(std::move(wiring));
+  auto& worker = gateway_->first_worker();
+  spawn(worker.context(), record_history(worker.bus(), history_));
 }
 
 std::string node::local_url() const {

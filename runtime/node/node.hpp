@@ -30,6 +30,8 @@
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 #include "storage/state/recover.hpp"
+#include "actors/tracing/span.hpp"
+#include "runtime/bus/history.hpp"
 
 namespace eventd::runtime {
 
@@ -122,8 +124,11 @@ private:
   void watch(const Handle& whom, const char* name);
 
   config settings_;
+  std::unique_ptr<actors::span_sink> spans_; ///< It outlives all other threads.
   const int64_t started_us_; ///< By the steady clock.
   std::shared_ptr<actors::node_stats> stats_;
+  const std::shared_ptr<node_history> history_
+    = std::make_shared<node_history>();
   std::shared_ptr<storage::tail_cache> tail_;
   std::shared_ptr<storage::disk_reserve> reserve_;
   std::unique_ptr<disk_probe> disk_probe_;

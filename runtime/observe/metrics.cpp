@@ -248,6 +248,11 @@ void process(metrics_page& out, const metrics_input& x) {
   out.one("eventd_amqp_messages_refused_total",
           "AMQP messages that were too large, or found no memory.",
           x.amqp_refused);
+  out.one("eventd_spans_exported_total", "Spans that the collector has taken.",
+          x.spans_exported);
+  out.one("eventd_spans_dropped_total",
+          "Spans that found their queue full, or whose export failed.",
+          x.spans_dropped);
   out.one("eventd_http_in_flight_bytes",
           "Bytes of request bodies being handled.", x.inflight_bytes);
 }

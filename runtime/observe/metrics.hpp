@@ -150,6 +150,8 @@ struct metrics_input {
   uint64_t refused_for_all = 0;     ///< Connections: too many in all.
   uint64_t refused_for_address = 0; ///< Too many of one address.
   uint64_t amqp_refused = 0;
+  uint64_t spans_exported = 0;
+  uint64_t spans_dropped = 0;
   uint64_t inflight_bytes = 0;
   uint64_t node = 1;
   bool is_ready = false;

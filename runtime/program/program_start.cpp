@@ -330,9 +330,9 @@ result<started_program> start_tool(const std::string& program,
   // podman would hand systemd's sockets on to its containers, and eventd's own
   // settings may hold passwords.
   for (auto each = environ; each != nullptr && *each != nullptr; ++each)
-    if (std::string_view x{*each}; !x.starts_with("NOTIFY_SOCKET=")
-                                   && !x.starts_with("LISTEN_")
-                                   && !x.starts_with("EVENTD_"))
+    if (std::string_view x{*each};
+        !x.starts_with("NOTIFY_SOCKET=") && !x.starts_with("LISTEN_")
+        && !x.starts_with("EVENTD_") && !x.starts_with("OTEL_"))
       what.environment.emplace_back(x);
   return start_child(program, folder, what, true);
 }

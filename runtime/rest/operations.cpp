@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "actors/queue/hub.hpp"
+#include "actors/tracing/span.hpp"
 #include "runtime/backup/backup_maker.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/observe/metrics.hpp"
@@ -129,6 +130,10 @@ task<std::string> metrics_text(http_session& session) {
   input.refused_for_all = shared.clients.refused_for_all();
   input.refused_for_address = shared.clients.refused_for_address();
   input.amqp_refused = shared.amqp_refused;
+  if (const auto* spans = actors::span_output.load()) {
+    input.spans_exported = spans->exported;
+    input.spans_dropped = spans->dropped;
+  }
   input.inflight_bytes = shared.bodies.used();
   co_return render_metrics(input);
 }

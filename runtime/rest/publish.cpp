@@ -45,7 +45,8 @@ task<result<channel_route>> require_channel(http_session& session) {
 }
 
 /// Counts a publish that was answered before it reached the bus.
-void count_refusal(http_session& session) {
+void count_refusal(http_session& session, const failure& why) {
+  trace_refusal(session.request().key, session.fields(), why);
   if (const auto* route = session.bus().known(session.request().key))
     route->counts->count(session.status());
 }
@@ -98,7 +99,7 @@ task<> store_events(http_session& session) {
   if (!on.known(key)) {
     auto found = co_await require_channel(session);
     if (!found)
-      co_return;
+      co_return count_refusal(session, found.error());
   }
   auto bytes_max = shared.options.bounds.body_bytes_max;
   result<std::string_view> body;
@@ -112,7 +113,7 @@ task<> store_events(http_session& session) {
       when = ok.error();
   if (body && !when) {
     co_await session.fail(when.error());
-    count_refusal(session);
+    count_refusal(session, when.error());
   } else if (body) {
     auto storing = *when ? store_for_later(session, *body, **when)
                          : on.publish(key, session.fields(), *body, 0, nullptr,
@@ -124,7 +125,7 @@ task<> store_events(http_session& session) {
       co_await session.fail(stored.error());
   } else {
     co_await session.fail_as_node(body.error());
-    count_refusal(session);
+    count_refusal(session, body.error());
   }
   auto took_us = shared.mono_us() - begin_us;
   shared.publishes.duration.record(

@@ -49,6 +49,8 @@ task<> handle_backup(http_session& session);
 task<> handle_backup_confirmation(http_session& session);
 task<> handle_reclaim(http_session& session);
 task<> handle_log_level(http_session& session);
+task<> handle_history(http_session& session);
+task<> handle_openapi(http_session& session);
 task<> handle_life(http_session& session);
 task<> handle_ready(http_session& session);
 task<> handle_balancer(http_session& session);
@@ -156,6 +158,8 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
   {"/v1/reclaim", "POST", handle_reclaim, route_kinds::none, "", "reclaims"},
   {"/v1/log-level", "GET, PUT", handle_log_level, route_kinds::none, "",
    "loglevels"},
+  for_identified({"/v1/history", "GET", handle_history}),
+  for_everybody({"/v1/openapi.json", read_only, handle_openapi}),
   from_the_start(for_probes({"/healthz", read_only, handle_life})),
   from_the_start(for_probes({"/livez", read_only, handle_life})),
   for_probes({"/readyz", read_only, handle_ready}),

@@ -105,6 +105,8 @@ void note(server_marks& out, std::string_view key, std::string_view value) {
     out.offset = parse_number(value);
   else if (key == "eventdtime")
     out.time = value;
+  else if (key == "eventdtrace")
+    out.trace = value;
 }
 
 /// Where the marks of a line begin and end.

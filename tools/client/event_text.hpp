@@ -30,6 +30,7 @@ result<std::vector<json_member>> members_of(std::string_view object);
 struct server_marks {
   std::optional<uint64_t> offset = {}; ///< `eventdoffset`.
   std::string_view time = {}; ///< `eventdtime`, RFC 3339; may be empty.
+  std::string_view trace = {}; ///< `eventdtrace`; may be empty.
 };
 
 /// Finds the server's marks and appends to `out` the event without any member

@@ -67,7 +67,9 @@ job job_of(std::string_view message) {
                        "JOB_SUBJECT=" + string_at(event, "subject"),
                        "JOB_ATTEMPT=" + string_at(message, "attempt"),
                        "JOB_METHOD=" + string_at(message, "method"),
-                       "JOB_FENCE=" + string_at(message, "fence")};
+                       "JOB_FENCE=" + string_at(message, "fence"),
+                       "TRACEPARENT=" + string_at(message, "traceparent"),
+                       "TRACESTATE=" + string_at(message, "tracestate")};
   return x;
 }
 

@@ -43,10 +43,10 @@ constexpr auto work_footer = R"(Examples:
   eventctl work default/agents --member a1 -- sh -c 'echo "got $JOB_METHOD"'
 
 The command gets the data on stdin, and JOB_KIND (event or call), JOB_ID,
-JOB_CONTENT_TYPE, JOB_TYPE, JOB_SOURCE, JOB_SUBJECT, JOB_ATTEMPT, JOB_METHOD and
-JOB_FENCE. Exit code 0 acknowledges an event, or answers a call with stdout. Any
-other fails the job with the end of stderr. If its last line is
-"Retry-After: SECONDS", the event comes again after that time.
+JOB_CONTENT_TYPE, JOB_TYPE, JOB_SOURCE, JOB_SUBJECT, JOB_ATTEMPT, JOB_METHOD,
+JOB_FENCE, TRACEPARENT and TRACESTATE. Exit code 0 acknowledges an event, or
+answers a call with stdout. Any other fails the job with the end of stderr. If
+its last line is "Retry-After: SECONDS", the event comes again after that time.
 
 After SIGINT or SIGTERM it finishes its jobs and leaves. A second signal stops
 the commands, and it leaves at once.)";

@@ -81,7 +81,9 @@ result<void> for_each_event(event_source& source,
         return failure{ec::invalid_event, "an event has no eventdoffset"};
       if (visitor.repeats && source.is_exact())
         visitor.repeats->look_at(event, *marks);
-      if (auto ok = visitor.on_event({event, *offset, marks->time}); !ok)
+      if (auto ok
+          = visitor.on_event({event, *offset, marks->time, marks->trace});
+          !ok)
         return ok;
     }
   }

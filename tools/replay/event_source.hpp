@@ -65,6 +65,8 @@ struct stored_event {
   std::string_view json; ///< Without the server's marks.
   uint64_t offset = 0;
   std::string_view time; ///< When it was stored, in RFC 3339.
+  /// Its `traceparent`, and after a space its `tracestate`.
+  std::string_view trace = {};
 };
 
 struct event_visitor {

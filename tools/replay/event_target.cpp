@@ -12,9 +12,9 @@ class counting_target final : public event_target {
 public:
   explicit counting_target(const counters& so_far) : done_(so_far) {}
 
-  result<void> take(std::string_view event_json, uint64_t) override {
+  result<void> take(const stored_event& event) override {
     ++done_.events;
-    done_.bytes += event_json.size();
+    done_.bytes += event.json.size();
     return {};
   }
 

@@ -14,6 +14,7 @@
 #include "storage/model/error.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/http_client.hpp"
+#include "tools/replay/event_source.hpp"
 #include "tools/replay/options.hpp"
 
 namespace eventd::replay {
@@ -52,7 +53,7 @@ public:
 
   /// Takes one event, and may deliver it later. Blocks while there is no room.
   /// @errors those that stop the replay. The event is then not taken.
-  virtual result<void> take(std::string_view event_json, uint64_t offset) = 0;
+  virtual result<void> take(const stored_event& event) = 0;
 
   /// After it, each event that was taken is safe at the target, or `missing`.
   virtual result<void> sync() { return {}; }

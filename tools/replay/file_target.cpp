@@ -30,13 +30,13 @@ public:
       ::close(fd_);
   }
 
-  result<void> take(std::string_view event_json, uint64_t offset) override {
+  result<void> take(const stored_event& event) override {
     if (buffer_.size() >= piece_bytes)
       if (auto written = write_out(); !written)
         return written;
     if (!first_open_)
-      first_open_ = offset;
-    buffer_.append(event_json);
+      first_open_ = event.offset;
+    buffer_.append(event.json);
     buffer_.push_back('\n');
     ++waiting_;
     return {};

@@ -9,6 +9,7 @@
 
 #include "runtime/cloudevents/copy_extensions.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/words.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/replay/event_target.hpp"
@@ -31,6 +32,17 @@ constexpr uint64_t first_refusals_max = 100;
 /// Further failures are only counted.
 constexpr uint64_t printed_failures_max = 20;
 
+/// Many servers take 100 header fields, and the client adds some of its own.
+constexpr size_t traced_request_headers_max = 80;
+
+void add_trace_headers(tools::http_request& request, std::string_view trace) {
+  if (trace.empty() || request.headers.size() > traced_request_headers_max)
+    return;
+  request.headers.emplace_back("traceparent", take_word(trace, ' '));
+  if (!trace.empty())
+    request.headers.emplace_back("tracestate", trace);
+}
+
 /// The events of one request: one for a sink, or a batch for a channel.
 struct delivery {
   /// An event on which the sink fails is `set_aside`. It gets a last attempt
@@ -41,6 +53,7 @@ struct delivery {
     uint64_t offset;
     size_t begin; ///< In `joined`.
     size_t size;
+    std::string trace;
   };
 
   stage now = stage::queued;
@@ -54,11 +67,12 @@ struct delivery {
            && joined.size() + event.size() <= batch_bytes_max;
   }
 
-  void add(std::string_view event, uint64_t offset) {
+  void add(const stored_event& event) {
     if (!joined.empty())
       joined.push_back(',');
-    entries.push_back({offset, joined.size(), event.size()});
-    joined.append(event);
+    entries.push_back({event.offset, joined.size(), event.json.size(),
+                       std::string{event.trace}});
+    joined.append(event.json);
   }
 };
 
@@ -99,17 +113,17 @@ public:
     refused_from_.reset();
   }
 
-  result<void> take(std::string_view event_json, uint64_t offset) override {
+  result<void> take(const stored_event& event) override {
     std::unique_lock lock{mutex_};
     if (!options_.into || open_.empty()
-        || !open_.back().has_room_for(event_json)) {
+        || !open_.back().has_room_for(event.json)) {
       wait_until(lock, [this] { return stop_ || count(stage::queued) == 0; });
       if (stop_)
         return *stop_;
       open_.emplace_back();
       has_work_.notify_one();
     }
-    open_.back().add(event_json, offset);
+    open_.back().add(event);
     return {};
   }
 
@@ -290,6 +304,8 @@ private:
         [&] { return options_.into || sink_takes_amqp(client); });
       if (request && (options_.into || tools::may_be_eventd(path_)))
         tools::allow_large_event(*request);
+      if (request && !options_.into)
+        add_trace_headers(*request, entry.trace);
       auto answer
         = request ? send_one(client, std::move(*request), x) : request.error();
       std::lock_guard lock{mutex_};

@@ -238,7 +238,7 @@ private:
       if (auto told = tell(); !told)
         return told;
     }
-    return target_->take(x.json, x.offset);
+    return target_->take(x);
   }
 
   result<void> wait_until_due(const stored_event& x) {

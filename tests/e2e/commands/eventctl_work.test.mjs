@@ -73,16 +73,16 @@ it('gives the command the data and the facts of an event', async (s) => {
     event('a', { subject: '$(x) ü', data: 'JSON' }),
     event('b', { datacontenttype: 'text/plain', data: 'say "hi"' }),
     event('c', { datacontenttype: 'image/png', data_base64: 'YWJj' }),
-    event('d'),
+    event('d', { traceparent: `00-${'1'.repeat(32)}-${'2'.repeat(16)}-01`, tracestate: 'a=b' }),
   ]).replace('"JSON"', json), { mode: 'exclusive' });
   const worker = await work(s, 'echo "$JOB_KIND|$JOB_ID|$JOB_TYPE|$JOB_SOURCE|$JOB_SUBJECT|'
-    + '$JOB_ATTEMPT|$JOB_FENCE|$JOB_METHOD|$JOB_CONTENT_TYPE|$(cat)"');
+    + '$JOB_ATTEMPT|$JOB_FENCE|$JOB_METHOD|$JOB_CONTENT_TYPE|$(cat)$TRACEPARENT$TRACESTATE"');
   await worker.prints(/^event\|/, 4);
   has(worker.matches(/^event\|/).sort(), [
     `event|a|a|/test|$(x) ü|1|1||application/json|${json}`,
     'event|b|a|/test||1|1||text/plain|say "hi"',
     'event|c|a|/test||1|1||image/png|abc',
-    'event|d|a|/test||1|1|||',
+    `event|d|a|/test||1|1|||00-${'1'.repeat(32)}-${'2'.repeat(16)}-01a=b`,
   ]);
   await caughtUp(s);
 });

@@ -327,10 +327,10 @@ TEST_CASE("a replay into a channel publishes batches, and singly what a "
     auto what = reading(server, {.into = "copy"});
     what.into = {"default", "copy"};
     auto target = make_http_target(what, {}, [] { return result<void>{}; });
-    CHECK(target->take(bare(0), 0).has_value());
+    CHECK(target->take({bare(0), 0, {}}).has_value());
     is_busy.get_future().wait();
     for (uint64_t n = 1; n < 5; ++n)
-      CHECK(target->take(bare(n), n).has_value());
+      CHECK(target->take({bare(n), n, {}}).has_value());
     has_all.set_value();
     CHECK(target->finish().has_value());
     CHECK(target->done().events == (refuse ? 4U : 5U));
