@@ -300,7 +300,7 @@ paths:
         - name: Prefer
           in: header
           description: >-
-            `exact` adds the extension `eventdspacing`. `progress` makes a filtered stream report
+            `exact` adds `eventdspacing` and `eventdtrace`. `progress` makes a filtered stream report
             how far it has searched.
           schema:
             type: string
@@ -2411,9 +2411,7 @@ paths:
       parameters:
         - name: withoutMajority
           in: query
-          description: >-
-            `true` skips the check that the node has caught up. `false` is refused: leave the
-            parameter out.
+          description: Skips the check that the node has caught up.
           schema:
             type: boolean
       responses:

@@ -76,11 +76,14 @@ void append_details(std::string& out, const failure& what, unsigned status,
 } // namespace
 
 bool is_kubernetes_client(std::string_view user_agent, std::string_view accept,
-                          std::string_view query) {
+                          std::string_view path, std::string_view query) {
   if (has_word(accept, "application/problem+json"))
     return false;
+  auto root = path.substr(0, path.find('/', 1));
+  auto is_of_kubernetes = root == "/api" || root == "/apis"
+                          || root == "/version" || root == "/openapi";
   return has_word(user_agent, "kubernetes")
-         || user_agent.starts_with("OpenAPI-Generator/")
+         || (user_agent.starts_with("OpenAPI-Generator/") && is_of_kubernetes)
          || has_word(accept, "g=meta.k8s.io")
          || has_word(accept, "g=apidiscovery.k8s.io")
          || has_word(accept, "application/vnd.kubernetes.protobuf")

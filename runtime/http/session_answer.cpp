@@ -292,7 +292,7 @@ task<> http_session::fail(const failure& why, unsigned status,
   out += headers;
   const auto& asked = routed_.request;
   std::string text;
-  if (is_kubernetes_client(header("user-agent"), header("accept"),
+  if (is_kubernetes_client(header("user-agent"), header("accept"), asked.path,
                            asked.query)) {
     add_header(out, "Content-Type", "application/json");
     text = status_json(why, status, asked);

@@ -85,7 +85,8 @@ result<void> admit_backup(http_session& session) {
     return failure{ec::forbidden,
                    "a web page may not take a backup; use eventctl backup"};
   auto query = session.request().query;
-  if (!query.empty() && query != without_majority_query)
+  if (!query.empty() && query != without_majority_query
+      && query != "withoutMajority=false")
     return failure{ec::invalid_request,
                    "the only parameter is "
                      + std::string{without_majority_query},

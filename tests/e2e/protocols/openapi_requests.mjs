@@ -339,7 +339,7 @@ async function operateNode(at) {
   await at.expect(200, 'setLogLevel', { body: { level: (await at.expect(200, 'getLogLevel')).level } });
   await at.expect(400, 'setLogLevel', { body: { level: 'loud' } });
   await at.expect(200, 'takeBackup', { withoutMajority: true });
-  await at.expect(400, 'takeBackup', { withoutMajority: false });
+  await at.expect(200, 'takeBackup', { withoutMajority: false });
   await at.expect(200, 'confirmBackup');
   const { node, ticket } = has(await at.send('reclaim', { wait: 0 }), { status: (status) => status < 300 }).body;
   await at.expect(200, 'reclaim', { node, ticket });

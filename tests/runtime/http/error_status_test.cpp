@@ -59,8 +59,12 @@ TEST_CASE("clients of Kubernetes are known by what only they send",
           "application/json, application/problem+json", "watch=1", false},
        }) {
     INFO(x.agent << ", " << x.accept << ", " << x.query);
-    CHECK(is_kubernetes_client(x.agent, x.accept, x.query) == x.is_kubernetes);
+    CHECK(is_kubernetes_client(x.agent, x.accept, "/apis/a", x.query)
+          == x.is_kubernetes);
   }
+  for (const auto* path : {"/v1/cluster", "/apiary/orders", ""})
+    CHECK_FALSE(
+      is_kubernetes_client("OpenAPI-Generator/1.0/java", "", path, ""));
 }
 
 TEST_CASE("a Status says why in Kubernetes' words", "[gateway][status]") {
