@@ -9,6 +9,7 @@
 #include "actors/source/source.hpp"
 #include "actors/tracing/event_spans.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 
