@@ -64,7 +64,7 @@ struct namespace_traffic {
   uint64_t lag = 0; ///< Events and messages that wait.
 };
 
-/// What a node tells for the sake of monitoring. No decision depends on it.
+/// A node's memory, uptime and traffic. Only monitoring uses them.
 struct node_usage {
   uint64_t memory_bytes = 0;
   uint64_t memory_alarm_bytes = 0; ///< 0 if an older version does not tell.

@@ -120,10 +120,10 @@ private:
 /// copies its handlers.
 using span_ptr = std::shared_ptr<span>;
 
-/// What to do for an event without a context.
+/// Whether an event without a trace context may begin a new trace.
 enum class without_trace : uint8_t {
   sample,
-  /// An earlier step has had its chance. So a trace begins only if all do.
+  /// The publish has already decided, so only a ratio of 1 begins a trace.
   skip,
 };
 

@@ -148,7 +148,7 @@ private:
   traffic_meter meter_;
   std::unordered_map<std::string, queue_counters> queues_; ///< By uid.
   std::unordered_map<std::string, uint64_t> ends_; ///< By the key of a log.
-  /// What each replay had delivered when this node first saw it.
+  /// The delivery count of each replay when this node first saw it.
   std::unordered_map<std::string, uint64_t> replays_;
   uint64_t round_ = 0;
 };

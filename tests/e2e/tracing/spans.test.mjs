@@ -164,7 +164,7 @@ it('a reply and a dead letter stay in the trace', async (at) => {
   }
 });
 
-it('an event for later stays in the trace', async (at) => {
+it('a delayed event stays in the trace', async (at) => {
   const sink = await subscribe(at);
   const caller = newCaller();
   has(await publishLater(at, [event(1)], 'PT1S', 'c', { traceparent: caller.traceparent }), { status: 202 });
