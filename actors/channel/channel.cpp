@@ -427,7 +427,6 @@ private:
     log_.continue_at(place);
     followers_.wake_for_events();
     if (!reads_.is_open()) {
-      host_.start_clock(place.logged_at);
       log_.start_stamps(place);
       later_.start(place);
       dedup_.start();

@@ -8,7 +8,6 @@
 #include "actors/channel/channel.hpp"
 #include "actors/cluster/room_gauge.hpp"
 #include "actors/protocol/actor_time.hpp"
-#include "storage/log/log_clock.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 
@@ -50,15 +49,8 @@ public:
   }
 
   int64_t now_ms() const { return clock_ms(self_); }
-  log_time log_time_at(int64_t ms) const { return clock_.now(ms); }
-  log_time log_now() const { return clock_.now(now_ms()); }
-  void start_clock(log_time last) {
-    // Retention must not hurry to catch up with a clock that may be wrong.
-    auto goal_ms = last.value == 0 || knows_time(wiring_.map.get())
-                     ? wiring_.wall_ms()
-                     : 0;
-    clock_ = storage::log_clock{last, goal_ms, now_ms()};
-  }
+  channel_time time() const { return clock().now(wiring_.wall_ms(), now_ms()); }
+  log_time log_time_at(int64_t ms) const { return clock().now(0, ms).log; }
 
   /// Makes sure that a tick comes within this time. Rounds it up, so that few
   /// ticks are on their way however many are asked for.
@@ -79,12 +71,15 @@ public:
   }
 
 private:
+  const storage::log_clock& clock() const {
+    return stats().clocks[info_.shard.value];
+  }
+
   channel_whole_actor::pointer self_;
   channel_info info_;
   channel_settings settings_;
   channel_wiring wiring_;
   std::function<void(const caf::error&)> stop_;
-  storage::log_clock clock_;
   std::vector<int64_t> ticks_; ///< When they will come, the next one last.
 };
 

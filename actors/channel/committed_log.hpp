@@ -97,7 +97,7 @@ public:
     EVENTD_ASSERT(memory_ && batch.has_value());
     auto now_ms = host_.now_ms();
     batch->stored_at = stamp(end_, now_ms);
-    memory_->append(std::move(*batch), host_.log_time_at(now_ms));
+    memory_->append(std::move(*batch), log_time{static_cast<uint64_t>(now_ms)});
     commit(memory_->end());
   }
 
@@ -112,7 +112,7 @@ public:
   }
 
   void trim_memory(const memory_log::limits& keep) {
-    memory_->trim(keep, host_.log_now());
+    memory_->trim(keep, log_time{static_cast<uint64_t>(host_.now_ms())});
     charge_.set(memory_->bytes());
     if (memory_->start() != start_)
       trim(memory_->start(), 0, memory_->removed_until());

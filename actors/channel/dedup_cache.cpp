@@ -227,7 +227,7 @@ bool dedup_cache::prepare(log_offset next) {
 }
 
 void dedup_cache::take_checked(const index_run& run) {
-  auto now = channel_now();
+  auto now = host_.time();
   for (size_t i = 0; i < run.rows.size(); ++i)
     each_fingerprint(run.rows[i], [&](const fingerprint& print) {
       if (auto hit = checked_.find(print); hit != checked_.end())
@@ -238,15 +238,9 @@ void dedup_cache::take_checked(const index_run& run) {
 
 // -- loading ------------------------------------------------------------------
 
-channel_time dedup_cache::channel_now() const {
-  return {host_.log_now(),
-          log_time{static_cast<uint64_t>(host_.wiring().wall_ms())}};
-}
-
 log_time dedup_cache::seen_at(const storage::index_row& row,
                               channel_time now) const {
-  auto age_ms = dedup_age_ms({row.logged_at(), row.stored_at()}, now,
-                             memory_.window_ms());
+  auto age_ms = storage::age_ms({row.logged_at(), row.stored_at()}, now);
   auto time = time_at(host_.now_ms()).value;
   return log_time{time - std::min(time, age_ms)};
 }
@@ -257,7 +251,7 @@ void dedup_cache::load(log_offset needed_below) {
   window_query what{
     host_.info(),          {log_.start(), log_.end()},
     log_.last_stored_at(), memory_.window_ms(),
-    channel_now(),         memory_.events_max(log_.end() - *unloaded_)};
+    host_.time(),          memory_.events_max(log_.end() - *unloaded_)};
   host_.ask(host_.reader(), atom::plan_dedup_v, what)
     .then(
       [this, needed_below, resets = resets_](const window_plan& plan) {
@@ -299,7 +293,7 @@ void dedup_cache::note_skipped(log_time until) {
 }
 
 void dedup_cache::take_loaded(const index_run& run) {
-  auto now = channel_now();
+  auto now = host_.time();
   auto is_older = run.first < recent_from_;
   note_skipped(seen_at(is_older ? run.rows.back() : run.rows.front(), now));
   if (is_older)

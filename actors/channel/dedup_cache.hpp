@@ -76,7 +76,6 @@ private:
     return log_time{static_cast<uint64_t>(clock_base_ms_ + steady_ms)};
   }
   log_time from_wall(log_time wall) const;
-  channel_time channel_now() const;
   log_time seen_at(const storage::index_row& row, channel_time now) const;
 
   /// Empties the window. It then lacks the events from `unloaded` on.

@@ -55,18 +55,6 @@ void event_hasher::add_rows(const event_batch& events,
   run.event_bytes += events.records().size();
 }
 
-uint64_t dedup_age_ms(channel_time stored, channel_time now,
-                      int64_t window_ms) {
-  auto since = [](log_time then, log_time later) {
-    return std::max(then, later) - then;
-  };
-  auto by_log = since(stored.log, now.log);
-  auto left
-    = since(log_time{by_log}, log_time{static_cast<uint64_t>(window_ms)});
-  return std::clamp(since(stored.wall, now.wall), by_log / 2,
-                    by_log + left / 2);
-}
-
 std::shared_ptr<const event_lookup> lookup_of(const event_filter& filter,
                                               bool counts_errors) {
   using enum storage::column;

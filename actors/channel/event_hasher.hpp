@@ -55,11 +55,6 @@ void each_fingerprint(const storage::index_row& row, auto visit) {
       visit(print);
 }
 
-/// Returns the age of a stored event, for a dedup window of this length. The
-/// wall clock tells it best, but may be wrong. So the result stays near the age
-/// in log time, which is late after a stop, and then runs twice as fast.
-uint64_t dedup_age_ms(channel_time stored, channel_time now, int64_t window_ms);
-
 /// Tells the index what the channel's dedup window needs.
 inline void tell_need(storage::node_index& index, const channel_info& channel,
                       const channel_settings& settings) {

@@ -39,7 +39,7 @@ public:
     auto first_ms = static_cast<int64_t>(log_.status().earliest_ms);
     auto is_old = first_ms != 0 && rules.retention_age_ms != 0
                   && host_.wiring().wall_ms() - first_ms
-                       > std::max(rules.retention_age_ms, interval_ms_max);
+                       > std::max(rules.retention_age_ms, 2 * interval_ms_max);
     auto is_large = rules.retention_bytes != 0
                     && log_.bytes() > rules.retention_bytes + tail_bytes;
     return (is_old || is_large || drops_copies())
@@ -73,15 +73,8 @@ public:
   void trim_disk_if_due(int64_t now_ms) {
     if (is_busy_ || now_ms < due_ms_)
       return;
-    const auto& rules = host_.settings();
-    auto by_size = rules.retention_bytes != 0 || rules.retention_events != 0
-                   || rules.copies != copy_policy::retained;
-    auto has_limit = by_size || rules.retention_age_ms != 0;
-    auto interval_ms = by_size     ? 0
-                       : has_limit ? rules.retention_age_ms / 10
-                                   : interval_ms_max;
-    due_ms_
-      = now_ms + std::clamp(interval_ms, interval_ms_min, interval_ms_max);
+    auto has_limit = limits_size() || host_.settings().retention_age_ms != 0;
+    due_ms_ = now_ms + (limits_size() ? interval_ms_min : interval_by_age_ms());
     if (!log_.empty()
         && ((has_limit && may_trim()) || !log_.knows_start_time()))
       trim_disk();
@@ -101,7 +94,7 @@ public:
 
 private:
   static constexpr int64_t interval_ms_min = 1'000;
-  static constexpr int64_t interval_ms_max = 60'000;
+  static constexpr int64_t interval_ms_max = 30'000;
 
   /// A trim waits for the index for so many rounds of housekeeping.
   static constexpr int index_waits_max = 5;
@@ -113,6 +106,30 @@ private:
   /// may wait 15 s for memory themselves.
   static constexpr int64_t oversized_batch_ms = 20'000;
   static constexpr uint64_t tail_bytes = uint64_t{256} << 10;
+
+  int64_t interval_by_age_ms() const {
+    auto age_ms = host_.settings().retention_age_ms;
+    return age_ms == 0
+             ? interval_ms_max
+             : std::clamp(age_ms / 10, interval_ms_min, interval_ms_max);
+  }
+
+  bool limits_size() const {
+    const auto& rules = host_.settings();
+    return rules.retention_bytes != 0 || rules.retention_events != 0
+           || rules.copies != copy_policy::retained;
+  }
+
+  /// If only the age counts, nothing can go before the oldest event expires. An
+  /// idle channel then looks at its log seldom, in case the wall clock is set.
+  void wait_for_oldest(const trim_plan& plan) {
+    constexpr int64_t wait_ms_max = 120'000;
+    auto left_ms
+      = host_.settings().retention_age_ms - static_cast<int64_t>(plan.age_ms);
+    if (!limits_size() && due_ms_ != 0 && plan.stored_at.value != 0)
+      due_ms_
+        = std::max(due_ms_, host_.now_ms() + std::min(left_ms, wait_ms_max));
+  }
 
   bool may_trim() const {
     return !host_.settings().keep_from || consumed_ > log_.start();
@@ -130,8 +147,7 @@ private:
   void ask_for_plan(const channel_settings& rules,
                     const std::function<void(const trim_plan&)>& then) {
     host_
-      .ask(host_.reader(), atom::plan_trim_v, host_.info(), rules,
-           host_.log_now())
+      .ask(host_.reader(), atom::plan_trim_v, host_.info(), rules, host_.time())
       .then([then](const trim_plan& x) { then(x); },
             [this](const caf::error&) { is_busy_ = false; });
   }
@@ -142,6 +158,7 @@ private:
     if (rules.keep_from)
       rules.keep_from = consumed_;
     ask_for_plan(rules, [this](const trim_plan& by_retention) {
+      wait_for_oldest(by_retention);
       gives_way() ? give_way(by_retention) : propose(by_retention);
     });
   }

@@ -22,7 +22,8 @@ void memory_log::trim(const limits& keep, log_time now) {
       return true;
     return items_.size() > 1
            && (bytes_ > keep.bytes_max
-               || (keep.events_max != 0 && end_ - start_ > keep.events_max));
+               || (keep.events_max != 0
+                   && end_ - x.batch.end_offset() >= keep.events_max));
   };
   while (!items_.empty() && goes(items_.front())) {
     bytes_ -= items_.front().batch.records().size();

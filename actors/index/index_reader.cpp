@@ -223,20 +223,10 @@ std::optional<channel_time> index_reader::time_at(log_offset at) {
 
 /// Returns the start of the log if its rows are damaged.
 log_offset index_reader::first_in_window(const window_query& what) {
-  auto first_younger = [&](uint64_t age_ms, log_offset end) {
-    auto point = log_.retain({.age_ms = age_ms}, what.now.log);
-    return std::clamp(point ? point->start : log_offset{}, what.log.first, end);
-  };
-  // Between these two bounds, the wall clock decides: see `dedup_age_ms`.
-  auto window_ms = static_cast<uint64_t>(what.window_ms);
-  auto high = first_younger(window_ms, what.log.end);
-  auto low = high == what.log.first ? high : first_younger(2 * window_ms, high);
-  if (low == high)
-    return low;
-  auto wall_ms = what.now.wall.value;
-  auto first
-    = log_.locate(log_time{wall_ms - std::min(wall_ms, window_ms)}, low, high);
-  return first ? std::clamp(*first, low, high) : low;
+  auto point
+    = log_.retain({.age_ms = static_cast<uint64_t>(what.window_ms)}, what.now);
+  return std::clamp(point ? point->start : log_offset{}, what.log.first,
+                    what.log.end);
 }
 
 window_plan index_reader::plan_window(const window_query& what) {
@@ -267,8 +257,7 @@ void index_reader::plan_removed(const window_query& what, window_plan& plan) {
       note_gap();
     plan.first = run->first;
     known_since = time->wall;
-    if (std::cmp_greater_equal(dedup_age_ms(*time, what.now, what.window_ms),
-                               what.window_ms))
+    if (std::cmp_greater_equal(age_ms(*time, what.now), what.window_ms))
       return;
   }
   if (plan.first.value > 0)

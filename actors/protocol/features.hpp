@@ -13,7 +13,7 @@ namespace eventd::actors::feature {
 using version = uint32_t;
 
 /// This build's version. It rises once for each release with a new feature.
-inline constexpr version newest = 13;
+inline constexpr version newest = 14;
 
 // -- released in 0.1.0 --------------------------------------------------------
 
@@ -103,5 +103,10 @@ inline constexpr version held_letters = 13;
 inline constexpr version replay_accounts = 13;
 /// WebhookSources, headers from a Secret, and delivery profiles.
 inline constexpr version webhooks = 13;
+
+// -- new in 0.14.0 ------------------------------------------------------------
+
+/// Logs that keep the fingerprints of removed events.
+inline constexpr version fingerprint_logs = 14;
 
 } // namespace eventd::actors::feature

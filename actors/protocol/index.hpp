@@ -8,6 +8,7 @@
 
 #include "actors/protocol/messages.hpp"
 #include "storage/index/run.hpp"
+#include "storage/log/log_clock.hpp"
 
 /// Requests that use a node's lookup index. None of them leaves the node.
 namespace eventd::actors {
@@ -22,11 +23,7 @@ struct event_lookup {
   std::vector<term> terms; ///< The most selective comes first.
 };
 
-/// A moment on both clocks of a channel (decision 6).
-struct channel_time {
-  log_time log;
-  log_time wall;
-};
+using storage::channel_time;
 
 /// Asks where a dedup window begins.
 struct window_query {
@@ -58,6 +55,7 @@ struct rows_query {
 
 } // namespace eventd::actors
 
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::storage::channel_time)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::window_query)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::window_plan)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::rows_query)

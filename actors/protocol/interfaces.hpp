@@ -90,9 +90,9 @@ using reader_actor = caf::typed_actor<
   // another, between which times never go back; the latter if none.
   caf::replies_to<atom::locate, channel_info, log_time, log_offset,
                   log_offset>::with<log_offset>,
-  // Where the settings put the channel's start, seen from a log time.
+  // Where the settings put the channel's start, seen from this time.
   caf::replies_to<atom::plan_trim, channel_info, channel_settings,
-                  log_time>::with<trim_plan>,
+                  channel_time>::with<trim_plan>,
   // These two load a dedup window. The second fails: corrupt_record, io_error.
   caf::replies_to<atom::plan_dedup, window_query>::with<window_plan>,
   caf::replies_to<atom::read, rows_query>::with<storage::index_run>,

@@ -191,7 +191,6 @@ struct channel_place {
   log_offset end;           ///< Offset the next event gets.
   uint64_t bytes_below = 0; ///< Payload bytes below `start`.
   uint64_t bytes_end = 0;   ///< Payload bytes ever stored.
-  log_time logged_at;       ///< Log time of the last entry.
   log_time stored_at;       ///< Wall time of the last entry.
   raft_term term;           ///< Of the leader that says so.
   storage::clock_steps clock_steps;
@@ -205,6 +204,7 @@ struct trim_plan {
   uint64_t bytes_below = 0;    ///< Payload bytes of all entries below it.
   log_time stored_at = {};     ///< Of the entry at `start`, if there is one.
   log_time removed_until = {}; ///< The time of the entry before, if known.
+  uint64_t age_ms = 0;         ///< Of the entry at `start`, if there is one.
 };
 
 /// A subscription's cursor on its way to the log. Only the newest counts.

@@ -18,6 +18,8 @@
 #include "actors/protocol/fair_shares.hpp"
 #include "actors/protocol/node_memory.hpp"
 #include "actors/protocol/storage_meter.hpp"
+#include "storage/log/log_clock.hpp"
+#include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 
@@ -138,6 +140,8 @@ struct node_stats {
   counter erased_s{0};          ///< When the last complete erasure began.
   counter erasure_due_s{0};     ///< When the next is due; 0: never.
   copy_traffic copies;
+  /// The time of each shard that this node leads. Its REPLICA sets it.
+  std::array<storage::log_clock, limits::shards_max> clocks;
   disk_health disk;
   storage_meter storage;
   object_stats objects;

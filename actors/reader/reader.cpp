@@ -87,7 +87,7 @@ result<log_chunk> reader_state::give(const damaged_place& place) const {
 
 result<trim_plan> reader_state::retain(const channel_info& channel,
                                        const channel_settings& settings,
-                                       log_time now) const {
+                                       channel_time now) const {
   storage::channel_reader from{*database, channel.shard, channel.id,
                                channel_label(channel)};
   storage::retention_limits keep{
@@ -96,7 +96,8 @@ result<trim_plan> reader_state::retain(const channel_info& channel,
   auto point = from.retain(keep, now);
   if (!point)
     return point.error();
-  trim_plan plan{point->start, point->bytes_below, point->stored_at};
+  trim_plan plan{point->start, point->bytes_below, point->time.wall};
+  plan.age_ms = age_ms(point->time, now);
   if (plan.start.value > 0)
     if (auto last = from.place_of(log_offset{plan.start.value - 1});
         last && *last)
@@ -291,7 +292,7 @@ reader_behavior(reader_actor::stateful_pointer<reader_state> self) {
       });
     },
     [self](atom::plan_trim, const channel_info& channel,
-           const channel_settings& settings, log_time now) {
+           const channel_settings& settings, channel_time now) {
       return self->state.answer<trim_plan>([self, channel, settings, now] {
         return self->state.retain(channel, settings, now);
       });

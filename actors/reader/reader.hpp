@@ -44,7 +44,7 @@ struct reader_state {
   result<state_chunk> fetch_state(const state_request& what);
   result<trim_plan> retain(const channel_info& channel,
                            const channel_settings& settings,
-                           log_time now) const;
+                           channel_time now) const;
   /// What another node mends itself with. Is never mended before.
   result<log_chunk> give(const damaged_place& place) const;
 

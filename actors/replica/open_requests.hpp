@@ -64,7 +64,6 @@ public:
         answer.end = row->end;
         answer.bytes_below = row->bytes_below;
         answer.bytes_end = row->bytes_end;
-        answer.logged_at = row->logged_at;
         answer.stored_at = row->stored_at;
         // Without them, a search by time may start too early, but misses none.
         if (auto steps = storage::clock_steps::decode(

@@ -151,6 +151,7 @@ void replica_state::advance() {
   if (applier_.apply_committed(log_, wants_more)) {
     if (!ready_ && barrier_.value != 0 && state_.applied() >= barrier_) {
       ready_ = true;
+      time_.start();
       guard_.note_caught_up();
       renew_lease();
       publish();

@@ -51,6 +51,9 @@ struct replica_wiring {
   std::function<int64_t()> wall_ms = [] { return 0; };
   std::function<void(const std::string&)> warn = {};
   storage::index_ptr index = nullptr; ///< Gets the applied events; may be null.
+  /// How often a leader stores the shard's time. A wrong wall clock can move
+  /// that time by 4/3 of this at most.
+  int64_t time_interval_ms = 45'000;
 };
 
 inline int64_t clock_us(caf::local_actor& self) {

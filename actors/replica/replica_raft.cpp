@@ -259,6 +259,8 @@ void replica_state::tick() {
     pass_on_without_lease();
   }
   go_on();
+  if (ready_ && !stopping_ && !is_handing_over())
+    time_.tick();
   leave_slow_disk();
   tell_progress();
   arm_timer();

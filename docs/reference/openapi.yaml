@@ -2234,8 +2234,8 @@ paths:
                     self: true
                     member: true
                     connected: true
-                    version: 0.13.0
-                    protocol: 13
+                    version: 0.14.0
+                    protocol: 14
                     leads: 1
                     disk: ok
                     cordoned: false

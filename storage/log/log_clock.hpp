@@ -4,37 +4,67 @@
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
+#include <string>
+#include <string_view>
 
 #include "storage/model/units.hpp"
 
 namespace eventd::storage {
 
-/// Time for windows and retention, which must neither jump with the wall clock
-/// nor go back. It goes on from the last entry's log time with the steady
-/// clock; where the wall clock is ahead it runs at most twice as fast until it
-/// has caught up. With the last entry at 100 s, a wall clock at
-/// 160 s and 10 s of steady time gone by, it shows 120 s.
+/// A moment on both clocks of a shard (decision 6).
+struct channel_time {
+  log_time log;
+  log_time wall;
+
+  bool operator==(const channel_time&) const = default;
+};
+
+/// Returns the age on which both clocks agree, which is the smaller one. Older
+/// versions wrote log times that lag, and the wall clock may jump. A wall time
+/// in the future came from a wrong clock, and must not keep an event for ever.
+/// So it counts by its distance from now.
+constexpr uint64_t age_ms(channel_time then, channel_time now) {
+  return std::min(std::max(then.log, now.log) - then.log,
+                  std::max(then.wall, now.wall)
+                    - std::min(then.wall, now.wall));
+}
+
+/// The cursor row in which the leader of a shard stores its time.
+inline constexpr std::string_view shard_time_row = "clock/shard";
+
+std::string encode(channel_time time);
+
+/// Returns zeros for an empty or damaged row.
+channel_time decode_time(std::string_view row);
+
+/// The time of a shard, on the node that leads it. Log time continues from the
+/// last stored time with the steady clock. So it never goes back, and stands
+/// still while the shard has no leader.
+/// Threads: one may change it, and any may read it.
 class log_clock {
 public:
-  log_clock() = default;
+  /// Continues from `last`. Until `settle`, the wall clock is not trusted.
+  void resume(channel_time last, int64_t steady_ms);
 
-  /// Nothing is stored yet: `last` is zero, and the wall clock is believed.
-  log_clock(log_time last, int64_t wall_ms, int64_t steady_ms)
-    : base_(last.value == 0 ? static_cast<uint64_t>(wall_ms) : last.value),
-      steady_(steady_ms),
-      ahead_(std::max<int64_t>(0, wall_ms - static_cast<int64_t>(base_))) {}
+  /// Trusts the wall clock from now on, and adds the time that it shows since
+  /// `last`. The shard may have run for that long without storing its time.
+  /// @param unstored_ms_max limits this, because the rest was downtime, or the
+  ///   clock is wrong
+  void settle(int64_t wall_ms, int64_t steady_ms, int64_t unstored_ms_max);
 
-  log_time now(int64_t steady_ms) const {
-    auto gone = std::max<int64_t>(0, steady_ms - steady_);
-    auto caught_up = std::min(gone, ahead_);
-    return log_time{base_ + static_cast<uint64_t>(gone + caught_up)};
-  }
+  bool is_settled() const { return wall_offset_ms_ == no_offset; }
+
+  /// Before the first `resume`, both times are the wall clock's.
+  channel_time now(int64_t wall_ms, int64_t steady_ms) const;
 
 private:
-  uint64_t base_ = 0;
-  int64_t steady_ = 0;
-  int64_t ahead_ = 0;
+  static constexpr int64_t no_offset = INT64_MIN;
+
+  // Each is a time minus the steady clock.
+  std::atomic<int64_t> log_offset_ms_{no_offset};
+  std::atomic<int64_t> wall_offset_ms_{no_offset};
 };
 
 } // namespace eventd::storage

@@ -316,23 +316,25 @@ result<std::optional<idx_place>> channel_reader::last_place() {
 }
 
 result<trim_point> channel_reader::retain(const retention_limits& limits,
-                                          log_time now) {
+                                          channel_time now) {
   auto newest = last_place();
   if (!newest || !*newest)
     return newest ? result<trim_point>{trim_point{}} : newest.error();
   const auto& last = **newest;
   auto bytes_end = last.row.bytes_below + last.row.bytes;
+  auto is_old = [&](const idx_place& x) {
+    return limits.age_ms != 0
+           && age_ms({x.row.logged_at, x.row.stored_at}, now) >= limits.age_ms;
+  };
   auto expired = [&](const idx_place& x) {
     if (limits.keep_from && x.end() > *limits.keep_from)
       return false;
-    return (limits.age_ms != 0
-            && x.row.logged_at.value + limits.age_ms <= now.value)
+    return is_old(x)
            || (limits.bytes != 0
                && bytes_end - x.row.bytes_below > limits.bytes)
-           || (limits.events != 0 && last.end() - x.first > limits.events);
+           || (limits.events != 0 && last.end() - x.end() >= limits.events);
   };
-  if (expired(last) && limits.age_ms != 0
-      && last.row.logged_at.value + limits.age_ms <= now.value)
+  if (expired(last) && is_old(last))
     return trim_point{last.end(), bytes_end};
   // All limits are monotone in the offset: bisect for the first kept.
   idx_place place;
@@ -352,7 +354,9 @@ result<trim_point> channel_reader::retain(const retention_limits& limits,
   auto found = find(std::min(low, last.first), place);
   if (!found)
     return found.error();
-  return trim_point{place.first, place.row.bytes_below, place.row.stored_at};
+  return trim_point{place.first,
+                    place.row.bytes_below,
+                    {place.row.logged_at, place.row.stored_at}};
 }
 
 } // namespace eventd::storage

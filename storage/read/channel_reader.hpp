@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/log/log_clock.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
@@ -22,7 +23,7 @@ class entry_cache;
 struct retention_limits {
   uint64_t age_ms = 0;
   uint64_t bytes = 0;
-  uint64_t events = 0;
+  uint64_t events = 0; ///< At least so many stay, unless another limit applies.
   std::optional<log_offset> keep_from = {}; ///< No limit removes these events.
 };
 
@@ -30,7 +31,7 @@ struct retention_limits {
 struct trim_point {
   log_offset start;         ///< First offset of an entry, or the end.
   uint64_t bytes_below = 0; ///< Payload bytes of all entries below it.
-  log_time stored_at = {};  ///< Of the entry at `start`, if there is one.
+  channel_time time = {};   ///< Of the entry at `start`, if there is one.
 };
 
 /// Reads one channel from the disk, through `idx`. Its rows there are dense
@@ -61,8 +62,8 @@ public:
   /// @pre between them wall times never go back: see `clock_steps`
   result<log_offset> locate(log_time when, log_offset first, log_offset end);
 
-  /// Where retention puts the start, seen from the log time `now`.
-  result<trim_point> retain(const retention_limits& limits, log_time now);
+  /// Where retention puts the start, seen from `now`.
+  result<trim_point> retain(const retention_limits& limits, channel_time now);
 
   /// Returns the row of the entry that holds this offset, if it is readable.
   result<std::optional<idx_place>> place_of(log_offset offset);

@@ -39,10 +39,17 @@ bool is_plain_cursor(std::string_view cursor) {
 /// They have no channel, or a '/' in their name.
 bool has_only_plain_cursors(byte_reader in) {
   in.fixed<uint16_t>(); // The kind and the format.
-  for (auto rows = in.varint(); rows > 0; --rows)
-    if (in.string().find('/') != std::string_view::npos
-        || in.varint() == UINT32_MAX || !is_plain_cursor(in.string()))
+  for (auto rows = in.varint(); rows > 0 && in.ok(); --rows) {
+    auto name = in.string();
+    auto has_channel = in.varint() != UINT32_MAX;
+    auto cursor = in.string();
+    auto has_only_numbers
+      = name.starts_with("clock/") || name.starts_with("removed/");
+    if (!has_only_numbers
+        && (name.find('/') != name.npos || !has_channel
+            || !is_plain_cursor(cursor)))
       return false;
+  }
   return in.at_end();
 }
 

@@ -144,9 +144,6 @@ void actor_client::look_at_place() {
   }
   placed_ = true;
   next_ = place.value().end;
-  auto now_ms = world_.now_us() / 1'000;
-  clock_ = storage::log_clock{place.value().logged_at,
-                              wall_begin_ms + now_ms + wall_jump_ms_, now_ms};
 }
 
 void actor_client::look_at_status() {
@@ -186,7 +183,8 @@ void actor_client::propose() {
     events_entry x;
     x.first = next_;
     x.operation = world_.ledger.next_operation();
-    x.logged_at = clock_.now(world_.now_us() / 1'000);
+    x.logged_at = log_time{static_cast<uint64_t>(wall_begin_ms + wall_jump_ms_
+                                                 + world_.now_us() / 1'000)};
     x.data.assign(1 + world_.roll(3), "x");
     next_ = next_ + x.data.size();
     in_flight_.push_back(

@@ -9,7 +9,6 @@
 #include <string>
 #include <vector>
 
-#include "storage/log/log_clock.hpp"
 #include "tests/fixtures/inquiry.hpp"
 #include "tests/simulation/actor_world.hpp"
 
@@ -83,7 +82,6 @@ private:
   int64_t asked_us_ = 0;
   bool placed_ = false;
   log_offset next_;
-  storage::log_clock clock_;
   int64_t wall_jump_ms_ = 0;
   raft_index commit_; ///< As it was last told in this life.
   std::deque<proposal> in_flight_;

@@ -262,6 +262,7 @@ void full_node::spawn_shards() {
     wiring.map = map_;
     wiring.link = forwarding_.link;
     wiring.start_distance = kept_entries;
+    wiring.wall_ms = [this] { return wall_ms(); };
     wiring.note = around_.note;
     wiring.warn = [this](const std::string& line) {
       (line.ends_with(why_diverged) ? around_.diverged : around_.note)(line);

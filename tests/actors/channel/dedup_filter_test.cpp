@@ -97,17 +97,3 @@ TEST_CASE("the large users of a pool share what the small ones leave",
   pool.give_back(800);
   CHECK(shares.allowance(&users[2], 500) == 750);
 }
-
-TEST_CASE("the wall clock tells an event's age, within bounds from log time",
-          "[actors][dedup_filter]") {
-  auto age = [](int64_t by_log, int64_t by_wall) {
-    constexpr int64_t now = 10'000;
-    return dedup_age_ms({log_time(now - by_log), log_time(now - by_wall)},
-                        {log_time(now), log_time(now)}, 1'000);
-  };
-  CHECK(age(400, 400) == 400);
-  CHECK(age(1'200, 600) == 600); // Log time has run twice as fast.
-  CHECK(age(400, 500) == 500);   // The node was down.
-  CHECK(age(400, 9'000) == 700); // The wall clock may be wrong.
-  CHECK(age(2'000, -500) == 1'000);
-}

@@ -92,7 +92,6 @@ struct fake_shard {
       place.epoch = incarnation{1};
       place.end = end;
       place.term = term;
-      place.logged_at = log_time{1'700'000'000'000};
       expected = end;
       x.promise.deliver(place);
     }

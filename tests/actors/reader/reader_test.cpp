@@ -44,7 +44,8 @@ struct reader_world : node_fixture {
   trim_plan retain(int64_t age_ms, uint64_t bytes, uint64_t n) {
     auto now = log_time{static_cast<uint64_t>(wall_ms())};
     auto x = ask<trim_plan>(reader, atom::plan_trim_v, orders,
-                            channel_settings{age_ms, bytes, n, 0}, now);
+                            channel_settings{age_ms, bytes, n, 0},
+                            channel_time{now, now});
     REQUIRE(x.code() == ec::none);
     return x.value();
   }

@@ -104,7 +104,7 @@ TEST_CASE_METHOD(replica_world,
   REQUIRE(asked.code() == ec::none);
   CHECK(asked.value().known);
   CHECK(asked.value().end == log_offset{2});
-  CHECK(asked.value().logged_at == log_time{77});
+  CHECK(asked.value().stored_at == log_time{77});
   CHECK(propose_events(2).code() == ec::none);
 }
 

@@ -4,49 +4,66 @@
 #include "storage/log/log_clock.hpp"
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
-#include "tests/fixtures/print.hpp"
-
-using namespace eventd;
+using eventd::log_time;
+using eventd::storage::channel_time;
 using eventd::storage::log_clock;
 
-TEST_CASE("the log clock of an empty shard believes the wall clock",
-          "[storage][log_clock]") {
-  log_clock clock{log_time{0}, 160'000, 5'000};
-  CHECK(clock.now(5'000) == log_time{160'000});
-  CHECK(clock.now(6'000) == log_time{161'000});
+namespace {
+
+channel_time both_times(uint64_t log, uint64_t wall) {
+  return {log_time{log}, log_time{wall}};
 }
 
-TEST_CASE("the log clock catches up with a wall clock ahead at twice the speed",
+} // namespace
+
+TEST_CASE("a clock that was never resumed shows the wall time",
           "[storage][log_clock]") {
-  log_clock clock{log_time{100'000}, 160'000, 0};
-  CHECK(clock.now(0) == log_time{100'000});
-  CHECK(clock.now(10'000) == log_time{120'000});
-  CHECK(clock.now(60'000) == log_time{220'000});
-  CHECK(clock.now(70'000) == log_time{230'000});
+  CHECK(log_clock{}.now(160'000, 5'000) == both_times(160'000, 160'000));
 }
 
-TEST_CASE("the log clock neither stops nor goes back for a wall clock behind",
+TEST_CASE("a resumed clock ignores the wall clock until it is settled",
           "[storage][log_clock]") {
-  log_clock clock{log_time{100'000}, 40'000, 1'000};
-  CHECK(clock.now(1'000) == log_time{100'000});
-  CHECK(clock.now(2'000) == log_time{101'000});
-  // A steady clock that went back would be the machine's fault.
-  CHECK(clock.now(0) == log_time{100'000});
+  log_clock clock;
+  clock.resume(both_times(100'000, 500'000), 1'000);
+  CHECK(!clock.is_settled());
+  CHECK(clock.now(9'000'000, 3'000) == both_times(102'000, 502'000));
 }
 
-TEST_CASE(
-  "the log clock never goes back and never runs more than twice as fast",
-  "[storage][log_clock]") {
-  for (int64_t wall : {0, 99'000, 100'000, 101'500, 3'700'000}) {
-    log_clock clock{log_time{100'000}, wall, 0};
-    auto before = clock.now(0);
-    for (int64_t steady = 7; steady < 5'000; steady += 7) {
-      auto now = clock.now(steady);
-      REQUIRE(now >= before);
-      CHECK(now - before >= 7);
-      CHECK(now - before <= 14);
-      before = now;
-    }
-  }
+TEST_CASE("settling adds the time that may not have been stored, and no more",
+          "[storage][log_clock]") {
+  auto [wall_ms, log_ms] = GENERATE(table<int64_t, uint64_t>({
+    {502'000, 102'000},   // No time is missing.
+    {530'000, 130'000},   // A restart.
+    {9'000'000, 162'000}, // A long stop, or a clock that is ahead.
+    {7'000, 102'000},     // A clock that is behind.
+  }));
+  log_clock clock;
+  clock.resume(both_times(100'000, 500'000), 1'000);
+  clock.settle(wall_ms, 3'000, 60'000);
+  CHECK(clock.now(wall_ms, 3'000) == both_times(log_ms, wall_ms));
+
+  // From then on, log time follows only the steady clock.
+  clock.settle(99'000'000, 4'000, 60'000);
+  CHECK(clock.now(99'000'000, 4'000) == both_times(log_ms + 1'000, 99'000'000));
+}
+
+TEST_CASE("an age is the smaller of those by the two clocks",
+          "[storage][log_clock]") {
+  auto now = both_times(10'000, 50'000);
+  CHECK(age_ms(both_times(9'600, 49'600), now) == 400);
+  CHECK(age_ms(both_times(1'000, 49'600), now) == 400); // Its log time lagged.
+  CHECK(age_ms(both_times(9'600, 1'000), now) == 400);  // After a long stop.
+  CHECK(age_ms(both_times(1'000, 50'003), now) == 3);   // Clocks differ a bit.
+  CHECK(age_ms(both_times(9'600, 9'000'000), now) == 400); // From the future.
+}
+
+TEST_CASE("a stored time has fixed bytes, and a damaged one means none",
+          "[storage][log_clock]") {
+  using eventd::storage::decode_time;
+  CHECK(encode(both_times(1, 300)) == "\x01\xac\x02");
+  CHECK(decode_time("\x01\xac\x02") == both_times(1, 300));
+  CHECK(decode_time("\x01\xac") == channel_time{});
+  CHECK(decode_time("") == channel_time{});
 }

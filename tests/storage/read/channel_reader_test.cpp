@@ -131,10 +131,28 @@ TEST_CASE_METHOD(reader_fixture,
   CHECK(at(0) == 100);
 }
 
+namespace {
+
+constexpr eventd::storage::channel_time last_time{log_time{1'009'000},
+                                                  log_time{1'009'000}};
+
+} // namespace
+
+TEST_CASE_METHOD(reader_fixture, "an event expires only if both clocks agree",
+                 "[storage][channel_reader]") {
+  auto start = [&](log_time log, log_time wall) {
+    return reader().retain({5'000, 0, 0}, {log, wall}).value().start.value;
+  };
+  CHECK(start(last_time.log, last_time.wall) == 50);
+  CHECK(start(last_time.log + 60'000, last_time.wall) == 50);
+  CHECK(start(last_time.log, last_time.wall + 60'000) == 50);
+  CHECK(start(last_time.log + 60'000, last_time.wall + 60'000) == 100);
+}
+
 TEST_CASE_METHOD(reader_fixture, "retention by age keeps what is young enough",
                  "[storage][channel_reader]") {
   auto start = [&](uint64_t age, uint64_t now) {
-    return reader().retain({age, 0, 0}, log_time{now}).value();
+    return reader().retain({age, 0, 0}, {log_time{now}, log_time{now}}).value();
   };
   CHECK(start(10'000, 1'009'000).start == log_offset{0});
   CHECK(start(9'001, 1'009'000).start == log_offset{0});
@@ -151,10 +169,12 @@ TEST_CASE_METHOD(reader_fixture,
                  "retention by events and bytes keeps the last entry",
                  "[storage][channel_reader]") {
   auto start = [&](retention_limits limits) {
-    return reader().retain(limits, log_time{1'009'000}).value().start.value;
+    return reader().retain(limits, last_time).value().start.value;
   };
   CHECK(start({0, 0, 100}) == 0);
-  CHECK(start({0, 0, 99}) == 10);
+  CHECK(start({0, 0, 91}) == 0);
+  CHECK(start({0, 0, 90}) == 10);
+  CHECK(start({0, 0, 11}) == 80);
   CHECK(start({0, 0, 10}) == 90);
   CHECK(start({0, 0, 1}) == 90);
   CHECK(start({0, row().bytes_end, 0}) == 0);
@@ -173,7 +193,7 @@ TEST_CASE_METHOD(reader_fixture, "a channel with nothing stored retains from 0",
                  "[storage][channel_reader]") {
   REQUIRE(node->commit(shard, tests::open_payload(channel_id{7})));
   channel_reader empty{node->db(), shard, channel_id{7}, "tests/c7"};
-  auto point = empty.retain({1, 1, 1}, log_time{1'009'000});
+  auto point = empty.retain({1, 1, 1}, last_time);
   REQUIRE(point);
   CHECK(point->start == log_offset{0});
   CHECK(empty.locate(log_time{0}, log_offset{0}, log_offset{0}).value()
