@@ -429,6 +429,7 @@ private:
     if (!reads_.is_open()) {
       log_.start_stamps(place);
       later_.start(place);
+      keeper_.start(place);
       dedup_.start();
       reads_.open(place.term);
     }
@@ -523,8 +524,7 @@ private:
   }
 
   void after_load() {
-    if (!trimmer_.awaits_index())
-      trimmer_.resume();
+    trimmer_.resume();
     place_parked();
   }
 
@@ -532,12 +532,13 @@ private:
   committed_log log_{host_};
   append_pipeline appends_;
   counted_queue<pending_append>& parked_ = appends_.parked();
-  dedup_cache dedup_{host_, log_, parked_, [this] { after_load(); }};
+  fingerprint_keeper keeper_{host_, log_};
+  dedup_cache dedup_{host_, log_, keeper_, parked_, [this] { after_load(); }};
   later_gate later_{host_, parked_, [this] { place_parked(); }};
   source_claims claims_;
   read_gate reads_{host_};
   log_followers followers_{host_, log_};
-  log_trimmer trimmer_{host_, log_, dedup_, followers_};
+  log_trimmer trimmer_{host_, log_, dedup_, keeper_, followers_};
 
   bool is_ready_ = false; ///< The next offset is known.
   /// The smallest size of the log since its disk or quota has become full.

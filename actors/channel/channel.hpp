@@ -12,6 +12,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/channel/source_claims.hpp"
+#include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
@@ -60,6 +61,7 @@ struct channel_wiring {
   /// Returns the first offset that the owner of a stored cursor still needs.
   log_offset (*first_needed)(std::string_view cursor, incarnation) = nullptr;
   storage::index_ptr index = nullptr; ///< That of the READER; may be null.
+  member_versions members = {};
 };
 
 /// CAF makes an actor's state without arguments, and the parts need theirs.

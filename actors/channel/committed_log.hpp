@@ -141,6 +141,11 @@ public:
   std::function<dedup_report()> dedup_state = [] { return dedup_report{}; };
 
   bool knows_start_time() const { return start_time_.value != 0; }
+  /// No removed event was stored after this wall time.
+  log_time start_time_bound() const {
+    return knows_start_time() ? start_time_ : last_stored_at();
+  }
+
   void note_time(log_offset at, log_time stored_at) {
     if (at != start_ || knows_start_time())
       return;

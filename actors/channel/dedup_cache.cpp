@@ -37,9 +37,11 @@ void join_ranges(std::vector<storage::offset_range>& ranges) {
 } // namespace
 
 dedup_cache::dedup_cache(const channel_host& host, committed_log& log,
+                         const fingerprint_keeper& keeper,
                          const counted_queue<pending_append>& parked,
                          std::function<void()> resume)
-  : host_(host), log_(log), parked_(parked), resume_(std::move(resume)) {
+  : host_(host), log_(log), keeper_(keeper), parked_(parked),
+    resume_(std::move(resume)) {
   log.dedup_state = [this] { return report(); };
 }
 
@@ -80,6 +82,9 @@ void dedup_cache::reset(std::optional<log_offset> unloaded) {
   ++resets_;
   memory_.clear();
   checked_.clear();
+  originals_.clear();
+  other_secrets_.clear();
+  reads_originals_ = false;
   unread_.clear();
   skipped_.reset();
   is_outdated_ = false;
@@ -125,25 +130,15 @@ void dedup_cache::unload_if_due(int64_t idle_ms) {
     reset(oldest);
 }
 
-bool dedup_cache::awaits_index(log_offset end) {
-  const auto& wiring = host_.wiring();
-  const auto& settings = host_.settings();
-  // On a tight disk, the index keeps nothing of removed events.
-  if (!wiring.index || settings.fingerprints_kept_ms() == 0
-      || !settings.dedup_outlasts_retention()
-      || (wiring.reserve && wiring.reserve->is_tight())
-      || memory_.indexed_end(std::max(log_.start(), memory_.oldest())) >= end)
-    return false;
-  wiring.index->feed.hurry(host_.info().id);
-  return true;
-}
-
 dedup_report dedup_cache::report() const {
   auto report = memory_.report();
   // The wall clock may have been set since the start.
   if (report.lost_until_ms != 0)
     report.lost_until_ms
       += host_.wiring().wall_ms() - host_.now_ms() - clock_base_ms_;
+  if (const auto& removed = keeper_.record(); keeper_.keeps())
+    report.note_loss(static_cast<int64_t>(removed.lost_until.value),
+                     removed.cause);
   return report;
 }
 
@@ -174,38 +169,81 @@ void dedup_cache::place(pending_append& x, log_offset first) {
       recent.add_unmarked(x.batch[i], *at, now);
   if (!checked_.empty())
     checked_ = {};
+  originals_.clear();
   memory_.after_append(now);
 }
 
-/// Looks the events up in the older part, and notes the hits that are new.
-/// @returns whether all hits have been checked
+/// Notes what must be read from disk before the append can be placed.
+/// @returns whether that is nothing
 bool dedup_cache::screen(pending_append& x) {
-  auto& older = *memory_.older();
-  const auto& hasher = memory_.hasher();
-  if (x.prints.empty()) {
-    x.prints.resize(x.batch.size());
-    memory_.recent().prepare(x.batch, x.prints);
-  }
-  for (const auto& print : x.prints)
-    older.prefetch(hasher.filter_hash(print));
+  x.take_prints(memory_.recent());
   x.older_copies.clear();
-  auto since = time_at(host_.now_ms() + unused_ms(x)).value;
-  since -= std::min<uint64_t>(since, memory_.window_ms());
+  if ((memory_.older() || !other_secrets_.empty()) && !find_older(x))
+    return false;
+  return log_.in_memory() || check_originals(x);
+}
+
+/// Finds the copies that the recent part lacks under this node's secret. A hit
+/// of the filter counts only when it has been checked on disk.
+bool dedup_cache::find_older(pending_append& x) {
+  auto* older = memory_.older();
+  const auto& hasher = memory_.hasher();
+  for (size_t i = 0; older && i < x.prints.size(); ++i)
+    older->prefetch(hasher.filter_hash(x.prints[i]));
+  auto now = time_at(host_.now_ms());
+  auto asked_at = now + unused_ms(x);
+  x.older_copies.resize(x.prints.size());
+  std::vector<fingerprint> prints(1 + other_secrets_.size());
   for (size_t i = 0; i < x.prints.size(); ++i) {
-    const auto& print = x.prints[i];
+    prints[0] = x.prints[i];
     auto known = unread_.size();
-    older.find(hasher.filter_hash(print), unread_);
-    if (unread_.size() == known)
+    for (size_t k = 1; k < prints.size(); ++k) {
+      prints[k] = fingerprint_of(x.batch[i], other_secrets_[k - 1]);
+      if (auto at = memory_.recent().find(prints[k], asked_at))
+        x.older_copies[i] = at;
+    }
+    for (size_t k = 0; older && k < prints.size(); ++k)
+      older->find(hasher.filter_hash(prints[k]), unread_);
+    if (unread_.size() == known || memory_.recent().find(prints[0], now)) {
+      unread_.resize(known);
       continue;
-    if (memory_.recent().find(print, time_at(host_.now_ms()))) {
-      unread_.resize(known);
-    } else if (auto [hit, is_new] = checked_.try_emplace(print); !is_new) {
-      unread_.resize(known);
-      x.older_copies.resize(x.prints.size());
-      if (hit->second && hit->second->seen.value > since)
+    }
+    auto is_new = false;
+    for (const auto& print : prints) {
+      auto [hit, is_added] = checked_.try_emplace(print);
+      is_new = is_new || is_added;
+      if (hit->second && hit->second->seen + memory_.window_ms() > asked_at)
         x.older_copies[i] = hit->second->at;
     }
+    if (!is_new)
+      unread_.resize(known);
   }
+  return unread_.empty();
+}
+
+/// A publisher may delete its own copy after the answer, so an event is a
+/// duplicate only of one that can be read.
+bool dedup_cache::check_originals(pending_append& x) {
+  x.lost_copies.clear();
+  for (size_t i = 0; i < x.prints.size(); ++i) {
+    auto is_older = !x.older_copies.empty() && x.older_copies[i];
+    auto at = is_older ? x.older_copies[i]
+                       : memory_.recent().find(x.prints[i], log_time{});
+    if (!at || *at >= log_.end())
+      continue;
+    auto known = originals_.find(*at);
+    if (known == originals_.end() && *at >= log_.start()) {
+      originals_[*at] = {x.prints[i]};
+      unread_.push_back({*at, *at + 1});
+    } else if (known != originals_.end() && !known->second.is_intact) {
+      x.lost_copies.push_back(*at);
+      if (is_older)
+        x.older_copies[i].reset();
+    }
+  }
+  if (!x.lost_copies.empty())
+    std::ranges::sort(x.lost_copies);
+  reads_originals_ = !unread_.empty();
   return unread_.empty();
 }
 
@@ -220,9 +258,9 @@ bool dedup_cache::prepare(log_offset next) {
     load();
     return false;
   }
-  ++host_.stats().dedup_checks;
   join_ranges(unread_);
   is_reading_ = !read_on();
+  host_.stats().dedup_checks += is_reading_ ? 1 : 0;
   return !is_reading_;
 }
 
@@ -236,11 +274,23 @@ void dedup_cache::take_checked(const index_run& run) {
     });
 }
 
+void dedup_cache::take_originals(const index_run& run) {
+  for (auto known = originals_.lower_bound(run.first);
+       known != originals_.end() && known->first < run.end(); ++known) {
+    auto& expected = known->second;
+    expected.is_intact = false;
+    each_fingerprint(run.rows[known->first - run.first],
+                     [&expected](const fingerprint& print) {
+                       expected.is_intact |= print == expected.print;
+                     });
+  }
+}
+
 // -- loading ------------------------------------------------------------------
 
 log_time dedup_cache::seen_at(const storage::index_row& row,
                               channel_time now) const {
-  auto age_ms = storage::age_ms({row.logged_at(), row.stored_at()}, now);
+  auto age_ms = storage::age_ms(row.time(), now);
   auto time = time_at(host_.now_ms()).value;
   return log_time{time - std::min(time, age_ms)};
 }
@@ -261,8 +311,15 @@ void dedup_cache::load(log_offset needed_below) {
 }
 
 void dedup_cache::begin_load(const window_plan& plan, log_offset needed_below) {
-  if (*unloaded_ < log_.start() && plan.removed_until.value != 0)
-    memory_.note_gap(from_wall(plan.removed_until));
+  if (*unloaded_ < log_.start()) {
+    if (!keeper_.keeps())
+      memory_.note_loss(from_wall(keeper_.record().lost_until),
+                        dedup_loss::expiry);
+    if (auto until = keeper_.unrecorded_until(plan.unrecorded_until);
+        until.value != 0)
+      memory_.note_loss(from_wall(until), keeper_.keeps() ? dedup_loss::upgrade
+                                                          : dedup_loss::expiry);
+  }
   if (*unloaded_ < plan.first && plan.cut_until.value != 0)
     memory_.note_loss(from_wall(plan.cut_until), dedup_loss::memory);
   unloaded_ = std::min(std::max(plan.first, *unloaded_), log_.end());
@@ -286,10 +343,8 @@ void dedup_cache::begin_load(const window_plan& plan, log_offset needed_below) {
 
 /// Notes that the load lacks events before this time, if it has skipped any.
 void dedup_cache::note_skipped(log_time until) {
-  if (auto cause = std::exchange(skipped_, {}); cause == dedup_loss::memory)
+  if (auto cause = std::exchange(skipped_, {}))
     memory_.note_loss(until, *cause);
-  else if (cause)
-    memory_.note_gap(until);
 }
 
 void dedup_cache::take_loaded(const index_run& run) {
@@ -316,7 +371,7 @@ bool dedup_cache::read_on() {
     }
     // The newest events may not have their rows on the disk yet.
     auto count = static_cast<uint32_t>(std::min(range.size(), piece_events));
-    index_run run{range.first};
+    index_run run{.first = range.first, .secret = memory_.hasher().secret()};
     for (const auto& batch : log_.read_memory({range.first, count, UINT64_MAX}))
       memory_.hasher().add_rows(batch, run);
     if (run.rows.empty()) {
@@ -326,6 +381,7 @@ bool dedup_cache::read_on() {
     take(run);
   }
   unloaded_.reset();
+  reads_originals_ = false;
   note_skipped(from_wall(log_.last_stored_at()));
   memory_.update_charge();
   return true;
@@ -336,13 +392,15 @@ void dedup_cache::read_on_and_resume() {
     end_reading();
 }
 
-void dedup_cache::ask_for_rows(storage::offset_range range) {
+void dedup_cache::ask_for_rows(storage::offset_range range, bool skips_damage) {
   auto is_brief = unloaded_ && range.first < recent_from_;
   host_
-    .ask(host_.reader(), atom::read_v,
-         rows_query{host_.info(), range, is_brief})
+    .ask(
+      host_.reader(), atom::read_v,
+      rows_query{host_.info(), range, is_brief, reads_originals_, skips_damage})
     .then(
-      [this, range, is_brief, resets = resets_](const index_run& run) {
+      [this, range, is_brief, skips_damage,
+       resets = resets_](const index_run& run) {
         if (resets != resets_)
           return end_reading();
         // In a long load, the READER gets the next rows while we add these.
@@ -350,35 +408,66 @@ void dedup_cache::ask_for_rows(storage::offset_range range) {
                           && log_.read_memory({run.end(), 1, 1}).empty();
         if (asks_ahead)
           ask_for_rows({run.end(), range.end});
-        take(run);
+        take(run, skips_damage);
         if (!asks_ahead)
           read_on_and_resume();
       },
-      [this, resets = resets_](const caf::error& why) {
-        resets == resets_ ? skip_damage(why) : end_reading();
+      [this, range, skips_damage, resets = resets_](const caf::error& why) {
+        if (resets != resets_)
+          return end_reading();
+        skips_damage ? host_.stop(why) : skip_damage(range, why);
       });
 }
 
-void dedup_cache::take(const index_run& run) {
-  auto from = std::exchange(unread_.back().first, run.end());
-  if (unloaded_ && run.first > from)
-    skipped_ = dedup_loss::retention;
-  else if (run.first > from)
-    if (auto time = memory_.older()->time_at(log_offset{run.first.value - 1}))
-      memory_.note_loss(*time, dedup_loss::retention);
-  if (!run.rows.empty())
+void dedup_cache::take(const index_run& run, bool skips_damage) {
+  if (auto from = std::exchange(unread_.back().first, run.end());
+      run.first > from)
+    note_gap({from, run.first}, skips_damage);
+  if (run.rows.empty())
+    return;
+  if (run.secret != memory_.hasher().secret()
+      && std::ranges::find(other_secrets_, run.secret)
+           == other_secrets_.end()) {
+    other_secrets_.push_back(run.secret);
+    checked_.clear(); // It lacks the fingerprints with this secret.
+  }
+  if (reads_originals_)
+    take_originals(run);
+  else
     unloaded_ ? take_loaded(run) : take_checked(run);
 }
 
-/// Readers report the damage.
-void dedup_cache::skip_damage(const caf::error& why) {
+/// Damaged events leave no gap in the window, because they may be sent again.
+/// The record already tells of the gaps that it covers.
+void dedup_cache::note_gap(storage::offset_range gap, bool is_damaged) {
+  if (reads_originals_) {
+    for (auto known = originals_.lower_bound(gap.first);
+         known != originals_.end() && known->first < gap.end; ++known)
+      known->second.is_intact = !is_damaged;
+    return;
+  }
+  auto is_recorded = keeper_.keeps() && gap.end <= keeper_.record().end;
+  if (is_damaged ? gap.first >= log_.start() : is_recorded)
+    return;
+  auto cause = is_damaged        ? dedup_loss::damage
+               : keeper_.keeps() ? dedup_loss::upgrade
+                                 : dedup_loss::retention;
+  if (unloaded_)
+    skipped_ = cause;
+  else if (const auto* older = memory_.older())
+    if (auto time = older->time_at(log_offset{gap.end.value - 1}))
+      memory_.note_loss(*time, cause);
+}
+
+/// The READER has tried to repair it already.
+void dedup_cache::skip_damage(storage::offset_range range,
+                              const caf::error& why) {
   auto problem = from_caf(why);
-  if (problem != ec::corrupt_record || !problem.offset)
+  if (problem != ec::corrupt_record)
     return host_.stop(why); // Without its window it would store duplicates.
-  log_.note_damage(*problem.offset);
-  auto& from = unread_.back().first;
-  from = std::max(from, log_offset{*problem.offset}) + 1;
-  read_on_and_resume();
+  if (problem.offset)
+    log_.note_damage(*problem.offset);
+  ask_for_rows(range, true);
 }
 
 void dedup_cache::end_reading() {

@@ -4,22 +4,26 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <unordered_map>
 
 #include "actors/channel/committed_log.hpp"
 #include "actors/channel/counted_queue.hpp"
 #include "actors/channel/dedup_memory.hpp"
+#include "actors/channel/fingerprint_keeper.hpp"
 #include "actors/channel/pending_append.hpp"
 
 namespace eventd::actors {
 
-/// Keeps the dedup window as a cache of the lookup index and the log. It loads
-/// the window when it is needed, checks the hits of its older part on disk, and
-/// unloads it when the memory is worth more (decision 32).
+/// Keeps the dedup window as a cache of what is on disk. It loads the window
+/// when it is needed, and unloads it when the memory is worth more. Before an
+/// event counts as a duplicate, it checks that the original can still be read
+/// (decision 32).
 class dedup_cache {
 public:
   /// @param resume is called when a load or a check that had to wait has ended
   dedup_cache(const channel_host& host, committed_log& log,
+              const fingerprint_keeper& keeper,
               const counted_queue<pending_append>& parked,
               std::function<void()> resume);
   dedup_cache(const dedup_cache&) = delete;
@@ -37,7 +41,7 @@ public:
 
   /// Whether all duplicates among these events are known. If not, `prepare`.
   bool can_place(pending_append& x) {
-    return !is_reading_ && is_loaded() && (!memory_.older() || screen(x));
+    return !is_reading_ && is_loaded() && (!enabled() || screen(x));
   }
 
   /// Starts the load or the check that `can_place` waits for.
@@ -56,9 +60,8 @@ public:
   /// has events below `needed_below`.
   void load(log_offset needed_below = {});
 
-  /// Whether a trim up to `end` would remove events of the window that the
-  /// index does not have yet. If so, it asks the INDEXER for them.
-  bool awaits_index(log_offset end);
+  /// Makes it load the window again before the next append.
+  void outdate() { is_outdated_ = enabled(); }
 
   /// Unloads the window if it is idle, or if memory is short.
   /// @pre no append or trim is in flight
@@ -84,21 +87,26 @@ private:
   void plan_for_status();
   int64_t unused_ms(const pending_append& x) const;
   bool screen(pending_append& x);
+  bool find_older(pending_append& x);
+  bool check_originals(pending_append& x);
   void begin_load(const window_plan& plan, log_offset needed_below);
   /// @returns false if it has to wait for the READER
   bool read_on();
-  void ask_for_rows(storage::offset_range range);
+  void ask_for_rows(storage::offset_range range, bool skips_damage = false);
   void read_on_and_resume();
-  void take(const storage::index_run& run);
+  void take(const storage::index_run& run, bool skips_damage = false);
+  void note_gap(storage::offset_range gap, bool is_damaged);
+  void take_originals(const storage::index_run& run);
   void take_loaded(const storage::index_run& run);
   void take_checked(const storage::index_run& run);
-  void skip_damage(const caf::error& why);
+  void skip_damage(storage::offset_range range, const caf::error& why);
   void end_reading();
   void note_skipped(log_time until);
   dedup_report report() const;
 
   const channel_host& host_;
   committed_log& log_;
+  const fingerprint_keeper& keeper_;
   const counted_queue<pending_append>& parked_;
   std::function<void()> resume_;
   dedup_memory memory_{host_, log_};
@@ -106,7 +114,7 @@ private:
   int64_t clock_base_ms_ = 0;
   int64_t used_ms_ = 0;                ///< When it last placed an append.
   std::optional<log_offset> unloaded_; ///< The window lacks all from here on.
-  /// The window has become longer. It is loaded again before the next append.
+  /// The window is loaded again before the next append.
   bool is_outdated_ = false;
   bool is_reading_ = false;
   uint64_t resets_ = 0; ///< An answer from before a reset is not taken.
@@ -118,6 +126,17 @@ private:
   std::unordered_map<fingerprint, std::optional<dedup_window::stamp>,
                      fingerprint_hash>
     checked_;
+
+  struct original {
+    fingerprint print;
+    bool is_intact = true;
+  };
+  /// The stored events of which the next append has duplicates.
+  std::map<log_offset, original> originals_;
+  bool reads_originals_ = false; ///< That is what `unread_` is for.
+
+  /// Other nodes have hashed some of the removed events, with these secrets.
+  std::vector<sip_words> other_secrets_;
 };
 
 } // namespace eventd::actors

@@ -107,34 +107,24 @@ void dedup_memory::expire(log_time now) {
 
 /// Whether no hit among these events could be checked, now or soon.
 bool dedup_memory::is_gone(storage::offset_range events) const {
-  if (events.end > log_.start())
-    return false;
-  auto run = run_from(events.first);
-  return host_.settings().fingerprints_kept_ms() == 0 || !run
-         || run->first >= events.end;
+  return events.end <= log_.start()
+         && host_.settings().fingerprints_kept_ms() == 0;
 }
 
 /// Moves the oldest fingerprints into the filter. That is possible only while
-/// the index or the log has their events, because each hit is checked there.
+/// they are on disk, because each hit is checked there.
 void dedup_memory::demote() {
   auto is_surplus = [this] { return recent_.size() > recent_max(); };
   auto is_kept = host_.settings().fingerprints_kept_ms() > 0;
   while (log_.in_memory() && !is_kept && is_surplus())
     drop_recent(dedup_loss::memory);
-  if (log_.in_memory() || !is_surplus())
+  if (log_.in_memory())
     return;
-  // Events that must outlast retention stay until the index has them. If it
-  // has later ones, it may never get these.
-  auto run = is_kept ? run_from(recent_.oldest().at) : std::nullopt;
-  if (is_kept && !run)
-    return;
-  auto end = run ? indexed_end(run->first) : log_.end();
-  auto lost_end = run ? std::min(log_.start(), run->first) : log_.start();
-  while (is_surplus() && recent_.oldest().at < lost_end)
+  while (is_surplus() && !is_kept && recent_.oldest().at < log_.start())
     drop_recent(dedup_loss::retention);
   std::vector<dedup_filter::entry> entries;
   log_time newest;
-  while (is_surplus() && recent_.oldest().at < end) {
+  while (is_surplus() && recent_.oldest().at < log_.end()) {
     auto [at, seen] = recent_.oldest();
     newest = std::max(newest, seen);
     entries.push_back({hasher_.filter_hash(recent_.take_oldest()), at});
@@ -200,17 +190,9 @@ void dedup_memory::note_loss(log_time until, dedup_loss cause) {
     log_.report_soon();
 }
 
-void dedup_memory::note_gap(log_time until) {
-  gap_until_ = std::max(gap_until_, until);
-  log_.report_soon();
-}
-
 dedup_report dedup_memory::report() const {
   const auto& settings = host_.settings();
   auto report = losses_;
-  if (settings.dedup_outlasts_retention())
-    report.note_loss(static_cast<int64_t>(gap_until_.value),
-                     dedup_loss::retention);
   report.window_ms = std::min(window_ms_, settings.dedup_window_ms);
   report.is_set = settings.is_dedup_window_set;
   // Events from before the first source cannot be its retries.

@@ -59,14 +59,8 @@ public:
   void expire(log_time now);
 
   void note_loss(log_time until, dedup_loss cause);
-  /// The same for removed events of which nothing is known. They count only if
-  /// retention may be shorter than the window.
-  void note_gap(log_time until);
   /// Call it before a load that finds out again what is missing.
-  void forget_losses() {
-    losses_ = {};
-    gap_until_ = {};
-  }
+  void forget_losses() { losses_ = {}; }
   dedup_report report() const;
 
 private:
@@ -88,7 +82,6 @@ private:
   size_t next_size_check_ = 0;
   bool has_share_ = false;
   size_t wanted_bytes_ = 0;
-  log_time gap_until_;
   dedup_report losses_;
   byte_budget::charge charge_{host_.stats().pool(memory_pool::dedup_windows)};
 };

@@ -25,6 +25,12 @@ public:
 
   const sip_words& secret() const { return secret_; }
 
+  event_hasher with_secret(const sip_words& other) const {
+    auto copy = *this;
+    copy.secret_ = other;
+    return copy;
+  }
+
   /// Returns the hash of an attribute's value. That of no value is 0.
   uint32_t short_hash(std::string_view value) const {
     return value.empty()
@@ -53,14 +59,6 @@ void each_fingerprint(const storage::index_row& row, auto visit) {
         fingerprint{row[alias_high], row[alias_middle], row[alias_low]}})
     if (print != fingerprint{})
       visit(print);
-}
-
-/// Tells the index what the channel's dedup window needs.
-inline void tell_need(storage::node_index& index, const channel_info& channel,
-                      const channel_settings& settings) {
-  auto kept_ms = settings.fingerprints_kept_ms();
-  index.set_need(channel.shard, channel.id,
-                 {kept_ms, kept_ms > 0 && settings.dedup_outlasts_retention()});
 }
 
 /// Returns what the lookup index can select for a filter, or null.

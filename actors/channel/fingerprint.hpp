@@ -20,8 +20,8 @@ using sip_words = std::array<uint64_t, 2>;
 /// Returns the 128 bits of SipHash-1-3.
 sip_words sip_hash(const sip_words& secret, std::string_view bytes);
 
-/// Stands for the dedup key of an event. It is hashed with a secret that never
-/// leaves the node, so nobody can choose two keys with one fingerprint. By
+/// Stands for the dedup key of an event. It is hashed with a secret that no
+/// publisher knows, so nobody can choose two keys with one fingerprint. By
 /// chance, one in 2^72 events matches another in a window of ten million.
 struct fingerprint {
   uint32_t high = 0;

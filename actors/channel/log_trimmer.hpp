@@ -14,13 +14,16 @@ namespace eventd::actors {
 class log_trimmer {
 public:
   log_trimmer(const channel_host& host, committed_log& log, dedup_cache& dedup,
-              log_followers& followers)
-    : host_(host), log_(log), dedup_(dedup), followers_(followers) {}
+              fingerprint_keeper& keeper, log_followers& followers)
+    : host_(host), log_(log), dedup_(dedup), keeper_(keeper),
+      followers_(followers) {}
 
   bool is_busy() const { return is_busy_; }
-  bool awaits_index() const { return index_waits_ > 0; }
   int64_t due_ms() const { return due_ms_; }
-  void configure() { due_ms_ = 0; }
+  void configure() {
+    due_ms_ = 0;
+    keeper_.configure();
+  }
   void note_consumed(log_offset end) { consumed_ = end; }
 
   /// Whether it is an exchange without copies and without Subscriptions.
@@ -71,13 +74,17 @@ public:
   }
 
   void trim_disk_if_due(int64_t now_ms) {
+    const auto& rules = host_.settings();
     if (is_busy_ || now_ms < due_ms_)
       return;
-    auto has_limit = limits_size() || host_.settings().retention_age_ms != 0;
-    due_ms_ = now_ms + (limits_size() ? interval_ms_min : interval_by_age_ms());
+    due_ms_
+      = now_ms + (rules.limits_size() ? interval_ms_min : interval_by_age_ms());
+    auto has_limit = rules.limits_size() || rules.retention_age_ms != 0;
     if (!log_.empty()
         && ((has_limit && may_trim()) || !log_.knows_start_time()))
       trim_disk();
+    else
+      finish();
   }
 
   /// Publishers could fill the rest of the room before the next trim is due.
@@ -86,7 +93,7 @@ public:
       trim_disk();
   }
 
-  /// Continues a trim that has waited for the dedup window or the index.
+  /// Continues a trim that has waited for the dedup window.
   void resume() {
     if (auto plan = std::exchange(held_, std::nullopt))
       propose(*plan);
@@ -95,9 +102,6 @@ public:
 private:
   static constexpr int64_t interval_ms_min = 1'000;
   static constexpr int64_t interval_ms_max = 30'000;
-
-  /// A trim waits for the index for so many rounds of housekeeping.
-  static constexpr int index_waits_max = 5;
 
   /// Copies that give way leave this much for readers who follow the log live.
   static constexpr int64_t tail_ms = 1'000;
@@ -114,19 +118,14 @@ private:
              : std::clamp(age_ms / 10, interval_ms_min, interval_ms_max);
   }
 
-  bool limits_size() const {
-    const auto& rules = host_.settings();
-    return rules.retention_bytes != 0 || rules.retention_events != 0
-           || rules.copies != copy_policy::retained;
-  }
-
   /// If only the age counts, nothing can go before the oldest event expires. An
   /// idle channel then looks at its log seldom, in case the wall clock is set.
   void wait_for_oldest(const trim_plan& plan) {
     constexpr int64_t wait_ms_max = 120'000;
     auto left_ms
       = host_.settings().retention_age_ms - static_cast<int64_t>(plan.age_ms);
-    if (!limits_size() && due_ms_ != 0 && plan.stored_at.value != 0)
+    if (!host_.settings().limits_size() && due_ms_ != 0
+        && plan.stored_at.value != 0)
       due_ms_
         = std::max(due_ms_, host_.now_ms() + std::min(left_ms, wait_ms_max));
   }
@@ -193,43 +192,58 @@ private:
 
   void propose(const trim_plan& plan) {
     EVENTD_ASSERT(is_busy_ && !held_);
-    if (plan.start <= log_.start()) {
-      is_busy_ = false;
-      return log_.note_time(plan.start, plan.stored_at);
+    if (plan.start <= log_.start() || host_.settings().may_be_stale) {
+      log_.note_time(plan.start, plan.stored_at);
+      return finish();
     }
-    // The window can be longer than the retention.
-    if (dedup_.lacks_below(std::min(plan.start, log_.end()))) {
+    // A default window outlasts retention only in memory.
+    if (!keeper_.keeps()
+        && dedup_.lacks_below(std::min(plan.start, log_.end()))) {
       held_ = plan;
       return dedup_.load(plan.start);
     }
-    if (index_waits_ < index_waits_max && dedup_.awaits_index(plan.start)) {
-      ++index_waits_;
-      held_ = plan;
-      return;
-    }
-    index_waits_ = 0;
+    keeper_.prepare_trim(plan, [this, plan](bool may_trim) {
+      may_trim ? commit(plan) : retry_soon();
+    });
+  }
+
+  void commit(const trim_plan& plan) {
     shared_bytes command{std::make_shared<const std::string>(storage::encode(
       storage::trim_channel{host_.info().id, plan.start, plan.bytes_below}))};
     host_.ask(host_.shard(), atom::propose_v, std::move(command))
       .then(
         [this, plan](const proposed&) {
-          is_busy_ = false;
           log_.trim(plan.start, plan.bytes_below, plan.removed_until);
           log_.note_time(plan.start, plan.stored_at);
+          if (keeper_.take_damage())
+            dedup_.outdate();
           followers_.wake_for_retention();
           log_.report();
+          finish();
         },
-        [this](const caf::error&) { is_busy_ = false; });
+        [this](const caf::error&) { retry_soon(); });
+  }
+
+  /// Ends each round with the fingerprint log.
+  void finish() {
+    is_busy_ = !host_.settings().may_be_stale;
+    if (is_busy_)
+      keeper_.tidy([this](bool) { is_busy_ = false; });
+  }
+
+  void retry_soon() {
+    is_busy_ = false;
+    due_ms_ = std::min(due_ms_, host_.now_ms() + interval_ms_min);
   }
 
   const channel_host& host_;
   committed_log& log_;
   dedup_cache& dedup_;
+  fingerprint_keeper& keeper_;
   log_followers& followers_;
   bool is_busy_ = false;
   int64_t due_ms_ = 0;
   std::optional<trim_plan> held_;
-  int index_waits_ = 0;
   log_offset consumed_; ///< By the channel's QUEUE or EXCHANGE, if it has one.
 };
 

@@ -7,7 +7,6 @@
 #include <span>
 #include <vector>
 
-#include <boost/container/small_vector.hpp>
 #include <caf/response_promise.hpp>
 
 #include "actors/channel/dedup_window.hpp"
@@ -60,6 +59,8 @@ public:
   std::vector<fingerprint> prints;
   /// For each event, its copy in the older part of the window. Empty: none.
   std::vector<std::optional<log_offset>> older_copies;
+  /// The copies that cannot be read, and so do not count. Sorted.
+  std::vector<log_offset> lost_copies;
 
   uint32_t stored() const { return stored_; }
   uint32_t duplicates() const { return duplicates_; }
@@ -72,19 +73,20 @@ public:
     return new_records_.empty() ? batch.records() : new_records_;
   }
 
+  void take_prints(const dedup_window& window) {
+    if (!prints.empty())
+      return;
+    prints.resize(batch.size());
+    window.prepare(batch, prints);
+  }
+
   /// Drops the duplicates, gives the other events the offsets from `first` on,
   /// and fills in the reply.
   /// @param unused_ms the oldest part of the window, which does not count
   void place(log_offset first, dedup_window& window, log_time now,
              int64_t unused_ms = 0) {
     auto asked_at = now + unused_ms;
-    boost::container::small_vector<fingerprint, 64> room;
-    std::span known{prints};
-    if (known.empty()) {
-      room.resize(batch.size());
-      known = {room.data(), room.size()};
-      window.prepare(batch, known);
-    }
+    take_prints(window);
     reply.parts.resize(requests());
     auto size = sizes.begin();
     size_t i = 0;
@@ -96,10 +98,12 @@ public:
           drop(i, std::nullopt, part);
         else if (!older_copies.empty() && older_copies[i])
           drop(i, older_copies[i], part);
-        else if (auto original = window.find(known[i], asked_at))
+        else if (auto original = window.find(prints[i], asked_at);
+                 original
+                 && !std::ranges::binary_search(lost_copies, *original))
           drop(i, original, part);
         else if (!only_finds)
-          keep(i, window, known[i], {next, now}, part);
+          keep(i, window, prints[i], {next, now}, part);
       }
     // An empty append waits for all earlier ones.
     if (stored_ > 0 || batch.empty())

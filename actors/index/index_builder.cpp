@@ -5,8 +5,10 @@
 
 #include <algorithm>
 
+#include "storage/index/channel_index.hpp"
 #include "storage/log/records.hpp"
 #include "storage/rocks/reclaim.hpp"
+#include "storage/state/removal_record.hpp"
 
 namespace eventd::actors {
 
@@ -52,7 +54,8 @@ void index_builder::refresh_channels() {
   channels_.clear();
   for (shard_id shard; shard.value < database_.shards(); ++shard)
     for (auto [channel, start] : database_.rules().given_up(shard).starts)
-      channels_[channel] = {shard, start};
+      if (channel != storage::fingerprint_log_of(channel))
+        channels_[channel] = {shard, start};
 }
 
 log_offset index_builder::start_of(channel_id channel) const {
@@ -60,23 +63,22 @@ log_offset index_builder::start_of(channel_id channel) const {
   return found == channels_.end() ? log_offset{} : found->second.start;
 }
 
-bool index_builder::keeps_removed(channel_id channel) const {
-  auto need = index_.need_of(channel);
-  return space_ == disk_space::plenty && need && need->kept_ms > 0;
+/// While a cluster has nodes before 0.14.0, it has no fingerprint logs. The
+/// index then keeps the fingerprints until a leader has taken them over.
+log_offset index_builder::floor_of(channel_id channel) const {
+  auto found = channels_.find(channel);
+  if (found == channels_.end())
+    return {};
+  auto [shard, start] = found->second;
+  if (space_ != disk_space::plenty)
+    return start;
+  return std::min(start,
+                  storage::removal_record::load(database_, shard, channel).end);
 }
 
-bool index_builder::is_urgent(channel_id channel) const {
-  auto need = index_.need_of(channel);
-  return space_ == disk_space::plenty && need && need->is_urgent;
-}
-
-log_time index_builder::expired_until(channel_id channel) const {
-  auto need = index_.need_of(channel);
-  if (space_ != disk_space::plenty || (need && need->kept_ms == 0))
-    return log_time{UINT64_MAX};
-  // Until the node has seen the channel's object, it keeps all.
-  auto ms = need ? static_cast<uint64_t>(need->kept_ms) : UINT64_MAX;
-  return log_time{wall_.value - std::min(wall_.value, ms)};
+bool index_builder::forget_removed(channel_id channel, index_run& run) const {
+  auto start = start_of(channel);
+  return run.first < start && run.forget(floor_of(channel), start);
 }
 
 void index_builder::fail(failure why) {
@@ -87,18 +89,22 @@ void index_builder::fail(failure why) {
 // -- new events ---------------------------------------------------------------
 
 void index_builder::take_feed() {
+  history_ = index_.files.history();
   auto fed = index_.feed.take();
   incomplete_.merge(fed.incomplete);
+  if (!fed.replaced.empty())
+    for (auto own = buffers_.begin(); own != buffers_.end();)
+      if (const auto& [channel, old] = *own++; fed.replaced.contains(old.shard))
+        close(channel, false);
   for (auto& entry : fed.entries)
-    add(entry.channel, std::move(entry.events));
-  for (auto channel : fed.awaited)
+    add(entry.shard, entry.channel, std::move(entry.events));
+  for (auto channel : fed.unrecorded)
     if (buffers_.contains(channel))
-      due_.insert(channel);
-    else
-      backlog_.try_emplace(channel, 0);
+      close(channel, true);
 }
 
-void index_builder::add(channel_id channel, event_batch events) {
+void index_builder::add(shard_id shard, channel_id channel,
+                        event_batch events) {
   auto found = buffers_.find(channel);
   if (found != buffers_.end()
       && found->second.run.end() != events.first_offset) {
@@ -112,11 +118,12 @@ void index_builder::add(channel_id channel, event_batch events) {
         return;
       events = events.slice(run->end - events.first_offset, events.size());
     }
-    found = buffers_.emplace(channel, buffer{{events.first_offset}}).first;
+    found
+      = buffers_.emplace(channel, buffer{{events.first_offset}, shard}).first;
     buffer_bytes_ += run_memory(found->second.run);
   }
-  auto& [run, used_at] = found->second;
-  used_at = ticks_;
+  found->second.used_at = ticks_;
+  auto& run = found->second.run;
   buffer_bytes_ -= run_memory(run);
   hasher_.add_rows(events, run);
   buffer_bytes_ += run_memory(run);
@@ -148,42 +155,42 @@ void index_builder::limit_buffers() {
   std::ranges::sort(sizes, std::greater{});
   for (auto [rows, channel] : sizes)
     if (buffer_bytes_ > index_.buffer_bytes_max / 2)
-      close(channel, rows >= written_rows_min || is_urgent(channel));
+      close(channel, rows >= written_rows_min);
 }
 
 void index_builder::close_idle_buffers() {
   std::vector<std::pair<channel_id, bool>> ended;
   for (const auto& [channel, own] : buffers_) {
-    auto is_kept = is_urgent(channel);
-    auto start = start_of(channel);
     auto known = channels_.find(channel);
     if (known == channels_.end())
       ended.emplace_back(channel, false);
-    else if (incomplete_.contains(known->second.shard)) // It may hide a gap.
-      ended.emplace_back(channel,
-                         is_kept || own.run.rows.size() >= written_rows_min);
+    else if (incomplete_.contains(own.shard)) // It may hide a gap.
+      ended.emplace_back(channel, own.run.rows.size() >= written_rows_min);
     else if (ticks_ >= own.used_at + idle_buffer_ticks
-             || start >= (is_kept ? own.run.first + 1 : own.run.end()))
-      ended.emplace_back(channel, is_kept);
+             || known->second.start >= own.run.end())
+      ended.emplace_back(channel, false);
   }
   for (auto [channel, is_kept] : ended)
     close(channel, is_kept);
 }
 
-void index_builder::stop() {
-  take_feed();
-  while (!buffers_.empty())
-    close(buffers_.begin()->first, is_urgent(buffers_.begin()->first));
-  (void)index_.files.sweep(); // The next start removes what is left.
-}
-
 // -- files --------------------------------------------------------------------
+
+/// Its rows are of the history that the last feed was of.
+result<void> index_builder::write(channel_id channel, const index_run& run) {
+  auto done = index_.files.write(channel, run);
+  if (done)
+    index_.files.note_checked(channel, {run.first, run.end()}, history_);
+  return done;
+}
 
 bool index_builder::store(channel_id channel, index_run run) {
   if (space_ == disk_space::full)
     return false;
-  run.forget(start_of(channel), expired_until(channel));
-  if (auto done = index_.files.write(channel, run); !done) {
+  forget_removed(channel, run);
+  if (run.rows.empty())
+    return true;
+  if (auto done = write(channel, run); !done) {
     fail(done.error());
     return false;
   }
@@ -204,54 +211,40 @@ void index_builder::merge_up_to(channel_id channel, log_offset end) {
        && whole.size() + run->size() <= merged_rows_max;
        ++run, ++count)
     whole.first = run->first;
-  if (count < merged_runs_min)
+  auto known = channels_.find(channel);
+  if (count < merged_runs_min || known == channels_.end())
     return;
+  storage::channel_reader log{database_, known->second.shard, channel, {}};
+  storage::channel_index parts{&index_, log, channel};
   index_run merged{whole.first};
   merged.rows.reserve(whole.size());
-  while (merged.end() < end) {
-    auto part = index_.files.read_run(channel, merged.end());
+  auto take = [&merged](const storage::run_file& file) -> result<void> {
+    auto part = file.read(storage::columns_through(), file.range());
     if (!part)
-      return;
+      return part.error();
     merged.append(*part);
-  }
-  // The log may not have these events for long, and the parts go at once.
-  if (auto done = index_.files.write(channel, merged, is_urgent(channel));
-      !done)
+    return {};
+  };
+  while (merged.end() < end)
+    if (!parts.read(merged.end(), take))
+      return;
+  if (auto done = write(channel, merged); !done)
     fail(done.error());
 }
 
-/// Removes the runs of which nothing is needed any more. Of a window that
-/// outlasts retention, the last one stays: it shows that the window is whole.
+/// Removes the runs of which nothing is needed any more.
 void index_builder::prune(channel_id channel) {
   if (!channels_.contains(channel))
     return index_.files.remove(channel, {{}, log_offset{UINT64_MAX}});
-  auto until = expired_until(channel);
-  auto is_kept = keeps_removed(channel);
-  log_offset end;
-  for (log_offset at; auto run = index_.files.run_from(channel, at);
-       at = run->end) {
-    auto is_expired = until == log_time{UINT64_MAX};
-    auto look = [&](const storage::run_file& file) -> result<void> {
-      auto last = file.read(storage::time_columns,
-                            {log_offset{run->end.value - 1}, run->end});
-      if (!last)
-        return last.error();
-      is_expired = last->rows[0].stored_at() <= until;
-      return {};
-    };
-    if (run->end > start_of(channel))
-      break;
-    if (!is_expired)
-      index_.files.read(channel, run->first, look);
-    if (!is_expired)
-      break;
-    end = is_kept ? run->first : run->end;
-  }
-  index_.files.remove(channel, {{}, end});
+  auto first = index_.files.run_from(channel, {});
+  if (!first || first->end > start_of(channel))
+    return;
+  auto floor = floor_of(channel);
+  auto needed = index_.files.run_from(channel, floor);
+  index_.files.remove(channel, {{}, needed ? needed->first : floor});
 }
 
-result<void> index_builder::erase(log_time wall) {
-  wall_ = wall;
+result<void> index_builder::erase() {
   take_feed();
   refresh_channels();
   close_idle_buffers();
@@ -261,9 +254,10 @@ result<void> index_builder::erase(log_time wall) {
       if (range.first >= start_of(channel))
         break;
       auto run = index_.files.read_run(channel, range.first);
-      if (run && !run->forget(start_of(channel), expired_until(channel)))
+      if (run && !forget_removed(channel, *run))
         continue;
-      if (!run || !index_.files.write(channel, *run, true)) {
+      if (!run || run->rows.empty()
+          || !index_.files.write(channel, *run, true)) {
         index_.files.remove(channel, range);
         backlog_.try_emplace(channel, 0);
       }
@@ -277,8 +271,7 @@ result<void> index_builder::erase(log_time wall) {
   return {};
 }
 
-void index_builder::tick(log_time wall, disk_space space) {
-  wall_ = wall;
+void index_builder::tick(disk_space space) {
   space_ = space;
   take_feed();
   if (ticks_ % second_ticks == 0 || !incomplete_.empty()) {
@@ -350,7 +343,7 @@ index_builder::find_gaps(channel_id channel,
                   || (*last)->row.bytes_below + (*last)->row.bytes
                          - (*first)->row.bytes_below
                        >= index_.tuning.run_bytes;
-  if (is_large || end - from >= index_.tuning.run_events || is_urgent(channel))
+  if (is_large || end - from >= index_.tuning.run_events)
     gaps.push_back({from, end});
   return gaps;
 }

@@ -21,7 +21,7 @@ public:
 
   enum class disk_space : uint8_t {
     plenty,
-    tight, ///< The index keeps nothing of removed events.
+    tight, ///< The index keeps no unrecorded fingerprints.
     full,  ///< It writes nothing either.
   };
 
@@ -33,19 +33,16 @@ public:
 
   /// Writes the buffers that are due, and removes what retention has left over.
   /// Call it every `tick_ms`.
-  void tick(log_time wall, disk_space space);
+  void tick(disk_space space);
 
   /// Indexes a piece of what the feed has not brought, the newest first.
   /// @returns whether to call it again before the next tick
   bool fill_gap();
 
   /// Rewrites all files that have hashes of removed events, but for the
-  /// fingerprints that a dedup window still needs.
+  /// fingerprints that no `removal_record` covers yet.
   /// @errors `ec::io_error`
-  result<void> erase(log_time wall);
-
-  /// Writes the buffers whose events may leave the log before the next start.
-  void stop();
+  result<void> erase();
 
   /// Returns how many events it has yet to read from the log.
   uint64_t backlog_events() const { return backlog_events_; }
@@ -56,6 +53,7 @@ public:
 private:
   struct buffer {
     storage::index_run run;
+    shard_id shard;
     uint64_t used_at = 0; ///< Unit: ticks.
   };
 
@@ -64,7 +62,7 @@ private:
     log_offset start;
   };
 
-  void add(channel_id channel, event_batch events);
+  void add(shard_id shard, channel_id channel, event_batch events);
   void close(channel_id channel, bool is_kept);
   void limit_buffers();
   void close_idle_buffers();
@@ -80,16 +78,16 @@ private:
                     storage::offset_range gap);
   void fail(failure why);
   log_offset start_of(channel_id channel) const;
-  bool keeps_removed(channel_id channel) const;
-  bool is_urgent(channel_id channel) const;
-  /// Removed events up to this time need no fingerprints.
-  log_time expired_until(channel_id channel) const;
+  /// Returns the first offset of which it needs to keep anything.
+  log_offset floor_of(channel_id channel) const;
+  bool forget_removed(channel_id channel, storage::index_run& run) const;
+  result<void> write(channel_id channel, const storage::index_run& run);
 
   storage::database& database_;
   storage::node_index& index_;
   event_hasher hasher_;
   uint64_t ticks_ = 0;
-  log_time wall_;
+  uint64_t history_ = 0; ///< Of the files, when it last took the feed.
   disk_space space_ = disk_space::plenty;
   std::unordered_map<channel_id, known_channel> channels_;
   std::optional<uint64_t> rules_version_; ///< That `channels_` is of.

@@ -7,8 +7,6 @@
 
 namespace eventd::actors {
 
-using storage::index_run;
-
 namespace {
 
 /// One read searches so many rows, so that others wait only briefly for the
@@ -18,11 +16,6 @@ constexpr uint64_t searched_rows_max = uint64_t{1} << 21;
 /// Reading through this many bytes of unwanted events costs no more than
 /// seeking past them.
 constexpr uint64_t skipped_bytes_min = uint64_t{8} << 10;
-
-/// The most rows in one answer, and the most bytes of events that are read for
-/// them. A piece ends with an entry, so none is read twice.
-constexpr uint32_t answered_rows_max = 8'192;
-constexpr uint64_t hashed_bytes_max = uint64_t{256} << 10;
 
 /// Returns the positions of the values that are among the hashes.
 std::vector<uint32_t> positions_of(const std::vector<uint32_t>& values,
@@ -42,31 +35,12 @@ std::vector<uint32_t> positions_of(const std::vector<uint32_t>& values,
   return found;
 }
 
-result<index_run> read_dedup_rows(const storage::run_file& file,
-                                  storage::offset_range part, bool is_brief) {
-  using enum storage::column;
-  static constexpr auto whole = storage::columns_through<lag>();
-  static constexpr std::array brief{key_low, key_middle, alias_low,
-                                    alias_middle};
-  if (!is_brief)
-    return file.read(whole, part);
-  auto last = file.read(whole, {log_offset{part.end.value - 1}, part.end});
-  if (!last)
-    return last;
-  auto run = file.read(brief, part);
-  if (run)
-    run->rows.back() = last->rows.back();
-  return run;
-}
-
 } // namespace
-
-// -- lookups ------------------------------------------------------------------
 
 result<log_offset> index_reader::read(const read_request& what, log_offset end,
                                       std::vector<event_batch>& out,
                                       std::optional<raft_index> applied) {
-  if (index_ && what.lookup) {
+  if (what.lookup) {
     auto next
       = read_selected(what, std::min(end, what.lookup_end), out, applied);
     // The rows of removed events are blank, but the reader must hear of them.
@@ -143,7 +117,7 @@ log_offset index_reader::read_selected(read_request what, log_offset end,
       ranges = std::move(*found);
       return {};
     };
-    if (!index_->files.read(channel_, from, search))
+    if (!index_.read(from, search))
       break;
     for (auto range : ranges) {
       // After a failure, the next read begins here, and reports it.
@@ -167,101 +141,6 @@ log_offset index_reader::read_selected(read_request what, log_offset end,
     from = part.end;
   }
   return from;
-}
-
-// -- dedup windows ------------------------------------------------------------
-
-result<index_run> index_reader::read_rows(const rows_query& what) {
-  auto from = what.range.first;
-  auto end = std::min(what.range.end, from + answered_rows_max);
-  index_run run{from};
-  auto take = [&](const storage::run_file& file) -> result<void> {
-    auto found = read_dedup_rows(file, {from, std::min(end, file.range().end)},
-                                 what.is_brief);
-    if (!found)
-      return found.error();
-    run = std::move(*found);
-    return {};
-  };
-  if (index_ && index_->files.read(channel_, from, take))
-    return run;
-  auto next = index_ ? index_->files.run_from(channel_, from) : std::nullopt;
-  auto gap_end = next && next->first > from
-                   ? std::min(what.range.end, next->first)
-                   : what.range.end;
-  std::vector<event_batch> batches;
-  auto done = log_.read(from, gap_end, static_cast<uint32_t>(end - from),
-                        hashed_bytes_max, batches);
-  if (!done && done.error() == ec::offset_trimmed && next
-      && next->first <= from)
-    return failure{ec::io_error, "cannot open a file of the lookup index"};
-  if (!done && done.error() == ec::offset_trimmed)
-    return index_run{std::clamp(log_offset{done.error().offset.value_or(0)},
-                                from + 1, gap_end)};
-  if (!done)
-    return done.error();
-  for (const auto& batch : batches)
-    hasher_.add_rows(batch, run);
-  return run;
-}
-
-std::optional<channel_time> index_reader::time_at(log_offset at) {
-  if (auto place = log_.place_of(at); place && *place)
-    return channel_time{(*place)->row.logged_at, (*place)->row.stored_at};
-  std::optional<channel_time> time;
-  auto take = [&](const storage::run_file& file) -> result<void> {
-    auto run = file.read(storage::time_columns, {at, at + 1});
-    if (!run)
-      return run.error();
-    time = {run->rows[0].logged_at(), run->rows[0].stored_at()};
-    return {};
-  };
-  if (index_)
-    index_->files.read(channel_, at, take);
-  return time;
-}
-
-/// Returns the start of the log if its rows are damaged.
-log_offset index_reader::first_in_window(const window_query& what) {
-  auto point
-    = log_.retain({.age_ms = static_cast<uint64_t>(what.window_ms)}, what.now);
-  return std::clamp(point ? point->start : log_offset{}, what.log.first,
-                    what.log.end);
-}
-
-window_plan index_reader::plan_window(const window_query& what) {
-  window_plan plan{first_in_window(what)};
-  if (plan.first == what.log.first)
-    plan_removed(what, plan);
-  if (what.log.end - plan.first > what.events_max) {
-    plan.first = log_offset{what.log.end.value - what.events_max};
-    auto time = time_at(plan.first);
-    plan.cut_until = time ? time->wall : what.last_stored_at;
-  }
-  return plan;
-}
-
-/// Follows the runs back from the start of the log, as far as the window goes.
-void index_reader::plan_removed(const window_query& what, window_plan& plan) {
-  auto time = time_at(plan.first);
-  auto known_since = time ? time->wall : what.last_stored_at;
-  auto note_gap
-    = [&] { plan.removed_until = std::max(plan.removed_until, known_since); };
-  auto runs = index_ ? index_->files.runs(channel_)
-                     : std::vector<storage::offset_range>{};
-  for (auto run = runs.rbegin(); run != runs.rend(); ++run) {
-    time = run->first < plan.first ? time_at(run->first) : std::nullopt;
-    if (!time)
-      continue;
-    if (run->end < plan.first)
-      note_gap();
-    plan.first = run->first;
-    known_since = time->wall;
-    if (std::cmp_greater_equal(age_ms(*time, what.now), what.window_ms))
-      return;
-  }
-  if (plan.first.value > 0)
-    note_gap();
 }
 
 } // namespace eventd::actors

@@ -4,18 +4,18 @@
 #pragma once
 
 #include "actors/channel/event_hasher.hpp"
-#include "storage/read/channel_reader.hpp"
+#include "storage/index/channel_index.hpp"
 
 namespace eventd::actors {
 
-/// Answers questions about one channel from the lookup index, and from the log
-/// where the index has a gap. Threads: one. Blocking: all calls.
+/// Reads the events of one channel that the lookup index selects, and all
+/// events where the index has a gap. Threads: one. Blocking: all calls.
 class index_reader {
 public:
   /// `index` may be null. Both must outlive this.
   index_reader(storage::node_index* index, storage::channel_reader& log,
                channel_id channel)
-    : index_(index), hasher_(index), log_(log), channel_(channel) {}
+    : index_(index, log, channel), hasher_(index), log_(log) {}
 
   /// Reads like `channel_reader::read`, but may leave out the events that
   /// `what.lookup` does not select.
@@ -23,11 +23,6 @@ public:
   result<log_offset> read(const read_request& what, log_offset end,
                           std::vector<event_batch>& out,
                           std::optional<raft_index> applied);
-
-  /// @errors `ec::corrupt_record` with the damaged offset; `ec::io_error`
-  result<storage::index_run> read_rows(const rows_query& what);
-
-  window_plan plan_window(const window_query& what);
 
 private:
   struct hashed_term {
@@ -43,14 +38,9 @@ private:
   static result<std::vector<storage::offset_range>>
   select(const storage::run_file& file, storage::offset_range part,
          const std::vector<hashed_term>& terms);
-  std::optional<channel_time> time_at(log_offset at);
-  log_offset first_in_window(const window_query& what);
-  void plan_removed(const window_query& what, window_plan& plan);
-
-  storage::node_index* index_;
+  storage::channel_index index_;
   event_hasher hasher_;
   storage::channel_reader& log_;
-  channel_id channel_;
 };
 
 } // namespace eventd::actors

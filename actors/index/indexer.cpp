@@ -19,14 +19,10 @@ indexer_actor::behavior_type indexer_state::start(pointer self,
     if (auto handle = caf::actor_cast<indexer_actor>(address))
       caf::anon_send(handle, atom::flush_v);
   });
-  self->set_exit_handler([this](caf::exit_msg& exit) {
-    builder_->stop();
-    self_->quit(exit.reason);
-  });
   self->send(self, atom::tick_v);
   return {
     [this](atom::erase) -> caf::result<bool> {
-      if (auto done = builder_->erase(wall()); !done)
+      if (auto done = builder_->erase(); !done)
         return to_caf(done.error());
       return true;
     },
@@ -40,9 +36,9 @@ void indexer_state::tick() {
   using enum index_builder::disk_space;
   constexpr int64_t warning_interval_ms = 60'000;
   const auto& reserve = wiring_.reserve;
-  builder_->tick(wall(), !reserve || !reserve->is_tight() ? plenty
-                         : reserve->low()                 ? full
-                                                          : tight);
+  builder_->tick(!reserve || !reserve->is_tight() ? plenty
+                 : reserve->low()                 ? full
+                                                  : tight);
   if (!is_filling_)
     fill_gaps();
   wiring_.stats->index_bytes = wiring_.index->files.bytes();

@@ -18,8 +18,7 @@ struct indexer_wiring {
   storage::index_ptr index;
   std::shared_ptr<node_stats> stats;
   std::shared_ptr<storage::disk_reserve> reserve; ///< Null: never low.
-  std::function<int64_t()> wall_ms;
-  std::function<void(const std::string&)> warn; ///< A line for the log.
+  std::function<void(const std::string&)> warn;   ///< A line for the log.
 };
 
 /// Drives the `index_builder` of a node.
@@ -35,10 +34,6 @@ public:
 private:
   void tick();
   void fill_gaps();
-  log_time wall() const {
-    return log_time{static_cast<uint64_t>(wiring_.wall_ms())};
-  }
-
   pointer self_ = nullptr;
   indexer_wiring wiring_;
   std::optional<index_builder> builder_;

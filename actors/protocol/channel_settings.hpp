@@ -50,22 +50,28 @@ struct channel_settings {
 
   bool is_dedup_window_set = false; ///< By a user. Never sent.
   retrying_sources retrying = {};   ///< Never sent.
+  /// The node may not know all objects yet, so nothing is removed. Never sent.
+  bool may_be_stale = false;
 
   /// For how long the channel remembers an event, for anybody's appends.
   int64_t longest_window_ms() const {
     return std::max(dedup_window_ms, retrying.window_ms);
   }
 
+  bool limits_size() const {
+    return retention_bytes != 0 || retention_events != 0
+           || copies != copy_policy::retained;
+  }
+
   /// Whether retention may remove events that are still in the dedup window.
   bool dedup_outlasts_retention() const {
     return longest_window_ms() > 0
-           && (retention_bytes != 0 || retention_events != 0
-               || copies != copy_policy::retained
+           && (limits_size()
                || (retention_age_ms != 0
                    && retention_age_ms < longest_window_ms()));
   }
 
-  /// For how long the index keeps the fingerprints of removed events. With the
+  /// For how long a channel keeps the fingerprints of removed events. With the
   /// default window, a queue would need more disk for them than for messages.
   int64_t fingerprints_kept_ms() const {
     return is_dedup_window_set ? longest_window_ms() : retrying.window_ms;

@@ -7,16 +7,11 @@
 #include <cstdint>
 #include <string_view>
 
+#include "storage/model/fingerprint_log.hpp"
+
 namespace eventd::actors {
 
-/// Why a dedup window has forgotten events. Nodes send these numbers.
-enum class dedup_loss : uint8_t {
-  expiry,    ///< Their time was over, by the length that the window had then.
-  memory,    ///< The node's memory budget was used up.
-  retention, ///< Neither the log nor the index has them.
-  engine,    ///< A window in an engine holds a fixed number of events.
-  restart,   ///< A channel in memory begins empty.
-};
+using storage::dedup_loss;
 
 /// How far back the dedup window of a channel reaches.
 struct dedup_report {
@@ -62,8 +57,19 @@ struct dedup_report {
       return "the node's memory cannot hold all its events; raise "
              "--memory-bytes-max, or shorten the window";
     case dedup_loss::retention:
-      return "retention has removed events of which this node has no "
-             "fingerprints; keep events for as long as the window";
+      return "retention has removed its older events; keep events for as long "
+             "as the window";
+    case dedup_loss::quota:
+      return "the namespace's storage quota had no room for the fingerprints "
+             "of removed events; raise the quota, or shorten the window";
+    case dedup_loss::disk:
+      return "a disk had no room for the fingerprints of removed events; free "
+             "some space, or shorten the window";
+    case dedup_loss::damage:
+      return "the fingerprints of some removed events are damaged on disk";
+    case dedup_loss::upgrade:
+      return "retention removed events while a node ran an eventd before "
+             "0.14.0, and their fingerprints are gone; upgrade all nodes";
     case dedup_loss::engine:
       return "in Kafka, it holds a fixed number of events; use eventd's own "
              "log, or shorten the window";

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,10 +37,10 @@ struct window_query {
 };
 
 struct window_plan {
-  log_offset first; ///< Below the log's start if the index has removed events.
-  /// Events up to this wall time may be missing from both the log and the
-  /// index. 0: none are.
-  log_time removed_until = {};
+  log_offset first; ///< Below the log's start if it has removed events.
+  /// The index lacks events up to this wall time that no `removal_record`
+  /// covers. 0: it lacks none.
+  log_time unrecorded_until = {};
   log_time cut_until = {}; ///< The same for those beyond `events_max`.
 };
 
@@ -51,6 +52,28 @@ struct rows_query {
   /// Only the last row needs to be complete. Of the others, the low 64 bits of
   /// the fingerprints are enough.
   bool is_brief = false;
+  bool reads_log = false;    ///< It reads the events, and not their index.
+  bool skips_damage = false; ///< Unreadable events count as missing.
+};
+
+/// Asks for the next block of a fingerprint log.
+struct block_query {
+  /// The block has the first events of `window.log` that are in the window.
+  window_query window;
+  /// Those of the last block. Without a secret, the READER looks both up.
+  log_offset kept_end;
+  std::optional<storage::index_secret> secret;
+  log_offset blocks_end; ///< Of the fingerprint log.
+  bool skips_damage = false;
+};
+
+struct next_block {
+  std::string record; ///< Empty if no fingerprint is needed up to `end`.
+  log_offset end;
+  storage::index_secret secret = {};
+  channel_time time = {};         ///< Of its last event.
+  log_time expired_until = {};    ///< Of the last event that it has left out.
+  log_time unrecorded_until = {}; ///< As in `window_plan`.
 };
 
 } // namespace eventd::actors
@@ -59,4 +82,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::storage::channel_time)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::window_query)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::window_plan)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::rows_query)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::block_query)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::next_block)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::storage::index_run)

@@ -96,6 +96,8 @@ using reader_actor = caf::typed_actor<
   // These two load a dedup window. The second fails: corrupt_record, io_error.
   caf::replies_to<atom::plan_dedup, window_query>::with<window_plan>,
   caf::replies_to<atom::read, rows_query>::with<storage::index_run>,
+  // Fails: corrupt_record, io_error, not_ready (the last block is not written).
+  caf::replies_to<atom::read, block_query>::with<next_block>,
   // Entries of a shard's log, both ends included, all stored. It ends with the
   // entry that reaches so many bytes.
   // Fails: corrupt_record, corrupt_store, io_error.

@@ -21,6 +21,7 @@
 #include "storage/log/clock_steps.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
+#include "storage/state/removal_record.hpp"
 
 namespace eventd::actors {
 
@@ -196,6 +197,8 @@ struct channel_place {
   storage::clock_steps clock_steps;
   schedule_totals scheduled;
   uint64_t shard_scheduled_bytes = 0; ///< Of all channels of the shard.
+  storage::removal_record removal;
+  bool has_fingerprint_log = false;
 };
 
 /// Where retention puts a channel's start.

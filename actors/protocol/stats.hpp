@@ -141,9 +141,11 @@ struct node_stats {
   counter erasure_due_s{0};     ///< When the next is due; 0: never.
   copy_traffic copies;
   /// The time of each shard that this node leads. Its REPLICA sets it.
-  std::array<storage::log_clock, limits::shards_max> clocks;
+  std::array<eventd::storage::log_clock, limits::shards_max> clocks;
   disk_health disk;
   storage_meter storage;
+  /// As shard 0 had it at the start, or in its last snapshot.
+  std::atomic<uint64_t> channel_ids_end{0};
   object_stats objects;
   fair_shares dedup_shares{pool(memory_pool::dedup_windows)};
   /// For the reads of events that are due, in each shard. Beyond it, they wait.

@@ -26,6 +26,32 @@ void storage_meter::set(channel_id channel, const std::string& space,
     used_.erase(space);
 }
 
+void storage_meter::set_fingerprints(channel_id log, const std::string& space,
+                                     uint64_t bytes) {
+  std::lock_guard guard{mutex_};
+  auto before = std::exchange(channels_[log], bytes);
+  total_ += bytes - before;
+  if (bytes == 0)
+    channels_.erase(log);
+  if ((fingerprints_[space] += bytes - before) == 0)
+    fingerprints_.erase(space);
+}
+
+uint64_t storage_meter::fingerprint_share(const std::string& space,
+                                          uint64_t bytes) const {
+  std::lock_guard guard{mutex_};
+  auto own = limits_.find(space);
+  auto all = fingerprints_.find(space);
+  if (own == limits_.end() || all == fingerprints_.end())
+    return bytes;
+  auto most = own->second.most.bytes;
+  auto left = most - std::min(most, sum_of(space));
+  if (all->second <= left)
+    return bytes;
+  auto part = static_cast<double>(left) / static_cast<double>(all->second);
+  return static_cast<uint64_t>(static_cast<double>(bytes) * part);
+}
+
 void storage_meter::limit(const std::string& space,
                           std::optional<storage_limit> most) {
   std::lock_guard guard{mutex_};
@@ -40,7 +66,8 @@ void storage_meter::limit(const std::string& space,
 
 uint64_t storage_meter::used(std::string_view space) const {
   std::lock_guard guard{mutex_};
-  return sum_of(space);
+  auto found = fingerprints_.find(space);
+  return sum_of(space) + (found == fingerprints_.end() ? 0 : found->second);
 }
 
 uint64_t storage_meter::sum_of(std::string_view space) const {

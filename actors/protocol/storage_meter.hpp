@@ -47,6 +47,15 @@ class storage_meter {
 public:
   /// REPLICA says how many bytes a channel has now.
   void set(channel_id channel, const std::string& space, uint64_t bytes);
+  /// The same for a fingerprint log. It counts as used, but refuses no event,
+  /// because its channel cuts it to `fingerprint_share`.
+  void set_fingerprints(channel_id log, const std::string& space,
+                        uint64_t bytes);
+
+  /// Returns how much a fingerprint log of this size may keep. All logs of a
+  /// namespace share what the events leave of its quota.
+  uint64_t fingerprint_share(const std::string& space, uint64_t bytes) const;
+
   /// CONTROLLER says how many a namespace may have.
   void limit(const std::string& space, std::optional<storage_limit> most);
 
@@ -78,6 +87,8 @@ private:
   mutable std::mutex mutex_;
   std::map<channel_id, uint64_t> channels_;           ///< None is 0.
   std::map<std::string, uint64_t, std::less<>> used_; ///< None is 0.
+  /// The same for fingerprint logs, which `used_` lacks.
+  std::map<std::string, uint64_t, std::less<>> fingerprints_;
   std::map<std::string, account> limits_;
   std::atomic<uint64_t> total_{0};
   std::atomic<bool> has_limits_{false};

@@ -5,6 +5,7 @@
 
 #include <chrono>
 
+#include "actors/index/fingerprint_reader.hpp"
 #include "actors/index/index_reader.hpp"
 #include "actors/protocol/actor_time.hpp"
 #include "storage/log/records.hpp"
@@ -28,12 +29,9 @@ std::string channel_label(const channel_info& x) {
   return x.namespace_name + "/" + x.name;
 }
 
-/// Calls `read` with an `index_reader` for the channel.
-auto with_index(const reader_state& state, const channel_info& channel,
-                auto read) {
-  storage::channel_reader log{*state.database, channel.shard, channel.id,
-                              channel_label(channel), state.entries.get()};
-  return read(index_reader{state.index.get(), log, channel.id});
+fingerprint_reader fingerprints_of(const reader_state& state,
+                                   const channel_info& channel) {
+  return {*state.database, state.index.get(), state.entries.get(), channel};
 }
 
 /// Counts damage in the state or the waiting events, and passes the result on.
@@ -58,9 +56,10 @@ result<read_result> reader_state::read(const stored_read_request& x) {
   read_result y;
   y.epoch = x.channel.epoch;
   y.end = x.end;
-  auto next = with_index(*this, x.channel, [&](index_reader from) {
-    return from.read(x.what, x.end, y.batches, applied);
-  });
+  storage::channel_reader log{*database, x.channel.shard, x.channel.id,
+                              channel_label(x.channel), entries.get()};
+  auto next = index_reader{index.get(), log, x.channel.id}.read(
+    x.what, x.end, y.batches, applied);
   if (!next)
     return next.error();
   y.next = *next;
@@ -103,16 +102,6 @@ result<trim_plan> reader_state::retain(const channel_info& channel,
         last && *last)
       plan.removed_until = (*last)->row.stored_at;
   return plan;
-}
-
-window_plan reader_state::plan(const window_query& what) const {
-  return with_index(*this, what.channel,
-                    [&](index_reader from) { return from.plan_window(what); });
-}
-
-result<storage::index_run> reader_state::rows(const rows_query& what) const {
-  return with_index(*this, what.channel,
-                    [&](index_reader from) { return from.read_rows(what); });
 }
 
 template <class T>
@@ -298,11 +287,18 @@ reader_behavior(reader_actor::stateful_pointer<reader_state> self) {
       });
     },
     [self](atom::plan_dedup, const window_query& what) {
-      return self->state.plan(what);
+      return fingerprints_of(self->state, what.channel).plan_window(what);
     },
     [self](atom::read, const rows_query& what) {
-      return self->state.answer<storage::index_run>(
-        [self, what] { return self->state.rows(what); });
+      return self->state.answer<storage::index_run>([self, what] {
+        return fingerprints_of(self->state, what.channel).read_rows(what);
+      });
+    },
+    [self](atom::read, const block_query& what) {
+      return self->state.answer<next_block>([self, what] {
+        return fingerprints_of(self->state, what.window.channel)
+          .make_block(what);
+      });
     },
     [self](atom::fetch, shard_id shard, raft_index from, raft_index upto,
            uint64_t bytes_max) {

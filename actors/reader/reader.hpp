@@ -37,8 +37,6 @@ struct reader_state {
 
   /// Fails: offset_trimmed, corrupt_record, io_error.
   result<read_result> read(const stored_read_request& x);
-  window_plan plan(const window_query& what) const;
-  result<storage::index_run> rows(const rows_query& what) const;
   result<log_chunk> fetch(shard_id shard, raft_index from, raft_index upto,
                           uint64_t bytes_max) const;
   result<state_chunk> fetch_state(const state_request& what);

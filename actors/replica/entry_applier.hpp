@@ -162,13 +162,19 @@ public:
       wiring_.rules->set_channel_start(shard_, id, row.start);
     wiring_.rules->set_raft_start(shard_, driver_.start().index);
     if (wiring_.index)
-      wiring_.index->feed.note_missed(shard_);
+      wiring_.index->note_replaced(shard_);
   }
 
 private:
   void meter(const storage::channel_row& x) const {
-    stats_.storage.set(x.id, x.namespace_name,
-                       x.bytes_end - x.bytes_below + x.scheduled.bytes);
+    meter(x, x.bytes_end - x.bytes_below + x.scheduled.bytes);
+  }
+
+  void meter(const storage::channel_row& x, uint64_t bytes) const {
+    if (storage::is_fingerprint_log(x.name))
+      stats_.storage.set_fingerprints(x.id, x.namespace_name, bytes);
+    else
+      stats_.storage.set(x.id, x.namespace_name, bytes);
   }
 
   void measure_channels() {
@@ -178,6 +184,8 @@ private:
       meter(row);
     }
     start_.restart(live_bytes);
+    if (shard_ == shard_id{0})
+      stats_.channel_ids_end = state_.channel_ids_end();
   }
 
   void apply(entry_window& log, entry_window::entry& x,
@@ -213,10 +221,14 @@ private:
     auto header = storage::decode_events_header(*record.payload);
     if (!host_.check(batch))
       return header->stored_at;
-    stats_.events_committed.fetch_add(batch->size(), std::memory_order_relaxed);
     start_.on_events(record.payload->size());
-    if (const auto* row = state_.channel(header->channel)) {
+    const auto* row = state_.channel(header->channel);
+    if (row)
       meter(*row);
+    if (row && storage::is_fingerprint_log(row->name))
+      return header->stored_at;
+    stats_.events_committed.fetch_add(batch->size(), std::memory_order_relaxed);
+    if (row) {
       if (wiring_.index)
         wiring_.index->feed.add(shard_, header->channel, *batch);
       wiring_.tail->add(header->channel, shard_, index, std::move(*batch));
@@ -240,12 +252,19 @@ private:
     } else if (auto* close = std::get_if<storage::close_channel>(&*command)) {
       if (auto* row = state_.channel(close->id)) {
         hidden = row->bytes_end - row->bytes_below + row->scheduled.bytes;
-        stats_.storage.set(row->id, row->namespace_name, 0);
+        meter(*row, 0);
       }
     }
     // On a full disk any garbage starts a reclaim, which one cursor is not
     // worth.
     start_.on_command(host_.is_disk_full() ? 0 : payload.size(), hidden);
+  }
+
+  bool has_unrecorded_events(const storage::channel_row& row) const {
+    using storage::removal_record;
+    auto record = state_.cursor_of(removal_record::row_of(row.id));
+    return !storage::is_fingerprint_log(row.name)
+           && removal_record::decode(record).end < row.start;
   }
 
   void note_command(raft_index index, std::string_view payload) {
@@ -256,6 +275,8 @@ private:
     if (auto* trim = std::get_if<storage::trim_channel>(&*command)) {
       if (auto* row = state_.channel(trim->id)) {
         meter(*row);
+        if (wiring_.index && has_unrecorded_events(*row))
+          wiring_.index->feed.note_unrecorded(row->id);
         held_.after_write(
           [rules = wiring_.rules, shard = shard_, id = row->id,
            start = row->start] { rules->set_channel_start(shard, id, start); });
@@ -297,7 +318,7 @@ private:
       wiring_.tail->drop(id);
       if (next.channel(id) != nullptr)
         continue;
-      stats_.storage.set(id, row.namespace_name, 0);
+      meter(row, 0);
       drop(id, log_offset{0}, id + 1);
       wiring_.rules->close_channel(shard_, id);
     }

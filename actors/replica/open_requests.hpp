@@ -69,6 +69,10 @@ public:
         if (auto steps = storage::clock_steps::decode(
               state.cursor_of(storage::clock_steps::row_of(x.channel))))
           answer.clock_steps = std::move(*steps);
+        answer.removal = storage::removal_record::decode(
+          state.cursor_of(storage::removal_record::row_of(x.channel)));
+        answer.has_fingerprint_log
+          = state.channel(storage::fingerprint_log_of(x.channel)) != nullptr;
         answer.scheduled = row->scheduled;
         answer.shard_scheduled_bytes = state.scheduled_bytes();
         if (x.is_for_schedule)

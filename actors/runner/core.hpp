@@ -38,7 +38,6 @@
 #include "actors/store/object_table.hpp"
 #include "actors/supervisor/report_table.hpp"
 #include "actors/supervisor/supervision.hpp"
-#include "storage/index/node_index.hpp"
 #include "storage/state/command.hpp"
 
 /// What the parts of CONTROLLER share.
@@ -86,7 +85,6 @@ struct controller_wiring {
   source_outlets outlets;
   std::shared_ptr<engine> engines; ///< Null in tests that need none.
   engine_flags engine_names;
-  storage::index_ptr index; ///< Is told the dedup windows; may be null.
   bool checks_callers = true;
   std::function<int64_t()> wall_ms;     ///< Unit: ms since 1970.
   std::function<std::string()> new_uid; ///< A random UUID.

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/channel/event_hasher.hpp"
 #include "actors/engine/bridge.hpp"
 #include "actors/engine/partitioner.hpp"
 #include "actors/kind/core/core.hpp"
@@ -90,10 +89,8 @@ void log_runner::changed(const stored_object& x, const table_row& before) {
   if (log && !log->engine)
     core.self->send(core.wiring.directory, atom::announce_v, log->info,
                     log->settings.dedup_window_ms > 0);
-  if (log) {
-    tell_index(*log);
+  if (log)
     open(*log);
-  }
   if (!core.leader)
     return;
   // An object without a log may have waited for the name.
@@ -130,10 +127,8 @@ void log_runner::source_changed(const stored_object& x,
   if (!is.log.empty())
     sources_[space + is.log][is.uid] = is;
   for (const auto& name : {was.log, is.log})
-    if (const auto* log = core.table.find_log(x.namespace_name(), name)) {
-      tell_index(*log);
+    if (const auto* log = core.table.find_log(x.namespace_name(), name))
       open(*log);
-    }
 }
 
 log_runner::retrying_source
@@ -164,22 +159,13 @@ retrying_sources log_runner::retrying_sources_of(const log_part& log) const {
   return found;
 }
 
-/// Every node tells its index, which may have to keep fingerprints. During a
-/// reload, the index would delete those of a source that comes after its log.
-void log_runner::tell_index(const log_part& log) {
-  if (log.engine || !core.wiring.index || core.table.is_reloading())
-    return;
-  auto settings = log.settings;
-  settings.retrying = retrying_sources_of(log);
-  tell_need(*core.wiring.index, log.info, settings);
-}
-
+/// During a reload, a log may come before the sources that widen its window.
 void log_runner::reloaded() {
   for (const auto* row : core.table.rows())
     if (row->log)
       if (const auto* log = core.table.find_log(row->log->info.namespace_name,
                                                 row->log->info.name))
-        tell_index(*log);
+        open(*log);
 }
 
 /// They come from the table, because one that does not run needs its events
@@ -222,6 +208,8 @@ void log_runner::open(const log_part& log) {
       settings = {0, 0, 0, settings.dedup_window_ms};
       settings.is_dedup_window_set = log.settings.is_dedup_window_set;
     }
+    settings.may_be_stale
+      = stage_of(info.shard) == lead_stage::behind || core.table.is_reloading();
     settings.retrying = retrying_sources_of(log);
     if (settings.copies != copy_policy::retained)
       settings.subscriptions = subscriptions_of(log);
@@ -241,8 +229,6 @@ void log_runner::open(const log_part& log) {
 void log_runner::shut(const channel_info& x) {
   core.self->send(core.wiring.directory, atom::withdraw_v, route_name(x));
   open_.erase(x.id);
-  if (core.wiring.index)
-    core.wiring.index->drop_need(x.id);
   if (leads(x.shard))
     core.command(core.wiring.supervisor, caf::infinite, {}, atom::shut_v, x.id);
 }
@@ -575,6 +561,7 @@ term_task<> log_runner::close_on_shards(const log_part& log) {
   // `log` is part of the table, which may change while the task is suspended.
   auto id = log.info.id;
   auto shards = core.place_of(log).shards;
+  auto is_in_engine = static_cast<bool>(log.engine);
   task_group shutdowns;
   for (const auto& x : log.partitions(core.replicas.size()))
     shutdowns.add(ignore_not_found(core.request(
@@ -582,6 +569,12 @@ term_task<> log_runner::close_on_shards(const log_part& log) {
   if (auto ok = co_await shutdowns.join(); !ok)
     co_return ok;
   task_group proposals;
+  // The fingerprints go first, so that they never outlive their channel.
+  if (!is_in_engine
+      && core.wiring.stats->channel_ids_end < storage::fingerprinted_ids_end)
+    for (auto shard : shards)
+      proposals.add(core.propose(
+        shard, storage::close_channel{storage::fingerprint_log_of(id)}));
   for (auto shard : shards)
     proposals.add(core.propose(shard, storage::close_channel{id}));
   co_return co_await proposals.join();

@@ -68,7 +68,6 @@ private:
 
   void refresh(const std::string& key) override;
   void let_go(shard_id shard) override;
-  void tell_index(const log_part& log);
   void open(const log_part& log);
   void shut(const channel_info& x);
   void route(std::string_view namespace_name, const std::string& name);

@@ -409,6 +409,7 @@ caf::actor supervisor_state::spawn_log(const channel_child& x) {
   wiring.map = wiring_.map;
   wiring.first_needed = first_needed_by;
   wiring.index = wiring_.index;
+  wiring.members = wiring_.members;
   if (!partition_in(x.info.name))
     wiring.spawn_schedule = spawn_schedule_beside;
   return caf::actor_cast<caf::actor>(

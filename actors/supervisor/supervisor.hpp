@@ -18,6 +18,7 @@
 #include <caf/typed_response_promise.hpp>
 
 #include "actors/cluster/local_actors.hpp"
+#include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/host/engine_driver.hpp"
 #include "actors/protocol/actor_time.hpp"
@@ -61,6 +62,7 @@ struct supervisor_wiring {
   /// As `subscription_wiring::compute`.
   std::function<bool(size_t, size_t, std::function<void()>)> compute;
   storage::index_ptr index; ///< That of the readers; may be null.
+  member_versions members;
 };
 
 /// The parent of all CHANNELs and SUBSCRIPTIONs, which keeps their reports.

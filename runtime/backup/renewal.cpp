@@ -24,6 +24,7 @@
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/lone_shard.hpp"
+#include "storage/state/removal_record.hpp"
 #include "storage/state/source_rows.hpp"
 
 namespace eventd::runtime {
@@ -45,7 +46,8 @@ using cursor_table = std::map<std::string, storage::put_cursors::row>;
 /// as they are. All others say how far somebody has come.
 bool goes_with_events(std::string_view row) {
   return row.starts_with("position/") || row.starts_with("clock/")
-         || row.starts_with("partition ");
+         || row.starts_with("partition ")
+         || row.starts_with(storage::removal_record::row_prefix);
 }
 
 class renewal {
@@ -63,8 +65,9 @@ public:
         db_, shard_id{i}, i == 0 ? jump_from(version->value) : 0);
       if (!shard)
         return shard.error();
-      for (const auto& x : shard->state().channels())
-        ++row_counts_[x.first.value];
+      for (const auto& [id, channel] : shard->state().channels())
+        if (!storage::is_fingerprint_log(channel.name))
+          ++row_counts_[id.value];
       shards_.push_back(std::move(*shard));
     }
     auto done = read_cursors(cursors);
@@ -110,7 +113,7 @@ private:
     auto ids_end = home.state().channel_ids_end();
     if (!row_counts_.empty())
       ids_end = std::max(ids_end, row_counts_.rbegin()->first + 1);
-    if (ids_end < UINT32_MAX / 2)
+    if (ids_end + 4 * skipped_ids < storage::fingerprinted_ids_end)
       ids_end += skipped_ids + random % skipped_ids;
     // Only the storing of an object moves the end of the ids.
     std::vector<storage::command> changes{
@@ -187,7 +190,10 @@ private:
     auto channels = shard.state().channels();
     for (const auto& [id, row] : channels) {
       result<void> done;
-      if (!named_.contains(id.value))
+      auto owner = storage::is_fingerprint_log(row.name)
+                     ? storage::channel_of_fingerprint_log(id)
+                     : id;
+      if (!named_.contains(owner.value))
         done = shard.apply(storage::close_channel{id});
       else if (moved_.contains(row.epoch.value))
         done = shard.set_epoch(id, row.epoch + now_ms_);

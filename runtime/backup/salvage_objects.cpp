@@ -23,6 +23,7 @@
 #include "runtime/backup/salvage.hpp"
 #include "runtime/net/clock.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/state/removal_record.hpp"
 #include "storage/state/rescue.hpp"
 
 namespace eventd::runtime {
@@ -66,6 +67,12 @@ std::string moved_cursor_row(const storage::put_cursors::row& row,
   auto is_same = channel.moved(channel.row.end) == channel.row.end;
   if (name.starts_with("clock/"))
     return is_same ? row.cursor : "";
+  if (name.starts_with(storage::removal_record::row_prefix)) {
+    auto record = storage::removal_record::decode(row.cursor);
+    record.end
+      = record.end < channel.row.start ? record.end : channel.moved({});
+    return record.encode();
+  }
   if (name.starts_with(actors::aside_row_prefix)) {
     // The others are in the log too, where they may get new offsets.
     actors::offset_set trimmed;
@@ -106,6 +113,8 @@ public:
         note_object(key, *document);
     for (size_t i = 0; i < shards_.size(); ++i)
       for (auto& [id, channel] : shards_[i].channels) {
+        if (take_fingerprint_log(channel, shards_[i]))
+          continue;
         if (auto known = epochs_.find(id); known != epochs_.end())
           channel.row.epoch = channel.row.in_memory || in_engines_.contains(id)
                                 ? channel.row.epoch
@@ -166,6 +175,31 @@ private:
     if (auto engine = text("status.eventd.engine");
         engine == "kafka" || engine == "jetstream")
       in_engines_.insert(id);
+  }
+
+  /// Returns whether this is a fingerprint log, which needs no object. If it
+  /// has lost blocks, the dedup window of its channel will say so.
+  bool take_fingerprint_log(rescued_channel& log,
+                            storage::rescued_shard& shard) const {
+    using storage::removal_record;
+    auto id = storage::channel_of_fingerprint_log(log.row.id);
+    auto owner = shard.channels.find(id);
+    if (id == log.row.id || epochs_.contains(log.row.id)
+        || owner == shard.channels.end())
+      return storage::is_fingerprint_log(log.row.name);
+    log.row.namespace_name = owner->second.row.namespace_name;
+    log.row.name = storage::fingerprint_log_name(id);
+    if (log.lost(log.row.start, log.row.end).empty())
+      return true;
+    spdlog::warn("salvage: the channel {} has lost fingerprints of removed "
+                 "events, so it may store their duplicates",
+                 label(owner->second.row));
+    auto name = removal_record::row_of(id);
+    auto record = removal_record::decode(shard.cursors[name].cursor);
+    record.note_loss(log_time{static_cast<uint64_t>(wall_ms())},
+                     storage::dedup_loss::damage);
+    shard.cursors[name] = {name, id, record.encode()};
+    return true;
   }
 
   /// Makes an object for events that have none, or they would be removed. Their

@@ -116,8 +116,8 @@ void node::spawn_indexer() {
   index_ = std::make_shared<storage::node_index>(
     std::move(files), stats_->pool(memory_pool::indexer).bytes_max());
   indexer_ = system_->spawn<caf::detached>(
-    actors::indexer, actors::indexer_wiring{database_.get(), index_, stats_,
-                                            reserve_, clock_of(map_), warn});
+    actors::indexer,
+    actors::indexer_wiring{database_.get(), index_, stats_, reserve_, warn});
 }
 
 /// Those that write and read the database, and those that see to its damages.
@@ -245,6 +245,9 @@ void node::spawn_services() {
   wiring.shards = shards_;
   wiring.readers = readers_;
   wiring.index = index_;
+  if (cluster_)
+    wiring.members
+      = actors::member_versions{[x = cluster_.get()] { return x->nodes(); }};
   wiring.directory = directory_;
   wiring.router = router_;
   wiring.groups = group_forwarder_;
@@ -313,7 +316,6 @@ void node::spawn_controller() {
   wiring.hosts = hosts_;
   wiring.allowed = policy_of(settings_.sources);
   wiring.engines = engines_;
-  wiring.index = index_;
   wiring.engine_names = settings_.engines;
   wiring.checks_callers = settings_.access.checks_callers;
   start_host();

@@ -24,9 +24,26 @@ namespace eventd::storage {
 namespace {
 
 constexpr std::string_view index_secret_name = "SECRET";
+/// Each file is written under this name first. Version 0.13.0 used "partial".
+constexpr std::string_view index_partial_name = ".eventd-partial";
+constexpr uint64_t disk_block_bytes = 4'096;
 
 failure index_failure(const std::string& path, int code) {
   return {ec::io_error, path + ": " + std::generic_category().message(code)};
+}
+
+/// Returns a checksum of a file, unless it is missing or is a valid secret.
+std::optional<uint32_t> checksum_of_foreign(const std::string& path) {
+  constexpr size_t crc_bytes = sizeof(uint32_t);
+  std::ifstream file{path};
+  std::string bytes(disk_block_bytes, '\0');
+  file.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
+  bytes.resize(static_cast<size_t>(file.gcount()));
+  auto body = std::string_view{bytes}.substr(
+    0, bytes.size() - std::min(bytes.size(), crc_bytes));
+  auto crc = byte_reader{std::string_view{bytes}.substr(body.size())}
+               .fixed<uint32_t>();
+  return crc == crc32c(body) ? std::nullopt : std::optional{crc32c(bytes)};
 }
 
 } // namespace
@@ -96,22 +113,49 @@ void index_files::load_runs() {
     auto end = settings_.ends.find(channel);
     std::error_code unreadable;
     auto bytes = file->file_size(unreadable);
-    auto is_run = !unreadable && path == path_of(channel, range)
-                  && range.first < range.end && end != settings_.ends.end()
+    auto has_name
+      = name == "partial" || name == index_partial_name
+        || (path == path_of(channel, range) && range.first < range.end);
+    if (unreadable || !has_name || !is_run_file(path, bytes, range.size()))
+      continue;
+    auto is_run = end != settings_.ends.end() && range.first < range.end
                   && range.end <= end->second;
     // A crash may have left both a merged run and its parts.
     auto other = is_run ? run_from(channel, range.first) : std::nullopt;
     if (!is_run
         || (other && other->first < range.end
             && other->size() > range.size())) {
-      if (name != index_secret_name && !unreadable)
-        dropped_paths_.push_back(path);
+      dropped_paths_.push_back(path);
       continue;
     }
-    drop(channel, range);
-    runs_[channel][range.end] = {range, bytes};
-    bytes_ += bytes;
+    add(channel, range, bytes);
   }
+}
+
+void index_files::add(channel_id channel, offset_range range, uint64_t bytes) {
+  drop(channel, range);
+  bytes = (bytes + disk_block_bytes - 1) / disk_block_bytes * disk_block_bytes;
+  runs_[channel][range.end] = {range, bytes};
+  bytes_ += bytes;
+}
+
+bool index_files::is_checked(channel_id channel, offset_range range) const {
+  const std::lock_guard guard{mutex_};
+  auto found = runs_.find(channel);
+  if (found == runs_.end())
+    return false;
+  auto run = found->second.find(range.end);
+  return run != found->second.end() && run->second.range == range
+         && run->second.checked_history == history_;
+}
+
+void index_files::note_checked(channel_id channel, offset_range range,
+                               uint64_t history) {
+  const std::lock_guard guard{mutex_};
+  if (auto found = runs_.find(channel); found != runs_.end())
+    if (auto run = found->second.find(range.end);
+        run != found->second.end() && run->second.range == range)
+      run->second.checked_history = history;
 }
 
 std::vector<channel_id> index_files::channels() const {
@@ -159,7 +203,7 @@ bool index_files::read(
       continue;
     ++damaged_files_;
     settings_.warn("the index file " + path
-                   + " is damaged, and is rebuilt: " + done.error().detail);
+                   + " cannot be used, and is rebuilt: " + done.error().detail);
     const std::lock_guard guard{mutex_};
     if (drop(channel, *range) > 0)
       damaged_channels_.push_back(channel);
@@ -205,7 +249,7 @@ void index_files::remove(channel_id channel, offset_range range) {
 
 result<void> index_files::store(const std::string& path, std::string_view bytes,
                                 bool is_synced) const {
-  auto partial = settings_.folder + "/partial";
+  auto partial = settings_.folder + '/' + std::string{index_partial_name};
   auto file
     = ::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   auto code = file < 0 ? errno : 0;
@@ -228,26 +272,34 @@ result<void> index_files::store(const std::string& path, std::string_view bytes,
   return index_failure(path, code);
 }
 
+/// Somebody may have deleted the folder or its files to free space.
+result<void> index_files::store_secret() {
+  auto path = settings_.folder + '/' + std::string{index_secret_name};
+  if (is_secret_stored_ && ::access(path.c_str(), F_OK) == 0)
+    return {};
+  ::mkdir(settings_.folder.c_str(), 0700);
+  if (auto other = checksum_of_foreign(path))
+    if (auto aside = path + '.' + std::to_string(*other);
+        ::rename(path.c_str(), aside.c_str()) == 0)
+      settings_.warn(path + " is damaged or is not eventd's; it is now "
+                     + aside);
+  auto done = store(path, secret_file(), true);
+  is_secret_stored_ = done.has_value();
+  return done;
+}
+
 result<void> index_files::write(channel_id channel, const index_run& run,
                                 bool is_synced) {
-  // Somebody may have deleted the folder to free space.
-  if (::mkdir(settings_.folder.c_str(), 0700) == 0 || !is_secret_stored_) {
-    auto done = store(settings_.folder + '/' + std::string{index_secret_name},
-                      secret_file(), true);
-    is_secret_stored_ = done.has_value();
-    if (!done)
-      return done;
-  }
+  if (auto done = store_secret(); !done)
+    return done;
   offset_range range{run.first, run.end()};
   auto path = path_of(channel, range);
   auto bytes = encode_run(run, seed_of(channel, range));
   if (auto done = store(path, bytes, is_synced); !done)
     return done;
   const std::lock_guard guard{mutex_};
-  drop(channel, range);
+  add(channel, range, bytes.size());
   std::erase(dropped_paths_, path);
-  runs_[channel][range.end] = {range, bytes.size()};
-  bytes_ += bytes.size();
   return {};
 }
 

@@ -17,14 +17,12 @@
 
 namespace eventd::storage {
 
-/// The key of all hashes in one index. It never leaves the node.
-using index_secret = std::array<uint64_t, 2>;
-
 index_secret draw_index_secret();
 
 /// The folder of the index, with one file for each run. Runs of a channel never
 /// overlap, but there may be gaps between them. Few files are synced: one that
-/// fails its checksum is dropped, and leaves a gap.
+/// cannot be read is dropped, and leaves a gap. Files that eventd has not
+/// written are left alone.
 /// Threads: any may read, and one may write.
 class index_files {
 public:
@@ -43,6 +41,7 @@ public:
   // -- these take only a short lock -------------------------------------------
 
   const index_secret& secret() const { return secret_; }
+  /// The space that the files take on a typical disk.
   uint64_t bytes() const { return bytes_; }
   uint64_t damaged_files() const { return damaged_files_; }
   std::vector<channel_id> channels() const;
@@ -51,10 +50,19 @@ public:
   /// Returns the run that has this offset, or else the next one.
   std::optional<offset_range> run_from(channel_id channel, log_offset at) const;
 
+  // -- whether runs match the log, which `channel_index` checks ---------------
+
+  /// Rises whenever the log may have got another history. It is never 0.
+  uint64_t history() const { return history_; }
+  void distrust_all() { ++history_; }
+
+  bool is_checked(channel_id channel, offset_range range) const;
+  void note_checked(channel_id channel, offset_range range, uint64_t history);
+
   // -- reading blocks ---------------------------------------------------------
 
-  /// Calls `use` with the file of the run that has this offset. If it fails
-  /// because the file is damaged, the run is dropped.
+  /// Calls `use` with the file of the run that has this offset. If that fails
+  /// with `ec::corrupt_record`, the run is dropped.
   /// @returns false if there is no such run, or it cannot be read
   bool read(channel_id channel, log_offset at,
             const std::function<result<void>(const run_file&)>& use);
@@ -82,13 +90,16 @@ private:
   struct stored_run {
     offset_range range;
     uint64_t bytes = 0;
+    uint64_t checked_history = 0;
   };
 
   std::string path_of(channel_id channel, offset_range range) const;
   uint32_t seed_of(channel_id channel, offset_range range) const;
   std::string secret_file() const;
   bool load_secret();
+  result<void> store_secret();
   void load_runs();
+  void add(channel_id channel, offset_range range, uint64_t bytes);
   result<void> store(const std::string& path, std::string_view bytes,
                      bool is_synced) const;
   /// @pre `mutex_` is held
@@ -97,6 +108,7 @@ private:
   options settings_;
   index_secret secret_{};
   bool is_secret_stored_ = false;
+  std::atomic<uint64_t> history_{1};
   std::atomic<uint64_t> bytes_{0};
   std::atomic<uint64_t> damaged_files_{0};
   mutable std::mutex mutex_;

@@ -24,12 +24,16 @@ public:
   struct contents {
     std::vector<entry> entries;
     std::set<shard_id> incomplete; ///< These have events that were not fed.
-    std::set<channel_id> awaited;  ///< A trim waits until these are indexed.
+    /// These have got another state, so their earlier events may be gone.
+    std::set<shard_id> replaced;
+    /// These were trimmed without a `removal_record`.
+    std::set<channel_id> unrecorded;
   };
 
   explicit index_feed(size_t bytes_max) : bytes_max_(bytes_max) {}
 
-  /// `wake` is called, under the lock, when the feed is an eighth full.
+  /// `wake` is called, under the lock, when the feed is an eighth full,
+  /// or has something urgent.
   void on_filling(std::function<void()> wake) {
     const std::lock_guard guard{mutex_};
     wake_ = std::move(wake);
@@ -49,15 +53,19 @@ public:
       wake_();
   }
 
-  /// Notes that a shard has got events in another way, as with a snapshot.
-  void note_missed(shard_id shard) {
+  /// Notes that a shard has taken a snapshot's state.
+  void note_replaced(shard_id shard) {
     const std::lock_guard guard{mutex_};
+    std::erase_if(held_.entries,
+                  [shard](const entry& old) { return old.shard == shard; });
+    held_.replaced.insert(shard);
     held_.incomplete.insert(shard);
   }
 
-  void hurry(channel_id channel) {
+  void note_unrecorded(channel_id channel) {
     const std::lock_guard guard{mutex_};
-    held_.awaited.insert(channel);
+    if (held_.unrecorded.insert(channel).second && wake_)
+      wake_();
   }
 
   contents take() {
@@ -85,13 +93,6 @@ struct index_tuning {
   uint64_t hash_mask = UINT64_MAX; ///< The bits of a short hash that count.
 };
 
-/// How long the index keeps the fingerprints of a channel's removed events.
-struct fingerprint_need {
-  int64_t kept_ms = 0; ///< Their fingerprints stay until they are this old.
-  /// Retention may be that short, so even a few events are worth a file.
-  bool is_urgent = false;
-};
-
 /// All that the actors of a node share of its lookup index. Threads: any.
 class node_index {
 public:
@@ -101,32 +102,17 @@ public:
     : tuning(sizes), buffer_bytes_max(memory_bytes / 2),
       files(std::move(settings)), feed(memory_bytes / 2) {}
 
-  void set_need(shard_id shard, channel_id channel, fingerprint_need need) {
-    const std::lock_guard guard{mutex_};
-    if (!std::exchange(needs_[channel], need).is_urgent && need.is_urgent)
-      feed.note_missed(shard);
-  }
-
-  void drop_need(channel_id channel) {
-    const std::lock_guard guard{mutex_};
-    needs_.erase(channel);
-  }
-
-  /// Returns nothing until the node has seen the channel's object.
-  std::optional<fingerprint_need> need_of(channel_id channel) const {
-    const std::lock_guard guard{mutex_};
-    auto found = needs_.find(channel);
-    return found == needs_.end() ? std::nullopt : std::optional{found->second};
+  /// Call it when a shard has taken a snapshot's state. The feed comes first,
+  /// so the INDEXER never takes old events for those of the new history.
+  void note_replaced(shard_id shard) {
+    feed.note_replaced(shard);
+    files.distrust_all();
   }
 
   const index_tuning tuning;
   const size_t buffer_bytes_max;
   index_files files;
   index_feed feed;
-
-private:
-  mutable std::mutex mutex_;
-  std::unordered_map<channel_id, fingerprint_need> needs_;
 };
 
 using index_ptr = std::shared_ptr<node_index>;

@@ -39,27 +39,22 @@ void index_run::append(const index_run& next) {
   event_bytes += next.event_bytes;
 }
 
-bool index_run::forget(log_offset start, log_time since) {
-  auto removed = std::clamp(start, first, end()) - first;
-  size_t expired = 0;
-  auto has_changed = false;
-  for (size_t i = 0; i < removed; ++i) {
+bool index_run::forget(log_offset floor, log_offset start) {
+  auto dropped = std::clamp(floor, first, end()) - first;
+  if (dropped > 0) {
+    event_bytes -= event_bytes / rows.size() * dropped;
+    rows.erase(rows.begin(),
+               rows.begin() + static_cast<std::ptrdiff_t>(dropped));
+    first = first + dropped;
+  }
+  auto has_changed = dropped > 0;
+  for (size_t i = 0; first + i < std::min(start, end()); ++i) {
     auto& row = rows[i];
     auto before = row;
     std::fill(&row[column::id], row.values.data() + column_count, 0);
-    if (row.stored_at() <= since) {
-      std::fill(&row[column::key_low], &row[column::time_low], 0);
-      expired += expired == i ? 1 : 0;
-    }
     has_changed = has_changed || row != before;
   }
-  if (expired < 2)
-    return has_changed;
-  event_bytes -= event_bytes / rows.size() * (expired - 1);
-  rows.erase(rows.begin(),
-             rows.begin() + static_cast<std::ptrdiff_t>(expired - 1));
-  first = first + (expired - 1);
-  return true;
+  return has_changed;
 }
 
 } // namespace eventd::storage

@@ -7,11 +7,15 @@
 #include <cstdint>
 #include <vector>
 
+#include "storage/log/log_clock.hpp"
 #include "storage/model/units.hpp"
 
 /// The lookup index has one row of numbers for each event. Each node derives it
 /// from its log, so any part of it may be missing (decision 32).
 namespace eventd::storage {
+
+/// The key of keyed hashes. Nobody who lacks it can choose values that collide.
+using index_secret = std::array<uint64_t, 2>;
 
 /// The numbers in a row. Their order is part of the file format.
 enum class column : uint8_t {
@@ -60,6 +64,8 @@ struct index_row {
   /// Returns the wall time. If it differs from the log time, it is rounded up
   /// by less than a second.
   log_time stored_at() const;
+
+  channel_time time() const { return {logged_at(), stored_at()}; }
 };
 
 /// The offsets from `first` up to, but not including, `end`.
@@ -76,17 +82,17 @@ struct index_run {
   log_offset first;
   std::vector<index_row> rows = {};
   uint64_t event_bytes = 0; ///< The size of these events, roughly.
+  index_secret secret = {}; ///< Of the fingerprints; a READER sets it.
 
   log_offset end() const { return first + rows.size(); }
 
   /// @pre `next.first == end()`
   void append(const index_run& next);
 
-  /// Clears the hashes of the events below `start`, which retention has
-  /// removed. Those stored after `since` keep their fingerprints. Of the others
-  /// one row stays, with only its time, to show that they have all expired.
+  /// Drops the rows below `floor`. Those from there to `start` keep only their
+  /// fingerprints and times.
   /// @returns whether anything has changed
-  bool forget(log_offset start, log_time since);
+  bool forget(log_offset floor, log_offset start);
 };
 
 } // namespace eventd::storage

@@ -7,6 +7,7 @@
 #include <bit>
 #include <cerrno>
 #include <cstring>
+#include <fstream>
 #include <system_error>
 
 #include <fcntl.h>
@@ -43,7 +44,8 @@ uint32_t page_crc(std::span<const uint32_t> values, uint32_t header_crc,
 }
 
 failure run_failure(int code) {
-  return {code == ENOENT || code == EIO ? ec::corrupt_record : ec::io_error,
+  auto is_passing = code == EMFILE || code == ENFILE || code == ENOMEM;
+  return {is_passing ? ec::not_ready : ec::corrupt_record,
           std::generic_category().message(code)};
 }
 
@@ -82,6 +84,19 @@ std::string encode_run(const index_run& run, uint32_t seed) {
       put_fixed(out, crc);
     }
   return out;
+}
+
+bool is_run_file(const std::string& path, uint64_t bytes, uint64_t rows) {
+  auto column_bytes = column_words(rows) * word_bytes;
+  if (bytes == 0
+      || (rows > 0 && bytes >= run_header_bytes
+          && (bytes - run_header_bytes) % column_bytes == 0
+          && (bytes - run_header_bytes) / column_bytes <= column_count))
+    return true;
+  std::array<char, word_bytes> format{};
+  std::ifstream{path}.read(format.data(), format.size());
+  return byte_reader{{format.data(), format.size()}}.fixed<uint32_t>()
+         == run_format;
 }
 
 run_file::descriptor::~descriptor() {

@@ -21,9 +21,13 @@ inline constexpr size_t run_page_rows = 512;
 /// @pre the run has rows
 std::string encode_run(const index_run& run, uint32_t seed);
 
+/// Whether a file has the size of a run with these rows, or else is empty or
+/// begins like one, as after a power failure. Blocks.
+bool is_run_file(const std::string& path, uint64_t bytes, uint64_t rows);
+
 /// An open file with one run. Threads: one. Blocking: `open` and the reads.
-/// @errors `ec::corrupt_record` if the file is missing or damaged; otherwise
-///   `ec::io_error`
+/// @errors `ec::not_ready` if the process lacks descriptors or memory;
+///   otherwise `ec::corrupt_record`
 class run_file {
 public:
   static result<run_file> open(const std::string& path, offset_range range,

@@ -39,9 +39,12 @@ inline constexpr data_feature timer_feature{
   8, 8, "delayed events that were replaced or sent early"};
 inline constexpr data_feature deployment_feature{
   16, 11, "queues with x-max-priority, AmqpUsers, or QueuePolicies"};
-inline constexpr std::array data_features{later_feature, source_feature,
-                                          queue_feature, timer_feature,
-                                          deployment_feature};
+inline constexpr data_feature fingerprint_feature{
+  32, 14, "fingerprints of removed events that a dedup window needs"};
+
+inline constexpr std::array data_features{
+  later_feature, source_feature,     queue_feature,
+  timer_feature, deployment_feature, fingerprint_feature};
 
 inline constexpr std::string_view feature_mark_prefix = "data of eventd ";
 
@@ -56,7 +59,11 @@ inline feature_set features_of_entry(std::string_view header,
       || static_cast<entry_type>(header[1]) != entry_type::command)
     return 0;
   switch (static_cast<payload_kind>(payload[0])) {
-  case payload_kind::events: // Its codec says whether they have waited.
+  case payload_kind::events:
+    // This is the top byte of the channel id, which has `fingerprint_log_bit`.
+    if (payload.size() > 7 && static_cast<uint8_t>(payload[7]) >= 0x80)
+      return fingerprint_feature.bit;
+    // Its codec says whether they have waited.
     return payload[1] == 0 ? 0 : later_feature.bit;
   case payload_kind::schedule_events:
   case payload_kind::unschedule_events:

@@ -237,6 +237,7 @@ reader_actor::behavior_type run_disk_reader(reader_actor::pointer,
     },
     [](atom::plan_dedup, const window_query&) { return window_plan{}; },
     [](atom::read, const rows_query&) { return storage::index_run{}; },
+    [](atom::read, const block_query&) { return next_block{}; },
     [disk](atom::records, shard_id, raft_index first, raft_index last,
            uint64_t room) -> caf::result<std::vector<storage::log_record>> {
       ++disk->reads;

@@ -276,9 +276,9 @@ void full_node::spawn_shards() {
 
 void full_node::spawn_services() {
   auto& system = world_.system;
-  indexer_ = system.spawn(
-    indexer, indexer_wiring{database_.get(), index_, stats_, reserve_,
-                            [this] { return wall_ms(); }, around_.note});
+  indexer_
+    = system.spawn(indexer, indexer_wiring{database_.get(), index_, stats_,
+                                           reserve_, around_.note});
   directory_wiring names;
   names.forwarding = forwarding_;
   directory_ = system.spawn(actors::directory, std::move(names));
@@ -333,7 +333,6 @@ void full_node::spawn_controller() {
   wiring.outlets.router = router_;
   wiring.groups = group_forwarder_;
   wiring.hosts = hosts_;
-  wiring.index = index_;
   wiring.allowed.program_dirs = {"/opt"};
   wiring.outlets.own_url = "http://eventd.invalid";
   wiring.outlets.cluster.url = "http://kubernetes.invalid";

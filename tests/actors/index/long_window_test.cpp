@@ -4,6 +4,7 @@
 #include <catch2/generators/catch_generators.hpp>
 #include <catch2/generators/catch_generators_range.hpp>
 
+#include "storage/codec/key.hpp"
 #include "tests/actors/index/index_world.hpp"
 #include "tests/fixtures/index_damage.hpp"
 
@@ -20,6 +21,15 @@ struct long_windows : index_world {
 
   bool falls_short(const channel_info& channel) {
     return window_of(channel).falls_short(wall_ms());
+  }
+
+  void damage_entry(shard_id shard, channel_id channel, uint64_t offset) {
+    storage::channel_reader log{*database, shard, channel, "damaged"};
+    auto index = log.place_of(log_offset{offset}).value().value().row.index;
+    storage::write_batch batch{*database};
+    batch.put(storage::log_family(shard), storage::log_key(index),
+              std::string(100, '\1'));
+    REQUIRE(database->write(batch, false));
   }
 
   /// Appends a numbered event as a source does, and returns whether it was new.
@@ -127,8 +137,7 @@ TEST_CASE_METHOD(long_windows,
   CHECK(stats->pool(memory_pool::dedup_windows).used() == 0);
 }
 
-TEST_CASE_METHOD(long_windows,
-                 "a window keeps its time while log time catches up",
+TEST_CASE_METHOD(long_windows, "a window keeps its time after a long stop",
                  "[actors][index][dedup]") {
   day.dedup_window_ms = 60'000;
   start();
@@ -174,25 +183,137 @@ TEST_CASE_METHOD(long_windows,
     restart();
     CHECK(send(orders, 0, 1'015) == 0);
   }
-  SECTION("and if a run of removed events is damaged, it says so") {
-    auto first = index->files.runs(orders.id)[0];
-    std::fstream file{index_folder() + "/1-0-"
-                      + std::to_string(first.end.value)};
-    file.seekp(100).write("damage", 6).flush();
-    restart();
-    CHECK(send(orders, 1'014, 1) == 0);
-    CHECK(falls_short(orders));
-  }
-  SECTION("and without its index, it says so") {
+  SECTION("also without its index, whose secret has changed then") {
     stop();
     std::filesystem::remove_all(index_folder());
     start();
-    pass(2'000);
-    CHECK(falls_short(orders));
-    CHECK(window_of(orders).cause == dedup_loss::retention);
-    CHECK(window_of(orders).since_ms(wall_ms()) == last_ms);
-    CHECK(warnings.size() == 1);
+    send(orders, 1'015, 500);
+    pass(10'000);
+    CHECK(send(orders, 0, 1'515) == 0);
+    restart();
+    CHECK(send(orders, 0, 1'515) == 0);
+    CHECK_FALSE(falls_short(orders));
+    CHECK(warnings.empty());
   }
+  SECTION("until the window is shortened, which frees their space") {
+    CHECK(stats->storage.used("default") > 12 * 1'015);
+    configure(orders, {.retention_age_ms = 2'000, .dedup_window_ms = 1'000});
+    pass(2'000);
+    CHECK(stats->storage.used("default") == 0);
+
+    configure(orders, day);
+    restart();
+    CHECK(falls_short(orders));
+    CHECK(window_of(orders).cause == dedup_loss::expiry);
+    CHECK(window_of(orders).since_ms(wall_ms()) == last_ms);
+  }
+}
+
+TEST_CASE_METHOD(long_windows, "a quota cuts the window, and refuses no event",
+                 "[actors][index][dedup]") {
+  day.retention_events = 10;
+  start();
+  stats->storage.limit("default", storage_limit{"team", 40'000});
+  auto orders = open("orders", day);
+  for (uint64_t i = 0; i < 60; ++i) {
+    send(orders, 100 * i, 100, 10);
+    pass(1'250);
+    CHECK(stats->storage.used("default") <= 40'000);
+  }
+  // Neither a restart nor more room brings the fingerprints back.
+  day.retention_events = 0;
+  configure(orders, day);
+  restart();
+  CHECK(falls_short(orders));
+  CHECK(window_of(orders).cause == dedup_loss::quota);
+  auto kept = (wall_ms() - window_of(orders).since_ms(wall_ms())) / 1'250 - 1;
+  REQUIRE(kept > 15);
+  CHECK(send(orders, 6'000 - 100 * kept, 100 * kept) == 0);
+  CHECK(send(orders, 0, 100) == 100);
+}
+
+TEST_CASE_METHOD(long_windows,
+                 "beside an older node, the index keeps the fingerprints",
+                 "[actors][index][dedup]") {
+  day.retention_events = 10;
+  other_version = 13;
+  start();
+  auto orders = open("orders", day);
+  for (uint64_t i = 0; i < 5; ++i) {
+    send(orders, 100 * i, 100, 10);
+    pass(2'000);
+  }
+  REQUIRE(ask<bool>(indexer, atom::erase_v).value());
+  auto has_log = [&] {
+    return storage::shard_state::channel_row_of(
+             *database, orders.shard, storage::fingerprint_log_of(orders.id))
+      .value()
+      .has_value();
+  };
+  CHECK_FALSE(has_log());
+  auto loses_index = GENERATE(false, true);
+  stop();
+  if (loses_index)
+    std::filesystem::remove_all(index_folder());
+  start();
+  CHECK(falls_short(orders) == loses_index);
+  if (!loses_index)
+    CHECK(send(orders, 0, 500) == 0);
+
+  other_version = feature::newest;
+  pass(7'000);
+  CHECK(has_log() == !loses_index);
+  stop();
+  std::filesystem::remove_all(index_folder());
+  start();
+  CHECK(falls_short(orders) == loses_index);
+  CHECK((window_of(orders).cause == dedup_loss::upgrade) == loses_index);
+  CHECK(send(orders, 0, 500) == (loses_index ? 490 : 0));
+}
+
+TEST_CASE_METHOD(long_windows, "an event is no duplicate of a damaged one",
+                 "[actors][index][dedup]") {
+  start();
+  auto orders = open("orders", day);
+  send(orders, 0, 1'000);
+  pass(1'000);
+  // In the older part of the window, or in the recent one.
+  auto first = GENERATE(as<uint64_t>{}, 100, 900);
+  damage_entry(orders.shard, orders.id, first);
+  SECTION("that the window has in memory") {}
+  SECTION("that the index has") {
+    restart();
+  }
+  SECTION("that retention has removed since") {
+    day.retention_events = 10;
+    configure(orders, day);
+    pass(3'000);
+    REQUIRE(status(orders).earliest == log_offset{950});
+  }
+  CHECK(send(orders, 0, 1'000, 80) == 50);
+  CHECK(send(orders, 0, 1'000) == 0);
+  CHECK_FALSE(falls_short(orders));
+}
+
+TEST_CASE_METHOD(long_windows, "damaged fingerprints are a gap with its cause",
+                 "[actors][index][dedup]") {
+  day.retention_events = 50;
+  start();
+  auto orders = open("orders", day);
+  send(orders, 0, 50);
+  for (uint64_t i = 0; i < 5; ++i) {
+    send(orders, 50 + 100 * i, 100);
+    pass(2'000);
+  }
+  auto block = GENERATE(as<uint64_t>{}, 0, 2, 4);
+  damage_entry(orders.shard, storage::fingerprint_log_of(orders.id), block);
+  restart();
+  CHECK(send(orders, 0, 550) == 100);
+  CHECK(falls_short(orders));
+  CHECK(window_of(orders).cause == dedup_loss::damage);
+  CHECK_FALSE(status(orders).corrupt_offset);
+  pass(3'000);
+  CHECK(send(orders, 0, 550) == 0);
 }
 
 TEST_CASE_METHOD(long_windows, "a crash just after a trim loses no fingerprint",

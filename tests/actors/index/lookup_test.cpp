@@ -114,9 +114,8 @@ TEST_CASE_METHOD(index_world, "the events of a quiet channel get no file",
 TEST_CASE_METHOD(index_world, "the index goes with its events",
                  "[actors][index]") {
   start();
-  auto is_kept = GENERATE(false, true);
   day.retention_events = 150;
-  day.is_dedup_window_set = is_kept;
+  day.is_dedup_window_set = GENERATE(false, true);
   auto orders = open("orders", day);
   for (uint64_t i = 0; i < 5; ++i) {
     send(orders, 100 * i, 100);
@@ -124,23 +123,49 @@ TEST_CASE_METHOD(index_world, "the index goes with its events",
   }
   pass(7'000);
   REQUIRE(status(orders).earliest == log_offset{350});
-  CHECK(index->files.runs(orders.id)[0].first == log_offset(is_kept ? 0 : 300));
+  CHECK(index->files.runs(orders.id)[0].first == log_offset{300});
 
   REQUIRE(ask<bool>(indexer, atom::erase_v).value());
-  for (auto range : index->files.runs(orders.id)) {
-    auto run = index->files.read_run(orders.id, range.first).value();
-    for (size_t i = 0; i < run.rows.size(); ++i) {
-      auto is_stored = run.first + i >= log_offset{350};
-      CHECK((run.rows[i][storage::column::id] != 0) == is_stored);
-      CHECK((run.rows[i][storage::column::key_low] != 0)
-            == (is_stored || is_kept));
-    }
-  }
+  CHECK(index->files.runs(orders.id)[0].first == log_offset{350});
 
   propose(orders.shard, storage::close_channel{orders.id});
   pass(6'000);
   CHECK(std::distance(std::filesystem::directory_iterator{index_folder()}, {})
         == 1);
+}
+
+TEST_CASE_METHOD(index_world, "runs of another history of the log are dropped",
+                 "[actors][index]") {
+  namespace fs = std::filesystem;
+  start();
+  auto orders = open("orders", day);
+  send(orders, 0, 100);
+  pass(500);
+  stop();
+  fs::copy(dir / "data", dir / "before", fs::copy_options::recursive);
+  start();
+  send(orders, 100, 500);
+  pass(500);
+  stop();
+  fs::rename(index_folder(), dir / "stale");
+  fs::remove_all(dir / "data");
+  fs::rename(dir / "before", dir / "data");
+  pass(5'000);
+  start();
+  send(orders, 1'100, 500);
+  stop();
+  fs::remove_all(index_folder());
+  fs::rename(dir / "stale", index_folder());
+  start();
+
+  if (GENERATE(false, true))
+    CHECK(find(orders, "id = 'e1300'") == std::vector<uint64_t>{300});
+  CHECK(send(orders, 1'100, 500) == 0);
+  CHECK(send(orders, 0, 600) == 500);
+  pass(1'000);
+  CHECK(find(orders, "id = 'e1300'") == std::vector<uint64_t>{300});
+  CHECK(events_read == 1);
+  CHECK(stats->index_damages > 0);
 }
 
 TEST_CASE_METHOD(index_world, "a lookup finds exactly what a scan does",

@@ -7,9 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/index/node_index.hpp"
 #include "tests/actors/runner/runner_world.hpp"
-#include "tests/fixtures/temp_dir.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;
@@ -137,27 +135,24 @@ TEST_CASE_METHOD(
   CHECK(log->count("open bills") == 1);
 }
 
-TEST_CASE("the index keeps the ids of a webhook source through a start",
+TEST_CASE("a channel removes nothing until its webhook sources are known",
           "[actors][controller]") {
-  temp_dir dir;
-  auto index = std::make_shared<storage::node_index>(
-    storage::index_files::options{dir / "index", "owner"}, 1 << 20);
-  runner_world world{index};
-  auto kept_ms = [&] {
-    return index->need_of(channel_id{1})
-      .value_or(storage::fingerprint_need{-1})
-      .kept_ms;
-  };
+  runner_world world;
+  world.log->has_applied = true;
+  world.lead(1, 1);
+  const auto& settings = world.log->settings;
+  auto kept_ms = [&] { return settings.fingerprints_kept_ms(); };
   const std::string key = "webhooksources.eventd.dev/prod/in";
   caf::anon_send(world.controller, atom::reload_v);
   world.put_channel("orders", 1, 1);
-  CHECK(kept_ms() == -1);
+  CHECK(settings.may_be_stale);
   world.change(key, R"({"apiVersion": "eventd.dev/v1", "kind": "WebhookSource",
     "metadata": {"namespace": "prod", "name": "in", "uid": "u"},
     "spec": {"provider": "none", "sink": {"ref": {"name": "orders",
       "apiVersion": "messaging.knative.dev/v1", "kind": "Channel"}}}})");
   caf::anon_send(world.controller, atom::reload_v);
   world.run();
+  CHECK_FALSE(settings.may_be_stale);
   CHECK(kept_ms() == 4 * 86'400'000);
   world.change(key, "");
   CHECK(kept_ms() == 0);

@@ -179,7 +179,7 @@ inline caf::behavior run_fake_link(caf::event_based_actor* self,
 
 class runner_world : public actor_fixture {
 public:
-  explicit runner_world(storage::index_ptr index = nullptr) {
+  runner_world() {
     auto spawn = [this](auto* run) {
       fakes_.push_back(system.spawn(run, log));
       return fakes_.back();
@@ -204,7 +204,6 @@ public:
     wiring.note = [](const std::string&) {};
     wiring.warn = [x = log](const auto& line) { x->warnings.push_back(line); };
     wiring.stats = stats;
-    wiring.index = std::move(index);
     locals->set_supervisor(supervisor);
     locals->set_replicas(std::move(replicas));
     controller = system.spawn(actors::controller, std::move(wiring));

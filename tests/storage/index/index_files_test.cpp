@@ -10,7 +10,9 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "storage/codec/crc32c.hpp"
+#include "storage/index/fingerprint_block.hpp"
 #include "storage/index/node_index.hpp"
+#include "storage/state/removal_record.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/fixtures/test_events.hpp"
@@ -130,23 +132,94 @@ TEST_CASE_METHOD(index_folder, "a start trusts only the runs of its own log",
   CHECK((files->secret() == secret) == !expected.empty());
 }
 
-TEST_CASE("a run forgets all of removed events that no window needs",
+TEST_CASE_METHOD(index_folder, "a start deletes only files that eventd wrote",
+                 "[storage][index]") {
+  open();
+  REQUIRE(files->write(indexed, run_of(0, 10)));
+  REQUIRE(files->write(channel_id{8}, run_of(0, 10)));
+  std::filesystem::resize_file(dir / "index/8-0-10", 30); // A power failure.
+  std::vector<std::string> names{"notes.txt", "partial", "7-20-30",
+                                 "2024-10-15", "SECRET"};
+  for (const auto& name : names)
+    std::ofstream{dir / "index/" + name} << "mine";
+  open();
+  REQUIRE(files->write(indexed, run_of(0, 5)));
+  REQUIRE(files->sweep());
+  size_t kept = 0;
+  for (const auto& file : std::filesystem::directory_iterator{dir / "index"})
+    kept += file.file_size() == 4 ? 1 : 0;
+  CHECK(kept == names.size());
+  CHECK(file_count() == names.size() + 2);
+}
+
+TEST_CASE_METHOD(index_folder, "an emptied folder gets its secret again",
+                 "[storage][index]") {
+  open();
+  REQUIRE(files->write(indexed, run_of(0, 10)));
+  std::filesystem::remove(dir / "index/SECRET");
+  REQUIRE(files->write(indexed, run_of(10, 20)));
+  open();
+  CHECK(files->runs(indexed).size() == 2);
+}
+
+TEST_CASE_METHOD(index_folder, "a file that cannot be read is a gap",
+                 "[storage][index]") {
+  open();
+  REQUIRE(files->write(indexed, run_of(0, 10)));
+  std::filesystem::remove(dir / "index/7-0-10");
+  std::filesystem::create_symlink("7-0-10", dir / "index/7-0-10");
+  CHECK_FALSE(files->read_run(indexed, log_offset{0}));
+  CHECK(files->runs(indexed).empty());
+}
+
+TEST_CASE("a run keeps only the unrecorded fingerprints of removed events",
           "[storage][index]") {
   auto whole = run_of(0, 10);
   auto run = whole;
-  CHECK_FALSE(run.forget(log_offset{0}, log_time{UINT64_MAX}));
-  CHECK(run.forget(log_offset{6}, log_time{3'000}));
-  CHECK_FALSE(run.forget(log_offset{6}, log_time{3'000}));
+  CHECK_FALSE(run.forget(log_offset{0}, log_offset{0}));
+  CHECK(run.forget(log_offset{3}, log_offset{6}));
+  CHECK_FALSE(run.forget(log_offset{3}, log_offset{6}));
   REQUIRE(run.first == log_offset{3});
   REQUIRE(run.end() == log_offset{10});
   for (size_t at = 3; at < 10; ++at) {
     const auto& row = run.rows[at - 3];
     CHECK(row.logged_at() == log_time{1'000 * at});
-    CHECK(row[column::key_high]
-          == (at > 3 ? whole.rows[at][column::key_high] : 0));
+    CHECK(row[column::key_high] == whole.rows[at][column::key_high]);
     for (auto which : {column::id, column::subject, column::type})
       CHECK(row[which] == (at >= 6 ? whole.rows[at][which] : 0));
   }
+}
+
+TEST_CASE("a block has a fixed format, and any part reads as it was written",
+          "[storage][index]") {
+  auto whole = run_of(100, 1'100);
+  whole.secret = {1, 2};
+  whole.rows[5][column::alias_low] = 9;
+  whole.rows[7].set_times(log_time{107'000}, log_time{9'000'000});
+  whole.forget(log_offset{0}, whole.end());
+  auto batch = tests::open_events(fingerprint_block::record_of(whole), 1);
+  CHECK(batch[0].data().size() == 20 + 14 * 1'000 + 1 + 12 + 8);
+  CHECK(crc32c(batch.records()) == 0);
+  auto block = fingerprint_block::open(batch[0].data()).value();
+  CHECK(block.range() == offsets(100, 1'100));
+  CHECK(block.secret() == whole.secret);
+  for (auto [first, end] : {std::pair{0, 1'000}, {5, 8}, {999, 5'000}}) {
+    index_run part{whole.first + first};
+    block.read(part, whole.first + end);
+    CHECK(part.rows
+          == std::vector(whole.rows.begin() + first,
+                         whole.rows.begin() + std::min(end, 1'000)));
+  }
+  CHECK_FALSE(fingerprint_block::open(batch[0].data().substr(0, 10)));
+}
+
+TEST_CASE("a removal record has a fixed format, and keeps its latest loss",
+          "[storage][index]") {
+  removal_record record{log_offset{5}, log_time{300}, dedup_loss::quota};
+  record.note_loss(log_time{200}, dedup_loss::disk);
+  CHECK(record.encode() == "\x05\xac\x02\x05");
+  CHECK(removal_record::decode(record.encode()) == record);
+  CHECK(removal_record::decode("\x05") == removal_record{});
 }
 
 TEST_CASE("a full feed drops events, and names their shard",

@@ -1,0 +1,255 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/channel/fingerprint_keeper.hpp"
+
+#include <algorithm>
+
+#include "storage/state/command.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Blocks expire in portions, so that their trims are few.
+constexpr int64_t block_trim_interval_ms = 30'000;
+
+/// On a tight disk, a fingerprint log gives up a quarter in each interval. One
+/// that is smaller than this, or than this part of all data, would free little.
+constexpr uint64_t yielding_bytes_min = uint64_t{1} << 20;
+constexpr uint64_t yielding_part = 16;
+
+} // namespace
+
+void fingerprint_keeper::start(const channel_place& place) {
+  record_ = place.removal;
+  exists_ = place.has_fingerprint_log;
+}
+
+log_time fingerprint_keeper::unrecorded_until(log_time next) const {
+  const auto& rules = host_.settings();
+  if (rules.limits_size() || rules.retention_age_ms == 0)
+    return next;
+  auto expired_ms = host_.wiring().wall_ms() - rules.retention_age_ms;
+  return std::min(
+    next, log_time{static_cast<uint64_t>(std::max<int64_t>(0, expired_ms))});
+}
+
+channel_info fingerprint_keeper::blocks_info() const {
+  auto info = host_.info();
+  info.name = storage::fingerprint_log_name(info.id);
+  info.id = storage::fingerprint_log_of(info.id);
+  return info;
+}
+
+void fingerprint_keeper::with_place(std::function<void()> then) {
+  if (blocks_)
+    return then();
+  auto info = blocks_info();
+  auto fail = [this](const caf::error&) { finish(false); };
+  if (!exists_)
+    return propose(storage::encode(
+                     storage::open_channel{info.id, incarnation{info.id.value},
+                                           info.namespace_name, info.name}))
+      .then(
+        [this, then](const proposed&) {
+          exists_ = true;
+          with_place(then);
+        },
+        fail);
+  host_.ask(host_.shard(), atom::place_v, info.id)
+    .then(
+      [this, then](const channel_place& at) {
+        if (!at.known)
+          return finish(false); // The channel is being deleted.
+        blocks_ = {at.epoch,       at.start,     at.end,
+                   at.bytes_below, at.bytes_end, at.stored_at};
+        then();
+      },
+      fail);
+}
+
+// -- adding blocks ------------------------------------------------------------
+
+void fingerprint_keeper::prepare_trim(const trim_plan& plan,
+                                      continuation then) {
+  then_ = std::move(then);
+  record_up_to(plan.start, plan.removed_until.value != 0
+                             ? plan.removed_until
+                             : log_.last_stored_at());
+}
+
+bool fingerprint_keeper::may_store_blocks() const {
+  return exists_ || host_.wiring().members.all_speak(feature::fingerprint_logs);
+}
+
+/// With older nodes in the cluster it records nothing, so each index keeps the
+/// fingerprints.
+void fingerprint_keeper::record_up_to(log_offset end, log_time removed_until) {
+  goal_ = end;
+  goal_time_ = removed_until;
+  if (record_.end >= goal_ || (keeps() && !may_store_blocks()))
+    return finish(true);
+  if (!keeps())
+    return give_up(dedup_loss::expiry);
+  // A restore by an older version continues the ids after such a log's.
+  if (host_.stats().channel_ids_end >= storage::fingerprinted_ids_end)
+    return give_up(dedup_loss::upgrade);
+  if (exists_)
+    with_place([this] { make_block(false); });
+  else
+    make_block(false);
+}
+
+void fingerprint_keeper::make_block(bool skips_damage) {
+  block_query what{.window = {host_.info(),
+                              {record_.end, goal_},
+                              log_.last_stored_at(),
+                              host_.settings().fingerprints_kept_ms(),
+                              host_.time()},
+                   .kept_end = record_.end,
+                   .secret = secret_,
+                   .blocks_end = blocks_ ? blocks_->end : log_offset{},
+                   .skips_damage = skips_damage};
+  host_.ask(host_.reader(), atom::read_v, std::move(what))
+    .then(
+      [this](next_block& next) {
+        if (next.record.empty())
+          return continue_after(next);
+        with_place([this, next = std::move(next)] { store_block(next); });
+      },
+      [this, skips_damage](const caf::error& why) {
+        if (skips_damage || from_caf(why) != ec::corrupt_record)
+          return finish(false);
+        has_met_damage_ = true;
+        make_block(true);
+      });
+}
+
+/// The trim frees more than the block takes, so it may use the disk's reserve.
+void fingerprint_keeper::store_block(const next_block& next) {
+  auto log = *std::exchange(blocks_, std::nullopt);
+  std::string entry;
+  storage::put_events_header(entry, {blocks_info().id, log.epoch, log.end, 1,
+                                     next.time.log, next.time.wall});
+  entry += next.record;
+  ++log.end;
+  log.bytes_end += entry.size();
+  log.stored_at = next.time.wall;
+  propose(std::move(entry), overdraft_for(work_kind::move, false).disk)
+    .then(
+      [this, log, next](const proposed&) {
+        blocks_ = log;
+        continue_after(next);
+      },
+      [this](const caf::error& why) {
+        secret_.reset(); // The block may be there all the same.
+        if (from_caf(why) == ec::no_space && goal_ > log_.start())
+          return give_up(dedup_loss::disk);
+        finish(false);
+      });
+}
+
+void fingerprint_keeper::continue_after(const next_block& next) {
+  if (next.end <= record_.end)
+    return finish(false);
+  secret_ = next.secret;
+  record_.end = next.end;
+  is_stored_ = false;
+  record_.note_loss(next.expired_until, dedup_loss::expiry);
+  record_.note_loss(unrecorded_until(next.unrecorded_until),
+                    dedup_loss::upgrade);
+  if (record_.end < goal_)
+    return make_block(false);
+  store_record();
+  finish(true);
+}
+
+void fingerprint_keeper::give_up(dedup_loss cause) {
+  record_.end = goal_;
+  record_.note_loss(goal_time_, cause);
+  store_record();
+  finish(true);
+}
+
+/// If the shard refuses it, the next `tidy` stores it again.
+void fingerprint_keeper::store_record() {
+  auto id = host_.info().id;
+  storage::put_cursors command{
+    {{storage::removal_record::row_of(id), id, record_.encode()}}};
+  is_stored_ = true;
+  propose(storage::encode(command))
+    .then([](const proposed&) {},
+          [this](const caf::error&) { is_stored_ = false; });
+  if (keeps())
+    log_.report_soon();
+}
+
+// -- removing blocks ----------------------------------------------------------
+
+void fingerprint_keeper::tidy(continuation then) {
+  if (!is_stored_)
+    store_record();
+  then_ = [this, then = std::move(then)](bool) {
+    then_ = then;
+    if (exists_)
+      with_place([this] { cut_if_due(); });
+    else
+      finish(true);
+  };
+  record_up_to(log_.start(), unrecorded_until(log_.start_time_bound()));
+}
+
+void fingerprint_keeper::cut_if_due() {
+  const auto& meter = host_.stats().storage;
+  const auto& reserve = host_.wiring().reserve;
+  auto bytes = blocks_.value_or(block_log{}).bytes();
+  auto now_ms = host_.now_ms();
+  if (auto share = meter.fingerprint_share(host_.info().namespace_name, bytes);
+      share < bytes)
+    return cut(share, dedup_loss::quota);
+  if (reserve && reserve->least_room() < storage::disk_reserve::tight_bytes
+      && bytes > std::max(yielding_bytes_min, meter.total() / yielding_part)
+      && now_ms >= disk_due_ms_) {
+    disk_due_ms_ = now_ms + block_trim_interval_ms;
+    return cut(bytes / 4 * 3, dedup_loss::disk);
+  }
+  if (bytes > 0 && now_ms >= due_ms_)
+    return cut(bytes, dedup_loss::expiry);
+  finish(true);
+}
+
+void fingerprint_keeper::cut(uint64_t bytes_max, dedup_loss cause) {
+  channel_settings rules{.retention_age_ms = std::max<int64_t>(
+                           1, host_.settings().fingerprints_kept_ms()),
+                         .retention_bytes = std::max<uint64_t>(1, bytes_max)};
+  due_ms_ = host_.now_ms() + block_trim_interval_ms;
+  host_
+    .ask(host_.reader(), atom::plan_trim_v, blocks_info(), rules, host_.time())
+    .then(
+      [this, bytes_max, cause](trim_plan plan) {
+        // Retention by size would spare the last block.
+        if (const auto& log = blocks_.value_or(block_log{});
+            plan.start + 1 == log.end
+            && log.bytes_end - plan.bytes_below > bytes_max)
+          plan = {log.end, log.bytes_end, {}, log.stored_at};
+        finish_cut(plan, cause);
+      },
+      [this](const caf::error&) { finish(false); });
+}
+
+void fingerprint_keeper::finish_cut(const trim_plan& plan, dedup_loss cause) {
+  auto log = blocks_.value_or(block_log{});
+  if (plan.start <= log.start)
+    return finish(true);
+  record_.note_loss(
+    plan.removed_until.value != 0 ? plan.removed_until : log.stored_at, cause);
+  store_record();
+  blocks_.reset();
+  propose(storage::encode(storage::trim_channel{blocks_info().id, plan.start,
+                                                plan.bytes_below}))
+    .then([this](const proposed&) { finish(true); },
+          [this](const caf::error&) { finish(false); });
+}
+
+} // namespace eventd::actors

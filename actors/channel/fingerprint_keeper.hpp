@@ -1,0 +1,97 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "actors/channel/committed_log.hpp"
+
+namespace eventd::actors {
+
+/// Looks after a channel's fingerprint log and its `removal_record` (decision
+/// 70). It does one thing at a time: the caller waits for `then`.
+class fingerprint_keeper {
+public:
+  /// Gets false if the work has failed, and should be tried again later.
+  using continuation = std::function<void(bool)>;
+
+  fingerprint_keeper(const channel_host& host, committed_log& log)
+    : host_(host), log_(log) {}
+
+  void start(const channel_place& place);
+  void configure() { due_ms_ = 0; }
+
+  const storage::removal_record& record() const { return record_; }
+
+  /// Whether the dedup window is meant to outlast retention.
+  bool keeps() const { return host_.settings().fingerprints_kept_ms() > 0; }
+
+  /// Returns until when events may be missing that were removed without a
+  /// record, given the time of the event after them.
+  log_time unrecorded_until(log_time next) const;
+
+  /// Keeps the fingerprints that the window needs of the events that `plan`
+  /// removes. The trim must be proposed from within `then`.
+  void prepare_trim(const trim_plan& plan, continuation then);
+
+  /// Records what older versions have removed, and cuts the fingerprint log to
+  /// the window, the quota and the disk.
+  void tidy(continuation then);
+
+  /// Whether it has left out damaged events since the last call.
+  bool take_damage() { return std::exchange(has_met_damage_, false); }
+
+private:
+  bool may_store_blocks() const;
+  void record_up_to(log_offset end, log_time removed_until);
+  void make_block(bool skips_damage);
+  void store_block(const next_block& next);
+  void continue_after(const next_block& next);
+  void give_up(dedup_loss cause);
+  void store_record();
+
+  void cut_if_due();
+  void cut(uint64_t bytes_max, dedup_loss cause);
+  void finish_cut(const trim_plan& plan, dedup_loss cause);
+
+  /// Asks where the fingerprint log stands, after opening it if need be.
+  void with_place(std::function<void()> then);
+  auto propose(std::string payload, uint64_t overdraft_bytes = 0) const {
+    return host_.ask(
+      host_.shard(), atom::propose_v,
+      shared_bytes{std::make_shared<const std::string>(std::move(payload)),
+                   overdraft_bytes});
+  }
+  channel_info blocks_info() const;
+  void finish(bool is_done) { std::exchange(then_, nullptr)(is_done); }
+
+  /// Where the fingerprint log stands.
+  struct block_log {
+    incarnation epoch;
+    log_offset start;
+    log_offset end;
+    uint64_t bytes_below = 0;
+    uint64_t bytes_end = 0;
+    log_time stored_at;
+
+    uint64_t bytes() const { return bytes_end - bytes_below; }
+  };
+
+  const channel_host& host_;
+  committed_log& log_;
+  continuation then_;
+  storage::removal_record record_;
+  bool is_stored_ = true; ///< `record_` is in the log, or on its way there.
+  bool exists_ = false;   ///< The shard has the fingerprint log.
+  std::optional<block_log> blocks_; ///< None: the shard must be asked.
+  std::optional<storage::index_secret> secret_; ///< Of the last block.
+  log_offset goal_;         ///< The record is to reach this offset.
+  log_time goal_time_;      ///< Of the event before it.
+  int64_t due_ms_ = 0;      ///< When the oldest block may have expired.
+  int64_t disk_due_ms_ = 0; ///< When it may give way to the disk again.
+  bool has_met_damage_ = false;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,51 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "storage/index/channel_index.hpp"
+
+#include <algorithm>
+
+namespace eventd::storage {
+
+bool channel_index::read(
+  log_offset at, const std::function<result<void>(const run_file&)>& use) {
+  return index_ && index_->files.read(channel_, at, [&](const run_file& file) {
+    auto ok = check(file);
+    return ok ? use(file) : ok;
+  });
+}
+
+result<void> channel_index::check(const run_file& file) {
+  auto range = file.range();
+  if (index_->files.is_checked(channel_, range))
+    return {};
+  auto start = log_.start();
+  if (!start)
+    return failure{ec::not_ready};
+  // The log has nothing left to compare with removed events.
+  if (*start >= range.end)
+    return {};
+  for (auto at :
+       {log_offset{range.end.value - 1}, std::max(range.first, *start)})
+    if (auto ok = compare(file, at); !ok)
+      return ok;
+  index_->files.note_checked(channel_, range, history_);
+  return {};
+}
+
+result<void> channel_index::compare(const run_file& file, log_offset at) {
+  auto place = log_.place_of(at);
+  if (!place || !*place)
+    return failure{ec::not_ready}; // The entry may not be applied yet.
+  auto stored = file.read(time_columns, {at, at + 1});
+  if (!stored)
+    return stored.error();
+  index_row expected;
+  expected.set_times((*place)->row.logged_at, (*place)->row.stored_at);
+  if (stored->rows.front() != expected)
+    return failure{ec::corrupt_record,
+                   "the log now has other events at its offsets"};
+  return {};
+}
+
+} // namespace eventd::storage

@@ -1,0 +1,46 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "storage/model/error.hpp"
+#include "storage/model/fingerprint_log.hpp"
+#include "storage/rocks/database.hpp"
+
+namespace eventd::storage {
+
+/// Says which fingerprints are left of a channel's removed events. It is a
+/// cursor row, which the leader stores before each trim.
+struct removal_record {
+  static constexpr std::string_view row_prefix = "removed/";
+
+  /// It covers the events below this offset. If the log starts later, the
+  /// cluster has had a node before 0.14.0, and only an index may have the rest.
+  log_offset end;
+  /// The fingerprint log has those that were stored after this wall time.
+  log_time lost_until;
+  dedup_loss cause = dedup_loss::expiry;
+
+  static std::string row_of(channel_id channel);
+
+  /// Returns an empty record for an empty or damaged row.
+  static removal_record decode(std::string_view row);
+
+  /// The same from the disk. Blocks.
+  static removal_record load(const database& from, shard_id shard,
+                             channel_id channel);
+
+  std::string encode() const;
+
+  void note_loss(log_time until, dedup_loss why) {
+    if (until > lost_until)
+      *this = {end, until, why};
+  }
+
+  bool operator==(const removal_record&) const = default;
+};
+
+} // namespace eventd::storage
