@@ -108,7 +108,7 @@ private:
   copy_fetcher fetcher_;
   room_maker room_{host_, applier_, fetcher_};
   cursor_writer cursors_{self_};
-  time_keeper time_{host_, state_, cursors_};
+  time_keeper time_{host_, state_};
   raft_sender sender_{self_, wiring_, driver_, log_};
   rollback_guard guard_{host_, driver_, sender_};
   raft_members members_{wiring_, driver_};

@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include "actors/replica/cursor_writer.hpp"
 #include "actors/replica/replica_host.hpp"
 #include "storage/log/log_clock.hpp"
 
@@ -13,9 +12,8 @@ namespace eventd::actors {
 /// intervals, so that the next leader knows how long the shard was quiet.
 class time_keeper {
 public:
-  time_keeper(const replica_host& host, const storage::shard_state& state,
-              cursor_writer& cursors)
-    : host_(host), state_(state), cursors_(cursors) {}
+  time_keeper(const replica_host& host, const storage::shard_state& state)
+    : host_(host), state_(state) {}
 
   /// Call it when the leader has applied all earlier entries, before it serves.
   void start() {
@@ -37,9 +35,12 @@ public:
     if (now.log < stored_ + interval_ms || state_.channels().empty())
       return;
     stored_ = now.log;
-    cursors_.commit({std::string{storage::shard_time_row}, storage::no_channel,
-                     encode(now), true},
-                    true);
+    // If this fails, the next interval or the next leader makes up for it.
+    host_.self()
+      ->request(shard_actor{host_.self()}, caf::infinite, atom::commit_v,
+                cursor_commit{std::string{storage::shard_time_row},
+                              storage::no_channel, encode(now), true})
+      .then([](caf::unit_t) {}, [](const caf::error&) {});
   }
 
 private:
@@ -62,7 +63,6 @@ private:
 
   const replica_host& host_;
   const storage::shard_state& state_;
-  cursor_writer& cursors_;
   storage::log_clock& clock_
     = host_.wiring().stats->clocks.at(host_.wiring().shard.value);
   log_time stored_;
