@@ -134,6 +134,7 @@ void fingerprint_keeper::store_block(const next_block& next) {
                                      next.time.log, next.time.wall});
   entry += next.record;
   ++log.end;
+  last_block_bytes_ = entry.size();
   log.bytes_end += entry.size();
   log.stored_at = next.time.wall;
   propose(std::move(entry), overdraft_for(work_kind::move, false).disk)
@@ -220,9 +221,12 @@ void fingerprint_keeper::cut_if_due() {
 }
 
 void fingerprint_keeper::cut(uint64_t bytes_max, dedup_loss cause) {
-  channel_settings rules{.retention_age_ms = std::max<int64_t>(
-                           1, host_.settings().fingerprints_kept_ms()),
-                         .retention_bytes = std::max<uint64_t>(1, bytes_max)};
+  // The READER may not see the last block yet.
+  auto unseen_bytes = cause == dedup_loss::expiry ? 0 : last_block_bytes_;
+  channel_settings rules{
+    .retention_age_ms
+    = std::max<int64_t>(1, host_.settings().fingerprints_kept_ms()),
+    .retention_bytes = std::max(bytes_max, unseen_bytes + 1) - unseen_bytes};
   due_ms_ = host_.now_ms() + block_trim_interval_ms;
   host_
     .ask(host_.reader(), atom::plan_trim_v, blocks_info(), rules, host_.time())

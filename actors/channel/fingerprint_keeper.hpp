@@ -91,6 +91,7 @@ private:
   log_time goal_time_;      ///< Of the event before it.
   int64_t due_ms_ = 0;      ///< When the oldest block may have expired.
   int64_t disk_due_ms_ = 0; ///< When it may give way to the disk again.
+  uint64_t last_block_bytes_ = 0;
   bool has_met_damage_ = false;
 };
 

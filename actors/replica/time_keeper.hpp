@@ -30,7 +30,8 @@ public:
     auto interval_ms = wiring.time_interval_ms;
     // The last third allows for a slow commit, and for an election.
     if (!clock_.is_settled() && knows_time(wiring.map.get()))
-      clock_.settle(wiring.wall_ms(), steady_ms, interval_ms * 4 / 3);
+      clock_.settle(wiring.wall_ms(), steady_ms,
+                    has_stamp_ahead() ? 0 : interval_ms * 4 / 3);
     auto now = clock_.now(wiring.wall_ms(), steady_ms);
     if (now.log < stored_ + interval_ms || state_.channels().empty())
       return;
@@ -44,6 +45,17 @@ public:
   }
 
 private:
+  /// Whether a clock that is ahead has stamped an event since the stored time.
+  /// Only log time tells its age, so that must not jump.
+  bool has_stamp_ahead() const {
+    log_time latest{
+      static_cast<uint64_t>(host_.wiring().wall_ms() + clock_skew_ms_max)};
+    return std::ranges::any_of(state_.channels(), [&](const auto& channel) {
+      return channel.second.logged_at >= stored_
+             && channel.second.stored_at > latest;
+    });
+  }
+
   /// Older versions kept a log time for each channel, so the two times may come
   /// from different channels. A wall time in the future is of no use.
   storage::channel_time newest_stored_time() const {

@@ -199,7 +199,7 @@ TEST_CASE("a block has a fixed format, and any part reads as it was written",
   whole.forget(log_offset{0}, whole.end());
   auto batch = tests::open_events(fingerprint_block::record_of(whole), 1);
   CHECK(batch[0].data().size() == 20 + 14 * 1'000 + 1 + 12 + 8);
-  CHECK(crc32c(batch.records()) == 0);
+  CHECK(crc32c(batch.records()) == 0xdcb4a99b);
   auto block = fingerprint_block::open(batch[0].data()).value();
   CHECK(block.range() == offsets(100, 1'100));
   CHECK(block.secret() == whole.secret);
