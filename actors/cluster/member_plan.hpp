@@ -29,6 +29,9 @@ struct node_view {
   /// there last.
   uint32_t protocol = 1;
   disk_state disk = disk_state::ok;
+  /// A connection to it or from it has recently hung while small packets
+  /// passed.
+  bool has_stalled = false;
 };
 
 /// One step towards the voters that are wanted; at most one server changes.

@@ -75,9 +75,10 @@ bool is_impaired(uint64_t node, shard_id shard,
   });
 }
 
-void add_fitness(json::object& row, uint64_t node,
+void add_fitness(json::object& row, const node_view& view,
                  const std::vector<shard_status>& shards,
                  const cluster_fitness& fitness) {
+  auto node = view.node;
   row["cordoned"] = is_cordoned(node, servers_of(shards[0]));
   auto is_member = row["member"].as_bool();
   json::array faults;
@@ -89,6 +90,13 @@ void add_fitness(json::object& row, uint64_t node,
       {"reason", std::string{reason_of(x.kind)}},
       {"message", x.message + (has_ended ? " (this has just ended)" : "")}});
   }
+  // Its reports do not arrive, so it cannot name this fault itself.
+  if (is_member && view.has_stalled && !fitness.reports.contains(node)
+      && !fitness.has(fitness.self, fault_kind::link))
+    faults.push_back(json::object{
+      {"reason", std::string{reason_of(fault_kind::link)}},
+      {"message", "it has no link to node " + std::to_string(fitness.self)
+                    + std::string{stall_advice}}});
   if (auto report = fitness.reports.find(node);
       report != fitness.reports.end() && report->second.election_ms != 0)
     row["electionTimeoutMs"] = report->second.election_ms;
@@ -147,7 +155,7 @@ cluster_view membership_state::render(const std::vector<shard_status>& shards,
       {"leads", leads},
       {"disk", disk_state_name(x.disk)},
     });
-    add_fitness(nodes.back().get_object(), x.node, shards, fitness);
+    add_fitness(nodes.back().get_object(), x, shards, fitness);
     if (x.disk == disk_state::stalled)
       nodes.back().get_object()["waitsFor"] = "the disk is stalled";
     if (x.node == wiring_.map->self() && !lost_majority_.empty())

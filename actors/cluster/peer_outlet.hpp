@@ -64,6 +64,8 @@ enum class peer_message : uint8_t {
   leaving = 4, ///< The sender stops: it is no heir any more.
   disk = 5,    ///< How long the sender waits for its slow disk.
   report = 6,  ///< The sender's `node_report`, for MEMBERSHIP.
+  stall = 7,   ///< The sender's connection to the named node has stalled.
+  padding = 8, ///< Tests whether large packets arrive, and is dropped.
 };
 
 } // namespace eventd::actors

@@ -22,6 +22,9 @@ constexpr int fault_level_step = 2;
 constexpr int fault_level_max = 6;
 /// A node is behind if it lacks what others had so many checks ago.
 constexpr size_t lag_checks = 3;
+/// The links of a node with a wrong MTU stall and recover some seconds apart.
+/// During this time, the nodes at their other ends do not blame themselves.
+constexpr int64_t stall_grace_checks = 6;
 /// The wait for leads doubles between these each time that a fault returns.
 constexpr int64_t probation_checks_min = 10;
 constexpr int64_t probation_checks_max = 300;
@@ -136,19 +139,33 @@ node_fault self_check::find_clock_skew(const node_facts& facts) {
                   fault_kind::clock, std::move(message));
 }
 
-/// A node that nobody reaches is dead, which is not the fault of this one.
-node_fault self_check::find_missing_links() const {
+/// A node that nobody reaches is dead, which is not the fault of this one. If
+/// the link to it has stalled, it is alive, and the fault lies with the node
+/// that has no links left.
+node_fault self_check::find_missing_links() {
   node_fault fault{fault_kind::link, 0, "it has no link to node "};
+  auto is_alone = std::ranges::none_of(fitness_.nodes, [this](const auto& x) {
+    return x.member && x.node != fitness_.self && fitness_.reaches(x.node);
+  });
+  auto has_stalled = false;
   for (const auto& x : fitness_.nodes) {
     auto has_link = [&](const auto& report) {
       return std::ranges::count(report.second.links, x.node) > 0;
     };
-    if (!x.member || fitness_.reaches(x.node)
-        || std::ranges::none_of(fitness_.reports, has_link))
+    auto is_missing = x.member && !fitness_.reaches(x.node);
+    auto& checks = unlinked_checks_[x.node];
+    checks = is_missing && std::ranges::any_of(fitness_.reports, has_link)
+               ? checks + 1
+               : 0;
+    if (checks <= (x.has_stalled ? stall_grace_checks : 0)
+        && !(is_missing && x.has_stalled && is_alone))
       continue;
+    has_stalled = has_stalled || x.has_stalled;
     fault.shards = all_shards;
     fault.message += (fault.count++ > 0 ? " or " : "") + std::to_string(x.node);
   }
+  if (has_stalled)
+    fault.message += stall_advice;
   return fault;
 }
 

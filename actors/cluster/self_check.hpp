@@ -8,11 +8,16 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "actors/cluster/fitness.hpp"
 
 namespace eventd::actors {
+
+/// Ends the message of a `link` fault if a connection has stalled.
+inline constexpr std::string_view stall_advice
+  = ": small packets pass but large ones are lost, so check the MTU";
 
 /// A node's own state at the time of one check.
 struct node_facts {
@@ -66,7 +71,7 @@ private:
   void forget_silent_peers();
   std::vector<node_fault> find_faults(const node_facts& facts);
   node_fault find_clock_skew(const node_facts& facts);
-  node_fault find_missing_links() const;
+  node_fault find_missing_links();
   node_fault find_lag(const node_facts& facts);
   /// Returns the fault as it is reported; without shards if it is not.
   node_fault follow(node_fault seen);
@@ -76,6 +81,8 @@ private:
   std::map<uint64_t, peer> peers_;
   /// The highest commits of the others at the last few checks, oldest first.
   std::deque<std::vector<uint64_t>> commits_of_others_;
+  /// By node: for how many checks only other nodes have reached it.
+  std::map<uint64_t, int64_t> unlinked_checks_;
   std::array<fault_history, fault_kinds> histories_;
   /// The wall clock minus the steady one, when most nodes last agreed with it.
   std::optional<int64_t> confirmed_epoch_ms_;

@@ -108,5 +108,7 @@ inline constexpr version webhooks = 13;
 
 /// Logs that keep the fingerprints of removed events.
 inline constexpr version fingerprint_logs = 14;
+/// Notices of a stalled connection, and the padding that tests a link.
+inline constexpr version link_tests = 14;
 
 } // namespace eventd::actors::feature

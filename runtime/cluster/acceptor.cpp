@@ -253,7 +253,8 @@ task<bool> link_acceptor::greet(const connection_ptr& x,
       context_.options.on.refused(node, answer.refusal);
   }
   bool welcome = answer.accepted.has_value();
-  auto frame = encode_frame(frame_hello, encode(answer));
+  auto frame
+    = encode_frame(frame_hello, encode(answer, padding_for(x->theirs)));
   std::vector<net::const_buffer> buffers{net::buffer(frame)};
   auto failed = co_await x->stream->write(buffers);
   if (welcome && !failed && !x->stream->is_closed() && !x->theirs.is_control) {

@@ -99,6 +99,8 @@ transport_options cluster::options() {
   x.tls_key = settings_.tls_key;
   x.tls_ca = settings_.tls_ca;
   x.control_version = actors::feature::control_links;
+  x.stall_pause_ms = stall_pause_ms();
+  x.on.stalled = [this](uint64_t node) { announce_stall(node); };
   x.on.own = [this] { return own(); };
   x.on.admit = [this](const hello& theirs, uint32_t) { return admit(theirs); };
   x.on.connected = [this](uint64_t node, const hello& theirs,

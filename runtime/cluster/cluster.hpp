@@ -112,7 +112,16 @@ private:
   transport_options options();
   static std::shared_ptr<const std::string> notice(actors::peer_message kind,
                                                    uint64_t value = 0);
+  bool take_notice(uint64_t node, const hello& theirs,
+                   actors::peer_message kind, std::string_view body);
   void note_disk(uint64_t node, int64_t delay_ms);
+  /// Long enough for the other nodes to elect a leader.
+  int64_t stall_pause_ms() const {
+    return 1'000 + int64_t{3} * settings_.election_ms;
+  }
+  void announce_stall(uint64_t node);
+  void note_stall(uint64_t node);
+  void test_links();
   void broadcast(const std::shared_ptr<const std::string>& message);
   void disconnect(uint64_t node);
   void hear(uint64_t node, bool begins);
@@ -159,6 +168,8 @@ private:
   std::map<uint64_t, uint64_t> members_; ///< Of them, by node: its server.
   std::map<uint64_t, guest> guests_;
   std::map<uint64_t, disk_record> disks_; ///< By node, also of this one.
+  /// By node: until when the link to it counts as stalled.
+  std::map<uint64_t, std::chrono::steady_clock::time_point> stalls_;
   std::vector<actors::shard_actor> replicas_;
   actors::link_holder link_;
   std::atomic<bool> stale_{false};

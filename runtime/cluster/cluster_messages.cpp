@@ -49,15 +49,9 @@ void cluster::receive(uint64_t node, const hello& theirs,
     return;
   auto kind = static_cast<actors::peer_message>(message[0]);
   auto body = std::string_view{message}.substr(1);
-  if (kind == actors::peer_message::leaving) {
-    std::lock_guard guard{mutex_};
-    leaving_[node] = theirs.boot_id;
-    return;
-  }
-  if (kind == actors::peer_message::disk && body.size() > 1)
-    return note_disk(node, static_cast<uint32_t>(
-                             storage::byte_reader{body.substr(1)}.varint()));
   if (kind != actors::peer_message::raft) {
+    if (take_notice(node, theirs, kind, body))
+      return;
     actors::link_holder link;
     {
       std::lock_guard guard{mutex_};
@@ -102,7 +96,9 @@ bool cluster::send(uint64_t node, std::shared_ptr<const std::string> message) {
 
 bool cluster::send_control(uint64_t node,
                            std::shared_ptr<const std::string> message) {
-  return transport_->send_control(node, std::move(message));
+  // Beside a stalled connection, votes and keepalives would keep a leader that
+  // can commit nothing.
+  return connected(node) && transport_->send_control(node, std::move(message));
 }
 
 uint32_t cluster::version(uint64_t node) const {
@@ -286,6 +282,8 @@ std::vector<actors::node_view> cluster::nodes() const {
     x.leaving = has_left(node);
     if (auto disk = disks_.find(node); disk != disks_.end())
       x.disk = disk->second.state(steady_us() / 1'000, settings_.election_ms);
+    if (auto stall = stalls_.find(node); stall != stalls_.end())
+      x.has_stalled = std::chrono::steady_clock::now() < stall->second;
     add_what_is_seen(x);
     xs.push_back(std::move(x));
   }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -13,6 +14,9 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/basic_resolver.hpp>
 #include <boost/asio/post.hpp>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
 
 #include "runtime/cluster/frame.hpp"
 #include "runtime/cluster/link_stream.hpp"
@@ -28,6 +32,23 @@ constexpr int64_t redial_ms_max = 1'000;
 
 /// Answers and pongs are small.
 constexpr size_t answer_read_bytes = size_t{4} << 10;
+
+/// After a stall, a handshake gets so many timeouts, because its padding may
+/// only be slow.
+constexpr int stalled_handshake_timeouts = 3;
+
+/// A path may pass the handshake and then hang. If so many connections in a row
+/// stall within so many timeouts, the dialer rests. Otherwise each new one
+/// would carry heartbeats for a leader that can commit nothing.
+constexpr int early_stalls_max = 3;
+constexpr int early_stall_timeouts = 5;
+
+/// Lets a control connection work in both directions despite a wrong MTU.
+void use_small_packets(tcp_socket& socket) {
+  constexpr int segment_bytes = 536;
+  ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_MAXSEG, &segment_bytes,
+               sizeof segment_bytes);
+}
 
 } // namespace
 
@@ -78,8 +99,9 @@ struct dialer::connection {
   std::chrono::milliseconds patience{0}; ///< Of them together, where short.
   hello theirs;
   uint32_t version = 0;
-  bool usable = false; ///< Both hellos were accepted.
-  bool heard = false;  ///< A pong came.
+  bool is_connected = false;              ///< TCP's handshake has succeeded.
+  bool usable = false;                    ///< Both hellos were accepted.
+  std::optional<clock::time_point> heard; ///< When the last pong came.
   trouble kind = trouble::lost;
   std::string why; ///< Why it ended.
 };
@@ -145,7 +167,8 @@ task<> dialer::run([[maybe_unused]] std::shared_ptr<dialer> self) {
     x->stream->close();
     current_ = nullptr;
     outbox_.close();
-    replace_control(nullptr);
+    if (!x->stream->is_expired())
+      replace_control(nullptr);
     if (x->usable && !is_control_)
       context_.options.on.disconnected(peer_.node);
     // Whoever accepts us and says no more is not dialed any faster for it.
@@ -153,18 +176,56 @@ task<> dialer::run([[maybe_unused]] std::shared_ptr<dialer> self) {
       redial_.reset();
     if (closed_)
       break;
-    auto pause = redial_.next();
+    if (!is_control_)
+      look_for_stall(*x);
+    auto pause = is_resting_
+                   ? std::chrono::milliseconds{context_.options.stall_pause_ms}
+                   : redial_.next();
     // A peer that goes away ends both connections, which needs only one line.
     if (!is_control_ || pause.count() >= redial_ms_max / 2)
       report_end(*x);
     pause_.expires_after(pause);
     co_await pause_.async_wait(no_throw);
   }
+  replace_control(nullptr);
+}
+
+/// The acceptor answers as long as any bytes reach it, so a slow connection is
+/// never silent.
+bool dialer::has_stalled(const connection& x) const {
+  if (!x.is_connected || !x.stream->is_expired() || !control_
+      || !control_->current_)
+    return false;
+  auto heard = control_->current_->heard;
+  return heard && clock::now() - *heard < context_.timeout() / 2;
+}
+
+void dialer::look_for_stall(connection& x) {
+  is_resting_ = false;
+  // An attempt that was given only a moment shows nothing.
+  if (!x.usable && x.patience < context_.timeout())
+    return;
+  has_stalled_ = has_stalled(x);
+  if (x.usable) {
+    auto is_early
+      = clock::now() - x.begin < early_stall_timeouts * context_.timeout();
+    early_stalls_ = has_stalled_ && is_early ? early_stalls_ + 1 : 0;
+    is_resting_ = early_stalls_ >= early_stalls_max;
+  }
+  if (has_stalled_) {
+    x.kind = trouble::stalled;
+    x.why = "small packets pass but large ones are lost, so check the MTU";
+    if (context_.options.on.stalled)
+      context_.options.on.stalled(peer_.node);
+  } else if (x.is_connected && x.stream->is_expired() && !control_
+             && context_.options.control_version != UINT32_MAX) {
+    replace_control(std::make_shared<dialer>(context_, peer_, true));
+  }
 }
 
 task<> dialer::talk(const connection_ptr& x) {
-  bool connected = co_await connect(*x);
-  if (!connected)
+  x->is_connected = co_await connect(*x);
+  if (!x->is_connected)
     co_return;
   give_time(*x);
   auto refused = co_await x->stream->begin(link_stream::role::client);
@@ -182,8 +243,9 @@ task<> dialer::talk(const connection_ptr& x) {
   x->usable = true;
   outbox_.open();
   if (!is_control_) {
-    if (x->version >= context_.options.control_version)
-      replace_control(std::make_shared<dialer>(context_, peer_, true));
+    replace_control(x->version >= context_.options.control_version
+                      ? std::make_shared<dialer>(context_, peer_, true)
+                      : nullptr);
     context_.options.on.connected(peer_.node, x->theirs, x->version);
   }
   net::co_spawn(context_.io, read_pongs(shared_from_this(), x), net::detached);
@@ -193,7 +255,8 @@ task<> dialer::talk(const connection_ptr& x) {
 /// Each handshake has all the time, unless they are expected to be quick.
 void dialer::give_time(connection& x) const {
   if (x.patience == context_.timeout() && !x.stream->is_closed())
-    x.stream->expire_after(context_.timeout());
+    x.stream->expire_after((has_stalled_ ? stalled_handshake_timeouts : 1)
+                           * context_.timeout());
 }
 
 /// From the address we listen on, so that the network sees one address a node.
@@ -221,6 +284,8 @@ task<bool> dialer::connect(connection& x) {
     auto connecting = x.stream->connect(
       std::move(*found), [this](tcp_socket& socket, const tcp::endpoint& to) {
         bind_source(socket, to);
+        if (is_control_)
+          use_small_packets(socket);
       });
     last = co_await std::move(connecting);
     if (!last && !x.stream->is_closed())
@@ -234,7 +299,7 @@ task<bool> dialer::connect(connection& x) {
 task<bool> dialer::greet(connection& x) {
   auto own = context_.options.on.own();
   own.is_control = is_control_;
-  auto frame = encode_frame(frame_hello, encode(own));
+  auto frame = encode_frame(frame_hello, encode(own, padding_for(own)));
   std::vector<net::const_buffer> buffers{net::buffer(frame)};
   auto failed = co_await x.stream->write(buffers);
   if (failed) {
@@ -348,9 +413,10 @@ task<> dialer::read_pongs([[maybe_unused]] std::shared_ptr<dialer> self,
     }
     if (!x->why.empty())
       break;
-    x->heard = x->heard || pong;
-    if (pong)
+    if (pong) {
+      x->heard = clock::now();
       x->stream->expire_after(context_.timeout());
+    }
   }
   x->stream->close();
   // Of this connection's writer; another one's only looks around.

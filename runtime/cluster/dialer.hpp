@@ -60,7 +60,8 @@ private:
 };
 
 /// Keeps one outgoing connection to one peer, and what waits for it. While that
-/// connection is up, a second dialer keeps the control connection.
+/// connection is up or silent, a second dialer keeps the control connection. If
+/// only that one answers, the main connection has stalled.
 /// Threads: any for sending and `queued_bytes`, the transport's for the rest.
 class dialer : public std::enable_shared_from_this<dialer> {
 public:
@@ -71,7 +72,10 @@ public:
 
   void start();
   /// Ends the pause before the next attempt.
-  void dial_now() { pause_.cancel(); }
+  void dial_now() {
+    if (!is_resting_)
+      pause_.cancel();
+  }
 
   /// Cuts the connection for good; `disconnected` is still called.
   void close();
@@ -100,6 +104,8 @@ private:
   task<bool> take_answer(connection& x, const hello& own,
                          const std::string& bytes);
   void replace_control(const std::shared_ptr<dialer>& next);
+  bool has_stalled(const connection& x) const;
+  void look_for_stall(connection& x);
   void report_end(connection& x);
 
   link_context& context_;
@@ -114,6 +120,9 @@ private:
   steady_timer wake_;  ///< The writer sleeps on it.
   connection_ptr current_;
   bool closed_ = false;
+  bool has_stalled_ = false; ///< The last attempt has.
+  int early_stalls_ = 0;     ///< Open connections in a row that soon stalled.
+  bool is_resting_ = false;  ///< It pauses because of those.
   std::mutex
     control_mutex_; ///< Only the transport's thread changes `control_`.
   std::shared_ptr<dialer> control_;

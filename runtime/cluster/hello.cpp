@@ -57,7 +57,7 @@ bool read_boots(storage::byte_reader& in, hello& x) {
 
 } // namespace
 
-std::string encode(const hello& x) {
+std::string encode(const hello& x, size_t padding_bytes) {
   std::string out{magic};
   storage::put_fixed(out, x.version_min);
   storage::put_fixed(out, x.version_max);
@@ -81,6 +81,8 @@ std::string encode(const hello& x) {
                                                | (x.is_control ? 2 : 0)
                                                | (x.is_replicating ? 4 : 0)));
   storage::put_fixed(out, x.shards);
+  if (padding_bytes > 0)
+    storage::put_string(out, std::string(padding_bytes, '\0'));
   // As the next version will do.
   if constexpr (protocol_version_max > actors::feature::newest)
     storage::put_string(out, "a field of the next version");
@@ -160,9 +162,9 @@ result<void> agree_on_shards(const hello& own, const hello& theirs) {
                      "to an empty data directory"};
 }
 
-std::string encode(const hello_answer& x) {
+std::string encode(const hello_answer& x, size_t padding_bytes) {
   if (x.accepted)
-    return '\1' + encode(*x.accepted);
+    return '\1' + encode(*x.accepted, padding_bytes);
   return '\0' + printable(x.refusal);
 }
 

@@ -21,6 +21,9 @@ inline constexpr size_t hello_founders_max = 64;
 /// is cut.
 inline constexpr size_t hello_text_bytes_max = 512;
 
+/// Padding that fills at least one packet, even a jumbo frame of 9 000 bytes.
+inline constexpr size_t link_padding_bytes = size_t{10} << 10;
+
 } // namespace eventd::limits
 
 namespace eventd::runtime {
@@ -66,11 +69,11 @@ struct hello {
 /// [8 boot counter][8 boot id][1 empty], LE, then as varint and bytes: cluster
 /// id, address, eventd version; varint count of founders, each [8 server] and
 /// address; then varint count of boots, each [8 id]; [1 flags: 1 it only
-/// joins, 2 control, 4 replicating]; [4 shards]. A hello may end before the
-/// boots, the flags or the shards. A newer version appends fields and changes
-/// none of these.
+/// joins, 2 control, 4 replicating]; [4 shards]; padding as varint and
+/// bytes. A hello may end before the boots, the flags, the shards or the
+/// padding. A newer version appends fields and changes none of these.
 /// @pre the bounds that `decode_hello` checks
-std::string encode(const hello& x);
+std::string encode(const hello& x, size_t padding_bytes = 0);
 
 /// Reads a hello; what follows the fields known here is passed over.
 /// @errors `ec::invalid_request`: not a hello; node 0; version 0 or a minimum
@@ -94,7 +97,13 @@ struct hello_answer {
 };
 
 /// [1 accepted][hello], or [0][refusal].
-std::string encode(const hello_answer& x);
+std::string encode(const hello_answer& x, size_t padding_bytes = 0);
+
+/// Returns the padding for this hello of a dialer, and for its answer. With it,
+/// a main connection opens only if large packets pass in both directions.
+inline size_t padding_for(const hello& x) {
+  return x.is_control ? 0 : limits::link_padding_bytes;
+}
 
 /// @errors `ec::invalid_request`
 result<hello_answer> decode_hello_answer(std::string_view bytes);

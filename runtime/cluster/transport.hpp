@@ -38,6 +38,8 @@ struct transport_options {
   size_t queue_bytes_max = limits::link_queue_bytes_max; ///< Per peer.
   /// Peers with this version or a later one also get a control connection.
   uint32_t control_version = UINT32_MAX;
+  /// The pause after several connections in a row have opened and then stalled.
+  int64_t stall_pause_ms = 0;
 
   /// All but `admit` are called on the transport's thread, and must not block.
   /// None may throw or call `stop`, and none is called after `stop`.
@@ -64,6 +66,9 @@ struct transport_options {
     std::function<void(uint64_t node, const std::string& why)> refused;
     /// A line for the log: at most one per peer address, minute and kind.
     std::function<void(const std::string& line)> warn;
+    /// Nothing has arrived over our main connection for the timeout, although
+    /// the control connection answers. It is told at each attempt. Optional.
+    std::function<void(uint64_t node)> stalled = {};
   } on;
 };
 
@@ -120,6 +125,7 @@ public:
 
   /// Sends a small message over the control connection, where it does not wait
   /// behind large ones. Without that connection, it is the same as `send`.
+  /// That connection stays open if only the main one falls silent.
   bool send_control(uint64_t node, std::shared_ptr<const std::string> message);
 
   /// Bytes of messages taken and not yet given to the system. 0 for a node

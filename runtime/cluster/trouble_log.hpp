@@ -24,6 +24,7 @@ enum class trouble : uint8_t {
   unreachable, ///< No connection comes about.
   lost,        ///< It was there and broke.
   silent,      ///< It was there and nothing came any more.
+  stalled,     ///< The same, but the control connection still answers.
   tls,         ///< The handshake fails.
   bytes,       ///< What comes is not our protocol.
   refused,     ///< One side does not admit the other.

@@ -18,6 +18,8 @@ namespace {
 constexpr int64_t dial_ms = 200;
 /// The transport drops a connection that is silent for this long.
 constexpr int64_t silence_ms = 1'000;
+constexpr size_t small_packet_bytes = 1'400;
+constexpr int64_t stall_memory_ms = 10'000;
 constexpr int64_t request_timeout_ms = 4'000;
 /// Longer than a run, so only a change can end a watch.
 constexpr int64_t watch_timeout_ms = 600'000;
@@ -196,6 +198,9 @@ void full_cluster::start(size_t i) {
   };
   around.note = std::bind_front(&full_cluster::take_note, this, i);
   around.fatal = [this, name](const auto& why) { fail(name + ": " + why); };
+  around.has_stalled = [this, i](uint64_t node) {
+    return now_ms() < between(i, node - 1).stalled_until_ms;
+  };
   around.diverged = may_diverge ? around.note : around.fatal;
   nodes_[i] = std::make_unique<full_node>(i + 1, directory_of(i), now_us_,
                                           static_cast<uint32_t>(roll(1U << 26)),
@@ -328,9 +333,31 @@ full_cluster::connection& full_cluster::between(size_t from, size_t to) {
 void full_cluster::break_connection(size_t from, size_t to) {
   auto& x = between(from, to);
   x.is_broken = x.is_up;
+  x.is_hanging = false;
   x.last_arrival_us = {};
   x.busy_until_us = 0;
   ++x.number;
+}
+
+void full_cluster::hang(size_t from, size_t to) {
+  auto& x = between(from, to);
+  if (!x.is_up || std::exchange(x.is_hanging, true))
+    return;
+  after(silence_ms, [=, this, &x, number = x.number] {
+    if (x.number != number)
+      return;
+    break_connection(from, to);
+    announce_stall(from, to);
+  });
+}
+
+/// Follows `runtime::cluster::announce_stall`: all nodes test their links.
+void full_cluster::announce_stall(size_t from, size_t to) {
+  between(from, to).stalled_until_ms = between(to, from).stalled_until_ms
+    = now_ms() + stall_memory_ms;
+  for (size_t i = 0; i < connections_.size(); ++i)
+    if (connections_[i].is_narrow)
+      hang(i / size(), i % size());
 }
 
 void full_cluster::disconnect(size_t i) {
@@ -378,6 +405,9 @@ void full_cluster::look_at_connection(size_t from, size_t to) {
     when_running(from, [=, this] { nodes_[from]->disconnected(to + 1); });
     when_running(to, [=, this] { nodes_[to]->disconnected(from + 1); });
   } else if (!x.is_up && !x.is_cut && is_running(from) && is_running(to)) {
+    // The hello and its answer are both padded.
+    if (x.is_narrow || between(to, from).is_narrow)
+      return announce_stall(from, to);
     x.is_up = true;
     // As in `runtime::cluster::hear`: answers may have been lost until now.
     nodes_[to]->disconnected(from + 1);
@@ -391,6 +421,10 @@ bool full_cluster::send(size_t from, size_t to, stream on,
   auto& x = between(from, to);
   if (!x.is_up || x.is_broken)
     return x.is_up;
+  if (on == stream::data && x.is_narrow && message->size() > small_packet_bytes)
+    hang(from, to);
+  if (on == stream::data && x.is_hanging)
+    return true;
   auto sent_us = now_us_;
   if (bytes_per_ms_ > 0)
     sent_us += std::ssize(*message) * 1'000 / bytes_per_ms_;

@@ -83,6 +83,10 @@ public:
   void set_cut(size_t i, size_t j, bool is_cut);
   /// The same for the connection on which one node sends to the other.
   void set_one_way_cut(size_t from, size_t to, bool is_cut);
+  /// Lets only small packets pass in this direction, as a wrong MTU does.
+  void set_narrow(size_t from, size_t to, bool is_narrow) {
+    between(from, to).is_narrow = is_narrow;
+  }
   /// Limits each connection. With 0, the size of a message costs no time.
   void set_bandwidth(int64_t bytes_per_ms) { bytes_per_ms_ = bytes_per_ms; }
   int64_t bytes_per_ms() const { return bytes_per_ms_; }
@@ -156,6 +160,9 @@ private:
     bool is_cut = false;
     bool is_up = false;     ///< As both ends believe.
     bool is_broken = false; ///< They have not noticed yet.
+    bool is_narrow = false;
+    bool is_hanging = false; ///< Its data stream waits for a large packet.
+    int64_t stalled_until_ms = 0;
     uint64_t number = 0;
     std::array<int64_t, 2> last_arrival_us{}; ///< By stream.
     int64_t busy_until_us = 0; ///< With the bytes of the data stream.
@@ -189,6 +196,8 @@ private:
   void take_note(size_t i, const std::string& line);
   connection& between(size_t from, size_t to);
   void break_connection(size_t from, size_t to);
+  void hang(size_t from, size_t to);
+  void announce_stall(size_t from, size_t to);
   void disconnect(size_t i);
   void look_at_connections();
   void look_at_connection(size_t from, size_t to);

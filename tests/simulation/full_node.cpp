@@ -391,6 +391,7 @@ std::vector<node_view> full_node::nodes() {
       {id, std::to_string(id), server, id == id_ || outlet_->connected(id),
        "this", false, is_member, UINT32_MAX,
        disk_health::state_of(outlet_->disk_delay_ms(id), around_.election_ms)});
+    all.back().has_stalled = around_.has_stalled && around_.has_stalled(id);
   }
   return all;
 }

@@ -59,6 +59,7 @@ public:
     std::function<void(const std::string&)> fatal;
     /// A leader contradicts its committed entries.
     std::function<void(const std::string&)> diverged;
+    std::function<bool(uint64_t node)> has_stalled; ///< As in `node_view`.
     bool moves_leads = false; ///< Whether it runs MEMBERSHIP.
     size_t nodes = 0;         ///< It dials them all, members or not.
     size_t founders = 0;      ///< With 0, an empty node waits to be added.

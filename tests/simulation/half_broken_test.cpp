@@ -7,6 +7,7 @@
 #include <set>
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "tests/fixtures/soak.hpp"
 #include "tests/fixtures/test_events.hpp"
@@ -77,6 +78,35 @@ private:
 
   std::string awaited_;
 };
+
+/// Publishes large events to one channel, through the nodes in turn.
+class large_events final : public workload {
+public:
+  using workload::workload;
+
+  void begin() override {
+    apply(manifest("Channel", "large"), [this] { send(); });
+  }
+  std::string debt() const override { return {}; }
+
+  std::array<size_t, full_nodes> accepted{}; ///< By node.
+
+private:
+  void send() {
+    auto node = ++steps_ % full_nodes;
+    cluster_.append(
+      node, "large", one_event(std::to_string(steps_), random_letters(8'000)),
+      [this, node](const auto& done) { accepted.at(node) += done ? 1 : 0; });
+    cluster_.after(200, [this] { send(); });
+  }
+};
+
+std::vector<uint64_t> terms_of(const full_cluster& cluster, size_t node) {
+  std::vector<uint64_t> terms;
+  for (uint32_t shard = 0; shard < full_shards; ++shard)
+    terms.push_back(cluster.lead_term(node, shard));
+  return terms;
+}
 
 struct half_fault {
   const char* name;
@@ -239,4 +269,46 @@ TEST_CASE("only a node without a majority is cut off, until the repair",
   CHECK(cut_off_after(8'000) == std::set<size_t>{0});
   x.cluster.set_cut(0, 2, false);
   CHECK(cut_off_after(10'000).empty());
+}
+
+// The simulator has only a model of the transport. So this tests what the nodes
+// make of a stalled connection, and not how they notice it.
+TEST_CASE("a node with a wrong MTU gives way, unseats nobody, and recovers",
+          "[simulation][full][slow]") {
+  size_t node = GENERATE(0, 1, 2);
+  auto [outbound, inbound] = GENERATE(
+    std::pair{true, true}, std::pair{true, false}, std::pair{false, true});
+  CAPTURE(node, outbound, inbound);
+  const std::array others{(node + 1) % full_nodes, (node + 2) % full_nodes};
+  full_cluster cluster{node + 1};
+  auto set_fault = [&, out = outbound, in = inbound](bool is_on) {
+    for (auto other : others) {
+      cluster.set_narrow(node, other, is_on && out);
+      cluster.set_narrow(other, node, is_on && in);
+    }
+  };
+  large_events events{cluster};
+  events.begin();
+  cluster.run_for(15'000);
+  const std::array before{cluster.lead_term(others[0], others[0]),
+                          cluster.lead_term(others[1], others[1])};
+  REQUIRE(before[0] * before[1] != 0);
+
+  set_fault(true);
+  cluster.run_for(10'000);
+  auto terms = terms_of(cluster, others[0]);
+  events.accepted = {};
+  cluster.run_for(30'000);
+  CHECK(terms_of(cluster, node) == std::vector<uint64_t>(full_shards));
+  CHECK(terms_of(cluster, others[0]) == terms);
+  for (auto other : others)
+    CHECK(events.accepted.at(other) >= 49);
+
+  set_fault(false);
+  cluster.run_for(20'000);
+  CHECK(cluster.lead_term(node, node) != 0);
+  CHECK(events.accepted.at(node) > 0);
+  for (size_t i = 0; i < others.size(); ++i)
+    CHECK(cluster.lead_term(others.at(i), others.at(i)) == before.at(i));
+  CHECK(cluster.broken() == "");
 }

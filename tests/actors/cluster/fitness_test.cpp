@@ -129,6 +129,30 @@ TEST_CASE_METHOD(reporting_nodes, "only a lasting fault costs a node its leads",
   CHECK(why_unfit(2) == "");
 }
 
+TEST_CASE_METHOD(reporting_nodes,
+                 "stalled links count against the node that they share",
+                 "[actors][fitness]") {
+  auto stall = [this](uint64_t a, uint64_t b) {
+    cut(a, b);
+    view(a, b).has_stalled = view(b, a).has_stalled = true;
+  };
+  const std::string advice{stall_advice};
+  stall(1, 3);
+  CHECK(leaders_after(5) == "123123");
+  SECTION("the node's other link stalls a little later") {
+    stall(2, 3);
+    pass(60);
+    CHECK(why_unfit(1) == "");
+    CHECK(why_unfit(3) == "it has no link to node 1 or 2" + advice);
+  }
+  SECTION("a single link counts against both ends") {
+    CHECK(leaders_after(5) == "222222");
+    CHECK(why_unfit(1) == "it has no link to node 3" + advice);
+    CHECK(why_unfit(3) == "it has no link to node 1" + advice);
+  }
+  CHECK(why_unfit(2) == "");
+}
+
 TEST_CASE_METHOD(reporting_nodes, "no lead moves without a better node",
                  "[actors][fitness]") {
   SECTION("all are cordoned") {

@@ -61,6 +61,20 @@ TEST_CASE("a hello with fields of a newer version is understood",
   CHECK(*out == sample());
 }
 
+TEST_CASE("only the hellos of a main connection fill a jumbo frame",
+          "[runtime][hello]") {
+  auto x = sample();
+  for (auto is_control : {false, true}) {
+    x.is_control = is_control;
+    auto bytes = encode(x, padding_for(x));
+    auto answer = encode(hello_answer{x, {}}, padding_for(x));
+    CHECK((bytes.size() > 9'000) == !is_control);
+    CHECK((answer.size() > 9'000) == !is_control);
+    CHECK(decode_hello(bytes).value() == x);
+    CHECK(decode_hello_answer(answer).value().accepted == x);
+  }
+}
+
 TEST_CASE("a hello that tells no starts is understood", "[runtime][hello]") {
   auto x = sample();
   x.boots.clear();
