@@ -22,6 +22,10 @@ namespace {
 /// erasure checks the result, and tries so often.
 constexpr int erase_attempts_max = 4;
 
+/// A compaction repairs only the first damaged block that it meets, so its step
+/// is repeated. Beyond this limit, the disk probably does not keep the repairs.
+constexpr int repeated_steps_max = 1'000;
+
 constexpr const char* last_row_key = "\xff";
 constexpr const char* erased_file = "/RECLAIMED";
 
@@ -149,7 +153,14 @@ result<void> erasure::erase_records(const reclaim_step& step) {
       return {};
     if (auto ok = check_room(step.needs); !ok)
       return ok;
+    const auto& damage = db_.impl_->damage;
+    auto repairs = damage ? damage->repairs() : 0;
     auto done = db_.compact(log, first, last);
+    if (!done && damage && damage->repairs() != repairs
+        && ++repeated_steps_ <= repeated_steps_max) {
+      steps_.emplace_back(step).has_overlap = true; // Forces the compaction.
+      return {};
+    }
     if (!done && is_final(done.error()))
       return done;
     must_compact = !done;

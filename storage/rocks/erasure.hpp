@@ -66,6 +66,7 @@ private:
   std::vector<reclaim_rules::range> given_up_; ///< By shard, at the beginning.
   uint64_t sequence_ = 0;                      ///< RocksDB's, at the beginning.
   uint32_t first_new_log_ = 0;      ///< Older write-ahead logs must go.
+  int repeated_steps_ = 0;          ///< After a damaged block was repaired.
   std::vector<reclaim_step> steps_; ///< The last one is next.
   std::vector<std::string>
     row_bounds_; ///< Of the pieces of a family that are left.

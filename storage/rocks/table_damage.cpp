@@ -76,7 +76,9 @@ void table_damage::OnBackgroundError(rocksdb::BackgroundErrorReason reason,
     = rows != nullptr
       && (reseal_block(env_, *error, *rows, db->GetLatestSequenceNumber())
           || replace_block(*db, family, *error));
-  if (!can_go_on) {
+  if (can_go_on) {
+    ++repairs_;
+  } else {
     std::lock_guard guard{mutex_};
     found_.insert(std::move(family));
     has_found_ = true;

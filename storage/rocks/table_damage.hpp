@@ -37,6 +37,8 @@ public:
   /// Names of the families that can not be compacted as they are.
   std::set<std::string> found() const;
   bool has_found() const { return has_found_; }
+  /// Counts the compactions that have failed at a block and then repaired it.
+  uint64_t repairs() const { return repairs_; }
   /// Call it when the family's damaged tables are gone.
   void forget(const std::string& family);
   /// Call it once the database is open, and with none before it closes.
@@ -53,6 +55,7 @@ private:
   mutable std::mutex mutex_;
   std::set<std::string> found_;
   std::atomic<bool> has_found_{false};
+  std::atomic<uint64_t> repairs_{0};
 };
 
 } // namespace eventd::storage

@@ -209,7 +209,7 @@ TEST_CASE_METHOD(
 }
 
 TEST_CASE_METHOD(erasure_world, "an erasure reaches into compressed blocks",
-                 "[storage][erasure]") {
+                 "[storage][erasure][slow]") {
   SECTION("an event that only decompression shows") {
     REQUIRE(node->append(only, doomed,
                          {"-PRIVA.IVATE+ -PRIVATE+" + std::string(900, 'x')}));
@@ -225,6 +225,17 @@ TEST_CASE_METHOD(erasure_world, "an erasure reaches into compressed blocks",
     REQUIRE(db.flush());
     auto table = tests::tables_of(path, "log-0").at(0);
     tests::flip_bit(table, tests::bytes_of(table).find("PRIVATE") + 7);
+    commit(close_channel{doomed});
+  }
+  SECTION("events in more damaged blocks than an erasure has attempts") {
+    auto word = [](int i) { return "PRIVATE" + std::to_string(i); };
+    for (int i = 0; i < 5; ++i)
+      REQUIRE(node->append(only, doomed, {word(i) + std::string(30'000, 'x')}));
+    REQUIRE(node->append(only, kept, {text("STAYS")}));
+    REQUIRE(db.flush());
+    auto table = tests::tables_of(path, "log-0").at(0);
+    for (int i = 0; i < 5; ++i)
+      tests::flip_bit(table, tests::bytes_of(table).find(word(i)) + 7);
     commit(close_channel{doomed});
   }
   CHECK_FALSE(files_with("PRIVATE").empty());
