@@ -136,7 +136,11 @@ dedup_report dedup_cache::report() const {
   if (report.lost_until_ms != 0)
     report.lost_until_ms
       += host_.wiring().wall_ms() - host_.now_ms() - clock_base_ms_;
-  if (const auto& removed = keeper_.record(); keeper_.keeps())
+  // Retention cuts a window only as long as nobody has set its length.
+  if (keeper_.keeps() && report.cause == dedup_loss::retention)
+    report.cause = dedup_loss::expiry;
+  if (const auto& removed = keeper_.record();
+      keeper_.keeps() || lacks_below(log_.start()))
     report.note_loss(static_cast<int64_t>(removed.lost_until.value),
                      removed.cause);
   return report;
@@ -229,6 +233,9 @@ bool dedup_cache::check_originals(pending_append& x) {
     auto is_older = !x.older_copies.empty() && x.older_copies[i];
     auto at = is_older ? x.older_copies[i]
                        : memory_.recent().find(x.prints[i], log_time{});
+    if (at && !is_older) // Few appends get here, so only they read the clock.
+      at = memory_.recent().find(x.prints[i],
+                                 time_at(host_.now_ms()) + unused_ms(x));
     if (!at || *at >= log_.end())
       continue;
     auto known = originals_.find(*at);
@@ -312,6 +319,7 @@ void dedup_cache::load(log_offset needed_below) {
 
 void dedup_cache::begin_load(const window_plan& plan, log_offset needed_below) {
   if (*unloaded_ < log_.start()) {
+    log_.report_soon();
     if (!keeper_.keeps())
       memory_.note_loss(from_wall(keeper_.record().lost_until),
                         dedup_loss::expiry);
@@ -395,9 +403,9 @@ void dedup_cache::read_on_and_resume() {
 void dedup_cache::ask_for_rows(storage::offset_range range, bool skips_damage) {
   auto is_brief = unloaded_ && range.first < recent_from_;
   host_
-    .ask(
-      host_.reader(), atom::read_v,
-      rows_query{host_.info(), range, is_brief, reads_originals_, skips_damage})
+    .ask(host_.reader(), atom::read_v,
+         rows_query{host_.info(), range, is_brief, reads_originals_,
+                    skips_damage, last_block_})
     .then(
       [this, range, is_brief, skips_damage,
        resets = resets_](const index_run& run) {
@@ -425,6 +433,7 @@ void dedup_cache::take(const index_run& run, bool skips_damage) {
     note_gap({from, run.first}, skips_damage);
   if (run.rows.empty())
     return;
+  last_block_ = run.last_block;
   if (run.secret != memory_.hasher().secret()
       && std::ranges::find(other_secrets_, run.secret)
            == other_secrets_.end()) {
@@ -463,6 +472,10 @@ void dedup_cache::note_gap(storage::offset_range gap, bool is_damaged) {
 void dedup_cache::skip_damage(storage::offset_range range,
                               const caf::error& why) {
   auto problem = from_caf(why);
+  if (problem == ec::io_error && reads_originals_) {
+    take({range.end}, true);
+    return read_on_and_resume();
+  }
   if (problem != ec::corrupt_record)
     return host_.stop(why); // Without its window it would store duplicates.
   if (problem.offset)

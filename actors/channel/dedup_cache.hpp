@@ -120,6 +120,7 @@ private:
   uint64_t resets_ = 0; ///< An answer from before a reset is not taken.
   /// The offsets that the load or check has yet to read, the next ones last.
   std::vector<storage::offset_range> unread_;
+  log_offset last_block_;  ///< Where it has last read in the fingerprint log.
   log_offset recent_from_; ///< A load puts what is below into the older part.
   std::optional<dedup_loss> skipped_; ///< Why a load lacks the rows before.
   /// The hits of the next append, and the newest copy of each.

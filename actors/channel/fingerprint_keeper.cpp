@@ -19,6 +19,12 @@ constexpr int64_t block_trim_interval_ms = 30'000;
 constexpr uint64_t yielding_bytes_min = uint64_t{1} << 20;
 constexpr uint64_t yielding_part = 16;
 
+/// A long trim goes in rounds of so many blocks, so that it frees space early.
+constexpr int round_blocks_max = 4;
+
+/// Retention passes events that could not be read so many times in a row.
+constexpr int failed_reads_max = 10;
+
 } // namespace
 
 void fingerprint_keeper::start(const channel_place& place) {
@@ -28,7 +34,8 @@ void fingerprint_keeper::start(const channel_place& place) {
 
 log_time fingerprint_keeper::unrecorded_until(log_time next) const {
   const auto& rules = host_.settings();
-  if (rules.limits_size() || rules.retention_age_ms == 0)
+  // Retention may have been shorter then. A window that is set must not guess.
+  if (keeps() || rules.limits_size() || rules.retention_age_ms == 0)
     return next;
   auto expired_ms = host_.wiring().wall_ms() - rules.retention_age_ms;
   return std::min(
@@ -79,22 +86,23 @@ void fingerprint_keeper::prepare_trim(const trim_plan& plan,
                              : log_.last_stored_at());
 }
 
-bool fingerprint_keeper::may_store_blocks() const {
-  return exists_ || host_.wiring().members.all_speak(feature::fingerprint_logs);
-}
-
 /// With older nodes in the cluster it records nothing, so each index keeps the
 /// fingerprints.
 void fingerprint_keeper::record_up_to(log_offset end, log_time removed_until) {
   goal_ = end;
   goal_time_ = removed_until;
-  if (record_.end >= goal_ || (keeps() && !may_store_blocks()))
+  round_blocks_ = 0;
+  is_partial_ = false;
+  if (record_.end >= goal_
+      || (keeps()
+          && !host_.wiring().members.all_speak(feature::fingerprint_logs)))
     return finish(true);
   if (!keeps())
     return give_up(dedup_loss::expiry);
-  // A restore by an older version continues the ids after such a log's.
+  // If an older version has restored a fingerprint log, it has given the ids
+  // of such logs to channels.
   if (host_.stats().channel_ids_end >= storage::fingerprinted_ids_end)
-    return give_up(dedup_loss::upgrade);
+    return give_up(dedup_loss::retention);
   if (exists_)
     with_place([this] { make_block(false); });
   else
@@ -102,6 +110,8 @@ void fingerprint_keeper::record_up_to(log_offset end, log_time removed_until) {
 }
 
 void fingerprint_keeper::make_block(bool skips_damage) {
+  if (host_.settings().may_be_stale)
+    return finish(false);
   block_query what{.window = {host_.info(),
                               {record_.end, goal_},
                               log_.last_stored_at(),
@@ -114,15 +124,23 @@ void fingerprint_keeper::make_block(bool skips_damage) {
   host_.ask(host_.reader(), atom::read_v, std::move(what))
     .then(
       [this](next_block& next) {
+        failed_reads_ = 0;
         if (next.record.empty())
           return continue_after(next);
         with_place([this, next = std::move(next)] { store_block(next); });
       },
       [this, skips_damage](const caf::error& why) {
-        if (skips_damage || from_caf(why) != ec::corrupt_record)
+        if (!skips_damage && from_caf(why) == ec::corrupt_record) {
+          has_met_damage_ = true;
+          return make_block(true);
+        }
+        EVENTD_DEBUG("channel {}/{}: cannot read events before a trim: {}",
+                     host_.info().namespace_name, host_.info().name,
+                     from_caf(why).detail);
+        if (++failed_reads_ < failed_reads_max)
           return finish(false);
-        has_met_damage_ = true;
-        make_block(true);
+        failed_reads_ = 0;
+        give_up(dedup_loss::damage);
       });
 }
 
@@ -157,18 +175,30 @@ void fingerprint_keeper::continue_after(const next_block& next) {
   secret_ = next.secret;
   record_.end = next.end;
   is_stored_ = false;
-  record_.note_loss(next.expired_until, dedup_loss::expiry);
-  record_.note_loss(unrecorded_until(next.unrecorded_until),
-                    dedup_loss::upgrade);
-  if (record_.end < goal_)
+  note_loss(std::min(next.expired_until, window_start()), dedup_loss::expiry);
+  note_loss(next.unrecorded_until, dedup_loss::upgrade);
+  is_partial_ = record_.end < goal_;
+  if (is_partial_
+      && (++round_blocks_ < round_blocks_max || record_.end <= log_.start()))
     return make_block(false);
   store_record();
   finish(true);
 }
 
+log_time fingerprint_keeper::window_start() const {
+  return log_time{static_cast<uint64_t>(std::max<int64_t>(
+    0, host_.wiring().wall_ms() - host_.settings().fingerprints_kept_ms()))};
+}
+
+/// A wrong clock may have stamped the events far ahead.
+void fingerprint_keeper::note_loss(log_time until, dedup_loss cause) {
+  record_.note_loss(std::min(until, wall_now()), cause);
+}
+
 void fingerprint_keeper::give_up(dedup_loss cause) {
   record_.end = goal_;
-  record_.note_loss(goal_time_, cause);
+  is_partial_ = false;
+  note_loss(goal_time_, cause);
   store_record();
   finish(true);
 }
@@ -189,6 +219,10 @@ void fingerprint_keeper::store_record() {
 // -- removing blocks ----------------------------------------------------------
 
 void fingerprint_keeper::tidy(continuation then) {
+  if (record_.lost_until > wall_now() + clock_skew_ms_max) {
+    record_.lost_until = wall_now(); // The clock has been set back.
+    is_stored_ = false;
+  }
   if (!is_stored_)
     store_record();
   then_ = [this, then = std::move(then)](bool) {
@@ -202,6 +236,8 @@ void fingerprint_keeper::tidy(continuation then) {
 }
 
 void fingerprint_keeper::cut_if_due() {
+  if (host_.settings().may_be_stale)
+    return finish(false);
   const auto& meter = host_.stats().storage;
   const auto& reserve = host_.wiring().reserve;
   auto bytes = blocks_.value_or(block_log{}).bytes();
@@ -246,8 +282,11 @@ void fingerprint_keeper::finish_cut(const trim_plan& plan, dedup_loss cause) {
   auto log = blocks_.value_or(block_log{});
   if (plan.start <= log.start)
     return finish(true);
-  record_.note_loss(
-    plan.removed_until.value != 0 ? plan.removed_until : log.stored_at, cause);
+  auto until
+    = plan.removed_until.value != 0 ? plan.removed_until : log.stored_at;
+  note_loss(cause == dedup_loss::expiry ? std::min(until, window_start())
+                                        : until,
+            cause);
   store_record();
   blocks_.reset();
   propose(storage::encode(storage::trim_channel{blocks_info().id, plan.start,

@@ -36,6 +36,9 @@ public:
   /// removes. The trim must be proposed from within `then`.
   void prepare_trim(const trim_plan& plan, continuation then);
 
+  /// Whether `prepare_trim` has come only as far as `record().end`.
+  bool is_partial() const { return is_partial_; }
+
   /// Records what older versions have removed, and cuts the fingerprint log to
   /// the window, the quota and the disk.
   void tidy(continuation then);
@@ -44,11 +47,15 @@ public:
   bool take_damage() { return std::exchange(has_met_damage_, false); }
 
 private:
-  bool may_store_blocks() const;
   void record_up_to(log_offset end, log_time removed_until);
   void make_block(bool skips_damage);
   void store_block(const next_block& next);
   void continue_after(const next_block& next);
+  log_time wall_now() const {
+    return log_time{static_cast<uint64_t>(host_.wiring().wall_ms())};
+  }
+  log_time window_start() const;
+  void note_loss(log_time until, dedup_loss cause);
   void give_up(dedup_loss cause);
   void store_record();
 
@@ -92,6 +99,9 @@ private:
   int64_t due_ms_ = 0;      ///< When the oldest block may have expired.
   int64_t disk_due_ms_ = 0; ///< When it may give way to the disk again.
   uint64_t last_block_bytes_ = 0;
+  int round_blocks_ = 0;
+  int failed_reads_ = 0;
+  bool is_partial_ = false;
   bool has_met_damage_ = false;
 };
 

@@ -102,6 +102,7 @@ public:
 private:
   static constexpr int64_t interval_ms_min = 1'000;
   static constexpr int64_t interval_ms_max = 30'000;
+  static constexpr int64_t retry_ms = 5'000;
 
   /// Copies that give way leave this much for readers who follow the log live.
   static constexpr int64_t tail_ms = 1'000;
@@ -203,7 +204,17 @@ private:
       return dedup_.load(plan.start);
     }
     keeper_.prepare_trim(plan, [this, plan](bool may_trim) {
-      may_trim ? commit(plan) : retry_soon();
+      // The retention may have been raised while the events were read.
+      if (!may_trim || (keeper_.keeps() && due_ms_ == 0))
+        return retry_later();
+      if (!keeper_.is_partial())
+        return commit(plan);
+      ask_for_plan({.retention_age_ms = 0,
+                    .retention_bytes = 1,
+                    .keep_from = keeper_.record().end},
+                   [this](const trim_plan& part) {
+                     part.start > log_.start() ? commit(part) : retry_later();
+                   });
     });
   }
 
@@ -219,9 +230,9 @@ private:
             dedup_.outdate();
           followers_.wake_for_retention();
           log_.report();
-          finish();
+          keeper_.is_partial() ? trim_disk() : finish();
         },
-        [this](const caf::error&) { retry_soon(); });
+        [this](const caf::error&) { retry_later(); });
   }
 
   /// Ends each round with the fingerprint log.
@@ -231,9 +242,9 @@ private:
       keeper_.tidy([this](bool) { is_busy_ = false; });
   }
 
-  void retry_soon() {
+  void retry_later() {
     is_busy_ = false;
-    due_ms_ = std::min(due_ms_, host_.now_ms() + interval_ms_min);
+    due_ms_ = std::min(due_ms_, host_.now_ms() + retry_ms);
   }
 
   const channel_host& host_;

@@ -7,6 +7,7 @@
 
 #include "storage/codec/key.hpp"
 #include "storage/state/removal_record.hpp"
+#include "storage/state/shard_state.hpp"
 
 namespace eventd::actors {
 
@@ -73,6 +74,7 @@ fingerprint_reader::fingerprint_reader(const storage::database& database,
 
 result<index_run> fingerprint_reader::read_rows(const rows_query& what) {
   skips_damage_ = what.skips_damage;
+  near_block_ = what.near_block;
   auto [from, end] = what.range;
   auto start = log_.start();
   if (!start)
@@ -132,20 +134,27 @@ result<index_run> fingerprint_reader::read_removed(offset_range range) {
   if (!*found)
     return read_unrecorded(
       {std::clamp(recorded_end(), range.first, range.end), range.end});
-  auto next = std::move(**found);
+  const auto& first = (*found)->block;
   index_run run{.first
-                = std::clamp(next.block.range().first, range.first, range.end),
-                .secret = next.block.secret()};
-  auto end = std::min(range.end, run.first + answered_rows_max);
-  while (next.block.range().first <= run.end()
-         && next.block.secret() == run.secret) {
-    next.block.read(run, end);
-    // After a failure, the next request begins here, and reports it.
-    auto after = run.end() < end ? first_block({next.at + 1, next.at + 2})
-                                 : maybe_block{std::nullopt};
-    if (!after || !*after)
+                = std::clamp(first.range().first, range.first, range.end),
+                .secret = first.secret(),
+                .last_block = (*found)->at};
+  auto end = std::min(range.end, run.first + fingerprint_block::rows_max);
+  first.read(run, end);
+  // A slow channel has many small blocks. After a failure, the next request
+  // begins here, and reports it.
+  std::vector<event_batch> more;
+  if (auto at = run.last_block + 1; run.end() < end && at < blocks_end())
+    (void)blocks().read(at, blocks_end(),
+                        static_cast<uint32_t>(end - run.end()),
+                        hashed_bytes_max, more);
+  for (const auto& batch : more) {
+    auto block = fingerprint_block::open(batch[0].data());
+    if (!block || block->range().first > run.end() || run.end() >= end
+        || block->secret() != run.secret)
       break;
-    next = std::move(**after);
+    block->read(run, end);
+    run.last_block = batch.first_offset;
   }
   return run;
 }
@@ -199,6 +208,11 @@ auto fingerprint_reader::first_block(offset_range among) -> maybe_block {
 }
 
 auto fingerprint_reader::find_block(log_offset from) -> maybe_block {
+  for (auto at = near_block_; at.value != 0 && at < near_block_ + 2; ++at)
+    if (auto near = first_block({at, at + 1});
+        near && *near && (*near)->block.range().first <= from
+        && from < (*near)->block.range().end)
+      return near;
   std::optional<stored_block> best;
   auto low = blocks().start();
   auto last = blocks().last_place();
@@ -262,6 +276,25 @@ result<void> fingerprint_reader::hash_events(index_run& run, log_offset end) {
   return {};
 }
 
+/// Fills an empty run from the index, with events that no record covers.
+result<void> fingerprint_reader::take_over(offset_range range,
+                                           const window_query& window,
+                                           index_run& run, next_block& next) {
+  check_runs_below(range.end);
+  auto kept = read_unrecorded(range);
+  if (auto left = index_.run_from(range.first);
+      kept.rows.empty() && left && left->first < kept.first)
+    return failure{ec::not_ready, "a file of the index cannot be read now"};
+  if (kept.first > range.first)
+    next.unrecorded_until = time_before(kept.first, window.last_stored_at);
+  next.expired_until = drop_expired(kept, window);
+  if (kept.rows.empty())
+    run.first = kept.first;
+  else
+    run = std::move(kept);
+  return {};
+}
+
 result<next_block> fingerprint_reader::make_block(block_query what) {
   skips_damage_ = what.skips_damage;
   if (auto ok = what.secret ? result<void>{} : find_last_block(what); !ok)
@@ -276,12 +309,9 @@ result<next_block> fingerprint_reader::make_block(block_query what) {
   index_run run{.first = from,
                 .secret = what.secret.value_or(hasher_.secret())};
   if (from < std::min(*start, end)) {
-    offset_range removed{from, std::min(*start, end)};
-    next.unrecorded_until = last_unrecorded_gap(removed, window.last_stored_at);
-    run = read_unrecorded(removed);
-    next.expired_until = drop_expired(run, window);
-    if (run.rows.empty())
-      run.secret = what.secret.value_or(hasher_.secret());
+    if (auto done = take_over({from, std::min(*start, end)}, window, run, next);
+        !done)
+      return done.error();
   } else if (auto first = first_in_window(window); first > from) {
     run.first = first;
     if (auto time = time_at(log_offset{first.value - 1}))
@@ -322,10 +352,28 @@ log_offset fingerprint_reader::recorded_end() const {
     .end;
 }
 
-/// Returns the wall time of the event after the last one that the index lacks.
-/// That is `newest` if there is no such event, and 0 if it lacks none.
+/// Runs of removed events cannot be compared with the log. But they are dropped
+/// if the run after them turns out to be stale.
+void fingerprint_reader::check_runs_below(log_offset start) {
+  if (auto run = index_.run_from(start))
+    index_.read(run->first, [](const auto&) { return result<void>{}; });
+}
+
+/// Returns a wall time by which all events below this offset were stored. The
+/// channel's row has the time of its newest event at the last trim.
+log_time fingerprint_reader::time_before(log_offset at, log_time newest) {
+  if (auto time = time_at(at))
+    newest = time->wall;
+  auto row = storage::shard_state::channel_row_of(database_, channel_.shard,
+                                                  channel_.id);
+  return row && *row ? std::min(newest, (*row)->stored_at) : newest;
+}
+
+/// Returns until when the index lacks events, or 0 if it lacks none.
 log_time fingerprint_reader::last_unrecorded_gap(offset_range range,
                                                  log_time newest) {
+  if (range.first < range.end)
+    check_runs_below(range.end);
   std::optional<log_offset> gap_end;
   for (auto at = range.first; at < range.end;) {
     auto run = index_.run_from(at);
@@ -336,10 +384,7 @@ log_time fingerprint_reader::last_unrecorded_gap(offset_range range,
     else
       gap_end = at = std::min(run->end, range.end);
   }
-  if (!gap_end)
-    return {};
-  auto time = time_at(*gap_end);
-  return time ? time->wall : newest;
+  return gap_end ? time_before(*gap_end, newest) : log_time{};
 }
 
 /// Moves the plan back to the first block that may be in the window.
@@ -362,12 +407,17 @@ void fingerprint_reader::plan_kept(const window_query& what,
 }
 
 window_plan fingerprint_reader::plan_window(const window_query& what) {
-  // The disk may still have events that the CHANNEL has removed.
-  auto start = log_.start();
-  auto stored = what;
-  stored.log.first = std::min(start ? *start : what.log.first, what.log.end);
-  window_plan plan{first_in_window(stored)};
-  if (plan.first == stored.log.first && plan.first.value > 0) {
+  auto whole = what;
+  whole.log.first = {};
+  auto first = first_in_window(whole);
+  // The disk may lag behind the CHANNEL, even with the row of a new channel.
+  // And a trim may have come since the request.
+  auto stored = log_.start();
+  auto start = stored && *stored != storage::no_offset
+                 ? std::min(*stored, what.log.end)
+                 : what.log.first;
+  window_plan plan{std::max(first, start)};
+  if (plan.first == start && start.value > 0) {
     auto recorded = recorded_end();
     plan.unrecorded_until
       = last_unrecorded_gap({recorded, plan.first}, what.last_stored_at);

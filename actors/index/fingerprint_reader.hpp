@@ -28,7 +28,8 @@ public:
   ///   `ec::io_error`
   result<storage::index_run> read_rows(const rows_query& what);
 
-  /// It hashes the events themselves, so no fault of the index is replicated.
+  /// It hashes the events themselves if the log has them, so that no fault of
+  /// the index is replicated.
   /// @errors as `read_rows`; `ec::not_ready` if the last block is not written
   result<next_block> make_block(block_query what);
 
@@ -52,6 +53,9 @@ private:
   /// Returns the first block that has events from this offset on.
   maybe_block find_block(log_offset from);
   result<void> find_last_block(block_query& what);
+  result<void> take_over(storage::offset_range range,
+                         const window_query& window, storage::index_run& run,
+                         next_block& next);
   result<void> hash_events(storage::index_run& run, log_offset end);
   storage::channel_reader& blocks();
   log_offset blocks_end();
@@ -60,6 +64,8 @@ private:
   log_offset first_in_window(const window_query& what);
   std::optional<channel_time> time_at(log_offset at);
   log_offset recorded_end() const;
+  void check_runs_below(log_offset start);
+  log_time time_before(log_offset at, log_time newest);
   log_time last_unrecorded_gap(storage::offset_range range, log_time newest);
 
   const storage::database& database_;
@@ -70,6 +76,7 @@ private:
   event_hasher hasher_;
   std::optional<storage::channel_reader> blocks_;
   std::optional<log_offset> blocks_end_;
+  log_offset near_block_;
   bool skips_damage_ = false;
 };
 

@@ -9,6 +9,7 @@
 #include "storage/log/records.hpp"
 #include "storage/rocks/reclaim.hpp"
 #include "storage/state/removal_record.hpp"
+#include "storage/state/shard_state.hpp"
 
 namespace eventd::actors {
 
@@ -38,6 +39,14 @@ constexpr uint64_t merged_rows_max = 65'536;
 constexpr uint64_t filled_bytes_max = uint64_t{4} << 20;
 constexpr uint64_t filled_piece_bytes = uint64_t{1} << 20;
 
+bool holds_fingerprints(const storage::database& database, shard_id shard,
+                        channel_id channel) {
+  if (channel != storage::fingerprint_log_of(channel))
+    return false;
+  auto row = storage::shard_state::channel_row_of(database, shard, channel);
+  return !row || !*row || storage::is_fingerprint_log((*row)->name);
+}
+
 size_t run_memory(const index_run& run) {
   constexpr size_t node_bytes = 96;
   return node_bytes + run.rows.capacity() * sizeof(storage::index_row);
@@ -54,8 +63,7 @@ void index_builder::refresh_channels() {
   channels_.clear();
   for (shard_id shard; shard.value < database_.shards(); ++shard)
     for (auto [channel, start] : database_.rules().given_up(shard).starts)
-      if (channel != storage::fingerprint_log_of(channel))
-        channels_[channel] = {shard, start};
+      channels_[channel] = {shard, start};
 }
 
 log_offset index_builder::start_of(channel_id channel) const {
@@ -95,7 +103,7 @@ void index_builder::take_feed() {
   if (!fed.replaced.empty())
     for (auto own = buffers_.begin(); own != buffers_.end();)
       if (const auto& [channel, old] = *own++; fed.replaced.contains(old.shard))
-        close(channel, false);
+        take_buffer(channel);
   for (auto& entry : fed.entries)
     add(entry.shard, entry.channel, std::move(entry.events));
   for (auto channel : fed.unrecorded)
@@ -136,14 +144,26 @@ void index_builder::add(shard_id shard, channel_id channel,
     limit_buffers();
 }
 
-/// Ends a buffer. It is written if it `is_kept`, and otherwise becomes a gap.
+/// Ends a buffer. It is written if it `is_kept`, or if it may soon be the only
+/// record of its events. Otherwise it becomes a gap.
 void index_builder::close(channel_id channel, bool is_kept) {
+  auto run = take_buffer(channel);
+  if (is_kept || has_older_nodes_)
+    store(channel, std::move(run));
+}
+
+index_run index_builder::take_buffer(channel_id channel) {
   auto run = std::move(buffers_.extract(channel).mapped().run);
   buffer_bytes_ -= run_memory(run);
   due_.erase(channel);
-  if (is_kept)
-    store(channel, std::move(run));
   backlog_.try_emplace(channel, 0);
+  return run;
+}
+
+void index_builder::stop() {
+  take_feed();
+  while (!buffers_.empty())
+    close(buffers_.begin()->first, false);
 }
 
 /// Closes the largest buffers, until half of their memory is free.
@@ -176,7 +196,7 @@ void index_builder::close_idle_buffers() {
 
 // -- files --------------------------------------------------------------------
 
-/// Its rows are of the history that the last feed was of.
+/// The rows match the log as it was at the last `take_feed`.
 result<void> index_builder::write(channel_id channel, const index_run& run) {
   auto done = index_.files.write(channel, run);
   if (done)
@@ -271,7 +291,9 @@ result<void> index_builder::erase() {
   return {};
 }
 
-void index_builder::tick(disk_space space) {
+void index_builder::tick(disk_space space, bool has_older_nodes) {
+  if (!std::exchange(has_older_nodes_, has_older_nodes) && has_older_nodes)
+    survey_at_ = ticks_;
   space_ = space;
   take_feed();
   if (ticks_ % second_ticks == 0 || !incomplete_.empty()) {
@@ -343,7 +365,7 @@ index_builder::find_gaps(channel_id channel,
                   || (*last)->row.bytes_below + (*last)->row.bytes
                          - (*first)->row.bytes_below
                        >= index_.tuning.run_bytes;
-  if (is_large || end - from >= index_.tuning.run_events)
+  if (is_large || end - from >= index_.tuning.run_events || has_older_nodes_)
     gaps.push_back({from, end});
   return gaps;
 }
@@ -357,7 +379,8 @@ bool index_builder::fill_gap() {
   if (!channels_.contains(channel))
     refresh_channels();
   auto known = channels_.find(channel);
-  if (known == channels_.end()) {
+  if (known == channels_.end()
+      || holds_fingerprints(database_, known->second.shard, channel)) {
     set_backlog(channel, {});
     return true;
   }

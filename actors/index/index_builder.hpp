@@ -33,7 +33,12 @@ public:
 
   /// Writes the buffers that are due, and removes what retention has left over.
   /// Call it every `tick_ms`.
-  void tick(disk_space space);
+  /// @param has_older_nodes the cluster has no fingerprint logs, so even a few
+  ///   events are worth a file
+  void tick(disk_space space, bool has_older_nodes);
+
+  /// Writes the buffers that must not be lost.
+  void stop();
 
   /// Indexes a piece of what the feed has not brought, the newest first.
   /// @returns whether to call it again before the next tick
@@ -64,6 +69,7 @@ private:
 
   void add(shard_id shard, channel_id channel, event_batch events);
   void close(channel_id channel, bool is_kept);
+  storage::index_run take_buffer(channel_id channel);
   void limit_buffers();
   void close_idle_buffers();
   bool store(channel_id channel, storage::index_run run);
@@ -89,6 +95,7 @@ private:
   uint64_t ticks_ = 0;
   uint64_t history_ = 0; ///< Of the files, when it last took the feed.
   disk_space space_ = disk_space::plenty;
+  bool has_older_nodes_ = false;
   std::unordered_map<channel_id, known_channel> channels_;
   std::optional<uint64_t> rules_version_; ///< That `channels_` is of.
   std::unordered_map<channel_id, buffer> buffers_;

@@ -19,6 +19,10 @@ indexer_actor::behavior_type indexer_state::start(pointer self,
     if (auto handle = caf::actor_cast<indexer_actor>(address))
       caf::anon_send(handle, atom::flush_v);
   });
+  self->set_exit_handler([this](caf::exit_msg& exit) {
+    builder_->stop();
+    self_->quit(exit.reason);
+  });
   self->send(self, atom::tick_v);
   return {
     [this](atom::erase) -> caf::result<bool> {
@@ -38,7 +42,8 @@ void indexer_state::tick() {
   const auto& reserve = wiring_.reserve;
   builder_->tick(!reserve || !reserve->is_tight() ? plenty
                  : reserve->low()                 ? full
-                                                  : tight);
+                                                  : tight,
+                 !wiring_.members.all_speak(feature::fingerprint_logs));
   if (!is_filling_)
     fill_gaps();
   wiring_.stats->index_bytes = wiring_.index->files.bytes();

@@ -6,6 +6,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/cluster/member_versions.hpp"
 #include "actors/index/index_builder.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
@@ -19,6 +20,7 @@ struct indexer_wiring {
   std::shared_ptr<node_stats> stats;
   std::shared_ptr<storage::disk_reserve> reserve; ///< Null: never low.
   std::function<void(const std::string&)> warn;   ///< A line for the log.
+  member_versions members = {};
 };
 
 /// Drives the `index_builder` of a node.

@@ -52,15 +52,17 @@ struct rows_query {
   /// Only the last row needs to be complete. Of the others, the low 64 bits of
   /// the fingerprints are enough.
   bool is_brief = false;
-  bool reads_log = false;    ///< It reads the events, and not their index.
-  bool skips_damage = false; ///< Unreadable events count as missing.
+  bool reads_log = false;     ///< It reads the events, and not their index.
+  bool skips_damage = false;  ///< Unreadable events count as missing.
+  log_offset near_block = {}; ///< As in the last answer; it saves a search.
 };
 
 /// Asks for the next block of a fingerprint log.
 struct block_query {
   /// The block has the first events of `window.log` that are in the window.
   window_query window;
-  /// Those of the last block. Without a secret, the READER looks both up.
+  /// Where the last block ends, and its secret. Without a secret, the READER
+  /// looks both up.
   log_offset kept_end;
   std::optional<storage::index_secret> secret;
   log_offset blocks_end; ///< Of the fingerprint log.

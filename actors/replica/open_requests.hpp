@@ -71,8 +71,10 @@ public:
           answer.clock_steps = std::move(*steps);
         answer.removal = storage::removal_record::decode(
           state.cursor_of(storage::removal_record::row_of(x.channel)));
+        const auto* blocks
+          = state.channel(storage::fingerprint_log_of(x.channel));
         answer.has_fingerprint_log
-          = state.channel(storage::fingerprint_log_of(x.channel)) != nullptr;
+          = blocks != nullptr && storage::is_fingerprint_log(blocks->name);
         answer.scheduled = row->scheduled;
         answer.shard_scheduled_bytes = state.scheduled_bytes();
         if (x.is_for_schedule)

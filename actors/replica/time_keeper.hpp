@@ -29,13 +29,17 @@ public:
     auto steady_ms = host_.now_ms();
     auto interval_ms = wiring.time_interval_ms;
     // The last third allows for a slow commit, and for an election.
-    if (!clock_.is_settled() && knows_time(wiring.map.get()))
+    if (!clock_.is_settled() && knows_time(wiring.map.get())) {
+      is_urgent_ = has_stamp_ahead();
       clock_.settle(wiring.wall_ms(), steady_ms,
-                    has_stamp_ahead() ? 0 : interval_ms * 4 / 3);
+                    is_urgent_ ? 0 : interval_ms * 4 / 3);
+    }
     auto now = clock_.now(wiring.wall_ms(), steady_ms);
-    if (now.log < stored_ + interval_ms || state_.channels().empty())
+    if (now.log < stored_ + (is_urgent_ ? 1 : interval_ms)
+        || state_.channels().empty())
       return;
     stored_ = now.log;
+    is_urgent_ = false;
     // If this fails, the next interval or the next leader makes up for it.
     host_.self()
       ->request(shard_actor{host_.self()}, caf::infinite, atom::commit_v,
@@ -78,6 +82,7 @@ private:
   storage::log_clock& clock_
     = host_.wiring().stats->clocks.at(host_.wiring().shard.value);
   log_time stored_;
+  bool is_urgent_ = false; ///< The next leader could add no time either.
 };
 
 } // namespace eventd::actors

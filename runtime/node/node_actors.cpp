@@ -60,6 +60,12 @@ clock_of(const std::shared_ptr<actors::shard_map>& map) {
   return [map] { return map->clock().now_ms(wall_ms(), steady_us() / 1'000); };
 }
 
+/// `nodes` is null on a single node.
+actors::member_versions members_of(cluster* nodes) {
+  return nodes ? actors::member_versions{[nodes] { return nodes->nodes(); }}
+               : actors::member_versions{};
+}
+
 /// Says by how much the machine's clock was set back, from a second on.
 void warn_of_clock(int64_t back_ms) {
   if (back_ms >= 1'000)
@@ -117,7 +123,8 @@ void node::spawn_indexer() {
     std::move(files), stats_->pool(memory_pool::indexer).bytes_max());
   indexer_ = system_->spawn<caf::detached>(
     actors::indexer,
-    actors::indexer_wiring{database_.get(), index_, stats_, reserve_, warn});
+    actors::indexer_wiring{database_.get(), index_, stats_, reserve_, warn,
+                           members_of(cluster_.get())});
 }
 
 /// Those that write and read the database, and those that see to its damages.
@@ -245,9 +252,7 @@ void node::spawn_services() {
   wiring.shards = shards_;
   wiring.readers = readers_;
   wiring.index = index_;
-  if (cluster_)
-    wiring.members
-      = actors::member_versions{[x = cluster_.get()] { return x->nodes(); }};
+  wiring.members = members_of(cluster_.get());
   wiring.directory = directory_;
   wiring.router = router_;
   wiring.groups = group_forwarder_;
@@ -343,9 +348,7 @@ void node::spawn_controller() {
       link->sweep();
     warn_of_clock(watch.went_back(wall_ms(), steady_us() / 1'000));
   };
-  if (cluster_)
-    wiring.members
-      = actors::member_versions{[x = cluster_.get()] { return x->nodes(); }};
+  wiring.members = members_of(cluster_.get());
   wiring.queues = queues_ = std::make_shared<actors::queue_hub>(
     *system_, forwarding, wiring.members, wiring.wall_ms, stats_->memory);
   locals_->set(actors::call_target::queue, actors::connections_name,

@@ -26,14 +26,23 @@ result<void> channel_index::check(const run_file& file) {
   if (*start >= range.end)
     return {};
   for (auto at :
-       {log_offset{range.end.value - 1}, std::max(range.first, *start)})
-    if (auto ok = compare(file, at); !ok)
-      return ok;
+       {log_offset{range.end.value - 1}, std::max(range.first, *start)}) {
+    auto matches = compare(file, at);
+    if (!matches || !*matches)
+      return matches ? drop_history(*start) : matches.error();
+  }
   index_->files.note_checked(channel_, range, history_);
   return {};
 }
 
-result<void> channel_index::compare(const run_file& file, log_offset at) {
+/// The runs of removed events may be of the same history, and nothing can tell.
+failure channel_index::drop_history(log_offset start) {
+  if (auto next = run_from(start))
+    index_->files.remove(channel_, {{}, std::min(start, next->first)});
+  return {ec::corrupt_record, "the log now has other events at its offsets"};
+}
+
+result<bool> channel_index::compare(const run_file& file, log_offset at) {
   auto place = log_.place_of(at);
   if (!place || !*place)
     return failure{ec::not_ready}; // The entry may not be applied yet.
@@ -42,10 +51,7 @@ result<void> channel_index::compare(const run_file& file, log_offset at) {
     return stored.error();
   index_row expected;
   expected.set_times((*place)->row.logged_at, (*place)->row.stored_at);
-  if (stored->rows.front() != expected)
-    return failure{ec::corrupt_record,
-                   "the log now has other events at its offsets"};
-  return {};
+  return stored->rows.front() == expected;
 }
 
 } // namespace eventd::storage

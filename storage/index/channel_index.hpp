@@ -32,7 +32,8 @@ public:
 
 private:
   result<void> check(const run_file& file);
-  result<void> compare(const run_file& file, log_offset at);
+  result<bool> compare(const run_file& file, log_offset at);
+  failure drop_history(log_offset start);
 
   node_index* index_;
   channel_reader& log_;

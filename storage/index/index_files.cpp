@@ -120,6 +120,8 @@ void index_files::load_runs() {
       continue;
     auto is_run = end != settings_.ends.end() && range.first < range.end
                   && range.end <= end->second;
+    if (!is_run && bytes == 0)
+      continue; // Nothing shows whose it is.
     // A crash may have left both a merged run and its parts.
     auto other = is_run ? run_from(channel, range.first) : std::nullopt;
     if (!is_run

@@ -81,8 +81,9 @@ struct offset_range {
 struct index_run {
   log_offset first;
   std::vector<index_row> rows = {};
-  uint64_t event_bytes = 0; ///< The size of these events, roughly.
-  index_secret secret = {}; ///< Of the fingerprints; a READER sets it.
+  uint64_t event_bytes = 0;   ///< The size of these events, roughly.
+  index_secret secret = {};   ///< Of the fingerprints; a READER sets it.
+  log_offset last_block = {}; ///< If its rows come from a fingerprint log.
 
   log_offset end() const { return first + rows.size(); }
 

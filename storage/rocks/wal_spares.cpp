@@ -11,6 +11,7 @@
 
 #include <rocksdb/file_system.h>
 
+#include "storage/model/words.hpp"
 #include "storage/rocks/wal_frame.hpp"
 #include "storage/rocks/wal_segment.hpp"
 
@@ -58,7 +59,8 @@ void wal_spares::start(wiring x) {
       !s.ok())
     return wiring_.warn(s);
   for (const auto& name : names)
-    if (name.starts_with(spare_prefix))
+    if (name.starts_with(spare_prefix)
+        && parse_number(name.substr(std::strlen(spare_prefix))))
       remove(wiring_.folder + '/' + name);
   std::lock_guard guard{mutex_};
   is_running_ = true;

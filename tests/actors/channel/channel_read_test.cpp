@@ -202,7 +202,12 @@ TEST_CASE_METHOD(node_fixture,
                  "[actors][channel]") {
   start();
   constexpr int64_t minutes_ms = 10 * 60'000;
+  // A shard stores its time from its first channel on.
+  for (uint32_t i = 0; i < shards; ++i)
+    open("first-" + std::to_string(i));
+  advance(minutes_ms);
   auto without = advance(minutes_ms);
+  advance(7'300); // Timers that are due together count once.
   auto orders = open("orders");
   auto idle = advance(minutes_ms);
   CHECK(idle >= without + 20);

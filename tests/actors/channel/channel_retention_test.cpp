@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "tests/fixtures/node_fixture.hpp"
 #include "tests/fixtures/print.hpp"
@@ -159,4 +160,45 @@ TEST_CASE_METHOD(node_fixture, "no limit removes what a queue has not consumed",
     advance(3 * minute_ms);
     CHECK(status(jobs).earliest == log_offset{earliest});
   }
+}
+
+TEST_CASE_METHOD(node_fixture,
+                 "an event lives for its retention, restart or not",
+                 "[actors][channel][retention]") {
+  auto restart_minutes = GENERATE(1, 7, 100);
+  auto crashes = GENERATE(false, true);
+  CAPTURE(restart_minutes, crashes);
+  start();
+  auto orders = open("orders", keeping(10 * minute_ms, 0, 0));
+  auto minutes = 0;
+  auto live = [&](int more) {
+    for (; more > 0; --more) {
+      advance(minute_ms);
+      if (++minutes % restart_minutes == 0) {
+        crashes ? crash() : stop();
+        start();
+      }
+    }
+  };
+  publish(orders, {"before a quiet spell"});
+  live(22);
+  publish(orders, {"after it"});
+  live(9);
+  CHECK(ids(orders) == std::vector<std::string>{"after it"});
+  live(2);
+  CHECK(ids(orders).empty());
+}
+
+TEST_CASE_METHOD(node_fixture, "a long stop counts for a minute at most",
+                 "[actors][channel][retention]") {
+  start();
+  auto orders = open("orders", keeping(10 * minute_ms, 0, 0));
+  publish(orders, {"a"});
+  stop();
+  wall_ahead_ms = 1'000 * minute_ms;
+  start();
+  advance(8 * minute_ms);
+  CHECK(ids(orders).size() == 1);
+  advance(2 * minute_ms);
+  CHECK(ids(orders).empty());
 }

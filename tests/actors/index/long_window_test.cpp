@@ -271,6 +271,106 @@ TEST_CASE_METHOD(long_windows,
   CHECK(send(orders, 0, 500) == (loses_index ? 490 : 0));
 }
 
+TEST_CASE_METHOD(long_windows,
+                 "beside an older node, even a few events get an index file",
+                 "[actors][index][dedup]") {
+  day.retention_age_ms = 70'000;
+  other_version = 13;
+  start();
+  auto orders = open("orders", day);
+  send(orders, 0, 20);
+  if (GENERATE(false, true))
+    restart();
+  pass(80'000);
+  REQUIRE(status(orders).earliest == log_offset{20});
+  restart();
+  CHECK(send(orders, 0, 20) == 0);
+}
+
+TEST_CASE_METHOD(long_windows, "a longer retention does not hide an older gap",
+                 "[actors][index][dedup]") {
+  day.retention_age_ms = 1'000;
+  other_version = 13;
+  start();
+  auto orders = open("orders", day);
+  send(orders, 0, 20);
+  pass(3'000);
+  day.retention_age_ms = day.dedup_window_ms;
+  configure(orders, day);
+  stop();
+  std::filesystem::remove_all(index_folder());
+  other_version = feature::newest;
+  start();
+  pass(2'000);
+  CHECK(falls_short(orders));
+  CHECK(window_of(orders).cause == dedup_loss::upgrade);
+}
+
+TEST_CASE_METHOD(long_windows, "a long trim goes in rounds, and loses no id",
+                 "[actors][index][dedup][slow]") {
+  start();
+  auto orders = open("orders", day);
+  std::vector<std::string> sent;
+  for (int i = 0; i < 90; ++i)
+    REQUIRE(append(orders, events({sent.emplace_back(std::to_string(i))},
+                                  std::string(1'000'000, 'x')))
+              .answered());
+  day.retention_events = 1;
+  pass(500);
+  configure(orders, day);
+  pass(1'500);
+  CHECK(status(orders).earliest == log_offset{89});
+  restart();
+  CHECK(publish(orders, sent).stored == 0);
+}
+
+TEST_CASE_METHOD(long_windows, "an event from the future leaves no warning",
+                 "[actors][index][dedup]") {
+  day.dedup_window_ms = 5'000;
+  day.retention_age_ms = 1'000;
+  start();
+  auto orders = open("orders", day);
+  wall_ahead_ms = 365 * 86'400'000LL;
+  send(orders, 0, 1);
+  wall_ahead_ms = 0;
+  pass(70'000);
+  CHECK(stats->storage.used("default") == 0);
+  CHECK_FALSE(falls_short(orders));
+}
+
+TEST_CASE_METHOD(long_windows,
+                 "a default window tells what a restart has made it forget",
+                 "[actors][index][dedup]") {
+  start();
+  auto orders = open("orders", {.retention_age_ms = 2'000});
+  send(orders, 0, 10);
+  auto sent_ms = wall_ms();
+  pass(5'000);
+  CHECK(window_of(orders).since_ms(wall_ms()) < sent_ms);
+  restart();
+  CHECK(window_of(orders).since_ms(wall_ms()) == sent_ms);
+}
+
+TEST_CASE_METHOD(long_windows,
+                 "a channel is not taken for the fingerprint log of its id",
+                 "[actors][index][dedup]") {
+  start();
+  channel_info high;
+  high.id = storage::fingerprint_log_of(channel_id{5});
+  high.epoch = incarnation{7};
+  high.namespace_name = "default";
+  high.name = "high";
+  propose(high.shard,
+          storage::open_channel{high.id, high.epoch, "default", "high"});
+  REQUIRE(ask<channel_actor>(supervisor, atom::open_v, high, day).answered());
+  send(high, 0, 200);
+  day.dedup_window_ms = 1;
+  ask<channel_actor>(supervisor, atom::open_v, high, day);
+  pass(5'000);
+  CHECK(find(high, "id = 'e7'") == std::vector<uint64_t>{7});
+  CHECK(events_read == 1);
+}
+
 TEST_CASE_METHOD(long_windows, "an event is no duplicate of a damaged one",
                  "[actors][index][dedup]") {
   start();

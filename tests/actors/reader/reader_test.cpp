@@ -136,7 +136,8 @@ TEST_CASE_METHOD(reader_world, "a reader says what retention lets go",
                  "[actors][reader]") {
   CHECK(retain(0, 0, 0).start == log_offset{0});
   CHECK(retain(45'000, 0, 0).start == log_offset{12});
-  CHECK(retain(0, 0, 7).start == log_offset{14});
+  CHECK(retain(0, 0, 7).start == log_offset{12});
+  CHECK(retain(0, 0, 6).start == log_offset{14});
   CHECK(retain(0, 0, 1).start == log_offset{18});
   CHECK(retain(1, 0, 0).start == log_offset{20});
   auto each = status(orders).bytes / 10;

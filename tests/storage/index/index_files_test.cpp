@@ -142,6 +142,7 @@ TEST_CASE_METHOD(index_folder, "a start deletes only files that eventd wrote",
                                  "2024-10-15", "SECRET"};
   for (const auto& name : names)
     std::ofstream{dir / "index/" + name} << "mine";
+  std::ofstream{dir / "index/2024-11-30"} << "";
   open();
   REQUIRE(files->write(indexed, run_of(0, 5)));
   REQUIRE(files->sweep());
@@ -149,7 +150,7 @@ TEST_CASE_METHOD(index_folder, "a start deletes only files that eventd wrote",
   for (const auto& file : std::filesystem::directory_iterator{dir / "index"})
     kept += file.file_size() == 4 ? 1 : 0;
   CHECK(kept == names.size());
-  CHECK(file_count() == names.size() + 2);
+  CHECK(file_count() == names.size() + 3);
 }
 
 TEST_CASE_METHOD(index_folder, "an emptied folder gets its secret again",
