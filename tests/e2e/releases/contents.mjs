@@ -7,14 +7,21 @@
 // Old archives are never written again, so add a part instead of changing a `fill`.
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { numbered, texts } from '../amqp/amqp_scene.mjs';
-import { has, pluck, until } from '../support/inbox.mjs';
+import { has, pluck, range, until } from '../support/inbox.mjs';
 import { cancel, publishLater, replace, scheduled, waits } from '../support/later.mjs';
 import { channelRef, event, events } from '../support/scene.mjs';
+import { webhook } from '../support/stored_data.mjs';
+import { mac } from '../support/webhook_senders.mjs';
+
+import * as longWindow from './long_window.mjs';
 
 // An archive must not expire. Without a dedup window, a repeated delivery shows.
-const century = 'P36500D';
+const { century } = longWindow;
 const lasting = { 'retention-age': century, 'dedup-window': 'PT0S' };
 const inOrder = { start: 'earliest', ordering: 'ordered' };
 
@@ -254,6 +261,93 @@ parts.replaced = {
       has(await replace(at, [event('timer', { type })], 'PT20S', 'replaced'), { status: 202 });
   },
   check: (at) => at.holds('replaced', [{ id: 'timer', type: 'new' }]),
+};
+
+parts.compressed = {
+  claim: 'compressed events keep their bytes',
+  async fill(at) {
+    await at.createChannel('pushes', lasting);
+    await at.publish(range(4).map(webhook), 'pushes');
+    return at.holds('pushes', { length: 4 });
+  },
+  async check(at, stored) {
+    assert.deepEqual((await page(at, 'pushes')).body, stored);
+  },
+};
+
+const parcel = (id, more) => event(id, { subject: `parcel-${id % 50}`, type: id === 7 ? 'rare' : 'a', ...more });
+
+parts.lookups = {
+  claim: 'lookups find the events that the index has, and those after them',
+  async fill(at) {
+    await at.createChannel('parcels', { ...lasting, 'dedup-window': century });
+    // The index gets a file for 2 MiB of events.
+    for (let first = 0; first < 80; first += 20)
+      await at.publish(range(20, first).map((id) => parcel(id, { data: '.'.repeat(27_000) })), 'parcels');
+    const { status } = await until(() => at.get(at.pathOf('Channel', 'parcels')), { status: { eventd: { id: Boolean } } });
+    await until(() => existsSync(join(at.node.dir, 'index', `${status.eventd.id}-0-80`)));
+    await at.publish([parcel(107)], 'parcels');
+  },
+  async check(at) {
+    has(await longWindow.duplicatesIn(at, [parcel(7), parcel(107), parcel(157)], 'parcels'), 2);
+    for (const [filter, ids] of [["subject = 'parcel-7'", [7, 57, 107, 157]], ["id = '79'", [79]], ["type = 'rare'", [7]]])
+      has(await at.get(`channels/parcels/events?from=earliest&filter=${encodeURIComponent(filter)}`), withIds(...ids));
+    has(await at.get('channels/parcels/trace?id=57'), { event: { offset: 57 } });
+  },
+};
+
+const hookSecret = 'only for this test';
+
+function sendHook(at, id, secret = hookSecret) {
+  const body = JSON.stringify({ type: 'invoice.paid', id });
+  return at.http('POST', `/${at.namespace}/webhooksources/in`, body,
+    { 'x-signature': `sha256=${mac(secret, body, 'hex')}`, 'idempotency-key': id });
+}
+
+parts.webhooks = {
+  claim: 'a WebhookSource keeps its secret, and recognises a retry',
+  async fill(at) {
+    // The source alone would recognise a retry for only four days.
+    await at.createChannel('hooks', { ...lasting, 'dedup-window': century });
+    await at.create('Secret', 'hook', { stringData: { key: hookSecret } });
+    await at.create('WebhookSource', 'in', {
+      spec: { provider: 'hmac', secretToken: { secretKeyRef: { name: 'hook', key: 'key' } }, sink: { ref: channelRef('hooks') } },
+    });
+    await until(() => sendHook(at, 'old'), { status: 200 });
+  },
+  async check(at) {
+    await until(() => sendHook(at, 'old'), { status: 200 });
+    has(await sendHook(at, 'forged', 'another secret'), { status: 401 });
+    has(await sendHook(at, 'new'), { status: 200 });
+    await at.holds('hooks', withIds('old', 'new'));
+  },
+};
+
+parts.fingerprints = {
+  claim: 'a dedup window knows the events that retention has removed, or warns',
+  async fill(at) {
+    const count = 5 * longWindow.retained;
+    await longWindow.createChannel(at);
+    // Two trims leave two files in the index.
+    await longWindow.publishAndTrim(at, 30);
+    await longWindow.publishAndTrim(at, count - 30, 30);
+    const version = execFileSync(at.node.child.spawnfile, ['--version'], { encoding: 'utf8' });
+    return { count, isInBackup: !version.startsWith('eventd 0.13.') };
+  },
+  async check(at, { count, isInBackup }, { isRestored }) {
+    const { retained } = longWindow;
+    if (isInBackup || !isRestored) {
+      await longWindow.checkWhole(at, count);
+      await longWindow.publishAndTrim(at, retained, count);
+      return longWindow.checkWhole(at, count + retained);
+    }
+    await longWindow.checkWarns(at);
+    await longWindow.checkDropped(at, retained, count - retained);
+    // The channel takes the forgotten events as new ones. It remembers those that it removes now.
+    await longWindow.publishAndTrim(at, count - retained);
+    await longWindow.checkDropped(at, count);
+    await longWindow.checkWarns(at);
+  },
 };
 
 /** Returns `[name, part]` for each part of a release. A backup has the same parts again. */

@@ -12,22 +12,44 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { startEventd } from '../../../tools/bench/launcher.mjs';
+import { removeFolder, startEventd, withDefaults } from '../../../tools/bench/launcher.mjs';
 
 import { AmqpScene, launchAmqp, stop } from '../amqp/amqp_scene.mjs';
-import { alsoInSoak } from '../support/fixture.mjs';
-import { has } from '../support/inbox.mjs';
+import { alsoInSoak, binDir } from '../support/fixture.mjs';
+import { has, until } from '../support/inbox.mjs';
+import { events } from '../support/scene.mjs';
+import { newFolder } from '../support/secured.mjs';
 
 import { partsOf } from './contents.mjs';
+import { duplicatesIn } from './long_window.mjs';
 
 /** Starts the eventd of the folder `programs`, which logs only errors. */
 export function launchFrom(owner, programs, flags, hasAmqp = true) {
-  const start = (_, all) => startEventd(owner, programs, ['--shards', '2', '--log-level', 'error', ...all]);
+  const start = (_, all) => startEventd(owner, programs, withDefaults(all, { '--shards': '2', '--log-level': 'error' }));
   return hasAmqp ? launchAmqp(owner, flags, start) : start(owner, flags);
 }
 
 export async function saveBackup(at, file) {
   writeFileSync(file, has(await at.http('POST', '/v1/backup'), { status: 200 }).bytes);
+}
+
+export const deleteIndex = (node) => removeFolder(join(node.dir, 'index'));
+
+/**
+ * Waits until the replicated state has the fingerprints of `count` events of the scene's long window.
+ * No status tells that, but a backup has no index. This publishes nothing on the node itself.
+ */
+export async function untilReplicated(at, count, from = 0) {
+  const backup = join(newFolder(at.t), 'backup');
+  await until(async () => {
+    await saveBackup(at, backup);
+    const copy = await launchFrom(at.t, binDir, ['--restore', backup], false);
+    const dropped = await duplicatesIn(new AmqpScene(at.t, copy, at.namespace), events(count, from));
+    await stop(copy);
+    if (dropped < count)
+      await sleep(1000); // Each try starts a node.
+    return { namespace: at.namespace, dropped };
+  }, { dropped: count });
 }
 
 /** Ends the node with `signal`. */
@@ -53,10 +75,12 @@ export async function fill(owner, release, programs, folder, signal = 'SIGKILL')
   writeFileSync(join(folder, 'answers.json'), JSON.stringify(answers));
 }
 
+export const answersIn = (folder) => JSON.parse(readFileSync(join(folder, 'answers.json')));
+
 /** `file` is 'data' or 'backup'. At the end, the eventd of `next` opens the same directory. */
 export async function check(t, release, programs, folder, file, next = programs) {
   const isRestored = file === 'backup';
-  const answers = JSON.parse(readFileSync(join(folder, 'answers.json')));
+  const answers = answersIn(folder);
   const node = await launchFrom(t, programs, [isRestored ? '--restore' : '--data-dir', join(folder, file)]);
   for (const namespace of ['tables', 'wal']) {
     for (const [name, part] of partsOf(release)) {

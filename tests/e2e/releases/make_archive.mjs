@@ -14,15 +14,16 @@ import { removeFolder } from '../../../tools/bench/launcher.mjs';
 import { fill } from './directory.mjs';
 import { archived } from './releases.mjs';
 
-function filesLike(pattern) {
-  return readdirSync('data').filter((name) => pattern.test(name)).map((name) => join('data', name));
-}
+const index = join('data', 'index');
+const entriesOf = (dir) => readdirSync(dir).map((name) => join(dir, name));
 
 function pack(archive) {
   // RocksDB's diagnostic log describes the machine.
-  filesLike(/^LOG/).forEach((file) => rmSync(file));
+  entriesOf('data').filter((file) => file.startsWith('data/LOG')).forEach((file) => rmSync(file));
   const names = readdirSync('.');
-  for (const file of [...filesLike(/./), ...names.filter((name) => name !== 'data')]) {
+  // The index may have the only record of removed events. Its SECRET is just the key of its hashes.
+  const opened = (path) => ['data', index].includes(path) ? entriesOf(path).flatMap(opened) : [path];
+  for (const file of names.flatMap(opened)) {
     assert.ok(statSync(file).isFile(), `${file} is a folder, which may hold keys`);
     assert.ok(!readFileSync(file).includes(process.cwd()), `${file} holds a path of this machine`);
   }
