@@ -3,15 +3,19 @@
 
 // The data in the table of "Roll back" in docs/how-to/upgrade.md. Version 0.`since` is the first
 // that reads it. `remove` follows the advice there. Each function gets a scene.
+// `erase` is a last step that may have to be repeated.
 
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { numbered, texts } from '../amqp/amqp_scene.mjs';
 import { BrokerScene } from '../support/broker_scene.mjs';
+import { eventctl } from '../support/client_tools.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { publishLater, replace, scheduled } from '../support/later.mjs';
 import { event } from '../support/scene.mjs';
+
+import * as longWindow from './long_window.mjs';
 
 const sourceShows = (at, eventd) => until(() => at.get(at.pathOf('FileSource', 's')), { status: { eventd } });
 
@@ -30,6 +34,17 @@ const source = {
     await sourceShows(at, { events: 1, pending: 1 });
   },
   check: (at) => sourceShows(at, { pending: 1 }),
+};
+
+const fingerprints = {
+  since: 14,
+  reason: /fingerprints of removed events that a dedup window needs/,
+  async fill(at) {
+    await longWindow.createChannel(at);
+    await longWindow.publishAndTrim(at, 30);
+  },
+  check: (at) => longWindow.checkWhole(at, 30),
+  erase: (at) => eventctl(at.node, 'reclaim'),
 };
 
 export const markedData = {
@@ -90,4 +105,7 @@ export const markedData = {
     },
     check: async (at) => has(await scheduled(at), { items: [{ type: 'new' }] }),
   },
+  'fingerprints of a dedup window that is unset later': { ...fingerprints, remove: (at) => longWindow.setWindow(at, null) },
+  'fingerprints of a dedup window that is shortened later': { ...fingerprints, remove: (at) => longWindow.setWindow(at, 'PT1S') },
+  'fingerprints of a channel that is deleted later': { ...fingerprints, remove: (at) => at.remove('Channel', longWindow.channel) },
 };
