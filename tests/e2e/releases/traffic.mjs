@@ -12,6 +12,8 @@ import { has, pluck, until } from '../support/inbox.mjs';
 import { publishLater } from '../support/later.mjs';
 import { channelRef, event } from '../support/scene.mjs';
 
+import * as longWindow from './long_window.mjs';
+
 const to = (name) => ({ ref: channelRef(name) });
 const firstOfEach = (ids) => [...new Set(ids)];
 
@@ -125,5 +127,32 @@ export class Traffic {
     ])
       await until(async () => ({ where, wrongIds: faultsOf(await read()) }), { wrongIds: [] });
     has(this.#clients.get(node).news.all(), []);
+  }
+}
+
+/** Publishes to a channel whose dedup window outlasts its retention. It can stand in for a `Traffic`. */
+export class WindowTraffic {
+  count = 0;
+
+  constructor(t, namespace) {
+    Object.assign(this, { t, namespace });
+  }
+
+  through(node) {
+    return new AmqpScene(this.t, node, this.namespace);
+  }
+
+  async createObjects(node) {
+    this.count = 3 * longWindow.retained;
+    await longWindow.createChannel(this.through(node));
+    await longWindow.publishAndTrim(this.through(node), this.count);
+  }
+
+  /** It keeps no connection. */
+  connect() {}
+
+  async send(node) {
+    await this.through(node).publish([event(this.count)], longWindow.channel);
+    ++this.count;
   }
 }

@@ -13,18 +13,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { nodeIds, removeFolder, startEventd } from '../../../tools/bench/launcher.mjs';
 
-import { launchAmqp, numbered, stop } from '../amqp/amqp_scene.mjs';
+import { AmqpScene, launchAmqp, numbered, stop } from '../amqp/amqp_scene.mjs';
 import { Poller } from '../groups/member_kinds.mjs';
 import { eventctl } from '../support/client_tools.mjs';
-import { settled, startCluster } from '../support/cluster.mjs';
+import { ledWithout, settled, startCluster } from '../support/cluster.mjs';
 import { binDir, soakOnly } from '../support/fixture.mjs';
 import { has, pluck, sorted, until } from '../support/inbox.mjs';
 import { cancel, publishLater, replace, scheduled } from '../support/later.mjs';
 import { event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
 
+import { deleteIndex, launchFrom, untilReplicated } from './directory.mjs';
+import { century, checkWhole, duplicatesIn } from './long_window.mjs';
 import { lastRelease, otherBuild } from './releases.mjs';
-import { Traffic } from './traffic.mjs';
+import { Traffic, WindowTraffic } from './traffic.mjs';
 
 // With these names, each shard has a busy channel, events for later, a queue and a group.
 const namespaces = ['red', 'teal', 'navy'];
@@ -204,6 +206,83 @@ test('a cluster of the last release is upgraded node by node, and loses nothing'
   }
   await Promise.all(traffic.map((own) => own.checkArrivals(nodes[0])));
   has(nodes.flatMap((node) => node.log.match(/level=error.*/g) ?? []), []);
+});
+
+test('a dedup window that outlasts retention stays whole in a rolling upgrade', soakOnly, async (t) => {
+  const { folder, whyNot } = lastRelease();
+  if (whyNot)
+    return t.skip(whyNot);
+  const { nodes } = await startCluster(t, ['--election-timeout-ms', '3000'], (_, flags) => launchLinked(t, flags, folder));
+  const busy = namespaces.map((name) => new WindowTraffic(t, name));
+  // No later trim prompts the leader to look at these.
+  const quiet = ['quiet', 'calm', 'still'].map((name) => new WindowTraffic(t, name));
+  const all = [...busy, ...quiet];
+  const checkAll = (node) => Promise.all(all.map((own) => checkWhole(own.through(node), own.count)));
+  await Promise.all(all.map((own) => own.createObjects(nodes[0])));
+
+  // While node 3 is old, nothing may be stored that keeps node 2 from going back.
+  for (const [id, programs] of [[2, binDir], [1, binDir], [2, folder], [2, binDir], [3, binDir]]) {
+    t.diagnostic(`node ${id} gets ${programs}, after ${pluck(busy, 'count').join(' + ')} events`);
+    await restart(busy, nodes, nodes[nodeIds.indexOf(id)], (node) => node.install(programs));
+    await underTraffic(busy, nodes, () => sleep(3000)); // Retention runs once a second.
+    await checkAll(nodes[0]);
+  }
+  for (const own of all)
+    await untilReplicated(own.through(nodes[0]), own.count);
+
+  // The second round begins with no index left that the last release wrote.
+  for (const node of [...nodes, ...nodes]) {
+    const other = nodes.find((x) => x !== node);
+    has(await stop(node, 'SIGTERM'), [0, null]);
+    await ledWithout(other, node.id);
+    await checkAll(other);
+    deleteIndex(node);
+    await node.start();
+    await Promise.all(nodes.map(settled));
+    await checkAll(node);
+  }
+  has(nodes.flatMap((node) => node.log.match(/level=error.*/g) ?? []), []);
+});
+
+test('events that the last release stored after a quiet time and a restart do not expire early', soakOnly, async (t) => {
+  const { folder, whyNot } = lastRelease();
+  if (whyNot)
+    return t.skip(whyNot);
+  const [lifeMs, life] = [30_000, 'PT30S'];
+  const flags = ['--shards', '1', '--data-dir', join(newFolder(t), 'data')];
+  const at = new AmqpScene(t, await launchFrom(t, folder, flags));
+  const restartAs = async (programs) => {
+    has(await stop(at.node, 'SIGTERM'), [0, null]);
+    at.node = await launchFrom(t, programs, flags);
+  };
+  const isForgotten = async (name) => await duplicatesIn(at, [event('late')], name) === 0;
+  const channels = {
+    retention: [{ 'retention-age': life }, async (name) => !pluck(await at.get(`channels/${name}/events`), 'id').includes('late')],
+    window: [{ 'retention-age': century, 'dedup-window': life }, isForgotten],
+    'long-window': [{ 'retention-age': 'PT10S', 'dedup-window': life }, isForgotten],
+  };
+  const publishToAll = (id) => Promise.all(Object.keys(channels).map((name) => at.publish([event(id)], name)));
+  for (const [name, [settings]] of Object.entries(channels))
+    await at.createChannel(name, settings);
+  await publishToAll('early');
+  // 0.13 forgets this time when it restarts, so the log time of the next events lags by as much.
+  await sleep(25_000);
+  // A new channel has the right time, and the shard's clock will continue from it.
+  await at.createChannel();
+  await at.publish([event('current')]);
+  await restartAs(folder);
+  const publishedAt = Date.now();
+  await publishToAll('late');
+  await restartAs(binDir);
+
+  const ages = await Promise.all(Object.entries(channels).map(async ([name, [, isGone]]) => {
+    while (!await isGone(name) && Date.now() < publishedAt + lifeMs + 90_000)
+      await sleep(250);
+    return { name, ageMs: Date.now() - publishedAt };
+  }));
+  t.diagnostic(JSON.stringify(ages));
+  for (const age of ages)
+    has(age, { ageMs: (ms) => ms >= lifeMs && ms < lifeMs + 90_000 });
 });
 
 test('two builds share a cluster, and each copies its state to an empty node of the other', soakOnly, async (t) => {
