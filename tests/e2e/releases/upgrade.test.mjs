@@ -24,7 +24,7 @@ import { event } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
 
 import { deleteIndex, launchFrom, untilReplicated } from './directory.mjs';
-import { century, checkWhole, duplicatesIn } from './long_window.mjs';
+import { century, channel, checkDropped, checkWhole, duplicatesIn } from './long_window.mjs';
 import { lastRelease, otherBuild } from './releases.mjs';
 import { Traffic, WindowTraffic } from './traffic.mjs';
 
@@ -220,12 +220,21 @@ test('a dedup window that outlasts retention stays whole in a rolling upgrade', 
   const checkAll = (node) => Promise.all(all.map((own) => checkWhole(own.through(node), own.count)));
   await Promise.all(all.map((own) => own.createObjects(nodes[0])));
 
+  // 0.13 may warn although it knows all events, if it begins to lead just after a trim.
+  const upgraded = new Set();
+  const checkWhileMixed = async (own) => {
+    const at = own.through(nodes[0]);
+    const { shard } = (await at.get(at.pathOf('Channel', channel))).status.eventd;
+    await (upgraded.has(nodeIds[shard]) ? checkWhole : checkDropped)(at, own.count);
+  };
+
   // While node 3 is old, nothing may be stored that keeps node 2 from going back.
   for (const [id, programs] of [[2, binDir], [1, binDir], [2, folder], [2, binDir], [3, binDir]]) {
     t.diagnostic(`node ${id} gets ${programs}, after ${pluck(busy, 'count').join(' + ')} events`);
     await restart(busy, nodes, nodes[nodeIds.indexOf(id)], (node) => node.install(programs));
+    upgraded[programs === binDir ? 'add' : 'delete'](id);
     await underTraffic(busy, nodes, () => sleep(3000)); // Retention runs once a second.
-    await checkAll(nodes[0]);
+    await Promise.all(all.map(checkWhileMixed));
   }
   for (const own of all)
     await untilReplicated(own.through(nodes[0]), own.count);
