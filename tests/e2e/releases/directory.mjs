@@ -52,11 +52,14 @@ export async function untilReplicated(at, count, from = 0) {
   }, { dropped: count });
 }
 
-/** Ends the node with `signal`. */
+/**
+ * Ends the node with `signal`. Returns whether `wal` is only in the write-ahead log. After many small
+ * writes, eventd begins a new log and flushes the state, though not the events. A slow machine gets that far.
+ */
 export async function fill(owner, release, programs, folder, signal = 'SIGKILL') {
   const node = await launchFrom(owner, programs, ['--data-dir', join(folder, 'data')],
     release.parts.includes('queues'));
-  const logs = () => readdirSync(node.dir).filter((name) => name.endsWith('.log'));
+  const logs = () => readdirSync(node.dir).filter((name) => name.endsWith('.log')).sort();
   const answers = { tables: {}, wal: {} };
   const fillNamespace = async (namespace) => {
     for (const [name, part] of partsOf(release))
@@ -70,9 +73,11 @@ export async function fill(owner, release, programs, folder, signal = 'SIGKILL')
   await sleep(3000); // No request tells when the cursors have been stored.
   if (release.parts.includes('backup'))
     await saveBackup(new AmqpScene(owner, node), join(folder, 'backup'));
-  assert.deepEqual(logs(), logsBefore, 'eventd has flushed its write-ahead log');
+  const logsAfter = logs();
+  assert.ok(logsAfter.includes(logsBefore.at(-1)), 'eventd has flushed its write-ahead log');
   await stop(node, signal);
   writeFileSync(join(folder, 'answers.json'), JSON.stringify(answers));
+  return logsAfter.at(-1) === logsBefore.at(-1);
 }
 
 export const answersIn = (folder) => JSON.parse(readFileSync(join(folder, 'answers.json')));

@@ -50,7 +50,8 @@ const folder = mkdtempSync(join(tmpdir(), 'eventd-archive-'));
 const cleanups = [];
 process.chdir(folder);
 try {
-  await fill({ after: (cleanup) => cleanups.push(cleanup) }, release, programs, '.');
+  const isInOneLog = await fill({ after: (cleanup) => cleanups.push(cleanup) }, release, programs, '.');
+  assert.ok(isInOneLog, 'eventd has begun a new write-ahead log; try again on an idle machine');
   pack(release.archive);
 } finally {
   await Promise.all(cleanups.map((cleanup) => cleanup()));
