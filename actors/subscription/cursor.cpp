@@ -30,6 +30,8 @@ constexpr char more_mark = 1;
 constexpr char postponed_mark = 2;
 constexpr char levels_mark = 3;
 constexpr char letters_mark = 4;
+constexpr char waits_mark = 5;
+constexpr char unused_mark = 6;
 
 constexpr uint64_t zigzag(int64_t x) {
   return static_cast<uint64_t>(x) << 1 ^ static_cast<uint64_t>(x >> 63);
@@ -124,10 +126,20 @@ std::string encode_postponed(const cursor& x) {
       continue;
     if (out.empty()) {
       out.push_back(postponed_mark);
-      put_varint(out, static_cast<uint64_t>(x.written_ms));
+      put_varint(out, x.written.wall.value);
     }
     put_varint(out, i - std::exchange(previous, i));
   }
+  return out;
+}
+
+/// Returns "" if nothing waits, or if nobody has noted the time.
+std::string encode_waits(const cursor& x) {
+  if (!x.has_waits() || x.written.log.value == 0)
+    return {};
+  auto out = waits_mark + storage::encode(x.written);
+  for (auto ms : x.paused_ms)
+    put_varint(out, static_cast<uint64_t>(ms));
   return out;
 }
 
@@ -138,6 +150,12 @@ void put_waiting(std::string& out, const cursor& x) {
   auto listed = all.first(std::min(all.size(), listed_events_max));
   std::string list;
   put_events(list, listed, x.low, urls, budget);
+  auto unused = unused_mark + x.unused;
+  if (!x.unused.empty())
+    urls.emplace_back(unused);
+  auto waits = encode_waits(x);
+  if (!waits.empty())
+    urls.emplace_back(waits);
   auto letters = letters_mark + x.letters;
   if (!x.letters.empty())
     urls.emplace_back(letters);
@@ -169,6 +187,11 @@ size_t read_count(byte_reader& in, size_t max) {
   return in.ok() ? n : 0;
 }
 
+int64_t read_wait_ms(byte_reader& in) {
+  return static_cast<int64_t>(
+    std::min(in.varint(), static_cast<uint64_t>(limits::backoff_ms_max)));
+}
+
 result<event_batch> read_reply(byte_reader& in, header_list& headers) {
   auto record = in.string();
   for (auto n = read_count(in, in.rest().size()); n > 0 && in.ok(); --n) {
@@ -190,8 +213,7 @@ result<waiting_event> read_waiting(byte_reader& in, log_offset previous,
     return damaged("a waiting event is not valid");
   x.leg = static_cast<delivery_leg>(leg);
   x.attempts = static_cast<uint32_t>(in.varint());
-  x.due_in_ms = static_cast<int64_t>(std::min<uint64_t>(
-    in.varint(), static_cast<uint64_t>(limits::backoff_ms_max)));
+  x.due_in_ms = read_wait_ms(in);
   x.last_status = static_cast<int32_t>(unzigzag(in.varint()));
   x.key = in.varint();
   if (x.leg == delivery_leg::reply) {
@@ -230,7 +252,7 @@ result<void> read_postponed(std::string_view text, cursor& x) {
   if (text.empty())
     return {};
   byte_reader in{text};
-  x.written_ms = static_cast<int64_t>(in.varint());
+  x.written.wall = log_time{in.varint()};
   for (uint64_t index = 0; !in.at_end();) {
     index += in.varint();
     if (!in.ok() || index >= x.waiting.size())
@@ -257,6 +279,13 @@ result<void> read_events(byte_reader& in, cursor& x) {
   auto postponed = take_last(postponed_mark);
   x.levels = take_last(levels_mark);
   x.letters = take_last(letters_mark);
+  if (auto text = take_last(waits_mark); !text.empty()) {
+    byte_reader waits{text};
+    x.written = {log_time{waits.varint()}, log_time{waits.varint()}};
+    for (auto& ms : x.paused_ms)
+      ms = read_wait_ms(waits);
+  }
+  x.unused = take_last(unused_mark);
   if (auto ok = read_waiting_list(in, listed_events_max, urls, x); !ok)
     return ok;
   if (byte_reader rest{more}; !more.empty()) {
@@ -279,13 +308,19 @@ result<void> read_events(byte_reader& in, cursor& x) {
 
 } // namespace
 
-void cursor::advance_to(int64_t wall_ms) {
-  if (written_ms <= 0 || wall_ms <= written_ms)
-    return;
+void cursor::advance_to(storage::channel_time now, bool is_wall_known) {
+  auto shorten = [](int64_t& wait_ms, uint64_t by_ms) {
+    wait_ms -= static_cast<int64_t>(std::min<uint64_t>(wait_ms, by_ms));
+  };
+  auto age_ms = written.log.value == 0 ? 0 : storage::age_ms(written, now);
+  auto wall_age_ms = is_wall_known && written.wall < now.wall
+                       ? now.wall - written.wall
+                       : age_ms;
   for (auto& event : waiting)
-    if (event.is_postponed)
-      event.due_in_ms -= std::min(event.due_in_ms, wall_ms - written_ms);
-  written_ms = wall_ms;
+    shorten(event.due_in_ms, event.is_postponed ? wall_age_ms : age_ms);
+  for (auto& ms : paused_ms)
+    shorten(ms, age_ms);
+  written = now;
 }
 
 std::string encode(const cursor& x) {

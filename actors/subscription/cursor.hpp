@@ -3,12 +3,14 @@
 
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "actors/protocol/messages.hpp"
+#include "storage/log/log_clock.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/units.hpp"
 
@@ -53,13 +55,22 @@ struct cursor {
   std::vector<undelivered> last_given_up; ///< The newest last.
   bool gone = false;                      ///< The subscriber answered 410.
   std::string history = {}; ///< A `cursor_history`; empty: there is none.
-  int64_t written_ms = 0;   ///< Wall clock. Stored only with postponed events.
+  /// What was left of a `Retry-After`, for each `delivery_leg`.
+  std::array<int64_t, 3> paused_ms = {};
+  /// When the waits were measured. Stored only if there are any. Older versions
+  /// wrote only the wall time, and only with postponed events.
+  storage::channel_time written = {};
   std::string levels = {};  ///< Of a queue: see `priority_levels`.
   std::string letters = {}; ///< Of a queue: see `held_letters`.
+  std::string unused = {};  ///< Of a queue: see `unused_timer`.
 
-  /// Takes the time since `written_ms` off the waits of postponed events.
-  /// Otherwise each restart would begin a wait of hours anew.
-  void advance_to(int64_t wall_ms);
+  bool has_waits() const {
+    return !waiting.empty() || paused_ms != decltype(paused_ms){};
+  }
+
+  /// Takes the time since `written` off the waits. A member postpones an event
+  /// to a date, so downtime counts for it if `is_wall_known`.
+  void advance_to(storage::channel_time now, bool is_wall_known);
 };
 
 /// Writes the cursor. Times are relative, so that a restart waits at most what
@@ -89,6 +100,10 @@ struct cursor {
 ///
 /// The levels follow a byte 3 in a URL before all of these. The letters follow
 /// a byte 4 in a URL before the levels.
+///
+/// If there are waits, a URL before those has a byte 5, [written log time],
+/// [written wall time] and [3 x paused ms]. `unused` follows a byte 6 in a URL
+/// before that. Older versions ignore both, and write the cursor without them.
 std::string encode(const cursor& x);
 
 /// @errors `ec::corrupt_record`, `ec::format_too_new`

@@ -66,7 +66,17 @@ public:
         x.version = window_.hurry();
   }
 
+  /// Takes the time since the cursor was stored off its waits.
+  void resume_waits(cursor& stored) {
+    if (!host_.shard_clock().is_settled()
+        || (stored.has_waits() && stored.written.log.value == 0))
+      unsettled_ = std::make_unique<cursor>(stored);
+    stored.advance_to(host_.shard_time(), knows_time(wiring_.map.get()));
+  }
+
   void commit_changes(int64_t now) {
+    if (unsettled_)
+      settle_waits(now);
     auto version = window_.version();
     if (version <= commits_.durable())
       return;
@@ -82,8 +92,8 @@ public:
     if (!commits_.may_send(urgent))
       return;
     auto here = window_.to_cursor(now);
-    if (!here.waiting.empty())
-      here.written_ms = wiring_.wall_ms();
+    if (here.has_waits())
+      here.written = host_.shard_time();
     history_.listed = failures_.size();
     failures_.save_reasons();
     if (spec_.replay)
@@ -122,6 +132,8 @@ private:
   /// Changes of the list that wait to be stored. Past it: `ec::overloaded`.
   static constexpr size_t pending_answers_max = 256;
 
+  static constexpr int64_t settle_poll_ms = 1'000;
+
   /// A member waits to hear that its event is finished for good.
   struct receipt {
     log_offset offset;
@@ -143,6 +155,24 @@ private:
     inquiry_answer answer;
     uint64_t version = 0;
   };
+
+  /// The shard's clock jumps when it settles. Waits from before the start get
+  /// that time too, or each restart would lose it. Then the cursor is stored
+  /// again, because its time may be from before the jump, or missing.
+  void settle_waits(int64_t now) {
+    if (!host_.shard_clock().is_settled()) {
+      if (!window_.retrying().empty())
+        host_.wake_at(now + settle_poll_ms);
+      return;
+    }
+    auto stored = std::exchange(unsettled_, nullptr);
+    stored->advance_to(host_.shard_time(), true);
+    window_.shorten_waits(*stored, now);
+    if (window_.waiting() > 0) {
+      window_.touch();
+      host_.wake_at(now);
+    }
+  }
 
   /// In CAF 0.17, an answer of `unit_t` is an empty message. Only the
   /// continuation of an untyped request accepts that.
@@ -234,6 +264,7 @@ private:
   report_schedule& reports_;
   commit_schedule commits_;
   bool ready_ = false;
+  std::unique_ptr<cursor> unsettled_; ///< As it was stored. See `settle_waits`.
   std::vector<receipt> receipts_;
   std::vector<pending_answer> pending_answers_;
   std::optional<pending_seek> seeking_;

@@ -80,11 +80,18 @@ delivery_window::delivery_window(subscription_spec spec, const cursor& from,
     events_.add(stored.offset, std::move(event));
   }
   ahead_.restore(from, tracked());
+  for (size_t leg = 0; leg < from.paused_ms.size(); ++leg)
+    if (from.paused_ms[leg] > 0)
+      paused_until_ms_[leg] = now_ms + from.paused_ms[leg];
 }
 
 void delivery_window::configure(subscription_spec spec, int64_t now_ms) {
-  // A change may have fixed the cause, so try again now.
-  paused_until_ms_.fill(0);
+  // A change may have fixed the cause, so try again now. After a start, the
+  // first complete spec is no change.
+  if (spec_.is_complete && std::ranges::max(paused_until_ms_) > now_ms) {
+    paused_until_ms_.fill(0);
+    touch();
+  }
   if (std::exchange(gone_, false))
     touch();
   if (spec.ordering != spec_.ordering) {
@@ -233,6 +240,8 @@ cursor delivery_window::to_cursor(int64_t now_ms) const {
   here.skipped = skipped_;
   here.last_given_up = last_given_up_;
   here.gone = gone_;
+  for (size_t leg = 0; leg < here.paused_ms.size(); ++leg)
+    here.paused_ms[leg] = std::max<int64_t>(paused_until_ms_[leg] - now_ms, 0);
   auto add_done = [&here](log_offset first, log_offset end) {
     if (first < end)
       here.done.push_back({first, end});
@@ -257,6 +266,15 @@ cursor delivery_window::to_cursor(int64_t now_ms) const {
   for (const auto& range : ahead_.done())
     add_done(std::max(range.first, end), range.end);
   return here;
+}
+
+void delivery_window::shorten_waits(const cursor& from, int64_t now_ms) {
+  for (const auto& stored : from.waiting)
+    if (const auto* event = find(stored.offset);
+        event && !event->in_flight && event->leg == stored.leg
+        && event->attempts == stored.attempts
+        && event->due_ms > now_ms + stored.due_in_ms)
+      events_.make_due(events_.at(stored.offset), now_ms + stored.due_in_ms);
 }
 
 void delivery_window::check_invariants() const {

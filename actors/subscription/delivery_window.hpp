@@ -225,6 +225,9 @@ public:
 
   cursor to_cursor(int64_t now_ms) const;
 
+  /// Ends the waits that came from this cursor no later than it says now.
+  void shorten_waits(const cursor& from, int64_t now_ms);
+
   // -- what it is like --------------------------------------------------------
 
   incarnation epoch() const { return epoch_; }

@@ -221,9 +221,9 @@ public:
     uncommitted_.erase(std::exchange(event->second.version, 0));
   }
 
-  void make_due(entry event) {
+  void make_due(entry event, int64_t due_ms = 0) {
     make_unready(event);
-    event->second.due_ms = 0;
+    event->second.due_ms = due_ms;
     make_ready(event);
   }
 

@@ -118,8 +118,7 @@ void subscription_state::on_cursor(const std::string& bytes,
     history_.filter_mark = reader_.filter().mark();
     return pump();
   }
-  if (knows_time(wiring_.map.get()))
-    from->advance_to(wiring_.wall_ms());
+  keeper_.resume_waits(*from);
   if (spec_.replay)
     return begin_replay(*from, true, channel);
   if (from->epoch == channel.info.epoch && from->low <= channel.end)

@@ -88,6 +88,17 @@ public:
   }
   int64_t now_ms() const { return now_us() / 1'000; }
 
+  const storage::log_clock& shard_clock() const {
+    return wiring_.stats->clocks[wiring_.info.shard.value];
+  }
+  /// Has this node's wall time even before the shard's clock trusts that. A
+  /// wait that begins then must not count the jump that the clock still makes.
+  storage::channel_time shard_time() const {
+    auto wall_ms = wiring_.wall_ms();
+    return {shard_clock().now(wall_ms, now_ms()).log,
+            log_time{static_cast<uint64_t>(wall_ms)}};
+  }
+
   void wake_at(int64_t at_ms) {
     // CAF's timers cannot be taken back: one that fires earlier will do.
     auto has_timer

@@ -26,9 +26,10 @@ bool is_plain_cursor(std::string_view cursor) {
     in.varint();
   for (auto ends = 2 * in.varint(); ends > 0 && in.ok(); --ends)
     in.varint();
-  // The history stands in the place of a URL.
+  // The history and the cursor's times stand in the places of URLs.
   for (auto urls = in.varint(); urls > 0; --urls)
-    if (!in.string().starts_with('\0'))
+    if (auto url = in.string(); !url.starts_with('\0') && !url.starts_with('\5')
+                                && !url.starts_with('\6'))
       return false;
   auto waiting = in.varint();
   auto given_up = in.varint();

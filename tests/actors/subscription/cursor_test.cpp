@@ -6,6 +6,8 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "storage/model/limits.hpp"
+#include "storage/rocks/log_contents.hpp"
+#include "storage/state/command.hpp"
 #include "tests/fixtures/test_events.hpp"
 
 using namespace eventd;
@@ -235,4 +237,25 @@ TEST_CASE("a reply too large for the cursor is left out, its event is not",
   REQUIRE(back->waiting.size() == 1);
   CHECK(back->waiting[0].reply.empty());
   CHECK(back->waiting[0].attempts == 4);
+}
+
+TEST_CASE("a cursor's times stand in URLs that no event refers to",
+          "[actors][cursor][golden]") {
+  cursor x;
+  x.written = {log_time{7}, log_time{9}};
+  CHECK(encode(x) == encode(cursor{}));
+  x.paused_ms = {1, 0, 3};
+  x.unused = "u";
+  CHECK(hex(encode(x))
+        == "01000000000000"
+           "02"
+           "020675"         // unused
+           "06050709010003" // written, and the pauses
+           "0000");
+  auto back = decode_cursor(encode(x)).value();
+  CHECK(back.written == x.written);
+  CHECK(back.paused_ms == x.paused_ms);
+  CHECK(back.unused == x.unused);
+  storage::put_cursors row{{{"uid", channel_id{1}, encode(x)}}};
+  CHECK_FALSE(storage::may_hold_text(storage::encode(row)));
 }

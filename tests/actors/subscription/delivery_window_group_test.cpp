@@ -115,11 +115,14 @@ TEST_CASE("postponed events hold up no other, and keep their time in a restart",
     x.answer(x.send(), postponed_by(day_ms));
   CHECK(x.window.totals().attempts_failed == 1);
   auto written = x.window.to_cursor(0);
-  written.written_ms = day_ms;
+  written.written = {log_time{day_ms}, log_time{day_ms}};
   auto read = decode_cursor(encode(written));
   REQUIRE(read.has_value());
   auto passed_ms = GENERATE(as<int64_t>{}, -5, 80'000'000, 90'000'000);
-  read->advance_to(day_ms + passed_ms);
+  // The shard was down, so its log time has stood still.
+  read->advance_to(
+    {log_time{day_ms}, log_time{static_cast<uint64_t>(day_ms + passed_ms)}},
+    true);
   window_world y{plain(8), events, *read};
   CHECK(y.window.find(log_offset{0})->due_ms == 500);
   CHECK_FALSE(y.window.find(log_offset{0})->is_postponed);

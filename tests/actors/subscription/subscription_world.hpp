@@ -59,11 +59,18 @@ public:
     wiring.stats = stats;
     wiring.compute = compute;
     wiring.seed = 42;
+    wiring.wall_ms = wall_ms;
     wiring.router.may_be_channel
       = [](std::string_view url) { return url == "http://channel/"; };
     wiring.warn = [this](const std::string& line) { warnings.push_back(line); };
     subscriber = system.spawn(actors::subscription, wiring, spec);
     advance(0);
+  }
+
+  void stop_subscription() {
+    caf::anon_send_exit(subscriber, caf::exit_reason::kill);
+    caf::anon_send_exit(channel_handle, caf::exit_reason::kill);
+    run();
   }
 
   /// As SIGKILL: only what is in `replica->durable` is left.
@@ -114,6 +121,7 @@ public:
   std::vector<std::pair<int64_t, subscription_status>> reports;
   std::vector<std::string> warnings;
   decltype(subscription_wiring::compute) compute;
+  std::function<int64_t()> wall_ms = subscription_wiring{}.wall_ms;
   subscription_actor subscriber;
 
 private:
@@ -127,12 +135,6 @@ private:
       },
       this);
     return caf::actor_cast<supervisor_actor>(handle);
-  }
-
-  void stop_subscription() {
-    caf::anon_send_exit(subscriber, caf::exit_reason::kill);
-    caf::anon_send_exit(channel_handle, caf::exit_reason::kill);
-    run();
   }
 
   void stop_all() {
