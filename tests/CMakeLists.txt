@@ -63,6 +63,7 @@ eventd_test(NAME test_simulation QUICK SOAK
     simulation/full_faults.cpp
     simulation/full_faults.hpp
     simulation/half_broken_test.cpp
+    simulation/queue_expiry_test.cpp
     simulation/hanging_disk_test.cpp
     simulation/queue_client.hpp
     simulation/recovery_test.cpp

@@ -111,4 +111,8 @@ inline constexpr version fingerprint_logs = 14;
 /// Notices of a stalled connection, and the padding that tests a link.
 inline constexpr version link_tests = 14;
 
+/// Cursors that say since when a queue is unused. An older leader would not
+/// remove that when a client comes.
+inline constexpr version unused_times = 14;
+
 } // namespace eventd::actors::feature

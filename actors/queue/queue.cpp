@@ -10,6 +10,7 @@
 #include "actors/queue/seal.hpp"
 #include "actors/queue/spill_keeper.hpp"
 #include "actors/queue/target_actor.hpp"
+#include "actors/queue/unused_timer.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -30,6 +31,9 @@ constexpr int64_t attach_grace_ms = 1'000;
 
 /// An auto-delete queue waits so long for a consumer whose node has gone.
 constexpr uint64_t deserted_ms = 60'000;
+
+/// How often an unused queue checks whether its shard's clock has settled.
+constexpr int64_t clock_poll_ms = 1'000;
 
 /// The REPLICA adds up to `limits::cursor_interval_ms`.
 constexpr int64_t ack_store_ms = 25;
@@ -74,6 +78,7 @@ public:
     spilled_.clear();
     read_permit_ = letters_permit_ = nullptr;
     leases_.clear();
+    deferred_.clear();
     core_.forget_bodies();
     core_ = {{}, has_log()};
     target_actor::on_exit();
@@ -103,6 +108,10 @@ private:
     core_.restore(at, log.earliest.value, log.end.value, spilled_.all());
     meter_ = traffic_meter{now_ms(), log.end.value};
     spilled_.watch();
+    unused_ = unused_timer::decode(at.unused);
+    must_resume_ = may_look_unused_ = unused_.has_value();
+    if (unused_ && unused_->expires_ms != expires_ms_)
+      note_use();
     // Even a cursor without a seal may still be on its way to the disk.
     seal_ = stored ? seal_state::sealed : seal_state::none;
     if (!hub().wiring.link)
@@ -124,7 +133,7 @@ private:
     // A new x-expires counts from now.
     if (std::exchange(expires_ms_, spec().rules.expires_ms)
         != spec().rules.expires_ms)
-      used_ms_ = now_ms();
+      note_use();
   }
 
   uint64_t known_end() const override { return core_.line().end(); }
@@ -137,6 +146,8 @@ private:
     if (auto letters = core_.held().encode();
         !letters.empty() && hub().members.all_speak(feature::held_letters))
       at.letters = std::move(letters);
+    if (unused_)
+      at.unused = unused_->encode();
     return at;
   }
 
@@ -168,6 +179,12 @@ private:
   }
 
   void serve(queue_request& x, ticket number) override {
+    if (may_look_unused_ && !is_retired_ && must_defer(x))
+      return defer(x, number);
+    serve_now(x, number);
+  }
+
+  void serve_now(queue_request& x, ticket number) {
     if (is_retired_)
       return answer(number, failure{ec::not_ready, "it is being deleted"});
     queue_answer made{.count = ready()};
@@ -195,7 +212,7 @@ private:
       retire();
       break;
     case queue_verb::declare:
-      used_ms_ = now_ms();
+      note_use();
       [[fallthrough]];
     case queue_verb::inspect:
     case queue_verb::trace:
@@ -316,7 +333,7 @@ private:
     auto& own = leases_[x.id] = {x.node, number};
     set_end(own, times_of(own).poll_ms);
     if (x.demand == receiver_demand::one)
-      used_ms_ = now_ms();
+      note_use();
     if (had_consumers)
       check_last_consumer(x.is_forced);
     if (x.is_urgent || x.demand == receiver_demand::leave)
@@ -363,7 +380,7 @@ private:
   void check_last_consumer(bool is_forced) {
     if (core_.consumers() > 0)
       return;
-    used_ms_ = now_ms();
+    note_use();
     is_deserted_ = spec().auto_deletes;
     auto may_return = is_forced && (has_log() || hub().wiring.link);
     if (is_deserted_ && !is_in_grace_ && !may_return)
@@ -381,6 +398,65 @@ private:
     if (wiring_.store)
       ask<object_response>(wiring_.store, again, atom::change_v,
                            removal_of(*target_));
+  }
+
+  // -- x-expires --------------------------------------------------------------
+
+  void note_use() {
+    used_ms_ = now_ms();
+    must_resume_ = false;
+    if (std::exchange(unused_, std::nullopt))
+      store_later(0);
+  }
+
+  /// Whether the request is a use, or must not overtake one.
+  bool must_defer(const queue_request& x) const {
+    if (x.verb != queue_verb::sync)
+      return x.verb == queue_verb::declare;
+    return x.sync.is_consumer || x.sync.demand == receiver_demand::one
+           || !deferred_.empty();
+  }
+
+  /// A use waits until the timer has left the disk. Otherwise a crash could
+  /// forget it, and the queue would expire early.
+  void defer(queue_request& x, ticket number) {
+    note_use();
+    deferred_.emplace_back(std::move(x), number);
+    if (deferred_.size() > 1)
+      return;
+    store_now([this](const result<void>& stored) {
+      may_look_unused_ = !stored;
+      for (auto& [request, waiting] : std::exchange(deferred_, {}))
+        // A full disk must not keep consumers away.
+        if (stored || stored.error() == ec::no_space)
+          serve_now(request, waiting);
+        else
+          answer(waiting, stored.error());
+    });
+  }
+
+  /// Continues the stored timer, or stores one. Until the shard's clock has
+  /// settled, the queue counts from its start.
+  void keep_unused_timer(int64_t now, uint64_t expires_ms) {
+    if (unused_ && !must_resume_)
+      return;
+    auto store_ms = used_ms_ + unused_timer::store_after_ms(expires_ms);
+    if (!unused_ && now < store_ms)
+      return wake_at(store_ms);
+    const auto& clock = wiring_.stats->clocks[target_->shard.value];
+    if (!clock.is_settled())
+      return wake_at(now + clock_poll_ms);
+    auto time = clock.now(hub().wall_ms(), now);
+    if (std::exchange(must_resume_, false) && unused_) {
+      auto was_extended = unused_->is_extended;
+      used_ms_ = now - unused_->resume(time);
+      if (unused_->is_extended != was_extended)
+        store_later(0);
+    } else if (hub().members.all_speak(feature::unused_times)) {
+      unused_.emplace(unused_timer{{}, expires_ms}).set(time, now - used_ms_);
+      may_look_unused_ = true;
+      store_later(0);
+    }
   }
 
   // -- work -------------------------------------------------------------------
@@ -435,7 +511,9 @@ private:
     auto idle_ms = spec().rules.expires_ms;
     if (is_deserted_ && spec().auto_deletes)
       idle_ms = std::min(idle_ms.value_or(deserted_ms), deserted_ms);
-    if (idle_ms && core_.consumers() == 0) {
+    if (idle_ms && core_.consumers() == 0 && deferred_.empty()) {
+      if (expires_ms_ && has_log())
+        keep_unused_timer(now, *expires_ms_);
       auto end_ms = used_ms_ + static_cast<int64_t>(*idle_ms);
       now >= end_ms ? retire() : wake_at(end_ms);
     }
@@ -605,6 +683,10 @@ private:
   int64_t leases_due_ms_ = INT64_MAX;
   int64_t used_ms_ = now_ms();
   std::optional<uint64_t> expires_ms_ = spec().rules.expires_ms;
+  std::optional<unused_timer> unused_;
+  bool must_resume_ = false;     ///< `used_ms_` does not follow `unused_` yet.
+  bool may_look_unused_ = false; ///< The cursor on the disk may have a timer.
+  std::vector<std::pair<queue_request, ticket>> deferred_;
   permit_ptr read_permit_;    ///< For the next read.
   permit_ptr letters_permit_; ///< For the next dead letters.
   int64_t letters_asked_ms_ = 0;

@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "actors/protocol/stats.hpp"
 #include "actors/queue/hub.hpp"
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::target_ptr)
@@ -31,6 +32,8 @@ struct queue_wiring {
   std::shared_ptr<queue_hub> hub;
   replica_actor replica = {}; ///< Null for a queue in memory.
   store_actor store = {};     ///< Null for a reply queue.
+  /// Has the clock of the queue's shard. Needed with a `replica`.
+  std::shared_ptr<const node_stats> stats = {};
 };
 
 /// QUEUE: connects a `queue_core` with its log, its receivers and the clock.

@@ -269,7 +269,8 @@ void queue_runner::refresh(const std::string& key) {
 
 spawned_child queue_runner::spawn(const std::string& key) {
   const auto& x = targets_.at(key);
-  queue_wiring made{core.wiring.queues, {}, controller_actor{core.self}};
+  queue_wiring made{
+    core.wiring.queues, {}, controller_actor{core.self}, core.wiring.stats};
   if (x->node() == 0)
     made.replica = core.wiring.shards.at(x->shard.value);
   auto actor
