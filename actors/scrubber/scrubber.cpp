@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <utility>
 
 #include "storage/log/records.hpp"
@@ -28,7 +29,44 @@ constexpr uint64_t piece_bytes = limits::scrub_bytes_a_s / 10;
 void scrubber_state::init(pointer self, scrubber_wiring wiring) {
   self_ = self;
   wiring_ = std::move(wiring);
-  go_on(limits::scrub_first_ms);
+  auto mark
+    = storage::load_scrub_mark(wiring_.data_dir, wiring_.database->unique_id());
+  if (mark.shard < wiring_.database->shards())
+    resume(mark);
+  // A time in the future came from a wrong clock.
+  auto paused_ms = wiring_.wall_ms() - static_cast<int64_t>(mark.ended_ms);
+  auto left_ms
+    = mark.ended_ms == 0 ? 0 : limits::scrub_pause_ms - std::abs(paused_ms);
+  go_on(std::max(left_ms, limits::scrub_first_ms));
+}
+
+/// A range of a kind begins again, because its keys may hold users' text.
+void scrubber_state::resume(const storage::scrub_mark& mark) {
+  marked_bytes_ = bytes_ = mark.bytes;
+  kind_ = mark.kind;
+  shard_ = shard_id{static_cast<uint32_t>(mark.shard)};
+  if (mark.next.value == 0)
+    return;
+  begin_shard();
+  next_ = mark.next;
+  applied_ = std::min(applied_, mark.applied);
+  std::erase_if(channels_, [&](const auto& x) { return x.id > mark.channel; });
+  if (!channels_.empty() && channels_.back().id == mark.channel)
+    channels_.back().next = mark.offset;
+}
+
+void scrubber_state::store_position() {
+  marked_bytes_ = bytes_;
+  auto part = channels_.empty() ? channel_part{} : channels_.back();
+  storage::store_scrub_mark(wiring_.data_dir, wiring_.database->unique_id(),
+                            {0, bytes_, kind_, shard_.value,
+                             begun_ ? next_ : raft_index{}, applied_, part.id,
+                             part.next});
+}
+
+void scrubber_state::count(uint64_t bytes) {
+  bytes_ += bytes;
+  wiring_.stats->scrubbed_bytes.fetch_add(bytes, std::memory_order_relaxed);
 }
 
 void scrubber_state::go_on(int64_t after_ms) {
@@ -36,6 +74,8 @@ void scrubber_state::go_on(int64_t after_ms) {
 }
 
 void scrubber_state::look() {
+  if (bytes_ - marked_bytes_ >= wiring_.mark_bytes)
+    store_position();
   if (kind_ < storage::row_kinds.size())
     return look_at_kind(piece_bytes);
   if (!begun_)
@@ -58,8 +98,7 @@ void scrubber_state::look_at_kind(uint64_t bytes_max) {
     report(kind, piece.error());
     return next_range();
   }
-  wiring_.stats->scrubbed_bytes.fetch_add(piece->bytes,
-                                          std::memory_order_relaxed);
+  count(piece->bytes);
   if (piece->next.empty())
     return next_range();
   next_key_ = std::move(piece->next);
@@ -115,6 +154,7 @@ void scrubber_state::begin_shard() {
   for (const auto& x : *rows)
     if (!x.in_memory)
       channels_.push_back({x.id, x.start});
+  std::ranges::sort(channels_, {}, &channel_part::id);
 }
 
 void scrubber_state::next_shard() {
@@ -129,7 +169,13 @@ void scrubber_state::end_pass() {
   if (damages_ > 0)
     wiring_.note("damage: " + std::to_string(damages_)
                  + " damaged places were found in one pass through all logs");
-  damages_ = 0;
+  storage::scrub_mark pause;
+  if (bytes_ >= wiring_.long_pass_bytes)
+    pause.ended_ms = static_cast<uint64_t>(wiring_.wall_ms());
+  if (marked_bytes_ > 0)
+    storage::store_scrub_mark(wiring_.data_dir, wiring_.database->unique_id(),
+                              pause);
+  marked_bytes_ = bytes_ = damages_ = 0;
   bad_blocks_.clear();
   kind_ = 0;
   shard_ = {};
@@ -144,7 +190,7 @@ void scrubber_state::look_at_records(uint64_t bytes_max) {
   // A disk that fails is met by others, who may end the node.
   if (!x)
     return next_shard();
-  wiring_.stats->scrubbed_bytes.fetch_add(x->bytes, std::memory_order_relaxed);
+  count(x->bytes);
   next_ = x->next;
   if (!x->damage)
     return go_on(piece_ms);
@@ -177,7 +223,7 @@ void scrubber_state::look_at_rows(uint64_t bytes_max) {
                                bytes_max);
   if (!x)
     return next_shard();
-  wiring_.stats->scrubbed_bytes.fetch_add(x->bytes, std::memory_order_relaxed);
+  count(x->bytes);
   part.next = x->next;
   if (x->damage && std::ranges::count(tried_, *x->damage) > 0)
     return pass_by(*x->damage);

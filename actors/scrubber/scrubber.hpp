@@ -18,6 +18,7 @@
 #include "storage/model/limits.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/row_kinds.hpp"
+#include "storage/state/scrub_mark.hpp"
 
 namespace eventd::actors {
 
@@ -26,12 +27,20 @@ struct scrubber_wiring {
   mender_actor mender;
   std::shared_ptr<node_stats> stats;
   std::function<void(const std::string&)> note; ///< A line for the log.
+  std::string data_dir;
+  std::function<int64_t()> wall_ms;
+  /// It stores its position whenever it has read this much.
+  uint64_t mark_bytes = limits::scrub_bytes_a_s;
+  /// A smaller pass takes about a minute at most. A start repeats it, because
+  /// that is cheap, and the disk may have been the reason for the restart.
+  uint64_t long_pass_bytes = uint64_t{1} << 30;
 };
 
 /// Slowly reads all `storage::row_kinds`, pauses, and begins again. Nobody else
 /// reads a follower, which would lead with its damage one day. A pass begins
 /// with the state and the waiting events. Then it reads each shard's applied
 /// log and index. It tells the MENDER of the damage that it finds.
+/// After a restart, it continues its pass or its pause.
 class scrubber_state {
 public:
   static constexpr const char* name = "eventd.scrubber";
@@ -49,6 +58,9 @@ private:
     log_offset next;
   };
 
+  void resume(const storage::scrub_mark& mark);
+  void count(uint64_t bytes);
+  void store_position();
   void look_at_kind(uint64_t bytes_max);
   void report(const storage::row_kind& kind, const failure& why);
   void next_range();
@@ -74,7 +86,9 @@ private:
   std::vector<channel_part> channels_; ///< Of the shard, still to be done.
   std::vector<damaged_place> tried_;   ///< The last repairs that it asked for.
   size_t open_repairs_ = 0;
-  uint64_t damages_ = 0; ///< In this pass.
+  uint64_t damages_ = 0;      ///< In this pass.
+  uint64_t bytes_ = 0;        ///< Read in this pass.
+  uint64_t marked_bytes_ = 0; ///< `bytes_` when the position was stored.
 };
 
 /// Blocking: spawn it detached; tests may spawn it on their scheduler.

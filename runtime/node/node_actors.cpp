@@ -163,7 +163,8 @@ void node::spawn_disk_actors() {
     // Reads all of the disk, slowly.
     scrubber_ = system_->spawn<caf::detached>(
       actors::scrubber,
-      actors::scrubber_wiring{database_.get(), mender_, stats_, warn});
+      actors::scrubber_wiring{database_.get(), mender_, stats_, warn,
+                              settings_.data_dir, wall_ms});
   }
   auto entries = std::make_shared<storage::entry_cache>(
     stats_->pool(memory_pool::read_cache).bytes_max());

@@ -3,10 +3,16 @@
 
 #include "actors/scrubber/scrubber.hpp"
 
+#include <filesystem>
+#include <fstream>
+
 #include <catch2/generators/catch_generators.hpp>
 
+#include "storage/codec/crc32c.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/rocks/row_kinds.hpp"
 #include "storage/state/schedule_rows.hpp"
+#include "storage/state/scrub_mark.hpp"
 #include "tests/actors/mender/mender_world.hpp"
 
 using namespace eventd;
@@ -21,15 +27,21 @@ struct scrubber_world : mender_world {
     run();
   }
 
+  /// Ends the previous scrubber as a crash would.
   void begin() {
-    scrubber = system.spawn(actors::scrubber,
-                            scrubber_wiring{database.get(), mender, stats,
-                                            [this](const std::string& line) {
-                                              lines.push_back(line);
-                                            }});
+    if (scrubber)
+      caf::anon_send_exit(scrubber, caf::exit_reason::kill);
+    auto note = [this](const std::string& line) { lines.push_back(line); };
+    scrubber_wiring wiring{database.get(), mender,
+                           stats,          note,
+                           dir / "data",   [this] { return wall_ms(); }};
+    if (is_large)
+      wiring.mark_bytes = wiring.long_pass_bytes = 1;
+    scrubber = system.spawn(actors::scrubber, std::move(wiring));
     run();
   }
 
+  bool is_large = false; ///< Whether the few events count as much data.
   scrubber_actor scrubber;
 };
 
@@ -48,10 +60,75 @@ TEST_CASE_METHOD(scrubber_world, "all is looked at after the start, and again",
   CHECK(stats->scrub_passes == 1);
   advance(20'000);
   CHECK(stats->scrub_passes == 2);
-  CHECK(stats->scrubbed_bytes == 2 * bytes);
+  CHECK(stats->scrubbed_bytes >= 2 * bytes); // The shard has stored its time.
   CHECK(stats->corrupt_records == 0);
   CHECK(peers->calls.empty());
   CHECK(lines.empty());
+}
+
+TEST_CASE_METHOD(scrubber_world, "a scrub continues after each restart",
+                 "[actors][scrubber]") {
+  is_large = true;
+  auto record = damage_record(6);
+  damage_row(4);
+  for (int i = 0; i < 20 && stats->scrub_passes == 0; ++i) {
+    begin();
+    advance(limits::scrub_first_ms + 250);
+  }
+  CHECK(stats->scrub_passes == 1);
+  CHECK(is_whole(record));
+  CHECK(record_at(4).count == 2);
+  CHECK(stats->corrupt_records == 2);
+}
+
+TEST_CASE_METHOD(scrubber_world,
+                 "the pause after a long scrub outlasts restarts",
+                 "[actors][scrubber]") {
+  is_large = true;
+  begin();
+  advance(limits::scrub_pause_ms / 2);
+  SECTION("and ends on time") {
+    begin();
+    advance(limits::scrub_pause_ms / 2);
+    CHECK(stats->scrub_passes == 1);
+  }
+  SECTION("unless its file is damaged") {
+    std::ofstream{dir / "data/SCRUBBED", std::ios::in} << "damage";
+    begin();
+  }
+  SECTION("unless the clock was far ahead") {
+    wall_ahead_ms = -10 * limits::scrub_pause_ms;
+    begin();
+  }
+  advance(10'000);
+  CHECK(stats->scrub_passes == 2);
+}
+
+TEST_CASE_METHOD(scrubber_world,
+                 "a short scrub writes nothing, and each start repeats it",
+                 "[actors][scrubber]") {
+  for (uint64_t passes : {1, 2}) {
+    begin();
+    advance(10'000);
+    CHECK(stats->scrub_passes == passes);
+  }
+  CHECK_FALSE(std::filesystem::exists(dir / "data/SCRUBBED"));
+}
+
+TEST_CASE("a scrub's mark keeps its bytes, and counts only for its database",
+          "[actors][scrubber][golden]") {
+  temp_dir dir;
+  storage::store_scrub_mark(
+    dir / ".", "a",
+    {1, 2, 3, 4, raft_index{5}, raft_index{6}, channel_id{7}, log_offset{8}});
+  std::string expected;
+  for (uint64_t number = 1; number <= 8; ++number)
+    storage::put_fixed(expected, number);
+  storage::put_fixed(expected, storage::crc32c(expected + "a"));
+  std::ifstream file{dir / "SCRUBBED"};
+  CHECK(std::string(std::istreambuf_iterator{file}, {}) == expected);
+  CHECK(storage::load_scrub_mark(dir / ".", "a").offset == log_offset{8});
+  CHECK(storage::load_scrub_mark(dir / ".", "b").offset == log_offset{0});
 }
 
 TEST_CASE_METHOD(scrubber_world, "damage that nobody reads is mended",
