@@ -24,9 +24,6 @@ constexpr incarnation epoch{1};
 /// After so much calm an answer that is not there will never be.
 constexpr int64_t patience_us = 3'000'000;
 
-/// A wall clock of about 2026.
-constexpr int64_t wall_begin_ms = 1'780'000'000'000;
-
 shared_bytes bytes_of(std::string payload) {
   return {std::make_shared<const std::string>(std::move(payload))};
 }
@@ -183,8 +180,7 @@ void actor_client::propose() {
     events_entry x;
     x.first = next_;
     x.operation = world_.ledger.next_operation();
-    x.logged_at = log_time{static_cast<uint64_t>(wall_begin_ms + wall_jump_ms_
-                                                 + world_.now_us() / 1'000)};
+    x.logged_at = world_.node(node_).log_now();
     x.data.assign(1 + world_.roll(3), "x");
     next_ = next_ + x.data.size();
     in_flight_.push_back(

@@ -46,8 +46,6 @@ public:
   void look();
   /// What was asked of a node that died is never answered.
   void forget();
-  /// The wall clock of the node jumps.
-  void jump(int64_t ms) { wall_jump_ms_ += ms; }
   bool is_waiting() const { return !in_flight_.empty(); }
 
   /// From then on all is calm, and what is asked must be answered.
@@ -82,7 +80,6 @@ private:
   int64_t asked_us_ = 0;
   bool placed_ = false;
   log_offset next_;
-  int64_t wall_jump_ms_ = 0;
   raft_index commit_; ///< As it was last told in this life.
   std::deque<proposal> in_flight_;
   std::vector<confirmation> confirmations_;

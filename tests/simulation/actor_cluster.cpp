@@ -182,8 +182,8 @@ void actor_cluster::disturb() {
     break;
   case 8:
     ++report_.jumps;
-    clients_[i].jump(static_cast<int64_t>(world_.roll(172'800'000))
-                     - 86'400'000);
+    world_.node(i).move_wall_clock(
+      static_cast<int64_t>(world_.roll(172'800'000)) - 86'400'000);
     break;
   default:
     change_members(i);

@@ -41,6 +41,10 @@ int64_t replica_node::now_ms() const {
     .count();
 }
 
+log_time replica_node::log_now() const {
+  return stats_->clocks[0].now(wall_ms(), now_ms()).log;
+}
+
 void replica_node::start(unsigned seed) {
   EVENTD_ASSERT(!alive());
   ++life_;
@@ -64,7 +68,8 @@ void replica_node::start(unsigned seed) {
   wiring.log_writer = writer_;
   wiring.rules = &rules_;
   wiring.tail = std::make_shared<storage::tail_cache>(tail_bytes);
-  wiring.stats = std::make_shared<node_stats>();
+  wiring.stats = stats_ = std::make_shared<node_stats>();
+  wiring.wall_ms = [this] { return wall_ms(); };
   wiring.reserve = reserve_ = std::make_shared<storage::disk_reserve>(
     "", limits::disk_reserve_bytes,
     [this](const std::string&) { return free_bytes_; });

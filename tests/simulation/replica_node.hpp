@@ -70,6 +70,10 @@ public:
     if (reserve_)
       reserve_->free_now();
   }
+  /// The error may be negative, and survives a crash.
+  void move_wall_clock(int64_t ms) { wall_offset_ms_ += ms; }
+  /// Returns the log time that a CHANNEL would give an entry now. @pre alive
+  log_time log_now() const;
   /// Takes a message of another node.
   void receive(const std::string& message, uint64_t from = 0);
   void receive(const storage::raft_packet& packet);
@@ -88,6 +92,7 @@ private:
   void start_link(actors::replica_wiring& wiring);
   void end_actors();
   int64_t now_ms() const;
+  int64_t wall_ms() const { return wall_offset_ms_ + now_ms(); }
 
   uint64_t id_;
   uint64_t server_;
@@ -96,6 +101,8 @@ private:
   actor_disk_ptr disk_;
   storage::reclaim_rules rules_{1};
   uint64_t life_ = 0;
+  int64_t wall_offset_ms_ = 1'780'000'000'000; ///< About 2026.
+  std::shared_ptr<actors::node_stats> stats_;
   uint64_t free_bytes_ = UINT64_MAX;
   std::shared_ptr<storage::disk_reserve> reserve_;
   std::shared_ptr<actors::shard_map> map_;
