@@ -65,6 +65,12 @@ eventd_test(NAME test_simulation QUICK SOAK
     simulation/half_broken_test.cpp
     simulation/queue_expiry_test.cpp
     simulation/hanging_disk_test.cpp
+    simulation/months_model.hpp
+    simulation/months_run.cpp
+    simulation/months_run.hpp
+    simulation/months_test.cpp
+    simulation/months_user.cpp
+    simulation/months_user.hpp
     simulation/queue_client.hpp
     simulation/recovery_test.cpp
     simulation/snapshot_test.cpp

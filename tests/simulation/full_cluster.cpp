@@ -105,7 +105,7 @@ void full_cluster::run_for(int64_t ms) {
   while (broken_.empty() && now_us_ < end_us) {
     auto next_us = std::min(end_us, agenda_.begin()->first);
     for (size_t i = 0; i < size(); ++i)
-      if (is_running(i))
+      if (is_running(i) && fires_timers_)
         next_us
           = std::min(next_us, nodes_[i]->next_timer_us().value_or(next_us));
     now_us_ = std::max(now_us_, next_us);
@@ -118,12 +118,44 @@ void full_cluster::run_for(int64_t ms) {
   }
 }
 
+/// Runs until no message and no write is under way.
+void full_cluster::run_until_idle() {
+  auto end_ms = now_ms() + 10'000;
+  do {
+    run_for(1);
+    if (now_ms() > end_ms)
+      fail("the cluster never comes to rest");
+  } while (broken_.empty()
+           && (messages_under_way_ > 0
+               || std::ranges::any_of(machines_, &machine::is_writing)));
+}
+
+void full_cluster::leap(int64_t ms,
+                        const std::function<void()>& before_timers) {
+  auto end_us = now_us_ + ms * 1'000;
+  // A write would seem to hang, and a report would show a wrong clock.
+  run_until_idle();
+  tell("time leaps by " + std::to_string(ms) + " ms");
+  now_us_ = std::max(now_us_, end_us);
+  fires_timers_ = false;
+  for (auto step : {&full_node::send_heartbeats, &full_node::tick_replicas}) {
+    for (size_t i = 0; i < size(); ++i)
+      if (is_running(i))
+        std::invoke(step, nodes_[i]);
+    settle();
+    run_until_idle();
+  }
+  before_timers();
+  fires_timers_ = true;
+  run_until_idle();
+}
+
 /// Lets the nodes do all that takes no time, and begins their writes.
 void full_cluster::settle() {
   for (auto is_busy = true; is_busy;) {
     for (size_t i = 0; i < size(); ++i)
       if (is_running(i))
-        nodes_[i]->run_at(now_us_);
+        nodes_[i]->run_at(now_us_, fires_timers_);
     is_busy = !arrived_.empty();
     for (const auto& handle : std::exchange(arrived_, {}))
       handle();
@@ -157,7 +189,7 @@ void full_cluster::set_disk_delay(size_t i, int64_t ms) {
 }
 
 void full_cluster::tell(const std::string& line) {
-  if (trace)
+  if (trace && broken_.empty())
     trace(std::to_string(now_ms()) + " ms: " + line);
 }
 
@@ -181,6 +213,7 @@ void full_cluster::start(size_t i) {
   around.founders = server_of(i) == i + 1 ? founders_ : 0;
   around.election_ms = machines_[i].election_ms;
   around.clock_ahead_ms = machines_[i].clock_ahead_ms;
+  around.recent_events = recent_events;
   around.request = [this, i](uint64_t ticket, const caf::message& what) {
     arrived_.emplace_back([this, i, ticket, what] {
       serve(i, what, [this, i, ticket](caf::message answer) {
@@ -434,7 +467,9 @@ bool full_cluster::send(size_t from, size_t to, stream on,
   auto takes_us = 50 + roll(roll(500) == 0 ? 150'000 : 2'000);
   auto& arrival_us = x.last_arrival_us.at(static_cast<size_t>(on));
   arrival_us = std::max(arrival_us, sent_us + static_cast<int64_t>(takes_us));
+  ++messages_under_way_;
   at(arrival_us, [=, this, &x, number = x.number, began_ms = now_ms()] {
+    --messages_under_way_;
     if (x.number == number)
       when_running(to, [=, this, &x] {
         if (message->starts_with(static_cast<char>(peer_message::raft)))

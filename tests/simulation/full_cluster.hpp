@@ -41,7 +41,9 @@ public:
   std::function<void(const std::string&)> trace; ///< May be empty.
   bool tells_of_disks = true;                    ///< Older nodes do not.
   bool may_diverge = false; ///< Otherwise a contradicted node fails the run.
-  size_t snapshots = 0;     ///< How often a node has caught up by one.
+  /// The `index_tuning` of nodes that start from now on.
+  size_t recent_events = storage::index_tuning{}.recent_events;
+  size_t snapshots = 0;          ///< How often a node has caught up by one.
   size_t spilled_deliveries = 0; ///< Of messages that had left their log.
 
   /// Calls `then` soon after each line of a replica's log with these words.
@@ -58,6 +60,12 @@ public:
   void after(int64_t delay_ms, std::function<void()> what);
   /// Ends early if a check has failed.
   void run_for(int64_t ms);
+  /// Moves all clocks by about this much in one step, as if all machines had
+  /// been suspended. Heartbeats arrive before any timer fires, so leaders stay.
+  /// Each timer that is due then fires once, those of the replicas first. Even
+  /// weeks cost next to nothing.
+  /// @param before_timers is called when only the replicas have had their turn
+  void leap(int64_t ms, const std::function<void()>& before_timers);
 
   // -- the verdict
 
@@ -205,6 +213,7 @@ private:
             std::shared_ptr<const std::string> message);
   void at(int64_t at_us, std::function<void()> what);
   void settle();
+  void run_until_idle();
   void end_write(size_t i, int64_t began_ms);
   void ask(size_t i, const std::function<caf::actor(full_node&)>& whom,
            caf::message what, int64_t patience_ms,
@@ -220,6 +229,8 @@ private:
   uint32_t wipes_ = 0;
   temp_dir disks_ = temp_dir::in_memory();
   int64_t now_us_ = 0;
+  bool fires_timers_ = true;
+  size_t messages_under_way_ = 0;
   std::multimap<int64_t, std::function<void()>> agenda_;
   std::vector<connection> connections_;
   std::vector<std::unique_ptr<outlet>> outlets_;

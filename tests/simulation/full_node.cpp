@@ -34,8 +34,6 @@ using namespace actors;
 
 namespace {
 
-constexpr int64_t first_wall_ms = 1'700'000'000'000;
-
 /// This is so low that a node that was away for a second needs a snapshot.
 constexpr uint64_t kept_entries = 8;
 
@@ -195,6 +193,7 @@ void full_node::open_index(const std::string& directory) {
   index_ = std::make_shared<storage::node_index>(
     files, 1 << 16,
     storage::index_tuning{.run_events = 16,
+                          .recent_events = around_.recent_events,
                           .hash_mask = id_ == 2 ? 7 : UINT64_MAX});
 }
 
@@ -444,11 +443,24 @@ std::optional<int64_t> full_node::next_timer_us() {
   return microseconds_of(timers.begin()->first) - origin_us_;
 }
 
-void full_node::run_at(int64_t now_us) {
-  world_.sched.advance_time(
-    std::chrono::microseconds(origin_us_ + now_us)
-    - world_.sched.clock().current_time.time_since_epoch());
+void full_node::run_at(int64_t now_us, bool fires_timers) {
+  auto& time = world_.sched.clock().current_time;
+  auto step
+    = std::chrono::microseconds(origin_us_ + now_us) - time.time_since_epoch();
+  if (fires_timers)
+    world_.sched.advance_time(step);
+  else
+    time += step;
   world_.run();
+}
+
+void full_node::move_log_time(uint32_t shard, int64_t ms) {
+  auto& clock = stats_->clocks.at(shard);
+  auto steady_ms = steady_us() / 1'000;
+  auto time = clock.now(wall_ms(), steady_ms);
+  time.log.value += static_cast<uint64_t>(ms);
+  clock.resume(time, steady_ms);
+  clock.settle(wall_ms(), steady_ms, 0);
 }
 
 // -- messages -----------------------------------------------------------------
@@ -481,8 +493,17 @@ void full_node::receive(uint64_t from, const std::string& message) {
 
 void full_node::connected(uint64_t node, uint64_t server) {
   seen_servers_[node] = server;
+  send_heartbeats();
+}
+
+void full_node::send_heartbeats() {
   for (const auto& x : shards_)
     caf::anon_send(x, atom::connected_v);
+}
+
+void full_node::tick_replicas() {
+  for (const auto& shard : shards_)
+    caf::anon_send(shard, atom::tick_v);
 }
 
 bool full_node::has_writes() {

@@ -32,6 +32,8 @@ namespace eventd::tests {
 
 inline constexpr size_t full_nodes = 3; ///< Unless a test asks for more.
 inline constexpr uint32_t full_shards = 3;
+/// A correct wall clock shows this at the cluster's time 0.
+inline constexpr int64_t first_wall_ms = 1'700'000'000'000;
 
 /// The log of one shard, as a node has it on its disk.
 struct stored_log {
@@ -66,6 +68,7 @@ public:
     uint64_t server = 0;      ///< The Raft server id of its directory.
     unsigned election_ms = 0;
     int64_t clock_ahead_ms = 0;
+    size_t recent_events = 0; ///< See `index_tuning`.
   };
 
   /// @param seed is different for each run
@@ -78,7 +81,11 @@ public:
   /// Returns when its next timer fires, in the time of the cluster.
   std::optional<int64_t> next_timer_us();
   /// Sets its clock, and handles all that can be handled then.
-  void run_at(int64_t now_us);
+  void run_at(int64_t now_us, bool fires_timers = true);
+  /// Its leaders send their heartbeats now.
+  void send_heartbeats();
+  /// Its replicas do what is due, ahead of their timers.
+  void tick_replicas();
 
   void ask(const caf::actor& whom, uint64_t ticket, caf::message what);
   void answer(uint64_t ticket, caf::message what);
@@ -99,6 +106,8 @@ public:
   /// @returns its free bytes
   uint64_t measure_disk(uint64_t size);
   void set_clock_ahead(int64_t ms) { around_.clock_ahead_ms = ms; }
+  /// Moves only the log time of a shard that it leads. @pre it knows the time
+  void move_log_time(uint32_t shard, int64_t ms);
   /// Only marks the copy. The tests of MENDER damage real files.
   void set_damaged(uint32_t shard, bool is_damaged) {
     map_->set_damaged(shard_id{shard}, is_damaged);
