@@ -235,6 +235,21 @@ void fingerprint_keeper::tidy(continuation then) {
   record_up_to(log_.start(), unrecorded_until(log_.start_time_bound()));
 }
 
+/// A burst of events may fill the quota only until their next trim. That is no
+/// reason to give up fingerprints, which never come back.
+bool fingerprint_keeper::stays_over_quota(bool is_over, int64_t now_ms) {
+  constexpr int64_t burst_ms = 3'000;
+  constexpr int64_t calm_ms = 10'000;
+  if (!is_over) {
+    if (now_ms >= last_over_ms_ + calm_ms)
+      over_since_ms_.reset();
+    return false;
+  }
+  last_over_ms_ = now_ms;
+  over_since_ms_ = over_since_ms_.value_or(now_ms);
+  return now_ms >= *over_since_ms_ + burst_ms;
+}
+
 void fingerprint_keeper::cut_if_due() {
   if (host_.settings().may_be_stale)
     return finish(false);
@@ -243,7 +258,7 @@ void fingerprint_keeper::cut_if_due() {
   auto bytes = blocks_.value_or(block_log{}).bytes();
   auto now_ms = host_.now_ms();
   if (auto share = meter.fingerprint_share(host_.info().namespace_name, bytes);
-      share < bytes)
+      stays_over_quota(share < bytes, now_ms))
     return cut(share, dedup_loss::quota);
   if (reserve && reserve->least_room() < storage::disk_reserve::tight_bytes
       && bytes > std::max(yielding_bytes_min, meter.total() / yielding_part)

@@ -59,6 +59,7 @@ private:
   void give_up(dedup_loss cause);
   void store_record();
 
+  bool stays_over_quota(bool is_over, int64_t now_ms);
   void cut_if_due();
   void cut(uint64_t bytes_max, dedup_loss cause);
   void finish_cut(const trim_plan& plan, dedup_loss cause);
@@ -98,6 +99,9 @@ private:
   log_time goal_time_;      ///< Of the event before it.
   int64_t due_ms_ = 0;      ///< When the oldest block may have expired.
   int64_t disk_due_ms_ = 0; ///< When it may give way to the disk again.
+  // When the log has first and last exceeded its share of the quota.
+  std::optional<int64_t> over_since_ms_;
+  int64_t last_over_ms_ = 0;
   uint64_t last_block_bytes_ = 0;
   int round_blocks_ = 0;
   int failed_reads_ = 0;

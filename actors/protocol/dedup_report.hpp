@@ -74,7 +74,7 @@ struct dedup_report {
       return "in Kafka, it holds a fixed number of events; use eventd's own "
              "log, or shorten the window";
     default:
-      return "it was shorter before, and the older events are gone";
+      return "it was shorter before, and has forgotten the older events";
     }
   }
 

@@ -44,6 +44,17 @@ std::string instances_directory(const std::string& data_dir) {
   return data_dir.empty() ? "" : (real / "instances").string();
 }
 
+/// A user's data directory may have had a folder of this name before.
+void remove_instances(const std::string& directory) {
+  namespace fs = std::filesystem;
+  std::error_code problem;
+  for (fs::directory_iterator entry{directory, problem};
+       !problem && entry != fs::end(entry); entry.increment(problem))
+    if (entry->path().filename().string().starts_with("eventd-"))
+      remove_private_files(entry->path());
+  fs::remove(directory, problem); // Only if it is empty.
+}
+
 std::string node_name_of(const std::string& directory) {
   constexpr size_t digits = 12;
   return "eventd-" + access::digest_of(directory).substr(0, digits);
@@ -97,7 +108,7 @@ program_runs::~program_runs() {
                    done.error().detail);
   }
   if (!directory_.empty())
-    remove_private_files(directory_);
+    remove_instances(directory_);
 }
 
 task<> program_runs::remove_leftovers() {
@@ -107,7 +118,7 @@ task<> program_runs::remove_leftovers() {
       return x.ends_with(end) && (x.starts_with(begin) || is_orphan(x));
     });
     if (!files.empty())
-      remove_private_files(files);
+      remove_instances(files);
     return true;
   };
   if (!directory_.empty())

@@ -218,7 +218,8 @@ TEST_CASE_METHOD(long_windows, "a quota cuts the window, and refuses no event",
   for (uint64_t i = 0; i < 60; ++i) {
     send(orders, 100 * i, 100, 10);
     pass(1'250);
-    CHECK(stats->storage.used("default") <= 40'000);
+    // It waits three seconds before its first cut.
+    CHECK(stats->storage.used("default") <= (i < 35 ? 46'000 : 40'000));
   }
   // Neither a restart nor more room brings the fingerprints back.
   day.retention_events = 0;
@@ -230,6 +231,22 @@ TEST_CASE_METHOD(long_windows, "a quota cuts the window, and refuses no event",
   REQUIRE(kept > 15);
   CHECK(send(orders, 6'000 - 100 * kept, 100 * kept) == 0);
   CHECK(send(orders, 0, 100) == 100);
+}
+
+TEST_CASE_METHOD(long_windows, "a short burst costs a neighbour no fingerprint",
+                 "[actors][index][dedup]") {
+  day.retention_events = 10;
+  start();
+  stats->storage.limit("default", storage_limit{"team", 40'000});
+  auto quiet = open("quiet", day);
+  send(quiet, 0, 100, 10);
+  pass(3'000);
+  auto busy = open("busy");
+  send(busy, 0, 200, 200);
+  pass(2'000);
+  propose(busy.shard, storage::close_channel{busy.id});
+  pass(5'000);
+  CHECK_FALSE(falls_short(quiet));
 }
 
 TEST_CASE_METHOD(long_windows,
