@@ -265,6 +265,20 @@ result<state_chunk> reader_state::fetch_state(const state_request& what) {
 
 namespace {
 
+caf::result<storage::index_run> answer_rows(reader_state& state,
+                                            const rows_query& what) {
+  return state.answer<storage::index_run>([&state, what] {
+    return fingerprints_of(state, what.channel).read_rows(what);
+  });
+}
+
+caf::result<next_block> answer_block(reader_state& state,
+                                     const block_query& what) {
+  return state.answer<next_block>([&state, what] {
+    return fingerprints_of(state, what.window.channel).make_block(what);
+  });
+}
+
 reader_actor::behavior_type
 reader_behavior(reader_actor::stateful_pointer<reader_state> self) {
   return {
@@ -290,15 +304,10 @@ reader_behavior(reader_actor::stateful_pointer<reader_state> self) {
       return fingerprints_of(self->state, what.channel).plan_window(what);
     },
     [self](atom::read, const rows_query& what) {
-      return self->state.answer<storage::index_run>([self, what] {
-        return fingerprints_of(self->state, what.channel).read_rows(what);
-      });
+      return answer_rows(self->state, what);
     },
     [self](atom::read, const block_query& what) {
-      return self->state.answer<next_block>([self, what] {
-        return fingerprints_of(self->state, what.window.channel)
-          .make_block(what);
-      });
+      return answer_block(self->state, what);
     },
     [self](atom::fetch, shard_id shard, raft_index from, raft_index upto,
            uint64_t bytes_max) {

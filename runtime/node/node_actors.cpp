@@ -66,6 +66,14 @@ actors::member_versions members_of(cluster* nodes) {
                : actors::member_versions{};
 }
 
+std::vector<caf::actor>
+untyped_handles(const std::vector<actors::shard_actor>& shards) {
+  std::vector<caf::actor> handles;
+  for (const auto& shard : shards)
+    handles.push_back(caf::actor_cast<caf::actor>(shard));
+  return handles;
+}
+
 /// Says by how much the machine's clock was set back, from a second on.
 void warn_of_clock(int64_t back_ms) {
   if (back_ms >= 1'000)
@@ -273,10 +281,7 @@ void node::spawn_services() {
   supervisor_ = system_->spawn(actors::supervisor, std::move(wiring));
   locals_->set_reader(caf::actor_cast<caf::actor>(raft_reader_));
   locals_->set_supervisor(caf::actor_cast<caf::actor>(supervisor_));
-  std::vector<caf::actor> replicas;
-  for (const auto& shard : shards_)
-    replicas.push_back(caf::actor_cast<caf::actor>(shard));
-  locals_->set_replicas(std::move(replicas));
+  locals_->set_replicas(untyped_handles(shards_));
   // Whoever waits for one of these would wait for ever.
   watch(supervisor_, "the supervisor");
   watch(directory_, "the directory");

@@ -4,6 +4,7 @@
 #include <catch2/generators/catch_generators.hpp>
 #include <catch2/generators/catch_generators_range.hpp>
 
+#include "actors/index/fingerprint_reader.hpp"
 #include "storage/codec/key.hpp"
 #include "tests/actors/index/index_world.hpp"
 #include "tests/fixtures/index_damage.hpp"
@@ -321,6 +322,22 @@ TEST_CASE_METHOD(long_windows, "a longer retention does not hide an older gap",
   pass(2'000);
   CHECK(falls_short(orders));
   CHECK(window_of(orders).cause == dedup_loss::upgrade);
+}
+
+TEST_CASE_METHOD(long_windows,
+                 "a window has all events of a channel that is not on disk yet",
+                 "[actors][index][dedup]") {
+  start();
+  channel_info unwritten;
+  unwritten.id = channel_id{9};
+  auto plan = fingerprint_reader{*database, index.get(), nullptr, unwritten}
+                .plan_window({.channel = unwritten,
+                              .log = {log_offset{0}, log_offset{3}},
+                              .last_stored_at = {},
+                              .window_ms = 1'000,
+                              .now = {},
+                              .events_max = 100});
+  CHECK(plan.first == log_offset{0});
 }
 
 TEST_CASE_METHOD(long_windows, "a long trim goes in rounds, and loses no id",
