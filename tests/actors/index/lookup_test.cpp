@@ -5,6 +5,7 @@
 #include <catch2/generators/catch_generators_range.hpp>
 
 #include "actors/index/index_reader.hpp"
+#include "storage/index/channel_index.hpp"
 #include "tests/actors/index/index_world.hpp"
 #include "tests/fixtures/index_damage.hpp"
 
@@ -166,6 +167,31 @@ TEST_CASE_METHOD(index_world, "runs of another history of the log are dropped",
   CHECK(find(orders, "id = 'e1300'") == std::vector<uint64_t>{300});
   CHECK(events_read == 1);
   CHECK(stats->index_damages > 0);
+}
+
+TEST_CASE_METHOD(index_world,
+                 "a snapshot's state makes each run be checked again",
+                 "[actors][index]") {
+  start();
+  auto orders = open("orders");
+  send(orders, 0, 100);
+  pass(500);
+  auto run = index->files.read_run(orders.id, log_offset{0}).value();
+  auto is_stale = GENERATE(false, true);
+  if (is_stale)
+    run.rows.back().set_times(log_time{1}, log_time{1});
+  REQUIRE(index->files.write(orders.id, run));
+  index->files.note_checked(orders.id, {run.first, run.end()},
+                            index->files.history());
+  auto is_believed = [&] {
+    storage::channel_reader log{*database, orders.shard, orders.id, "orders"};
+    return storage::channel_index{index.get(), log, orders.id}.read(
+      log_offset{0}, [](const auto&) { return result<void>{}; });
+  };
+  CHECK(is_believed());
+  index->note_replaced(orders.shard);
+  CHECK(is_believed() == !is_stale);
+  CHECK(index->files.runs(orders.id).empty() == is_stale);
 }
 
 TEST_CASE_METHOD(index_world, "a lookup finds exactly what a scan does",
