@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "storage/index/fingerprint_block.hpp"
 #include "storage/state/command.hpp"
 
 namespace eventd::actors {
@@ -22,8 +23,10 @@ constexpr uint64_t yielding_part = 16;
 /// A long trim goes in rounds of so many blocks, so that it frees space early.
 constexpr int round_blocks_max = 4;
 
-/// Retention passes events that could not be read so many times in a row.
-constexpr int failed_reads_max = 10;
+/// After reads have failed for this long, a trim goes ahead without the
+/// fingerprints of one block. A lack of descriptors or memory gets more time.
+constexpr int64_t unreadable_ms_max = 30'000;
+constexpr int64_t unready_ms_max = 600'000;
 
 } // namespace
 
@@ -34,7 +37,8 @@ void fingerprint_keeper::start(const channel_place& place) {
 
 log_time fingerprint_keeper::unrecorded_until(log_time next) const {
   const auto& rules = host_.settings();
-  // Retention may have been shorter then. A window that is set must not guess.
+  // The retention may have been raised since. Only for a default window is
+  // that not worth a warning.
   if (keeps() || rules.limits_size() || rules.retention_age_ms == 0)
     return next;
   auto expired_ms = host_.wiring().wall_ms() - rules.retention_age_ms;
@@ -124,7 +128,7 @@ void fingerprint_keeper::make_block(bool skips_damage) {
   host_.ask(host_.reader(), atom::read_v, std::move(what))
     .then(
       [this](next_block& next) {
-        failed_reads_ = 0;
+        failing_since_ms_.reset();
         if (next.record.empty())
           return continue_after(next);
         with_place([this, next = std::move(next)] { store_block(next); });
@@ -134,14 +138,22 @@ void fingerprint_keeper::make_block(bool skips_damage) {
           has_met_damage_ = true;
           return make_block(true);
         }
-        EVENTD_DEBUG("channel {}/{}: cannot read events before a trim: {}",
-                     host_.info().namespace_name, host_.info().name,
-                     from_caf(why).detail);
-        if (++failed_reads_ < failed_reads_max)
-          return finish(false);
-        failed_reads_ = 0;
-        give_up(dedup_loss::damage);
+        after_failed_read(from_caf(why));
       });
+}
+
+/// Retention must not stop for good at a sector that cannot be read.
+void fingerprint_keeper::after_failed_read(const failure& why) {
+  EVENTD_DEBUG("channel {}/{}: cannot read events before a trim: {}",
+               host_.info().namespace_name, host_.info().name, why.detail);
+  auto now_ms = host_.now_ms();
+  failing_since_ms_ = failing_since_ms_.value_or(now_ms);
+  if (now_ms - *failing_since_ms_
+      < (why == ec::not_ready ? unready_ms_max : unreadable_ms_max))
+    return finish(false);
+  note_loss(goal_time_, dedup_loss::damage);
+  advance_to(
+    std::min(goal_, record_.end + storage::fingerprint_block::rows_max));
 }
 
 /// The trim frees more than the block takes, so it may use the disk's reserve.
@@ -173,10 +185,14 @@ void fingerprint_keeper::continue_after(const next_block& next) {
   if (next.end <= record_.end)
     return finish(false);
   secret_ = next.secret;
-  record_.end = next.end;
-  is_stored_ = false;
   note_loss(std::min(next.expired_until, window_start()), dedup_loss::expiry);
   note_loss(next.unrecorded_until, dedup_loss::upgrade);
+  advance_to(next.end);
+}
+
+void fingerprint_keeper::advance_to(log_offset end) {
+  record_.end = end;
+  is_stored_ = false;
   is_partial_ = record_.end < goal_;
   if (is_partial_
       && (++round_blocks_ < round_blocks_max || record_.end <= log_.start()))

@@ -50,7 +50,9 @@ private:
   void record_up_to(log_offset end, log_time removed_until);
   void make_block(bool skips_damage);
   void store_block(const next_block& next);
+  void after_failed_read(const failure& why);
   void continue_after(const next_block& next);
+  void advance_to(log_offset end);
   log_time wall_now() const {
     return log_time{static_cast<uint64_t>(host_.wiring().wall_ms())};
   }
@@ -104,7 +106,7 @@ private:
   int64_t last_over_ms_ = 0;
   uint64_t last_block_bytes_ = 0;
   int round_blocks_ = 0;
-  int failed_reads_ = 0;
+  std::optional<int64_t> failing_since_ms_; ///< Of the reads for a block.
   bool is_partial_ = false;
   bool has_met_damage_ = false;
 };

@@ -144,9 +144,9 @@ result<index_run> fingerprint_reader::read_removed(offset_range range) {
   // A slow channel has many small blocks. After a failure, the next request
   // begins here, and reports it.
   std::vector<event_batch> more;
-  if (auto at = run.last_block + 1; run.end() < end && at < blocks_end())
-    (void)blocks().read(at, blocks_end(),
-                        static_cast<uint32_t>(end - run.end()),
+  auto blocks_end = block_range_.value_or(offset_range{}).end;
+  if (auto at = run.last_block + 1; run.end() < end && at < blocks_end)
+    (void)blocks().read(at, blocks_end, static_cast<uint32_t>(end - run.end()),
                         hashed_bytes_max, more);
   for (const auto& batch : more) {
     auto block = fingerprint_block::open(batch[0].data());
@@ -179,19 +179,32 @@ storage::channel_reader& fingerprint_reader::blocks() {
   return *blocks_;
 }
 
-/// If the last rows are damaged, reading tells where the blocks end.
-log_offset fingerprint_reader::blocks_end() {
-  if (!blocks_end_) {
-    auto last = blocks().last_place();
-    blocks_end_ = !last   ? storage::no_offset
-                  : *last ? (*last)->end()
-                          : log_offset{};
-  }
-  return *blocks_end_;
+/// Returns where the blocks are. Most channels have none, and damage in the
+/// rows of other channels must not matter to them.
+result<offset_range> fingerprint_reader::block_range() {
+  if (block_range_)
+    return *block_range_;
+  auto start = blocks().start();
+  if (start && *start == storage::no_offset)
+    return block_range_.emplace();
+  auto last = start ? blocks().last_place() : start.error();
+  if (last)
+    return block_range_.emplace(
+      offset_range{*start, *last ? (*last)->end() : *start});
+  auto why = last.error();
+  why.offset.reset(); // It is no offset of the channel.
+  if (why == ec::corrupt_store)
+    why.code = ec::corrupt_record;
+  if (why == ec::corrupt_record && skips_damage_)
+    return block_range_.emplace();
+  return why;
 }
 
 auto fingerprint_reader::first_block(offset_range among) -> maybe_block {
-  for (auto at = among.first; at < std::min(among.end, blocks_end()); ++at) {
+  auto all = block_range();
+  if (!all)
+    return all.error();
+  for (auto at = among.first; at < std::min(among.end, all->end); ++at) {
     std::vector<event_batch> batches;
     auto done = blocks().read(at, at + 1, 1, 1, batches);
     auto block
@@ -214,20 +227,16 @@ auto fingerprint_reader::find_block(log_offset from) -> maybe_block {
         && from < (*near)->block.range().end)
       return near;
   std::optional<stored_block> best;
-  auto low = blocks().start();
-  auto last = blocks().last_place();
-  if (!low || !last) {
-    auto why = low ? last.error() : low.error();
-    why.offset.reset();
-    return skips_damage_ ? maybe_block{best} : why;
-  }
-  for (auto high = *last ? (*last)->end() : *low; *low < high;) {
-    auto middle = *low + (high - *low) / 2;
+  auto all = block_range();
+  if (!all)
+    return all.error();
+  for (auto [low, high] = *all; low < high;) {
+    auto middle = low + (high - low) / 2;
     auto found = first_block({middle, high});
     if (!found)
       return found;
     if (*found && (*found)->block.range().end <= from) {
-      *low = (*found)->at + 1;
+      low = (*found)->at + 1;
       continue;
     }
     high = middle;
@@ -390,6 +399,8 @@ log_time fingerprint_reader::last_unrecorded_gap(offset_range range,
 /// Moves the plan back to the first block that may be in the window.
 void fingerprint_reader::plan_kept(const window_query& what,
                                    window_plan& plan) {
+  if (auto all = block_range(); all && all->size() == 0)
+    return;
   auto point = blocks().retain(
     {.age_ms = static_cast<uint64_t>(what.window_ms)}, what.now);
   auto first = point ? first_block({point->start, point->start + 1})

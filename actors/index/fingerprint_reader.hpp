@@ -58,7 +58,7 @@ private:
                          next_block& next);
   result<void> hash_events(storage::index_run& run, log_offset end);
   storage::channel_reader& blocks();
-  log_offset blocks_end();
+  result<storage::offset_range> block_range();
 
   void plan_kept(const window_query& what, window_plan& plan);
   log_offset first_in_window(const window_query& what);
@@ -75,7 +75,7 @@ private:
   storage::channel_index index_;
   event_hasher hasher_;
   std::optional<storage::channel_reader> blocks_;
-  std::optional<log_offset> blocks_end_;
+  std::optional<storage::offset_range> block_range_;
   log_offset near_block_;
   bool skips_damage_ = false;
 };

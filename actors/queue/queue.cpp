@@ -35,6 +35,9 @@ constexpr uint64_t deserted_ms = 60'000;
 /// How often an unused queue checks whether its shard's clock has settled.
 constexpr int64_t clock_poll_ms = 1'000;
 
+/// How seldom it asks again whether all members can keep its timer.
+constexpr int64_t version_check_ms = 10'000;
+
 /// The REPLICA adds up to `limits::cursor_interval_ms`.
 constexpr int64_t ack_store_ms = 25;
 
@@ -417,8 +420,8 @@ private:
            || !deferred_.empty();
   }
 
-  /// A use waits until the timer has left the disk. Otherwise a crash could
-  /// forget it, and the queue would expire early.
+  /// A use waits until a cursor without the timer is durable. Otherwise a crash
+  /// could forget the use, and the queue would expire early.
   void defer(queue_request& x, ticket number) {
     note_use();
     deferred_.emplace_back(std::move(x), number);
@@ -452,7 +455,11 @@ private:
       used_ms_ = now - unused_->resume(time);
       if (unused_->is_extended != was_extended)
         store_later(0);
-    } else if (hub().members.all_speak(feature::unused_times)) {
+    } else if (now >= next_version_check_ms_) {
+      if (!hub().members.all_speak(feature::unused_times)) {
+        next_version_check_ms_ = now + version_check_ms;
+        return wake_at(next_version_check_ms_);
+      }
       unused_.emplace(unused_timer{{}, expires_ms}).set(time, now - used_ms_);
       may_look_unused_ = true;
       store_later(0);
@@ -684,6 +691,7 @@ private:
   int64_t used_ms_ = now_ms();
   std::optional<uint64_t> expires_ms_ = spec().rules.expires_ms;
   std::optional<unused_timer> unused_;
+  int64_t next_version_check_ms_ = 0;
   bool must_resume_ = false;     ///< `used_ms_` does not follow `unused_` yet.
   bool may_look_unused_ = false; ///< The cursor on the disk may have a timer.
   std::vector<std::pair<queue_request, ticket>> deferred_;

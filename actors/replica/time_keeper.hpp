@@ -82,7 +82,8 @@ private:
   storage::log_clock& clock_
     = host_.wiring().stats->clocks.at(host_.wiring().shard.value);
   log_time stored_;
-  bool is_urgent_ = false; ///< The next leader could add no time either.
+  /// Store the time at once, or the next leader could add no time either.
+  bool is_urgent_ = false;
 };
 
 } // namespace eventd::actors

@@ -40,7 +40,8 @@ void scrubber_state::init(pointer self, scrubber_wiring wiring) {
   go_on(std::max(left_ms, limits::scrub_first_ms));
 }
 
-/// A range of a kind begins again, because its keys may hold users' text.
+/// The mark stores no key, because keys may hold users' text. So the rows of
+/// one kind and shard are read from their beginning.
 void scrubber_state::resume(const storage::scrub_mark& mark) {
   marked_bytes_ = bytes_ = mark.bytes;
   kind_ = mark.kind;

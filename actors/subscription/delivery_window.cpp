@@ -83,15 +83,21 @@ delivery_window::delivery_window(subscription_spec spec, const cursor& from,
   for (size_t leg = 0; leg < from.paused_ms.size(); ++leg)
     if (from.paused_ms[leg] > 0)
       paused_until_ms_[leg] = now_ms + from.paused_ms[leg];
+  restored_pauses_ms_ = paused_until_ms_;
+}
+
+void delivery_window::end_pauses(int64_t now_ms) {
+  if (std::ranges::max(paused_until_ms_) <= now_ms)
+    return;
+  paused_until_ms_.fill(0);
+  touch();
 }
 
 void delivery_window::configure(subscription_spec spec, int64_t now_ms) {
   // A change may have fixed the cause, so try again now. After a start, the
   // first complete spec is no change.
-  if (spec_.is_complete && std::ranges::max(paused_until_ms_) > now_ms) {
-    paused_until_ms_.fill(0);
-    touch();
-  }
+  if (spec_.is_complete)
+    end_pauses(now_ms);
   if (std::exchange(gone_, false))
     touch();
   if (spec.ordering != spec_.ordering) {
@@ -269,6 +275,10 @@ cursor delivery_window::to_cursor(int64_t now_ms) const {
 }
 
 void delivery_window::shorten_waits(const cursor& from, int64_t now_ms) {
+  for (size_t leg = 0; leg < from.paused_ms.size(); ++leg)
+    if (auto& until_ms = paused_until_ms_[leg];
+        until_ms == restored_pauses_ms_[leg])
+      until_ms = std::min(until_ms, now_ms + from.paused_ms[leg]);
   for (const auto& stored : from.waiting)
     if (const auto* event = find(stored.offset);
         event && !event->in_flight && event->leg == stored.leg

@@ -225,6 +225,9 @@ public:
 
   cursor to_cursor(int64_t now_ms) const;
 
+  /// Ends what is left of each `Retry-After`.
+  void end_pauses(int64_t now_ms);
+
   /// Ends the waits that came from this cursor no later than it says now.
   void shorten_waits(const cursor& from, int64_t now_ms);
 
@@ -318,6 +321,7 @@ private:
   std::array<leg_health, 3> health_;
   /// Each target gets no request until then: see `Retry-After` and `hold`.
   std::array<int64_t, 3> paused_until_ms_{};
+  decltype(paused_until_ms_) restored_pauses_ms_ = {}; ///< From the cursor.
   std::optional<throttle_limits> throttle_;
   uint64_t event_bytes_ = 0;
   uint32_t orphans_ = 0; ///< On the wire since before a `reset`.

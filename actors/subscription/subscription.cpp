@@ -240,11 +240,17 @@ void subscription_state::note_filter() {
 
 /// It has no subscriber while it waits for that to exist.
 void subscription_state::note_targets() {
-  if (placed_ && spec_.is_complete && !spec_.subscriber_uri.empty())
-    history_.note_targets(
-      lineage_hash(0, {spec_.subscriber_uri}),
-      lineage_hash(0, {spec_.reply_uri, spec_.dead_letter_uri}),
-      window_.touched().value);
+  if (!placed_ || !spec_.is_complete || spec_.subscriber_uri.empty())
+    return;
+  auto before = std::pair{history_.subscriber.mark, history_.sinks.mark};
+  history_.note_targets(
+    lineage_hash(0, {spec_.subscriber_uri}),
+    lineage_hash(0, {spec_.reply_uri, spec_.dead_letter_uri}),
+    window_.touched().value);
+  // A stored pause may have been asked for by another server.
+  if (before.first != 0
+      && before != std::pair{history_.subscriber.mark, history_.sinks.mark})
+    window_.end_pauses(host_.now_ms());
 }
 
 // -- changes ------------------------------------------------------------------

@@ -9,8 +9,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "actors/subscription/cursor.hpp"
+#include "storage/codec/key.hpp"
+#include "storage/log/records.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/downgrade.hpp"
+#include "storage/state/lone_shard.hpp"
 
 namespace eventd::runtime {
 
@@ -28,6 +33,29 @@ uint64_t minor_version_of(std::string_view version) {
 
 failure no_downgrade(const std::string& why, ec code = ec::invalid_config) {
   return {code, "--prepare-downgrade: " + why};
+}
+
+/// An older version would not remove the timer of an unused queue when a client
+/// comes. After the next upgrade, that queue would then expire early.
+result<void> remove_unused_timers(storage::database& db) {
+  std::vector<storage::row_change> rows;
+  for (shard_id shard; shard.value < db.shards(); ++shard) {
+    auto clear = [&](const storage::put_cursors::row& row) {
+      const auto& name = row.subscription_uid;
+      auto cursor = actors::decode_cursor(row.cursor);
+      if (row.channel == storage::no_channel || name.find('/') != name.npos
+          || !cursor || std::exchange(cursor->unused, {}).empty())
+        return;
+      std::string body;
+      storage::put_varint(body, row.channel.value);
+      storage::put_string(body, encode(*cursor));
+      rows.push_back(storage::put_row(
+        storage::state_key(storage::state_row::cursor, shard, name), body));
+    };
+    if (auto done = storage::each_cursor(db, shard, clear); !done)
+      return done;
+  }
+  return storage::write_changes(db, rows);
 }
 
 } // namespace
@@ -48,9 +76,10 @@ result<void> prepare_downgrade(const std::string& data_dir,
   if (!db)
     return db.error();
   spdlog::info("checking whether eventd {} can read {}", version, data_dir);
-  if (auto done
-      = storage::prepare_downgrade(**db, static_cast<uint32_t>(minor));
-      !done)
+  auto done = minor < 14 ? remove_unused_timers(**db) : result<void>{};
+  if (done)
+    done = storage::prepare_downgrade(**db, static_cast<uint32_t>(minor));
+  if (!done)
     return no_downgrade(done.error().detail, done.error().code);
   // Opening begins a new MANIFEST, which has no trace of the marks.
   db->reset();

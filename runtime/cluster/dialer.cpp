@@ -38,7 +38,7 @@ constexpr size_t answer_read_bytes = size_t{4} << 10;
 constexpr int stalled_handshake_timeouts = 3;
 
 /// A path may pass the handshake and then hang. If so many connections in a row
-/// stall within so many timeouts, the dialer rests. Otherwise each new one
+/// stall within so many timeouts, the dialer backs off. Otherwise each new one
 /// would carry heartbeats for a leader that can commit nothing.
 constexpr int early_stalls_max = 3;
 constexpr int early_stall_timeouts = 5;
@@ -178,7 +178,7 @@ task<> dialer::run([[maybe_unused]] std::shared_ptr<dialer> self) {
       break;
     if (!is_control_)
       look_for_stall(*x);
-    auto pause = is_resting_
+    auto pause = is_backing_off_
                    ? std::chrono::milliseconds{context_.options.stall_pause_ms}
                    : redial_.next();
     // A peer that goes away ends both connections, which needs only one line.
@@ -201,7 +201,7 @@ bool dialer::has_stalled(const connection& x) const {
 }
 
 void dialer::look_for_stall(connection& x) {
-  is_resting_ = false;
+  is_backing_off_ = false;
   // An attempt that was given only a moment shows nothing.
   if (!x.usable && x.patience < context_.timeout())
     return;
@@ -210,7 +210,7 @@ void dialer::look_for_stall(connection& x) {
     auto is_early
       = clock::now() - x.begin < early_stall_timeouts * context_.timeout();
     early_stalls_ = has_stalled_ && is_early ? early_stalls_ + 1 : 0;
-    is_resting_ = early_stalls_ >= early_stalls_max;
+    is_backing_off_ = early_stalls_ >= early_stalls_max;
   }
   if (has_stalled_) {
     x.kind = trouble::stalled;
@@ -218,7 +218,8 @@ void dialer::look_for_stall(connection& x) {
     if (context_.options.on.stalled)
       context_.options.on.stalled(peer_.node);
   } else if (x.is_connected && x.stream->is_expired() && !control_
-             && context_.options.control_version != UINT32_MAX) {
+             && context_.options.control_version != UINT32_MAX
+             && last_version_ >= context_.options.control_version) {
     replace_control(std::make_shared<dialer>(context_, peer_, true));
   }
 }
@@ -241,6 +242,7 @@ task<> dialer::talk(const connection_ptr& x) {
     clock::now() - x->begin));
   x->stream->expire_after(context_.timeout());
   x->usable = true;
+  last_version_ = x->version;
   outbox_.open();
   if (!is_control_) {
     replace_control(x->version >= context_.options.control_version

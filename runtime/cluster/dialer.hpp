@@ -73,7 +73,7 @@ public:
   void start();
   /// Ends the pause before the next attempt.
   void dial_now() {
-    if (!is_resting_)
+    if (!is_backing_off_)
       pause_.cancel();
   }
 
@@ -120,9 +120,10 @@ private:
   steady_timer wake_;  ///< The writer sleeps on it.
   connection_ptr current_;
   bool closed_ = false;
-  bool has_stalled_ = false; ///< The last attempt has.
+  bool has_stalled_ = false; ///< Whether the last attempt stalled.
   int early_stalls_ = 0;     ///< Open connections in a row that soon stalled.
-  bool is_resting_ = false;  ///< It pauses because of those.
+  bool is_backing_off_ = false;        ///< After repeated early stalls.
+  uint32_t last_version_ = UINT32_MAX; ///< Of the peer, if it was ever reached.
   std::mutex
     control_mutex_; ///< Only the transport's thread changes `control_`.
   std::shared_ptr<dialer> control_;

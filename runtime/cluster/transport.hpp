@@ -67,7 +67,8 @@ struct transport_options {
     /// A line for the log: at most one per peer address, minute and kind.
     std::function<void(const std::string& line)> warn;
     /// Nothing has arrived over our main connection for the timeout, although
-    /// the control connection answers. It is told at each attempt. Optional.
+    /// the control connection answers. Called after each such attempt.
+    /// Optional.
     std::function<void(uint64_t node)> stalled = {};
   } on;
 };

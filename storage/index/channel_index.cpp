@@ -25,21 +25,21 @@ result<void> channel_index::check(const run_file& file) {
   // The log has nothing left to compare with removed events.
   if (*start >= range.end)
     return {};
-  for (auto at :
-       {log_offset{range.end.value - 1}, std::max(range.first, *start)}) {
+  auto first = std::max(range.first, *start);
+  for (auto at : {first, log_offset{range.end.value - 1}}) {
     auto matches = compare(file, at);
-    if (!matches || !*matches)
-      return matches ? drop_history(*start) : matches.error();
+    if (!matches)
+      return matches.error();
+    if (*matches)
+      continue;
+    // If the oldest row that can be compared is stale, so may be all before it.
+    if (at == first && run_from(*start) == range)
+      index_->files.remove(channel_, {{}, std::min(*start, range.first)});
+    return failure{ec::corrupt_record,
+                   "the log now has other events at its offsets"};
   }
   index_->files.note_checked(channel_, range, history_);
   return {};
-}
-
-/// The runs of removed events may be of the same history, and nothing can tell.
-failure channel_index::drop_history(log_offset start) {
-  if (auto next = run_from(start))
-    index_->files.remove(channel_, {{}, std::min(start, next->first)});
-  return {ec::corrupt_record, "the log now has other events at its offsets"};
 }
 
 result<bool> channel_index::compare(const run_file& file, log_offset at) {

@@ -33,7 +33,6 @@ public:
 private:
   result<void> check(const run_file& file);
   result<bool> compare(const run_file& file, log_offset at);
-  failure drop_history(log_offset start);
 
   node_index* index_;
   channel_reader& log_;

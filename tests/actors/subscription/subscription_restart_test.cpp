@@ -120,6 +120,11 @@ TEST_CASE_METHOD(backoff_world,
     crash_for(0);
     check_second_request_in(hour / 2, hour / 2 + 1);
   }
+  SECTION("another subscriber, while it is down") {
+    spec.subscriber_uri += "other";
+    crash_for(0);
+    CHECK(dispatcher->requests.size() == 2);
+  }
   SECTION("a change") {
     spec.paused = true;
     caf::anon_send(subscriber, atom::configure_v, spec);
