@@ -163,7 +163,8 @@ void add_dedup_reach(json::object& document,
   auto created_ms
     = parse_time(string_at(document, "metadata.creationTimestamp"));
   auto since = to_rfc3339(
-    std::max(shortest.since_ms(now_ms), created_ms ? *created_ms : int64_t{0}));
+    std::max(shortest.since_ms(now_ms),
+             created_ms && *created_ms <= now_ms ? *created_ms : int64_t{0}));
   auto& own = ensure_object(ensure_object(document["status"])["eventd"]);
   if (shortest.window_ms > 0)
     own["dedupSince"] = since;

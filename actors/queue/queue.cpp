@@ -407,6 +407,7 @@ private:
 
   void note_use() {
     used_ms_ = now_ms();
+    was_used_ = true;
     must_resume_ = false;
     if (std::exchange(unused_, std::nullopt))
       store_later(0);
@@ -443,7 +444,10 @@ private:
   void keep_unused_timer(int64_t now, uint64_t expires_ms) {
     if (unused_ && !must_resume_)
       return;
-    auto store_ms = used_ms_ + unused_timer::store_after_ms(expires_ms);
+    // A node that restarts again and again must get to store it, too.
+    auto store_ms = used_ms_
+                    + std::min(was_used_ ? INT64_MAX : clock_poll_ms,
+                               unused_timer::store_after_ms(expires_ms));
     if (!unused_ && now < store_ms)
       return wake_at(store_ms);
     const auto& clock = wiring_.stats->clocks[target_->shard.value];
@@ -692,6 +696,7 @@ private:
   std::optional<uint64_t> expires_ms_ = spec().rules.expires_ms;
   std::optional<unused_timer> unused_;
   int64_t next_version_check_ms_ = 0;
+  bool was_used_ = false;        ///< Since this actor has started.
   bool must_resume_ = false;     ///< `used_ms_` does not follow `unused_` yet.
   bool may_look_unused_ = false; ///< The cursor on the disk may have a timer.
   std::vector<std::pair<queue_request, ticket>> deferred_;

@@ -97,6 +97,17 @@ TEST_CASE("x-expires counts through crashes, failovers and handovers",
   queue.check_expires_between(100'000, 103'000);
 }
 
+TEST_CASE("x-expires ends on nodes that crash every few seconds",
+          "[simulation][queue]") {
+  full_cluster cluster{3};
+  expiring_queue queue{cluster};
+  for (int i = 0; i < 6; ++i) {
+    queue.crash_all(0);
+    cluster.run_for(7'000);
+  }
+  queue.check_expires_between(100'000, 110'000);
+}
+
 TEST_CASE("a queue that was used until a crash has its whole time afterwards",
           "[simulation][queue]") {
   full_cluster cluster{2};
