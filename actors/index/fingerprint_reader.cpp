@@ -13,7 +13,6 @@ namespace eventd::actors {
 
 using storage::fingerprint_block;
 using storage::index_run;
-using storage::offset_range;
 
 namespace {
 
@@ -27,7 +26,7 @@ constexpr uint64_t hashed_bytes_max = uint64_t{256} << 10;
 constexpr uint64_t block_event_bytes_max = uint64_t{16} << 20;
 
 result<index_run> read_dedup_rows(const storage::run_file& file,
-                                  offset_range part, bool is_brief) {
+                                  storage::offset_range part, bool is_brief) {
   using enum storage::column;
   static constexpr auto whole = storage::columns_through<lag>();
   static constexpr std::array brief{key_low, key_middle, alias_low,
@@ -93,8 +92,8 @@ result<index_run> fingerprint_reader::read_rows(const rows_query& what) {
   return !run && run.error() == ec::offset_trimmed ? index_run{from} : run;
 }
 
-std::optional<index_run> fingerprint_reader::read_index(offset_range range,
-                                                        bool is_brief) {
+std::optional<index_run>
+fingerprint_reader::read_index(storage::offset_range range, bool is_brief) {
   std::optional<index_run> run;
   index_.read(range.first, [&](const storage::run_file& file) -> result<void> {
     auto end = std::min(
@@ -109,7 +108,7 @@ std::optional<index_run> fingerprint_reader::read_index(offset_range range,
   return run;
 }
 
-result<index_run> fingerprint_reader::read_log(offset_range range,
+result<index_run> fingerprint_reader::read_log(storage::offset_range range,
                                                const event_hasher& hasher) {
   index_run run{.first = range.first, .secret = hasher.secret()};
   std::vector<event_batch> batches;
@@ -127,7 +126,8 @@ result<index_run> fingerprint_reader::read_log(offset_range range,
   return run;
 }
 
-result<index_run> fingerprint_reader::read_removed(offset_range range) {
+result<index_run>
+fingerprint_reader::read_removed(storage::offset_range range) {
   auto found = find_block(range.first);
   if (!found)
     return found.error();
@@ -144,7 +144,7 @@ result<index_run> fingerprint_reader::read_removed(offset_range range) {
   // A slow channel has many small blocks. After a failure, the next request
   // begins here, and reports it.
   std::vector<event_batch> more;
-  auto blocks_end = block_range_.value_or(offset_range{}).end;
+  auto blocks_end = block_range_.value_or(storage::offset_range{}).end;
   if (auto at = run.last_block + 1; run.end() < end && at < blocks_end)
     (void)blocks().read(at, blocks_end, static_cast<uint32_t>(end - run.end()),
                         hashed_bytes_max, more);
@@ -159,7 +159,7 @@ result<index_run> fingerprint_reader::read_removed(offset_range range) {
   return run;
 }
 
-index_run fingerprint_reader::read_unrecorded(offset_range range) {
+index_run fingerprint_reader::read_unrecorded(storage::offset_range range) {
   auto next = index_.run_from(range.first);
   if (!next || std::max(range.first, next->first) >= range.end)
     return {range.end};
@@ -181,7 +181,7 @@ storage::channel_reader& fingerprint_reader::blocks() {
 
 /// Returns where the blocks are. Most channels have none, and damage in the
 /// rows of other channels must not matter to them.
-result<offset_range> fingerprint_reader::block_range() {
+result<storage::offset_range> fingerprint_reader::block_range() {
   if (block_range_)
     return *block_range_;
   auto start = blocks().start();
@@ -190,7 +190,7 @@ result<offset_range> fingerprint_reader::block_range() {
   auto last = start ? blocks().last_place() : start.error();
   if (last)
     return block_range_.emplace(
-      offset_range{*start, *last ? (*last)->end() : *start});
+      storage::offset_range{*start, *last ? (*last)->end() : *start});
   auto why = last.error();
   why.offset.reset(); // It is no offset of the channel.
   if (why == ec::corrupt_store)
@@ -200,7 +200,8 @@ result<offset_range> fingerprint_reader::block_range() {
   return why;
 }
 
-auto fingerprint_reader::first_block(offset_range among) -> maybe_block {
+auto fingerprint_reader::first_block(storage::offset_range among)
+  -> maybe_block {
   auto all = block_range();
   if (!all)
     return all.error();
@@ -286,7 +287,7 @@ result<void> fingerprint_reader::hash_events(index_run& run, log_offset end) {
 }
 
 /// Fills an empty run from the index, with events that no record covers.
-result<void> fingerprint_reader::take_over(offset_range range,
+result<void> fingerprint_reader::take_over(storage::offset_range range,
                                            const window_query& window,
                                            index_run& run, next_block& next) {
   check_runs_below(range.end);
@@ -379,7 +380,7 @@ log_time fingerprint_reader::time_before(log_offset at, log_time newest) {
 }
 
 /// Returns until when the index lacks events, or 0 if it lacks none.
-log_time fingerprint_reader::last_unrecorded_gap(offset_range range,
+log_time fingerprint_reader::last_unrecorded_gap(storage::offset_range range,
                                                  log_time newest) {
   if (range.first < range.end)
     check_runs_below(range.end);

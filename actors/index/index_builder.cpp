@@ -182,11 +182,10 @@ void index_builder::close_idle_buffers() {
   std::vector<std::pair<channel_id, bool>> ended;
   for (const auto& [channel, own] : buffers_) {
     auto known = channels_.find(channel);
-    if (known == channels_.end())
-      ended.emplace_back(channel, false);
-    else if (incomplete_.contains(own.shard)) // It may hide a gap.
+    auto is_known = known != channels_.end();
+    if (is_known && incomplete_.contains(own.shard)) // It may hide a gap.
       ended.emplace_back(channel, own.run.rows.size() >= written_rows_min);
-    else if (ticks_ >= own.used_at + idle_buffer_ticks
+    else if (!is_known || ticks_ >= own.used_at + idle_buffer_ticks
              || known->second.start >= own.run.end())
       ended.emplace_back(channel, false);
   }

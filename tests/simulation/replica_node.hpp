@@ -70,6 +70,7 @@ public:
     if (reserve_)
       reserve_->free_now();
   }
+  int64_t wall_ms() const { return wall_offset_ms_ + now_ms(); }
   /// The error may be negative, and survives a crash.
   void move_wall_clock(int64_t ms) { wall_offset_ms_ += ms; }
   /// Returns the log time that a CHANNEL would give an entry now. @pre alive
@@ -92,7 +93,6 @@ private:
   void start_link(actors::replica_wiring& wiring);
   void end_actors();
   int64_t now_ms() const;
-  int64_t wall_ms() const { return wall_offset_ms_ + now_ms(); }
 
   uint64_t id_;
   uint64_t server_;

@@ -409,8 +409,8 @@ TEST_CASE_METHOD(replica_group,
   };
   auto first = leader->id();
   auto second = other(*leader).id();
-  pause(first, "1");
-  pause(second, "1");
+  pause(first, std::to_string(leader->wall_ms()));
+  pause(second, std::to_string(leader->wall_ms()));
   CHECK(answered_code(propose_event(*leader, 0)) == ec::none);
   CHECK(trim() == ec::conflict);
   crash(*leader);

@@ -132,8 +132,12 @@ for (const { options = soakOnly, bytes, batch, count } of backlogs) {
     await t.test('the dedup window', options, async (own) => {
       const at = new BrokerScene(own, await launch(own, [], copy));
       const before = bytesRead(at.node);
+      await at.publish([event('new')]);
+      const loaded = bytesRead(at.node);
+      has(loaded - before, (read) => read < (size < indexRunBytes ? 2 * size : size / 4));
+      // A duplicate costs the batch of its original, and no more.
       await at.publish([event(0)]);
-      has(bytesRead(at.node) - before, (read) => read < (size < indexRunBytes ? 2 * size : size / 4));
+      has(bytesRead(at.node) - loaded, (read) => read < 2 * batch * size / count + (256 << 10));
     });
     for (const [name, { prefetch, maxPriority }] of Object.entries(queues)) {
       await t.test(name, options, async (own) => {

@@ -99,7 +99,7 @@ async function importAndTrim(t, start, size) {
   return new Scene(t, await interrupt());
 }
 
-/** Too few events to get an index file, unless retention removes some. */
+/** Too few events to get an index file. */
 const few = 3 * batch;
 
 for (const [name, start, size] of [
@@ -107,6 +107,7 @@ for (const [name, start, size] of [
   ['kill -9', restartBy('SIGKILL'), few],
   ['kill -9', restartBy('SIGKILL'), count],
   ['a failover', failover, few],
+  ['a restore', restore, few],
 ]) {
   test(`a window of ${size} events that is longer than retention survives ${name}`, async (t) => {
     const at = await importAndTrim(t, start, size);
@@ -115,27 +116,25 @@ for (const [name, start, size] of [
   });
 }
 
-test('a restore loses the events that retention has removed from the window, and the status says so', async (t) => {
-  const at = await importAndTrim(t, restore, few);
-  await shows(at, { dedupWarning: /retention/ });
-  await until(() => shortfalls(at), ['npm/c']);
-  has(await runImport(at, { from: -1, size: 1 }), 0);
-  has(await runImport(at, { size: batch }), batch);
-});
-
-test('a tight disk costs the fingerprints of removed events, and the status says so', needsMount, async (t) => {
+test('a tight disk costs the oldest fingerprints of a large window, and the status says so', needsMount, async (t) => {
   const disk = await smallDisk(t, '400m');
   const at = new Scene(t, await launch(t, ['--data-dir', join(disk, 'data')]));
-  await at.createChannel('c', shortRetention);
-  has(await runImport(at), count);
-  await until(() => headersOf(at, 'c'), { 'eventd-earliest-offset': String(count - batch) });
-  await checkWhole(at);
+  const sizes = { c: 100_000, small: few };
+  for (const [name, size] of Object.entries(sizes)) {
+    await at.createChannel(name, shortRetention);
+    has(await runImport(at, { name, size }), size);
+    await until(() => headersOf(at, name), { 'eventd-earliest-offset': String(size - batch) });
+    await checkWhole(at, name);
+  }
   // This leaves more than the reserve, so the node still takes events.
   const { bavail, bsize } = await statfs(disk);
   await writeFile(join(disk, 'filler'), Buffer.alloc(bavail * bsize - (220 << 20)));
-  await shows(at, { dedupWarning: /retention/ });
-  has(await runImport(at, { from: count - batch, size: batch }), 0);
-  has(await runImport(at, { size: batch }), batch);
+  await shows(at, { dedupWarning: /a disk had no room/ });
+  await until(() => shortfalls(at), ['npm/c']);
+  has(await runImport(at, { from: sizes.c - batch, size: batch }), 0);
+  // The warning comes before the fingerprints go.
+  await until(() => runImport(at, { size: batch }), batch);
+  has(await runImport(at, { name: 'small', size: few }), 0);
 });
 
 test('a window that is made longer finds older events', async (t) => {

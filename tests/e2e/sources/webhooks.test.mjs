@@ -250,12 +250,16 @@ test('a retry after three days and a crash is stored once, with all defaults', a
   await createSource(at, 'stripe');
   has(await send(at, 'stripe', 'a'), ok);
   await at.publish([plain]);
-  at.node.child.kill('SIGKILL');
-  await at.node.ended;
-  at = await startAfter(3);
+  // Of each outage a minute counts, so three of them end the default window.
+  for (const day of [1, 2, 3]) {
+    at.node.child.kill('SIGKILL');
+    await at.node.ended;
+    at = await startAfter(day);
+    await at.publish([{ ...plain, id: `day ${day}` }]);
+  }
   await until(() => send(at, 'stripe', 'a', { time: nowS() + 3 * 86400 }), ok);
   await at.publish([plain]);
-  await at.holds('c', [{ id: 'a' }, { id: 'plain' }, { id: 'plain' }]);
+  await at.holds('c', ['a', 'plain', 'day 1', 'day 2', 'day 3', 'plain'].map((id) => ({ id })));
   at.node.child.kill('SIGKILL');
   await at.node.ended;
 });
