@@ -139,6 +139,8 @@ fingerprint_reader::read_removed(storage::offset_range range) {
                 = std::clamp(first.range().first, range.first, range.end),
                 .secret = first.secret(),
                 .last_block = (*found)->at};
+  if (run.first == range.end)
+    return run;
   auto end = std::min(range.end, run.first + fingerprint_block::rows_max);
   first.read(run, end);
   // A slow channel has many small blocks. After a failure, the next request

@@ -225,7 +225,8 @@ TEST_CASE_METHOD(long_windows, "a quota cuts the window, and refuses no event",
   // Neither a restart nor more room brings the fingerprints back.
   day.retention_events = 0;
   configure(orders, day);
-  restart();
+  if (GENERATE(false, true))
+    restart();
   CHECK(falls_short(orders));
   CHECK(window_of(orders).cause == dedup_loss::quota);
   auto kept = (wall_ms() - window_of(orders).since_ms(wall_ms())) / 1'250 - 1;

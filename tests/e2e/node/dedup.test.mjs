@@ -132,8 +132,10 @@ test('a tight disk costs the oldest fingerprints of a large window, and the stat
   await shows(at, { dedupWarning: /a disk had no room/ });
   await until(() => shortfalls(at), ['npm/c']);
   has(await runImport(at, { from: sizes.c - batch, size: batch }), 0);
-  // The warning comes before the fingerprints go.
-  await until(() => runImport(at, { size: batch }), batch);
+  // Until a restart, the tail cache still has the removed events.
+  await stop(at.node, 'SIGTERM').then(at.node.start);
+  await shows(at, { dedupWarning: /a disk had no room/ });
+  has(await runImport(at, { size: batch }), batch);
   has(await runImport(at, { name: 'small', size: few }), 0);
 });
 
