@@ -29,8 +29,7 @@ log_time index_row::logged_at() const {
 
 log_time index_row::stored_at() const {
   auto seconds = int64_t{static_cast<int32_t>((*this)[column::lag])};
-  return logged_at()
-         + static_cast<uint64_t>(seconds == 0 ? 0 : seconds * 1'000 + 500);
+  return logged_at() + static_cast<uint64_t>(seconds * 1'000 + 500);
 }
 
 void index_run::append(const index_run& next) {

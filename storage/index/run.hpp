@@ -61,8 +61,7 @@ struct index_row {
 
   void set_times(log_time logged_at, log_time stored_at);
   log_time logged_at() const;
-  /// Returns the wall time. If it differs from the log time, it is rounded up
-  /// by less than a second.
+  /// Returns the wall time, rounded up by at most a second.
   log_time stored_at() const;
 
   channel_time time() const { return {logged_at(), stored_at()}; }

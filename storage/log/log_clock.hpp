@@ -21,14 +21,21 @@ struct channel_time {
   bool operator==(const channel_time&) const = default;
 };
 
+/// A wall time may be this far ahead although no clock is wrong: the index
+/// rounds it up, and the clocks of nodes differ a little.
+inline constexpr uint64_t wall_slack_ms = 2'000;
+
 /// Returns the age on which both clocks agree, which is the smaller one. Older
 /// versions wrote log times that lag, and the wall clock may jump. A wall time
-/// in the future came from a wrong clock, and must not keep an event for ever.
-/// So it counts by its distance from now.
+/// further in the future came from a wrong clock, and must not keep an event
+/// for ever. So it counts by its distance from now.
 constexpr uint64_t age_ms(channel_time then, channel_time now) {
-  return std::min(std::max(then.log, now.log) - then.log,
-                  std::max(then.wall, now.wall)
-                    - std::min(then.wall, now.wall));
+  auto since = [](log_time from, log_time to) {
+    return std::max(from, to) - from;
+  };
+  return std::min(since(then.log, now.log),
+                  std::max(since(then.wall, now.wall),
+                           since(now.wall + wall_slack_ms, then.wall)));
 }
 
 /// The cursor row in which the leader of a shard stores its time.

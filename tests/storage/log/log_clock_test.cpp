@@ -55,7 +55,7 @@ TEST_CASE("an age is the smaller of those by the two clocks",
   CHECK(age_ms(both_times(9'600, 49'600), now) == 400);
   CHECK(age_ms(both_times(1'000, 49'600), now) == 400); // Its log time lagged.
   CHECK(age_ms(both_times(9'600, 1'000), now) == 400);  // After a long stop.
-  CHECK(age_ms(both_times(1'000, 50'003), now) == 3);   // Clocks differ a bit.
+  CHECK(age_ms(both_times(1'000, 50'900), now) == 0);   // The index rounds up.
   CHECK(age_ms(both_times(9'600, 9'000'000), now) == 400); // From the future.
 }
 
