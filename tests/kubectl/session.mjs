@@ -49,6 +49,8 @@ export async function startShell(t, { kubectl, url, folders = [], env, config })
   config ??= await kubeconfig(url);
   return inFolder(t, (dir) => {
     writeFileSync(join(dir, 'kubeconfig'), config);
+    // As on a terminal. The meter would share a line with the output of background jobs.
+    writeFileSync(join(dir, '.curlrc'), 'no-progress-meter\n');
     const work = join(dir, 'work');
     mkdirSync(work);
     for (const folder of folders)
