@@ -229,13 +229,13 @@ bool dedup_cache::find_older(pending_append& x) {
 /// duplicate only of one that can be read.
 bool dedup_cache::check_originals(pending_append& x) {
   x.lost_copies.clear();
-  for (size_t i = 0; i < x.prints.size(); ++i) {
+  const auto& recent = memory_.recent();
+  auto has_copies = !x.older_copies.empty() || recent.has_any(x.prints);
+  auto asked_at
+    = has_copies ? time_at(host_.now_ms()) + unused_ms(x) : log_time{};
+  for (size_t i = 0; has_copies && i < x.prints.size(); ++i) {
     auto is_older = !x.older_copies.empty() && x.older_copies[i];
-    auto at = is_older ? x.older_copies[i]
-                       : memory_.recent().find(x.prints[i], log_time{});
-    if (at && !is_older) // Few appends get here, so only they read the clock.
-      at = memory_.recent().find(x.prints[i],
-                                 time_at(host_.now_ms()) + unused_ms(x));
+    auto at = is_older ? x.older_copies[i] : recent.find(x.prints[i], asked_at);
     if (!at || *at >= log_.end())
       continue;
     auto known = originals_.find(*at);

@@ -121,6 +121,13 @@ std::optional<log_offset> dedup_window::find(const fingerprint& print,
   return {};
 }
 
+[[gnu::flatten]] bool
+dedup_window::has_any(std::span<const fingerprint> prints) const {
+  return std::ranges::any_of(prints, [this](const fingerprint& print) {
+    return find(print, log_time{}).has_value();
+  });
+}
+
 // -- the window ---------------------------------------------------------------
 
 void dedup_window::prepare(const event_batch& events,

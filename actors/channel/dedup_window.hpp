@@ -44,6 +44,9 @@ public:
   std::optional<log_offset> find(const event_view& event, log_time now) const;
   std::optional<log_offset> find(const fingerprint& print, log_time now) const;
 
+  /// Whether it remembers any of these, however long ago they came.
+  bool has_any(std::span<const fingerprint> prints) const;
+
   /// Remembers an event. Where it is in the window, the new offset counts.
   void add(const event_view& event, log_offset at, log_time now);
   /// @pre `enabled()`

@@ -105,6 +105,8 @@ named_object named_by(kind_role role, std::string_view key) {
   auto last = key.rfind('/');
   if (first == std::string_view::npos)
     return {};
+  if (role == kind_role::log && first == last) // Each publish asks twice.
+    return {&channel_kind, key.substr(0, first), key.substr(first + 1)};
   for (const auto* row : table)
     if (row->role == role && row->has_own_names == (first != last)
         && (first == last
