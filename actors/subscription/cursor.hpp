@@ -55,7 +55,7 @@ struct cursor {
   std::vector<undelivered> last_given_up; ///< The newest last.
   bool gone = false;                      ///< The subscriber answered 410.
   std::string history = {}; ///< A `cursor_history`; empty: there is none.
-  /// What was left of a `Retry-After`, for each `delivery_leg`.
+  /// The remaining time of a `Retry-After`, for each `delivery_leg`.
   std::array<int64_t, 3> paused_ms = {};
   /// When the waits were measured. Stored only if there are any. Older versions
   /// wrote only the wall time, and only with postponed events.

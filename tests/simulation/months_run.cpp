@@ -107,7 +107,7 @@ void months_run::visit_limit(channel_model& channel) {
     auto offset = batch.first + cluster.roll(batch.end - batch.first);
     consider(channel.kept_until_ms(batch) - margin_ms - now_ms, {});
     consider(channel.gone_by_uptime_ms(batch) - user.uptime_ms()
-               - months_user::removal_patience_ms,
+               - months_user::removal_timeout_ms,
              {});
     consider(channel.remembered_until_ms(batch) - margin_ms - now_ms, offset);
     consider(channel.forgotten_by_uptime_ms(batch) - user.uptime_ms(), offset);

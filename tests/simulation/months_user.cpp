@@ -203,7 +203,7 @@ void months_user::check_repeat(const channel_model& channel,
 }
 
 channel_status months_user::inspect(const channel_model& channel) {
-  auto patience_end_ms = uptime_ms() + removal_patience_ms;
+  auto timeout_end_ms = uptime_ms() + removal_timeout_ms;
   for (;; pass(200)) {
     auto asked_ms = uptime_ms();
     auto status = status_of(channel);
@@ -212,9 +212,9 @@ channel_status months_user::inspect(const channel_model& channel) {
       return status;
     auto due_ms
       = channel.gone_by_uptime_ms(channel.batch_at(status.earliest.value));
-    if (asked_ms < due_ms - removal_patience_ms)
+    if (asked_ms < due_ms - removal_timeout_ms)
       return status;
-    if (asked_ms > std::max(due_ms, patience_end_ms))
+    if (asked_ms > std::max(due_ms, timeout_end_ms))
       fail(channel, fmt::format("offset {} is still there {} ms too late",
                                 status.earliest.value, asked_ms - due_ms));
   }

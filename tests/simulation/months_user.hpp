@@ -17,9 +17,9 @@ namespace eventd::tests {
 class months_user final : public workload {
 public:
   /// How long it waits for a removal that is due.
-  static constexpr int64_t removal_patience_ms = 8'000;
+  static constexpr int64_t removal_timeout_ms = 8'000;
 
-  /// What a run has put to the test.
+  /// Counts the situations that a run has tested.
   struct tally {
     size_t removals = 0;
     size_t dropped_repeats = 0;
