@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <stdexcept>
 
 #include "storage/raft/server_id.hpp"
 
@@ -26,6 +28,15 @@ constexpr int64_t watch_timeout_ms = 600'000;
 
 std::string node_name(size_t i) {
   return "node " + std::to_string(i + 1);
+}
+
+/// Returns the size of each file in and below the folder.
+std::map<std::string, uintmax_t> file_sizes_in(const std::string& folder) {
+  std::map<std::string, uintmax_t> sizes;
+  std::error_code is_gone;
+  for (const auto& file : std::filesystem::recursive_directory_iterator{folder})
+    sizes[file.path()] = file.file_size(is_gone);
+  return sizes;
 }
 
 template <class T>
@@ -338,9 +349,17 @@ std::string full_cluster::directory_of(size_t i) const {
 void full_cluster::snapshot_disk(size_t i) {
   tell("the disk of " + node_name(i) + " is copied");
   auto copy = directory_of(i) + ".old";
-  std::filesystem::remove_all(copy);
-  std::filesystem::copy(directory_of(i), copy,
-                        std::filesystem::copy_options::recursive);
+  // RocksDB flushes and compacts on real threads, but a snapshot is atomic.
+  for (int tries = 0; tries < 100; ++tries) {
+    auto before = file_sizes_in(directory_of(i));
+    std::error_code problem;
+    std::filesystem::remove_all(copy);
+    std::filesystem::copy(directory_of(i), copy,
+                          std::filesystem::copy_options::recursive, problem);
+    if (!problem && file_sizes_in(directory_of(i)) == before)
+      return;
+  }
+  throw std::runtime_error{"cannot copy the disk of " + node_name(i)};
 }
 
 void full_cluster::roll_back_disk(size_t i) {
