@@ -206,7 +206,8 @@ TEST_CASE_METHOD(long_windows,
     restart();
     CHECK(falls_short(orders));
     CHECK(window_of(orders).cause == dedup_loss::expiry);
-    CHECK(window_of(orders).since_ms(wall_ms()) == last_ms);
+    // The index rounds the time of the last event up.
+    CHECK(window_of(orders).since_ms(wall_ms()) == last_ms + 500);
   }
 }
 
