@@ -103,6 +103,7 @@ private:
 
 std::vector<uint64_t> terms_of(const full_cluster& cluster, size_t node) {
   std::vector<uint64_t> terms;
+  terms.reserve(full_shards);
   for (uint32_t shard = 0; shard < full_shards; ++shard)
     terms.push_back(cluster.lead_term(node, shard));
   return terms;
