@@ -7,45 +7,81 @@
 #include <chrono>
 #include <exception>
 #include <fstream>
+#include <iterator>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include <date/tz.h>
 
+// Without this, C++20 finds the name in two namespaces when it reads ptz.h.
+namespace Posix { // NOLINT(readability-identifier-naming)
+using date::hh_mm_ss;
+}
+
+#include <date/ptz.h>
+
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
+/// A zone file lists the changes up to some year, often 2037. Its last line has
+/// the rule for all later years (RFC 8536 section 3.3).
+struct zone_rules {
+  const date::time_zone* listed = nullptr;
+  std::optional<Posix::time_zone> final_rule = {};
+  /// Greenland's summer time begins at -1:00, which the library cannot read. So
+  /// the rule has 0:00, and this is the difference.
+  std::chrono::hours summer_lead{0};
+
+  const std::string& name() const { return listed->name(); }
+};
+
 namespace {
 
-/// The library takes each file that it does not know for a zone, and aborts if
-/// it is none. A tzdata that is newer than the library has such files.
-bool is_zone_file(const std::string& name) {
-  std::string mark(4, ' ');
-  std::ifstream file{"/usr/share/zoneinfo/" + name};
-  return file ? file.read(mark.data(), 4) && mark == "TZif"
-              : name.find('.') == name.npos;
+/// Returns nothing if the file is no zone. The library takes each file that it
+/// does not know for one, and aborts if it is none. A tzdata that is newer than
+/// the library has such files.
+std::optional<std::string> last_line_of_zone(const std::string& name) {
+  std::ifstream file{"/usr/share/zoneinfo/" + name, std::ios::binary};
+  if (!file)
+    return name.find('.') == name.npos ? std::optional{std::string{}}
+                                       : std::nullopt;
+  std::string bytes{std::istreambuf_iterator<char>{file}, {}};
+  if (!bytes.starts_with("TZif"))
+    return {};
+  bytes.pop_back();
+  return bytes.substr(bytes.rfind('\n') + 1);
+}
+
+/// The library throws if it cannot read a zone or a rule.
+void add_zone(std::vector<zone_rules>& all, const date::time_zone& zone,
+              std::string rule) {
+  try {
+    zone.get_info(date::sys_seconds{});
+    auto& added = all.emplace_back(zone_rules{&zone});
+    if (auto at = rule.find("/-"); at < rule.rfind(',')) {
+      added.summer_lead = std::chrono::hours{std::stoi(rule.substr(at + 2))};
+      rule.replace(at + 1, rule.rfind(',') - at - 1, "0");
+    }
+    if (rule.find(',') != rule.npos)
+      added.final_rule.emplace(rule);
+  } catch (const std::exception&) {
+    return;
+  }
 }
 
 /// Reads the rules of the system's zones on its first call.
-const std::vector<const date::time_zone*>& readable_zones() {
+const std::vector<zone_rules>& readable_zones() {
   static const auto all = [] {
-    std::vector<const date::time_zone*> found;
+    std::vector<zone_rules> found;
     try {
-      for (const auto& x : date::get_tzdb().zones)
-        if (is_zone_file(x.name()))
-          found.push_back(&x);
+      for (const auto& zone : date::get_tzdb().zones)
+        if (auto rule = last_line_of_zone(zone.name()))
+          add_zone(found, zone, std::move(*rule));
     } catch (const std::exception&) {
       return found; // There are none.
     }
-    std::erase_if(found, [](const auto* x) {
-      try {
-        x->get_info(date::sys_seconds{});
-        return false;
-      } catch (const std::exception&) {
-        return true;
-      }
-    });
     return found;
   }();
   return all;
@@ -56,12 +92,12 @@ std::string hint_for(std::string_view name) {
   auto is_same = [](char x, char y) {
     return ascii::lower(x) == ascii::lower(y) || (x == '_' && y == ' ');
   };
-  for (const auto* x : readable_zones()) {
-    std::string_view whole{x->name()};
+  for (const auto& x : readable_zones()) {
+    std::string_view whole{x.name()};
     auto city = whole.substr(whole.rfind('/') + 1);
     if (std::ranges::equal(whole, name, is_same)
         || std::ranges::equal(city, name, is_same))
-      return "did you mean " + x->name() + '?';
+      return "did you mean " + x.name() + '?';
   }
   return "use a name of the IANA database, such as Europe/Berlin or UTC";
 }
@@ -72,10 +108,10 @@ result<zone_clock> zone_clock::find(std::string_view name) {
   if (name == "UTC")
     return zone_clock{};
   const auto& zones = readable_zones();
-  if (auto found = std::ranges::find(zones, name, &date::time_zone::name);
+  if (auto found = std::ranges::find(zones, name, &zone_rules::name);
       found != zones.end()) {
     zone_clock made;
-    made.rules_ = *found;
+    made.rules_ = &*found;
     return made;
   }
   auto hint = zones.empty() ? "this machine knows only UTC; install tzdata"
@@ -92,7 +128,17 @@ zone_period zone_clock::at(int64_t utc_s) const {
   if (!rules_)
     return {};
   auto now = date::sys_seconds{std::chrono::seconds{utc_s}};
-  auto info = rules_->get_info(now);
+  auto info = rules_->listed->get_info(now);
+  constexpr date::sys_days never{date::year{10'000} / 1 / 1};
+  if (const auto& rule = rules_->final_rule; rule && info.end > never) {
+    info = rule->get_info(now);
+    if (info.save.count() == 0) {
+      auto summer = info.end;
+      info.end -= rules_->summer_lead;
+      if (now >= info.end)
+        info = rule->get_info(summer);
+    }
+  }
   return {info.end.time_since_epoch().count(), info.offset.count()};
 }
 

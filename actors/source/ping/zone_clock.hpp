@@ -8,10 +8,6 @@
 
 #include "storage/model/error.hpp"
 
-namespace date {
-class time_zone;
-}
-
 namespace eventd::actors {
 
 /// A period in which a zone has the same offset from UTC.
@@ -19,6 +15,8 @@ struct zone_period {
   int64_t end_s = INT64_MAX; ///< When the next begins, in s since 1970.
   int64_t offset_s = 0;      ///< Local time minus UTC.
 };
+
+struct zone_rules;
 
 /// The rules of a time zone. It is cheap to copy, and any thread may use it.
 /// The process reads the rules of each zone from the system only once.
@@ -37,7 +35,7 @@ public:
   zone_period at(int64_t utc_s) const;
 
 private:
-  const date::time_zone* rules_ = nullptr; ///< Null for UTC.
+  const zone_rules* rules_ = nullptr; ///< Null for UTC.
 };
 
 } // namespace eventd::actors
