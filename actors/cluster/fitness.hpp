@@ -71,6 +71,7 @@ struct node_usage {
   bool has_memory_alarm = false;
   uint64_t uptime_ms = 0;
   std::vector<namespace_traffic> traffic = {};
+  std::vector<std::string> warnings = {}; ///< About certificates that expire.
 };
 
 /// A node sends this to all others every second.
@@ -102,6 +103,7 @@ void each_field(auto& f, node_usage& x) {
   f("alarm", x.has_memory_alarm);
   f("uptime", x.uptime_ms);
   f("traffic", x.traffic);
+  f("warning", x.warnings);
 }
 
 void each_field(auto& f, node_fault& x) {

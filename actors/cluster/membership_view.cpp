@@ -100,6 +100,10 @@ void add_fitness(json::object& row, const node_view& view,
   if (auto report = fitness.reports.find(node);
       report != fitness.reports.end() && report->second.election_ms != 0)
     row["electionTimeoutMs"] = report->second.election_ms;
+  if (auto report = fitness.reports.find(node);
+      report != fitness.reports.end())
+    if (const auto& all = report->second.usage.warnings; !all.empty())
+      row["warnings"] = json::array(all.begin(), all.end());
   row["unfit"] = std::move(faults);
   auto why = is_member ? why_needed(node, shards, fitness) : "";
   row["safeToStop"] = why.empty();

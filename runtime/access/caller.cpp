@@ -125,7 +125,7 @@ result<void> caller::confirm() {
   if (!found)
     return found.error();
   if (self_->expires_ms <= node_.options.wall_ms())
-    return unknown_caller("the token or certificate has expired");
+    return expired_caller();
   if (!self_->account_uid.empty() && !rights().has_account(self_->account_uid))
     return fixed_ ? failure{ec::forbidden,
                             "the container runs as " + self_->user
@@ -229,6 +229,8 @@ failure caller::refuse(const action& what, failure why) {
   auto entry = entry_for(what);
   entry.reason = why.detail;
   auto hint = node_.refused(entry);
+  if (why == ec::unauthorized && why.reason == expired_credential)
+    return {why.code, why.detail + hint, because{why.reason}};
   if (why == ec::unauthorized)
     return {why.code, "the token or certificate is not accepted" + hint};
   if (why == ec::forbidden && self_->is_anonymous())

@@ -25,6 +25,21 @@ namespace {
 
 using extensions = std::vector<std::pair<int, std::string>>;
 
+constexpr std::string_view authority_prefix = "eventd authority ";
+constexpr int authority_days = 3'653;
+
+int64_t seconds_in(const ASN1_TIME* time) {
+  std::tm parts{};
+  ASN1_TIME_to_tm(time, &parts);
+  return ::timegm(&parts);
+}
+
+void draw_serial_number(X509* certificate) {
+  ASN1_INTEGER_set_uint64(
+    X509_get_serialNumber(certificate),
+    std::stoull(actors::new_token().substr(0, 16), nullptr, 16));
+}
+
 std::string pem_by(const auto& write) {
   ssl_ptr<BIO, BIO_free_all> out{BIO_new(BIO_s_mem())};
   write(out.get());
@@ -46,9 +61,7 @@ result<certified_key> issue(const std::string& name, int days,
   EVENTD_ASSERT(key && made);
   auto* x = made.get();
   X509_set_version(x, X509_VERSION_3);
-  ASN1_INTEGER_set_uint64(
-    X509_get_serialNumber(x),
-    std::stoull(actors::new_token().substr(0, 16), nullptr, 16));
+  draw_serial_number(x);
   // The clock of a client may be behind.
   X509_time_adj_ex(X509_getm_notBefore(x), -1, 0, nullptr);
   X509_time_adj_ex(X509_getm_notAfter(x), days, 0, nullptr);
@@ -114,9 +127,40 @@ certified_key make_authority() {
   extensions wanted{{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
                     {NID_key_usage, "critical,keyCertSign,cRLSign"},
                     {NID_subject_key_identifier, "hash"}};
-  return issue("eventd authority " + actors::new_token().substr(0, 8), 3'653,
-               wanted, nullptr, nullptr)
+  return issue(std::string{authority_prefix} + actors::new_token().substr(0, 8),
+               authority_days, wanted, nullptr, nullptr)
     .value();
+}
+
+std::optional<validity> validity_of_own_authority(const std::string& chain) {
+  auto all = read_certificates(chain);
+  if (!all || all->size() != 1)
+    return {};
+  auto* own = all->front().get();
+  auto names = subject_parts(own, NID_commonName);
+  if (names.size() != 1 || !names[0].starts_with(authority_prefix))
+    return {};
+  return validity{seconds_in(X509_get0_notBefore(own)),
+                  seconds_in(X509_get0_notAfter(own))};
+}
+
+result<std::string> renew_authority(const certified_key& authority) {
+  auto all = read_certificates(authority.chain);
+  auto key = read_private_key(authority.key);
+  if (!all || all->empty() || !key
+      || X509_check_private_key(all->front().get(), key.get()) != 1)
+    return failure{ec::invalid_config, "the key does not fit the certificate"};
+  auto* own = all->front().get();
+  draw_serial_number(own);
+  // Its time only grows, because the clock may be wrong now.
+  if (X509_cmp_current_time(X509_get0_notBefore(own)) > 0)
+    X509_time_adj_ex(X509_getm_notBefore(own), -1, 0, nullptr);
+  if (auto end = std::time(nullptr) + std::time_t{authority_days} * 86'400;
+      seconds_in(X509_get0_notAfter(own)) < end)
+    ASN1_TIME_set(X509_getm_notAfter(own), end);
+  if (X509_sign(own, key.get(), EVP_sha256()) == 0)
+    return failure{ec::invalid_config, "the key cannot sign a certificate"};
+  return pem_of(own);
 }
 
 result<certified_key> make_certificate(const certified_key& authority,
@@ -203,15 +247,16 @@ result<identity_ptr> identify_client(SSL* connection, SSL_CTX* authorities) {
   if (const auto* problem = problem_of_chain(
         SSL_CTX_get_cert_store(authorities), x,
         SSL_get_peer_cert_chain(connection), X509_PURPOSE_SSL_CLIENT))
-    return unknown_caller(std::string{"the client certificate is refused: "}
-                          + problem);
+    return std::string_view{problem}
+               == X509_verify_cert_error_string(X509_V_ERR_CERT_HAS_EXPIRED)
+             ? expired_caller()
+             : unknown_caller(std::string{"the client certificate is refused: "}
+                              + problem);
   auto names = subject_parts(x, NID_commonName);
   if (names.size() != 1 || names[0].empty())
     return unknown_caller("a client certificate must have one common name");
   auto made = identity_of(names[0], subject_parts(x, NID_organizationName));
-  std::tm end{};
-  ASN1_TIME_to_tm(X509_get0_notAfter(x), &end);
-  made.expires_ms = ::timegm(&end) * 1'000;
+  made.expires_ms = seconds_in(X509_get0_notAfter(x)) * 1'000;
   return std::make_shared<const identity>(std::move(made));
 }
 

@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +22,21 @@ struct certified_key {
 };
 
 certified_key make_authority();
+
+/// The time in which a certificate is valid, in seconds since 1970.
+struct validity {
+  int64_t begin_s = 0;
+  int64_t end_s = 0;
+};
+
+/// Returns nothing unless the text has exactly one certificate, and
+/// `make_authority` has made that.
+std::optional<validity> validity_of_own_authority(const std::string& chain);
+
+/// Returns the authority's certificate for another ten years. It keeps its name
+/// and key, so clients that have the old one work until that expires.
+/// @errors `ec::invalid_config`
+result<std::string> renew_authority(const certified_key& authority);
 
 /// Makes a server's certificate that is valid for a year. Its chain ends with
 /// the authority.

@@ -51,6 +51,14 @@ inline failure unknown_caller(std::string reason) {
   return {ec::unauthorized, std::move(reason)};
 }
 
+inline constexpr const char* expired_credential = "Expired";
+
+/// The caller is told this reason, because the credential was genuine.
+inline failure expired_caller() {
+  return {ec::unauthorized, "the token or certificate has expired",
+          because{expired_credential}};
+}
+
 /// What a role can allow.
 struct action {
   std::string_view verb = {};

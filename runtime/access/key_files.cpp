@@ -17,6 +17,7 @@
 #include "runtime/net/pem.hpp"
 #include "runtime/net/tls_context.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/calendar.hpp"
 
 namespace eventd::runtime::access {
 
@@ -27,6 +28,10 @@ namespace {
 constexpr int64_t day_ms = 86'400'000;
 /// How often eventd renews its own certificate and the administrator's token.
 constexpr int64_t renewal_ms = 30 * day_ms;
+
+/// It renews its CA this long before the end, so that clients have time to get
+/// the new certificate.
+constexpr int64_t authority_overlap_ms = 365 * day_ms;
 
 constexpr std::string_view admin_kubeconfig = R"(apiVersion: v1
 kind: Config
@@ -90,7 +95,8 @@ key_files::key_files(authority& node, std::string folder,
 
 result<void> key_files::refresh() {
   if (auto now_ms = node_.options.wall_ms();
-      now_ms > renewed_ms_ + renewal_ms) {
+      now_ms > renewed_ms_ + renewal_ms
+      || now_ms < renewed_ms_ - day_ms / 24) { // The clock has been set back.
     renewed_ms_ = now_ms;
     changes_ = {};
   }
@@ -101,6 +107,12 @@ result<void> key_files::refresh() {
     tls = {folder_ + "/ca.crt", folder_ + "/ca.key"};
   if (!config_.client_ca.empty())
     tls.push_back(config_.client_ca);
+  if (config_.tls && config_.tls_cert.empty()) {
+    // The old certificate may still work, so this must not stop the start.
+    auto renewed = renew_own_authority();
+    note(chain_.empty() ? result<void>{} : renewed);
+    note_previous_authority();
+  }
   if (config_.tls)
     note(follow(tls, &key_files::take_certificate));
   if (!config_.oidc.ca.empty())
@@ -132,6 +144,47 @@ result<void> key_files::make_own_files() {
   if (config_.checks_callers && is_missing(folder_ + "/token.key"))
     return write_private(folder_ + "/token.key", token_key::generate());
   return {};
+}
+
+result<void> key_files::renew_own_authority() {
+  auto path = folder_ + "/ca.crt";
+  auto old = read_setting_file(path);
+  auto valid = old ? validity_of_own_authority(*old) : std::nullopt;
+  auto now_ms = node_.options.wall_ms();
+  if (!valid
+      || (valid->begin_s * 1'000 <= now_ms
+          && now_ms + authority_overlap_ms < valid->end_s * 1'000))
+    return {};
+  auto key = read_setting_file(folder_ + "/ca.key");
+  auto renewed = key ? renew_authority({*old, *key}) : key;
+  if (!renewed)
+    return bad_file(path, "cannot be renewed: " + renewed.error().detail);
+  auto is_early = valid->begin_s * 1'000 > now_ms;
+  auto ok = is_early ? result<void>{}
+                     : write_private(folder_ + "/ca.previous.crt", *old);
+  if (ok)
+    ok = write_private(path, *renewed);
+  if (ok)
+    spdlog::warn(
+      "renewed {}; give it and the new admin.kubeconfig to all "
+      "clients, because their copy {} {}",
+      path,
+      is_early                        ? "is not valid until"
+      : valid->end_s * 1'000 < now_ms ? "expired on"
+                                      : "expires on",
+      to_rfc3339((is_early ? valid->begin_s : valid->end_s) * 1'000));
+  return ok;
+}
+
+void key_files::note_previous_authority() {
+  auto path = folder_ + "/ca.previous.crt";
+  auto text = is_missing(path) ? std::string{} : read_setting_file(path);
+  auto valid = text ? validity_of_own_authority(*text) : std::nullopt;
+  auto end_s = valid && valid->end_s * 1'000 > node_.options.wall_ms()
+                 ? valid->end_s
+                 : 0;
+  if (node_.now().trusted->previous_ca_end_s != end_s)
+    node_.change_trust([end_s](trust& x) { x.previous_ca_end_s = end_s; });
 }
 
 result<void> key_files::follow(const texts& paths,

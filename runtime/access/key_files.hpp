@@ -34,6 +34,8 @@ private:
   using texts = std::vector<std::string>;
 
   result<void> make_own_files();
+  result<void> renew_own_authority();
+  void note_previous_authority();
   result<void> follow(const texts& paths,
                       result<void> (key_files::*take)(const texts&));
   result<void> take_certificate(const texts& files);

@@ -32,6 +32,9 @@ inline constexpr const char* unknown_key = "kid";
 struct trust {
   std::shared_ptr<SSL_CTX> tls; ///< Also has the authorities of clients.
   std::string anchor; ///< What clients must trust, as PEM; may be empty.
+  /// When the certificate expires that eventd's own CA had before its renewal,
+  /// in seconds since 1970. 0 if there is none, or it has expired.
+  int64_t previous_ca_end_s = 0;
   token_table tokens;
   std::optional<token_key> own_key;
   std::optional<token_key> local_key;         ///< For sources; only in memory.

@@ -294,6 +294,10 @@ task<> http_session::fail(const failure& why, unsigned status,
   std::string text;
   if (is_kubernetes_client(header("user-agent"), header("accept"), asked.path,
                            asked.query)) {
+    // After a 401, kubectl shows its own text, but also the warnings.
+    if (status == 401 && why.reason == access::expired_credential)
+      add_header(out, "Warning",
+                 R"(299 - "the token or certificate has expired")");
     add_header(out, "Content-Type", "application/json");
     text = status_json(why, status, asked);
   } else {

@@ -27,6 +27,7 @@
 #include "runtime/net/url.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/kube_files.hpp"
+#include "runtime/observe/certificate_warnings.hpp"
 #include "runtime/observe/metrics.hpp"
 #include "runtime/schedule/scheduler.hpp"
 #include "runtime/server/worker.hpp"
@@ -391,7 +392,22 @@ actors::node_usage node::usage() const {
   return {memory.heap_bytes(), memory.pressure_bytes(),
           memory.is_under_pressure(),
           static_cast<uint64_t>(steady_us() - started_us_) / 1'000,
-          history_->own()};
+          history_->own(), expiry_warnings()};
+}
+
+std::vector<std::string> node::expiry_warnings() const {
+  std::lock_guard guard{gateway_mutex_};
+  if (!gateway_)
+    return {};
+  certificate_ends ends;
+  if (cluster_)
+    add_expiry(ends, cluster_->tls().get(), "cluster", "cluster-ca");
+  if (auto trusted = gateway_->authority().now().trusted) {
+    add_expiry(ends, trusted->tls.get(), "server", "client-ca");
+    if (trusted->previous_ca_end_s != 0)
+      ends["previous-ca"] = trusted->previous_ca_end_s;
+  }
+  return certificate_warnings(ends, wall_ms() / 1'000);
 }
 
 void node::serve() {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -93,6 +94,7 @@ private:
   result<void> has_leaders() const;
   result<void> has_roles() const;
   actors::node_usage usage() const;
+  std::vector<std::string> expiry_warnings() const;
   result<void> has_started() const;
 
   /// Opens the directory, and where it is damaged and other nodes have the
@@ -146,6 +148,8 @@ private:
   std::unique_ptr<caf::actor_system> system_;
   std::shared_ptr<wire_protocol> amqp_;
   std::unique_ptr<gateway> gateway_;
+  /// Actors may ask for `expiry_warnings` until after the gateway has ended.
+  mutable std::mutex gateway_mutex_;
   std::unique_ptr<host_thread> host_;
   std::shared_ptr<backup_maker> backups_;
   std::shared_ptr<engine::engine_hub> engines_;

@@ -347,7 +347,12 @@ void node::spawn_controller() {
   wiring.note = log_for_actor<spdlog::level::info>;
   wiring.warn = log_for_actor<spdlog::level::warn>;
   wiring.every_second = [this, link = link_, watch = clock_watch{},
-                         second = uint64_t{0}]() mutable {
+                         second = uint64_t{0},
+                         told = std::vector<std::string>{}]() mutable {
+    for (auto before = std::exchange(told, expiry_warnings());
+         const auto& warning : told)
+      if (std::ranges::count(before, warning) == 0)
+        spdlog::warn("{}", warning);
     warn_of_dedup_memory(*stats_, ++second);
     report_disk();
     if (link)

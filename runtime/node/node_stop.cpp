@@ -158,7 +158,10 @@ void node::end_threads() {
   if (cluster_)
     cluster_->stop();
   end_actors();
-  gateway_.reset();
+  std::unique_lock guard{gateway_mutex_};
+  auto ending = std::move(gateway_);
+  guard.unlock();
+  ending.reset();
   host_.reset();
   system_->await_all_actors_done();
   system_.reset();

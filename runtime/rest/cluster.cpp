@@ -84,8 +84,13 @@ task<result<member_change>> read_change(http_session& session) {
 
 task<result<cluster_view>> carry_out(http_session& session) {
   auto cluster = session.shared().wiring.cluster;
-  if (!cluster)
-    co_return failure{ec::not_found, "this node is not part of a cluster"};
+  if (!cluster) {
+    failure why{ec::not_found, "this node is not part of a cluster"};
+    if (const auto& usage = session.shared().wiring.usage)
+      for (const auto& warning : usage().warnings)
+        why.detail += "; " + warning;
+    co_return why;
+  }
   if (!session.request().query.empty())
     co_return bad_field("this request takes no parameter",
                         std::string{session.request().query});

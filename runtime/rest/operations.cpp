@@ -118,8 +118,11 @@ task<std::string> metrics_text(http_session& session) {
     input.certificates = shared.options.cluster_certificates;
   add_expiry(input.certificates, input.cluster.tls.get(), "cluster",
              "cluster-ca");
-  if (auto trusted = shared.authority.now().trusted)
+  if (auto trusted = shared.authority.now().trusted) {
     add_expiry(input.certificates, trusted->tls.get(), "server", "client-ca");
+    if (trusted->previous_ca_end_s != 0)
+      input.certificates["previous-ca"] = trusted->previous_ca_end_s;
+  }
   co_await shared.process.refresh();
   input.process = shared.process.last();
   input.wall_ms = shared.options.wall_ms();

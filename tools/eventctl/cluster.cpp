@@ -60,6 +60,10 @@ exit_code show(const globals& shared) {
               << to_text(shard_rows(found), colors_of(shared));
   }
   std::cout.flush();
+  for (const auto& node : array_at(found, {"nodes"}))
+    for (const auto& warning : array_at(node, {"warnings"}))
+      std::cerr << "warning: node " << text_at(node, {"id"}) << ": "
+                << tools::printable(text_at(warning, {})) << '\n';
   return exit_code::ok;
 }
 

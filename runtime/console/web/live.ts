@@ -120,7 +120,7 @@ export interface Cluster {
   nodes: {
     id: number; address: string; self?: boolean; member: boolean; connected: boolean;
     version: string; leads: number; waitsFor?: string;
-    cordoned?: boolean; unfit?: { reason: string; message: string }[];
+    cordoned?: boolean; unfit?: { reason: string; message: string }[]; warnings?: string[];
   }[];
   shards: {
     shard: number; leader: number; term?: number; commit?: number; health: string;

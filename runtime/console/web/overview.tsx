@@ -32,6 +32,12 @@ function findingsOfNodes() {
   for (const { id, unfit = [] } of node.cluster?.nodes ?? [])
     if (unfit.length)
       add('warn', `Node ${id}`, 'Degraded', unfit.map((x) => x.message).join('; '));
+  for (const { id, warnings = [] } of node.cluster?.nodes ?? [])
+    if (warnings.length)
+      add('warn', `Node ${id}`, 'Certificate', warnings.join('. '));
+  const expiresMs = Math.min(...metric('eventd_certificate_expiry_timestamp_seconds')) * 1000;
+  if (!node.cluster && expiresMs < Date.now() + 30 * 86_400_000)
+    add('warn', 'This node', 'Certificate', `A certificate ${expiresMs < Date.now() ? 'expired' : 'expires'} on ${new Date(expiresMs).toISOString().slice(0, 10)}. The log says which.`);
   if (free < size / 10)
     add(free < size / 50 ? 'bad' : 'warn', 'Disk', 'Nearly full', `${bytes(free)} of ${bytes(size)} free.`);
   if (metric('eventd_corrupt_records_total')[0] > 0)

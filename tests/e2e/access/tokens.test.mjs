@@ -110,7 +110,7 @@ async function badOfNode(admin, issuer) {
   ];
 }
 
-test('40 bad tokens get the same 401, and only the audit log says why', async (t) => {
+test('bad tokens get the same 401, and only the audit log says why, unless they have only expired', async (t) => {
   const issuer = await startIssuer(t, ['P-256', 2048, 1024].map(newKey));
   const [second, stranger] = [await startIssuer(t), await startIssuer(t)];
   const admin = await startSecured(t, [...issuer.flags, '--oidc-issuer', second.url]);
@@ -125,8 +125,10 @@ test('40 bad tokens get the same 401, and only the audit log says why', async (t
       { status: 401, headers: { 'www-authenticate': /^Bearer/ } });
     const line = await admin.audited({ id: (id) => bytes.includes(id) });
     has({ name, ...line }, { reason, from: /127.0.0.1/ });
-    assert.ok(!bytes.includes(line.reason) && !JSON.stringify(line).includes(token), name);
-    answers.add(String(bytes).replace(line.id, ''));
+    const hasExpired = name.endsWith('expired');
+    assert.ok(bytes.includes(line.reason) === hasExpired && !JSON.stringify(line).includes(token), name);
+    if (!hasExpired)
+      answers.add(String(bytes).replace(line.id, ''));
   }
   has([...answers], [/unauthorized/]);
   has(stranger.asked, []);
