@@ -10,6 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/controller/controller.hpp"
+#include "actors/controller/log_guard.hpp"
 #include "actors/controller/old_calls.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/status.hpp"
@@ -86,11 +87,59 @@ object_ptr with_subscribers(const controller_core& core, object_ptr x) {
   return made;
 }
 
+/// If a twin decides the retention of the object's log, returns the object with
+/// that retention in its status.
+object_ptr with_shared_retention(const object_table& table, object_ptr object) {
+  if (!object->kind || object->kind->rank == 0)
+    return object;
+  const table_row* deciding = nullptr;
+  for (const auto* twin :
+       twins_of(table, *object->kind, object->namespace_name(), object->name()))
+    if (twin->log->rank < (deciding ? deciding->log->rank : object->kind->rank))
+      deciding = twin;
+  auto other = document_in(deciding);
+  auto document = other ? parse_document(object->document()) : other;
+  if (!deciding || !document)
+    return object;
+  show_retention(*document, retention_of(*deciding->object->kind, *other));
+  auto shown = std::make_shared<stored_object>(*object);
+  shown->text = std::make_shared<const std::string>(json::serialize(*document));
+  return shown;
+}
+
+/// An older leader would let a long retention fall back to the default.
+result<void> check_for_old_leader(const controller_core& core,
+                                  const object_request& request) {
+  if (auto leader = core.wiring.map->owner(shard_id{0});
+      leader == 0 || core.speaks(leader, feature::safe_edits))
+    return {};
+  auto kind = find_kind(request.group, request.version, request.plural);
+  if (!kind || !(*kind)->has_log() || request.name.empty())
+    return {};
+  auto prepared = prepare(**kind, request, {});
+  const auto* row = prepared ? core.table.find((*kind)->key(
+                                 prepared->namespace_name, prepared->name))
+                             : nullptr;
+  auto old = document_in(row);
+  if (!row || !old)
+    return {};
+  auto planned
+    = plan(**kind, *prepared, {&*old, row->object->version}, {}, core.now());
+  if (!planned || !planned->keeps_safeguards)
+    return {};
+  return failure{ec::invalid_request,
+                 "the change omits a retention annotation, and the leader runs "
+                 "an older eventd, which would shorten the retention; name the "
+                 "value that you want, or finish the upgrade first"};
+}
+
 } // namespace
 
 // -- changes ------------------------------------------------------------------
 
 caf::result<object_response> controller_state::change(object_request request) {
+  if (auto ok = check_for_old_leader(core, request); !ok)
+    return to_caf(ok.error());
   auto promise = core.self->make_response_promise<object_response>();
   if (reconciler_) {
     reconciler_->change(std::move(request), answer_to(promise));
@@ -143,7 +192,7 @@ caf::result<object_list> controller_state::find(const object_query& what) {
                    : object_list{asked.chosen, core.table.version(), {}};
     if (asked.chosen.empty())
       for (auto& x : found.objects)
-        x = queues.shown(x);
+        x = with_shared_retention(core.table, queues.shown(x));
     if (!asked.statistics || found.objects.empty()) {
       promise.deliver(std::move(found));
       return;

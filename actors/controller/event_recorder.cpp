@@ -17,7 +17,8 @@ namespace {
 /// Kubernetes names an Event after its object.
 std::string name_of_event(const stored_object& about, std::string_view uid,
                           const incident& what) {
-  auto x = stable_hash(std::string{uid} + what.reason);
+  auto x = stable_hash(std::string{uid} + what.reason
+                       + (what.is_distinct ? what.message : ""));
   std::string digits;
   for (int shift = 56; shift >= 0; shift -= 8)
     ascii::append_hex(digits, static_cast<unsigned char>(x >> shift));

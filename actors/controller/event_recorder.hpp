@@ -32,6 +32,8 @@ struct incident {
   bool is_bad = false;
   std::string reason;  ///< CamelCase: "DeliveryFailed".
   std::string message; ///< One sentence.
+  /// Only the same message counts as a repeat, so that none is overwritten.
+  bool is_distinct = false;
 };
 
 /// Decides which Kubernetes Events to write and to remove. There is one for

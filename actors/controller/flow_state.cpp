@@ -8,6 +8,8 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/kind/flows/branch_numbers.hpp"
+#include "actors/kind/messaging/retention.hpp"
 #include "actors/object/metadata.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -25,9 +27,9 @@ std::string title_of(const flow_part& part) {
   return std::string{part.kind->name} + " '" + part.name + "'";
 }
 
-/// Keeps the annotations of users, a pause and the start. Other options are
-/// removed: one that names a Secret would send it to whatever address somebody
-/// writes into the flow.
+/// Keeps the annotations of users, a pause, the start, a protection and a long
+/// retention. Other options are removed: one that names a Secret would send it
+/// to whatever address somebody writes into the flow.
 json::object annotations_for(const flow_part& part, const json::object& old) {
   auto made = part.options;
   for (const auto& x : object_at(old, "metadata.annotations")) {
@@ -36,6 +38,12 @@ json::object annotations_for(const flow_part& part, const json::object& old) {
         || key == start_key)
       made[key] = x.value();
   }
+  if (!part.kind->read_log)
+    return made;
+  json::object wanted;
+  set_annotations(wanted, made);
+  for (const auto& [key, value] : omitted_safeguards(*part.kind, old, wanted))
+    made[key] = value;
   return made;
 }
 
@@ -205,6 +213,9 @@ json::object flow_status(const status_frame& in, const object_table& table,
   }
   if (auto starts = starts_of(in, parts); !starts.empty())
     made.status["eventd"].emplace_object()["starts"] = std::move(starts);
+  if (const auto* numbers
+      = object_at(flow, "status.eventd").if_contains(branch_numbers_key))
+    ensure_object(made.status["eventd"])[branch_numbers_key] = *numbers;
   if (is_true_at(flow, by_administrator))
     ensure_object(made.status["eventd"])["byAdministrator"] = true;
   made.conditions

@@ -11,14 +11,17 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/controller/dependents.hpp"
 #include "actors/controller/flow_state.hpp"
 #include "actors/controller/quotas.hpp"
 #include "actors/controller/type_discovery.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/flows/branch_numbers.hpp"
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/status.hpp"
+#include "actors/kind/warnings.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/workloads.hpp"
@@ -93,6 +96,10 @@ constexpr uint64_t complete_list_ticks = 60 * ticks_a_second;
 /// How many dependents of one object are removed at a time.
 constexpr size_t removals_max = 64;
 
+/// The change that has removed the owner has already reported what its
+/// dependents lose.
+constexpr std::string_view cause_of_dependents = "its owner no longer needs it";
+
 /// So many rows of bindings are removed at a time, and share their syncs.
 constexpr size_t row_removals_max = 512;
 
@@ -101,25 +108,6 @@ bool names_a_version(const object_request& request) {
   auto body = parse_document(request.body);
   return !request.version_wanted.empty()
          || (body && !string_at(*body, "metadata.resourceVersion").empty());
-}
-
-/// Whether somebody else still owns an object.
-bool has_other_owner(const object_table& table, const json::object& document,
-                     std::string_view uid) {
-  for (const auto* x : objects_at(document, "metadata.ownerReferences")) {
-    const auto& owner = *x;
-    if (string_at(owner, "uid") == uid)
-      continue;
-    reference to{std::string{string_at(owner, "apiVersion")},
-                 std::string{string_at(owner, "kind")},
-                 std::string{string_at(document, "metadata.namespace")},
-                 std::string{string_at(owner, "name")}};
-    // Another object may have taken the owner's name.
-    const auto* row = table.find_live(to);
-    if (row && uid_in(*row->object) == string_at(owner, "uid"))
-      return true;
-  }
-  return false;
 }
 
 /// A Replay goes with its Subscription, and with the events of its channel.
@@ -131,15 +119,6 @@ bool lacks_owner_or_channel(const object_table& table,
   auto manifest = kind.read_subscription(document);
   return !has_other_owner(table, document, "")
          || (manifest && !table.find_live(manifest->channel));
-}
-
-/// Without this check, a right in one namespace could delete objects in
-/// another.
-bool can_own(const stored_object& owner, const stored_object& dependent) {
-  if (!owner.kind->is_namespaced)
-    return dependent.kind->owners != owner_rule::none;
-  return dependent.kind->owners == owner_rule::any
-         && owner.namespace_name() == dependent.namespace_name();
 }
 
 /// Whether an object is marked for deletion, and no finalizer holds it back.
@@ -317,6 +296,11 @@ term_task<> reconciler::edit_object(pending_change& change) {
     co_return co_await refuse(change, planned.error());
   if (auto ok = check_edit(change, *planned, current); !ok)
     co_return ok;
+  auto object = row ? row->object : nullptr;
+  auto is_marked = row && row->deleting;
+  auto is_due = is_due_for_removal(row);
+  if (auto ok = co_await guard_events(change, current.document, *planned); !ok)
+    co_return ok;
   response.warnings = planned->warnings;
   response.created = change.is_new = planned->created;
   if (request.dry_run) {
@@ -327,17 +311,24 @@ term_task<> reconciler::edit_object(pending_change& change) {
   if (planned->action == edit_action::none && !change.scope)
     co_return {};
   if (change.scope && !change.is_binding)
-    change.scope->add(core_, change.key, !row);
+    change.scope->add(core_, change.key, !object);
   // The request may repeat a change that is stored, but not yet in effect.
   if (planned->action == edit_action::none
-      || (planned->action == edit_action::remove && is_due_for_removal(row)))
+      || (planned->action == edit_action::remove && is_due))
     co_return co_await take_effect(change);
 
-  if (request.verb == object_verb::remove && row && !row->deleting
-      && request.dependents == propagation::orphan)
-    if (auto ok = co_await orphan(change.key, uid_in(*row->object)); !ok)
-      co_return ok;
-  if (auto ok = co_await store(change, std::move(*planned)); !ok)
+  result<void> ok;
+  if (request.verb == object_verb::remove && object && !is_marked) {
+    if (request.dependents == propagation::orphan)
+      ok = co_await orphan(change.key, uid_in(*object));
+    if (ok)
+      ok = co_await hand_retention_on(object);
+  }
+  if (ok)
+    ok = co_await store(change, std::move(*planned));
+  if (change.is_stored)
+    announce_losses(change, object);
+  if (!ok)
     co_return ok;
   co_return co_await take_effect(change);
 }
@@ -488,8 +479,12 @@ result<edit> reconciler::plan_edit(const pending_change& change,
   // An older leader would refuse a manifest that lacks what was filled in.
   auto fills
     = defaults.parse_yaml && core_.wiring.members.all_speak(feature::engines);
-  return plan(*change.kind, change.request, current, change.uid, core_.now(),
-              fills ? &defaults : nullptr);
+  auto planned = plan(*change.kind, change.request, current, change.uid,
+                      core_.now(), fills ? &defaults : nullptr);
+  if (planned && planned->action == edit_action::put && current.document
+      && change.kind == &parallel_kind)
+    carry_branch_numbers(*current.document, planned->document);
+  return planned;
 }
 
 result<void> reconciler::check_edit(const pending_change& change,
@@ -562,6 +557,12 @@ result<void> reconciler::fit_members(const resource_kind& kind,
   if (kind.splits_traffic)
     if (auto ok = workloads_.check_traffic(document); !ok)
       return ok;
+  if (object_at(document, "status.eventd").contains(branch_numbers_key))
+    return core_.wiring.members.all_speak(feature::safe_edits,
+                                          "branches that move in their list");
+  if (kind.has_log() && has_newer_retention_form(document))
+    return core_.wiring.members.all_speak(
+      feature::safe_edits, "protections, or durations other than ISO 8601");
   for (auto key : {"eventd.dev/headers-secret", "eventd.dev/delivery-profile"})
     if (object_at(document, "metadata.annotations").contains(key))
       return core_.wiring.members.all_speak(feature::webhooks, key);
@@ -596,6 +597,79 @@ result<void> reconciler::fit_members(const resource_kind& kind,
     return all;
   document["metadata"].get_object().erase("managedFields");
   return {};
+}
+
+// -- the events that a change drops -------------------------------------------
+
+/// Refuses a change that a protection forbids, and counts what another drops.
+term_task<> reconciler::guard_events(pending_change& change,
+                                     const json::object* current,
+                                     edit& planned) {
+  if (planned.document.empty() || change.is_binding)
+    co_return {};
+  auto guard = [&] {
+    return guard_logs(core_.table, *change.kind, current, planned,
+                      change.request.dependents);
+  };
+  auto is_dependent = change.request.cause == cause_of_dependents;
+  auto effects = guard();
+  if (!effects && is_dependent)
+    record(change.key, true, "DeletionRefused", effects.error().detail);
+  if (!effects || effects->empty() || !change.scope || is_dependent)
+    co_return without_value(effects);
+  change.losses = (co_await count_losses(core_, queues_, *effects)).value();
+  change.end_tick = ticks + effect_ticks;
+  // Another object may have been protected meanwhile.
+  auto warnings = planned.warnings;
+  if (auto again = guard(); !again)
+    co_return again.error();
+  planned.warnings = std::move(warnings);
+  for (auto& text : bounded_warnings(warnings_about(change.losses)))
+    planned.warnings.push_back(std::move(text));
+  co_return {};
+}
+
+/// A twin's retention applies from now on, and must not be shorter.
+term_task<> reconciler::hand_retention_on(object_ptr leaving) {
+  auto twins = twins_of(core_.table, *leaving->kind, leaving->namespace_name(),
+                        leaving->name());
+  std::vector<pending_change> parts;
+  for (const auto* twin : twins) {
+    const auto* kind = twin->object->kind;
+    if (kind->rank < leaving->kind->rank)
+      co_return {};
+    parts.push_back(
+      {twin->object->key, kind, [leaving, kind](const stored_document& now) {
+         return inherit_retention(*leaving, *kind, now);
+       }});
+  }
+  task_group writes;
+  for (auto& part : parts)
+    writes.add(run_part(std::move(part)));
+  co_return co_await writes.join();
+}
+
+/// @param object what the change was about; null if it has created that
+void reconciler::announce_losses(const pending_change& change,
+                                 const object_ptr& object) {
+  const auto& cause = change.request.cause;
+  auto because = cause.empty() ? "" : ", because " + cause;
+  for (const auto& notice : change.losses) {
+    core_.note(notice.text + because, notice.is_bad);
+    if (notice.stays)
+      record(*notice.object, {true, "EventsLost", notice.text, true});
+  }
+  if (std::ranges::none_of(change.losses, &loss_notice::is_bad))
+    return;
+  const auto& about = object ? *object : *change.losses.front().object;
+  std::string message;
+  for (const auto& text : bounded_warnings(warnings_about(change.losses)))
+    message += (message.empty() ? "" : "; ") + text;
+  // Its Event is in "default", whose readers may not know other namespaces.
+  if (!about.kind->is_namespaced)
+    message = fmt::format("{} is deleted with {} events", title_of(about),
+                          events_in(change.losses));
+  record(about, {true, "EventsDeleted", message + because, true});
 }
 
 // -- waiting until a change is in effect --------------------------------------
@@ -1184,12 +1258,14 @@ term_task<> reconciler::derive_objects(const std::string& key,
 void reconciler::record(const std::string& key, bool is_bad, std::string reason,
                         std::string message) {
   const auto* row = core_.table.find(key);
-  if (!row || row->implied || row->deleting
-      || !core_.wiring.members.all_speak(feature::objects))
+  if (row && !row->implied && !row->deleting)
+    record(*row->object, {is_bad, std::move(reason), std::move(message)});
+}
+
+void reconciler::record(const stored_object& about, const incident& what) {
+  if (!core_.wiring.members.all_speak(feature::objects))
     return;
-  if (auto x = events_.record(core_.table, *row->object,
-                              {is_bad, std::move(reason), std::move(message)},
-                              core_.now()))
+  if (auto x = events_.record(core_.table, about, what, core_.now()))
     tasks_.add(write(x->first, x->second));
 }
 
@@ -1221,8 +1297,8 @@ term_task<> reconciler::tear_down(const std::string& key) {
   const auto* row = core_.table.find(key);
   EVENTD_ASSERT(row && row->deleting);
   // They are marked before their owner goes, so that a crash forgets none.
-  for (auto owned = dependents_of(*row); !owned.empty();
-       owned = dependents_of(*row)) {
+  for (auto owned = dependents_of(core_.table, *row); !owned.empty();
+       owned = dependents_of(core_.table, *row)) {
     if (auto ok = co_await remove_all(std::move(owned)); !ok)
       co_return ok;
     row = core_.table.find(key);
@@ -1237,31 +1313,6 @@ term_task<> reconciler::tear_down(const std::string& key) {
     if (auto ok = co_await its_runner->tear_down(*row); !ok)
       co_return ok;
   co_return co_await core_.propose(shard_id{0}, storage::remove_resource{key});
-}
-
-/// Returns the objects in a namespace, or those that have no other owner. It
-/// leaves out objects that are being deleted, because they may wait for this
-/// one.
-std::vector<std::string> reconciler::dependents_of(const table_row& row) const {
-  std::vector<std::string> found;
-  if (row.object->kind->contains_objects) {
-    for (const auto* kind : kinds())
-      for (const auto* x : core_.table.rows(kind->key(row.object->name(), "")))
-        if (!x->deleting)
-          found.push_back(x->object->key);
-    // Triggers then go before their Broker, and need no status about its loss.
-    std::ranges::sort(found);
-    return found;
-  }
-  auto uid = uid_in(*row.object);
-  for (const auto& key : core_.table.owned_by(uid)) {
-    const auto* x = core_.table.find_live(key);
-    auto owned = document_in(x);
-    if (x && x->object->kind && owned && can_own(*row.object, *x->object)
-        && !has_other_owner(core_.table, *owned, uid))
-      found.push_back(key);
-  }
-  return found;
 }
 
 /// Removes these objects in batches, from the last to the first. It stops after
@@ -1281,6 +1332,7 @@ term_task<> reconciler::remove_all(std::vector<std::string> keys) {
       request.plural = row->object->kind->plural;
       request.namespace_name = row->object->namespace_name();
       request.name = row->object->name();
+      request.cause = cause_of_dependents;
       batch.add(ignore_not_found(from_callback<object_response>(
         [&](answer then) { change(std::move(request), std::move(then)); })));
     }

@@ -16,6 +16,7 @@
 
 #include "actors/controller/effect_scope.hpp"
 #include "actors/controller/event_recorder.hpp"
+#include "actors/controller/loss_count.hpp"
 #include "actors/controller/workload_follower.hpp"
 #include "actors/runner/queue_runner.hpp"
 #include "actors/store/edit.hpp"
@@ -81,6 +82,7 @@ private:
     uint64_t end_tick = 0;     ///< From this tick on, a failure is answered.
     /// The rows of bindings to remove once the object is written.
     std::vector<std::string> spare_rows = {};
+    std::vector<loss_notice> losses = {};
   };
 
   /// The work in progress on one object. It is removed when there is none.
@@ -112,6 +114,12 @@ private:
   result<void> prepare_new(const resource_kind& kind, json::object& document);
   result<void> fit_members(const resource_kind& kind,
                            json::object& document) const;
+
+  // -- the events that a change drops
+  term_task<> guard_events(pending_change& change, const json::object* current,
+                           edit& planned);
+  term_task<> hand_retention_on(object_ptr leaving);
+  void announce_losses(const pending_change& change, const object_ptr& object);
 
   // -- until a change is in effect
   term_task<> refuse(pending_change& change, failure why);
@@ -149,7 +157,6 @@ private:
 
   // -- removing
   term_task<> tear_down(const std::string& key);
-  std::vector<std::string> dependents_of(const table_row& row) const;
   term_task<> remove_all(std::vector<std::string> keys);
   term_task<> remove_for(std::string key, std::vector<std::string> keys);
   term_task<> orphan(const std::string& owner_key, std::string uid);
@@ -165,6 +172,7 @@ private:
   void poll();
   json::object status_now(const resource_kind& kind,
                           const json::object& document);
+  void record(const stored_object& about, const incident& what);
   void record_readiness(const std::string& key, const json::object& before,
                         const json::object& now);
 

@@ -4,6 +4,7 @@
 #include "actors/kind/annotations.hpp"
 
 #include "actors/object/duration.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -40,14 +41,19 @@ std::optional<uint64_t> annotation_reader::number(std::string_view name,
   return {};
 }
 
-std::optional<int64_t> annotation_reader::duration(std::string_view name) {
+std::optional<int64_t> annotation_reader::duration(std::string_view name,
+                                                   std::string_view zero) {
   auto given = text(name);
   if (!given)
     return {};
-  auto ms = parse_duration(*given);
+  if (!zero.empty() && ascii::iequals(*given, zero))
+    return 0;
+  auto ms = parse_typed_duration(*given);
   if (ms)
     return *ms;
-  refuse(name, ms.error().detail);
+  refuse(name, ms.error().detail
+                 + (zero.empty() ? "" : "; for no limit, write ")
+                 + std::string{zero});
   return {};
 }
 

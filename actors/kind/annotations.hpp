@@ -27,8 +27,10 @@ public:
   /// A decimal number from `least` to `most`.
   std::optional<uint64_t> number(std::string_view name, uint64_t least,
                                  uint64_t most);
-  /// An ISO 8601 duration. Unit: ms.
-  std::optional<int64_t> duration(std::string_view name);
+  /// A duration as flags take it, such as "30d" or "P30D". Unit: ms.
+  /// @param zero a word that stands for 0; may be empty
+  std::optional<int64_t> duration(std::string_view name,
+                                  std::string_view zero = {});
   /// Which of the words it is, counted from 0.
   std::optional<size_t> choice(std::string_view name,
                                std::initializer_list<std::string_view> words);

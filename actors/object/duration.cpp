@@ -112,7 +112,7 @@ result<int64_t> parse_iso(std::string_view text) {
   auto time = t == body.npos ? std::string_view{} : body.substr(t + 1);
   if (date.find_first_of("YM") != date.npos)
     return refused(text, "years and months have no fixed length; use days, "
-                         "or for minutes a T as in PT10M");
+                         "such as P180D. PT10M, with a T, is ten minutes");
   if (t != body.npos && time.empty())
     return refused(text, "the T must be followed by hours, minutes or seconds");
   if (date.find('W') != date.npos
@@ -134,10 +134,14 @@ result<int64_t> parse_iso(std::string_view text) {
 /// What to write for "7d", "90s" or "pt1s"; empty: that is not clear.
 std::string advice_for(std::string_view given) {
   auto text = ascii::upper(given);
+  auto may_be_months
+    = given.ends_with('M') || (text.starts_with('P') && text.ends_with('M'));
   if (text.starts_with('P'))
     text.erase(0, 1);
   if (text.empty())
     return {};
+  if (may_be_months && text.find_first_not_of("0123456789") == text.size() - 1)
+    return "; write months as days, such as P180D";
   for (const char* begin : {"P", "PT"})
     if (auto iso = begin + text; parse_iso(iso))
       return "; write " + iso;
@@ -165,6 +169,14 @@ std::string_view take_run(std::string_view& rest, const char* set) {
   return run;
 }
 
+/// Whether the text is like "6M", "6 months" or "10y".
+bool counts_months_or_years(std::string_view text) {
+  auto has_number = !take_run(text, "0123456789.").empty();
+  auto unit = ascii::lower(text);
+  return has_number
+         && (text == "M" || unit.starts_with("mo") || unit.starts_with('y'));
+}
+
 } // namespace
 
 result<int64_t> parse_duration(std::string_view text) {
@@ -185,6 +197,9 @@ result<int64_t> parse_typed_duration(std::string_view text) {
   auto refuse = [text](const char* why) {
     return failure{ec::invalid_request, "'" + std::string{text} + "' " + why};
   };
+  if (counts_months_or_years(text))
+    return refuse("is not a duration: months and years have no fixed length; "
+                  "use days, such as 180d or 3650d");
   int64_t total = 0;
   auto rest = text;
   // Each unit comes at most once, so the sum cannot overflow.
@@ -207,6 +222,20 @@ result<int64_t> parse_typed_duration(std::string_view text) {
     ++unit;
   } while (!rest.empty());
   return total;
+}
+
+std::string to_iso_duration(int64_t ms) {
+  auto part = [](int64_t count, char unit) {
+    return count == 0 ? "" : std::to_string(count) + unit;
+  };
+  auto s = ms / 1'000;
+  auto time = part(s / 3'600 % 24, 'H') + part(s / 60 % 60, 'M');
+  if (ms % 1'000 != 0)
+    time += std::to_string(s % 60) + '.'
+            + std::to_string(1'000 + ms % 1'000).substr(1) + 'S';
+  else
+    time += ms == 0 ? "0S" : part(s % 60, 'S');
+  return 'P' + part(s / 86'400, 'D') + (time.empty() ? "" : 'T' + time);
 }
 
 std::optional<int64_t> parse_go_duration(std::string_view text) {

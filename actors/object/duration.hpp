@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <string>
 
 #include "storage/model/error.hpp"
 
@@ -20,9 +21,12 @@ namespace eventd::actors {
 result<int64_t> parse_duration(std::string_view text);
 
 /// Reads a duration as people type it: "500ms", "1h30m", "1.5h", "10min", "1w",
-/// "3 days", "0", or ISO 8601. Objects hold only ISO 8601. Unit: ms.
+/// "3 days", "0", or ISO 8601. Unit: ms.
 /// @errors `ec::invalid_request`
 result<int64_t> parse_typed_duration(std::string_view text);
+
+/// Returns a text such as "P7D" or "PT1M30S".
+std::string to_iso_duration(int64_t ms);
 
 /// Reads a duration of Go, such as "1h30m" or "1.5s". Unit: ns.
 std::optional<int64_t> parse_go_duration(std::string_view text);

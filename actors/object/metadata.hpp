@@ -61,6 +61,11 @@ std::string generated_name(std::string_view prefix, std::string_view seed);
 /// sources store it in their positions.
 uint64_t stable_hash(std::string_view text);
 
+/// This annotation lists the fields that the last manifest of `eventctl` has
+/// set. `eventctl` sends it empty, and the server fills it in.
+inline constexpr std::string_view applied_fields_key
+  = "eventctl.eventd.dev/applied-fields";
+
 /// Returns a new manifest that has only `metadata.ownerReferences`. They link
 /// an object that the server creates to its owner, which Kubernetes calls its
 /// controller.

@@ -114,5 +114,8 @@ inline constexpr version link_tests = 14;
 /// Cursors that say since when a queue is unused. An older leader would not
 /// remove that when a client comes.
 inline constexpr version unused_times = 14;
+/// Protected logs, durations such as `forever` and `30d` in annotations, and
+/// branches of a Parallel that move.
+inline constexpr version safe_edits = 14;
 
 } // namespace eventd::actors::feature

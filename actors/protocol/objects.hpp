@@ -63,6 +63,8 @@ struct object_request {
   bool is_by_administrator = false;
   /// The caller may write ContainerSources here, and so may start programs.
   bool may_run_programs = false;
+  /// Why eventd itself deletes the object: "it has expired". Empty for users.
+  std::string cause = {};
 
   friend bool operator==(const object_request&, const object_request&)
     = default;
@@ -118,6 +120,7 @@ void each_field(auto& f, forwarded_change& change) {
   f("wanted", x.version_wanted);
   f("administrator", x.is_by_administrator);
   f("programs", x.may_run_programs);
+  f("cause", x.cause);
 }
 
 void each_field(auto& f, object_response& x) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/kind/messaging/retention.hpp"
 #include "actors/queue/intake.hpp"
 #include "actors/queue/queue_peek.hpp"
 #include "actors/queue/seal.hpp"
@@ -16,6 +17,8 @@
 namespace eventd::actors {
 
 namespace {
+
+constexpr auto deserted_cause = "its last consumer has gone (auto-delete)";
 
 /// A receiver gets an empty answer after its poll, and is dropped if it has not
 /// asked again within its lease. On this node, that hardly ever happens.
@@ -188,8 +191,15 @@ private:
   }
 
   void serve_now(queue_request& x, ticket number) {
-    if (is_retired_)
+    // The CONTROLLER counts the messages with a trace before it deletes them.
+    if (is_retired_ && x.verb != queue_verb::trace)
       return answer(number, failure{ec::not_ready, "it is being deleted"});
+    if (spec().is_protected
+        && (x.verb == queue_verb::purge || x.verb == queue_verb::retire))
+      return answer(number, refusal_by_protection(*target_->object,
+                                                  x.verb == queue_verb::purge
+                                                    ? "it cannot be purged"
+                                                    : "it cannot be deleted"));
     queue_answer made{.count = ready()};
     switch (x.verb) {
     case queue_verb::publish:
@@ -212,7 +222,7 @@ private:
         return answer(number, failure{ec::conflict, "in use"});
       if (x.if_empty && ready() + core_.held_count() + intake_.arriving() > 0)
         return answer(number, failure{ec::conflict, "not empty"});
-      retire();
+      retire({});
       break;
     case queue_verb::declare:
       note_use();
@@ -384,23 +394,29 @@ private:
     if (core_.consumers() > 0)
       return;
     note_use();
-    is_deserted_ = spec().auto_deletes;
+    is_deserted_ = spec().goes_when_deserted();
     auto may_return = is_forced && (has_log() || hub().wiring.link);
     if (is_deserted_ && !is_in_grace_ && !may_return)
-      retire();
+      retire(deserted_cause);
   }
 
   /// The runner ends the actor as soon as the object is marked for deletion.
-  void retire() {
+  /// @param cause empty if a user has asked for it
+  void retire(const std::string& cause) {
     is_retired_ = true;
     for (auto& [id, x] : leases_)
       end_wait(id, x);
-    auto again = [this](const result<object_response>&) {
-      after(queue_retry_ms, [this] { retire(); });
+    auto again = [this, cause](const result<object_response>& done) {
+      if (done || done.error() != ec::forbidden)
+        return after(queue_retry_ms, [this, cause] { retire(cause); });
+      // It has been protected in the meantime.
+      is_retired_ = is_deserted_ = false;
+      note_use();
     };
+    auto removal = removal_of(*target_);
+    removal.cause = cause;
     if (wiring_.store)
-      ask<object_response>(wiring_.store, again, atom::change_v,
-                           removal_of(*target_));
+      ask<object_response>(wiring_.store, again, atom::change_v, removal);
   }
 
   // -- x-expires --------------------------------------------------------------
@@ -520,13 +536,19 @@ private:
       wake_at(*due_ms);
     send_dead_letters(wall_ms);
     auto idle_ms = spec().rules.expires_ms;
-    if (is_deserted_ && spec().auto_deletes)
+    if (is_deserted_ && spec().goes_when_deserted())
       idle_ms = std::min(idle_ms.value_or(deserted_ms), deserted_ms);
     if (idle_ms && core_.consumers() == 0 && deferred_.empty()) {
       if (expires_ms_ && has_log())
         keep_unused_timer(now, *expires_ms_);
       auto end_ms = used_ms_ + static_cast<int64_t>(*idle_ms);
-      now >= end_ms ? retire() : wake_at(end_ms);
+      if (now < end_ms)
+        wake_at(end_ms);
+      else
+        retire(idle_ms != spec().rules.expires_ms
+                 ? deserted_cause
+                 : "it has expired after " + std::to_string(*idle_ms)
+                     + " ms without use");
     }
   }
 

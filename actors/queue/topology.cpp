@@ -149,7 +149,7 @@ void topology::unlink(route_destination& to, const binding_ptr& binding) {
   if (from->second.bound.empty())
     sources_.erase(from);
   if (auto exchange = was_last ? find_exchange(name) : nullptr;
-      exchange && exchange->spec().auto_deletes)
+      exchange && exchange->spec().goes_when_deserted())
     abandoned_.emplace(exchange, to.target->is_lost() ? rebind_wait_ms : 0);
 }
 
@@ -176,7 +176,7 @@ void topology::replace(const target_ptr& before, const target_ptr& after) {
     if (const auto* other = before->alternate())
       alternates_.erase({{before->namespace_name, *other}, before});
     if (auto old = abandoned_.extract(before);
-        old && stays && after->spec().auto_deletes)
+        old && stays && after->spec().goes_when_deserted())
       abandoned_.emplace(after, old.mapped());
     auto& to = by_uid_.at(before->uid);
     for (const auto& x : before->spec().bindings)

@@ -9,6 +9,7 @@
 #include "actors/engine/bridge.hpp"
 #include "actors/engine/partitioner.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/later/schedule.hpp"
 #include "actors/object/metadata.hpp"
@@ -39,11 +40,6 @@ std::string cause_of_waiting(const object_table& table,
 std::string key_in(const resource_kind& kind, const json::object& document) {
   return kind.key(string_at(document, "metadata.namespace"),
                   string_at(document, "metadata.name"));
-}
-
-std::string title_in(const stored_object& x) {
-  return std::string{x.kind->name} + " '" + std::string{x.namespace_name()}
-         + '/' + std::string{x.name()} + "'";
 }
 
 } // namespace
@@ -348,7 +344,7 @@ log_runner::twin_of(const resource_kind& kind,
     if (!row || !row->log)
       continue;
     if (row->deleting)
-      return failure{ec::conflict, title_in(*row->object)
+      return failure{ec::conflict, title_of(*row->object)
                                      + " is being deleted with its log; try "
                                        "again when it is gone"};
     return row;
@@ -371,7 +367,7 @@ log_runner::choose_engine(const resource_kind& kind,
   const auto& engine = (*twin)->log->engine;
   if (!engine || engine->kind != wanted.engine)
     return failure{ec::already_exists,
-                   title_in(*(*twin)->object)
+                   title_of(*(*twin)->object)
                      + " has a log of this name, which is not in "
                      + std::string{title_of(wanted.engine)},
                    because{"NameTaken"}};

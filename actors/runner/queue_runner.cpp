@@ -66,13 +66,20 @@ void add_settings(json::object& statistics, const route_target& x) {
     statistics["operatorPolicy"] = to_stored(x.policies.operator_policy->name);
   auto settings = settings_with(queue, x.policies);
   auto names = ignored_arguments(queue.arguments);
+  json::array warnings;
+  if (queue.is_protected)
+    for (const auto& key : keys_that_drop(x.policies.definition()))
+      warnings.emplace_back("the policy's " + key
+                            + " has no effect while the Queue is protected");
   if (auto why = why_strategy_is_ignored(settings); !why.empty()) {
     settings.erase(strategy_argument);
     if (queue.arguments.contains(strategy_argument))
       names.emplace_back(strategy_argument);
-    statistics["warnings"].emplace_array().emplace_back(
-      "dead-letter-strategy has no effect: " + std::string{why});
+    warnings.emplace_back("dead-letter-strategy has no effect: "
+                          + std::string{why});
   }
+  if (!warnings.empty())
+    statistics["warnings"] = std::move(warnings);
   for (const auto& [key, value] : settings)
     ensure_object(statistics["settings"])[key.substr(2)] = value;
   if (!names.empty())

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "actors/runner/subscription_reports.hpp"
+#include "actors/subscription/backlog_watch.hpp"
 
 #include <utility>
 
@@ -35,18 +36,27 @@ void subscription_reports::tell_of_backlog(const subscription_status& now,
              "EventsWait");
 }
 
+void subscription_reports::tell_of_losses(const backlog& own, entry& x,
+                                          update& made) {
+  if (own.lost > x.lost && own.loss == loss_by_expiry)
+    made.add("retention has removed " + std::to_string(own.lost - x.lost)
+               + " failed event(s), which cannot be retried any more",
+             true, "FailedEventsExpired");
+  else if (own.lost > x.lost)
+    made.add(own.loss + (own.counts_unwanted ? " up to " : " ")
+               + std::to_string(own.lost - x.lost)
+               + " event(s) before they were delivered",
+             true, "EventsLost");
+  x.lost = own.lost;
+}
+
 subscription_reports::update
 subscription_reports::take(const subscription_status& now) {
   auto found = seen_.find(now.uid);
   auto is_first = found == seen_.end();
   auto& x = is_first ? seen_[now.uid] : found->second;
   update made;
-  if (const auto& own = now.oldest; own.lost > x.lost)
-    made.add(own.loss + (own.counts_unwanted ? " up to " : " ")
-               + std::to_string(own.lost - x.lost)
-               + " event(s) before they were delivered",
-             true, "EventsLost");
-  x.lost = now.oldest.lost;
+  tell_of_losses(now.oldest, x, made);
   if (now.paused != x.paused)
     made.add(now.paused ? "paused: " + now.paused_reason : "resumed",
              now.paused && now.paused_reason != "Requested",

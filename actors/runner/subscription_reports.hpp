@@ -54,6 +54,7 @@ private:
     bool stuck = false; ///< The operator was told that it cannot deliver.
   };
 
+  static void tell_of_losses(const backlog& own, entry& x, update& made);
   static void tell_of_backlog(const subscription_status& now, entry& x,
                               update& made);
 

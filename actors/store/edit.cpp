@@ -10,6 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/warnings.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/registry/registry.hpp"
@@ -177,6 +178,21 @@ json::object add_defaults(const resource_kind& kind, wanted_object& wanted,
   return filled;
 }
 
+/// Only an explicit value lifts a protection or shortens a retention, because
+/// tools differ in what they leave out.
+/// @returns whether it has kept any
+bool keep_safeguards(const resource_kind& kind, const json::object& old,
+                     json::object& next, std::vector<std::string>& warnings) {
+  auto omitted = omitted_safeguards(kind, old, next);
+  set_annotations(next, omitted);
+  for (const auto& [key, value] : omitted)
+    warnings.push_back(
+      std::string{key} + " stays " + json::serialize(value) + "; "
+      + (key == protect_key ? "only \"false\" lifts the protection"
+                            : "only an explicit value shortens the retention"));
+  return !omitted.empty();
+}
+
 bool has_empty_dialect(const json::value& filter) {
   if (const auto* list = filter.if_array())
     return std::ranges::any_of(*list, has_empty_dialect);
@@ -237,11 +253,14 @@ result<edit> plan(const resource_kind& kind, const object_request& request,
   auto made = object_after(kind, request, *wanted, old, uid, now_ms);
   if (!made)
     return made.error();
+  auto keeps = old && kind.has_log() && request.subresource.empty()
+               && keep_safeguards(kind, *old, *made, wanted->warnings);
   note_managers(kind, request, old, wanted->document, *made, now_ms, filled);
   if (auto ok = check_extent(*made); !ok)
     return ok.error();
   auto done = settled(old, std::move(*made));
   done.warnings = std::move(wanted->warnings);
+  done.keeps_safeguards = keeps;
   if (!request.subresource.empty() || is_deleting(done.document))
     return done;
   for (auto& x : warnings_of(kind, done.document))

@@ -43,6 +43,7 @@ struct edit {
   json::object document; ///< Without its resourceVersion.
   bool created = false;
   std::vector<std::string> warnings = {}; ///< For the user: one sentence each.
+  bool keeps_safeguards = false;          ///< The request has omitted some.
 };
 
 // Defined in actors/store/edit_defaults.hpp.

@@ -14,6 +14,7 @@
 #include "actors/object/patch/strategic_patch.hpp"
 #include "actors/store/edit.hpp"
 #include "actors/store/edit_managers.hpp"
+#include "actors/store/edit_record.hpp"
 
 namespace eventd::actors {
 
@@ -244,6 +245,12 @@ result<wanted_object> read_wanted(const resource_kind& kind,
     made.meta = read();
     if (problem)
       return *problem;
+  }
+  if (is_manifest(request) || request.verb == object_verb::create) {
+    if (wants_record(*given))
+      complete_applied(kind, *given);
+    merge_manifest(kind, current.document, *given);
+    made.meta = read();
   }
   if (kind.complete)
     kind.complete(*given);

@@ -21,6 +21,8 @@ inline constexpr int64_t recent_trouble_ms = 300'000;
 
 /// Values of `backlog::loss`.
 inline constexpr std::string_view loss_by_retention = "retention has removed";
+inline constexpr std::string_view loss_by_expiry
+  = "retention has removed failed";
 inline constexpr std::string_view loss_by_new_start
   = "the channel was reset, and has lost";
 

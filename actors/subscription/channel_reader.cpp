@@ -150,6 +150,9 @@ void channel_reader::await_end(bool wants_events) {
   await_request wait{end_, await_ms, awaited_};
   if (window_.low() < end_)
     wait.needed = std::max(window_.low(), earliest_);
+  if (failures_.size() > 0)
+    wait.needed = std::min(wait.needed.value_or(end_),
+                           std::max(log_offset{failures_.first()}, earliest_));
   host_.ask_channel(atom::await_v, std::move(wait))
     .then(
       [this, heard, wants_events](log_offset now_end) {
@@ -161,7 +164,8 @@ void channel_reader::await_end(bool wants_events) {
           heard();
           host_.pump();
         };
-        if (window_.low() < end_ && !(wants_events && has_grown))
+        if ((window_.low() < end_ || failures_.size() > 0)
+            && !(wants_events && has_grown))
           ask_for_earliest(go_on);
         else
           go_on();
@@ -180,8 +184,10 @@ void channel_reader::on_read(const read_result& read,
   note_end(read.end);
   if (read.epoch != window_.epoch())
     return begin_epoch(read.epoch);
-  if (std::exchange(earliest_, read.earliest) != read.earliest)
+  if (std::exchange(earliest_, read.earliest) != read.earliest) {
+    expire_failures();
     skip_removed(std::min(earliest_, from));
+  }
   // It got no event, but there are more.
   if (read.batches.empty() && read.next <= from && read.next < read.end)
     return read_backoff_.on_failure(host_.now_ms());
@@ -357,6 +363,7 @@ void channel_reader::ask_for_earliest(std::function<void()> then) {
       [this, then](const channel_status& channel) {
         if (channel.info.epoch == window_.epoch()) {
           earliest_ = channel.earliest;
+          expire_failures();
           // A read leaves out the events that the filter does not want.
           auto plan = window_.wants_more();
           skip_removed(plan ? std::min(earliest_, plan->from) : earliest_);
@@ -372,6 +379,13 @@ void channel_reader::ask_for_earliest(std::function<void()> then) {
 void channel_reader::note_earliest(log_offset earliest) {
   earliest_ = earliest;
   skip_removed(std::min(earliest, window_.touched()));
+}
+
+void channel_reader::expire_failures() {
+  if (failures_.first() >= earliest_.value)
+    return;
+  note_loss(failures_.expire(earliest_), loss_by_expiry);
+  reports_.on_change();
 }
 
 void channel_reader::skip_if_removed(log_offset offset) {

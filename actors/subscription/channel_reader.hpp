@@ -78,6 +78,7 @@ private:
   void clear_damage();
   void read_elsewhere();
   void ask_for_earliest(std::function<void()> then);
+  void expire_failures();
   void skip_removed(log_offset up_to);
 
   subscription_host& host_;

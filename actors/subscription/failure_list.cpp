@@ -127,6 +127,14 @@ std::vector<uint64_t> failure_list::remove(uint64_t first, uint64_t end) {
   return removed;
 }
 
+uint64_t failure_list::first() const {
+  auto lowest = UINT64_MAX;
+  for (const auto& each : pages_)
+    if (!each.offsets.empty())
+      lowest = std::min<uint64_t>(lowest, std::ranges::min(each.offsets));
+  return lowest;
+}
+
 std::vector<failure_list::change> failure_list::take_changes() {
   // An empty page before another one stays, because loading ends at a gap.
   while (!pages_.empty() && pages_.back().offsets.empty()) {

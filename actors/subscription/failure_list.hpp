@@ -35,6 +35,9 @@ public:
   size_t pages() const { return pages_.size(); }
   size_t size() const { return size_; }
 
+  /// Returns the lowest offset, or UINT64_MAX if the list is empty.
+  uint64_t first() const;
+
   /// The offsets that are to be sent again, with their keys.
   const std::map<uint64_t, uint64_t>& retrying() const { return retrying_; }
 

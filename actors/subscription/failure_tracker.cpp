@@ -212,6 +212,18 @@ void failure_tracker::forget_ended() {
     history_.failures_in_row = 0;
 }
 
+uint64_t failure_tracker::expire(log_offset earliest) {
+  uint64_t lost = 0;
+  for (const auto& event : list(0, earliest.value, failed_events_max)) {
+    // The window counts those that are being sent again.
+    if (!event.cause.is_dead_letter && !window_.find(log_offset{event.offset}))
+      ++lost;
+  }
+  if (!remove(0, earliest.value).empty())
+    window_.touch();
+  return lost;
+}
+
 // -- sending again ------------------------------------------------------------
 
 void failure_tracker::resend(int64_t now) {
@@ -327,6 +339,8 @@ inquiry_answer failure_tracker::retry(const inquiry_request& x,
     y.is_retrying = y.offset >= earliest.value;
     ++(y.is_retrying ? made.changed : made.removed);
   });
+  if (x.end - x.first == 1 && x.first < earliest.value)
+    made.removed = 1; // It may have left the list already.
   return made;
 }
 

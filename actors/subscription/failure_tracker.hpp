@@ -32,8 +32,9 @@ public:
   failure_tracker(delivery_window& window, cursor_history& history)
     : window_(window), history_(history) {}
 
-  using failure_list::has_changes, failure_list::load, failure_list::pages,
-    failure_list::put_back, failure_list::size, failure_list::take_changes;
+  using failure_list::first, failure_list::has_changes, failure_list::load,
+    failure_list::pages, failure_list::put_back, failure_list::size,
+    failure_list::take_changes;
 
   failed_event& trouble_of(log_offset offset, const tracked_event& tracked);
   /// Call it before the window hears of the outcome.
@@ -55,6 +56,10 @@ public:
   void forget_ended();
   void forget_troubles() { troubles_.clear(); }
   void forget_list() { remove(0, UINT64_MAX); }
+
+  /// Removes the events that retention has removed from the list. Returns how
+  /// many of them no dead letter sink has.
+  uint64_t expire(log_offset earliest);
 
   void resend(int64_t now);
   void resend_from_start() { resend_from_ = 0; }

@@ -3492,6 +3492,14 @@ components:
           type: integer
           format: int64
           description: The next event to deliver. With several partitions, that of the first.
+        previousOffset:
+          type: integer
+          format: int64
+          description: Where it stood before. Seek there to go back.
+        skipped:
+          type: integer
+          format: int64
+          description: The pending events that it has passed over, if any.
         partitions:
           type: array
           description: Only for a log in an engine.
@@ -3511,6 +3519,9 @@ components:
           type: integer
           format: int32
         offset:
+          type: integer
+          format: int64
+        previousOffset:
           type: integer
           format: int64
     FailedState:
@@ -4995,6 +5006,11 @@ components:
           description: Why the node is degraded. Empty if it is unreachable.
           items:
             $ref: "#/components/schemas/NodeFault"
+        warnings:
+          type: array
+          description: Certificates of the node that expire within 30 days.
+          items:
+            type: string
         safeToStop:
           type: boolean
           description: Whether the cluster can continue without the node.

@@ -10,6 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/messaging/retention.hpp"
 #include "runtime/access/route_rights.hpp"
 #include "runtime/amqp/permissions.hpp"
 
@@ -349,6 +350,11 @@ task<outcome<>> declarations::delete_exchange(const method& x) {
   auto found = find_exchange(x.exchange);
   if (auto ok = check(channel_kind, x.exchange, "delete"); !ok || !found)
     co_return ok;
+  // Its bindings go first, so the CONTROLLER would refuse too late.
+  if (const auto& own = (*found)->exchange.value();
+      own.is_protected && own.owns_channel)
+    co_return refusal::of(actors::refusal_by_protection(
+      *(*found)->object, "its exchange cannot be deleted"));
   auto bound = routes().bound_to(client_.space, x.exchange);
   if (x.if_unused && !std::ranges::all_of(bound, &actors::route_target::is_tap))
     co_return refusal{reply_code::precondition_failed, title + " in use"};

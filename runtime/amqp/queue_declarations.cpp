@@ -8,6 +8,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/text/utf8.hpp"
 #include "runtime/amqp/declarations.hpp"
+#include "runtime/bus/losses.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -300,8 +301,11 @@ task<outcome<uint64_t>> declarations::empty_queue(const method& x) {
     co_return answer.error();
   client_.caller()->note_change(
     action_on(**found, "delete", deletes ? "" : "events"), 200, "over AMQP");
-  if (!deletes)
+  if (!deletes) {
+    if ((*found)->object && (*found)->queue.value().connection.empty())
+      co_await announce_purge(client_.bus(), (*found)->object, answer->count);
     co_return answer->count;
+  }
   // The QUEUE has begun this. The answer tells that all nodes know of it.
   co_await client_.bus().change_object(removal_of(**found));
   auto done = co_await remove(*found);

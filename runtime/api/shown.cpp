@@ -9,6 +9,7 @@
 
 #include "actors/kind/kind.hpp"
 #include "actors/kind/messaging/replay.hpp"
+#include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/object/document.hpp"
 #include "actors/protocol/partition.hpp"
@@ -137,6 +138,8 @@ json::object shown(const actors::stored_object& x, std::string_view base_url,
       && !actors::string_at(document, "status.address.url").empty())
     ensure_object(ensure_object(document["status"])["address"])["url"]
       = object_url(x, base_url);
+  if (x.kind->has_log())
+    actors::show_retention(*x.kind, document);
   // The notes on a template mean nothing while the Service runs elsewhere.
   if (x.kind->role == kind_role::workload
       && actors::find_path(document, "status.address")

@@ -5,6 +5,7 @@
 
 #include "actors/queue/field_table.hpp"
 #include "actors/queue/hub.hpp"
+#include "runtime/bus/losses.hpp"
 
 namespace eventd::runtime {
 
@@ -47,6 +48,8 @@ task<result<actors::queue_answer>> call_queue(bus& on,
     why.detail = title + ": " + why.detail;
     co_return why;
   }
+  if (request.verb == purge)
+    co_await announce_purge(on, request.to->object, answer->count);
   if (auto only = request.peek.only; only && answer->messages.empty())
     co_return failure{
       ec::not_found,

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <memory>
 #include <string>
 #include <utility>
@@ -10,6 +11,7 @@
 #include <boost/json/serialize.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/kind/warnings.hpp"
 #include "actors/object/document.hpp"
 #include "runtime/api/shown.hpp"
 #include "runtime/kube/object_answers.hpp"
@@ -77,33 +79,6 @@ void note_change(const api_request& request,
                actors::string_at(*object, "metadata.name"), what);
 }
 
-/// Removes the objects of a collection one by one.
-task<> remove_all(http_session& session, actors::object_request change) {
-  auto options = read_options_of(session.request(), {});
-  if (!options)
-    co_return co_await session.fail(options.error());
-  auto found = co_await session.bus().find_objects(
-    query_of(session.request(), *options));
-  if (!found)
-    co_return co_await session.fail(found.error());
-  turn_meter turn;
-  for (const auto& x : found->objects) {
-    co_await turn.count(x->document().size());
-    if (!options->select.matches(*x))
-      continue;
-    change.namespace_name = x->namespace_name();
-    change.name = x->name();
-    auto done = co_await session.bus().change_object(change);
-    if (!done && done.error() != ec::not_found)
-      co_return co_await session.fail(done.error());
-    if (done && !change.dry_run)
-      note_change(session.request(), *done);
-  }
-  add_header(session.begin(200), "Content-Type", "application/json");
-  co_await session.finish(
-    R"({"kind":"Status","apiVersion":"v1","metadata":{},"status":"Success"})");
-}
-
 /// Returns the value of a `Warning` header, with the text quoted as in RFC
 /// 9110.
 std::string quoted(const std::string& text) {
@@ -114,6 +89,52 @@ std::string quoted(const std::string& text) {
     out += static_cast<unsigned char>(c) < 0x20 ? ' ' : c;
   }
   return out + '"';
+}
+
+/// Removes the objects of a collection one by one.
+task<> remove_all(http_session& session, actors::object_request change) {
+  auto options = read_options_of(session.request(), {});
+  if (!options)
+    co_return co_await session.fail(options.error());
+  auto found = co_await session.bus().find_objects(
+    query_of(session.request(), *options));
+  if (!found)
+    co_return co_await session.fail(found.error());
+  turn_meter turn;
+  std::vector<actors::object_ptr> chosen;
+  for (const auto& x : found->objects) {
+    co_await turn.count(x->document().size());
+    if (options->select.matches(*x))
+      chosen.push_back(x);
+  }
+  // A dry run comes first, so that a refused request changes nothing.
+  auto trial = change;
+  trial.dry_run = true;
+  for (size_t i = 1; !change.dry_run && i < chosen.size(); ++i) {
+    trial.namespace_name = chosen[i]->namespace_name();
+    trial.name = chosen[i]->name();
+    auto done = co_await session.bus().change_object(trial);
+    if (!done && done.error() == ec::forbidden)
+      co_return co_await session.fail(done.error());
+  }
+  std::vector<std::string> warnings;
+  for (const auto& x : chosen) {
+    change.namespace_name = x->namespace_name();
+    change.name = x->name();
+    auto done = co_await session.bus().change_object(change);
+    if (!done && done.error() != ec::not_found)
+      co_return co_await session.fail(done.error());
+    if (done && !change.dry_run)
+      note_change(session.request(), *done);
+    if (done)
+      std::ranges::move(done->warnings, std::back_inserter(warnings));
+  }
+  auto& out = session.begin(200);
+  for (const auto& warning : actors::bounded_warnings(std::move(warnings)))
+    add_header(out, "Warning", quoted(warning));
+  add_header(out, "Content-Type", "application/json");
+  co_await session.finish(
+    R"({"kind":"Status","apiVersion":"v1","metadata":{},"status":"Success"})");
 }
 
 } // namespace

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/messaging/retention.hpp"
 #include "actors/object/metadata.hpp"
 #include "runtime/access/route_rights.hpp"
 #include "runtime/amqp/protocol.hpp"
@@ -324,6 +325,10 @@ task<result<void>> backend::revoke_all(const vhost& host) {
 }
 
 task<result<void>> backend::delete_vhost(const vhost& host) {
+  for (const auto& target : hub().routes.targets(host.space))
+    if (target->spec().is_protected)
+      co_return actors::refusal_by_protection(
+        *target->object, "its virtual host cannot be deleted");
   // First, so that its clients declare nothing again.
   if (auto ok = co_await revoke_all(host); !ok)
     co_return ok;

@@ -8,6 +8,7 @@
 #include "actors/registry/registry.hpp"
 #include "runtime/api/shown.hpp"
 #include "runtime/bus/inquiries.hpp"
+#include "runtime/bus/losses.hpp"
 #include "runtime/bus/read_account.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/rest/routes.hpp"
@@ -46,7 +47,15 @@ task<> set_paused(http_session& session, bool paused) {
 struct seek_step : subscription_part {
   log_offset to = {};
   uint64_t removed = 0;
+  log_offset from = {};
+  uint64_t skipped = 0; ///< Pending events that it passes over.
 };
+
+uint64_t skipped_by(const actors::subscription_status& before, log_offset to) {
+  if (to >= before.end)
+    return before.oldest.pending + (to - before.end);
+  return std::min(before.oldest.pending, std::max(to, before.low) - before.low);
+}
 
 /// Finds all offsets first, so that an engine which is away leaves all
 /// partitions where they are.
@@ -77,6 +86,9 @@ task<result<std::vector<seek_step>>> seek(http_session& session,
   }
   for (size_t i = 0; i < all.size(); ++i) {
     auto& x = all[i];
+    auto before = co_await on.asks().ask(x.actor, actors::atom::status_v);
+    if (!before && i == 0)
+      co_return before.error();
     auto offset = co_await on.asks().ask(x.actor, actors::atom::seek_v, x.to);
     if (!offset) {
       failure why = offset.error();
@@ -86,26 +98,42 @@ task<result<std::vector<seek_step>>> seek(http_session& session,
       co_return why;
     }
     x.to = *offset;
+    x.from = before ? before->low : x.to;
+    x.skipped = before ? skipped_by(*before, x.to) : 0;
   }
   co_return all;
 }
 
-std::string seek_answer(std::string_view key,
-                        const std::vector<seek_step>& all) {
+/// Says where it has moved and how to undo that.
+std::string describe_seek(const seek_step& step) {
+  auto partition = actors::partition_in(step.log);
+  return fmt::format(
+    "continues from offset {}{}, and was at {}{}", step.to.value,
+    partition ? " of partition " + std::to_string(*partition) : "",
+    step.from.value,
+    step.skipped == 0
+      ? ""
+      : fmt::format("; it skips {} pending event(s)", step.skipped));
+}
+
+std::string seek_answer(const std::vector<seek_step>& all) {
   boost::json::array partitions;
   uint64_t removed = 0;
+  uint64_t skipped = 0;
   for (const auto& x : all) {
     removed += x.removed;
-    auto partition = actors::partition_in(x.log);
-    spdlog::info("subscription {} continues from offset {}{}", key, x.to.value,
-                 partition ? " of partition " + std::to_string(*partition)
-                           : "");
-    if (partition)
+    skipped += x.skipped;
+    if (auto partition = actors::partition_in(x.log))
       partitions.push_back(
-        boost::json::object{{"partition", *partition}, {"offset", x.to.value}});
+        boost::json::object{{"partition", *partition},
+                            {"offset", x.to.value},
+                            {"previousOffset", x.from.value}});
   }
   boost::json::object made;
   made["offset"] = all.front().to.value;
+  made["previousOffset"] = all.front().from.value;
+  if (skipped > 0)
+    made["skipped"] = skipped;
   if (removed > 0)
     made["removed"] = removed;
   if (!partitions.empty())
@@ -131,7 +159,21 @@ task<> handle_seek(http_session& session) {
     [&] { return seek(session, *query); });
   if (!moved)
     co_return co_await session.fail(moved.error());
-  auto text = seek_answer(session.request().key, *moved);
+  std::string skips;
+  for (const auto& step : *moved) {
+    spdlog::log(step.skipped > 0 ? spdlog::level::warn : spdlog::level::info,
+                "subscription {} {}", session.request().key,
+                describe_seek(step));
+    if (step.skipped > 0)
+      skips += (skips.empty() ? "after a seek, it " : "; it ")
+               + describe_seek(step);
+  }
+  if (!skips.empty())
+    if (auto found = co_await find_subscription(
+          session.bus(), std::string{session.request().key}, false))
+      co_await record_loss(session.bus(), found->objects[0], "EventsSkipped",
+                           skips);
+  auto text = seek_answer(*moved);
   co_await session.answer_json(text);
 }
 

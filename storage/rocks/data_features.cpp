@@ -44,6 +44,32 @@ bool has_topic(std::string_view document) {
     });
 }
 
+/// Whether an object has annotations that versions before 0.14 cannot read, or
+/// is a Parallel whose branches they would mix up.
+bool has_newer_retention(std::string_view document) {
+  for (std::string_view key :
+       {R"("eventd.dev/retention-age":")", R"("eventd.dev/dedup-window":")"})
+    if (auto at = document.find(key);
+        at != document.npos
+        && !document.substr(at + key.size()).starts_with('P'))
+      return true;
+  return document.find(R"("eventd.dev/protect":)") != document.npos
+         || document.find(R"("branchNumbers":[)") != document.npos;
+}
+
+feature_set features_of_resource(std::string_view key,
+                                 std::string_view document) {
+  if (key.starts_with(binding_row_prefix))
+    return queue_feature.bit;
+  feature_set found = has_topic(document) ? later_feature.bit : 0;
+  if (key.starts_with("queuepolicies.eventd.dev/")
+      || key.starts_with("amqpusers.eventd.dev/")
+      || (key.starts_with("queues.eventd.dev/")
+          && document.find(R"("x-max-priority":)") != document.npos))
+    found |= deployment_feature.bit;
+  return found | (has_newer_retention(document) ? retention_feature.bit : 0);
+}
+
 } // namespace
 
 std::string data_feature::mark() const {
@@ -73,14 +99,7 @@ feature_set features_of_state(std::string_view key, std::string_view value) {
   case state_row::schedule:
     return later_feature.bit;
   case state_row::resource:
-    if (name.starts_with(binding_row_prefix))
-      return queue_feature.bit;
-    if (name.starts_with("queuepolicies.eventd.dev/")
-        || name.starts_with("amqpusers.eventd.dev/")
-        || (name.starts_with("queues.eventd.dev/")
-            && value.find(R"("x-max-priority":)") != value.npos))
-      return deployment_feature.bit;
-    return has_topic(value) ? later_feature.bit : 0;
+    return features_of_resource(name, value);
   case state_row::cursor: {
     constexpr size_t seal_bytes = 5;
     byte_reader body{value};

@@ -39,12 +39,15 @@ inline constexpr data_feature timer_feature{
   8, 8, "delayed events that were replaced or sent early"};
 inline constexpr data_feature deployment_feature{
   16, 11, "queues with x-max-priority, AmqpUsers, or QueuePolicies"};
-inline constexpr data_feature fingerprint_feature{
-  32, 14, "fingerprints of removed events that a dedup window needs"};
+inline constexpr data_feature retention_feature{
+  32, 14,
+  "the annotation eventd.dev/protect, durations such as forever or 30d in "
+  "annotations, moved branches of a Parallel, or fingerprints of removed "
+  "events that a dedup window needs"};
 
 inline constexpr std::array data_features{
   later_feature, source_feature,     queue_feature,
-  timer_feature, deployment_feature, fingerprint_feature};
+  timer_feature, deployment_feature, retention_feature};
 
 inline constexpr std::string_view feature_mark_prefix = "data of eventd ";
 
@@ -62,7 +65,7 @@ inline feature_set features_of_entry(std::string_view header,
   case payload_kind::events:
     // This is the top byte of the channel id, which has `fingerprint_log_bit`.
     if (payload.size() > 7 && static_cast<uint8_t>(payload[7]) >= 0x80)
-      return fingerprint_feature.bit;
+      return retention_feature.bit;
     // Its codec says whether they have waited.
     return payload[1] == 0 ? 0 : later_feature.bit;
   case payload_kind::schedule_events:

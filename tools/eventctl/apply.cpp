@@ -15,6 +15,7 @@
 #include "storage/model/ascii.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
+#include "tools/eventctl/applied_fields.hpp"
 #include "tools/eventctl/change.hpp"
 #include "tools/eventctl/discovery.hpp"
 #include "tools/eventctl/manifests.hpp"
@@ -56,12 +57,13 @@ result<applied> apply_one(tools::http_client& server, discovery& kinds,
     = server.send({"GET", path, {{"Accept", "application/json"}}, {}});
   if (!before)
     return before.error();
+  auto body = with_record(x.body.as_object());
   auto answer
     = server.call({.method = "PATCH",
                    .target = path + "?fieldValidation=" + validation,
                    .headers = {{"Content-Type", "application/apply-patch+yaml"},
                                {"Accept", "application/json"}},
-                   .body = boost::json::serialize(x.body),
+                   .body = boost::json::serialize(body),
                    .is_repeatable = true});
   if (!answer)
     return answer.error();

@@ -4,6 +4,7 @@
 #include "tools/eventctl/change.hpp"
 
 #include "storage/model/ascii.hpp"
+#include "tools/eventctl/applied_fields.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -19,6 +20,8 @@ json::object intent_of(std::string_view text) {
   json::object out;
   if (!whole || !whole->is_object())
     return out;
+  if (auto* metadata = whole->get_object()["metadata"].if_object())
+    erase_record(*metadata);
   for (auto& member : whole->get_object())
     if (member.key() != "status" && member.key() != "metadata")
       out.emplace(member.key(), member.value());
@@ -73,6 +76,7 @@ void make_manifest(json::value& object) {
         "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink",
         "managedFields", "ownerReferences", "finalizers"})
     metadata->get_object().stable_erase(key);
+  erase_record(metadata->get_object());
 }
 
 std::vector<std::string> warnings_in(const tools::header_list& headers) {

@@ -4,6 +4,7 @@
 #include "tools/eventctl/commands.hpp"
 
 #include "actors/object/duration.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 #include "tools/eventctl/creation.hpp"
 #include "tools/eventctl/references.hpp"
@@ -88,8 +89,12 @@ void add_delivery_flags(creation& x) {
 
 void add_log_flags(creation& x) {
   x.flags.add("--retention-age,--retention", setting("retention-age"),
-              "How long to keep events, such as 12h; default: 7d",
-              duration_field);
+              "How long to keep events, such as 12h or forever; default: 7d",
+              [](const std::string& text) {
+                return ascii::iequals(text, "forever")
+                         ? field_value{json::value("forever")}
+                         : duration_field(text);
+              });
   x.flags.add("--retention-bytes", setting("retention-bytes"),
               "How much data to keep, such as 10Gi", size_field);
   x.flags.add("--retention-events", setting("retention-events"),
@@ -98,6 +103,10 @@ void add_log_flags(creation& x) {
     "--dedup-window", setting("dedup-window"),
     "Dedup window: how long to drop duplicates, by source and id; default: 2m",
     duration_field);
+  x.flags
+    .add("--protect", setting("protect"),
+         "true refuses to delete it, or to shorten its retention")
+    .one_of({"true", "false"});
   x.flags
     .add("--durability", setting("durability"),
          "memory loses the events when the node stops; default: fsync")

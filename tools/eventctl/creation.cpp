@@ -9,6 +9,7 @@
 
 #include "storage/model/ascii.hpp"
 #include "tools/client/problem.hpp"
+#include "tools/eventctl/applied_fields.hpp"
 #include "tools/eventctl/change.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/references.hpp"
@@ -52,18 +53,19 @@ result<json::value> post_object(creation& x, const json::value& manifest) {
   if (is_token)
     path += '/' + text_at(manifest, {"metadata", "name"}) + "/token";
   auto is_dry = x.dry_run == "server";
-  auto answer
-    = x.server->call({.method = "POST",
-                      .target = path + (is_dry ? "?dryRun=All" : ""),
-                      .headers = {{"Content-Type", "application/json"}},
-                      .body = json::serialize(manifest),
-                      .is_repeatable = is_token || is_dry});
+  auto answer = x.server->call(
+    {.method = "POST",
+     .target = path + (is_dry ? "?dryRun=All" : ""),
+     .headers = {{"Content-Type", "application/json"}},
+     .body = json::serialize(is_token ? manifest.as_object()
+                                      : with_record(manifest.as_object())),
+     .is_repeatable = is_token || is_dry});
   if (!answer) {
     auto why = answer.error();
     if (auto flag = x.flags.flag_of(why.field); !flag.empty())
       why.field = flag;
     if (why == ec::already_exists)
-      why.detail += "; to create or replace it, pipe the output of --dry-run "
+      why.detail += "; to create or update it, pipe the output of --dry-run "
                     "into 'eventctl apply -f -' with the same server flags";
     return why;
   }

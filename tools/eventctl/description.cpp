@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/object/metadata.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
@@ -48,7 +49,7 @@ void add_section(std::string& out, const std::string& title,
 }
 
 /// The object at a path without one of its members.
-json::value without(const json::value* from, const char* key) {
+json::value without(const json::value* from, std::string_view key) {
   if (from == nullptr || !from->is_object())
     return nullptr;
   auto rest = from->get_object();
@@ -168,9 +169,11 @@ std::string description_of(const json::value& object, const json::value& events,
   auto out = to_text(facts, false);
   if (auto x = find_at(object, {"metadata", "labels"}))
     add_section(out, "Labels", *x);
+  auto annotations
+    = without(find_at(object, {"metadata", "annotations"}), last_applied);
   add_section(
     out, "Annotations",
-    without(find_at(object, {"metadata", "annotations"}), last_applied));
+    without(&annotations, actors::applied_fields_key));
   add_own_fields(out, object);
   add_section(out, "Status",
               without(find_at(object, {"status"}), "conditions"));

@@ -12,6 +12,7 @@
 
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
+#include "tools/eventctl/change.hpp"
 #include "tools/eventctl/discovery.hpp"
 #include "tools/eventctl/manifests.hpp"
 #include "tools/eventctl/tally.hpp"
@@ -47,8 +48,10 @@ wanted(const globals& shared, const delete_options& x, discovery& kinds) {
   return out;
 }
 
-result<void> remove_one(tools::http_client& server, discovery& kinds,
-                        const manifest& x, const std::string& ns) {
+/// Returns the server's warnings, which say how many events go.
+result<std::vector<std::string>> remove_one(tools::http_client& server,
+                                            discovery& kinds, const manifest& x,
+                                            const std::string& ns) {
   auto kind = kinds.find_manifest(x.api_version, x.kind);
   if (!kind)
     return kind.error();
@@ -57,7 +60,9 @@ result<void> remove_one(tools::http_client& server, discovery& kinds,
                                + tools::percent_encoded(x.name),
                              {},
                              {}});
-  return answer ? result<void>{} : answer.error();
+  if (!answer)
+    return answer.error();
+  return warnings_in(answer->headers);
 }
 
 exit_code remove_all(const globals& shared, const delete_options& x) {
@@ -74,6 +79,8 @@ exit_code remove_all(const globals& shared, const delete_options& x) {
     if (done) {
       outcome.succeeded();
       std::cout << each.qualified() << " deleted" << std::endl;
+      for (const auto& warning : *done)
+        std::cerr << "warning: " << warning << '\n';
       continue;
     }
     if (done.error() == ec::not_found && x.ignore_not_found)

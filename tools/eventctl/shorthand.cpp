@@ -15,18 +15,7 @@ result<std::string> iso_duration(const std::string& text) {
   auto ms = actors::parse_typed_duration(text);
   if (!ms)
     return failure{ec::invalid_config, ms.error().detail};
-  auto part = [](int64_t count, char unit) {
-    return count == 0 ? "" : std::to_string(count) + unit;
-  };
-  auto s = *ms / 1'000;
-  auto days = part(s / 86'400, 'D');
-  auto time = part(s / 3'600 % 24, 'H') + part(s / 60 % 60, 'M');
-  if (*ms % 1'000 != 0)
-    time += std::to_string(s % 60) + '.'
-            + std::to_string(1'000 + *ms % 1'000).substr(1) + 'S';
-  else
-    time += *ms == 0 ? "0S" : part(s % 60, 'S');
-  return 'P' + days + (time.empty() ? "" : 'T' + time);
+  return actors::to_iso_duration(*ms);
 }
 
 result<std::pair<std::string, std::string>>

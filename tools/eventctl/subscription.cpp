@@ -25,6 +25,21 @@ struct follower_kind {
   std::string group;
 };
 
+/// Returns what a seek has skipped, and the way back; or an empty text.
+std::string note_on_skip(const boost::json::value& moved) {
+  auto skipped = text_at(moved, {"skipped"});
+  if (skipped.empty())
+    return {};
+  std::string back;
+  for (const auto& each : array_at(moved, {"partitions"}))
+    back.append(back.empty() ? "--to " : ", --to ")
+      .append(text_at(each, {"previousOffset"}))
+      .append(" --partition ")
+      .append(text_at(each, {"partition"}));
+  return "skipped " + skipped + " pending event(s); to go back, seek "
+         + (back.empty() ? "--to " + text_at(moved, {"previousOffset"}) : back);
+}
+
 exit_code act(const globals& shared, const follower_kind& kind,
               const std::string& text, const std::string& verb,
               const std::string& query, const std::string& done) {
@@ -38,6 +53,7 @@ exit_code act(const globals& shared, const follower_kind& kind,
   if (!server)
     return tools::report(server.error());
   runtime::read_account account;
+  std::string skip;
   auto x = tools::first_found(*candidates, [&](const tools::object_ref& each) {
     // A second seek would deliver events again, or skip new ones.
     auto answer = server->call({.method = "POST",
@@ -45,8 +61,10 @@ exit_code act(const globals& shared, const follower_kind& kind,
                                 .is_repeatable = verb != "seek"});
     if (!answer)
       return result<void>{answer.error()};
-    if (auto moved = parse_answer(answer->body))
+    if (auto moved = parse_answer(answer->body)) {
       account.removed = parse_number(text_at(*moved, {"removed"})).value_or(0);
+      skip = note_on_skip(*moved);
+    }
     return result<void>{};
   });
   if (!x) {
@@ -58,6 +76,8 @@ exit_code act(const globals& shared, const follower_kind& kind,
   std::cout << x->singular() << '.'
             << (x->plural == "replays" ? "eventd.dev" : kind.group) << '/'
             << x->name << ' ' << done << std::endl;
+  if (!skip.empty())
+    std::cerr << "warning: " << skip << '\n';
   for (const auto& omission : account.omissions())
     std::cerr << "note: " << omission << '\n';
   return exit_code::ok;

@@ -20,7 +20,7 @@ namespace {
 // Secret: the server writes the parts, so nobody's rights are checked then.
 constexpr auto channel_options = std::to_array<std::string_view>(
   {"retention-age", "retention-bytes", "retention-events", "dedup-window",
-   "durability"});
+   "durability", "protect"});
 constexpr auto subscription_options
   = std::to_array<std::string_view>({"ordering", "max-in-flight", "rate"});
 

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "actors/kind/flows/branch_numbers.hpp"
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/messaging/channel.hpp"
 
@@ -50,7 +51,8 @@ constexpr object_schema status({
   {"branchStatuses", &branch_statuses,
    "The Channel and the Subscriptions of each branch."},
   {"eventd", &schemas::open_object,
-   "The position from which each branch began to read."},
+   "The numbers in the names of the branches' parts, and the position from "
+   "which each branch began to read."},
 });
 
 constexpr shapes::spec_and_status
@@ -73,12 +75,12 @@ result<void> admit_parallel(const json::object& given,
 /// A branch has the same parts with and without a filter, so that it keeps its
 /// position when somebody adds or removes the filter.
 void add_branch(std::vector<flow_part>& out, const json::object& flow,
-                const json::object& branch, size_t i) {
+                const json::object& branch, size_t i, uint64_t own_number) {
   constexpr std::string_view list = "branchStatuses";
   auto entry = stem_of_parts(flow);
-  auto number = std::to_string(i);
+  auto number = std::to_string(own_number);
   auto name = entry + '-' + number;
-  auto path = "spec.branches[" + number + ']';
+  auto path = "spec.branches[" + std::to_string(i) + ']';
   const auto& delivery = object_at(branch, "delivery");
   const auto& reply = object_at(branch, "reply");
   out.push_back(
@@ -106,8 +108,9 @@ std::vector<flow_part> read_parallel(const json::object& flow) {
   made.push_back(channel_part(flow, stem_of_parts(flow), "spec.branches",
                               {{}, 0, "ingressChannelStatus"}));
   auto branches = steps_of(flow, "branches");
+  auto numbers = branch_numbers_of(flow);
   for (size_t i = 0; i < branches.size(); ++i)
-    add_branch(made, flow, branches[i], i);
+    add_branch(made, flow, branches[i], i, numbers[i]);
   return made;
 }
 

@@ -56,7 +56,7 @@ channel_settings read_settings(annotation_reader& own) {
   channel_settings made;
   constexpr auto most = std::numeric_limits<int64_t>::max();
   made.retention_age_ms
-    = own.duration("retention-age").value_or(made.retention_age_ms);
+    = own.duration("retention-age", "forever").value_or(made.retention_age_ms);
   made.retention_bytes = own.number("retention-bytes", 0, most).value_or(0);
   made.retention_events = own.number("retention-events", 0, most).value_or(0);
   auto window_ms = own.duration("dedup-window");
@@ -118,6 +118,7 @@ result<channel_manifest> read_channel(const json::object& document) {
     add_exchange_retention(document, made);
   if (!made.in_memory)
     made.engine = preferred_engine(document);
+  own.choice("protect", {"false", "true"});
   own.number("partitions", 1, partitions_max);
   if (string_at(document, "kind") == "Broker")
     own.choice("event-types", {"false", "true"});

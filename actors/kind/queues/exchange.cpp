@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/queues.hpp"
 
 namespace eventd::actors {
@@ -98,6 +99,11 @@ void add_exchange_retention(const json::object& document,
     settings.retention_bytes = durable_exchange_bytes;
 }
 
+bool is_exchange_key(std::string_view key) {
+  return key.starts_with(exchange_prefix) || key == copies_key
+         || key == ignored_arguments_key;
+}
+
 bool may_be_exchange(const stored_object& x) {
   return x.kind == &channel_kind && x.text
          && x.document().find(exchange_prefix) != std::string::npos;
@@ -126,6 +132,7 @@ read_exchange(const json::object& document) {
   auto made = exchange_in(own, string_at(document, "metadata.name"));
   if (problem)
     return *problem;
+  made.is_protected = is_protected(document);
   if (auto text = annotation_of(document, ignored_arguments_key); !text.empty())
     if (auto arguments = parse_document(text))
       made.ignored_arguments = std::move(*arguments);

@@ -92,6 +92,10 @@ inline unsigned policy_type_of(const queue_spec& x) {
   return x.is_quorum() ? policy_targets::quorum : policy_targets::classic;
 }
 
+/// Returns the keys of a definition that may drop messages. They have no effect
+/// on a protected queue.
+std::vector<std::string> keys_that_drop(const json::object& definition);
+
 /// Returns the settings that are in effect, with the names of arguments.
 json::object settings_with(const queue_spec& queue,
                            const policy_choice& chosen);

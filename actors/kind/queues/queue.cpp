@@ -8,6 +8,7 @@
 
 #include "actors/kind/check.hpp"
 #include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/policy.hpp"
 #include "actors/protocol/queues.hpp"
 #include "storage/model/words.hpp"
@@ -111,6 +112,10 @@ result<void> admit_queue(const json::object& given,
   if (auto x = read_log(given); !x)
     return x.error();
   const auto& is = object_at(given, "spec.memory");
+  if (!is.empty() && is_protected(given))
+    return invalid_field(path_to("metadata.annotations", protect_key),
+                         "a transient or exclusive queue cannot be protected, "
+                         "because it ends with its node");
   const auto& was = current ? object_at(*current, "spec.memory") : is;
   if (was != is)
     return immutable("spec.memory", json::serialize(was), json::serialize(is));
@@ -126,6 +131,10 @@ std::vector<std::string> warn(const json::object& document) {
   for (const auto& key :
        ignored_arguments(object_at(document, "spec.arguments")))
     made.push_back(path_to("spec.arguments", key) + " has no effect");
+  for (const std::string path : {"spec.autoDelete", "spec.arguments.x-expires"})
+    if (const auto* value = find_path(document, path);
+        value && *value != false && is_protected(document))
+      made.push_back(path + " has no effect while the Queue is protected");
   auto all = objects_at(document, "spec.bindings");
   for (size_t i = 0; i < all.size(); ++i)
     if (const auto* key = all[i]->if_contains("routingKey");
@@ -266,6 +275,7 @@ result<queue_spec> read_queue(const json::object& document) {
   made.is_durable
     = !spec.has("durable") || is_true_at(document, "spec.durable");
   made.auto_deletes = is_true_at(document, "spec.autoDelete");
+  made.is_protected = is_protected(document);
   auto memory = spec.object("memory");
   made.node = parse_number(memory.string("node").value_or("")).value_or(0);
   made.run = memory.string("run").value_or("");

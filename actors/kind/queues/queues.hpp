@@ -138,6 +138,9 @@ struct amqp_spec {
   bool auto_deletes = false;
   /// Only those in the object. The `topology` has all.
   std::vector<queue_binding> bindings = {};
+  bool is_protected = false;
+
+  bool goes_when_deserted() const { return auto_deletes && !is_protected; }
 };
 
 /// Marks the exclusive queue of a client that may only read. Such a tap gets
@@ -204,6 +207,9 @@ void add_exchange_retention(const json::object& document,
 
 /// Returns the key of an annotation: "amqp.eventd.dev/type" for "type".
 std::string exchange_key(std::string_view name);
+
+/// Whether this annotation describes an exchange.
+bool is_exchange_key(std::string_view key);
 
 /// A quick check that needs no parser.
 bool may_be_exchange(const stored_object& x);

@@ -23,6 +23,8 @@ void merge_setting(json::value& own, const json::value& other,
 
 std::vector<ttl_period> ttl_periods_with(const queue_spec& queue,
                                          const policy_choice& chosen) {
+  if (queue.is_protected)
+    return {};
   auto definition = chosen.definition();
   auto ttl_ms = definition.contains("message-ttl")
                   ? number_at(definition, "message-ttl")
@@ -81,9 +83,23 @@ policy_choice choose_policies(std::span<const policy_ptr> ranked,
   return chosen;
 }
 
+std::vector<std::string> keys_that_drop(const json::object& definition) {
+  std::vector<std::string> keys;
+  for (const auto* key : {"expires", "message-ttl", "max-length",
+                          "max-length-bytes", "delivery-limit"})
+    if (const auto* value = definition.if_contains(key); value && *value != -1)
+      keys.emplace_back(key);
+  if (string_at(definition, "overflow") == "drop-head")
+    keys.emplace_back("overflow");
+  return keys;
+}
+
 json::object settings_with(const queue_spec& queue,
                            const policy_choice& chosen) {
   auto definition = chosen.definition();
+  if (queue.is_protected)
+    for (const auto& key : keys_that_drop(definition))
+      definition.erase(key);
   if (queue.is_tap) // A reader must not fill the queues of others.
     definition.erase("dead-letter-exchange");
   json::object settings;
@@ -95,6 +111,8 @@ json::object settings_with(const queue_spec& queue,
       merge_setting(settings[key], *other,
                     key == "x-overflow" && queue.is_quorum());
   }
+  if (queue.is_protected)
+    settings.erase("x-expires");
   if (!settings.contains("x-dead-letter-exchange"))
     settings.erase("x-dead-letter-routing-key");
   else if (queue.declared.has_quorum_order)

@@ -25,6 +25,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/controller/controller.hpp"
+#include "actors/protocol/schedule.hpp"
 #include "storage/state/command.hpp"
 #include "tests/actors/controller/resource_world.hpp"
 #include "tests/actors/kind/manifests.hpp"
@@ -93,10 +94,20 @@ public:
     wiring.supervisor
       = caf::actor_cast<actors::supervisor_self_actor>(helpers_.back());
     helpers_.push_back(
-      system.spawn([](caf::event_based_actor*) -> caf::behavior {
+      system.spawn([](caf::event_based_actor* directory) -> caf::behavior {
         return {
           [](actors::atom::announce, const actors::channel_info&, bool) {},
-          [](actors::atom::withdraw, const std::string&) {}};
+          [](actors::atom::withdraw, const std::string&) {},
+          // It also stands in for each channel, as an empty one.
+          [directory](actors::atom::lookup, const std::string&) {
+            return caf::actor_cast<actors::channel_actor>(directory);
+          },
+          [](actors::atom::status) { return actors::channel_status{}; },
+          [](actors::atom::schedule, const event_batch&,
+             const actors::schedule_request&) {
+            return actors::schedule_answer{};
+          },
+          [](actors::atom::locate, log_time) { return log_offset{}; }};
       }));
     wiring.directory
       = caf::actor_cast<actors::directory_actor>(helpers_.back());

@@ -44,8 +44,8 @@ TEST_CASE("an annotation of ours that is wrong or unknown is refused by name",
         "from 1 to 7");
   check(R"({"eventd.dev/n": "8"})", "metadata.annotations[eventd.dev/n]",
         "from 1 to 7");
-  check(R"({"eventd.dev/d": "1s"})", "metadata.annotations[eventd.dev/d]",
-        "ISO 8601");
+  check(R"({"eventd.dev/d": "6M"})", "metadata.annotations[eventd.dev/d]",
+        "use days, such as 180d");
   check(R"({"eventd.dev/c": "three"})", "metadata.annotations[eventd.dev/c]",
         "one of: one, two");
   check(R"({"eventd.dev/x": "y"})", "metadata.annotations[eventd.dev/x]",

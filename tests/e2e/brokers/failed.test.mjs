@@ -145,9 +145,9 @@ it('an event that retention has removed cannot be sent again', async (at) => {
   await lists(at, [0]);
   await at.publish(events(1, 1));
   await until(() => at.get(at.pathOf('Channel', 'c')), { status: { eventd: { earliestOffset: 1 } } });
-  await lists(at, [0, 1]);
+  await lists(at, [1]);
   has(await at.http('POST', `${list}/retry?offset=0`), { status: 410, body: { detail: /retention/ } });
-  has(await at.http('POST', `${list}/retry`), { body: { retried: 1, removed: 1, detail: /retention/ } });
+  has(await at.http('POST', `${list}/retry`), { body: { retried: 1 } });
 });
 
 it('a full list says how many it lacks, and a seek fetches them', async (at) => {

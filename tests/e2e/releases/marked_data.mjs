@@ -48,6 +48,16 @@ const fingerprints = {
 };
 
 export const markedData = {
+  'a protected channel': {
+    since: 14,
+    reason: /eventd.dev\/protect/,
+    fill: (at) => at.createChannel('kept', { protect: true, 'retention-age': 'forever' }),
+    check: async (at) => has(await at.object('channels/kept', 'DELETE'), { status: 403 }),
+    async remove(at) {
+      await at.patch('Channel', 'kept', { metadata: { annotations: { 'eventd.dev/protect': 'false' } } });
+      await at.remove('Channel', 'kept');
+    },
+  },
   'an event for later': {
     since: 4,
     reason: /delayed events/,

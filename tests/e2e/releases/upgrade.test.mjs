@@ -208,6 +208,34 @@ test('a cluster of the last release is upgraded node by node, and loses nothing'
   has(nodes.flatMap((node) => node.log.match(/level=error.*/g) ?? []), []);
 });
 
+test('a protection is refused until the last node is upgraded, and then holds through a rolling restart', soakOnly, async (t) => {
+  const { folder, whyNot } = lastRelease();
+  if (whyNot)
+    return t.skip(whyNot);
+  const { nodes } = await startCluster(t, [], (_, flags) => launchLinked(t, flags, folder));
+  const through = (node) => new AmqpScene(t, node);
+  const protect = (node) => through(node).patch('Channel', 'c', { metadata: { annotations: { 'eventd.dev/protect': 'true' } } });
+  const restartWith = async (node, programs) => {
+    await stop(node, 'SIGTERM');
+    node.install(programs);
+    await node.start();
+    await Promise.all(nodes.map(settled));
+  };
+  await through(nodes[0]).createChannel('c', { 'retention-age': century });
+  for (const node of nodes) {
+    has(await protect(node), { status: (status) => status >= 400 });
+    await restartWith(node, binDir);
+    // Whichever version leads, an upgraded node lets no omission shorten the retention.
+    await through(node).patch('Channel', 'c', { metadata: { annotations: null } });
+    has((await through(node).object('channels/c')).body.metadata, { annotations: { 'eventd.dev/retention-age': century } });
+  }
+  await until(() => protect(nodes[0]), { status: 200 });
+  for (const node of nodes) {
+    await restartWith(node, binDir);
+    has(await through(node).object('channels/c', 'DELETE'), { status: 403 });
+  }
+});
+
 test('a dedup window that outlasts retention stays whole in a rolling upgrade', soakOnly, async (t) => {
   const { folder, whyNot } = lastRelease();
   if (whyNot)

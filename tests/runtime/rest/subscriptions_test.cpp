@@ -34,11 +34,14 @@ TEST_CASE_METHOD(gateway_fixture,
                  "a subscription seeks to an offset, an end or a time",
                  "[gateway][subscriptions]") {
   store(5);
-  CHECK(post(billing + "seek?to=3", "").body == "{\"offset\":3}");
-  CHECK(post(billing + "seek?to=earliest", "").body == "{\"offset\":0}");
-  CHECK(post(billing + "seek?to=latest", "").body == "{\"offset\":5}");
+  CHECK(post(billing + "seek?to=3", "").body
+        == R"({"offset":3,"previousOffset":0,"skipped":3})");
+  CHECK(post(billing + "seek?to=earliest", "").body
+        == R"({"offset":0,"previousOffset":0})");
+  CHECK(post(billing + "seek?to=latest", "").body
+        == R"({"offset":5,"previousOffset":0,"skipped":5})");
   CHECK(post(billing + "seek?to=2026-01-02T03:04:05.680Z", "").body
-        == "{\"offset\":2}");
+        == R"({"offset":2,"previousOffset":0,"skipped":2})");
   CHECK(post(billing + "seek", "").status == 400);
   CHECK(post("/v1/namespaces/prod/subscriptions/none/seek?to=1", "").status
         == 404);

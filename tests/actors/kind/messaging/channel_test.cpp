@@ -119,7 +119,8 @@ TEST_CASE("a Channel's wrong annotation is refused by its path",
     const char* value;
   };
   for (auto& [name, value] : std::vector<row>{
-         {"retention-age", "7d"},
+         {"retention-age", "7y"},
+         {"protect", "yes"},
          {"retention-age", ""},
          {"retention-bytes", "1Gi"},
          {"retention-bytes", "-1"},
