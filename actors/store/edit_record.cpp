@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include <boost/json/serialize.hpp>
+
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/queues.hpp"
