@@ -219,6 +219,7 @@ uint64_t failure_tracker::expire(log_offset earliest) {
     if (!event.cause.is_dead_letter && !window_.find(log_offset{event.offset}))
       ++lost;
   }
+  window_.count_skipped(lost);
   if (!remove(0, earliest.value).empty())
     window_.touch();
   return lost;

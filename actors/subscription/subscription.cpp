@@ -121,8 +121,16 @@ void subscription_state::on_cursor(const std::string& bytes,
   keeper_.resume_waits(*from);
   if (spec_.replay)
     return begin_replay(*from, true, channel);
-  if (from->epoch == channel.info.epoch && from->low <= channel.end)
-    return begin(*from, true);
+  if (from->epoch == channel.info.epoch && from->low <= channel.end) {
+    place(*from, true);
+    // The list is stored first, so a crash can lose the count of those that
+    // retention has taken off it.
+    if (channel.earliest.value > 0 && failures_.size() < history_.listed) {
+      window_.count_skipped(history_.listed - failures_.size());
+      window_.touch();
+    }
+    return pump();
+  }
   // An in-memory channel begins again at 0 in each of its lives, and so does a
   // topic that was replaced.
   if (partition_in(spec_.channel))

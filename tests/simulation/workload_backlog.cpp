@@ -162,7 +162,14 @@ private:
     auto passed
       = std::distance(open.begin(), open.lower_bound(status.low.value));
     // A crash can take a failure off the list again, until it is repeated.
-    auto unlisted = status.failed - std::min(status.failed, failed.total);
+    // So can retention, which a later status counts. Newer failures may then
+    // have filled the list, but not below the lowest offset of this status.
+    uint64_t listed = failed.total;
+    if (may_lose_)
+      listed = std::ranges::count_if(failed.events, [&](const auto& event) {
+        return event.offset < status.low.value;
+      });
+    auto unlisted = status.failed - std::min(status.failed, listed);
     if (static_cast<uint64_t>(passed) > status.skipped + unlisted
         || open.size() > shown.pending + status.skipped + unlisted)
       cluster_.fail("of " + std::to_string(open.size())

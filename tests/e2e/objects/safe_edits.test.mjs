@@ -251,7 +251,7 @@ it('failed events that expire leave the list, and are announced', async (at) => 
   await at.publish(events(count));
   await until(() => statusOf(at, 'Subscription', 'billing'), { failed: count });
   await at.patch('Channel', 'c', { metadata: { annotations: { 'eventd.dev/retention-age': '1s' } } });
-  await until(() => statusOf(at, 'Subscription', 'billing'), { failed: 0 });
+  await until(() => statusOf(at, 'Subscription', 'billing'), { failed: 0, skipped: count });
   await isAnnounced(at, /retention has removed 20 failed event/);
 });
 
