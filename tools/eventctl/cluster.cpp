@@ -1,6 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include "tools/client/problem.hpp"
 #include "tools/eventctl/commands.hpp"
 
 #include <chrono>
