@@ -58,8 +58,8 @@ const stored_object& protector_of(const object_table& table,
   return flow && is_protected(*flow->object) ? *flow->object : log;
 }
 
-/// The flow would undo such a change of its part, and so drop the protection or
-/// shorten a protected retention.
+/// Refuses to change a protected part's retention or protection if its flow
+/// sets that. The flow would undo the change.
 result<void> check_part(const object_table& table, const json::object& old,
                         const json::object& next) {
   const auto* row

@@ -16,7 +16,7 @@
 /// shorter retention in another way. Pure.
 namespace eventd::actors {
 
-/// What a change does to stored events.
+/// The objects whose events a change removes or redirects.
 struct log_effects {
   struct shortening {
     object_ptr log;

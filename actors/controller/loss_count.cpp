@@ -26,7 +26,7 @@ std::string with_plural(uint64_t count, std::string_view noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
-/// What happens to the backlog of a Subscription.
+/// The ways in which a change affects the backlog of a Subscription.
 enum class backlog_fate : uint8_t { deleted, loses_channel, redirected };
 
 class loss_counter {
@@ -170,9 +170,11 @@ private:
       auto whole = logs.front();
       whole.name = std::string{whole_name(whole.name)};
       schedule_request list{.verb = schedule_verb::list, .limit = 1};
-      if (auto page = co_await ask_log<schedule_answer>(whole, atom::schedule_v,
-                                                        event_batch{}, list))
-        delayed = page->total;
+      auto page = co_await ask_log<schedule_answer>(whole, atom::schedule_v,
+                                                    event_batch{}, list);
+      if (!page && events == 0)
+        co_return {}; // The notice says that it could not count them.
+      delayed = page ? page->total : 0;
     }
     out.is_bad = !has_only_copies || delayed > 0;
     out.events = events + delayed;
@@ -207,7 +209,7 @@ private:
     co_return {};
   }
 
-  /// Only for a limit of the length is the number known in advance.
+  /// The number is exact only for a limit on the queue's length.
   term_task<> count_dropped(loss_notice& out, target_ptr queue,
                             queue_rules next) const {
     auto messages = co_await messages_in(queue);

@@ -12,7 +12,7 @@
 
 namespace eventd::actors {
 
-/// What one object loses by a change.
+/// Describes the events that one object loses through a change.
 struct loss_notice {
   object_ptr object;
   std::string text;    ///< One sentence, which names the object.

@@ -184,10 +184,10 @@ void channel_reader::on_read(const read_result& read,
   note_end(read.end);
   if (read.epoch != window_.epoch())
     return begin_epoch(read.epoch);
-  if (std::exchange(earliest_, read.earliest) != read.earliest) {
-    expire_failures();
+  auto has_trimmed = std::exchange(earliest_, read.earliest) != read.earliest;
+  expire_failures();
+  if (has_trimmed)
     skip_removed(std::min(earliest_, from));
-  }
   // It got no event, but there are more.
   if (read.batches.empty() && read.next <= from && read.next < read.end)
     return read_backoff_.on_failure(host_.now_ms());

@@ -45,6 +45,7 @@ void failure_list::write(size_t number, std::vector<failed_event> events) {
     retrying_.erase(offset);
   size_ = size_ - to.offsets.size() + events.size();
   to.offsets.clear();
+  first_.reset();
   for (const auto& x : events) {
     to.offsets.push_back(x.offset);
     end_ = std::max(end_, x.offset + 1);
@@ -128,10 +129,13 @@ std::vector<uint64_t> failure_list::remove(uint64_t first, uint64_t end) {
 }
 
 uint64_t failure_list::first() const {
+  if (first_)
+    return *first_;
   auto lowest = UINT64_MAX;
   for (const auto& each : pages_)
     if (!each.offsets.empty())
       lowest = std::min<uint64_t>(lowest, std::ranges::min(each.offsets));
+  first_ = lowest;
   return lowest;
 }
 

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -83,6 +84,8 @@ private:
   std::map<uint64_t, uint64_t> retrying_;
   size_t size_ = 0;
   uint64_t end_ = 0; ///< No listed offset is so high.
+  /// Caches `first`, which is asked for at each wait for new events.
+  mutable std::optional<uint64_t> first_;
 };
 
 } // namespace eventd::actors
