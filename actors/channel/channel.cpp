@@ -135,6 +135,8 @@ private:
   result<void> admit(const pending_append& x, work_kind kind) {
     const auto& info = host_.info();
     auto name = [&] { return info.namespace_name + "/" + info.name; };
+    if (host_.settings().is_read_only)
+      return host_.refusal_of_writes();
     if (log_.in_memory()) {
       const auto& settings = host_.settings();
       auto is_full = log_.lacks_memory();

@@ -38,6 +38,11 @@ public:
   node_stats& stats() const { return *wiring_.stats; }
   room_gauge room() const { return room_gauge::of(wiring_); }
 
+  failure refusal_of_writes() const {
+    return {ec::not_found, "channel " + info_.namespace_name + "/" + info_.name
+                             + " is being deleted, and can only be read"};
+  }
+
   void configure(const channel_settings& settings) { settings_ = settings; }
   void set_epoch(incarnation epoch) { info_.epoch = epoch; }
   /// Refuses all open requests, and ends the actor.

@@ -38,6 +38,8 @@ public:
     if (!host_.wiring().spawn_schedule)
       return to_caf(failure{ec::not_found, "the channel is in an engine"});
     if (what.verb == schedule_verb::publish) {
+      if (host_.settings().is_read_only)
+        return to_caf(host_.refusal_of_writes());
       may_have_waiting_ = true;
       ++passed_publishes_;
     }

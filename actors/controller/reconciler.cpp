@@ -123,10 +123,7 @@ bool lacks_owner_or_channel(const object_table& table,
 
 /// Whether an object is marked for deletion, and no finalizer holds it back.
 bool is_due_for_removal(const table_row* row) {
-  if (!row || !row->deleting)
-    return false;
-  auto document = document_in(row);
-  return document && !has_finalizers(*document);
+  return row && row->deleting && !row->is_held;
 }
 
 /// Returns the object without one of its owners.
@@ -957,7 +954,7 @@ term_task<> reconciler::reconcile(const std::string& key) {
   if (!row || !row->object->kind || row->implied || !document)
     co_return {};
   if (row->deleting) {
-    if (has_finalizers(*document))
+    if (row->is_held)
       co_return co_await advance(key, *document);
     if (auto ok = co_await tear_down(key); !ok)
       fail(key, ok.error());

@@ -52,6 +52,8 @@ struct channel_settings {
   retrying_sources retrying = {};   ///< Never sent.
   /// The node may not know all objects yet, so nothing is removed. Never sent.
   bool may_be_stale = false;
+  /// It is being deleted, but a finalizer still needs its events. Never sent.
+  bool is_read_only = false;
 
   /// For how long the channel remembers an event, for anybody's appends.
   int64_t longest_window_ms() const {

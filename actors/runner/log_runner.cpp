@@ -55,7 +55,8 @@ log_runner::log_runner(controller_core& shared)
 
 void log_runner::refresh(const std::string& key) {
   const auto& info = core.table.find(key)->log->info;
-  if (const auto* log = core.table.find_log(info.namespace_name, info.name))
+  if (const auto* log
+      = core.table.find_readable_log(info.namespace_name, info.name))
     open(*log);
 }
 
@@ -76,7 +77,7 @@ void log_runner::changed(const stored_object& x, const table_row& before) {
     return;
   topics_.read(x.key);
   auto name = x.kind->run_name(x.name());
-  const auto* log = core.table.find_log(x.namespace_name(), name);
+  const auto* log = core.table.find_readable_log(x.namespace_name(), name);
   if (before.log && !before.log->engine
       && (!log || before.log->info.id != log->info.id))
     shut(before.log->info);
@@ -159,8 +160,8 @@ retrying_sources log_runner::retrying_sources_of(const log_part& log) const {
 void log_runner::reloaded() {
   for (const auto* row : core.table.rows())
     if (row->log)
-      if (const auto* log = core.table.find_log(row->log->info.namespace_name,
-                                                row->log->info.name))
+      if (const auto* log = core.table.find_readable_log(
+            row->log->info.namespace_name, row->log->info.name))
         open(*log);
 }
 
@@ -196,14 +197,17 @@ void log_runner::config_changed(const std::string& key) {
 void log_runner::open(const log_part& log) {
   if (!log.opened)
     return;
+  auto is_read_only
+    = !core.table.find_log(log.info.namespace_name, log.info.name);
   for (const auto& info : log.partitions(core.replicas.size())) {
     if (!leads(info.shard))
       continue;
     auto settings = log.settings;
-    if (stage_of(info.shard) == lead_stage::behind) {
+    if (stage_of(info.shard) == lead_stage::behind || is_read_only) {
       settings = {0, 0, 0, settings.dedup_window_ms};
       settings.is_dedup_window_set = log.settings.is_dedup_window_set;
     }
+    settings.is_read_only = is_read_only;
     settings.may_be_stale
       = stage_of(info.shard) == lead_stage::behind || core.table.is_reloading();
     settings.retrying = retrying_sources_of(log);
@@ -542,7 +546,8 @@ term_task<> log_runner::tear_down(const table_row& row) {
   auto key = row.object->key;
   binding_.erase(key);
   if (!row.log
-      || core.table.find_log(row.log->info.namespace_name, row.log->info.name)
+      || core.table.find_readable_log(row.log->info.namespace_name,
+                                      row.log->info.name)
       || row.log->info.shard.value >= core.supervisors.size())
     co_return {};
   if (!row.log->engine)

@@ -133,6 +133,7 @@ table_row object_table::put(const std::string& key,
   x->version = version;
   table_row row;
   row.deleting = is_deleting(*parsed);
+  row.is_held = row.deleting && has_finalizers(*parsed);
   const auto& ready = ready_in(object_at(*parsed, "status"));
   // A job that has ended needs no help, and a Service speaks for its Revisions.
   row.not_ready = !ready.empty() && string_at(ready, "status") != "True"
@@ -312,6 +313,17 @@ const log_part* object_table::find_log(std::string_view namespace_name,
       best = row->log.get();
   }
   return best;
+}
+
+const log_part* object_table::find_readable_log(std::string_view namespace_name,
+                                                std::string_view name) const {
+  if (const auto* log = find_log(namespace_name, name))
+    return log;
+  for (const auto& key : keys_of(kind_role::log, namespace_name, name))
+    if (const auto* row = find(key);
+        row && row->is_held && row->log && !row->log->engine)
+      return row->log.get();
+  return nullptr;
 }
 
 // -- many ---------------------------------------------------------------------

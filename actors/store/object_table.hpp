@@ -39,6 +39,7 @@ namespace eventd::actors {
 struct table_row {
   object_ptr object;
   bool deleting = false; ///< It has a deletionTimestamp.
+  bool is_held = false;  ///< It is being deleted, but has finalizers.
   bool implied = false;  ///< A namespace that is in use, but was never created.
   bool not_ready = false; ///< Its condition `Ready` is False or Unknown.
   std::unique_ptr<const log_part> log; ///< Null if the object is not a log.
@@ -84,6 +85,10 @@ public:
   /// log, the one with the lowest rank describes it.
   const log_part* find_log(std::string_view namespace_name,
                            std::string_view name) const;
+  /// The same, but it also finds a log whose deletion a finalizer holds back.
+  /// A log in an engine is left to that engine's tools.
+  const log_part* find_readable_log(std::string_view namespace_name,
+                                    std::string_view name) const;
 
   // -- many -------------------------------------------------------------------
 

@@ -337,6 +337,31 @@ it('eventctl apply removes only what create or a manifest has set', async (at, c
   has((await at.get(at.pathOf('Queue', 'q'))).spec.bindings, ['same', 'new', 'theirs'].map((routingKey) => ({ routingKey })));
 });
 
+test('a finalizer keeps the events of a deleted channel readable, also after its twin has gone', async (t) => {
+  const node = await launchAmqp(t);
+  const at = new Scene(t, node);
+  const refusal = { status: 404, body: { detail: /being deleted/ } };
+  const isReadOnly = async () => {
+    await at.holds('c', { length: count });
+    for (const when of ['PT0S', 'PT1H']) has(await publishLater(at, events(1), when), refusal);
+    has(await at.http('POST', `/${at.namespace}/c`, events(1), { 'content-type': 'application/cloudevents-batch+json' }), refusal);
+  };
+  await fill(at, 'Channel', 'c');
+  await at.create('InMemoryChannel', 'c');
+  await at.patch('Channel', 'c', { metadata: { finalizers: ['example.com/archive'] } });
+  for (const kind of ['Channel', 'InMemoryChannel']) await at.http('DELETE', at.pathOf(kind, 'c'));
+  await isGone(at, 'InMemoryChannel', 'c');
+  await isReadOnly();
+  await stop(node);
+  await node.start();
+  await isReadOnly();
+
+  await at.patch('Channel', 'c', { metadata: { finalizers: null } });
+  await isGone(at, 'Channel', 'c');
+  await at.createChannel('c');
+  has(await statusOf(at, 'Channel', 'c'), { endOffset: 0 });
+});
+
 test('a protection holds through a restart and a restore', async (t) => {
   const node = await launchAmqp(t);
   const isProtected = async (at) => {
