@@ -3,6 +3,7 @@
 
 // Years pass for the certificates and tokens that eventd has made.
 
+import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { once } from 'node:events';
@@ -13,6 +14,7 @@ import { connect } from 'node:tls';
 import { startServer } from '../../../tools/bench/launcher.mjs';
 import { stop } from '../amqp/amqp_scene.mjs';
 import { run } from '../commands/command_tools.mjs';
+import { Tab, startBrowser } from '../console/tab.mjs';
 import { binDir } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { newFolder, replaceFile, textOf } from '../support/secured.mjs';
@@ -61,5 +63,22 @@ test('a client is told that its token has expired', needsFaketime, async (t) => 
   const { token, file, node } = await startTwice(t, -400);
   has(await run('eventctl get channels --server', [node.url, '--ca', file('ca.crt'), '--token-file', replaceFile(file('old.token'), token)]),
     { err: /the token or certificate has expired/ });
+  await stop(node);
+});
+
+test('the log and the console warn of a certificate that expires in ten days', async (t) => {
+  const dir = newFolder(t);
+  const [cert, key] = [join(dir, 'own.crt'), join(dir, 'own.key')];
+  execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '10', '-subj', '/CN=eventd', '-out', cert, '-keyout', key],
+    { stdio: 'ignore' });
+  const node = await startServer(t, join(binDir, 'eventd'),
+    ['--tls-cert', cert, '--tls-key', key, '--listen', '127.0.0.1:0', '--data-dir', join(dir, 'data')], /^ready (.*)/);
+  await until(() => node.log, /certificate.* expires on/);
+  const browser = await startBrowser();
+  t.after(() => browser.close());
+  const tab = await Tab.open(browser, node.url);
+  await tab.signIn(textOf(join(dir, 'data/access/admin.token')).trim());
+  await tab.shows(/Needs attention.*Certificate.*expires on 2/);
+  await tab.close();
   await stop(node);
 });
