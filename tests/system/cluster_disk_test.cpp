@@ -74,6 +74,7 @@ void cut_all(size_t rounds, milliseconds limit) {
 void pause_kill(milliseconds length, size_t rounds) {
   trial world{"pauses and a loss of power", faulty};
   auto& nodes = world.nodes();
+  world.deliver_first_events();
   for (size_t i = 0; i < rounds; ++i) {
     nodes.pause(1);
     std::this_thread::sleep_for(length);

@@ -107,6 +107,7 @@ void pause_one(bool leader) {
   auto pauses = usual_or_long<std::vector<std::chrono::seconds>>(
     {1s, 5s}, {1s, 5s, 30s, 1s, 5s, 30s, 5s, 30s});
   trial world{leader ? "SIGSTOP of the leader" : "SIGSTOP of a follower"};
+  world.deliver_first_events();
   for (auto length : pauses) {
     auto n = leader ? world.leader() : world.follower();
     world.nodes().pause(n);

@@ -101,6 +101,11 @@ trial::trial(std::string fault, trial_options options)
   REQUIRE(progresses(100, patience));
 }
 
+void trial::deliver_first_events() {
+  for (auto* sink : {first_.get(), second_.get()})
+    REQUIRE(sink->wait_distinct(1'000, patience));
+}
+
 void trial::bring_back(size_t n) {
   nodes_->start(n);
   nodes_->wait_ready(n);

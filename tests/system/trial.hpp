@@ -54,6 +54,10 @@ public:
   /// A node that runs and does not lead the channel.
   size_t follower() const { return nodes_->other_than({leader()}); }
 
+  /// Call it before a pause. A paused node later sends the deliveries that it
+  /// had begun, and those of the first events would look like a lost cursor.
+  void deliver_first_events();
+
   /// Starts a node again, and waits until the cluster is healthy.
   void bring_back(size_t n);
 
