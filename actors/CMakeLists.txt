@@ -3,9 +3,9 @@ eventd_module(NAME actors
   PRIVATE Boost::json Boost::url date::date-tz OpenSSL::Crypto
     PkgConfig::cjose PkgConfig::pcre2 simdjson::simdjson
   PRECOMPILED
-  HOT "(channel|index|log_writer|reader|text)/" "replica/"
-    "link/(link|link_bytes|short_forms)\\.cpp|cluster/(forwarder|local_actors)"
-  JOIN "(object|filter|kind|registry|store|source/.*)/"
-    "(protocol|tracing|host|cluster|link|directory|mender|scrubber|reclaimer)/"
-    "(later|subscription|supervisor|delivery)/" "(engine|source|group|workload)/"
-    "(controller|runner|rollout)/")
+  HOT "base/text/|channel/([^/]*$|index/|reader/)|log/writer/" "log/replica/"
+    "cluster/(link/(link|link_bytes|short_forms)\\.cpp|forwarder|local_actors)"
+  JOIN "(base/object|base/filter|kind|objects|source/.*)/" "(base|cluster|log)/"
+    "(channel|subscription|control/supervisor|channel_sender)/"
+    "(source|group|extensions/(engine|workload))/"
+    "(control|extensions/rollout)/")

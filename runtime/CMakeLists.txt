@@ -16,13 +16,13 @@ function(eventd_bundle name folder copy)
   add_library(eventd_${name}_files STATIC ${copy}/files.cpp)
   target_link_libraries(eventd_${name}_files PRIVATE eventd_rules)
 endfunction()
-eventd_bundle(console console/web web)
-eventd_bundle(transform transform/node transform)
+eventd_bundle(console gateway/console/web web)
+eventd_bundle(transform extensions/transform/node transform)
 
 set(openapi ${CMAKE_SOURCE_DIR}/docs/reference/openapi.yaml)
 add_custom_command(OUTPUT openapi_yaml.cpp DEPENDS ${openapi}
   COMMAND ${CMAKE_COMMAND} -DINPUT=${openapi} -DOUTPUT=openapi_yaml.cpp
-    -DHEADER=runtime/rest/openapi.hpp -DFUNCTION=eventd::runtime::openapi_yaml
+    -DHEADER=runtime/gateway/rest/openapi.hpp -DFUNCTION=eventd::runtime::openapi_yaml
     -P ${CMAKE_SOURCE_DIR}/tools/cmake/embed_text.cmake)
 add_library(eventd_openapi_files STATIC openapi_yaml.cpp)
 target_link_libraries(eventd_openapi_files PRIVATE eventd_rules)
@@ -33,12 +33,14 @@ eventd_module(NAME runtime
     PkgConfig::rdkafka PkgConfig::engines eventd_console_files eventd_transform_files
     eventd_openapi_files
   PRECOMPILED
-  HOT "(text|cloudevents)/|bus/(append_joiner|bridge|bus)\\.cpp"
-    "(http|server)/|net/(server_socket|request_head|response|framing|io_actor)"
-    "schedule/(io_loop|run_queue)|cluster/(acceptor|dialer|frame|link_stream|outbox)"
-  JOIN "(config|observe|api|access|backup)/" "(engine|file|podnet|program)/"
-    "(schedule|net|otlp|delivery|host|cluster)/"
-    "(bus|serving|console|websocket|session|rancher)/" "(rest|kube)/")
+  HOT "base/(text|cloudevents)/|gateway/bus/(append_joiner|bridge|bus)\\.cpp"
+    "gateway/(http|server)/|base/net/(server_socket|request_head|response|framing|io_actor)"
+    "base/threads/(io_loop|run_queue)|cluster/(acceptor|dialer|frame|link_stream|outbox)"
+  JOIN "(base/(config|observe)|gateway/(kube_api|access)|cluster/backup)/"
+    "(base/file|extensions/(engine|podnet|program))/"
+    "(base|cluster|gateway/delivery|node/host)/"
+    "(gateway/(bus|console|websocket|session)|extensions/(serving|rancher))/"
+    "(gateway/(rest|kube)|extensions/queues)/")
 target_compile_definitions(eventd_runtime PRIVATE
   EVENTD_VERSION="${PROJECT_VERSION}")
 

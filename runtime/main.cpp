@@ -14,20 +14,20 @@
 #include <gperftools/malloc_extension.h>
 #include <spdlog/spdlog.h>
 
-#include "actors/text/debug_log.hpp"
-#include "runtime/backup/downgrade.hpp"
-#include "runtime/backup/restore.hpp"
-#include "runtime/backup/salvage.hpp"
-#include "runtime/config/config.hpp"
-#include "runtime/config/resources.hpp"
-#include "runtime/config/systemd.hpp"
-#include "runtime/engine/driver.hpp"
-#include "runtime/net/system_trust.hpp"
+#include "actors/base/text/debug_log.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/base/config/resources.hpp"
+#include "runtime/base/config/systemd.hpp"
+#include "runtime/base/net/system_trust.hpp"
+#include "runtime/base/observe/crash_report.hpp"
+#include "runtime/base/observe/log.hpp"
+#include "runtime/cluster/backup/downgrade.hpp"
+#include "runtime/cluster/backup/restore.hpp"
+#include "runtime/cluster/backup/salvage.hpp"
+#include "runtime/extensions/engine/driver.hpp"
+#include "runtime/extensions/podnet/setup.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/node.hpp"
-#include "runtime/observe/crash_report.hpp"
-#include "runtime/observe/log.hpp"
-#include "runtime/podnet/setup.hpp"
 
 namespace {
 

@@ -1,8 +1,8 @@
 # Another file of their folder has the same names in its anonymous namespace, so
 # these are always compiled alone.
 set_source_files_properties(
-  runtime/http/bad_body_vectors.cpp
-  runtime/http/bad_header_vectors.cpp
+  runtime/gateway/http/bad_body_vectors.cpp
+  runtime/gateway/http/bad_header_vectors.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 eventd_files(fixture_files fixtures)
@@ -104,19 +104,19 @@ target_compile_definitions(test_scenario PRIVATE
 eventd_test(NAME test_actors QUICK
   FOLDERS actors
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
-  JOIN "actors/(channel|cluster|directory|index|link|protocol)/"
-    "actors/(controller|delivery|group|rollout|runner|source)/[^/]*$"
-    "actors/(log_writer|mender|reader|reclaimer|replica|later|scrubber|subscription|supervisor)/"
-    "actors/(engine|queue|source|workload)/" "actors/(kind/messaging|object)/" .)
+  JOIN "actors/(base/(budgets|errors|protocol|stats)/|cluster/|channel/([^/]*$|index/))"
+    "actors/(control/(controller|runner)|channel_sender|group|extensions/rollout|source)/[^/]*$"
+    "actors/(log|channel|subscription|control)/"
+    "actors/(extensions|source)/" "actors/(kind/messaging|base/object)/" .)
 
 eventd_test(NAME test_runtime
   FOLDERS runtime
   LINK OpenSSL::SSL eventd::runtime simdjson::simdjson yaml-cpp OpenSSL::Crypto CLI11::CLI11
-  JOIN "runtime/(access|cluster|delivery|file|host|net|otlp|podnet|program)/"
-    "runtime/(bus|http|kube|node|rancher|rest|server|websocket)/"
-    "runtime/config/" .)
+  JOIN "runtime/(base/(file|net|otlp)/|cluster/[^/]*$|gateway/(access|delivery)/|extensions/(podnet|program)/|node/host/)"
+    "runtime/(gateway/(bus|http|kube|rest|server|websocket)|extensions/rancher|node)/"
+    "runtime/base/config/" .)
 target_compile_definitions(test_runtime PRIVATE
-  EVENTD_SAMPLES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/runtime/text/samples")
+  EVENTD_SAMPLES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/runtime/base/text/samples")
 
 eventd_test(NAME test_tools
   FOLDERS tools/client tools/eventctl tools/replay tools/bench

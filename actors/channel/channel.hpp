@@ -11,11 +11,11 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/base/protocol/interfaces.hpp"
+#include "actors/base/stats/stats.hpp"
 #include "actors/channel/source_claims.hpp"
 #include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
-#include "actors/protocol/interfaces.hpp"
-#include "actors/protocol/stats.hpp"
 #include "storage/index/node_index.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/disk_reserve.hpp"

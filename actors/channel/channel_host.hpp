@@ -5,9 +5,9 @@
 
 #include <caf/typed_response_promise.hpp>
 
+#include "actors/base/clock/actor_time.hpp"
 #include "actors/channel/channel.hpp"
 #include "actors/cluster/room_gauge.hpp"
-#include "actors/protocol/actor_time.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 

@@ -3,10 +3,10 @@
 
 #pragma once
 
+#include "actors/base/text/debug_log.hpp"
 #include "actors/channel/channel_host.hpp"
 #include "actors/channel/memory_log.hpp"
 #include "actors/channel/wall_stamps.hpp"
-#include "actors/text/debug_log.hpp"
 
 namespace eventd::actors {
 

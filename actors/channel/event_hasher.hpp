@@ -6,9 +6,9 @@
 #include <memory>
 #include <optional>
 
+#include "actors/base/filter/filter.hpp"
+#include "actors/base/protocol/index.hpp"
 #include "actors/channel/fingerprint.hpp"
-#include "actors/filter/filter.hpp"
-#include "actors/protocol/index.hpp"
 #include "storage/index/node_index.hpp"
 
 namespace eventd::actors {

@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/filter/filter.hpp"
+#include "actors/base/filter/filter.hpp"
 #include "storage/model/event.hpp"
 
 namespace eventd::actors {

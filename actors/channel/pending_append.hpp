@@ -9,8 +9,8 @@
 
 #include <caf/response_promise.hpp>
 
+#include "actors/base/protocol/messages.hpp"
 #include "actors/channel/dedup_window.hpp"
-#include "actors/protocol/messages.hpp"
 
 namespace eventd::actors {
 

@@ -10,8 +10,8 @@
 #include <caf/replies_to.hpp>
 #include <caf/typed_actor.hpp>
 
-#include "actors/protocol/atoms.hpp"
-#include "actors/protocol/messages.hpp"
+#include "actors/base/protocol/atoms.hpp"
+#include "actors/base/protocol/messages.hpp"
 
 namespace eventd::actors {
 

@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "actors/protocol/schedule.hpp"
+#include "actors/base/protocol/schedule.hpp"
 
 /// A timer is an event for later whose lineage has a digest of its request. So
 /// every dedup window on its way tells it from other timers with the same id

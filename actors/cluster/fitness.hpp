@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/base/protocol/features.hpp"
 #include "actors/cluster/member_plan.hpp"
-#include "actors/protocol/features.hpp"
 
 /// How fit the nodes are, and what follows from that. Pure values.
 namespace eventd::actors {

@@ -10,8 +10,8 @@
 #include <caf/make_actor.hpp>
 #include <caf/monitorable_actor.hpp>
 
-#include "actors/protocol/atoms.hpp"
-#include "actors/protocol/error.hpp"
+#include "actors/base/errors/error.hpp"
+#include "actors/base/protocol/atoms.hpp"
 
 namespace eventd::actors {
 

@@ -9,9 +9,9 @@
 #include <caf/actor.hpp>
 #include <caf/mailbox_element.hpp>
 
+#include "actors/base/protocol/messages.hpp"
 #include "actors/cluster/local_actors.hpp"
 #include "actors/cluster/shard_map.hpp"
-#include "actors/protocol/messages.hpp"
 
 /// A FORWARDER passes each message to an actor on the leader of a shard, which
 /// may be this node. The answer goes straight to the sender. If the actor

@@ -12,7 +12,7 @@
 
 #include <caf/actor.hpp>
 
-#include "actors/protocol/messages.hpp"
+#include "actors/base/protocol/messages.hpp"
 
 namespace eventd::actors {
 

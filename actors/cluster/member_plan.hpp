@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/protocol/disk_health.hpp"
-#include "actors/protocol/messages.hpp"
-#include "actors/protocol/node_requests.hpp"
+#include "actors/base/protocol/messages.hpp"
+#include "actors/base/protocol/node_requests.hpp"
+#include "actors/base/stats/disk_health.hpp"
 #include "storage/raft/configuration.hpp"
 
 /// Which servers a shard shall have, and the next step to it. Plain values.

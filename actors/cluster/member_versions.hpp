@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "actors/base/protocol/features.hpp"
 #include "actors/cluster/member_plan.hpp"
-#include "actors/protocol/features.hpp"
 #include "storage/model/error.hpp"
 
 namespace eventd::actors {

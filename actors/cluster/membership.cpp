@@ -9,7 +9,7 @@
 
 #include <caf/message.hpp>
 
-#include "actors/protocol/named_fields.hpp"
+#include "actors/base/text/named_fields.hpp"
 #include "storage/raft/driver.hpp"
 #include "storage/raft/server_id.hpp"
 

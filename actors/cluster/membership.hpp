@@ -17,14 +17,14 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
+#include "actors/base/clock/actor_time.hpp"
+#include "actors/base/protocol/cluster_view.hpp"
+#include "actors/base/protocol/interfaces.hpp"
 #include "actors/cluster/lead_balancer.hpp"
 #include "actors/cluster/member_plan.hpp"
 #include "actors/cluster/peer_outlet.hpp"
 #include "actors/cluster/self_check.hpp"
 #include "actors/cluster/shard_map.hpp"
-#include "actors/protocol/actor_time.hpp"
-#include "actors/protocol/cluster_view.hpp"
-#include "actors/protocol/interfaces.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 
 namespace eventd::actors {

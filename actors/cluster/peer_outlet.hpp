@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/protocol/features.hpp"
+#include "actors/base/protocol/features.hpp"
 
 namespace eventd::actors {
 

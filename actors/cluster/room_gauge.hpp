@@ -5,8 +5,8 @@
 
 #include <string>
 
+#include "actors/base/budgets/storage_meter.hpp"
 #include "actors/cluster/shard_map.hpp"
-#include "actors/protocol/storage_meter.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 
 namespace eventd::actors {

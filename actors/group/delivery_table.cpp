@@ -3,7 +3,7 @@
 
 #include "actors/group/delivery_table.hpp"
 
-#include "actors/protocol/group_hints.hpp"
+#include "actors/base/protocol/group_hints.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 

@@ -8,9 +8,9 @@
 
 #include <caf/event_based_actor.hpp>
 
+#include "actors/base/clock/actor_time.hpp"
+#include "actors/base/errors/error.hpp"
 #include "actors/group/group_core.hpp"
-#include "actors/protocol/actor_time.hpp"
-#include "actors/protocol/error.hpp"
 #include "storage/state/command.hpp"
 
 namespace eventd::actors {

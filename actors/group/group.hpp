@@ -9,12 +9,12 @@
 
 #include <caf/actor_system.hpp>
 
+#include "actors/base/budgets/node_memory.hpp"
+#include "actors/base/host/host_actor.hpp"
+#include "actors/base/protocol/delivery_router.hpp"
+#include "actors/base/protocol/groups.hpp"
 #include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
-#include "actors/host/host_actor.hpp"
-#include "actors/protocol/delivery_router.hpp"
-#include "actors/protocol/groups.hpp"
-#include "actors/protocol/node_memory.hpp"
 
 namespace eventd::actors {
 

@@ -9,7 +9,7 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/mailbox_element.hpp>
 
-#include "actors/protocol/groups.hpp"
+#include "actors/base/protocol/groups.hpp"
 
 /// How an I/O thread talks to a GROUP on the same node. These messages never
 /// leave the node.

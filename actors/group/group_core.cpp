@@ -3,7 +3,7 @@
 
 #include "actors/group/group_core.hpp"
 
-#include "actors/text/token.hpp"
+#include "actors/base/text/token.hpp"
 
 namespace eventd::actors {
 

@@ -5,8 +5,8 @@
 
 #include <caf/actor_cast.hpp>
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/group/group_batch.hpp"
-#include "actors/object/metadata.hpp"
 
 namespace eventd::actors {
 

@@ -5,8 +5,8 @@
 
 #include <caf/actor_system.hpp>
 
+#include "actors/base/protocol/workload_interfaces.hpp"
 #include "actors/cluster/forwarder.hpp"
-#include "actors/protocol/workload_interfaces.hpp"
 
 namespace eventd::actors {
 

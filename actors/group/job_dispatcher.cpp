@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "actors/protocol/group_hints.hpp"
-#include "actors/text/token.hpp"
+#include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/text/token.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/words.hpp"
 

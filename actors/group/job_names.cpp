@@ -5,7 +5,7 @@
 
 #include <cstring>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/protocol/groups.hpp"
+#include "actors/base/protocol/groups.hpp"
 
 /// How jobs are matched with members that take only some names, as Rancher's
 /// clients do. Pure.

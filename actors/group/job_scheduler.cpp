@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/group/job_outbox.hpp"
-#include "actors/object/metadata.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::actors {

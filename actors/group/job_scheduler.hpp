@@ -14,9 +14,9 @@
 #include <utility>
 #include <vector>
 
+#include "actors/base/protocol/group_target.hpp"
 #include "actors/group/job_names.hpp"
 #include "actors/group/roster.hpp"
-#include "actors/protocol/group_target.hpp"
 
 namespace eventd::actors {
 

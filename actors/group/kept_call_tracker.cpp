@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/text/utf8.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "storage/model/backoff.hpp"
 
 namespace eventd::actors {

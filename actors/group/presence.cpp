@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "actors/protocol/named_fields.hpp"
+#include "actors/base/text/named_fields.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::actors {

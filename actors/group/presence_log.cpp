@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
+#include "actors/base/text/named_fields.hpp"
 #include "actors/group/presence.hpp"
 #include "actors/kind/destination.hpp"
-#include "actors/protocol/named_fields.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::actors {

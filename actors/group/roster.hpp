@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/protocol/groups.hpp"
+#include "actors/base/protocol/groups.hpp"
 
 namespace eventd::limits {
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/protocol/named_fields.hpp"
+#include "actors/base/text/named_fields.hpp"
 
 namespace eventd::actors {
 

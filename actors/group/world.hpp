@@ -6,10 +6,10 @@
 #include <functional>
 #include <string>
 
+#include "actors/base/budgets/node_memory.hpp"
+#include "actors/base/host/host_request.hpp"
+#include "actors/base/protocol/groups.hpp"
 #include "actors/group/roster_rows.hpp"
-#include "actors/host/host_request.hpp"
-#include "actors/protocol/groups.hpp"
-#include "actors/protocol/node_memory.hpp"
 
 namespace eventd::actors {
 

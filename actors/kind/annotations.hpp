@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 
 namespace eventd::actors {
 

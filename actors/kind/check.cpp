@@ -9,8 +9,8 @@
 #include <optional>
 #include <string_view>
 
-#include "actors/object/duration.hpp"
-#include "actors/object/object_meta.hpp"
+#include "actors/base/object/duration.hpp"
+#include "actors/base/object/object_meta.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
 

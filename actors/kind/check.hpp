@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/object/document.hpp"
-#include "actors/object/schema.hpp"
+#include "actors/base/object/document.hpp"
+#include "actors/base/object/schema.hpp"
 
 /// Checks documents against the schema of their kind. Pure; never blocks.
 namespace eventd::actors {

@@ -5,8 +5,8 @@
 
 #include <string>
 
+#include "actors/base/object/duration.hpp"
 #include "actors/kind/shapes.hpp"
-#include "actors/object/duration.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string_view>
 
+#include "actors/base/object/document.hpp"
+#include "actors/base/protocol/messages.hpp"
 #include "actors/kind/destination.hpp"
-#include "actors/object/document.hpp"
-#include "actors/protocol/messages.hpp"
 
 namespace eventd::actors {
 

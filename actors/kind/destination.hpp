@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 
 /// Where events go: Knative's Destination. Pure; never blocks.
 namespace eventd::actors {

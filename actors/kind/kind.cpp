@@ -5,9 +5,9 @@
 
 #include <optional>
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/service_address.hpp"
-#include "actors/object/metadata.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 

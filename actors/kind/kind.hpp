@@ -10,13 +10,13 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/base/object/document.hpp"
+#include "actors/base/object/schema.hpp"
+#include "actors/base/protocol/features.hpp"
 #include "actors/kind/condition.hpp"
 #include "actors/kind/manifests.hpp"
-#include "actors/object/document.hpp"
-#include "actors/object/schema.hpp"
-#include "actors/protocol/features.hpp"
 
-/// A kind of object is one descriptor, and a row in actors/registry.
+/// A kind of object is one descriptor, and a row in actors/objects/registry.
 namespace eventd::actors {
 
 // Defined in actors/source/plan.hpp, which only sources need.

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "actors/text/parsing.hpp"
+#include "actors/base/text/parsing.hpp"
 
 namespace eventd::actors {
 

@@ -5,8 +5,8 @@
 
 #include <string>
 
+#include "actors/base/object/document.hpp"
 #include "actors/kind/shapes.hpp"
-#include "actors/object/document.hpp"
 
 namespace eventd::actors {
 

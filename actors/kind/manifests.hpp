@@ -5,11 +5,11 @@
 
 #include <optional>
 
-#include "actors/host/engine_plan.hpp"
+#include "actors/base/host/engine_plan.hpp"
+#include "actors/base/protocol/group_target.hpp"
+#include "actors/base/protocol/messages.hpp"
 #include "actors/kind/delivery.hpp"
 #include "actors/kind/destination.hpp"
-#include "actors/protocol/group_target.hpp"
-#include "actors/protocol/messages.hpp"
 
 /// What CHANNEL and SUBSCRIPTION need to know about an object of any kind.
 namespace eventd::actors {

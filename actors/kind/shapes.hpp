@@ -5,8 +5,8 @@
 
 #include <array>
 
+#include "actors/base/object/schema_types.hpp"
 #include "actors/kind/kind.hpp"
-#include "actors/object/schema_types.hpp"
 
 /// Schemas that several kinds share, as Knative defines them.
 namespace eventd::actors::shapes {

@@ -5,9 +5,9 @@
 
 #include <utility>
 
+#include "actors/base/protocol/partition.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "actors/kind/status.hpp"
-#include "actors/protocol/partition.hpp"
-#include "actors/text/utf8.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {

@@ -3,8 +3,8 @@
 
 #include "actors/kind/status.hpp"
 
+#include "actors/base/text/utf8.hpp"
 #include "actors/kind/eventing/eventing.hpp"
-#include "actors/text/utf8.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {

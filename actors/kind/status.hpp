@@ -10,11 +10,11 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/host/engine_plan.hpp"
+#include "actors/base/host/engine_plan.hpp"
+#include "actors/base/object/document.hpp"
+#include "actors/base/protocol/messages.hpp"
 #include "actors/kind/condition.hpp"
 #include "actors/kind/messaging/subscription.hpp"
-#include "actors/object/document.hpp"
-#include "actors/protocol/messages.hpp"
 
 /// Builds the status of an object, with conditions as Knative defines them.
 /// Pure.

@@ -6,9 +6,9 @@
 #include <array>
 #include <string_view>
 
-#include "actors/filter/typed_filter.hpp"
+#include "actors/base/filter/typed_filter.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "actors/kind/sink.hpp"
-#include "actors/text/utf8.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/limits.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/host/host_request.hpp"
+#include "actors/base/host/host_request.hpp"
 
 /// Reads the replies of the servers that sources call. Pure.
 namespace eventd::actors {

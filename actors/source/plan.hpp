@@ -14,11 +14,11 @@
 #include <variant>
 #include <vector>
 
-#include "actors/host/host_request.hpp"
-#include "actors/host/inbox_receipts.hpp"
+#include "actors/base/host/host_request.hpp"
+#include "actors/base/host/inbox_receipts.hpp"
+#include "actors/base/protocol/sources.hpp"
 #include "actors/kind/delivery.hpp"
 #include "actors/kind/destination.hpp"
-#include "actors/protocol/sources.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 

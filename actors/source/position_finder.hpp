@@ -3,8 +3,8 @@
 
 #pragma once
 
+#include "actors/base/errors/error.hpp"
 #include "actors/channel/source_claims.hpp"
-#include "actors/protocol/error.hpp"
 #include "actors/source/event_text.hpp"
 #include "actors/source/source_reporter.hpp"
 

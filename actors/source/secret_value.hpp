@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/object/schema_types.hpp"
+#include "actors/base/object/schema_types.hpp"
 #include "actors/source/plan.hpp"
 
 /// Reads the passwords and tokens of sources from Secrets.

@@ -14,13 +14,13 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
+#include "actors/base/clock/actor_time.hpp"
+#include "actors/base/host/host_actor.hpp"
+#include "actors/base/protocol/delivery_router.hpp"
+#include "actors/base/protocol/interfaces.hpp"
+#include "actors/base/protocol/sources.hpp"
 #include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
-#include "actors/host/host_actor.hpp"
-#include "actors/protocol/actor_time.hpp"
-#include "actors/protocol/delivery_router.hpp"
-#include "actors/protocol/interfaces.hpp"
-#include "actors/protocol/sources.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/source/source_position.hpp"
 

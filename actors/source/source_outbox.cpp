@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/protocol/group_hints.hpp"
-#include "actors/protocol/group_target.hpp"
+#include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/protocol/group_target.hpp"
 #include "actors/source/source_position.hpp"
 #include "actors/subscription/schedules.hpp"
 #include "storage/model/assert.hpp"

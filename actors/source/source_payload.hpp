@@ -3,11 +3,11 @@
 
 #pragma once
 
-#include "actors/object/metadata.hpp"
+#include "actors/base/object/metadata.hpp"
+#include "actors/base/tracing/event_spans.hpp"
 #include "actors/source/event_text.hpp"
 #include "actors/source/origin_reply.hpp"
 #include "actors/source/source.hpp"
-#include "actors/tracing/event_spans.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 

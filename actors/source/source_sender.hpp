@@ -3,13 +3,13 @@
 
 #pragma once
 
-#include "actors/protocol/error.hpp"
-#include "actors/protocol/http_status.hpp"
+#include "actors/base/errors/error.hpp"
+#include "actors/base/errors/http_status.hpp"
+#include "actors/base/text/debug_log.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "actors/source/source_payload.hpp"
 #include "actors/source/source_reporter.hpp"
 #include "actors/subscription/dead_letter.hpp"
-#include "actors/text/debug_log.hpp"
-#include "actors/text/utf8.hpp"
 
 namespace eventd::actors {
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "actors/protocol/byte_budget.hpp"
+#include "actors/base/budgets/byte_budget.hpp"
 
 namespace eventd::limits {
 

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "actors/protocol/group_hints.hpp"
-#include "actors/protocol/storage_meter.hpp"
-#include "actors/protocol/workloads.hpp"
+#include "actors/base/budgets/storage_meter.hpp"
+#include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/protocol/workloads.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/protocol/backlog.hpp"
+#include "actors/base/protocol/backlog.hpp"
 #include "actors/subscription/delivery_window.hpp"
 
 namespace eventd::actors {

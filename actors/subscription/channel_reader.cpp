@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/engine/driver_call.hpp"
-#include "actors/protocol/partition.hpp"
+#include "actors/base/host/driver_call.hpp"
+#include "actors/base/protocol/partition.hpp"
 #include "actors/subscription/replay.hpp"
 #include "storage/model/limits.hpp"
 

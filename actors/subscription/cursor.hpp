@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/protocol/messages.hpp"
+#include "actors/base/protocol/messages.hpp"
 #include "storage/log/log_clock.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/units.hpp"

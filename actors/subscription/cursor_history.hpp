@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/protocol/inquiry.hpp"
+#include "actors/base/protocol/inquiry.hpp"
 #include "actors/subscription/cursor.hpp"
 
 namespace eventd::actors {

@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "actors/protocol/group_target.hpp"
-#include "actors/protocol/partition.hpp"
+#include "actors/base/protocol/group_target.hpp"
+#include "actors/base/protocol/partition.hpp"
 #include "actors/subscription/backlog_watch.hpp"
 #include "actors/subscription/failure_tracker.hpp"
 #include "actors/subscription/schedules.hpp"

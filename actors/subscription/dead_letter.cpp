@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
+#include "actors/base/protocol/partition.hpp"
+#include "actors/base/protocol/workloads.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "actors/channel/lineage.hpp"
-#include "actors/protocol/partition.hpp"
-#include "actors/protocol/workloads.hpp"
 #include "actors/subscription/inheritance.hpp"
-#include "actors/text/utf8.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/limits.hpp"
 

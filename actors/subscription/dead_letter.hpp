@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/protocol/inquiry.hpp"
-#include "actors/protocol/messages.hpp"
+#include "actors/base/protocol/inquiry.hpp"
+#include "actors/base/protocol/messages.hpp"
 #include "actors/subscription/delivery_step.hpp"
 
 /// Says why an event is dead-lettered. Pure; any thread; never blocks.

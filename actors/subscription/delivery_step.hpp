@@ -8,7 +8,7 @@
 #include <map>
 #include <optional>
 
-#include "actors/protocol/messages.hpp"
+#include "actors/base/protocol/messages.hpp"
 
 /// The values that a `delivery_window` takes and returns.
 namespace eventd::actors {

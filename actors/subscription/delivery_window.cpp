@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/protocol/group_hints.hpp"
-#include "actors/protocol/group_target.hpp"
+#include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/protocol/group_target.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "storage/model/assert.hpp"

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/protocol/messages.hpp"
+#include "actors/base/protocol/messages.hpp"
 #include "actors/subscription/cursor.hpp"
 #include "actors/subscription/delivery_step.hpp"
 #include "actors/subscription/event_table.hpp"

@@ -7,17 +7,17 @@
 #include <memory>
 #include <utility>
 
+#include "actors/base/budgets/storage_meter.hpp"
+#include "actors/base/protocol/delivery_notes.hpp"
+#include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/protocol/partition.hpp"
+#include "actors/base/protocol/workloads.hpp"
+#include "actors/base/text/debug_log.hpp"
+#include "actors/base/tracing/event_spans.hpp"
 #include "actors/channel/lineage.hpp"
-#include "actors/protocol/delivery_notes.hpp"
-#include "actors/protocol/group_hints.hpp"
-#include "actors/protocol/partition.hpp"
-#include "actors/protocol/storage_meter.hpp"
-#include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/replay.hpp"
 #include "actors/subscription/retry_policy.hpp"
-#include "actors/text/debug_log.hpp"
-#include "actors/tracing/event_spans.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/protocol/inquiry.hpp"
+#include "actors/base/protocol/inquiry.hpp"
 
 namespace eventd::actors {
 

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/protocol/delivery_notes.hpp"
-#include "actors/protocol/released_texts.hpp"
+#include "actors/base/errors/released_texts.hpp"
+#include "actors/base/protocol/delivery_notes.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "storage/model/bytes.hpp"
 

@@ -3,10 +3,10 @@
 
 #pragma once
 
+#include "actors/base/tracing/span.hpp"
 #include "actors/subscription/cursor_history.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/failure_list.hpp"
-#include "actors/tracing/span.hpp"
 
 namespace eventd::actors {
 

@@ -7,10 +7,10 @@
 #include <string>
 #include <utility>
 
+#include "actors/base/protocol/delivery_notes.hpp"
+#include "actors/base/protocol/partition.hpp"
 #include "actors/channel/fingerprint.hpp"
 #include "actors/channel/lineage.hpp"
-#include "actors/protocol/delivery_notes.hpp"
-#include "actors/protocol/partition.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {

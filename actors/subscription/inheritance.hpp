@@ -7,8 +7,8 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "actors/protocol/messages.hpp"
-#include "actors/tracing/trace_context.hpp"
+#include "actors/base/protocol/messages.hpp"
+#include "actors/base/tracing/trace_context.hpp"
 
 /// What a reply, a dead letter or a forwarded event inherits from the event
 /// that a subscription has read: its lineage and its trace.

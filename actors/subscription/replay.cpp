@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "actors/protocol/partition.hpp"
+#include "actors/base/protocol/partition.hpp"
 #include "actors/subscription/cursor_history.hpp"
 #include "storage/model/assert.hpp"
 

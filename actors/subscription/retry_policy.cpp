@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "actors/base/protocol/group_hints.hpp"
 #include "actors/kind/delivery.hpp"
-#include "actors/protocol/group_hints.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/backoff.hpp"
 #include "storage/model/limits.hpp"

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "actors/protocol/messages.hpp"
+#include "actors/base/protocol/messages.hpp"
 
 /// Decides what follows an attempt. Pure; any thread; never blocks.
 namespace eventd::actors {

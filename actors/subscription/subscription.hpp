@@ -12,11 +12,11 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/base/protocol/delivery_router.hpp"
+#include "actors/base/protocol/groups.hpp"
+#include "actors/base/protocol/interfaces.hpp"
+#include "actors/base/stats/stats.hpp"
 #include "actors/cluster/shard_map.hpp"
-#include "actors/protocol/delivery_router.hpp"
-#include "actors/protocol/groups.hpp"
-#include "actors/protocol/interfaces.hpp"
-#include "actors/protocol/stats.hpp"
 
 namespace eventd::actors {
 

@@ -8,8 +8,8 @@
 #include <optional>
 #include <utility>
 
-#include "actors/filter/paced_filter.hpp"
-#include "actors/protocol/messages.hpp"
+#include "actors/base/filter/paced_filter.hpp"
+#include "actors/base/protocol/messages.hpp"
 #include "actors/subscription/cursor_history.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/event_buffer.hpp"

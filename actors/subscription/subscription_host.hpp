@@ -9,7 +9,7 @@
 
 #include <caf/send.hpp>
 
-#include "actors/protocol/error.hpp"
+#include "actors/base/errors/error.hpp"
 #include "actors/subscription/attempt_throttle.hpp"
 #include "actors/subscription/sender_team.hpp"
 #include "actors/subscription/subscription.hpp"

@@ -11,8 +11,8 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/ip/address.hpp>
 
+#include "runtime/base/net/server_socket.hpp"
 #include "runtime/cluster/link_stream.hpp"
-#include "runtime/net/server_socket.hpp"
 
 namespace eventd::runtime {
 

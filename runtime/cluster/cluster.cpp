@@ -11,9 +11,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include "runtime/base/config/node_address.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "runtime/cluster/formation.hpp"
-#include "runtime/config/node_address.hpp"
-#include "runtime/net/clock.hpp"
 #include "storage/raft/server_id.hpp"
 
 namespace eventd::runtime {

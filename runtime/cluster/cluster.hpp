@@ -14,14 +14,14 @@
 #include <string>
 #include <vector>
 
+#include "actors/base/protocol/interfaces.hpp"
+#include "actors/cluster/link/link.hpp"
 #include "actors/cluster/member_plan.hpp"
 #include "actors/cluster/peer_outlet.hpp"
-#include "actors/link/link.hpp"
-#include "actors/protocol/interfaces.hpp"
+#include "runtime/base/config/cluster_config.hpp"
+#include "runtime/base/config/node_address.hpp"
 #include "runtime/cluster/disk_record.hpp"
 #include "runtime/cluster/transport.hpp"
-#include "runtime/config/cluster_config.hpp"
-#include "runtime/config/node_address.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/state/identity.hpp"
 

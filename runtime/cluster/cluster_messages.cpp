@@ -11,10 +11,10 @@
 #include <caf/send.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/link/refusal.hpp"
+#include "actors/cluster/link/refusal.hpp"
+#include "runtime/base/config/node_address.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "runtime/cluster/cluster.hpp"
-#include "runtime/config/node_address.hpp"
-#include "runtime/net/clock.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/raft/message_codec.hpp"
 #include "storage/raft/rows.hpp"

@@ -7,8 +7,8 @@
 #include <chrono>
 #include <string>
 
+#include "runtime/base/net/clock.hpp"
 #include "runtime/cluster/cluster.hpp"
-#include "runtime/net/clock.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::runtime {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "actors/protocol/disk_health.hpp"
+#include "actors/base/stats/disk_health.hpp"
 
 namespace eventd::runtime {
 

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/protocol/features.hpp"
-#include "runtime/config/node_address.hpp"
+#include "actors/base/protocol/features.hpp"
+#include "runtime/base/config/node_address.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/state/identity.hpp"
 

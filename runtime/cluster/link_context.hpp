@@ -12,10 +12,10 @@
 #include <boost/asio/thread_pool.hpp>
 #include <openssl/types.h>
 
+#include "runtime/base/net/clock.hpp"
+#include "runtime/base/net/net.hpp"
 #include "runtime/cluster/transport.hpp"
 #include "runtime/cluster/trouble_log.hpp"
-#include "runtime/net/clock.hpp"
-#include "runtime/net/net.hpp"
 
 namespace eventd::runtime {
 

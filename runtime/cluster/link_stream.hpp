@@ -13,9 +13,9 @@
 
 #include <boost/asio/buffer.hpp>
 
-#include "runtime/net/connector.hpp"
-#include "runtime/net/deadline.hpp"
-#include "runtime/net/server_socket.hpp"
+#include "runtime/base/net/connector.hpp"
+#include "runtime/base/net/deadline.hpp"
+#include "runtime/base/net/server_socket.hpp"
 
 namespace eventd::runtime {
 

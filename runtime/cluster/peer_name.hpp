@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/file/slow_work.hpp"
-#include "runtime/net/net.hpp"
+#include "runtime/base/file/slow_work.hpp"
+#include "runtime/base/net/net.hpp"
 #include "storage/model/error.hpp"
 
 namespace eventd::runtime {

@@ -10,9 +10,9 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
-#include "runtime/config/directories.hpp"
-#include "runtime/net/tls_context.hpp"
-#include "runtime/text/unicode.hpp"
+#include "runtime/base/config/directories.hpp"
+#include "runtime/base/net/tls_context.hpp"
+#include "runtime/base/text/unicode.hpp"
 
 namespace eventd::runtime {
 

@@ -12,13 +12,13 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 
+#include "runtime/base/net/file_watch.hpp"
+#include "runtime/base/threads/io_loop.hpp"
+#include "runtime/base/threads/thread_setup.hpp"
 #include "runtime/cluster/acceptor.hpp"
 #include "runtime/cluster/dialer.hpp"
 #include "runtime/cluster/link_context.hpp"
 #include "runtime/cluster/tls.hpp"
-#include "runtime/net/file_watch.hpp"
-#include "runtime/schedule/io_loop.hpp"
-#include "runtime/schedule/thread_setup.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {

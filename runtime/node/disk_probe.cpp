@@ -11,8 +11,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "runtime/net/clock.hpp"
-#include "runtime/schedule/thread_setup.hpp"
+#include "runtime/base/net/clock.hpp"
+#include "runtime/base/threads/thread_setup.hpp"
 
 namespace eventd::runtime {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <thread>
 
-#include "actors/protocol/disk_health.hpp"
+#include "actors/base/stats/disk_health.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 
 namespace eventd::runtime {

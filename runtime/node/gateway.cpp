@@ -11,15 +11,15 @@
 #include <boost/asio/post.hpp>
 #include <openssl/crypto.h>
 
-#include "actors/filter/characters.hpp"
-#include "actors/protocol/group_target.hpp"
+#include "actors/base/filter/characters.hpp"
+#include "actors/base/protocol/group_target.hpp"
 #include "actors/source/ping/zone_clock.hpp"
-#include "runtime/access/access_updater.hpp"
-#include "runtime/net/url.hpp"
-#include "runtime/podnet/neighbours.hpp"
-#include "runtime/schedule/thread_setup.hpp"
-#include "runtime/server/worker.hpp"
-#include "runtime/serving/routes.hpp"
+#include "runtime/base/net/neighbours.hpp"
+#include "runtime/base/net/url.hpp"
+#include "runtime/base/threads/thread_setup.hpp"
+#include "runtime/extensions/serving/routes.hpp"
+#include "runtime/gateway/access/access_updater.hpp"
+#include "runtime/gateway/server/worker.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {

@@ -15,8 +15,8 @@
 
 #include <caf/fwd.hpp>
 
-#include "actors/delivery/channel_sender.hpp"
-#include "runtime/server/wiring.hpp"
+#include "actors/channel_sender/channel_sender.hpp"
+#include "runtime/gateway/server/wiring.hpp"
 
 namespace eventd::actors {
 class local_tokens;

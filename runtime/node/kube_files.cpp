@@ -9,8 +9,8 @@
 
 #include <spdlog/spdlog.h>
 
-#include "runtime/net/file_watch.hpp"
-#include "runtime/net/tls_context.hpp"
+#include "runtime/base/net/file_watch.hpp"
+#include "runtime/base/net/tls_context.hpp"
 
 namespace eventd::runtime {
 

@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "runtime/config/kube_access.hpp"
+#include "runtime/base/config/kube_access.hpp"
 
 namespace eventd::runtime {
 

@@ -14,25 +14,25 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
+#include "actors/base/protocol/interfaces.hpp"
+#include "actors/base/stats/stats.hpp"
+#include "actors/base/tracing/span.hpp"
+#include "actors/cluster/link/link.hpp"
 #include "actors/cluster/local_actors.hpp"
 #include "actors/cluster/shard_map.hpp"
-#include "actors/link/link.hpp"
-#include "actors/protocol/interfaces.hpp"
-#include "actors/protocol/stats.hpp"
 #include "actors/source/plan.hpp"
+#include "runtime/base/config/config.hpp"
 #include "runtime/cluster/cluster.hpp"
-#include "runtime/config/config.hpp"
-#include "runtime/engine/engine_hub.hpp"
-#include "runtime/host/host_thread.hpp"
+#include "runtime/extensions/engine/engine_hub.hpp"
+#include "runtime/gateway/bus/history.hpp"
 #include "runtime/node/disk_probe.hpp"
 #include "runtime/node/gateway.hpp"
+#include "runtime/node/host/host_thread.hpp"
 #include "storage/index/node_index.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 #include "storage/state/recover.hpp"
-#include "actors/tracing/span.hpp"
-#include "runtime/bus/history.hpp"
 
 namespace eventd::runtime {
 

@@ -10,9 +10,9 @@
 
 #include <caf/scoped_actor.hpp>
 
-#include "runtime/net/target_guard.hpp"
+#include "runtime/base/net/target_guard.hpp"
+#include "runtime/base/text/yaml.hpp"
 #include "runtime/node/node.hpp"
-#include "runtime/text/yaml.hpp"
 
 namespace eventd::runtime {
 

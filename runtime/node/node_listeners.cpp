@@ -6,10 +6,10 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
-#include "runtime/amqp/protocol.hpp"
-#include "runtime/config/host_pattern.hpp"
-#include "runtime/http/http_protocol.hpp"
-#include "runtime/net/url.hpp"
+#include "runtime/base/config/host_pattern.hpp"
+#include "runtime/base/net/url.hpp"
+#include "runtime/extensions/amqp/protocol.hpp"
+#include "runtime/gateway/http/http_protocol.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/node/route_list.hpp"
 

@@ -13,8 +13,8 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/cluster/member_plan.hpp"
-#include "runtime/backup/backup_maker.hpp"
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
+#include "runtime/cluster/backup/backup_maker.hpp"
 #include "runtime/node/node.hpp"
 
 namespace eventd::runtime {

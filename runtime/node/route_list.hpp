@@ -3,13 +3,13 @@
 
 #pragma once
 
-#include "runtime/console/routes.hpp"
-#include "runtime/kube/routes.hpp"
-#include "runtime/management/routes.hpp"
-#include "runtime/rancher/routes.hpp"
-#include "runtime/rest/routes.hpp"
-#include "runtime/serving/routes.hpp"
-#include "runtime/session/routes.hpp"
+#include "runtime/extensions/amqp_management/routes.hpp"
+#include "runtime/extensions/rancher/routes.hpp"
+#include "runtime/extensions/serving/routes.hpp"
+#include "runtime/gateway/console/routes.hpp"
+#include "runtime/gateway/kube/routes.hpp"
+#include "runtime/gateway/rest/routes.hpp"
+#include "runtime/gateway/session/routes.hpp"
 
 namespace eventd::runtime {
 

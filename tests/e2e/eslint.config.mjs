@@ -8,7 +8,7 @@ import globals from 'globals';
 import ts from 'typescript-eslint';
 
 const client = 'tools/client-js/**';
-const typed = '{runtime/console/web,runtime/transform/node,tools/site/src}/**/*.{ts,tsx}';
+const typed = '{runtime/gateway/console/web,runtime/extensions/transform/node,tools/site/src}/**/*.{ts,tsx}';
 const pages = 'docs/examples/**/*.js';
 
 export default [

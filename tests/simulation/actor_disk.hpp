@@ -14,7 +14,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/protocol/interfaces.hpp"
+#include "actors/base/protocol/interfaces.hpp"
 #include "storage/state/recover.hpp"
 #include "tests/simulation/model_disk.hpp"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/protocol/messages.hpp"
+#include "actors/base/protocol/messages.hpp"
 #include "storage/model/error.hpp"
 #include "storage/state/shard_state.hpp"
 #include "tests/simulation/model_disk.hpp"

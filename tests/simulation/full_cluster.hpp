@@ -14,8 +14,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/protocol/error.hpp"
-#include "actors/protocol/inquiry.hpp"
+#include "actors/base/errors/error.hpp"
+#include "actors/base/protocol/inquiry.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/simulation/full_node.hpp"
 

@@ -12,15 +12,15 @@
 #include <string>
 #include <vector>
 
+#include "actors/base/protocol/delivery_router.hpp"
+#include "actors/base/protocol/groups.hpp"
+#include "actors/base/protocol/workload_interfaces.hpp"
+#include "actors/base/stats/stats.hpp"
+#include "actors/channel_sender/channel_sender.hpp"
 #include "actors/cluster/forwarder.hpp"
+#include "actors/cluster/link/link.hpp"
 #include "actors/cluster/membership.hpp"
-#include "actors/delivery/channel_sender.hpp"
-#include "actors/link/link.hpp"
-#include "actors/protocol/delivery_router.hpp"
-#include "actors/protocol/groups.hpp"
-#include "actors/protocol/stats.hpp"
-#include "actors/protocol/workload_interfaces.hpp"
-#include "actors/queue/hub.hpp"
+#include "actors/extensions/queue/hub.hpp"
 #include "storage/index/node_index.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"

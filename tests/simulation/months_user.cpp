@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "actors/channel/event_hasher.hpp"
-#include "actors/replica/held_rows.hpp"
+#include "actors/log/replica/held_rows.hpp"
 #include "tests/fixtures/test_events.hpp"
 
 namespace eventd::tests {

@@ -39,7 +39,7 @@ struct queue_client {
 
 using sync_list = std::vector<uint64_t> actors::receiver_sync::*;
 
-/// Talks to a QUEUE as runtime/amqp/receiver.cpp does.
+/// Talks to a QUEUE as runtime/extensions/amqp/receiver.cpp does.
 class model_receiver {
 public:
   model_receiver(queue_client client, const std::string& queue)

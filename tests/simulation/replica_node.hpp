@@ -10,12 +10,12 @@
 #include <string>
 #include <vector>
 
+#include "actors/base/protocol/interfaces.hpp"
+#include "actors/cluster/link/link.hpp"
 #include "actors/cluster/local_actors.hpp"
 #include "actors/cluster/peer_outlet.hpp"
 #include "actors/cluster/shard_map.hpp"
-#include "actors/link/link.hpp"
-#include "actors/protocol/interfaces.hpp"
-#include "actors/replica/replica.hpp"
+#include "actors/log/replica/replica.hpp"
 #include "storage/rocks/reclaim.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 #include "tests/simulation/actor_disk.hpp"

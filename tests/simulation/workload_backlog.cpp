@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
+#include "actors/base/object/document.hpp"
 #include "actors/kind/messaging/subscription.hpp"
-#include "actors/object/document.hpp"
 #include "tests/fixtures/test_events.hpp"
 #include "tests/simulation/workload.hpp"
 

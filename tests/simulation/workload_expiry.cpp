@@ -3,7 +3,7 @@
 
 #include <list>
 
-#include "actors/queue/message.hpp"
+#include "actors/extensions/queue/message.hpp"
 #include "tests/fixtures/test_events.hpp"
 #include "tests/simulation/queue_client.hpp"
 #include "tests/simulation/workload.hpp"

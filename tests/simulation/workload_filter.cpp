@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 #include "tests/fixtures/test_events.hpp"
 #include "tests/simulation/workload.hpp"
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 #include "tests/fixtures/test_events.hpp"
 #include "tests/simulation/workload.hpp"
 

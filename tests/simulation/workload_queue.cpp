@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "actors/queue/message.hpp"
+#include "actors/extensions/queue/message.hpp"
 #include "storage/model/limits.hpp"
 #include "tests/fixtures/test_events.hpp"
 #include "tests/simulation/queue_client.hpp"
@@ -174,7 +174,7 @@ private:
       send(client, {to, queue_verb::publish, events}, done);
   }
 
-  /// Repeats a batch as runtime/amqp/outlets.cpp does.
+  /// Repeats a batch as runtime/extensions/amqp/outlets.cpp does.
   void send(const queue_client& client, const queue_request& what,
             const std::function<void()>& then) {
     if (!client.hub())

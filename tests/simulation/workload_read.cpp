@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/reader/read_index.hpp"
+#include "actors/channel/reader/read_index.hpp"
 #include "tests/fixtures/test_events.hpp"
 #include "tests/simulation/workload.hpp"
 

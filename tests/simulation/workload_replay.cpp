@@ -6,9 +6,9 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/kind/messaging/replay.hpp"
 #include "actors/kind/messaging/subscription.hpp"
-#include "actors/object/metadata.hpp"
 #include "actors/subscription/replay.hpp"
 #include "tests/fixtures/test_events.hpp"
 #include "tests/simulation/workload.hpp"

@@ -8,10 +8,10 @@
 #include <boost/algorithm/string/join.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "actors/host/host_actor.hpp"
+#include "actors/base/errors/error.hpp"
+#include "actors/base/host/host_actor.hpp"
+#include "actors/base/protocol/workloads.hpp"
 #include "actors/kind/workloads/workloads.hpp"
-#include "actors/protocol/error.hpp"
-#include "actors/protocol/workloads.hpp"
 #include "tests/fixtures/test_events.hpp"
 #include "tests/simulation/workload.hpp"
 

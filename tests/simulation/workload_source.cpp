@@ -7,8 +7,8 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/host/host_actor.hpp"
-#include "actors/object/document.hpp"
+#include "actors/base/host/host_actor.hpp"
+#include "actors/base/object/document.hpp"
 #include "tests/simulation/workload.hpp"
 
 namespace eventd::tests {

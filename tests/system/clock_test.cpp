@@ -8,7 +8,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
 #include "tests/fixtures/soak.hpp"
 #include "tests/system/fake_clock.hpp"

@@ -7,7 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/protocol/node_memory.hpp"
+#include "actors/base/budgets/node_memory.hpp"
 #include "storage/model/limits.hpp"
 #include "tests/system/file_limit.hpp"
 #include "tests/system/node.hpp"

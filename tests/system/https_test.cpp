@@ -9,7 +9,7 @@
 #include <boost/json/serialize.hpp>
 #include <catch2/catch_test_macros.hpp>
 
-#include "tests/runtime/net/tls_side.hpp"
+#include "tests/runtime/base/net/tls_side.hpp"
 #include "tests/system/node.hpp"
 
 /// Deliveries to https servers, and through a proxy.

@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "runtime/config/node_address.hpp"
+#include "runtime/base/config/node_address.hpp"
 
 namespace eventd::bench {
 

@@ -7,7 +7,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "runtime/text/unicode.hpp"
+#include "runtime/base/text/unicode.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 

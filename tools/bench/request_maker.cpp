@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <random>
 
-#include "runtime/net/request_head.hpp"
+#include "runtime/base/net/request_head.hpp"
 #include "storage/model/assert.hpp"
 #include "tools/client/credentials.hpp"
 

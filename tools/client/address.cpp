@@ -6,8 +6,8 @@
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
 
-#include "runtime/bus/read_query.hpp"
-#include "runtime/net/url.hpp"
+#include "runtime/base/net/url.hpp"
+#include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/words.hpp"
 

@@ -7,12 +7,12 @@
 #include <cstdint>
 #include <random>
 
-#include "runtime/cloudevents/amqp_extension.hpp"
-#include "runtime/cloudevents/copy_extensions.hpp"
-#include "runtime/cloudevents/json_reader.hpp"
-#include "runtime/cloudevents/json_writer.hpp"
-#include "runtime/cloudevents/media_type.hpp"
-#include "runtime/text/unicode.hpp"
+#include "runtime/base/cloudevents/amqp_extension.hpp"
+#include "runtime/base/cloudevents/copy_extensions.hpp"
+#include "runtime/base/cloudevents/json_reader.hpp"
+#include "runtime/base/cloudevents/json_writer.hpp"
+#include "runtime/base/cloudevents/media_type.hpp"
+#include "runtime/base/text/unicode.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 

@@ -18,10 +18,10 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "actors/object/duration.hpp"
-#include "runtime/config/config.hpp"
-#include "runtime/net/system_trust.hpp"
-#include "runtime/text/unicode.hpp"
+#include "actors/base/object/duration.hpp"
+#include "runtime/base/config/config.hpp"
+#include "runtime/base/net/system_trust.hpp"
+#include "runtime/base/text/unicode.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/problem.hpp"

@@ -10,10 +10,10 @@
 #include <filesystem>
 #include <fstream>
 
-#include "runtime/config/kube_access.hpp"
-#include "runtime/net/response.hpp"
-#include "runtime/net/tls_context.hpp"
-#include "runtime/text/unicode.hpp"
+#include "runtime/base/config/kube_access.hpp"
+#include "runtime/base/net/response.hpp"
+#include "runtime/base/net/tls_context.hpp"
+#include "runtime/base/text/unicode.hpp"
 
 namespace eventd::tools {
 

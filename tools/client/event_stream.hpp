@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "runtime/bus/read_account.hpp"
+#include "runtime/gateway/bus/read_account.hpp"
 #include "tools/client/http_client.hpp"
 
 namespace eventd::tools {

@@ -5,8 +5,8 @@
 
 #include <cstring>
 
-#include "runtime/cloudevents/amqp_extension.hpp"
-#include "runtime/cloudevents/copy_extensions.hpp"
+#include "runtime/base/cloudevents/amqp_extension.hpp"
+#include "runtime/base/cloudevents/copy_extensions.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::tools {

@@ -19,7 +19,7 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/read.hpp>
 
-#include "runtime/net/request_head.hpp"
+#include "runtime/base/net/request_head.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/credentials.hpp"

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "actors/protocol/partition.hpp"
+#include "actors/base/protocol/partition.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::tools {

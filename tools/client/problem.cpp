@@ -8,7 +8,7 @@
 
 #include <boost/json/parse.hpp>
 
-#include "actors/protocol/partition.hpp"
+#include "actors/base/protocol/partition.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::tools {

@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "runtime/cloudevents/copy_extensions.hpp"
+#include "runtime/base/cloudevents/copy_extensions.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::tools {

@@ -3,8 +3,8 @@
 
 #include "tools/client/selection.hpp"
 
-#include "actors/filter/typed_filter.hpp"
-#include "runtime/bus/read_query.hpp"
+#include "actors/base/filter/typed_filter.hpp"
+#include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/address.hpp"
 

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/config/kube_access.hpp"
-#include "runtime/config/node_address.hpp"
+#include "runtime/base/config/kube_access.hpp"
+#include "runtime/base/config/node_address.hpp"
 #include "tools/client/credentials.hpp"
 #include "tools/client/node_list.hpp"
 

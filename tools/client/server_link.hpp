@@ -8,9 +8,9 @@
 #include <string>
 #include <utility>
 
-#include "runtime/net/connector.hpp"
-#include "runtime/net/net.hpp"
-#include "runtime/net/tls_transfer.hpp"
+#include "runtime/base/net/connector.hpp"
+#include "runtime/base/net/net.hpp"
+#include "runtime/base/net/tls_transfer.hpp"
 #include "tools/client/address.hpp"
 
 namespace eventd::tools {

@@ -75,7 +75,7 @@ set(eventd_shared_headers <algorithm> <array> <atomic> <charconv> <chrono>
   <caf/stateful_actor.hpp> <caf/typed_event_based_actor.hpp>
   <caf/typed_response_promise.hpp> <spdlog/spdlog.h>
   # A change to these compiles nearly everything anyway.
-  <actors/protocol/groups.hpp> <actors/protocol/interfaces.hpp>)
+  <actors/base/protocol/groups.hpp> <actors/base/protocol/interfaces.hpp>)
 
 # They are precompiled once for each set of flags.
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/nothing.cpp CONTENT "")

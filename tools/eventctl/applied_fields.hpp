@@ -5,8 +5,8 @@
 
 #include <boost/json/object.hpp>
 
-#include "actors/object/document.hpp"
-#include "actors/object/metadata.hpp"
+#include "actors/base/object/document.hpp"
+#include "actors/base/object/metadata.hpp"
 
 namespace eventd::eventctl {
 

@@ -11,10 +11,10 @@
 
 #include <unistd.h>
 
-#include "runtime/backup/backup_file.hpp"
-#include "runtime/backup/open_file.hpp"
-#include "runtime/config/directories.hpp"
-#include "runtime/text/json_check.hpp"
+#include "runtime/base/config/directories.hpp"
+#include "runtime/base/text/json_check.hpp"
+#include "runtime/cluster/backup/backup_file.hpp"
+#include "runtime/cluster/backup/open_file.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/client/progress.hpp"
 #include "tools/eventctl/table.hpp"

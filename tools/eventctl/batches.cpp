@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "runtime/cloudevents/json_reader.hpp"
-#include "runtime/text/unicode.hpp"
+#include "runtime/base/cloudevents/json_reader.hpp"
+#include "runtime/base/text/unicode.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/event_text.hpp"

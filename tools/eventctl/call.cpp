@@ -7,7 +7,7 @@
 #include <iostream>
 #include <memory>
 
-#include "runtime/bus/call_text.hpp"
+#include "runtime/gateway/bus/call_text.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/data_flag.hpp"

@@ -20,7 +20,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "runtime/file/file_access.hpp"
+#include "runtime/base/file/file_access.hpp"
 #include "tools/client/command_line.hpp"
 
 namespace eventd::eventctl {

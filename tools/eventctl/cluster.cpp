@@ -14,7 +14,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "runtime/config/node_address.hpp"
+#include "runtime/base/config/node_address.hpp"
 #include "tools/eventctl/cluster_table.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/yaml_text.hpp"

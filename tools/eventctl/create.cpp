@@ -3,7 +3,7 @@
 
 #include "tools/eventctl/commands.hpp"
 
-#include "actors/object/duration.hpp"
+#include "actors/base/object/duration.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 #include "tools/eventctl/creation.hpp"

@@ -13,7 +13,7 @@
 
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/rbac/user.hpp"
-#include "runtime/access/password.hpp"
+#include "runtime/gateway/access/password.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/yaml_text.hpp"

@@ -5,8 +5,8 @@
 
 #include <iostream>
 
-#include "runtime/cloudevents/json_reader.hpp"
-#include "runtime/text/unicode.hpp"
+#include "runtime/base/cloudevents/json_reader.hpp"
+#include "runtime/base/text/unicode.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 #include "tools/client/command_line.hpp"

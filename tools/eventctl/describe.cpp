@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/description.hpp"

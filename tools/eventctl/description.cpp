@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/object/metadata.hpp"
+#include "actors/base/object/metadata.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"

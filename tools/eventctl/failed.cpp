@@ -6,7 +6,7 @@
 #include <iostream>
 #include <memory>
 
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/partitions.hpp"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/eventctl/change.hpp"
 #include "tools/eventctl/discovery.hpp"

@@ -5,7 +5,7 @@
 
 #include <unistd.h>
 
-#include "runtime/bus/member_text.hpp"
+#include "runtime/gateway/bus/member_text.hpp"
 #include "tools/client/command_line.hpp"
 
 namespace eventd::eventctl {

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
-#include "runtime/cloudevents/json_reader.hpp"
-#include "runtime/cloudevents/json_writer.hpp"
-#include "runtime/cloudevents/media_type.hpp"
-#include "runtime/text/unicode.hpp"
+#include "runtime/base/cloudevents/json_reader.hpp"
+#include "runtime/base/cloudevents/json_writer.hpp"
+#include "runtime/base/cloudevents/media_type.hpp"
+#include "runtime/base/text/unicode.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"

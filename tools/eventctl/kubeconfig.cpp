@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "runtime/config/kube_access.hpp"
+#include "runtime/base/config/kube_access.hpp"
 #include "storage/model/base64.hpp"
 #include "tools/client/credentials.hpp"
 #include "tools/client/problem.hpp"

@@ -10,7 +10,7 @@
 
 #include <yaml-cpp/yaml.h>
 
-#include "runtime/text/yaml.hpp"
+#include "runtime/base/text/yaml.hpp"
 #include "tools/eventctl/table.hpp"
 
 namespace eventd::eventctl {

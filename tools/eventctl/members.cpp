@@ -7,8 +7,8 @@
 #include <iostream>
 #include <memory>
 
-#include "runtime/cloudevents/json_writer.hpp"
-#include "runtime/net/clock.hpp"
+#include "runtime/base/cloudevents/json_writer.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
 #include "tools/eventctl/follow.hpp"
 #include "tools/eventctl/table.hpp"

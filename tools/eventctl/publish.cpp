@@ -7,8 +7,8 @@
 #include <iostream>
 #include <memory>
 
-#include "runtime/cloudevents/media_type.hpp"
-#include "runtime/net/clock.hpp"
+#include "runtime/base/cloudevents/media_type.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/address.hpp"

@@ -5,7 +5,7 @@
 
 #include <iostream>
 
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 

@@ -15,10 +15,10 @@
 #include <utility>
 #include <vector>
 
-#include "actors/protocol/partition.hpp"
-#include "runtime/bus/read_account.hpp"
-#include "runtime/bus/read_query.hpp"
-#include "runtime/net/clock.hpp"
+#include "actors/base/protocol/partition.hpp"
+#include "runtime/base/net/clock.hpp"
+#include "runtime/gateway/bus/read_account.hpp"
+#include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/partitions.hpp"

@@ -6,7 +6,7 @@
 #include <iostream>
 #include <memory>
 
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/fetch.hpp"

@@ -3,7 +3,7 @@
 
 #include "tools/eventctl/shorthand.hpp"
 
-#include "actors/object/duration.hpp"
+#include "actors/base/object/duration.hpp"
 #include "tools/client/selection.hpp"
 #include "tools/eventctl/table.hpp"
 

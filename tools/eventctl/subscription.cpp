@@ -6,7 +6,7 @@
 #include <iostream>
 #include <memory>
 
-#include "runtime/bus/read_account.hpp"
+#include "runtime/gateway/bus/read_account.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/partitions.hpp"
 #include "tools/eventctl/fetch.hpp"

@@ -3,7 +3,7 @@
 
 #include "tools/eventctl/verbatim.hpp"
 
-#include "runtime/cloudevents/json_reader.hpp"
+#include "runtime/base/cloudevents/json_reader.hpp"
 #include "storage/model/limits.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/fetch.hpp"

@@ -11,7 +11,7 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/event_stream.hpp"

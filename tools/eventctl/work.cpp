@@ -8,7 +8,7 @@
 #include <iostream>
 #include <memory>
 
-#include "runtime/cloudevents/json_writer.hpp"
+#include "runtime/base/cloudevents/json_writer.hpp"
 #include "storage/model/backoff.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "actors/queue/topology.hpp"
-#include "runtime/amqp/frames.hpp"
-#include "runtime/engine/amqp_event.hpp"
+#include "actors/extensions/queue/topology.hpp"
+#include "runtime/extensions/amqp/frames.hpp"
+#include "runtime/extensions/engine/amqp_event.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;

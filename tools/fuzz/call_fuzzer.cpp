@@ -12,9 +12,9 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/send.hpp>
 
-#include "actors/link/link.hpp"
-#include "actors/protocol/atoms.hpp"
-#include "actors/protocol/registration.hpp"
+#include "actors/base/protocol/atoms.hpp"
+#include "actors/base/protocol/registration.hpp"
+#include "actors/cluster/link/link.hpp"
 #include "storage/model/bytes.hpp"
 
 using namespace eventd;

@@ -12,14 +12,14 @@
 #include <utility>
 #include <vector>
 
-#include "actors/queue/carried_message.hpp"
-#include "runtime/cloudevents/cloudevents.hpp"
-#include "runtime/cloudevents/json_reader.hpp"
-#include "runtime/cloudevents/text.hpp"
-#include "runtime/cloudevents/validate.hpp"
-#include "runtime/cloudevents/wire.hpp"
-#include "runtime/net/response.hpp"
-#include "runtime/text/unicode.hpp"
+#include "actors/extensions/queue/carried_message.hpp"
+#include "runtime/base/cloudevents/cloudevents.hpp"
+#include "runtime/base/cloudevents/json_reader.hpp"
+#include "runtime/base/cloudevents/text.hpp"
+#include "runtime/base/cloudevents/validate.hpp"
+#include "runtime/base/cloudevents/wire.hpp"
+#include "runtime/base/net/response.hpp"
+#include "runtime/base/text/unicode.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/limits.hpp"

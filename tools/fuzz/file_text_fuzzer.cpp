@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 
+#include "actors/base/text/utf8.hpp"
 #include "actors/source/file/line_text.hpp"
 #include "actors/source/file/log_position.hpp"
-#include "actors/text/utf8.hpp"
-#include "runtime/text/unicode.hpp"
+#include "runtime/base/text/unicode.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;

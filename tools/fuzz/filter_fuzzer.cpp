@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "actors/filter/dialects.hpp"
-#include "actors/filter/expression.hpp"
+#include "actors/base/filter/dialects.hpp"
+#include "actors/base/filter/expression.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;

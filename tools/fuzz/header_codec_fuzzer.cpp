@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "runtime/cloudevents/header_codec.hpp"
-#include "runtime/cloudevents/text.hpp"
-#include "runtime/text/unicode.hpp"
+#include "runtime/base/cloudevents/header_codec.hpp"
+#include "runtime/base/cloudevents/text.hpp"
+#include "runtime/base/text/unicode.hpp"
 
 using namespace eventd;
 using namespace eventd::runtime::cloudevents;

@@ -13,14 +13,14 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/bus/problem.hpp"
-#include "runtime/cloudevents/json_reader.hpp"
-#include "runtime/cloudevents/text.hpp"
-#include "runtime/config/gateway_limits.hpp"
-#include "runtime/net/framing_guard.hpp"
-#include "runtime/net/message_parser.hpp"
-#include "runtime/net/response.hpp"
-#include "runtime/server/proxy_headers.hpp"
+#include "runtime/base/cloudevents/json_reader.hpp"
+#include "runtime/base/cloudevents/text.hpp"
+#include "runtime/base/config/gateway_limits.hpp"
+#include "runtime/base/net/framing_guard.hpp"
+#include "runtime/base/net/message_parser.hpp"
+#include "runtime/base/net/response.hpp"
+#include "runtime/gateway/bus/problem.hpp"
+#include "runtime/gateway/server/proxy_headers.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 #include "tools/fuzz/routes.hpp"

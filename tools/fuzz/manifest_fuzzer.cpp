@@ -13,15 +13,15 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/kind/kind.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/subscription.hpp"
-#include "actors/object/metadata.hpp"
-#include "actors/registry/registry.hpp"
-#include "actors/store/edit.hpp"
-#include "runtime/api/object_options.hpp"
-#include "runtime/net/url.hpp"
-#include "runtime/text/yaml.hpp"
+#include "actors/objects/registry/registry.hpp"
+#include "actors/objects/store/edit.hpp"
+#include "runtime/base/net/url.hpp"
+#include "runtime/base/text/yaml.hpp"
+#include "runtime/gateway/kube_api/object_options.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
 #include "tools/fuzz/routes.hpp"

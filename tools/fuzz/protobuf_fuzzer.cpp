@@ -9,9 +9,9 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/object/document.hpp"
-#include "actors/object/object_meta.hpp"
-#include "runtime/api/protobuf.hpp"
+#include "actors/base/object/document.hpp"
+#include "actors/base/object/object_meta.hpp"
+#include "runtime/gateway/kube_api/protobuf.hpp"
 
 using namespace eventd;
 using actors::field;

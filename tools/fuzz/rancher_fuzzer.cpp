@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "runtime/cloudevents/json_reader.hpp"
-#include "runtime/rancher/bus_event.hpp"
+#include "runtime/base/cloudevents/json_reader.hpp"
+#include "runtime/extensions/rancher/bus_event.hpp"
 
 using namespace eventd;
 using namespace eventd::runtime;

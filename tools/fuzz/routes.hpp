@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "runtime/http/router.hpp"
+#include "runtime/gateway/http/router.hpp"
 
 namespace eventd::runtime {
 

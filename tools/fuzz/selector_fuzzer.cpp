@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "actors/kind/kind.hpp"
-#include "actors/registry/registry.hpp"
-#include "runtime/api/selector.hpp"
+#include "actors/objects/registry/registry.hpp"
+#include "runtime/gateway/kube_api/selector.hpp"
 
 using namespace eventd;
 

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "actors/text/utf8.hpp"
-#include "runtime/bus/client_message.hpp"
-#include "runtime/websocket/frames.hpp"
+#include "actors/base/text/utf8.hpp"
+#include "runtime/gateway/bus/client_message.hpp"
+#include "runtime/gateway/websocket/frames.hpp"
 
 using namespace eventd;
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "runtime/access/jwt.hpp"
-#include "runtime/access/token_file.hpp"
+#include "runtime/gateway/access/jwt.hpp"
+#include "runtime/gateway/access/token_file.hpp"
 #include "storage/model/base64.hpp"
 
 using namespace eventd;

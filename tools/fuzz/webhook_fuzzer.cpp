@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 
+#include "actors/base/text/utf8.hpp"
 #include "actors/source/event_text.hpp"
 #include "actors/source/webhook/receiver.hpp"
-#include "actors/text/utf8.hpp"
-#include "runtime/delivery/secret_headers.hpp"
+#include "runtime/gateway/delivery/secret_headers.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/words.hpp"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "runtime/net/status.hpp"
+#include "runtime/base/net/status.hpp"
 #include "storage/model/error.hpp"
 #include "tools/reference/pages.hpp"
 

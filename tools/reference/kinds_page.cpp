@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "actors/kind/kind.hpp"
-#include "actors/registry/registry.hpp"
-#include "runtime/api/openapi_schema.hpp"
+#include "actors/objects/registry/registry.hpp"
+#include "runtime/gateway/kube_api/openapi_schema.hpp"
 #include "tools/reference/pages.hpp"
 
 namespace eventd::reference {

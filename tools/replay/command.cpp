@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "tools/client/partitions.hpp"
 #include "tools/replay/options.hpp"
 #include "tools/replay/progress.hpp"

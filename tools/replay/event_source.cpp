@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "runtime/bus/read_query.hpp"
+#include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/words.hpp"
 #include "tools/replay/progress.hpp"
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "runtime/bus/read_account.hpp"
+#include "runtime/gateway/bus/read_account.hpp"
 #include "storage/model/error.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/event_text.hpp"

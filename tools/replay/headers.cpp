@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "runtime/net/response.hpp"
+#include "runtime/base/net/response.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"

@@ -7,7 +7,7 @@
 #include <mutex>
 #include <thread>
 
-#include "runtime/cloudevents/copy_extensions.hpp"
+#include "runtime/base/cloudevents/copy_extensions.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/cloudevent.hpp"

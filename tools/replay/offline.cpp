@@ -7,8 +7,8 @@
 #include <future>
 #include <utility>
 
-#include "runtime/bus/read_query.hpp"
-#include "runtime/http/event_text.hpp"
+#include "runtime/gateway/bus/read_query.hpp"
+#include "runtime/gateway/http/event_text.hpp"
 #include "storage/model/limits.hpp"
 #include "tools/client/command_line.hpp"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"

@@ -5,9 +5,9 @@
 
 #include <cmath>
 
-#include "actors/filter/typed_filter.hpp"
-#include "actors/object/duration.hpp"
-#include "runtime/bus/read_query.hpp"
+#include "actors/base/filter/typed_filter.hpp"
+#include "actors/base/object/duration.hpp"
+#include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/ascii.hpp"
 #include "tools/client/selection.hpp"
 #include "tools/replay/headers.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/filter/filter.hpp"
+#include "actors/base/filter/filter.hpp"
 #include "storage/model/error.hpp"
 #include "tools/client/names.hpp"
 #include "tools/client/server_flags.hpp"

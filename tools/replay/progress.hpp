@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "runtime/bus/read_account.hpp"
+#include "runtime/gateway/bus/read_account.hpp"
 #include "tools/client/progress.hpp"
 
 namespace eventd::replay {

@@ -8,7 +8,7 @@
 #include <iomanip>
 #include <iostream>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/base/object/schema_types.hpp"
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/core/core.hpp"
-#include "actors/object/schema_types.hpp"
-#include "actors/text/parsing.hpp"
 
 namespace eventd::actors {
 
@@ -32,7 +32,7 @@ constexpr auto columns = std::to_array<column>({
   age_column,
 });
 
-/// The settings of Knative's own programs. actors/store/edit_defaults.hpp reads
+/// The settings of Knative's own programs. actors/objects/store/edit_defaults.hpp reads
 /// the two that are not here.
 constexpr auto of_knative = std::to_array<std::string_view>(
   {"config-autoscaler", "config-br-default-channel", "config-defaults",

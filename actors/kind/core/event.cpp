@@ -3,8 +3,8 @@
 
 #include <array>
 
+#include "actors/base/object/schema_types.hpp"
 #include "actors/kind/core/core.hpp"
-#include "actors/object/schema_types.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {

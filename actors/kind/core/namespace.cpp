@@ -3,10 +3,10 @@
 
 #include <array>
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/shapes.hpp"
-#include "actors/object/metadata.hpp"
 
 namespace eventd::actors {
 

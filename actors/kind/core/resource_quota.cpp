@@ -5,10 +5,10 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/text/parsing.hpp"
+#include "actors/base/text/quantity.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/shapes.hpp"
-#include "actors/text/parsing.hpp"
-#include "actors/text/quantity.hpp"
 
 namespace eventd::actors {
 

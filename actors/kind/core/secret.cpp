@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/base/object/schema_types.hpp"
 #include "actors/kind/core/core.hpp"
-#include "actors/object/schema_types.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::actors {

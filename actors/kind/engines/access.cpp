@@ -6,8 +6,8 @@
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/engines/entries.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/host/engine_plan.hpp"
+#include "actors/base/host/engine_plan.hpp"
 #include "actors/kind/shapes.hpp"
 
 /// Reads where an engine is and how to log in, for logs and sources. Pure.

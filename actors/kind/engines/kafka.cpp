@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "actors/base/object/duration.hpp"
+#include "actors/base/protocol/partition.hpp"
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/engines/draft.hpp"
-#include "actors/object/duration.hpp"
-#include "actors/protocol/partition.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors::engines {

@@ -6,9 +6,9 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/object/duration.hpp"
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/engines/draft.hpp"
-#include "actors/object/duration.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 

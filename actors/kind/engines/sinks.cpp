@@ -3,10 +3,10 @@
 
 #include <string>
 
+#include "actors/base/protocol/partition.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/engines/draft.hpp"
 #include "actors/kind/messaging/channel.hpp"
-#include "actors/protocol/partition.hpp"
 
 namespace eventd::actors {
 

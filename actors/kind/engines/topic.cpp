@@ -5,8 +5,8 @@
 
 #include <utility>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/engines/draft.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

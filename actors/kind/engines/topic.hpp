@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/host/engine_plan.hpp"
+#include "actors/base/host/engine_plan.hpp"
 #include "actors/kind/destination.hpp"
 
 /// Reads from a log's object, and from the ConfigMaps and Secrets of Knative,

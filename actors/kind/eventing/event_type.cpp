@@ -7,9 +7,9 @@
 #include <charconv>
 #include <utility>
 
+#include "actors/base/object/metadata.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "actors/kind/shapes.hpp"
-#include "actors/object/metadata.hpp"
-#include "actors/text/utf8.hpp"
 
 namespace eventd::actors {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/filter/dialects.hpp"
+#include "actors/base/filter/dialects.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/messaging/subscription.hpp"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 
 /// The parts of a Parallel's branch have a number in their names. A branch
 /// keeps its number, and so its backlog, when it moves in the list. Pure.

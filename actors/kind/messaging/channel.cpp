@@ -10,12 +10,12 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/protocol/partition.hpp"
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/warnings.hpp"
-#include "actors/protocol/partition.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/filter/filter.hpp"
+#include "actors/base/filter/filter.hpp"
+#include "actors/base/object/metadata.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/shapes.hpp"
-#include "actors/object/metadata.hpp"
 
 namespace eventd::actors {
 

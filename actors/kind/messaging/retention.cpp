@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/base/object/duration.hpp"
 #include "actors/kind/messaging/channel.hpp"
-#include "actors/object/duration.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {

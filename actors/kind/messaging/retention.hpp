@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
+#include "actors/base/object/stored_object.hpp"
+#include "actors/base/protocol/channel_settings.hpp"
 #include "actors/kind/kind.hpp"
-#include "actors/object/stored_object.hpp"
-#include "actors/protocol/channel_settings.hpp"
 
 /// How long a log or a flow keeps its events, and what protects them. Pure.
 namespace eventd::actors {

@@ -9,11 +9,11 @@
 #include <memory>
 #include <string>
 
-#include "actors/filter/typed_filter.hpp"
+#include "actors/base/filter/typed_filter.hpp"
+#include "actors/base/protocol/group_hints.hpp"
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/shapes.hpp"
-#include "actors/protocol/group_hints.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"

@@ -3,9 +3,9 @@
 
 // Names and bindings, which queues and exchanges both have.
 
+#include "actors/base/object/metadata.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "actors/kind/queues/queues.hpp"
-#include "actors/object/metadata.hpp"
-#include "actors/text/utf8.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/bytes.hpp"

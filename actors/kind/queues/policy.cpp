@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "actors/base/protocol/queues.hpp"
 #include "actors/kind/messaging/channel.hpp"
-#include "actors/protocol/queues.hpp"
 
 namespace eventd::actors {
 

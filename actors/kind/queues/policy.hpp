@@ -6,8 +6,8 @@
 #include <memory>
 #include <span>
 
+#include "actors/base/text/name_pattern.hpp"
 #include "actors/kind/queues/queues.hpp"
-#include "actors/text/name_pattern.hpp"
 
 namespace eventd::limits {
 

@@ -6,11 +6,11 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/protocol/queues.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/policy.hpp"
-#include "actors/protocol/queues.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

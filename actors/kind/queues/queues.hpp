@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/base/object/stored_object.hpp"
 #include "actors/kind/kind.hpp"
 #include "actors/kind/manifests.hpp"
-#include "actors/object/stored_object.hpp"
 
 namespace eventd::limits {
 

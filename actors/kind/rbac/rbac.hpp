@@ -6,7 +6,7 @@
 #include "actors/kind/kind.hpp"
 
 /// The kinds of `rbac.authorization.k8s.io`, which say who may do what.
-/// runtime/access enforces them.
+/// runtime/gateway/access enforces them.
 namespace eventd::actors {
 
 extern const resource_kind cluster_role_binding_kind;

@@ -3,8 +3,8 @@
 
 #include <array>
 
+#include "actors/base/object/schema_types.hpp"
 #include "actors/kind/rbac/rbac.hpp"
-#include "actors/object/schema_types.hpp"
 
 namespace eventd::actors {
 

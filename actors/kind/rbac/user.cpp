@@ -7,10 +7,10 @@
 #include <array>
 #include <set>
 
+#include "actors/base/object/schema_types.hpp"
+#include "actors/base/protocol/queues.hpp"
+#include "actors/base/text/name_pattern.hpp"
 #include "actors/kind/queues/queues.hpp"
-#include "actors/object/schema_types.hpp"
-#include "actors/protocol/queues.hpp"
-#include "actors/text/name_pattern.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 

@@ -18,12 +18,12 @@ inline constexpr size_t user_permissions_max = 2'048;
 } // namespace eventd::limits
 
 /// The kind AmqpUser: a login with a password, and RabbitMQ's permissions.
-/// runtime/access enforces them. Pure.
+/// runtime/gateway/access enforces them. Pure.
 namespace eventd::actors {
 
 extern const resource_kind user_kind;
 
-/// The size of a decoded `password_hash`: see runtime/access/password.hpp.
+/// The size of a decoded `password_hash`: see runtime/gateway/access/password.hpp.
 inline constexpr size_t password_hash_bytes = 53;
 
 /// Patterns for the names of queues and exchanges.

@@ -6,6 +6,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/label_selector.hpp"
@@ -14,7 +15,6 @@
 #include "actors/kind/workloads/pod_template.hpp"
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/workloads.hpp"
-#include "actors/object/metadata.hpp"
 
 namespace eventd::actors {
 

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/workloads/pod_shapes.hpp"
 #include "actors/kind/workloads/pod_template.hpp"
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/workloads.hpp"
-#include "actors/object/metadata.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

@@ -5,10 +5,10 @@
 
 #include <array>
 
+#include "actors/base/object/metadata.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/status.hpp"
-#include "actors/object/metadata.hpp"
-#include "actors/text/utf8.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/host/program_requests.hpp"
+#include "actors/base/host/program_requests.hpp"
 #include "actors/kind/kind.hpp"
 
 /// A Pod shows one instance of a workload. The node that runs the instance

@@ -7,9 +7,9 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/text/parsing.hpp"
+#include "actors/base/text/quantity.hpp"
 #include "actors/kind/warnings.hpp"
-#include "actors/text/parsing.hpp"
-#include "actors/text/quantity.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

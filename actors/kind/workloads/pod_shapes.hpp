@@ -5,8 +5,8 @@
 
 #include <array>
 
-#include "actors/object/object_meta.hpp"
-#include "actors/object/schema_types.hpp"
+#include "actors/base/object/object_meta.hpp"
+#include "actors/base/object/schema_types.hpp"
 
 /// The schema of a pod template, with the merge keys and field numbers of
 /// Kubernetes. pod_template.hpp warns about the fields that have no effect.

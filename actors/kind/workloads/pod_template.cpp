@@ -6,12 +6,12 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/base/object/metadata.hpp"
+#include "actors/base/text/parsing.hpp"
+#include "actors/base/text/quantity.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/warnings.hpp"
 #include "actors/kind/workloads/pod_shapes.hpp"
-#include "actors/object/metadata.hpp"
-#include "actors/text/parsing.hpp"
-#include "actors/text/quantity.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

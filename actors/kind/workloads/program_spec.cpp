@@ -9,10 +9,10 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/warnings.hpp"
 #include "actors/kind/workloads/pod_parts.hpp"
 #include "actors/kind/workloads/pod_shapes.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/host/program_requests.hpp"
+#include "actors/base/host/program_requests.hpp"
+#include "actors/base/object/document.hpp"
 #include "actors/kind/destination.hpp"
-#include "actors/object/document.hpp"
 
 /// The container that a pod template describes. Whether it runs from its image
 /// or as a program depends on the operator; see `runs_as_image`. Pure; never

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/base/object/duration.hpp"
 #include "actors/kind/workloads/pod_template.hpp"
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/traffic.hpp"
 #include "actors/kind/workloads/workloads.hpp"
-#include "actors/object/duration.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

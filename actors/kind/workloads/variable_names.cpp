@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/host/program_requests.hpp"
-#include "actors/text/parsing.hpp"
+#include "actors/base/host/program_requests.hpp"
+#include "actors/base/text/parsing.hpp"
 
 namespace eventd::actors {
 

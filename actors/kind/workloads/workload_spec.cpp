@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/text/parsing.hpp"
+#include "actors/base/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 

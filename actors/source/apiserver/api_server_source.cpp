@@ -3,13 +3,13 @@
 
 #include <utility>
 
-#include "actors/filter/dialects.hpp"
+#include "actors/base/filter/dialects.hpp"
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/label_selector.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/source/apiserver/watch_plan.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
-#include "actors/text/parsing.hpp"
 
 namespace eventd::actors {
 

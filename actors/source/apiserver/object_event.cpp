@@ -7,7 +7,7 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/object/metadata.hpp"
+#include "actors/base/object/metadata.hpp"
 #include "actors/source/event_text.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"

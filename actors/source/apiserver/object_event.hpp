@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/filter/filter.hpp"
-#include "actors/object/document.hpp"
+#include "actors/base/filter/filter.hpp"
+#include "actors/base/object/document.hpp"
 #include "actors/source/apiserver/position.hpp"
 #include "actors/source/plan.hpp"
 

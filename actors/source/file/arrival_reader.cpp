@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/source/file/file_name.hpp"
 #include "actors/source/file/problem_list.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 

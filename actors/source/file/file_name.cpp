@@ -16,7 +16,7 @@
 #include <boost/url/rfc/unreserved_chars.hpp>
 #include <openssl/sha.h>
 
-#include "actors/text/utf8.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/bytes.hpp"
 

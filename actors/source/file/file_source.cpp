@@ -6,9 +6,9 @@
 #include <array>
 #include <utility>
 
+#include "actors/base/object/duration.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/sink.hpp"
-#include "actors/object/duration.hpp"
 #include "actors/source/file/arrival_reader.hpp"
 #include "actors/source/file/line_reader.hpp"
 #include "actors/source/file/line_text.hpp"

@@ -12,7 +12,7 @@
 
 #include <boost/json/parse.hpp>
 
-#include "actors/text/utf8.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/host/file_requests.hpp"
+#include "actors/base/host/file_requests.hpp"
 #include "actors/source/file/line_text.hpp"
 
 /// How far a log was read, and how that is stored. Pure.

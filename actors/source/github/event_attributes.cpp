@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/text/utf8.hpp"
+#include "actors/base/text/utf8.hpp"
 
 namespace eventd::actors {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 
 /// Derives the attributes of a CloudEvent from a GitHub event. Pure.
 namespace eventd::actors {

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/source/github/registration.hpp"
@@ -11,7 +12,6 @@
 #include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/source/secret_value.hpp"
-#include "actors/text/parsing.hpp"
 
 namespace eventd::actors {
 

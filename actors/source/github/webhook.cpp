@@ -13,9 +13,9 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/source/github/event_attributes.hpp"
 #include "actors/source/origin_reply.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/engines/access.hpp"
 #include "actors/source/inbox/inbox_reader.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/source/secret_value.hpp"
-#include "actors/text/parsing.hpp"
 
 namespace eventd::actors {
 

@@ -10,7 +10,7 @@
 #include <span>
 #include <string>
 
-#include "actors/text/parsing.hpp"
+#include "actors/base/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/host/host_request.hpp"
-#include "actors/object/document.hpp"
+#include "actors/base/host/host_request.hpp"
+#include "actors/base/object/document.hpp"
 #include "storage/model/error.hpp"
 
 /// Calls Pub/Sub as a service account, for sources and for channels.

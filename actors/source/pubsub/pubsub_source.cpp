@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/shapes.hpp"
@@ -12,7 +13,6 @@
 #include "actors/source/plan.hpp"
 #include "actors/source/pubsub/pull_reader.hpp"
 #include "actors/source/secret_value.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {

@@ -7,8 +7,8 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/object/metadata.hpp"
-#include "actors/text/parsing.hpp"
+#include "actors/base/object/metadata.hpp"
+#include "actors/base/text/parsing.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {

@@ -15,8 +15,8 @@
 #include <openssl/evp.h>
 #include <openssl/params.h>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/source/webhook/request_values.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/words.hpp"

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/protocol/sources.hpp"
+#include "actors/base/protocol/sources.hpp"
 #include "actors/source/webhook/providers.hpp"
 #include "storage/model/error.hpp"
 

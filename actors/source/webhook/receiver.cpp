@@ -3,9 +3,9 @@
 
 #include "actors/source/webhook/receiver.hpp"
 
+#include "actors/base/text/utf8.hpp"
 #include "actors/source/origin_reply.hpp"
 #include "actors/source/webhook/request_values.hpp"
-#include "actors/text/utf8.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/protocol/sources.hpp"
+#include "actors/base/protocol/sources.hpp"
 #include "actors/source/webhook/providers.hpp"
 
 /// Finds values in the headers and the body of a webhook. Pure.

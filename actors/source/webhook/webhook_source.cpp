@@ -4,12 +4,12 @@
 #include <array>
 #include <utility>
 
+#include "actors/base/text/parsing.hpp"
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/source/secret_value.hpp"
 #include "actors/source/webhook/receiver.hpp"
-#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {

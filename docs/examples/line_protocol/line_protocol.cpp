@@ -6,8 +6,8 @@
 #include <boost/asio/read_until.hpp>
 #include <boost/asio/write.hpp>
 
-#include "runtime/bus/channel_follower.hpp"
-#include "runtime/server/client_connection.hpp"
+#include "runtime/gateway/bus/channel_follower.hpp"
+#include "runtime/gateway/server/client_connection.hpp"
 
 namespace eventd::examples {
 

@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "runtime/server/listener.hpp"
+#include "runtime/gateway/server/listener.hpp"
 
 namespace eventd::examples {
 

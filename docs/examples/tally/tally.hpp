@@ -8,9 +8,9 @@
 #include <caf/replies_to.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/protocol/atoms.hpp"
-#include "actors/protocol/error.hpp"
-#include "actors/protocol/messages.hpp"
+#include "actors/base/errors/error.hpp"
+#include "actors/base/protocol/atoms.hpp"
+#include "actors/base/protocol/messages.hpp"
 
 namespace eventd::examples {
 

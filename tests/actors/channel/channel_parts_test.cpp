@@ -6,9 +6,9 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>
 
+#include "actors/base/errors/error.hpp"
 #include "actors/channel/append_pipeline.hpp"
 #include "actors/channel/wall_stamps.hpp"
-#include "actors/protocol/error.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/test_events.hpp"

@@ -9,8 +9,8 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>
 
+#include "actors/base/budgets/fair_shares.hpp"
 #include "actors/channel/event_hasher.hpp"
-#include "actors/protocol/fair_shares.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;

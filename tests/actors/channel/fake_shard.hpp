@@ -12,7 +12,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/protocol/interfaces.hpp"
+#include "actors/base/protocol/interfaces.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/log/tail_cache.hpp"
 

@@ -6,9 +6,9 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators_range.hpp>
 
+#include "actors/base/text/named_fields.hpp"
 #include "actors/cluster/lead_balancer.hpp"
 #include "actors/cluster/self_check.hpp"
-#include "actors/protocol/named_fields.hpp"
 #include "storage/raft/server_id.hpp"
 
 namespace eventd::actors {

@@ -13,7 +13,7 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/protocol/interfaces.hpp"
+#include "actors/base/protocol/interfaces.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 #include "tests/fixtures/inquiry.hpp"
 #include "tests/fixtures/print.hpp"

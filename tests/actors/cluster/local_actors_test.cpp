@@ -13,7 +13,7 @@
 #include <caf/exit_reason.hpp>
 #include <caf/send.hpp>
 
-#include "actors/protocol/atoms.hpp"
+#include "actors/base/protocol/atoms.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 
 using namespace eventd;

@@ -3,7 +3,7 @@
 
 #include <random>
 
-#include "actors/protocol/group_hints.hpp"
+#include "actors/base/protocol/group_hints.hpp"
 #include "tests/actors/group/group_stage.hpp"
 
 namespace eventd::actors {

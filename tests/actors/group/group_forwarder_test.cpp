@@ -6,9 +6,9 @@
 #include <caf/event_based_actor.hpp>
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/base/errors/error.hpp"
+#include "actors/base/protocol/delivery_router.hpp"
 #include "actors/group/group_batch.hpp"
-#include "actors/protocol/delivery_router.hpp"
-#include "actors/protocol/error.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 
 namespace eventd::actors {

@@ -5,7 +5,7 @@
 
 #include <catch2/generators/catch_generators.hpp>
 
-#include "actors/protocol/group_hints.hpp"
+#include "actors/base/protocol/group_hints.hpp"
 #include "tests/actors/group/group_stage.hpp"
 
 namespace eventd::actors {

@@ -9,9 +9,9 @@
 #include <boost/json/parse.hpp>
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/base/object/document.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/subscription.hpp"
-#include "actors/object/document.hpp"
 
 /// Manifests for tests.
 namespace eventd::tests {

@@ -9,7 +9,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/protocol/error.hpp"
+#include "actors/base/errors/error.hpp"
 #include "actors/source/source.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 

@@ -4,8 +4,8 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>
 
-#include "actors/protocol/group_hints.hpp"
-#include "actors/protocol/group_target.hpp"
+#include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/protocol/group_target.hpp"
 #include "storage/model/limits.hpp"
 #include "tests/actors/subscription/window_world.hpp"
 

@@ -16,7 +16,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
-#include "actors/protocol/interfaces.hpp"
+#include "actors/base/protocol/interfaces.hpp"
 #include "actors/subscription/cursor.hpp"
 #include "tests/fixtures/test_events.hpp"
 

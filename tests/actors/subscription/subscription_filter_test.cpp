@@ -5,7 +5,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/filter/filter.hpp"
+#include "actors/base/filter/filter.hpp"
 #include "tests/actors/subscription/subscription_world.hpp"
 #include "tests/fixtures/test_events.hpp"
 

@@ -10,7 +10,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/protocol/group_hints.hpp"
+#include "actors/base/protocol/group_hints.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "tests/fixtures/test_events.hpp"
 

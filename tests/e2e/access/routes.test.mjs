@@ -21,16 +21,17 @@ function rowsIn(file, name) {
   return rows.replace(/^ *\/\/.*/gm, '').split(/^ {2}(?=\S)\{?/m).slice(1);
 }
 
-const foldersWithRoutes = () => [...textOf(join(root, 'runtime/node/route_list.hpp'))
-  .match(/return router\{([^]*?)\},/)[1].matchAll(/(\w+)_routes/g)].map((x) => x[1]);
+const routeList = textOf(join(root, 'runtime/node/route_list.hpp'));
+const foldersWithRoutes = () => [...routeList.match(/return router\{([^]*?)\},/)[1].matchAll(/(\w+)_routes/g)].map((x) => x[1]);
+const routesFileOf = (folder) => routeList.match(`runtime/(\\w+/${folder}/routes.hpp)`)[1];
 
 /** The server's own lists, in the order in which it looks. An odd row throws. */
 const routesOfServer = () => [
-  ...rowsIn('bus/client_message.cpp', 'op_table')
+  ...rowsIn('gateway/bus/client_message.cpp', 'op_table')
     .map((row) => ['OP', row.match(/^"(.+?)",/)[1]]),
-  ...rowsIn('api/reviews.cpp', 'review_table')
+  ...rowsIn('gateway/kube_api/reviews.cpp', 'review_table')
     .map((row) => ['POST', row.match(/^"(.+?)",/)[1]]),
-  ...foldersWithRoutes().flatMap((x) => rowsIn(`${x}/routes.hpp`, `${x}_routes`)).flatMap((row) => {
+  ...foldersWithRoutes().flatMap((x) => rowsIn(routesFileOf(x), `${x}_routes`)).flatMap((row) => {
     const [, pattern, methods] = row.replace('read_only', '"GET, HEAD"').match(/^(?:\w+\(\s*)*\{?"(.+?)",\s+"(.+?)",/);
     return methods.split(', ').map((x) => [x, pattern, row.match(/route_kinds::(\w+)/)?.[1], row.startsWith('for_websockets')]);
   }),

@@ -19,14 +19,14 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "runtime/base/config/node_address.hpp"
 #include "runtime/cluster/cluster.hpp"
-#include "runtime/config/node_address.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/raft/server_id.hpp"
 #include "tests/fixtures/free_port.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
-#include "tests/runtime/http/raw_socket.hpp"
+#include "tests/runtime/gateway/http/raw_socket.hpp"
 
 /// Nodes of a cluster with their databases, and without any actors.
 namespace eventd::tests::clusters {

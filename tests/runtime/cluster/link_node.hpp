@@ -18,7 +18,7 @@
 
 #include "runtime/cluster/frame.hpp"
 #include "runtime/cluster/transport.hpp"
-#include "tests/runtime/http/raw_socket.hpp"
+#include "tests/runtime/gateway/http/raw_socket.hpp"
 
 namespace eventd::tests {
 

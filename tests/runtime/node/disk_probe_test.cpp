@@ -7,7 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "runtime/net/clock.hpp"
+#include "runtime/base/net/clock.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
 namespace eventd::tests {

@@ -10,7 +10,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/registry/registry.hpp"
+#include "actors/objects/registry/registry.hpp"
 #include "tests/runtime/node/gateway_fixture.hpp"
 
 using namespace eventd;

@@ -6,8 +6,8 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/object/document.hpp"
-#include "actors/registry/registry.hpp"
+#include "actors/base/object/document.hpp"
+#include "actors/objects/registry/registry.hpp"
 
 namespace eventd::tests {
 

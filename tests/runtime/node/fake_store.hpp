@@ -12,8 +12,8 @@
 
 #include <caf/actor_system.hpp>
 
+#include "actors/base/protocol/interfaces.hpp"
 #include "actors/kind/kind.hpp"
-#include "actors/protocol/interfaces.hpp"
 
 namespace eventd::tests {
 

@@ -7,10 +7,10 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/protocol/cluster_view.hpp"
-#include "actors/protocol/registration.hpp"
-#include "actors/protocol/sources.hpp"
-#include "runtime/http/http_protocol.hpp"
+#include "actors/base/protocol/cluster_view.hpp"
+#include "actors/base/protocol/registration.hpp"
+#include "actors/base/protocol/sources.hpp"
+#include "runtime/gateway/http/http_protocol.hpp"
 #include "runtime/node/route_list.hpp"
 
 namespace eventd::tests {

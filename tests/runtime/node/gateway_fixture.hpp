@@ -16,10 +16,10 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/scoped_actor.hpp>
 
-#include "actors/protocol/interfaces.hpp"
+#include "actors/base/protocol/interfaces.hpp"
 #include "actors/source/plan.hpp"
 #include "runtime/node/gateway.hpp"
-#include "tests/runtime/http/raw_socket.hpp"
+#include "tests/runtime/gateway/http/raw_socket.hpp"
 #include "tests/runtime/node/fake_store.hpp"
 
 namespace eventd::tests {

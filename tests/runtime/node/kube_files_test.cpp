@@ -7,7 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "runtime/net/file_watch.hpp"
+#include "runtime/base/net/file_watch.hpp"
 #include "tests/fixtures/certificates.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/runtime/cluster/cluster_fixture.hpp"

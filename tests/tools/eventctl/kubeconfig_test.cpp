@@ -5,7 +5,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "runtime/text/yaml.hpp"
+#include "runtime/base/text/yaml.hpp"
 #include "tests/tools/eventctl/command.hpp"
 
 using namespace eventd;

@@ -6,7 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <catch2/catch_test_macros.hpp>
 
-#include "runtime/text/yaml.hpp"
+#include "runtime/base/text/yaml.hpp"
 
 using namespace eventd::eventctl;
 namespace json = boost::json;

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "runtime/engine/rabbitmq/library.hpp"
+#include "runtime/extensions/engine/rabbitmq/library.hpp"
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>

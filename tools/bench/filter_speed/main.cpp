@@ -4,7 +4,7 @@
 #include <ctime>
 #include <iostream>
 
-#include "actors/filter/filter.hpp"
+#include "actors/base/filter/filter.hpp"
 
 /// Evaluates a filter for a second of processor time. Each line of the input is
 /// an event: its id, source, type, subject and data, with tabs between them.

@@ -3,9 +3,9 @@
 
 #include "actors/kind/eventing/event_type.hpp"
 
+#include "actors/base/object/metadata.hpp"
 #include "actors/kind/eventing/eventing.hpp"
-#include "actors/object/metadata.hpp"
-#include "tests/actors/filter/samples.hpp"
+#include "tests/actors/base/filter/samples.hpp"
 #include "tests/actors/kind/admission.hpp"
 
 using namespace eventd;

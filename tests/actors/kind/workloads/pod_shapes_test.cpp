@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "actors/workload/launch.hpp"
+#include "actors/extensions/workload/launch.hpp"
 #include "tests/actors/kind/workloads/templates.hpp"
 
 namespace eventd::actors {

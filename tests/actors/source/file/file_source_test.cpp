@@ -7,7 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 #include "actors/source/plan.hpp"
 
 using namespace eventd;

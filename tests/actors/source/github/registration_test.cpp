@@ -5,7 +5,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 
 /// Other tests use the same short names, so these have their own namespace.
 namespace eventd::actors::registrations {

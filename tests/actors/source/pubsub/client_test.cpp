@@ -9,7 +9,7 @@
 #include <catch2/catch_test_macros.hpp>
 #include <openssl/evp.h>
 
-#include "actors/object/document.hpp"
+#include "actors/base/object/document.hpp"
 #include "storage/model/base64.hpp"
 #include "tests/actors/source/pubsub/test_key.hpp"
 

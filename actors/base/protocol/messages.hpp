@@ -1,0 +1,400 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/base/protocol/backlog.hpp"
+#include "actors/base/protocol/dedup_report.hpp"
+#include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/protocol/replay_spec.hpp"
+#include "actors/base/protocol/resolved_destination.hpp"
+#include "actors/base/protocol/resource_calls.hpp"
+#include "actors/base/protocol/schedule.hpp"
+#include "actors/base/protocol/shard_status.hpp"
+#include "storage/log/clock_steps.hpp"
+#include "storage/model/event.hpp"
+#include "storage/model/units.hpp"
+#include "storage/state/removal_record.hpp"
+
+namespace eventd::actors {
+
+class event_filter;    // actors/base/filter/filter.hpp
+struct event_interest; // actors/channel/event_index.hpp
+struct event_lookup;   // actors/base/protocol/index.hpp
+
+// -- channels -----------------------------------------------------------------
+
+/// What identifies a channel for its whole life.
+struct channel_info {
+  channel_id id;
+  incarnation epoch;
+  shard_id shard;
+  std::string namespace_name;
+  std::string name;
+  bool in_memory = false; ///< Annotation `eventd.dev/durability: memory`.
+};
+
+/// How an append ended. All events of the request are durable now.
+struct append_result {
+  log_offset first;        ///< Of the first event stored now, else of its copy.
+  uint32_t stored = 0;     ///< Events stored by this request.
+  uint32_t duplicates = 0; ///< Events that were there already.
+  std::optional<uint32_t> partition = {}; ///< Of `first`. Never sent.
+  bool has_offset = true;                 ///< False: `first` means nothing.
+  /// One of several joined requests has failed, though others may not have.
+  std::shared_ptr<const failure> refusal = nullptr;
+  int64_t due_ms = 0; ///< Set by the bus if the publish has named a time.
+  std::optional<uint32_t> replaced = {}; ///< Set by the bus for a replace.
+};
+
+/// Requests that came together: each is so many of the events, in their order.
+struct joined_append {
+  event_batch events;
+  std::vector<uint32_t> sizes; ///< Each at least 1; all the events together.
+};
+
+/// Asks for committed events in offset order.
+struct read_request {
+  log_offset from;         ///< First offset wanted.
+  uint32_t events_max = 0; ///< Answer at most this many; at least 1.
+  uint64_t bytes_max = 0; ///< Answer at most this much, but one event at least.
+  /// Allows the channel to leave out other events before and after those that
+  /// it answers. Never sent to another node.
+  std::shared_ptr<const event_interest> wanted = nullptr;
+  /// Allows it to leave out any that this does not select. Never sent either.
+  std::shared_ptr<const event_lookup> lookup = nullptr;
+  log_offset lookup_end{UINT64_MAX}; ///< The reader wants nothing beyond.
+};
+
+/// The same, for one that holds the channel's id: READER's request.
+struct stored_read_request {
+  channel_info channel;
+  read_request what;
+  log_offset end; ///< Committed end; nothing at or beyond it is answered.
+  /// Another node leads, so this one may lack the events. That is no damage.
+  bool may_lag = false;
+};
+
+/// The events from `from` up to `next`. An engine or a lookup may leave holes:
+/// before the first batch, between two, and after the last.
+struct read_result {
+  std::vector<event_batch> batches; ///< Ascending; may be empty.
+  log_offset next;                  ///< Where reading goes on.
+  log_offset earliest;              ///< First offset that can still be read.
+  log_offset end;                   ///< Offset the next event will get.
+  incarnation epoch;
+};
+
+/// Where a channel stands.
+struct channel_status {
+  channel_info info;
+  log_offset earliest;
+  log_offset end;
+  uint64_t bytes = 0;      ///< Payload bytes readable.
+  uint64_t published = 0;  ///< Events stored since the actor started.
+  uint64_t duplicates = 0; ///< Events refused as duplicates since then.
+  std::optional<uint64_t> corrupt_offset; ///< First damaged offset met.
+  schedule_report scheduled = {};
+  uint64_t earliest_ms = 0; ///< When the first event was stored; 0: unknown.
+  dedup_report dedup = {};
+  /// When the last event before `earliest` was stored; 0: unknown.
+  uint64_t removed_until_ms = 0;
+};
+
+/// Waits until the channel's end is beyond `seen`, or `wait_ms` have passed.
+struct await_request {
+  log_offset seen;
+  int64_t wait_ms = 0; ///< 0 to `limits::wait_ms_max`.
+  /// Other events need not end the wait, and it may last up to 30 s longer.
+  /// Never sent to another node.
+  std::shared_ptr<const event_interest> wanted = nullptr;
+  /// The wait also ends if retention removes this offset. Never sent either.
+  std::optional<log_offset> needed = {};
+};
+
+// -- the log ------------------------------------------------------------------
+
+/// To what a call from another node goes.
+enum class call_target : uint8_t {
+  channel,      ///< `key` is a channel id.
+  subscription, ///< `name` is "namespace/name".
+  replica,      ///< Of `shard`.
+  supervisor,
+  resources,
+  membership,
+  reader,
+  store,
+  controller, ///< Of the node itself, whatever it leads.
+  group,      ///< `name` is "namespace/name".
+  workload,   ///< `name` is the key of its object.
+  queue,      ///< A QUEUE or an EXCHANGE. `name` is the uid of its object.
+  eraser,
+};
+
+struct call_address {
+  uint64_t node = 0; ///< Where the actor is.
+  call_target kind = call_target::channel;
+  shard_id shard{};
+  uint64_t key = 0;
+  std::string name{};
+  /// The asker may ask again though the first call may have been carried out.
+  bool repeatable = false;
+};
+
+/// Entries of a shard's log as they are on the disk, and their idx rows. What
+/// is not there any more was given back to the disk.
+struct log_chunk {
+  raft_index next; ///< The first one that was not looked at.
+  std::vector<raft_index> indexes;
+  std::vector<std::string> records;
+  std::vector<std::string> idx_keys;
+  std::vector<std::string> idx_values;
+};
+
+/// What is damaged on this node, and wanted of another.
+using eventd::damaged_place;
+
+/// A piece of a shard's applied state.
+struct state_chunk {
+  uint64_t token = 0; ///< Names the state that the piece is of.
+  raft_index applied;
+  uint64_t total = 0; ///< Bytes of all pieces.
+  std::string bytes;
+};
+
+/// Bytes that many actors share and nobody changes.
+struct shared_bytes {
+  std::shared_ptr<const std::string> data;
+  /// In a proposal: how much of the disk's reserve its events may use.
+  uint64_t overdraft_bytes = 0;
+};
+
+/// A proposal that is durable and applied.
+struct proposed {
+  raft_index index;
+  log_time stored_at; ///< Wall time written in the entry.
+  /// Commits wait for the network, and the shard has room for more entries.
+  bool wants_more = false; ///< Not sent to the other nodes.
+};
+
+/// Where a channel stands in its shard's applied state.
+struct channel_place {
+  bool known = false; ///< False: no such channel, or deleted.
+  incarnation epoch;
+  log_offset start;         ///< First readable offset.
+  log_offset end;           ///< Offset the next event gets.
+  uint64_t bytes_below = 0; ///< Payload bytes below `start`.
+  uint64_t bytes_end = 0;   ///< Payload bytes ever stored.
+  log_time stored_at;       ///< Wall time of the last entry.
+  raft_term term;           ///< Of the leader that says so.
+  storage::clock_steps clock_steps;
+  schedule_totals scheduled;
+  uint64_t shard_scheduled_bytes = 0; ///< Of all channels of the shard.
+  storage::removal_record removal;
+  bool has_fingerprint_log = false;
+};
+
+/// Where retention puts a channel's start.
+struct trim_plan {
+  log_offset start;            ///< First offset of an entry, or the end.
+  uint64_t bytes_below = 0;    ///< Payload bytes of all entries below it.
+  log_time stored_at = {};     ///< Of the entry at `start`, if there is one.
+  log_time removed_until = {}; ///< The time of the entry before, if known.
+  uint64_t age_ms = 0;         ///< Of the entry at `start`, if there is one.
+};
+
+/// A subscription's cursor on its way to the log. Only the newest counts.
+struct cursor_commit {
+  std::string subscription_uid;
+  channel_id channel;
+  std::string cursor;  ///< Opaque to all but SUBSCRIPTION; empty removes it.
+  bool urgent = false; ///< Do not wait for the interval.
+};
+
+// -- subscriptions ------------------------------------------------------------
+
+enum class backoff_policy : uint8_t { exponential, linear };
+/// `plain_json` is the structured form as Standard Webhooks recommends it.
+enum class delivery_format : uint8_t {
+  unchanged,
+  binary,
+  structured,
+  plain_json
+};
+enum class delivery_ordering : uint8_t { unordered, ordered, by_key };
+enum class start_kind : uint8_t { latest, earliest, offset, time, group };
+
+/// Knative's DeliverySpec, checked and with numbers.
+struct delivery_policy {
+  std::optional<uint32_t> retry;         ///< Attempts = retry + 1.
+  std::optional<backoff_policy> backoff; ///< Counts only with a delay.
+  std::optional<int64_t> backoff_delay_ms;
+  int64_t timeout_ms = 30'000;               ///< Of each attempt; > 0.
+  std::optional<int64_t> retry_after_max_ms; ///< 0: never honoured.
+  delivery_format format = delivery_format::unchanged;
+  bool has_own_timeout = false; ///< Never sent to another node.
+  bool is_for_webhook = false;  ///< It has the profile `webhook`. Never sent.
+};
+
+/// Who signs the certificates of the https servers that a subscription sends
+/// to, beside those that the system trusts. In PEM form; empty: nobody.
+struct delivery_cas {
+  std::string subscriber;
+  std::string reply;
+  std::string dead_letter;
+};
+
+/// Names of the Secrets by which a subscriber recognises eventd; may be empty.
+struct delivery_secrets {
+  std::string token;
+  std::string signing;
+  std::string headers = {};
+
+  bool empty() const {
+    return token.empty() && signing.empty() && headers.empty();
+  }
+};
+
+/// Everything SUBSCRIPTION needs to know; made of a valid manifest.
+struct subscription_spec {
+  std::string uid; ///< metadata.uid: a new Subscription is a new cursor.
+  std::string namespace_name;
+  std::string name;
+  std::string channel; ///< Name of the channel, same namespace.
+  std::string subscriber_uri;
+  std::string reply_uri;       ///< Empty: replies are dropped.
+  std::string dead_letter_uri; ///< Empty: none.
+  delivery_policy delivery;
+  start_kind start = start_kind::latest;
+  int64_t start_value = 0; ///< Offset, or time in ms since 1970.
+  delivery_ordering ordering = delivery_ordering::unordered;
+  uint32_t max_in_flight = 32; ///< 0: a Group decides, for each member.
+  uint32_t rate = 0;           ///< Requests a second; 0: no limit.
+  bool paused = false;
+  // These are never sent to another node, which finds them in its own table.
+  std::shared_ptr<const delivery_cas> cas = nullptr;
+  std::shared_ptr<const event_filter> filter = nullptr; ///< Null: all events.
+  delivery_secrets secrets = {};
+  std::string start_group = {}; ///< For `start_kind::group`.
+  /// False: it comes from another node, and nothing is delivered by it.
+  bool is_complete = true;
+  std::optional<replay_spec> replay = {};
+  /// Of the channel, if members can postpone events. 0: none, or not known.
+  int64_t retention_age_ms = 0;
+};
+
+/// Who an attempt is made for.
+enum class delivery_leg : uint8_t { subscriber, reply, dead_letter };
+
+/// Why an event is dead-lettered: the `knativeerror…` extensions.
+struct error_extensions {
+  std::string dest; ///< `knativeerrordest`: URL that failed.
+  int32_t code = 0; ///< `knativeerrorcode`; 500 for a transport failure.
+  std::string data; ///< `knativeerrordata`: base64, at most 1 024 characters.
+};
+
+using header_list = std::vector<std::pair<std::string, std::string>>;
+
+/// What the member of a group is told about an event, and chosen by.
+struct delivery_origin {
+  /// Its name; empty: the event is from a source. A replay adds '#' and its own
+  /// name, so that a GROUP can tell the two apart.
+  std::string subscription;
+  incarnation epoch;
+  log_offset offset;
+  uint32_t attempt = 0;
+  uint64_t key = 0;   ///< Events with the same key go to the same member.
+  uint64_t fence = 0; ///< Of an exclusive holder; GROUP sets it.
+  shard_id shard = {};
+  raft_term term = {}; ///< In which the sender leads that shard.
+};
+
+/// One attempt to hand one event to one URL.
+struct delivery_request {
+  std::string namespace_name; ///< For header `Kn-Namespace`.
+  std::string target;         ///< An http or https URL, or a `group_target`.
+  delivery_leg leg = delivery_leg::subscriber;
+  delivery_format format = delivery_format::unchanged;
+  event_batch event;                     ///< Exactly one event.
+  std::optional<error_extensions> error; ///< On the dead letter leg.
+  header_list headers; ///< Kept from the answer, on the reply leg.
+  int64_t timeout_ms = 30'000;
+  /// As in `delivery_cas`; null: nobody. Never sent to another node.
+  std::shared_ptr<const std::string> ca = nullptr;
+  delivery_origin origin = {};
+  delivery_secrets secrets = {};
+  std::string signed_id = {}; ///< The same for all attempts of one event.
+  /// The target is an instance that this node has started, so it is allowed.
+  /// Never sent to another node.
+  bool is_to_instance = false;
+  flow_control flow = {};
+  resolved_destination to = {}; ///< It stays on this node.
+};
+
+/// How the attempt ended.
+struct delivery_outcome {
+  int32_t status = 0;                    ///< HTTP status; 0: no answer was had.
+  std::string error;                     ///< Why there was none, in words.
+  std::optional<int64_t> retry_after_ms; ///< See `asks_for_pause`.
+  std::string body;    ///< First bytes, `limits::error_data_bytes_max`.
+  event_batch reply;   ///< One event where the answer held one (never of 202).
+  header_list headers; ///< Of the answer, those that go on with a reply.
+  /// Why a reply cannot be taken, in words. Empty: there is none, or it can.
+  std::string reply_error;
+  /// Set: a member wants to hear when it is stored that the event is finished.
+  std::string receipt = {};
+  outcome_hints hints = {};
+};
+
+/// An event given up for want of a dead letter sink.
+struct undelivered {
+  log_offset offset;
+  int32_t code = 0; ///< Status of the last attempt; 0: no answer.
+  std::string reason;
+};
+
+/// Where a subscription stands; also what its resource's status shows.
+struct subscription_status {
+  std::string uid;
+  std::string namespace_name;
+  std::string name;
+  std::string channel;
+  bool ready = false; ///< It will get all future events.
+  bool paused = false;
+  std::string paused_reason; ///< "Requested", "Gone" (410), "CorruptRecord".
+  log_offset low;            ///< Everything below is delivered or given up.
+  log_offset end;            ///< The channel's end when this was written.
+  uint32_t in_flight = 0;
+  uint32_t waiting = 0;         ///< Events that wait for another attempt.
+  uint64_t delivered = 0;       ///< Since the actor or the replay started.
+  uint64_t attempts_failed = 0; ///< Since the actor started.
+  uint64_t dead_lettered = 0;   ///< Since the actor started.
+  uint64_t given_up = 0;        ///< For good: kept in the cursor.
+  uint64_t skipped = 0;         ///< Left retention undelivered; in the cursor.
+  std::vector<undelivered> last_given_up; ///< The newest 10.
+  std::string last_error;     ///< Of the last failed attempt; empty: none.
+  uint64_t filter_errors = 0; ///< Since the actor started.
+  // Nodes before protocol version 4 do not tell these.
+  uint64_t filter_passed = 0;   ///< Since the actor started.
+  uint64_t filter_rejected = 0; ///< Since the actor started.
+  std::string filter_error;     ///< The last one; empty: none.
+  uint64_t failed = 0;          ///< Events in the list of failed ones.
+  uint64_t failed_lacking = 0;  ///< Those that failed while it was full.
+  /// Failed attempts since an event was last delivered.
+  uint64_t failures_in_row = 0;
+  int32_t last_status = 0; ///< Of the last of these; 0: no answer.
+  backlog oldest = {};     ///< Nodes before version 5 do not tell it.
+};
+
+} // namespace eventd::actors
+
+// How CAF serialises all of these; it needs the types to be whole.
+#include "actors/base/protocol/channel_settings.hpp"
+#include "actors/base/protocol/inspect.hpp"

@@ -1,0 +1,44 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include <caf/actor_system.hpp>
+
+#include "actors/base/protocol/node_interfaces.hpp"
+#include "actors/base/protocol/partition.hpp"
+#include "actors/base/stats/stats.hpp"
+#include "actors/cluster/shard_map.hpp"
+#include "storage/rocks/disk_reserve.hpp"
+
+namespace eventd::actors {
+
+/// The SCHEDULE of a channel in an engine is called by this id, which neither a
+/// partition nor the BRIDGE has. Any other is called through its CHANNEL.
+constexpr channel_id schedule_id(channel_id whole) {
+  return partition_id(whole, partitions_max + 1);
+}
+
+struct schedule_wiring {
+  channel_info info; ///< Of the CHANNEL, or of the first partition.
+  caf::actor log;    ///< That actor. The SCHEDULE ends with it.
+  shard_actor shard;
+  reader_actor reader;
+  directory_actor directory;        ///< Leads to the PARTITIONER of an engine.
+  supervisor_node_actor supervisor; ///< Gets the reports; may be null.
+  std::shared_ptr<node_stats> stats;
+  std::function<int64_t()> wall_ms;
+  std::shared_ptr<storage::disk_reserve> reserve; ///< Null: never low.
+  std::shared_ptr<const shard_map> map;           ///< Null: alone.
+};
+
+/// SCHEDULE keeps the events that wait for one channel, and appends each when
+/// it is due. Besides `schedule_actor`, it takes `configure` with the channel's
+/// settings. Thread: scheduler. Blocking: never.
+schedule_actor spawn_schedule(caf::actor_system& system,
+                              schedule_wiring wiring);
+
+} // namespace eventd::actors

@@ -1,0 +1,1367 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/control/controller/reconciler.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <span>
+#include <string>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/base/errors/error.hpp"
+#include "actors/base/object/metadata.hpp"
+#include "actors/base/text/debug_log.hpp"
+#include "actors/control/controller/dependents.hpp"
+#include "actors/control/controller/flow_state.hpp"
+#include "actors/control/controller/quotas.hpp"
+#include "actors/control/controller/type_discovery.hpp"
+#include "actors/kind/core/core.hpp"
+#include "actors/kind/flows/branch_numbers.hpp"
+#include "actors/kind/flows/flow.hpp"
+#include "actors/kind/queues/queues.hpp"
+#include "actors/kind/service_address.hpp"
+#include "actors/kind/status.hpp"
+#include "actors/kind/warnings.hpp"
+#include "actors/kind/workloads/pod.hpp"
+#include "actors/kind/workloads/revision.hpp"
+#include "actors/kind/workloads/workloads.hpp"
+#include "actors/objects/registry/registry.hpp"
+#include "actors/objects/store/edit_defaults.hpp"
+#include "storage/model/ascii.hpp"
+#include "storage/model/assert.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Tells whoever has written a log what they would otherwise have to look up.
+void warn_of_engine(object_response& made) {
+  auto document = parse_document(made.body);
+  if (!document)
+    return;
+  const auto& status = object_at(*document, "status");
+  if (const auto& x = stored_condition(status, engine_settings); !x.empty())
+    made.warnings.emplace_back(string_at(x, "message"));
+  if (string_at(stored_condition(status, engine_ready), "status") == "Unknown")
+    made.warnings.emplace_back("it is not ready, because its engine has not "
+                               "answered yet; see its conditions");
+}
+
+/// How long to wait for one answer of another node.
+constexpr std::chrono::milliseconds confirm_timeout{3'000};
+
+/// Whether the same step may succeed later. The status shows other problems.
+bool is_temporary(const failure& x) {
+  return is_unavailable(x) || x == ec::timeout || x == ec::unreachable
+         || x == ec::actor_died || x == ec::shutting_down || x == ec::no_space;
+}
+
+failure unconfirmed_by(uint64_t node, const std::string& why) {
+  return {ec::unreachable,
+          "node " + std::to_string(node) + " has not confirmed it: " + why};
+}
+
+/// Asks the CONTROLLER of a node about a change.
+template <class T, class... Ts>
+term_task<T> ask_controller(const controller_core& core, uint64_t node,
+                            Ts... xs) {
+  return from_callback<T>([&](auto then) {
+    auto fail = [then, node](const caf::error& why) {
+      then(unconfirmed_by(node, from_caf(why).detail));
+    };
+    core.ask(
+      node, call_target::controller, confirm_timeout,
+      [then](T answer) { then(answer); }, fail, xs...);
+  });
+}
+
+computed_status status_by_references(const object_table& table,
+                                     const std::vector<reference>& all) {
+  condition made{"ReferenceExists", condition_status::yes};
+  for (const auto& to : all)
+    if (!table.find_live(to))
+      made = {made.type, condition_status::no, "ResourceDoesNotExist",
+              to.kind + " '" + to.name + "' does not exist"};
+  return {{made}, {}};
+}
+
+/// Only a complete list of reports shows what a node has stopped running. It is
+/// read this often, and when a shard has a new leader.
+constexpr uint64_t complete_list_ticks = 60 * ticks_a_second;
+
+/// How many dependents of one object are removed at a time.
+constexpr size_t removals_max = 64;
+
+/// The change that has removed the owner has already reported what its
+/// dependents lose.
+constexpr std::string_view cause_of_dependents = "its owner no longer needs it";
+
+/// So many rows of bindings are removed at a time, and share their syncs.
+constexpr size_t row_removals_max = 512;
+
+/// Whether the request is meant only for the version that its author has read.
+bool names_a_version(const object_request& request) {
+  auto body = parse_document(request.body);
+  return !request.version_wanted.empty()
+         || (body && !string_at(*body, "metadata.resourceVersion").empty());
+}
+
+/// A Replay goes with its Subscription, and with the events of its channel.
+bool lacks_owner_or_channel(const object_table& table,
+                            const resource_kind& kind,
+                            const json::object& document) {
+  if (!kind.needs_owner_and_channel)
+    return false;
+  auto manifest = kind.read_subscription(document);
+  return !has_other_owner(table, document, "")
+         || (manifest && !table.find_live(manifest->channel));
+}
+
+/// Whether an object is marked for deletion, and no finalizer holds it back.
+bool is_due_for_removal(const table_row* row) {
+  return row && row->deleting && !row->is_held;
+}
+
+/// Returns the object without one of its owners.
+result<edit> without_owner(const stored_document& current,
+                           std::string_view uid) {
+  if (!current.document)
+    return edit{};
+  edit made{edit_action::put, *current.document, false, {}};
+  auto& meta = made.document["metadata"].get_object();
+  auto* list = meta.if_contains("ownerReferences");
+  if (!list || !list->is_array())
+    return edit{edit_action::none, *current.document, false, {}};
+  auto& owners = list->get_array();
+  for (auto i = owners.begin(); i != owners.end();)
+    i = i->is_object() && string_at(i->get_object(), "uid") == uid
+          ? owners.erase(i)
+          : i + 1;
+  if (owners.empty())
+    meta.erase("ownerReferences");
+  return made;
+}
+
+std::string_view verb_for_log(const object_request& request) {
+  if (binding_verb_of(request))
+    return "change a binding of";
+  return request.verb == object_verb::create    ? "create"
+         : request.verb == object_verb::replace ? "replace"
+         : request.verb == object_verb::patch   ? "patch"
+                                                : "delete";
+}
+
+void log_object_change(std::string_view verb, std::string_view key,
+                       const result<void>& done) {
+  EVENTD_DEBUG("{} {}: {}", verb, key,
+               done ? "stored" : loggable(done.error(), true));
+}
+
+void log_ready_change(const stored_object* before, const stored_object& now) {
+  if (!is_logged(verbosity::debug))
+    return;
+  auto ready_of = [](const stored_object* object) {
+    auto document = parse_document(object ? object->document() : "{}");
+    auto ready
+      = document ? ready_in(object_at(*document, "status")) : json::object{};
+    auto reason = string_at(ready, "reason");
+    return fmt::format("{}{}{}", string_at(ready, "status"),
+                       reason.empty() ? "" : ": ", reason);
+  };
+  if (auto ready = ready_of(&now); ready != ready_of(before))
+    EVENTD_DEBUG("{}: Ready is {}", now.key, ready);
+}
+
+} // namespace
+
+reconciler::reconciler(controller_core& core, queue_runner& queues,
+                       uint64_t ids_end)
+  : core_(core), queues_(queues) {
+  EVENTD_ASSERT(!core_.leader);
+  channel_ids_end = ids_end;
+  core_.leader = this;
+}
+
+reconciler::~reconciler() {
+  core_.leader = nullptr;
+  ++core_.term;
+  for (auto* x : core_.runners)
+    x->forget_reports();
+}
+
+void reconciler::end() {
+  EVENTD_ASSERT(!pumping_);
+  tasks_.cancel(); // First, so that the answers below resume nothing.
+  for (const auto& then : std::exchange(unanswered_, {}))
+    then(failure{ec::timeout, "another node leads shard 0 now; the "
+                              "outcome is unknown"});
+}
+
+/// The replica reports the change before it answers, so the table has it when
+/// the task returns.
+term_task<> reconciler::write(const std::string& key,
+                              const json::object& document) {
+  return core_.propose(
+    shard_id{0},
+    storage::put_resource{key, json::serialize(document), channel_ids_end});
+}
+
+// -- changes ------------------------------------------------------------------
+
+void reconciler::change(object_request request, answer then) {
+  // The log needs a key even if the request is not valid.
+  pending_change change{.key = request.plural + '.' + request.group + '/'
+                               + request.namespace_name + '/' + request.name,
+                        .verb = verb_for_log(request)};
+  if (auto ok = read_request(std::move(request), change); !ok) {
+    log_object_change(change.verb, change.key, ok);
+    return then(ok.error());
+  }
+  tasks_.add(run(std::move(change), std::move(then)));
+}
+
+void reconciler::change(const std::string& key, planner plan,
+                        next_step on_stored, answer then) {
+  pending_change change{key, kind_of_key(key), std::move(plan)};
+  change.on_stored = std::move(on_stored);
+  change.scope.emplace();
+  tasks_.add(run(std::move(change), std::move(then)));
+}
+
+/// Waits for earlier changes of the object, makes this one, and answers it.
+term_task<> reconciler::run(pending_change change, answer then) {
+  change.end_tick = ticks + effect_ticks;
+  auto& lock = work_[change.key];
+  EVENTD_ASSERT(lock.busy || lock.waiting.empty());
+  if (lock.waiting.size() >= limits::resource_queue_max) {
+    failure why{ec::overloaded,
+                "too many changes of '" + change.key + "' are waiting"};
+    log_object_change(change.verb, change.key, why);
+    then(why);
+    co_return why;
+  }
+  auto entry = unanswered_.insert(unanswered_.end(), std::move(then));
+  if (std::exchange(lock.busy, true))
+    co_await from_callback(
+      [&](auto resume) { lock.waiting.emplace_back(resume); });
+
+  auto done
+    = co_await (change.is_binding ? edit_binding(change) : edit_object(change));
+  if (done)
+    finish_response(change);
+  else if (!change.is_stored)
+    log_object_change(change.verb, change.key, done);
+
+  (*entry)(done ? result<object_response>{std::move(change.response)}
+                : done.error());
+  unanswered_.erase(entry);
+  unlock(change.key);
+  co_return done;
+}
+
+/// Changes an object on behalf of its owner.
+term_task<> reconciler::run_part(pending_change part) {
+  EVENTD_ASSERT(part.plan && !part.scope);
+  return ignore_not_found(from_callback<object_response>(
+    [&](answer then) { tasks_.add(run(std::move(part), std::move(then))); }));
+}
+
+/// Plans the change, stores it, and waits until it is in effect.
+term_task<> reconciler::edit_object(pending_change& change) {
+  const auto& request = change.request;
+  auto& response = change.response;
+  const auto* row = core_.table.find(change.key);
+  // A user can still create a namespace that exists only implicitly.
+  if (row && row->implied && request.verb == object_verb::create)
+    row = nullptr;
+  stored_document current;
+  auto document = document_in(row);
+  if (row) {
+    if (!document)
+      co_return document.error();
+    response.body = row->object->document();
+    response.version = row->object->version;
+    current = {&*document, row->object->version};
+  }
+
+  auto planned = plan_as_shown(change, current);
+  if (!planned)
+    co_return co_await refuse(change, planned.error());
+  if (auto ok = check_edit(change, *planned, current); !ok)
+    co_return ok;
+  auto object = row ? row->object : nullptr;
+  auto is_marked = row && row->deleting;
+  auto is_due = is_due_for_removal(row);
+  if (auto ok = co_await guard_events(change, current.document, *planned); !ok)
+    co_return ok;
+  response.warnings = planned->warnings;
+  response.created = change.is_new = planned->created;
+  if (request.dry_run) {
+    response.gone = planned->action == edit_action::remove;
+    response.body = json::serialize(planned->document);
+    co_return {};
+  }
+  if (planned->action == edit_action::none && !change.scope)
+    co_return {};
+  if (change.scope && !change.is_binding)
+    change.scope->add(core_, change.key, !object);
+  // The request may repeat a change that is stored, but not yet in effect.
+  if (planned->action == edit_action::none
+      || (planned->action == edit_action::remove && is_due))
+    co_return co_await take_effect(change);
+
+  result<void> ok;
+  if (request.verb == object_verb::remove && object && !is_marked) {
+    if (request.dependents == propagation::orphan)
+      ok = co_await orphan(change.key, uid_in(*object));
+    if (ok)
+      ok = co_await hand_retention_on(object);
+  }
+  if (ok)
+    ok = co_await store(change, std::move(*planned));
+  if (change.is_stored)
+    announce_losses(change, object);
+  if (!ok)
+    co_return ok;
+  co_return co_await take_effect(change);
+}
+
+/// Adds the server's fields to the planned document, and writes it.
+term_task<> reconciler::store(pending_change& change, edit planned) {
+  EVENTD_ASSERT(!change.request.dry_run && !change.is_stored);
+  const auto& kind = *change.kind;
+  auto& document = planned.document;
+  note_author(change, document);
+  if (planned.created)
+    if (auto ok = prepare_new(kind, document); !ok)
+      co_return ok;
+  if (auto ok = fit_members(kind, document); !ok)
+    co_return ok;
+  auto before = object_at(document, "status");
+  // `kn` sees by the old observedGeneration that something has changed.
+  auto seen = number_at(before, "observedGeneration");
+  auto lags = kind.role == kind_role::workload && seen > 0
+              && seen < generation_of(document) && !is_deleting(document)
+              && own_url(document, core_.wiring.services).empty();
+  if (change.request.subresource != "status") {
+    auto status = status_now(kind, document);
+    if (lags)
+      status["observedGeneration"] = seen;
+    if (!status.empty())
+      document["status"] = std::move(status);
+  }
+
+  if (planned.created)
+    creating.insert(change.key);
+  auto written = co_await write(change.key, document);
+  creating.erase(change.key);
+  if (!written) {
+    if (written.error() == ec::timeout)
+      retry_.insert(change.key); // It may have been written.
+    co_return written;
+  }
+
+  change.is_stored = true;
+  log_object_change(change.verb, change.key, written);
+  record_readiness(change.key, before, object_at(document, "status"));
+  note_stored(change);
+  change.keeps_answer = lags;
+  if (!change.spare_rows.empty())
+    rewrite_soon(change.key);
+  co_return co_await remove_rows(std::move(change.spare_rows));
+}
+
+/// If the object is gone, the answer keeps its last stored form.
+void reconciler::note_stored(pending_change& change) const {
+  const auto* row = core_.table.find(change.key);
+  change.response.gone = !row || row->implied;
+  if (change.response.gone || change.is_binding)
+    return;
+  change.response.body = queues_.shown(row->object)->document();
+  change.response.version = row->object->version;
+}
+
+/// Adds the object and the warnings to the response of a successful change.
+void reconciler::finish_response(pending_change& change) {
+  const auto& kind = *change.kind;
+  const auto& request = change.request;
+  auto& response = change.response;
+  if (!request.dry_run && !change.keeps_answer)
+    note_stored(change);
+  auto is_written = !request.body.empty() && request.subresource.empty()
+                    && request.verb != object_verb::remove
+                    && !change.is_binding;
+  if (is_written && kind.read_log)
+    warn_of_engine(response);
+  if (is_written && !request.dry_run && has_revisions(kind))
+    workloads_.warn(kind, response);
+  if (&kind == &resource_quota_kind && request.verb != object_verb::remove)
+    if (auto quota = parse_document(response.body))
+      for (auto& x : quota_warnings(*quota))
+        response.warnings.push_back(std::move(x));
+  if (kind.repeats_writes && !request.dry_run
+      && (change.keeps_answer || response.created))
+    rewrites_[change.key] = ticks + ticks_a_second;
+}
+
+/// Passes the lock of an object to the next change, or releases it.
+void reconciler::unlock(const std::string& key) {
+  auto found = work_.find(key);
+  EVENTD_ASSERT(found != work_.end() && found->second.busy);
+  auto& lock = found->second;
+  if (!lock.waiting.empty()) {
+    auto resume = std::move(lock.waiting.front());
+    lock.waiting.pop_front();
+    return resume({}); // `resource_queue_max` limits this recursion.
+  }
+  lock.busy = false;
+  if (std::exchange(lock.stale, false))
+    dirty_.insert(key);
+  auto exists = core_.table.find(key) != nullptr;
+  if (!exists)
+    starting.erase(key); // Its creation may have failed.
+  if (!lock.problem || !exists)
+    work_.erase(found);
+  pump();
+}
+
+// -- preparing a change -------------------------------------------------------
+
+/// Validates a request, and fills in `change` from it.
+result<void> reconciler::read_request(object_request request,
+                                      pending_change& change) {
+  auto kind = find_kind(request.group, request.version, request.plural);
+  if (!kind)
+    return kind.error();
+  if (auto ok = core_.wiring.members.all_speak((*kind)->since); !ok)
+    return ok;
+  change.kind = *kind;
+  auto may_create = !request.subresource.empty()
+                    && request.subresource == change.kind->create_subresource;
+  if (may_create)
+    request.subresource.clear();
+  change.uid = core_.wiring.new_uid();
+  auto wanted = prepare(**kind, std::move(request), change.uid);
+  if (!wanted)
+    return wanted.error();
+  change.key = change.kind->key(wanted->namespace_name, wanted->name);
+  if (change.kind->is_derived && !may_create
+      && wanted->verb != object_verb::remove) {
+    if (wanted->subresource.empty()
+        || wanted->subresource != change.kind->node_subresource)
+      return is_not_written(**kind);
+    // It has no scope, because no node acts on it.
+    change.plan = [this, kind = *kind,
+                   body = wanted->body](const stored_document& current) {
+      return plan_derived(core_.table, *kind, parse_document(body), current);
+    };
+  } else {
+    change.is_binding = binding_verb_of(*wanted).has_value();
+    // Each node routes by the bindings, and no actor depends on them.
+    change.scope.emplace().everywhere = change.is_binding;
+  }
+  change.request = std::move(*wanted);
+  return {};
+}
+
+result<edit> reconciler::plan_edit(const pending_change& change,
+                                   const stored_document& current) const {
+  if (change.plan)
+    return change.plan(current);
+  default_source defaults{core_.table, core_.wiring.parse_yaml};
+  // An older leader would refuse a manifest that lacks what was filled in.
+  auto fills
+    = defaults.parse_yaml && core_.wiring.members.all_speak(feature::engines);
+  auto planned = plan(*change.kind, change.request, current, change.uid,
+                      core_.now(), fills ? &defaults : nullptr);
+  if (planned && planned->action == edit_action::put && current.document
+      && change.kind == &parallel_kind)
+    carry_branch_numbers(*current.document, planned->document);
+  return planned;
+}
+
+result<void> reconciler::check_edit(const pending_change& change,
+                                    const edit& planned,
+                                    const stored_document& current) const {
+  if (planned.action == edit_action::remove && change.kind->admit_removal)
+    if (auto ok = change.kind->admit_removal(change.request.name); !ok)
+      return ok;
+  if (auto ok = workloads_.check(*change.kind, planned, current); !ok)
+    return ok;
+  return planned.created ? check_quotas(core_, change.key, creating)
+                         : result<void>{};
+}
+
+/// An object may adopt a topic only while an administrator has named it, and is
+/// started only while the author of its template may run programs.
+void reconciler::note_author(const pending_change& change,
+                             json::object& document) const {
+  if (has_revisions(*change.kind)) {
+    auto stored = document_in(core_.table.find(change.key));
+    note_template(*change.kind, document, stored ? &*stored : nullptr,
+                  !core_.wiring.members.all_speak(feature::workloads)
+                    ? template_author::node_too_old
+                  : change.request.may_run_programs
+                    ? template_author::allowed
+                    : template_author::lacks_right,
+                  core_.histories());
+  }
+  if (!change.kind->read_log && !change.kind->read_flow)
+    return;
+  auto names_in = [](const json::object& x) {
+    return json::array{
+      annotation_of(x, "kafka.eventing.knative.dev/external.topic"),
+      object_at(x, "spec.stream"), object_at(x, "spec.channelTemplate")};
+  };
+  auto old = document_in(core_.table.find(change.key));
+  if (old && names_in(*old) == names_in(document))
+    return;
+  // The stored topic may be one that somebody else has named before.
+  auto is_pending = find_path(document, "status.eventd.topic")
+                    && !is_true_at(document, "status.eventd.opened");
+  auto has_engine = change.kind->read_flow
+                      ? has_engine_template(document)
+                      : !old || !find_path(document, "status.eventd.id")
+                          || find_path(document, "status.eventd.engine");
+  set_by_administrator(document, change.request.is_by_administrator
+                                   && has_engine && !is_pending);
+}
+
+/// Checks that a new object may be created, and lets its runner fill it in.
+result<void> reconciler::prepare_new(const resource_kind& kind,
+                                     json::object& document) {
+  if (core_.table.size() >= limits::resources_max)
+    return failure{ec::overloaded, "there are "
+                                     + std::to_string(limits::resources_max)
+                                     + " objects already; remove some first"};
+  auto space = string_at(document, "metadata.namespace");
+  if (const auto* row = core_.table.find(namespace_kind.key("", space));
+      row && row->deleting)
+    return failure{ec::conflict, "namespace '" + std::string{space}
+                                   + "' is being deleted; try again when it is "
+                                     "gone"};
+  auto* its_runner = core_.runner_of(kind);
+  return its_runner ? its_runner->prepare(kind, document) : result<void>{};
+}
+
+/// Refuses or removes the fields that an older member would lose.
+result<void> reconciler::fit_members(const resource_kind& kind,
+                                     json::object& document) const {
+  if (kind.splits_traffic)
+    if (auto ok = workloads_.check_traffic(document); !ok)
+      return ok;
+  if (object_at(document, "status.eventd").contains(branch_numbers_key))
+    return core_.wiring.members.all_speak(feature::safe_edits,
+                                          "branches that move in their list");
+  if (kind.has_log() && has_newer_retention_form(document))
+    return core_.wiring.members.all_speak(
+      feature::safe_edits, "protections, or durations other than ISO 8601");
+  for (auto key : {"eventd.dev/headers-secret", "eventd.dev/delivery-profile"})
+    if (object_at(document, "metadata.annotations").contains(key))
+      return core_.wiring.members.all_speak(feature::webhooks, key);
+  if (&kind == &queue_kind
+      && find_path(document, "spec.arguments.x-max-priority"))
+    return core_.wiring.members.all_speak(feature::amqp_management,
+                                          "x-max-priority");
+  if (!annotation_of(document, copies_key).empty())
+    return core_.wiring.members.all_speak(feature::overdraft, copies_key);
+  if (annotation_of(document, exchange_key("type")) == delayed_exchange_type)
+    return core_.wiring.members.all_speak(feature::delayed_events,
+                                          "delayed exchanges");
+  if (!annotation_of(document, exchange_key("type")).empty())
+    return core_.wiring.members.all_speak(queue_kind.since, "exchanges");
+  if (auto form = newer_form_in(document); !form.empty())
+    return core_.wiring.members.all_speak(feature::engines, form);
+  if (annotation_of(document, "eventd.dev/start").starts_with("group:")
+      || !annotation_of(document, "eventd.dev/partitions").empty())
+    return core_.wiring.members.all_speak(feature::engines, "engines");
+  if (object_at(document, "metadata.annotations").contains("eventd.dev/mode"))
+    return core_.wiring.members.all_speak(feature::groups, "groups");
+  for (auto key : {"eventd.dev/token-secret", "eventd.dev/signing-secret"})
+    if (object_at(document, "metadata.annotations").contains(key))
+      return core_.wiring.members.all_speak(feature::groups, key);
+  if (object_at(document, "metadata.annotations").contains("eventd.dev/filter"))
+    return core_.wiring.members.all_speak(feature::filters, "filters");
+  auto all
+    = core_.wiring.members.all_speak(feature::objects, "finalizers and owners");
+  if (all)
+    return {};
+  if (!is_old_protocol_safe(document))
+    return all;
+  document["metadata"].get_object().erase("managedFields");
+  return {};
+}
+
+// -- the events that a change drops -------------------------------------------
+
+/// Refuses a change that a protection forbids, and counts what another drops.
+term_task<> reconciler::guard_events(pending_change& change,
+                                     const json::object* current,
+                                     edit& planned) {
+  if (planned.document.empty() || change.is_binding)
+    co_return {};
+  auto guard = [&] {
+    return guard_logs(core_.table, *change.kind, current, planned,
+                      change.request.dependents);
+  };
+  auto is_dependent = change.request.cause == cause_of_dependents;
+  auto effects = guard();
+  if (!effects && is_dependent)
+    record(change.key, true, "DeletionRefused", effects.error().detail);
+  if (!effects || effects->empty() || !change.scope || is_dependent)
+    co_return without_value(effects);
+  change.losses = (co_await count_losses(core_, queues_, *effects)).value();
+  change.end_tick = ticks + effect_ticks;
+  // Another object may have been protected meanwhile.
+  auto warnings = planned.warnings;
+  if (auto again = guard(); !again)
+    co_return again.error();
+  planned.warnings = std::move(warnings);
+  for (auto& text : bounded_warnings(warnings_about(change.losses)))
+    planned.warnings.push_back(std::move(text));
+  co_return {};
+}
+
+/// A twin's retention applies from now on, and must not be shorter.
+term_task<> reconciler::hand_retention_on(object_ptr leaving) {
+  auto twins = twins_of(core_.table, *leaving->kind, leaving->namespace_name(),
+                        leaving->name());
+  std::vector<pending_change> parts;
+  for (const auto* twin : twins) {
+    const auto* kind = twin->object->kind;
+    if (kind->rank < leaving->kind->rank)
+      co_return {};
+    parts.push_back(
+      {twin->object->key, kind, [leaving, kind](const stored_document& now) {
+         return inherit_retention(*leaving, *kind, now);
+       }});
+  }
+  task_group writes;
+  for (auto& part : parts)
+    writes.add(run_part(std::move(part)));
+  co_return co_await writes.join();
+}
+
+/// @param object what the change was about; null if it has created that
+void reconciler::announce_losses(const pending_change& change,
+                                 const object_ptr& object) {
+  const auto& cause = change.request.cause;
+  auto because = cause.empty() ? "" : ", because " + cause;
+  for (const auto& notice : change.losses) {
+    core_.note(notice.text + because, notice.is_bad);
+    if (notice.stays)
+      record(*notice.object, {true, "EventsLost", notice.text, true});
+  }
+  if (std::ranges::none_of(change.losses, &loss_notice::is_bad))
+    return;
+  const auto& about = object ? *object : *change.losses.front().object;
+  std::string message;
+  for (const auto& text : bounded_warnings(warnings_about(change.losses)))
+    message += (message.empty() ? "" : "; ") + text;
+  // Its Event is in "default", whose readers may not know other namespaces.
+  if (!about.kind->is_namespaced)
+    message = fmt::format("{} is deleted with {} events", title_of(about),
+                          events_in(change.losses));
+  record(about, {true, "EventsDeleted", message + because, true});
+}
+
+// -- waiting until a change is in effect --------------------------------------
+
+/// A client that repeats a create or a delete takes "exists already" and "not
+/// found" for a success, so these answers wait as the first one would have.
+term_task<> reconciler::refuse(pending_change& change, failure why) {
+  change.is_new = why == ec::already_exists;
+  auto is_gone
+    = why == ec::not_found && change.request.verb == object_verb::remove;
+  if (!change.scope || change.request.dry_run || !(change.is_new || is_gone))
+    co_return why;
+  // The object is gone, so nobody knows which node it was bound to.
+  const auto* its_runner = core_.runner_of(*change.kind);
+  change.scope->everywhere = is_gone && its_runner && its_runner->can_bind();
+  auto done = co_await take_effect(change);
+  co_return done ? why : done.error();
+}
+
+/// Retries at each tick until the change is in effect, or times out.
+term_task<> reconciler::take_effect(pending_change& change) {
+  for (;;) {
+    auto done = co_await try_effect(change);
+    if (done)
+      co_return {};
+    if (ticks >= change.end_tick)
+      co_return failure{ec::timeout, "the change is stored, but not in effect "
+                                     "yet; retry the request to wait for that ("
+                                       + done.error().detail + ")"};
+    co_await from_callback(
+      [this](auto resume) { unconfirmed_.emplace_back(resume); });
+  }
+}
+
+/// Reconciles the stored object, and asks the nodes to confirm it.
+term_task<> reconciler::try_effect(pending_change& change) {
+  if (change.is_binding)
+    co_return co_await confirm(change);
+  co_await reconcile(change.key);
+  if (!change.scope)
+    co_return {};
+  if (auto why = work_[change.key].problem; why && is_temporary(*why))
+    co_return *why;
+  if (removes_a_part(change.key))
+    co_return failure{ec::timeout, "a part is being removed"};
+  if (auto* its_runner = core_.runner_of(*change.kind);
+      its_runner && its_runner->is_waiting(change.key)
+      && ticks + ticks_a_second < change.end_tick)
+    co_return failure{ec::timeout}; // There is time for another attempt.
+  if (change.on_stored)
+    change.on_stored();
+  change.scope->add(core_, change.key, change.is_new);
+  co_return co_await confirm(change);
+}
+
+/// A flow does not wait for the removal of its spare parts, but its answer
+/// does.
+bool reconciler::removes_a_part(const std::string& key) const {
+  const auto* row = core_.table.find_live(key);
+  if (!row || !row->object->kind || !row->object->kind->read_flow)
+    return false;
+  return std::ranges::any_of(core_.table.owned_by(uid_in(*row->object)),
+                             [this](const std::string& part) {
+                               return !core_.table.find_live(part)
+                                      && work_.contains(part);
+                             });
+}
+
+term_task<> reconciler::confirm(const pending_change& change) {
+  EVENTD_ASSERT(change.scope.has_value());
+  task_group answers;
+  for (auto shard : change.scope->shards)
+    answers.add(confirm_shard(change, shard));
+  if (change.scope->everywhere)
+    for (auto node : core_.reachable()) {
+      // This node routes by a binding as soon as it has applied it.
+      if (!change.is_binding || node != core_.wiring.map->self())
+        answers.add(reach(node, std::nullopt));
+      for (auto other : core_.wiring.members.away())
+        answers.add(check_is_down(other, node));
+    }
+  co_return co_await answers.join();
+}
+
+term_task<> reconciler::confirm_shard(const pending_change& change,
+                                      shard_id shard) {
+  const auto* its_runner = core_.runner_of(*change.kind);
+  auto uids = its_runner ? its_runner->awaited_uids(change.key, shard)
+                         : std::vector<std::string>{};
+  uids.resize(std::max<size_t>(uids.size(), 1));
+  auto node = core_.wiring.map->owner(shard);
+  result<void> fenced;
+  if (!change.is_new || change.kind->configures_others)
+    fenced = co_await fence(shard);
+  if (node == 0 || node != core_.wiring.map->owner(shard))
+    co_return failure{ec::not_leader, "the leader of shard "
+                                        + std::to_string(shard.value)
+                                        + " cannot be reached"};
+  if (!fenced)
+    co_return fenced;
+  task_group answers;
+  for (const auto& uid : uids)
+    answers.add(reach(node, uid));
+  co_return co_await answers.join();
+}
+
+/// Makes later leaders of a shard wait for this version: see `objects_cursor`.
+term_task<> reconciler::fence(shard_id shard) {
+  auto version = core_.table.version();
+  if (shard == shard_id{0} || fences_[shard] >= version
+      || shard.value >= core_.replicas.size()
+      || !core_.wiring.members.all_speak(feature::sources))
+    co_return {};
+  cursor_commit commit{objects_cursor, storage::no_channel,
+                       std::to_string(version), true};
+  auto done = co_await core_.request(core_.replicas[shard.value],
+                                     confirm_timeout, atom::commit_v, commit);
+  if (done)
+    fences_[shard] = version;
+  co_return done;
+}
+
+/// Waits until a node acts on all objects as they are stored now.
+/// @param uid the subscription to wait for; may be empty. Without a value, it
+///   waits for the node's rights instead of its runners
+term_task<> reconciler::reach(uint64_t node, std::optional<std::string> uid) {
+  auto ask = [&](auto... message) {
+    return ask_controller<raft_index>(core_, node, message...);
+  };
+  if (!core_.speaks(node, feature::filters))
+    co_return {}; // There is no message to ask it with.
+  if (!core_.speaks(node, feature::effects))
+    co_return without_value(co_await ask(atom::confirm_v));
+  // A follower learns of a commit with the next entry. This request makes one,
+  // so that it need not wait for the next heartbeat.
+  if (node != core_.wiring.map->self())
+    core_.self->request(core_.wiring.shards[0], caf::infinite, atom::confirm_v)
+      .then([](raft_index) {}, [](const caf::error&) {});
+  raft_index version{core_.table.version()};
+  if (uid)
+    co_return without_value(co_await ask(atom::await_v, version, *uid));
+  co_return without_value(co_await ask(atom::await_v, version));
+}
+
+/// A node that nobody can reach serves no callers, so it need not confirm. If
+/// `witness` can reach it, it is still working with its old objects.
+term_task<> reconciler::check_is_down(uint64_t node, uint64_t witness) {
+  if (!core_.speaks(witness, feature::effects))
+    co_return {};
+  auto is_connected
+    = co_await ask_controller<bool>(core_, witness, atom::probe_v, node);
+  if (is_connected.has_value() && *is_connected)
+    co_return unconfirmed_by(node, "it runs, but the link to it is down");
+  co_return without_value(is_connected);
+}
+
+// -- when ---------------------------------------------------------------------
+
+void reconciler::begin() {
+  for (const auto* row : core_.table.rows()) {
+    const auto* kind = row->object->kind;
+    if (kind
+        && (row->deleting || row->not_ready || (row->log && !row->log->opened)
+            || concerns_workloads(*kind) || kind->refers_to))
+      dirty_.insert(row->object->key);
+    if (auto x = queues_.target_at(row->object->key);
+        x && queues_.rows().are_newer_than(*x))
+      rewrite_soon(row->object->key);
+  }
+  pump();
+}
+
+void reconciler::changed(const stored_object& x, const table_row& before) {
+  log_ready_change(before.object.get(), x);
+  workloads_.changed(x, before);
+  if (!core_.table.find(x.key)) {
+    starting.erase(x.key);
+    rewrites_.erase(x.key);
+    retry_.erase(x.key);
+    if (!is_busy(x.key))
+      work_.erase(x.key);
+    // A namespace that is being deleted waits for the objects in it.
+    auto key = namespace_kind.key("", x.namespace_name());
+    if (const auto* row = core_.table.find(key); row && row->deleting)
+      mark(key);
+  }
+  for (const auto& key : core_.users_of(x))
+    mark(key);
+  pump();
+}
+
+bool reconciler::is_busy(const std::string& key) const {
+  auto found = work_.find(key);
+  return found != work_.end() && found->second.busy;
+}
+
+void reconciler::mark(const std::string& key) {
+  if (auto found = work_.find(key); found != work_.end() && found->second.busy)
+    found->second.stale = true;
+  else
+    dirty_.insert(key);
+}
+
+void reconciler::pump() {
+  // Work that ends at once comes back here through `unlock`. Without this
+  // guard, the stack would grow with the number of objects.
+  if (std::exchange(pumping_, true))
+    return;
+  while (!dirty_.empty() && reconciling_ < limits::reconciles_inflight_max) {
+    auto key = *dirty_.begin();
+    dirty_.erase(dirty_.begin());
+    if (!core_.table.find(key))
+      continue;
+    if (auto& lock = work_[key]; std::exchange(lock.busy, true))
+      lock.stale = true;
+    else
+      tasks_.add(reconcile_marked(std::move(key)));
+  }
+  pumping_ = false;
+}
+
+void reconciler::tick() {
+  auto slow = ++ticks % ticks_a_second == 0;
+  for (auto& [key, left] : starting)
+    if (left > 0 && --left == 0)
+      mark(key); // From now on, its status says that it is starting.
+  for (const auto& [key, due] : rewrites_)
+    if (due == ticks)
+      mark(key);
+  auto hurries
+    = std::ranges::any_of(starting, [](const auto& x) { return x.second > 0; });
+  if (slow || hurries)
+    poll();
+  for (const auto& resume : std::exchange(unconfirmed_, {}))
+    resume({});
+  if (slow && !after_upgrade_.empty()
+      && core_.wiring.members.all_speak(feature::revisions))
+    retry_.merge(std::exchange(after_upgrade_, {}));
+  if (slow)
+    for (const auto& key : std::exchange(retry_, {}))
+      mark(key);
+  if (!sweeping_)
+    tasks_.add(sweep_rows());
+  if (ticks % (60 * ticks_a_second) == 0 && knows_time(core_.wiring.map.get()))
+    for (const auto& key : events_.outdated(core_.table, core_.now()))
+      tasks_.add(core_.propose(shard_id{0}, storage::remove_resource{key}));
+  pump();
+}
+
+void reconciler::poll() {
+  std::vector<uint64_t> owners(core_.wiring.map->shards());
+  for (size_t i = 0; i < owners.size(); ++i)
+    owners[i] = core_.wiring.map->owner(shard_id{i});
+  auto wants_all = std::exchange(owners_, owners) != owners
+                   || ticks % complete_list_ticks == 0;
+  for (auto* x : core_.runners)
+    x->poll(wants_all);
+}
+
+void reconciler::fail(const std::string& key, const failure& why) {
+  auto& problem = work_[key].problem.emplace(why);
+  if (problem.detail.empty())
+    problem.detail = name_of(why.code);
+  retry_.insert(key);
+}
+
+// -- reconciling --------------------------------------------------------------
+
+term_task<> reconciler::reconcile_marked(std::string key) {
+  EVENTD_ASSERT(reconciling_ < limits::reconciles_inflight_max);
+  ++reconciling_;
+  co_await reconcile(key);
+  --reconciling_;
+  unlock(key);
+  co_return {};
+}
+
+/// Carries out what a stored object asks for, and updates its status.
+term_task<> reconciler::reconcile(const std::string& key) {
+  auto& lock = work_[key];
+  EVENTD_ASSERT(lock.busy);
+  lock.problem.reset();
+  const auto* row = core_.table.find(key);
+  auto document = document_in(row);
+  if (!row || !row->object->kind || row->implied || !document)
+    co_return {};
+  if (row->deleting) {
+    if (row->is_held)
+      co_return co_await advance(key, *document);
+    if (auto ok = co_await tear_down(key); !ok)
+      fail(key, ok.error());
+    co_return {};
+  }
+  const auto& kind = *row->object->kind;
+  if (is_stray_type(core_.table, kind, *document)
+      || lacks_owner_or_channel(core_.table, kind, *document)
+      || is_stray(core_.table, kind, *document))
+    tasks_.add(remove_for(key, {key})); // It begins once `key` is unlocked.
+  if (kind.read_flow)
+    co_return co_await build_flow(key, *document);
+  if (kind_of_revisions(kind))
+    co_return co_await derive_objects(key, *document);
+  co_return co_await advance(key, *document);
+}
+
+/// Lets the runner take its next step, if it has one, and stores the outcome.
+term_task<> reconciler::advance(const std::string& key,
+                                const json::object& document) {
+  const auto* row = core_.table.find(key);
+  EVENTD_ASSERT(row);
+  const auto& kind = *row->object->kind;
+  auto* its_runner = core_.runner_of(kind);
+  if (!its_runner)
+    co_return co_await update_status(key);
+  auto step = co_await its_runner->advance(*row, document);
+  if (!step)
+    fail(key, step.error());
+  if (!step || !step->has_value())
+    co_return co_await update_status(key);
+  auto& next = **step;
+  auto status = status_now(kind, next);
+  record_readiness(key, object_at(next, "status"), status);
+  next["status"] = std::move(status);
+  if (auto ok = co_await write(key, next); !ok)
+    fail(key, ok.error());
+  co_return {};
+}
+
+/// Returns the status that the object should have now.
+json::object reconciler::status_now(const resource_kind& kind,
+                                    const json::object& document) {
+  status_frame frame{kind, object_at(document, "status"),
+                     generation_of(document), core_.now()};
+  auto found = work_.find(kind.key(string_at(document, "metadata.namespace"),
+                                   string_at(document, "metadata.name")));
+  auto problem = found == work_.end() || !found->second.problem
+                   ? std::string{}
+                   : found->second.problem->detail;
+  if (auto made = workloads_.status(frame, document, problem))
+    return std::move(*made);
+  if (auto* its_runner = core_.runner_of(kind))
+    if (auto made = its_runner->status(frame, document, problem))
+      return std::move(*made);
+  if (&kind == &resource_quota_kind)
+    return quota_status(core_, document);
+  if (kind.read_flow)
+    return flow_status(frame, core_.table, document, problem);
+  if (kind.refers_to)
+    return status_of(
+      frame, status_by_references(core_.table, kind.refers_to(document)), {});
+  if (!kind.judge)
+    return object_at(document, "status");
+  auto address
+    = kind.address
+        ? std::optional{kind.address(document, core_.wiring.services)}
+        : std::nullopt;
+  return status_of(frame, kind.judge(document, core_.wiring.services), address);
+}
+
+/// Writes the status if it differs from the stored one.
+term_task<> reconciler::update_status(const std::string& key) {
+  const auto* row = core_.table.find(key);
+  auto document = document_in(row);
+  if (!row || !document)
+    co_return {};
+  const auto& kind = *row->object->kind;
+  auto status = status_now(kind, *document);
+  auto rewrite = rewrites_.find(key);
+  auto is_due = rewrite != rewrites_.end() && rewrite->second <= ticks;
+  if (is_due)
+    rewrites_.erase(rewrite);
+  auto repeats = is_due
+                 && (!kind.repeats_writes
+                     || own_url(*document, core_.wiring.services).empty());
+  if (status.empty() || (object_at(*document, "status") == status && !repeats))
+    co_return {};
+  // The object is starting, so its status is about to change again.
+  if (auto found = starting.find(key);
+      found != starting.end() && found->second > 0)
+    co_return {};
+  record_readiness(key, object_at(*document, "status"), status);
+  (*document)["status"] = std::move(status);
+  if (auto ok = co_await write(key, *document); !ok)
+    retry_.insert(key);
+  co_return {};
+}
+
+// -- bindings -----------------------------------------------------------------
+
+term_task<> reconciler::edit_binding(pending_change& change) {
+  auto to = queues_.target_at(change.key);
+  if (!to)
+    co_return {}; // As if it had gone just after the change.
+  auto writes = queues_.rows().plan(
+    *to, change.request,
+    core_.wiring.members.all_speak(feature::binding_rows).has_value());
+  if (!writes)
+    co_return writes.error();
+  if (writes->patch) {
+    change.request = std::move(*writes->patch);
+    change.spare_rows = std::move(writes->spare_rows);
+    co_return co_await edit_object(change);
+  }
+  if (writes->new_row.empty() && writes->spare_rows.empty())
+    co_return co_await take_effect(change);
+  // Its status may name the missing exchange of a row that now goes.
+  auto was_visible
+    = queues_.rows().are_shown(*to) || core_.table.find(change.key)->not_ready;
+  result<void> done;
+  if (writes->new_row.empty())
+    done = co_await remove_rows(std::move(writes->spare_rows));
+  else
+    done = co_await core_.propose(
+      shard_id{0},
+      storage::put_resource{writes->new_row, change.request.body, 0});
+  // Without rows, only a new version makes an older list conflict.
+  if (queues_.rows().count_of(*to) == 0)
+    rewrite_now(change.key);
+  else if (was_visible || queues_.rows().are_shown(*to))
+    rewrite_soon(change.key);
+  if (!done)
+    co_return done;
+  change.is_stored = true;
+  log_object_change(change.verb, change.key, done);
+  co_return co_await take_effect(change);
+}
+
+/// Users edit a queue or exchange as they see it: with its rows in the list of
+/// bindings.
+result<edit> reconciler::plan_as_shown(pending_change& change,
+                                       const stored_document& current) {
+  if (!current.document || change.is_binding
+      || change.request.verb == object_verb::remove)
+    return plan_edit(change, current);
+  auto& rows = queues_.rows();
+  auto target = queues_.target_at(change.key);
+  if (!target || !rows.are_shown(*target)) {
+    auto planned = plan_edit(change, current);
+    // A Channel that becomes an exchange again has the same uid.
+    if (planned
+        && rows.has_orphans(string_at(*current.document, "metadata.uid"))
+        && !annotation_of(planned->document, exchange_key("type")).empty())
+      return failure{ec::overloaded,
+                     "its old bindings are being removed; try again"};
+    if (auto hidden = target ? rows.count_of(*target) : 0;
+        planned && hidden > 0)
+      planned->warnings.push_back(
+        "clients have made " + std::to_string(hidden)
+        + " more bindings, which are too many to show; they stay");
+    return planned;
+  }
+  auto shown = parse_document(queues_.shown(target->object)->document());
+  auto planned
+    = shown ? plan_edit(change, {&*shown, current.version}) : shown.error();
+  if (!planned || planned->action != edit_action::put || change.request.dry_run)
+    return planned;
+  auto is_queue = target->queue.has_value();
+  if (rows.are_newer_than(*target) && names_a_version(change.request)
+      && binding_list_in(*shown, is_queue)
+           != binding_list_in(planned->document, is_queue)) {
+    rewrite_now(change.key);
+    return failure{ec::conflict, "the bindings of '" + change.request.name
+                                   + "' have just changed; read it again"};
+  }
+  change.spare_rows = rows.take_out(*target, planned->document);
+  return planned;
+}
+
+/// It stops after a batch with a failure.
+term_task<> reconciler::remove_rows(std::vector<std::string> keys) {
+  while (!keys.empty()) {
+    task_group batch;
+    for (size_t i = 0; i < row_removals_max && !keys.empty(); ++i) {
+      batch.add(
+        core_.propose(shard_id{0}, storage::remove_resource{keys.back()}));
+      keys.pop_back();
+    }
+    if (auto ok = co_await batch.join(); !ok)
+      co_return ok;
+  }
+  co_return {};
+}
+
+void reconciler::rewrite_now(const std::string& key) {
+  rewrites_[key] = ticks;
+  mark(key);
+}
+
+void reconciler::rewrite_soon(const std::string& key) {
+  rewrites_.try_emplace(key, ticks + ticks_a_second);
+}
+
+/// After a failure, the next tick tries again.
+term_task<> reconciler::sweep_rows() {
+  sweeping_ = true;
+  result<void> done;
+  while (done && !core_.table.is_reloading()) {
+    auto keys = queues_.rows().orphans(row_removals_max);
+    if (keys.empty())
+      break;
+    done = co_await remove_rows(std::move(keys));
+  }
+  sweeping_ = false;
+  co_return done;
+}
+
+// -- flows --------------------------------------------------------------------
+
+/// Writes the Channels first, and then the Subscriptions. Spare parts go last,
+/// when nothing sends to them any more.
+term_task<> reconciler::build_flow(const std::string& key,
+                                   const json::object& flow) {
+  const auto& kind = *core_.table.find(key)->object->kind;
+  auto done = co_await write_parts(kind, flow, true);
+  // No Subscription may read or fill somebody else's Channel.
+  auto is_lacking = [&](const flow_part& x) {
+    return x.kind->read_log
+           && state_of_part(core_.table, flow, x).phase != part_phase::done;
+  };
+  if (done && std::ranges::none_of(kind.read_flow(flow), is_lacking)) {
+    done = co_await write_parts(kind, flow, false);
+    if (done)
+      tasks_.add(remove_for(key, spare_parts(core_.table, kind, flow)));
+  }
+  if (!done)
+    fail(key, done.error());
+  co_return co_await update_status(key);
+}
+
+/// Writes the Channels that are out of date, or else the Subscriptions.
+term_task<> reconciler::write_parts(const resource_kind& kind,
+                                    const json::object& flow, bool of_logs) {
+  auto space = string_at(flow, "metadata.namespace");
+  task_group writes;
+  for (auto& part : kind.read_flow(flow)) {
+    if ((part.kind->read_log != nullptr) != of_logs
+        || state_of_part(core_.table, flow, part).phase != part_phase::due)
+      continue;
+    // An older leader would try to remove it, and the flow would not be ready.
+    if (!core_.wiring.members.all_speak(feature::engines))
+      part.spec.erase("channelTemplate");
+    pending_change change{part.kind->key(space, part.name), part.kind};
+    change.request.is_by_administrator = is_true_at(flow, by_administrator);
+    change.plan = [this, &flow, part](const stored_document& now) {
+      return plan_part(flow, part, now, core_.wiring.new_uid(), core_.now());
+    };
+    writes.add(run_part(std::move(change)));
+  }
+  co_return co_await writes.join();
+}
+
+// -- workloads ----------------------------------------------------------------
+
+/// They are written before the status names them, and removed after it has
+/// stopped to do so.
+term_task<> reconciler::derive_objects(const std::string& key,
+                                       const json::object& workload) {
+  if (!core_.wiring.members.all_speak(feature::revisions)) {
+    after_upgrade_.insert(key);
+    co_return co_await update_status(key);
+  }
+  auto changes = workloads_.changes_for(*kind_of_key(key), workload);
+  task_group writes;
+  for (auto& due : changes.due) {
+    const auto* kind = kind_of_key(due.first);
+    auto& document = due.second;
+    ensure_object(document["metadata"]).emplace("uid", core_.wiring.new_uid());
+    auto plan = [this, kind,
+                 document = std::move(document)](const stored_document& now) {
+      return plan_derived(core_.table, *kind, document, now);
+    };
+    writes.add(run_part({due.first, kind, std::move(plan)}));
+  }
+  auto done = co_await writes.join();
+  if (!done && done.error() == ec::timeout)
+    retry_.insert(key); // It is no reason to change the status.
+  else if (!done)
+    fail(key, done.error());
+  co_await update_status(key);
+  tasks_.add(remove_for(key, std::move(changes.spare)));
+  co_return {};
+}
+
+// -- Events -------------------------------------------------------------------
+
+void reconciler::record(const std::string& key, bool is_bad, std::string reason,
+                        std::string message) {
+  const auto* row = core_.table.find(key);
+  if (row && !row->implied && !row->deleting)
+    record(*row->object, {is_bad, std::move(reason), std::move(message)});
+}
+
+void reconciler::record(const stored_object& about, const incident& what) {
+  if (!core_.wiring.members.all_speak(feature::objects))
+    return;
+  if (auto x = events_.record(core_.table, about, what, core_.now()))
+    tasks_.add(write(x->first, x->second));
+}
+
+/// Records an Event when an object fails, and when it is ready again.
+void reconciler::record_readiness(const std::string& key,
+                                  const json::object& before,
+                                  const json::object& now) {
+  // A Deployment has no condition Ready.
+  const auto* type = ready_in(now).empty() ? "Progressing" : "Ready";
+  const auto& was = stored_condition(before, type);
+  const auto& is = stored_condition(now, type);
+  auto status = string_at(is, "status");
+  auto has_changed = string_at(was, "status") != status
+                     || string_at(was, "message") != string_at(is, "message");
+  if (status == "True" && has_changed)
+    if (auto event = kind_of_key(key)->ready_event; !event.reason.empty())
+      record(key, false, std::string{event.reason}, std::string{event.message});
+  if (status == "True" && string_at(was, "status") == "False")
+    record(key, false, type, "it is " + ascii::lower(type) + " again");
+  else if (status == "False" && has_changed)
+    record(key, true, std::string{string_at(is, "reason")},
+           std::string{string_at(is, "message")});
+}
+
+// -- deleting -----------------------------------------------------------------
+
+/// Removes the dependents of an object, then its data, and then the object.
+term_task<> reconciler::tear_down(const std::string& key) {
+  const auto* row = core_.table.find(key);
+  EVENTD_ASSERT(row && row->deleting);
+  // They are marked before their owner goes, so that a crash forgets none.
+  for (auto owned = dependents_of(core_.table, *row); !owned.empty();
+       owned = dependents_of(core_.table, *row)) {
+    if (auto ok = co_await remove_all(std::move(owned)); !ok)
+      co_return ok;
+    row = core_.table.find(key);
+    if (!is_due_for_removal(row))
+      co_return {};
+  }
+  const auto& kind = *row->object->kind;
+  // A namespace ends with the last object in it.
+  if (kind.contains_objects && core_.table.is_used(row->object->name()))
+    co_return {};
+  if (auto* its_runner = core_.runner_of(kind))
+    if (auto ok = co_await its_runner->tear_down(*row); !ok)
+      co_return ok;
+  co_return co_await core_.propose(shard_id{0}, storage::remove_resource{key});
+}
+
+/// Removes these objects in batches, from the last to the first. It stops after
+/// a batch with a failure.
+term_task<> reconciler::remove_all(std::vector<std::string> keys) {
+  while (!keys.empty()) {
+    auto count = std::min(keys.size(), removals_max);
+    task_group batch;
+    for (const auto& key : std::span{keys}.last(count)) {
+      const auto* row = core_.table.find(key);
+      if (!row)
+        continue;
+      object_request request;
+      request.verb = object_verb::remove;
+      request.group = row->object->kind->group;
+      request.version = row->object->kind->version;
+      request.plural = row->object->kind->plural;
+      request.namespace_name = row->object->namespace_name();
+      request.name = row->object->name();
+      request.cause = cause_of_dependents;
+      batch.add(ignore_not_found(from_callback<object_response>(
+        [&](answer then) { change(std::move(request), std::move(then)); })));
+    }
+    if (auto ok = co_await batch.join(); !ok)
+      co_return ok;
+    keys.resize(keys.size() - count);
+  }
+  co_return {};
+}
+
+/// Removes these objects, and reconciles `key` again if that fails. Do not
+/// await it while `key` is locked, because a removal may itself wait for `key`.
+term_task<> reconciler::remove_for(std::string key,
+                                   std::vector<std::string> keys) {
+  if (auto ok = co_await remove_all(std::move(keys)); !ok)
+    retry_.insert(key);
+  co_return {};
+}
+
+/// Removes an owner from its dependents, so that they outlive it.
+term_task<> reconciler::orphan(const std::string& owner_key, std::string uid) {
+  auto plan = [uid](const stored_document& current) {
+    return without_owner(current, uid);
+  };
+  task_group writes;
+  for (const auto& key : core_.table.owned_by(uid)) {
+    const auto* row = core_.table.find_live(key);
+    // An owner that is among its own dependents would wait for itself.
+    if (row && row->object->kind && key != owner_key)
+      writes.add(run_part({key, row->object->kind, plan}));
+  }
+  co_return co_await writes.join();
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,83 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/extensions/queue/binding_change.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <boost/json/serialize.hpp>
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr auto binding_subresources
+  = std::to_array<std::string_view>({"bind", "unbind", "unbind-all"});
+
+} // namespace
+
+bool binding_change::changes_list_of(const route_target& to) const {
+  return std::ranges::any_of(to.spec().bindings,
+                             [this](const auto& x) { return concerns(x); })
+         != (verb == binding_verb::bind);
+}
+
+object_request binding_change::as_patch(const route_target& to) const {
+  auto all = to.spec().bindings;
+  std::erase_if(all, [this](const auto& x) { return concerns(x); });
+  if (verb == binding_verb::bind)
+    all.push_back(binding);
+  json::object patch;
+  if (to.exchange && all.empty())
+    ensure_object(patch["metadata"])["annotations"]
+      = json::object{{exchange_key("bindings"), nullptr}};
+  else
+    set_binding_list(patch, to.queue.has_value(), bindings_to_json(all));
+  return patch_of(*to.object, patch);
+}
+
+object_request binding_change::as_request(const route_target& to) const {
+  auto request = patch_of(*to.object, binding_to_json(binding));
+  request.subresource = binding_subresources.at(static_cast<size_t>(verb));
+  request.version_wanted.clear();
+  request.uid = to.uid;
+  return request;
+}
+
+std::optional<binding_verb> binding_verb_of(const object_request& request) {
+  const auto* found
+    = std::ranges::find(binding_subresources, request.subresource);
+  if (found == binding_subresources.end())
+    return {};
+  return static_cast<binding_verb>(found - binding_subresources.begin());
+}
+
+result<queue_binding> parse_binding(std::string_view text) {
+  auto item = parse_json(text);
+  if (!item)
+    return item.error();
+  auto all = read_bindings(json::array(1, *item), "bindings");
+  if (!all)
+    return all.error();
+  return std::move(all->front());
+}
+
+json::array binding_list_in(const json::object& document, bool is_queue) {
+  if (is_queue)
+    return array_at(document, "spec.bindings");
+  auto list = parse_json(annotation_of(document, exchange_key("bindings")));
+  return list && list->is_array() ? std::move(list->get_array())
+                                  : json::array{};
+}
+
+void set_binding_list(json::object& document, bool is_queue, json::array list) {
+  if (is_queue) {
+    ensure_object(document["spec"])["bindings"] = std::move(list);
+    return;
+  }
+  auto& notes = ensure_object(document["metadata"])["annotations"];
+  ensure_object(notes)[exchange_key("bindings")] = json::serialize(list);
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,186 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/objects/store/edit_record.hpp"
+
+#include <algorithm>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/base/object/metadata.hpp"
+#include "actors/extensions/queue/binding_change.hpp"
+#include "actors/extensions/queue/route_index.hpp"
+#include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/messaging/retention.hpp"
+#include "actors/kind/queues/queues.hpp"
+#include "actors/objects/store/edit_document.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace recording {
+
+/// An object with more names gets no record, and so is replaced.
+constexpr size_t record_bytes_max = size_t{64} << 10;
+
+/// The member of a record that lists the manifest's bindings, as hashes. The
+/// others mirror the manifest.
+constexpr std::string_view bindings_member = ".bindings";
+
+/// Returns the fields that a manifest can set, with labels and annotations at
+/// the top.
+json::object settable_part(const json::object& document) {
+  json::object part;
+  for (const auto& [key, value] : document)
+    if (!is_frame(key))
+      part[key] = value;
+  part["labels"] = object_at(document, "metadata.labels");
+  auto annotations = object_at(document, "metadata.annotations");
+  annotations.erase(applied_fields_key);
+  part["annotations"] = std::move(annotations);
+  return part;
+}
+
+/// Replaces each value that is no object by 0.
+json::object names_in(const json::object& fields) {
+  json::object names;
+  for (const auto& [key, value] : fields)
+    if (!value.is_object())
+      names[key] = 0;
+    else if (!value.get_object().empty())
+      names[key] = names_in(value.get_object());
+  return names;
+}
+
+/// Adds the members of `old` that neither `record` nor `next` has. A nested
+/// object goes as a whole with its line in the manifest.
+void keep_foreign(const json::object& old, const json::object& record,
+                  json::object& next, bool is_top = false) {
+  static const json::object nothing;
+  for (const auto& [key, value] : old) {
+    const auto* recorded = record.if_contains(key);
+    auto* given = next.if_contains(key);
+    if (!given && !recorded) {
+      next[key] = value;
+    } else if (value.is_object() && (given ? given->is_object() : is_top)) {
+      keep_foreign(value.get_object(),
+                   recorded && recorded->is_object() ? recorded->get_object()
+                                                     : nothing,
+                   ensure_object(next[key]));
+    }
+  }
+}
+
+/// Two spellings of one binding have the same hash.
+json::value hash_of_binding(const json::value& binding) {
+  auto read = read_bindings(json::array(1, binding), "");
+  auto plain = read ? json::value(binding_to_json(read->front())) : binding;
+  return json::string{std::to_string(stable_hash(canonical_json(plain)))};
+}
+
+json::array hashes_of(const json::array& bindings) {
+  json::array hashes;
+  for (const auto& binding : bindings)
+    hashes.push_back(hash_of_binding(binding));
+  return hashes;
+}
+
+/// Adds the bindings of applications to those that the manifest lists.
+void keep_foreign_bindings(const json::object& old, const json::object& record,
+                           json::array own, bool is_queue, json::object& next) {
+  auto known = hashes_of(own);
+  if (const auto* listed = record.if_contains(bindings_member);
+      listed && listed->is_array())
+    known.insert(known.end(), listed->get_array().begin(),
+                 listed->get_array().end());
+  auto count = own.size();
+  for (const auto& binding : binding_list_in(old, is_queue))
+    if (std::ranges::count(known, hash_of_binding(binding)) == 0)
+      own.push_back(binding);
+  if (own.size() > count)
+    set_binding_list(next, is_queue, std::move(own));
+}
+
+void merge_by_record(const resource_kind& kind, const json::object& old,
+                     const json::object& record, json::object& manifest) {
+  auto is_queue = &kind == &queue_kind;
+  auto own_bindings = binding_list_in(manifest, is_queue);
+  auto next = settable_part(manifest);
+  keep_foreign(settable_part(old), record, next, true);
+  auto& annotations = next["annotations"].get_object();
+  auto is_exchange = annotations.contains(exchange_key("type"));
+  // An exchange's other settings go with its type.
+  if (!is_exchange)
+    for (const auto& [key, value] : object_at(old, "metadata.annotations"))
+      if (is_exchange_key(key) && annotation_of(manifest, key).empty())
+        annotations.erase(key);
+  for (auto& [key, value] : next)
+    if (key == "labels" || key == "annotations")
+      manifest["metadata"].get_object()[key] = std::move(value);
+    else
+      manifest[key] = std::move(value);
+  if (is_queue || is_exchange)
+    keep_foreign_bindings(old, record, std::move(own_bindings), is_queue,
+                          manifest);
+}
+
+/// Applications declare these over AMQP, so manifests seldom have them.
+void keep_routing(const resource_kind& kind, const json::object& old,
+                  json::object& manifest) {
+  if (const auto* bindings = find_path(old, "spec.bindings");
+      &kind == &queue_kind && bindings && !find_path(manifest, "spec.bindings"))
+    ensure_object(manifest["spec"])["bindings"] = *bindings;
+  if (&kind != &channel_kind)
+    return;
+  auto has_type = !annotation_of(manifest, exchange_key("type")).empty();
+  json::object kept;
+  for (const auto& [key, value] : object_at(old, "metadata.annotations"))
+    if ((has_type ? key == exchange_key("bindings") : is_exchange_key(key))
+        && annotation_of(manifest, key).empty())
+      kept[key] = value;
+  set_annotations(manifest, kept);
+}
+
+/// Without a record, nobody knows which bindings a manifest has set.
+void keep_all_routing(const resource_kind& kind, const json::object& old,
+                      json::object& manifest) {
+  auto is_queue = &kind == &queue_kind;
+  keep_routing(kind, old, manifest);
+  keep_foreign_bindings(old, {}, binding_list_in(manifest, is_queue), is_queue,
+                        manifest);
+}
+
+} // namespace recording
+
+} // namespace
+
+bool wants_record(const json::object& manifest) {
+  return object_at(manifest, "metadata.annotations")
+    .contains(applied_fields_key);
+}
+
+void merge_manifest(const resource_kind& kind, const json::object* old,
+                    json::object& manifest) {
+  using namespace recording;
+  if (!wants_record(manifest)) {
+    if (old)
+      keep_routing(kind, *old, manifest);
+    return;
+  }
+  auto names = names_in(settable_part(manifest));
+  if (auto bindings = binding_list_in(manifest, &kind == &queue_kind);
+      !bindings.empty())
+    names[bindings_member] = hashes_of(bindings);
+  if (old) {
+    if (auto record = parse_document(annotation_of(*old, applied_fields_key)))
+      merge_by_record(kind, *old, *record, manifest);
+    else
+      keep_all_routing(kind, *old, manifest);
+  }
+  auto text = json::serialize(names);
+  set_annotations(manifest, {{applied_fields_key,
+                              text.size() <= record_bytes_max ? text : ""}});
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,65 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/base/object/stored_object.hpp"
+#include "actors/base/stats/stats.hpp"
+#include "actors/kind/kind.hpp"
+
+/// What `status.eventd` of a log's object says. Pure.
+namespace eventd::actors {
+
+/// Where the events of a log are, if an engine has them.
+struct engine_binding {
+  engine_kind kind = engine_kind::none;
+  std::string key; ///< Of the object.
+  uint32_t partitions = 0;
+  bool is_sink = false;
+  /// The message of the condition `EngineReady`, if that is false.
+  std::string problem = {};
+
+  /// Whether the engine is the log. A bridge has a log of eventd's, too.
+  bool has_offsets() const { return !is_sink && kind != engine_kind::pubsub; }
+};
+
+/// The settings of the log of an object, such as a Channel or a Broker.
+struct log_part {
+  channel_info info;
+  bool opened = false; ///< Its shards have applied `open_channel`.
+  uint8_t rank = 0;    ///< The rank of its kind.
+  channel_settings settings;
+  delivery_fields delivery; ///< Inherited by its Subscriptions.
+  std::unique_ptr<const engine_binding>
+    engine; ///< Null: eventd has the events.
+
+  /// Returns the logs that run for it: itself, or its partitions.
+  std::vector<channel_info> partitions(size_t shards) const;
+};
+
+/// Returns null if the object has no log, or cannot be read.
+std::unique_ptr<const log_part> log_of(const stored_object& x,
+                                       const json::object& document);
+
+/// Returns nothing unless the object has an engine, or waits for one.
+/// @param log what `log_of` returns for it
+std::optional<engine_health> health_of(const stored_object& x,
+                                       const json::object& document,
+                                       const log_part* log);
+
+/// Whether the object has no log without its engine. A Broker has none if its
+/// engine was configured when it was created, but not correctly.
+inline bool needs_engine(const channel_manifest& x,
+                         const json::object& document) {
+  return x.needs_engine || is_true_at(document, "status.eventd.awaitsEngine");
+}
+
+/// Returns the value of `status.eventd.engine`: "kafka".
+std::string_view word_of(engine_kind x);
+
+} // namespace eventd::actors

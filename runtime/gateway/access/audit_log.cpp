@@ -1,0 +1,155 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/gateway/access/audit_log.hpp"
+
+#include <chrono>
+#include <filesystem>
+#include <set>
+#include <utility>
+
+#include <spdlog/logger.h>
+#include <spdlog/sinks/rotating_file_sink.h>
+#include <spdlog/spdlog.h>
+
+#include "actors/base/text/token.hpp"
+#include "runtime/base/cloudevents/json_writer.hpp"
+#include "runtime/base/config/directories.hpp"
+#include "storage/model/calendar.hpp"
+
+namespace eventd::runtime::access {
+
+namespace {
+
+constexpr size_t audit_file_bytes = size_t{16} << 20;
+constexpr size_t older_audit_files = 4;
+/// Clients choose these texts, so longer ones are cut off.
+constexpr size_t audit_text_bytes_max = 512;
+constexpr uint64_t refusal_lines_per_s = 100;
+constexpr double refusal_burst_s = 50;
+constexpr std::chrono::seconds audit_stall{3};
+
+std::shared_ptr<spdlog::logger> open_audit_file(const std::string& path) {
+  auto made = std::make_shared<spdlog::logger>(
+    "audit", std::make_shared<spdlog::sinks::rotating_file_sink_mt>(
+               path, audit_file_bytes, older_audit_files));
+  made->set_pattern("%v");
+  made->flush_on(spdlog::level::info);
+  return made;
+}
+
+std::string new_audit_id() {
+  return actors::new_token().substr(0, 12);
+}
+
+std::string audit_line(const std::string& id, const audit_entry& x,
+                       int64_t now_ms, uint64_t skipped) {
+  std::string line;
+  cloudevents::json_object_writer out{line};
+  auto add = [&](std::string_view name, std::string_view text) {
+    out.string_if_set(name, text.substr(0, audit_text_bytes_max));
+  };
+  add("time", to_rfc3339(now_ms));
+  add("id", id);
+  add("user", x.user);
+  add("impersonator", x.impersonator);
+  add("from", x.from);
+  add("verb", x.what.verb);
+  add("group", x.what.group);
+  add("resource", x.what.resource);
+  add("subresource", x.what.subresource);
+  add("namespace", x.what.namespace_name);
+  add("name", x.what.name);
+  add("path", x.what.path);
+  add("target", x.target);
+  if (x.status != 0)
+    out.number("status", x.status);
+  add("reason", x.reason);
+  if (skipped != 0)
+    out.number("skipped", skipped);
+  out.close();
+  return line;
+}
+
+} // namespace
+
+struct audit_log::waiting_lines {
+  std::mutex mutex;
+  std::set<std::string> all; ///< Each begins with its time and its id.
+};
+
+audit_log::audit_log() : waiting_(std::make_shared<waiting_lines>()) {}
+
+audit_log::~audit_log() {
+  if (!writer_.flush())
+    report_unwritten();
+}
+
+void audit_log::write(const std::shared_ptr<spdlog::logger>& to,
+                      const std::string& line) {
+  std::unique_lock held{waiting_->mutex};
+  waiting_->all.insert(line);
+  held.unlock();
+  auto job = [to, line, waiting = waiting_] {
+    to->info("{}", line);
+    std::lock_guard guard{waiting->mutex};
+    waiting->all.erase(line);
+  };
+  if (!writer_.add(std::move(job), line.size()))
+    report_unwritten();
+}
+
+void audit_log::report_unwritten() {
+  std::unique_lock held{waiting_->mutex};
+  auto lines = std::exchange(waiting_->all, {});
+  held.unlock();
+  for (const auto& line : lines)
+    spdlog::error("the audit log is behind, and may lack this: {}", line);
+}
+
+bool audit_log::is_behind() {
+  auto behind = writer_.backlog_bytes() > file_backlog_bytes_max / 2
+                || writer_.busy_for() >= audit_stall;
+  if (!was_behind_.exchange(behind) && behind)
+    spdlog::warn(
+      "the disk of the audit log is too slow, so the node refuses changes");
+  return behind;
+}
+
+result<void> audit_log::open(const std::string& folder) {
+  if (auto why = make_directories(folder, std::filesystem::perms::owner_all))
+    return failure{ec::invalid_config,
+                   "the audit log (--audit-dir): cannot create " + folder + ": "
+                     + why.message()};
+  try {
+    changes_ = open_audit_file(folder + "/changes.log");
+    refusals_ = open_audit_file(folder + "/refusals.log");
+  } catch (const std::exception& x) {
+    return failure{ec::invalid_config,
+                   std::string{"the audit log (--audit-dir): "} + x.what()};
+  }
+  return {};
+}
+
+void audit_log::changed(const audit_entry& x, int64_t now_ms) {
+  if (changes_)
+    write(changes_, audit_line(new_audit_id(), x, now_ms, 0));
+}
+
+std::string audit_log::refused(const audit_entry& x, int64_t now_ms,
+                               double steady_s) {
+  ++n_refused_;
+  std::lock_guard guard{mutex_};
+  // Refusals alone must not fill the backlog so far that changes are refused.
+  if (!refusals_ || writer_.backlog_bytes() > file_backlog_bytes_max / 4
+      || lines_.is_spent(steady_s, refusal_burst_s)) {
+    ++skipped_;
+    return {};
+  }
+  lines_.spend(steady_s, 1, refusal_lines_per_s);
+  auto id = new_audit_id();
+  write(refusals_, audit_line(id, x, now_ms, std::exchange(skipped_, 0)));
+  return "; see entry " + id + " of the audit log";
+}
+
+} // namespace eventd::runtime::access

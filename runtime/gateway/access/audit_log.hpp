@@ -1,0 +1,81 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include <spdlog/fwd.h>
+
+#include "runtime/base/threads/file_thread.hpp"
+#include "runtime/gateway/access/identity.hpp"
+#include "runtime/gateway/access/rate_limit.hpp"
+
+namespace eventd::runtime::access {
+
+/// The log leaves out the members that are empty or 0.
+struct audit_entry {
+  action what = {};
+  std::string_view user = {};
+  std::string_view impersonator = {};
+  std::string_view from = {};
+  std::string_view target = {};
+  std::string_view reason = {};
+  unsigned status = 0;
+};
+
+/// Records who changed what, and which requests were refused. It writes nothing
+/// before `open`.
+/// Threads: any. Blocking: only `open` and the destructor.
+class audit_log {
+public:
+  audit_log();
+  ~audit_log();
+  audit_log(const audit_log&) = delete;
+  audit_log& operator=(const audit_log&) = delete;
+
+  /// @errors `ec::invalid_config`
+  result<void> open(const std::string& folder);
+
+  void changed(const audit_entry& x, int64_t now_ms);
+
+  /// @param steady_s the time on a clock that never goes back
+  /// @returns words for the caller's error that name the entry; empty if no
+  ///   entry was written
+  std::string refused(const audit_entry& x, int64_t now_ms, double steady_s);
+
+  uint64_t refusals() const { return n_refused_; }
+
+  /// Whether the disk is so slow that no further change should begin. It warns
+  /// when that starts.
+  bool is_behind();
+
+  /// Copies the lines that still wait to the main log, each only once.
+  void report_unwritten();
+
+  bool is_open() const { return changes_ != nullptr; }
+
+  /// The thread that writes the lines, in their order.
+  file_thread& writer() { return writer_; }
+
+private:
+  struct waiting_lines;
+
+  void write(const std::shared_ptr<spdlog::logger>& to,
+             const std::string& line);
+
+  const std::shared_ptr<waiting_lines> waiting_;
+  std::atomic<bool> was_behind_{false};
+  file_thread writer_;
+  std::shared_ptr<spdlog::logger> changes_;
+  std::shared_ptr<spdlog::logger> refusals_;
+  std::atomic<uint64_t> n_refused_{0};
+  std::mutex mutex_;
+  allowance lines_;
+  uint64_t skipped_ = 0;
+};
+
+} // namespace eventd::runtime::access

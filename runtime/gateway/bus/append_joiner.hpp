@@ -1,0 +1,68 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include <boost/asio/any_completion_handler.hpp>
+
+#include "actors/base/protocol/interfaces.hpp"
+#include "runtime/base/cloudevents/cloudevents.hpp"
+#include "runtime/base/net/net.hpp"
+
+namespace eventd::runtime {
+
+class bus;
+struct later_options;
+
+/// Gets the outcome of one publish request, once.
+using publish_handler
+  = net::any_completion_handler<void(result<actors::append_result>)>;
+
+/// Records the span of a publish that is refused before it has any events.
+void trace_refusal(std::string_view channel,
+                   std::span<const cloudevents::field> fields,
+                   const failure& why);
+
+/// Joins what one turn of the I/O thread brings for a channel to one message,
+/// so that the hops to the channel and back cost once for all of it. Nothing
+/// waits for more to come: what came by the end of the turn goes.
+/// Threads: the I/O thread.
+class append_joiner {
+public:
+  explicit append_joiner(bus& on);
+  ~append_joiner();
+
+  /// Does the work of `bus::publish_then`.
+  void append(std::string_view key, std::span<const cloudevents::field> fields,
+              std::string_view body, size_t bytes, publish_handler done,
+              const later_options* when, const cloudevents::sender* from);
+  void append(std::string_view key, event_batch events, publish_handler done);
+
+private:
+  struct group;
+  using group_ptr = std::unique_ptr<group>;
+  using outcome = result<std::vector<actors::append_result>>;
+
+  template <class Whole, class Into>
+  void add(std::string_view key, std::span<const cloudevents::field> fields,
+           size_t size, size_t bytes, publish_handler& done, Whole whole,
+           Into into, const later_options* when = nullptr);
+  group& group_of(std::string_view key);
+  void send_all();
+  void send(group_ptr x);
+  task<> send_patiently(group_ptr x);
+  task<> answer_soon(group_ptr x, outcome stored);
+  void answer(group& x, outcome stored);
+
+  bus& bus_;
+  std::vector<group_ptr> groups_; ///< Of this turn, in the order of arrival.
+  bool is_posted_ = false;        ///< `send_all` will run in this turn.
+  size_t last_group_bytes_ = 0;   ///< Predicts the size of the next group.
+};
+
+} // namespace eventd::runtime

@@ -1,0 +1,237 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/gateway/bus/channel_follower.hpp"
+
+#include <algorithm>
+
+#include "actors/base/protocol/partition.hpp"
+#include "actors/channel/event_hasher.hpp"
+#include "runtime/gateway/bus/bus.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// More than a connection can ever use, and far from an overflow.
+constexpr uint64_t endless_credit = uint64_t{1} << 62;
+
+/// Without credit, a follower keeps its page this long. After that it reads the
+/// events again.
+constexpr int64_t page_kept_ms = 1'000;
+
+/// The size of a page that a follower reads for itself, because it is behind.
+constexpr uint32_t catch_up_events = 512;
+constexpr uint64_t catch_up_bytes = uint64_t{64} << 10;
+
+} // namespace
+
+channel_follower::channel_follower(bus& on, std::string channel,
+                                   actors::event_filter filter,
+                                   std::optional<uint64_t> credit)
+  : bus_(on), at_{std::move(channel), {}, {}},
+    lookup_(actors::lookup_of(filter)), filter_(std::move(filter)),
+    credit_(credit.value_or(endless_credit)), wake_(on.context()) {}
+
+void channel_follower::add_credit(uint64_t events) {
+  if (credit_ == 0)
+    wake_.notify();
+  credit_ = std::min(credit_ + events, endless_credit);
+}
+
+void channel_follower::end() {
+  has_ended_ = true;
+  wake_.notify();
+}
+
+void channel_follower::end_at(log_offset stop) {
+  stop_ = std::min(stop_, stop);
+  if (at_.next >= stop_)
+    end();
+}
+
+task<result<void>> channel_follower::open(position from,
+                                          std::optional<uint64_t> epoch,
+                                          std::optional<uint32_t> partition) {
+  std::string whole{actors::whole_name(at_.channel)};
+  auto log = co_await bus_.find_log(whole, partition);
+  if (!log)
+    co_return log.error();
+  const auto& status = log->status;
+  auto next = co_await bus_.find_offset(log->key, status, from);
+  if (!next)
+    co_return next.error();
+  gap_ = epoch && *epoch != status.info.epoch.value ? "epoch"
+         : *next < status.earliest                  ? "trimmed"
+                                                    : "";
+  if (gap_.empty() && *next > status.end)
+    co_return beyond_the_end(*next, status.end);
+  filter_.forget();
+  account_.removed
+    = removed_from_range(from, *next, status.earliest, status.removed_until_ms);
+  known_end_ = status.end;
+  at_ = {log->key, status.info.epoch, gap_.empty() ? *next : status.earliest,
+         log->partition, log->index};
+  co_return result<void>{};
+}
+
+void channel_follower::take_over(feed_place at, log_offset stop,
+                                 bool has_skipped, log_offset end) {
+  known_end_ = end;
+  at_ = std::move(at);
+  stop_ = stop;
+  has_skipped_ = has_skipped;
+}
+
+task<result<void>> channel_follower::run(downstream& to) {
+  for (;;) {
+    auto done = co_await run_until_failure(to);
+    if (done)
+      co_return done;
+    auto recovered = co_await recover(done.error());
+    if (!recovered)
+      co_return recovered;
+  }
+}
+
+bool channel_follower::goes_on(const downstream& to) const {
+  return !has_ended_ && at_.next < stop_ && to.is_open();
+}
+
+task<result<void>> channel_follower::run_until_failure(downstream& to) {
+  auto on_page = [this, &to](feed_page& page) { return take(to, page); };
+  while (goes_on(to)) {
+    if (credit_ == 0) {
+      co_await wake_.wait();
+    } else if (!to.has_room()) {
+      co_await to.wait_for_room();
+    } else if (awaited_bytes_ > 0) {
+      co_await to.wait_for_memory(std::exchange(awaited_bytes_, 0));
+    } else if (std::exchange(lacks_verdict_, false)) {
+      co_await wake_.wait_ms(actors::filter_retry_ms);
+    } else if (lookup_ && !at_.partition
+               && at_.next + catch_up_events < known_end_) {
+      if (auto done = co_await catch_up(to); !done)
+        co_return done;
+    } else if (auto page = co_await bus_.feed().follow(at_, wake_, on_page);
+               !page) {
+      co_return page.error();
+    } else if (*page) {
+      co_await send_rest(to, **page);
+    }
+  }
+  co_return result<void>{};
+}
+
+task<result<void>> channel_follower::catch_up(downstream& to) {
+  actors::read_request what{at_.next, catch_up_events, catch_up_bytes,
+                            nullptr,  lookup_,         stop_};
+  auto read = co_await bus_.read(at_.channel, what, at_.index);
+  if (auto same = check_same_log(read, at_.epoch, at_.partition); !same)
+    co_return same;
+  if (!read)
+    co_return read.error();
+  known_end_ = read->end;
+  feed_page page{std::move(*read), at_.partition};
+  if (!take(to, page))
+    co_await send_rest(to, page);
+  co_return result<void>{};
+}
+
+/// Returns whether it has sent the whole page, and can take the next at once.
+bool channel_follower::take(downstream& to, feed_page& page) {
+  if (!goes_on(to))
+    return false;
+  auto is_done = send(to, page);
+  to.flush();
+  return is_done && credit_ > 0 && goes_on(to) && to.has_room();
+}
+
+task<> channel_follower::send_rest(downstream& to, feed_page& page) {
+  while (goes_on(to) && at_.next < page.next()) {
+    if (lacks_verdict_) {
+      auto has_run = co_await bus_.run_filter(filter_, page.read(), at_.next);
+      lacks_verdict_ = !has_run;
+    }
+    if (lacks_verdict_ || awaited_bytes_ > 0 || !to.has_room())
+      co_return;
+    if (credit_ == 0)
+      co_await wake_.wait_ms(page_kept_ms);
+    if (credit_ == 0)
+      co_return;
+    take(to, page);
+  }
+}
+
+/// Each reader gets its own copy of an event, so readers take turns with a
+/// large one. They hold nothing while they wait.
+bool channel_follower::find_memory(downstream& to, const event_view& event) {
+  auto bytes = event.record().size() / 3 * 4; // As base64.
+  if (bytes <= limits::small_body_bytes_max || to.reserve_memory(bytes))
+    return true;
+  awaited_bytes_ = bytes;
+  return false;
+}
+
+/// Sends the events from `at_` on. Returns false if it lacks credit, room,
+/// memory or a verdict.
+bool channel_follower::send(downstream& to, feed_page& page) {
+  filter_.begin_turn();
+  auto is_idle = page.next() <= at_.next;
+  for (size_t i = 0; i < page.size() && !has_ended_ && page.offset(i) < stop_;
+       ++i) {
+    if (page.offset(i) < at_.next)
+      continue;
+    if (credit_ == 0 || !to.has_room())
+      return false;
+    at_.next = page.offset(i);
+    auto verdict = filter_.verdict(page.event(i), at_.next);
+    if (!verdict) {
+      lacks_verdict_ = true;
+      return false;
+    }
+    auto matches = *verdict == actors::filter_verdict::match;
+    if (matches && !find_memory(to, page.event(i)))
+      return false;
+    if (*verdict == actors::filter_verdict::error)
+      account_.count_error(filter_, page.event(i), at_.next);
+    has_skipped_ = !matches || account_.filter_errors > 0;
+    if (matches) {
+      --credit_;
+      on_event(page, i);
+    }
+    at_.next = at_.next + 1;
+  }
+  if (auto end = std::min(page.next(), stop_); at_.next < end && !has_ended_) {
+    at_.next = end;
+    has_skipped_ = true;
+  }
+  if (has_skipped_ && !has_ended_ && bus_.now_s() >= told_s_) {
+    told_s_ = bus_.now_s() + 1;
+    has_skipped_ = false;
+    on_skipped();
+  }
+  if (is_idle && !has_ended_)
+    on_idle();
+  return true;
+}
+
+task<result<void>> channel_follower::recover(failure why) {
+  if (why == ec::offset_trimmed || why == ec::epoch_mismatch
+      || why == ec::offset_out_of_range) {
+    position from{position::kind::offset, at_.next.value};
+    auto named = actors::partition_in(at_.channel);
+    auto found = co_await open(from, at_.epoch.value, named);
+    if (found && !gap_.empty() && !has_ended_)
+      on_gap();
+    if (found)
+      co_return found;
+    why = found.error();
+  }
+  if (!is_retryable(why))
+    co_return why;
+  co_await wake_.wait_ms(limits::stream_retry_ms);
+  co_return result<void>{};
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,310 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/gateway/bus/event_search.hpp"
+
+#include <algorithm>
+
+#include "actors/base/protocol/partition.hpp"
+#include "actors/channel/event_hasher.hpp"
+#include "actors/channel/lineage.hpp"
+#include "storage/model/assert.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// How far the clocks of two nodes may differ, so that a reply is still found.
+constexpr uint64_t clock_slack_ms = 10'000;
+
+/// How many events of a log in an engine, which has no index, are read to find
+/// those that one event has caused.
+constexpr uint64_t effect_events_max = 2'000'000;
+
+/// A search by id goes back in steps that begin small, because most people look
+/// for a recent event.
+constexpr uint64_t first_step_events = 1'000;
+constexpr uint64_t step_events_max = 100'000;
+
+using lookup_ptr = std::shared_ptr<const actors::event_lookup>;
+
+using event_visitor = std::function<void(const event_batch&, size_t)>;
+
+/// Copies the event, so that it does not keep its log entry in memory.
+found_event keep_found(const found_log& in, const event_batch& batch,
+                       size_t i) {
+  auto event = event_batch::reopen(
+    std::make_shared<const std::string>(batch.slice(i, i + 1).records()), 0, 1);
+  EVENTD_ASSERT(event.has_value());
+  event->first_offset = batch.first_offset + i;
+  event->stored_at = batch.stored_at;
+  return {std::string{actors::whole_name(in.key)}, in.partition,
+          in.status.info.epoch, std::move(*event)};
+}
+
+/// Shows `visit` the events from `from` up to `end` that are still there, or
+/// at least those that `lookup` selects.
+/// If it evaluates a costly `filter`, it runs on another thread.
+task<result<void>> visit_events(const event_search& search, const found_log& in,
+                                log_offset from, log_offset end,
+                                const event_visitor& visit,
+                                lookup_ptr lookup = nullptr,
+                                const actors::event_filter* filter = nullptr) {
+  while (from < end) {
+    if (search.is_over())
+      co_return failure{ec::timeout, "the search has taken too long"};
+    actors::read_request what{from,
+                              static_cast<uint32_t>(std::min<uint64_t>(
+                                end - from, limits::read_events_max)),
+                              limits::read_bytes_max,
+                              nullptr,
+                              lookup,
+                              end};
+    auto read = co_await search.on.read(in.key, what, in.index);
+    if (!read && read.error() == ec::offset_trimmed
+        && read.error().offset > from.value) {
+      from = log_offset{read.error().offset.value_or(0)};
+      continue;
+    }
+    if (!read)
+      co_return read.error();
+    if (read->epoch != in.status.info.epoch)
+      co_return failure{ec::conflict, "the channel was replaced meanwhile"};
+    std::function<void()> work = [&] {
+      for (const auto& batch : read->batches)
+        for (size_t i = 0; i < batch.size() && batch.first_offset + i < end;
+             ++i)
+          visit(batch, i);
+    };
+    auto steps
+      = filter ? actors::filter_job{*filter, read->batches, from}.steps() : 0;
+    co_await search.on.compute(steps, work);
+    if (search.on_searched && read->next > from)
+      co_await search.on_searched(std::min(read->next, end) - from);
+    from = read->next;
+  }
+  co_return result<void>{};
+}
+
+log_offset search_end(const found_log& in, log_offset from) {
+  return in.partition ? std::min(in.status.end, from + effect_events_max)
+                      : in.status.end;
+}
+
+} // namespace
+
+task<result<std::vector<found_log>>>
+logs_to_search(bus& on, const std::string& channel,
+               std::optional<uint32_t> partition) {
+  auto one = co_await on.find_log(channel, partition);
+  std::vector<found_log> all;
+  if (one)
+    all.push_back(std::move(*one));
+  else if (partition || one.error().partitions == 0)
+    co_return one.error();
+  for (uint32_t i = 0; !one && i < one.error().partitions; ++i) {
+    auto part = co_await on.find_log(channel, i);
+    if (!part)
+      co_return part.error();
+    all.push_back(std::move(*part));
+  }
+  co_return all;
+}
+
+task<result<found_event>>
+event_search::at(std::string channel, uint64_t offset,
+                 std::optional<uint32_t> partition) const {
+  auto log = co_await on.find_log(channel, partition);
+  if (!log)
+    co_return log.error();
+  log_offset first{offset};
+  std::optional<found_event> found;
+  event_visitor keep
+    = [&](const event_batch& x, size_t i) { found = keep_found(*log, x, i); };
+  auto ok = co_await visit_events(*this, *log, first,
+                                  std::min(first + 1, log->status.end), keep);
+  if (!ok)
+    co_return ok.error();
+  if (found)
+    co_return std::move(*found);
+  co_return failure{
+    ec::not_found,
+    channel + " has no event at offset " + std::to_string(offset)
+      + (first < log->status.earliest ? ": retention has removed it" : "")};
+}
+
+task<result<found_event>>
+event_search::by_id(std::string channel, std::string id, std::string source,
+                    std::optional<uint32_t> partition) const {
+  auto logs = co_await logs_to_search(on, channel, partition);
+  if (!logs)
+    co_return logs.error();
+  std::optional<found_event> found;
+  auto is_trimmed = false;
+  auto lookup = actors::lookup_of(storage::column::id, id);
+  for (auto step = first_step_events; !logs->empty();
+       step = std::min(2 * step, step_events_max)) {
+    for (auto& log : *logs) {
+      auto& end = log.status.end;
+      log_offset from{end.value - std::min(step, end - log.status.earliest)};
+      event_visitor look = [&](const event_batch& x, size_t i) {
+        if (auto event = x[i];
+            event.id() == id && (source.empty() || event.source() == source))
+          found = keep_found(log, x, i);
+      };
+      auto ok = co_await visit_events(*this, log, from, end, look, lookup);
+      if (found)
+        co_return std::move(*found);
+      if (!ok)
+        co_return failure{ok.error().code,
+                          ok.error().detail + "; the id is not at offset "
+                            + std::to_string(end.value) + " or later"};
+      end = from;
+      is_trimmed = is_trimmed || log.status.earliest.value > 0;
+    }
+    std::erase_if(*logs, [](const found_log& x) {
+      return x.status.end <= x.status.earliest;
+    });
+  }
+  co_return failure{
+    ec::not_found,
+    channel + " has no event with the id \"" + id + '"'
+      + (source.empty() ? "" : " from \"" + source + '"')
+      + (is_trimmed ? "; retention has removed older events" : "")};
+}
+
+task<result<matching_events>>
+event_search::last_matching(const found_log& in, log_offset from,
+                            log_offset end, const actors::event_filter* filter,
+                            uint64_t most) const {
+  // Only the log of an engine can have holes.
+  if (auto count = std::min(most, end - from); !filter && !in.partition)
+    co_return matching_events{count, log_offset{end.value - count}};
+  matching_events found{0, end};
+  auto lookup = filter ? actors::lookup_of(*filter) : nullptr;
+  for (auto step = first_step_events; from < end && found.count < most;
+       step = std::min(2 * step, step_events_max)) {
+    log_offset begin{end.value - std::min(step, end - from)};
+    std::vector<log_offset> offsets;
+    std::vector<log_offset> errors;
+    std::string last_error;
+    event_visitor look = [&](const event_batch& x, size_t i) {
+      auto [verdict, why]
+        = filter ? filter->explain(x[i])
+                 : std::pair{actors::filter_verdict::match, std::string{}};
+      if (verdict == actors::filter_verdict::match) {
+        offsets.push_back(x.first_offset + i);
+      } else if (!why.empty() && !filter->rules_out(x[i])) {
+        errors.push_back(x.first_offset + i);
+        last_error
+          = "offset " + std::to_string(errors.back().value) + ": " + why;
+      }
+    };
+    if (auto ok
+        = co_await visit_events(*this, in, begin, end, look, lookup, filter);
+        !ok)
+      co_return ok.error();
+    if (auto taken = std::min(most - found.count, offsets.size()); taken > 0)
+      found
+        = {found.count + taken, offsets[offsets.size() - taken], found.account};
+    if (found.count == most)
+      std::erase_if(errors, [&](log_offset at) { return at < found.first; });
+    if (!errors.empty())
+      found.account.add({0, errors.size(), last_error});
+    end = begin;
+  }
+  co_return found;
+}
+
+task<caused_events> event_search::caused_by(std::string channel,
+                                            const found_event& cause,
+                                            size_t limit) const {
+  caused_events made;
+  auto logs = co_await logs_to_search(on, channel, std::nullopt);
+  if (!logs) {
+    made.doubt = logs.error().detail;
+    co_return made;
+  }
+  auto since = cause.event.stored_at.value;
+  auto start
+    = actors::event_cause{cause.event.first_offset.value, since, ""}.text();
+  position begin{position::kind::time, since - std::min(since, clock_slack_ms)};
+  for (const auto& log : *logs) {
+    auto is_own = channel == cause.log && log.partition == cause.partition;
+    result<log_offset> from = cause.event.end_offset();
+    if (!is_own)
+      from = co_await on.find_offset(log.key, log.status, begin);
+    if (!from) {
+      made.doubt = from.error().detail;
+      break;
+    }
+    auto end = search_end(log, *from);
+    if (end < log.status.end)
+      made.doubt = "the search ends at offset " + std::to_string(end.value);
+    if (!is_own && *from <= log.status.earliest && from->value > 0)
+      made.doubt = "retention has removed events of that time";
+    event_visitor look = [&](const event_batch& x, size_t i) {
+      auto header = x[i].find_header(actors::cause_header);
+      if (!header || !header->value.starts_with(start))
+        return;
+      if (made.found.size() < limit)
+        made.found.push_back(keep_found(log, x, i));
+      else
+        made.doubt = "the event has caused too many others";
+    };
+    auto ok
+      = co_await visit_events(*this, log, *from, end, look,
+                              actors::lookup_of(storage::column::cause, start));
+    if (!ok) {
+      made.doubt = ok.error().detail;
+      break;
+    }
+  }
+  co_return made;
+}
+
+task<caused_events> event_search::copy_of(std::string channel,
+                                          const found_event& original,
+                                          bool may_be_late,
+                                          const copy_test& fits) const {
+  if (is_over())
+    co_return caused_events{{}, "the search has taken too long"};
+  auto log = co_await on.find_log(channel, std::nullopt);
+  if (!log)
+    co_return caused_events{{}, log.error().detail};
+  auto since = original.event.stored_at.value;
+  position begin{position::kind::time, since - std::min(since, clock_slack_ms)};
+  auto from = co_await on.find_offset(log->key, log->status, begin);
+  if (!from)
+    co_return caused_events{{}, from.error().detail};
+  caused_events made;
+  auto end = search_end(*log, *from);
+  if (end < log->status.end)
+    made.doubt = "the search ends at offset " + std::to_string(end.value);
+  if (*from <= log->status.earliest && from->value > 0)
+    made.doubt = "retention has removed events of that time";
+  if (!may_be_late) {
+    position past{position::kind::time, since + clock_slack_ms};
+    if (auto at = co_await on.find_offset(log->key, log->status, past))
+      end = std::min(end, std::max(*at, *from) + first_step_events);
+  }
+  auto wanted = original.event[0];
+  auto lookup
+    = actors::lookup_of(storage::column::id, std::string{wanted.id()});
+  event_visitor look = [&](const event_batch& x, size_t i) {
+    if (auto event = x[i]; made.found.empty() && event.id() == wanted.id()
+                           && event.source() == wanted.source() && fits(event))
+      made = {{keep_found(*log, x, i)}, ""};
+  };
+  for (auto [at, step] = std::pair{*from, first_step_events};
+       at < end && made.found.empty();
+       at = at + step, step = std::min(2 * step, step_events_max)) {
+    auto ok = co_await visit_events(*this, *log, at, std::min(at + step, end),
+                                    look, lookup);
+    if (!ok && made.found.empty())
+      co_return caused_events{{}, ok.error().detail};
+  }
+  co_return made;
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,96 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/gateway/bus/inquiries.hpp"
+
+#include "actors/base/protocol/partition.hpp"
+#include "actors/objects/registry/registry.hpp"
+#include "storage/model/calendar.hpp"
+
+namespace eventd::runtime {
+
+task<result<actors::object_list>> find_subscription(bus& on, std::string key,
+                                                    bool with_statistics) {
+  constexpr auto role = actors::kind_role::subscription;
+  auto named = actors::named_by(role, key);
+  actors::object_query query{named.kind, std::string{named.namespace_name},
+                             std::string{named.name}};
+  query.statistics = with_statistics;
+  for (const auto& x : actors::keys_of(role, named.namespace_name,
+                                       named.kind->run_name(named.name))) {
+    query.kind = actors::kind_of_key(x);
+    auto found = co_await on.find_objects(query);
+    if (!found || !found->objects.empty())
+      co_return found;
+  }
+  co_return failure{ec::not_found, "there is no "
+                                     + std::string{named.kind->name} + " '"
+                                     + query.name + "' in the namespace '"
+                                     + query.namespace_name + "'"};
+}
+
+task<result<std::vector<subscription_part>>> find_parts(bus& on,
+                                                        std::string key) {
+  auto& asks = on.asks();
+  const auto& catalog = on.shared().wiring.catalog;
+  auto first = co_await asks.ask(catalog, actors::atom::lookup_v, key);
+  if (!first)
+    co_return first.error();
+  auto status = co_await asks.ask(*first, actors::atom::status_v);
+  if (!status)
+    co_return status.error();
+  auto log = status->namespace_name + '/' + status->channel;
+  std::vector<subscription_part> all;
+  all.push_back({*first, log});
+  for (uint32_t i = 1; actors::partition_in(log) && i < actors::partitions_max;
+       ++i) {
+    auto name = actors::partition_name(key, i);
+    auto other = co_await asks.ask(catalog, actors::atom::lookup_v, name);
+    if (!other && other.error() == ec::not_found)
+      break;
+    if (!other)
+      co_return other.error();
+    all.push_back({*other, actors::partition_name(actors::whole_name(log), i)});
+  }
+  co_return all;
+}
+
+task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
+                                             actors::inquiry_request what) {
+  auto actor = co_await on.asks().ask(on.shared().wiring.catalog,
+                                      actors::atom::lookup_v, key);
+  if (!actor)
+    co_return actor.error();
+  co_return co_await on.asks().ask(*actor, actors::atom::inquire_v, what);
+}
+
+std::string url_view::operator()(std::string text) const {
+  auto host = has_paths ? text.npos : text.find("://");
+  auto path = host == text.npos ? host : text.find_first_of("/?", host + 3);
+  if (path != text.npos)
+    text.resize(path);
+  return text;
+}
+
+void add_attempts(boost::json::object& out, const actors::failed_event& x,
+                  const url_view& shown) {
+  const auto& runs = x.cause.runs;
+  if (runs.empty())
+    return;
+  if (x.cause.attempts > 0)
+    out["attempts"] = x.cause.attempts;
+  out["status"] = runs.back().status;
+  out["error"] = shown(runs.back().error);
+  out["answer"] = x.cause.answer;
+  if (x.at_ms > 0)
+    out["at"] = to_rfc3339(x.at_ms);
+  if (runs.size() == 1)
+    return;
+  auto& history = out["history"].emplace_array();
+  for (const auto& run : runs)
+    history.push_back(boost::json::object{{"attempts", run.count},
+                                          {"status", run.status},
+                                          {"error", shown(run.error)}});
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,181 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/gateway/bus/pod_log_reader.hpp"
+
+#include <functional>
+#include <utility>
+
+#include "actors/kind/workloads/pod.hpp"
+#include "runtime/gateway/kube_api/request.hpp"
+#include "storage/model/calendar.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// A follower notices after at most this time that its client has left.
+constexpr uint64_t log_wait_ms = 5'000;
+
+failure invalid_log_option(const std::string& name, const std::string& why) {
+  return {ec::invalid_resource, name + ": " + why, name};
+}
+
+result<uint64_t> log_number(const query_parameter& x, uint64_t least) {
+  auto is_negative = x.value.starts_with('-');
+  auto number = parse_number(x.value.substr(is_negative ? 1 : 0));
+  if (!number)
+    return failure{ec::invalid_request,
+                   "query parameter " + x.name + ": '" + x.value
+                     + "' is not a number",
+                   x.name};
+  if (is_negative || *number < least)
+    return invalid_log_option(x.name, "Invalid value: " + x.value
+                                        + ": must be greater than "
+                                        + (least == 0 ? "or equal to 0" : "0"));
+  return *number;
+}
+
+result<void> read_log_option(const query_parameter& x, int64_t now_ms,
+                             log_query& out) {
+  if (x.name == "container")
+    out.container = x.value;
+  else if (x.name == "follow")
+    out.follows = is_true(x.value);
+  else if (x.name == "previous")
+    out.what.previous = is_true(x.value);
+  else if (x.name == "timestamps")
+    out.what.timestamps = is_true(x.value);
+  if (x.name == "sinceTime") {
+    auto time = parse_rfc3339(x.value);
+    if (!time)
+      return failure{ec::invalid_request,
+                     "query parameter sinceTime: '" + x.value
+                       + "' is not a time such as 2026-01-02T03:04:05Z",
+                     x.name};
+    out.what.since_ms = static_cast<uint64_t>(std::max<int64_t>(*time, 0));
+  }
+  auto is_tail = x.name == "tailLines";
+  if (!is_tail && x.name != "limitBytes" && x.name != "sinceSeconds")
+    return {};
+  auto number = log_number(x, is_tail ? 0 : 1);
+  if (!number)
+    return number.error();
+  auto now = static_cast<uint64_t>(now_ms);
+  if (x.name == "sinceSeconds")
+    out.what.since_ms = now - std::min(*number, now / 1'000) * 1'000;
+  else
+    (is_tail ? out.what.tail : out.bytes_max) = *number;
+  out.what.has_tail = out.what.has_tail || is_tail;
+  return {};
+}
+
+/// Refuses a request for a process that the Pod does not have, in the words of
+/// Kubernetes.
+result<void> check_process(const boost::json::object& pod, const log_query& x) {
+  auto state = actors::state_of_pod(pod);
+  std::string name{actors::string_at(actors::container_status_of(pod), "name")};
+  auto named = "container \"" + name + "\" in pod \"" + state.name + '"';
+  auto has_lived = state.last_exit.has_value();
+  auto is_job_over = state.phase == actors::pod_phase::succeeded
+                     || state.phase == actors::pod_phase::failed;
+  if (!x.container.empty() && x.container != name)
+    return failure{ec::invalid_request, "container " + x.container
+                                          + " is not valid for pod "
+                                          + state.name};
+  if (x.what.previous && (!has_lived || is_job_over))
+    return failure{ec::invalid_request,
+                   "previous terminated " + named + " not found"};
+  if (state.phase == actors::pod_phase::waiting && !has_lived)
+    return failure{
+      ec::invalid_request,
+      named + " is waiting to start: "
+        + (state.reason.empty() ? "ContainerCreating" : state.reason)};
+  return {};
+}
+
+} // namespace
+
+result<log_query> parse_log_query(std::string_view query, int64_t now_ms) {
+  auto all = split_query(query);
+  if (!all)
+    return all.error();
+  log_query made;
+  int starts = 0;
+  for (const auto& x : *all) {
+    if (auto ok = read_log_option(x, now_ms, made); !ok)
+      return ok.error();
+    starts += x.name == "sinceTime" || x.name == "sinceSeconds" ? 1 : 0;
+  }
+  if (starts > 1)
+    return invalid_log_option("sinceTime",
+                              "Forbidden: at most one of `sinceTime` or "
+                              "`sinceSeconds` may be specified");
+  return made;
+}
+
+task<result<std::string>> pod_log_reader::begin(std::string namespace_name,
+                                                std::string name) {
+  // Followers wait at the FORWARDER, as members of groups do.
+  if (query_.follows && bus_.shared().group_asks >= limits::group_asks_max)
+    co_return failure{ec::overloaded,
+                      "too many requests are waiting for groups and logs"};
+  actors::object_query what{&actors::pod_kind, namespace_name, name};
+  auto found = co_await bus_.find_objects(what);
+  if (!found)
+    co_return found.error();
+  if (found->objects.empty())
+    co_return failure{ec::not_found,
+                      "there is no Pod '" + namespace_name + '/' + name + "'"};
+  auto pod = actors::parse_document(found->objects.front()->document());
+  if (!pod)
+    co_return pod.error();
+  if (auto ok = check_process(*pod, query_); !ok)
+    co_return ok.error();
+  workload_ = actors::workload_of(*pod);
+  query_.what.pod = name;
+  auto answer = co_await ask();
+  if (!answer && answer.error() == ec::not_found)
+    co_return failure{ec::unreachable,
+                      "the Pod '" + name
+                        + "' is not running; it is being replaced or removed"};
+  if (!answer)
+    co_return answer.error();
+  query_.what.wait_ms = log_wait_ms;
+  co_return take(std::move(*answer));
+}
+
+task<result<std::string>> pod_log_reader::next() {
+  ++bus_.shared().group_asks;
+  auto answer = co_await ask();
+  // The process was replaced between two questions, and may have said more.
+  if (answer && answer->next == 0 && !std::exchange(query_.what.previous, true))
+    answer = co_await ask();
+  --bus_.shared().group_asks;
+  if (!answer)
+    co_return answer.error();
+  co_return take(std::move(*answer));
+}
+
+/// Repeats the question while the workload's shard has no leader.
+task<result<actors::log_answer>> pod_log_reader::ask() {
+  // GCC 12 warns if the frame of a coroutine holds a lambda itself.
+  std::function<task<result<actors::log_answer>>()> attempt = [this] {
+    return bus_.asks().wait_for(limits::ask_timeout_s,
+                                bus_.shared().wiring.groups,
+                                actors::atom::read_v, workload_, query_.what);
+  };
+  return find_owner<actors::log_answer>(std::move(attempt));
+}
+
+std::string pod_log_reader::take(actors::log_answer answer) {
+  auto text = std::move(answer.text);
+  text.resize(std::min<uint64_t>(text.size(), query_.bytes_max));
+  query_.bytes_max -= text.size();
+  query_.what.from = answer.next;
+  is_ended_ = answer.is_ended || !query_.follows || query_.bytes_max == 0;
+  return text;
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,323 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Checks the rights that depend on the result of a change.
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/base/protocol/workloads.hpp"
+#include "actors/kind/core/core.hpp"
+#include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/rbac/rbac.hpp"
+#include "actors/objects/store/edit_wanted.hpp"
+#include "actors/source/kinds.hpp"
+#include "runtime/gateway/access/route_rights.hpp"
+#include "runtime/gateway/access/token_secret.hpp"
+#include "runtime/gateway/kube/object_answers.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// How often a change is checked if others keep changing the object.
+constexpr int guarded_tries_max = 8;
+
+bool is_served_here(http_session& session, std::string_view url) {
+  const auto& hosts = session.shared().wiring.router.hosts;
+  return hosts && hosts->find_url(url, session.request().namespace_name);
+}
+
+/// This only gives an early error. Each connection is checked again when it is
+/// made. The parser has bounded the depth of the document.
+result<void> check_urls(http_session& session, const boost::json::value& x) {
+  if (const auto* list = x.if_array())
+    for (const auto& item : *list)
+      if (auto ok = check_urls(session, item); !ok)
+        return ok;
+  if (!x.is_object())
+    return {};
+  for (const auto& [key, value] : x.get_object()) {
+    if (value.is_string() && is_served_here(session, value.get_string()))
+      continue;
+    result<void> ok;
+    if (value.is_string()
+        && (key == "uri" || key == "dnsName" || key == "githubAPIURL"
+            || key == "eventd.dev/url"))
+      ok = session.check_target(value.get_string());
+    else if (key != "data" && key != "stringData" && key != "status")
+      ok = check_urls(session, value);
+    if (!ok)
+      return ok;
+  }
+  return {};
+}
+
+access::action creation_by(const http_session& session) {
+  auto what = session.action();
+  what.verb = "create";
+  return what;
+}
+
+access::action reading_secret(const http_session& session,
+                              std::string_view name) {
+  return {"get", "", "secrets", "", session.request().namespace_name, name};
+}
+
+access::action creating_token(const http_session& session,
+                              std::string_view account) {
+  return {
+    "create", "", "serviceaccounts", "token", session.request().namespace_name,
+    account};
+}
+
+/// A topic belongs to no namespace, so only a ClusterRoleBinding gives this.
+access::action adopting_topics() {
+  return {"adopt", "eventd.dev", "topics", "", "", ""};
+}
+
+/// Whether the caller may create ContainerSources here, of today or of 2019.
+bool may_start_programs(const http_session& session) {
+  auto may_create = [&](const actors::resource_kind& kind) {
+    return session.caller()->may({"create", kind.group, kind.plural, "",
+                                  session.request().namespace_name});
+  };
+  return may_create(actors::container_source_kind)
+         || may_create(actors::old_container_source_kind);
+}
+
+/// Whether the author chooses both a Secret and the server that gets it.
+bool sends_secrets(const actors::resource_kind& kind) {
+  return kind.read_subscription || &kind == &actors::kafka_sink_kind
+         || &kind == &actors::rabbitmq_sink_kind;
+}
+
+/// Returns the name of the Secret that a sink logs in with, or an empty text.
+std::string login_of_sink(const actors::resource_kind& kind,
+                          const boost::json::object& sink) {
+  if (&kind == &actors::kafka_sink_kind)
+    return std::string{actors::string_at(sink, "spec.auth.secret.ref.name")};
+  const auto& cluster
+    = actors::object_at(sink, "spec.rabbitmqClusterReference");
+  if (auto name = actors::string_at(cluster, "connectionSecret.name");
+      !name.empty())
+    return std::string{name};
+  return std::string{actors::string_at(cluster, "name")} + "-default-user";
+}
+
+bool needs_preview(http_session& session, const actors::object_request& x) {
+  const auto& caller = *session.caller();
+  const auto& kind = *session.request().kind;
+  if (!caller.is_checked() || caller.who().is_master()
+      || x.verb == actors::object_verb::remove)
+    return false;
+  return kind.group == actors::role_kind.group
+         || access::may_lack_route_rights(caller, kind, x.namespace_name)
+         || (&kind == &actors::secret_kind
+             && !caller.may(creating_token(session, "")))
+         || (actors::has_manifest(x) && !caller.may(creation_by(session)))
+         || (sends_secrets(kind) && x.subresource.empty()
+             && !caller.may(reading_secret(session, "")));
+}
+
+result<void> check_preview(http_session& session,
+                           const actors::object_response& x) {
+  auto& caller = *session.caller();
+  const auto& kind = *session.request().kind;
+  auto document = actors::parse_document(x.body);
+  if (!document)
+    return document.error();
+  if (auto ok = x.created ? caller.check(creation_by(session)) : result<void>{};
+      !ok)
+    return ok;
+  if (kind.group == actors::role_kind.group)
+    if (auto why
+        = caller.rights().problem_of_grant(caller.who(), kind, *document);
+        !why.empty())
+      return caller.refuse(session.action(), {ec::forbidden, why});
+  if (!sends_secrets(kind) || !session.request().subresource.empty())
+    return {};
+  if (!kind.read_subscription) {
+    auto name = login_of_sink(kind, *document);
+    return name.empty() ? result<void>{}
+                        : caller.check(reading_secret(session, name));
+  }
+  auto manifest = kind.read_subscription(*document);
+  if (!manifest)
+    return manifest.error();
+  const auto& secrets = manifest->spec.secrets;
+  for (const auto& name : {secrets.token, secrets.signing, secrets.headers})
+    if (!name.empty())
+      if (auto ok = caller.check(reading_secret(session, name)); !ok)
+        return ok;
+  return {};
+}
+
+/// Returns an object of the request's namespace, or null.
+task<result<actors::object_ptr>> find_beside(http_session& session,
+                                             const actors::resource_kind& kind,
+                                             std::string name) {
+  if (name.empty())
+    co_return actors::object_ptr{};
+  actors::object_query what{
+    &kind, std::string{session.request().namespace_name}, std::move(name)};
+  auto found = co_await session.bus().find_objects(what);
+  if (!found)
+    co_return found.error();
+  co_return found->objects.empty() ? actors::object_ptr{} : found->objects[0];
+}
+
+/// A token is valid while a Secret holds it. So whoever puts it into another
+/// Secret could undo its revocation, and needs the right to create it.
+task<result<void>> check_copied_token(http_session& session,
+                                      std::string preview,
+                                      actors::object_ptr current) {
+  auto uid_in = [](const std::string& text) {
+    auto secret = actors::parse_document(text);
+    return secret ? access::uid_in_secret(*secret) : std::string{};
+  };
+  auto uid = uid_in(preview);
+  if (uid.empty() || (current && uid == uid_in(current->document())))
+    co_return result<void>{};
+  auto secret = actors::parse_document(preview).value();
+  secret.erase("data");
+  auto name = access::account_to_fill(secret);
+  auto account
+    = co_await find_beside(session, actors::service_account_kind, name);
+  if (!account)
+    co_return account.error();
+  // The right for the named account covers only that account's own tokens.
+  if (!*account
+      || uid.substr(0, uid.find('/'))
+           != actors::string_at(
+             actors::parse_document((*account)->document()).value(),
+             "metadata.uid"))
+    name.clear();
+  co_return session.caller()->check(creating_token(session, name));
+}
+
+/// Checks the result of a dry run, and then changes the same version of the
+/// object. Otherwise two patches could together do what neither may do alone.
+task<result<actors::object_response>>
+change_after_preview(http_session& session, actors::object_request change) {
+  actors::object_ptr current;
+  if (change.verb != actors::object_verb::create) {
+    auto found
+      = co_await find_beside(session, *session.request().kind, change.name);
+    if (!found)
+      co_return found.error();
+    current = *found;
+    change.version_wanted = std::to_string(current ? current->version : 0);
+  }
+  auto is_dry = std::exchange(change.dry_run, true);
+  auto preview = co_await session.bus().change_object(change);
+  if (auto ok = preview ? check_preview(session, *preview) : preview.error();
+      !ok)
+    co_return ok.error();
+  if (auto ok = access::check_routes(*session.caller(), *session.request().kind,
+                                     preview->body, current.get());
+      !ok)
+    co_return ok.error();
+  if (session.request().kind == &actors::secret_kind) {
+    auto ok = co_await check_copied_token(session, preview->body, current);
+    if (!ok)
+      co_return ok.error();
+  }
+  if (is_dry)
+    co_return preview;
+  change.dry_run = false;
+  co_return co_await session.bus().change_object(change);
+}
+
+task<result<actors::object_response>>
+change_checked(http_session& session, const actors::object_request& change) {
+  if (!needs_preview(session, change))
+    co_return co_await session.bus().change_object(change);
+  for (int tries = 1;; ++tries) {
+    auto done = co_await change_after_preview(session, change);
+    if (done || done.error() != ec::conflict || tries == guarded_tries_max)
+      co_return done;
+  }
+}
+
+/// Puts a token into the manifest of a Secret.
+/// @param what the creation of that token
+/// @returns why the Secret gets no token, or an empty text if it has got one
+task<result<std::string>> add_token_to(boost::json::object& secret,
+                                       http_session& session,
+                                       const access::action& what) {
+  auto& node = session.shared().authority;
+  const auto& caller = *session.caller();
+  if (!caller.is_checked())
+    co_return std::string{"this eventd has no authentication"};
+  if (!caller.may(what))
+    co_return access::cannot(caller.who(), what);
+  std::string name{what.name};
+  auto account
+    = co_await find_beside(session, actors::service_account_kind, name);
+  if (!account)
+    co_return account.error();
+  if (!*account)
+    co_return "create the ServiceAccount '" + name + "' before the Secret";
+  name = session.request().name;
+  auto current = co_await find_beside(session, actors::secret_kind, name);
+  if (!current)
+    co_return current.error();
+  auto key = co_await await_signing_key(session);
+  if (!key)
+    co_return key.error();
+  auto token = access::token_for_secret(*key, **account, current->get(),
+                                        node.options.wall_ms());
+  access::fill_secret(secret, token, what.namespace_name,
+                      node.now().trusted->anchor);
+  co_return std::string{};
+}
+
+/// Only a whole manifest gets a token, because its author has chosen the
+/// account. Whoever adds a label to the Secret of somebody else has not.
+task<result<actors::object_response>>
+change_secret(http_session& session, actors::object_request change) {
+  auto secret = actors::parse_document(change.body);
+  auto account = secret ? access::account_to_fill(*secret) : "";
+  if (account.empty())
+    co_return co_await change_checked(session, change);
+  auto what = creating_token(session, account);
+  auto problem = co_await add_token_to(*secret, session, what);
+  if (!problem)
+    co_return problem.error();
+  change.body = boost::json::serialize(*secret);
+  auto done = co_await change_checked(session, change);
+  if (!done)
+    co_return done;
+  if (problem->empty()) // A dry run returns the token, too.
+    session.caller()->note_change(what, 201, "for a Secret");
+  if (auto stored = actors::parse_document(done->body);
+      stored && !access::account_to_fill(*stored).empty())
+    done->warnings.push_back("the Secret has no token: " + *problem);
+  co_return done;
+}
+
+} // namespace
+
+task<result<access::token_key>> await_signing_key(http_session& session) {
+  auto& node = session.shared().authority;
+  return find_owner<access::token_key>(
+    [&node]() -> task<result<access::token_key>> {
+      co_return node.signing_key();
+    });
+}
+
+task<result<actors::object_response>>
+change_if_allowed(http_session& session, actors::object_request change) {
+  change.is_by_administrator = session.caller()->may(adopting_topics());
+  change.may_run_programs = may_start_programs(session);
+  if (session.shared().authority.targets())
+    if (auto given = actors::parse_json(change.body))
+      if (auto ok = check_urls(session, *given); !ok)
+        co_return ok.error();
+  if (session.request().kind == &actors::secret_kind
+      && actors::has_manifest(change) && change.subresource.empty())
+    co_return co_await change_secret(session, change);
+  co_return co_await change_checked(session, change);
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,249 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Members that poll: docs/reference/polling.md. The node keeps nothing about
+// them, so each request may go to another one.
+
+#include <boost/algorithm/string/split.hpp>
+
+#include "actors/base/text/debug_log.hpp"
+#include "actors/base/text/token.hpp"
+#include "runtime/base/text/unicode.hpp"
+#include "runtime/gateway/bus/group_client.hpp"
+#include "runtime/gateway/bus/member_text.hpp"
+#include "runtime/gateway/bus/server_message.hpp"
+#include "runtime/gateway/bus/session_member.hpp"
+#include "runtime/gateway/http/http_session.hpp"
+#include "runtime/gateway/rest/group_question.hpp"
+#include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::runtime {
+
+namespace group_verb = actors::group_verb;
+
+namespace {
+
+/// Shorter than the time after which proxies usually end a request.
+constexpr int64_t take_wait_ms_default = 20'000;
+
+/// Enough for all events and calls that a member can have.
+constexpr size_t posted_messages_max = size_t{2} * limits::in_flight_max;
+
+// -- take ---------------------------------------------------------------------
+
+result<group_verb::poll> poll_of(const group_question& x) {
+  group_verb::poll made{x.ref(), actors::new_token(), x.max};
+  made.whole_wait_ms = x.wait_ms.value_or(take_wait_ms_default);
+  made.fewer_events = x.max - std::min(x.max, x.events.value_or(x.max));
+  made.fewer_calls = x.max - std::min(x.max, x.calls.value_or(x.max));
+  made.busy = x.busy;
+  made.has_cursor = x.cursor.has_value();
+  if (!x.cursor || *x.cursor == "0")
+    return made;
+  std::vector<std::string> parts;
+  boost::split(parts, *x.cursor, [](char c) { return c == '.'; });
+  auto after = parts.size() == 3 ? parse_number(parts[1]) : std::nullopt;
+  auto role = after ? parse_number(parts[2]) : std::nullopt;
+  if (!role)
+    return failure{ec::invalid_request,
+                   "after must be the cursor of the last answer, or 0",
+                   "after"};
+  made.life = parts[0];
+  made.after = *after;
+  made.role = *role;
+  return made;
+}
+
+/// Polls until the GROUP has updates, the time is over, or the client has left.
+task<result<actors::group_answer>>
+wait_for_jobs(group_question& x, group_verb::poll poll, const bool& has_left) {
+  auto& on = x.session.bus();
+  auto until_ms = on.now_ms() + poll.whole_wait_ms;
+  for (;; poll.is_continued = true) {
+    auto asked_ms = on.now_ms();
+    poll.wait_ms
+      = std::clamp<int64_t>(until_ms - asked_ms, 0, actors::group_wait_ms_max);
+    group_ask asked{shared_request({x.group, poll})};
+    asked.is_given_up = &has_left;
+    auto answer = co_await on.groups().answer_to(std::move(asked));
+    if (!answer || !answer->reason.empty() || has_left)
+      co_return answer;
+    // The delay may have been on the way to the group, and then the call has
+    // not expired. The same poll gets it again if so.
+    if (deduct_travel(answer->jobs, on.now_ms() - asked_ms - answer->held_ms))
+      continue;
+    if (!answer->jobs.empty() || answer->held_ms < poll.wait_ms
+        || poll.wait_ms < actors::group_wait_ms_max || on.now_ms() >= until_ms
+        || !x.session.check_caller_again())
+      co_return answer;
+  }
+}
+
+std::string taken_json(const actors::group_answer& x, const std::string& member,
+                       int64_t wall_ms) {
+  std::string text;
+  cloudevents::json_object_writer out{text};
+  out.raw("items", "[");
+  for (const auto& job : x.jobs)
+    text.append(&job == x.jobs.data() ? "" : ",")
+      .append(job_message({}, job, wall_ms));
+  text.push_back(']');
+  auto role = x.mark.holder == member ? x.mark.fence : 0;
+  out.string("cursor", x.life + '.' + std::to_string(x.after) + '.'
+                         + std::to_string(role));
+  write_mark(out, x.mark);
+  out.close();
+  return text;
+}
+
+task<result<void>> take_for_poller(group_question& x) {
+  auto& session = x.session;
+  auto poll = poll_of(x);
+  if (!poll)
+    co_return poll.error();
+  auto hang_up = [&] {
+    session.bus().tell_group({x.group, group_verb::hang_up{x.ref(), poll->id}});
+  };
+  bool has_left = false;
+  session.when_client_leaves([&] {
+    has_left = true;
+    hang_up();
+  });
+  auto answer = co_await wait_for_jobs(x, *poll, has_left);
+  session.when_client_leaves({});
+  if (auto ok = session.check_caller_again(); !ok)
+    answer = ok.error();
+  // The jobs go to the next poll, instead of waiting for their timeouts.
+  if (!answer || (!answer->jobs.empty() && session.has_client_left())) {
+    hang_up();
+    if (answer)
+      answer = failure{ec::unreachable, "the client has closed the connection"};
+  }
+  if (!answer && answer.error() != ec::not_found)
+    co_return answer.error();
+  std::string reason = answer ? answer->reason : actors::leave_reason::deleted;
+  if (!reason.empty()) {
+    auto why
+      = reason == actors::leave_reason::replaced
+          ? failure{ec::fenced, "another process has joined as " + x.member}
+          : failure{ec::not_found, "the group " + x.group + " has no member "
+                                     + x.member
+                                     + "; to join, PUT {\"poll\": true}"};
+    co_return co_await answer_gone(session, why, reason);
+  }
+  auto text = taken_json(*answer, x.member, session.shared().options.wall_ms());
+  co_return co_await answer_group_json(session, std::move(text));
+}
+
+// -- ack ----------------------------------------------------------------------
+
+struct posted_messages {
+  std::vector<group_verb::any> verbs;
+  bool is_list = false;
+};
+
+result<posted_messages> read_posted(std::string_view body) {
+  std::string memory;
+  auto text = decoded(body, memory);
+  if (!text)
+    return text.error();
+  posted_messages all;
+  auto first = text->find_first_not_of(" \t\r\n");
+  all.is_list = first != text->npos && (*text)[first] == '[';
+  if (!all.is_list) {
+    auto verb = read_posted_message(*text);
+    if (!verb)
+      return verb.error();
+    all.verbs.push_back(std::move(*verb));
+    return all;
+  }
+  cloudevents::json_reader in{*text, limits::json_depth_max + 2};
+  in.open_array();
+  for (cloudevents::json_value one; in.next_element() && in.read_value(one);) {
+    if (all.verbs.size() == posted_messages_max)
+      return failure{ec::invalid_request,
+                     "a list may have at most "
+                       + std::to_string(posted_messages_max) + " messages"};
+    auto verb = read_posted_message(one.raw);
+    if (!verb)
+      return failure{verb.error().code,
+                     "message " + std::to_string(all.verbs.size() + 1) + ": "
+                       + verb.error().detail,
+                     verb.error().field};
+    all.verbs.push_back(std::move(*verb));
+  }
+  if (in.failed() || !in.at_end())
+    return failure_at(*text, in.position(), "the body is not valid JSON");
+  return all;
+}
+
+/// Sends all messages to the group at once, and returns the outcome of each.
+task<std::vector<result<void>>> post_all(group_question& x,
+                                         std::vector<group_verb::any> verbs) {
+  struct progress {
+    std::vector<result<void>> outcomes;
+    size_t open;
+    wakeup done;
+  };
+  auto& on = x.session.bus();
+  std::shared_ptr<progress> all{
+    new progress{std::vector<result<void>>(verbs.size()), verbs.size(),
+                 wakeup{on.context()}}};
+  on.tell_group({x.group, group_verb::renew{x.ref()}});
+  for (size_t i = 0; i < verbs.size(); ++i) {
+    actors::set_member(verbs[i], x.ref());
+    auto leaves = std::holds_alternative<group_verb::leave>(verbs[i]);
+    auto then = [all, i, leaves](const result<actors::group_answer>& answer) {
+      if (!answer)
+        all->outcomes[i] = answer.error();
+      else if (!answer->reason.empty() && !leaves)
+        all->outcomes[i]
+          = failure{ec::fenced, "this member is gone: " + answer->reason};
+      if (--all->open == 0)
+        all->done.notify();
+    };
+    on.groups().ask({shared_request({x.group, std::move(verbs[i])}), then});
+  }
+  // The bus ends each request in time.
+  while (all->open > 0)
+    co_await all->done.wait_ms(limits::stream_retry_ms);
+  co_return std::move(all->outcomes);
+}
+
+task<result<void>> ack_for_poller(group_question& x) {
+  auto posted = read_posted(x.body.bytes);
+  if (!posted)
+    co_return posted.error();
+  auto outcomes = co_await post_all(x, std::move(posted->verbs));
+  constexpr std::string_view acked = R"({"op":"acked"})";
+  // If the group was not reached at all, the client should try another node.
+  auto may_work_later
+    = [](const result<void>& ok) { return !ok && is_retryable(ok.error()); };
+  if (!outcomes.empty() && !outcomes[0]
+      && (!posted->is_list || std::ranges::all_of(outcomes, may_work_later)))
+    co_return outcomes[0];
+  std::string text{posted->is_list ? R"({"items":[)" : ""};
+  for (const auto& ok : outcomes) {
+    text.append(&ok == outcomes.data() ? "" : ",");
+    text.append(ok ? std::string_view{acked} : error_message({}, ok.error()));
+    if (!ok)
+      EVENTD_DEBUG("{}: refused an item: {}", x.session.request().path,
+                   loggable(ok.error()));
+  }
+  text.append(posted->is_list ? "]}" : "");
+  co_return co_await answer_group_json(x.session, std::move(text));
+}
+
+} // namespace
+
+task<> handle_take(http_session& session) {
+  return serve_group(session, take_for_poller,
+                     " max events calls busy wait lease after ");
+}
+
+task<> handle_ack(http_session& session) {
+  return serve_group(session, ack_for_poller, " lease ");
+}
+
+} // namespace eventd::runtime

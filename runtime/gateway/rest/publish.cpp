@@ -1,0 +1,166 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+
+#include "runtime/gateway/bus/delivery_time.hpp"
+#include "runtime/gateway/bus/later.hpp"
+#include "runtime/gateway/http/event_text.hpp"
+#include "runtime/gateway/http/http_session.hpp"
+#include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/ascii.hpp"
+#include "storage/model/calendar.hpp"
+#include "storage/model/words.hpp"
+
+/// POST and OPTIONS on a channel: the hot path of a single event is one look
+/// into the route table, one parse, one question, one write.
+namespace eventd::runtime {
+
+namespace {
+
+task<> answer_stored(http_session& session,
+                     const actors::append_result& stored) {
+  auto& out = session.begin(202);
+  if (stored.has_offset && stored.stored + stored.duplicates > 0)
+    add_header(out, "Eventd-Offset", stored.first.value);
+  if (stored.partition)
+    add_header(out, "Eventd-Partition", uint64_t{*stored.partition});
+  add_header(out, "Eventd-Count", uint64_t{stored.stored});
+  if (stored.duplicates > 0)
+    add_header(out, "Eventd-Duplicates", uint64_t{stored.duplicates});
+  if (stored.due_ms != 0)
+    add_header(out, "Eventd-Deliver-At", to_rfc3339(stored.due_ms));
+  if (stored.replaced)
+    add_header(out, "Eventd-Replaced", uint64_t{*stored.replaced});
+  return session.finish({});
+}
+
+/// Returns the route of the channel, or answers the request with an error.
+task<result<channel_route>> require_channel(http_session& session) {
+  auto found = co_await find_owner<channel_route>(
+    [&] { return session.bus().look_up(session.request().key); });
+  if (!found)
+    co_await session.fail(found.error());
+  co_return found;
+}
+
+/// Counts a publish that was answered before it reached the bus.
+void count_refusal(http_session& session, const failure& why) {
+  trace_refusal(session.request().key, session.fields(), why);
+  if (const auto* route = session.bus().known(session.request().key))
+    route->counts->count(session.status());
+}
+
+task<result<actors::append_result>>
+store_for_later(http_session& session, std::string_view body,
+                actors::delivery_time when) {
+  auto key = session.request().key;
+  if (when.replaces)
+    if (auto ok = session.caller()->check(access::on_events("delete", key));
+        !ok)
+      co_return ok.error();
+  later_options later{when,
+                      [&session] { return session.has_client_hung_up(); }};
+  co_return co_await session.bus().publish(key, session.fields(), body, 0,
+                                           &later, session.caller().get());
+}
+
+/// The copy of an event may be as large as an AMQP message can be.
+size_t publish_bytes_max(http_session& session) {
+  const auto& bounds = session.bounds();
+  return prefers(session.header_list("prefer"), "large-event")
+           ? std::max(bounds.body_bytes_max, bounds.amqp_message_bytes_max)
+           : bounds.body_bytes_max;
+}
+
+/// A publish ignores its query. But an event that is meant for later must not
+/// be delivered now.
+result<void> check_publish_query(std::string_view query) {
+  while (!query.empty()) {
+    auto parameter = take_word(query, '&');
+    auto name = ascii::lower(take_word(parameter, '='));
+    std::erase_if(name, [](char c) { return c == '-' || c == '_'; });
+    if (name == "delay" || name == "deliverat" || name == "eventddelay"
+        || name == "eventddeliverat")
+      return failure{ec::invalid_request,
+                     "a delay is not a parameter: send the header Eventd-Delay "
+                     "or Eventd-Deliver-At",
+                     name};
+  }
+  return {};
+}
+
+task<> store_events(http_session& session) {
+  auto& on = session.bus();
+  auto& shared = session.shared();
+  auto key = session.request().key;
+  auto begin_us = shared.mono_us();
+  // A client that waits for `100 Continue` hears of a missing channel first.
+  if (!on.known(key)) {
+    auto found = co_await require_channel(session);
+    if (!found)
+      co_return count_refusal(session, found.error());
+  }
+  auto bytes_max = shared.options.bounds.body_bytes_max;
+  result<std::string_view> body;
+  if (session.has_whole_body())
+    body = session.take_body(bytes_max);
+  else
+    body = co_await session.read_body(publish_bytes_max(session));
+  auto when = delivery_time_of(session.fields());
+  if (!session.request().query.empty())
+    if (auto ok = check_publish_query(session.request().query); !ok)
+      when = ok.error();
+  if (body && !when) {
+    co_await session.fail(when.error());
+    count_refusal(session, when.error());
+  } else if (body) {
+    auto storing = *when ? store_for_later(session, *body, **when)
+                         : on.publish(key, session.fields(), *body, 0, nullptr,
+                                      session.caller().get());
+    auto stored = co_await std::move(storing);
+    if (stored)
+      co_await answer_stored(session, *stored);
+    else
+      co_await session.fail(stored.error());
+  } else {
+    co_await session.fail_as_node(body.error());
+    count_refusal(session, body.error());
+  }
+  auto took_us = shared.mono_us() - begin_us;
+  shared.publishes.duration.record(
+    static_cast<uint64_t>(std::max<int64_t>(took_us, 0)));
+}
+
+task<> shake_hands(http_session& session) {
+  auto found = co_await require_channel(session);
+  if (!found)
+    co_return;
+  auto& out = session.begin(200);
+  add_header(out, "Allow", "POST, OPTIONS");
+  add_header(out, "Eventd-Amqp", "keep");
+  // CloudEvents HTTP webhook 4.2: granting means naming the origin.
+  if (auto origin = session.header("webhook-request-origin"); !origin.empty()) {
+    add_header(out, "WebHook-Allowed-Origin", origin);
+    add_header(out, "WebHook-Allowed-Rate", "*");
+  }
+  co_await session.finish({});
+}
+
+} // namespace
+
+/// This is not a coroutine, because each publish would pay for its frame.
+task<> handle_events(http_session& session) {
+  return session.method() == "OPTIONS" ? shake_hands(session)
+                                       : store_events(session);
+}
+
+task<> handle_no_channel(http_session& session) {
+  const auto& services = session.protocol().services;
+  return session.fail({ec::invalid_request,
+                       "a channel takes events at /{namespace}/{name}, or at "
+                       "/ with a host that names it"
+                         + services.hint_about(session.host())});
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,560 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+
+#include "actors/channel/event_hasher.hpp"
+#include "runtime/base/net/status.hpp"
+#include "runtime/gateway/bus/channel_follower.hpp"
+#include "runtime/gateway/bus/read_account.hpp"
+#include "runtime/gateway/bus/read_query.hpp"
+#include "runtime/gateway/http/event_stream.hpp"
+#include "runtime/gateway/http/event_text.hpp"
+#include "runtime/gateway/http/http_session.hpp"
+#include "runtime/gateway/rest/routes.hpp"
+
+/// GET …/events: reads as one page, as lines or as server-sent events. A
+/// reader holds one piece of text in memory; while it is being sent, nothing
+/// more is read for it.
+namespace eventd::runtime {
+
+namespace {
+
+/// A page ends after so many pieces of the log, even if a filter has left it
+/// empty. `Eventd-Next-Offset` says where to go on.
+constexpr size_t filtered_pieces_max = 256;
+
+/// A search that has taken this long sends what it has. It tells a reader who
+/// has asked for progress as often.
+constexpr int64_t progress_interval_ms = 1'000;
+constexpr int64_t page_ms_max = 10'000;
+
+/// A text that grew with each event would be copied again and again.
+size_t estimated_text_bytes(const actors::read_result& read) {
+  constexpr size_t added_bytes = 192; // Punctuation, version, offset and time.
+  size_t bytes = 0;
+  for (const auto& batch : read.batches)
+    bytes += batch.records().size() + added_bytes * batch.size();
+  return bytes;
+}
+
+/// A wait at a CHANNEL, which may outlast its reader.
+struct event_wait {
+  explicit event_wait(net::io_context& context) : changed(context) {}
+
+  task<> run(io_worker& worker, std::string channel, log_offset next,
+             int64_t wait_ms) {
+    end = co_await find_owner<log_offset>(
+      [&] { return worker.bus().wait_for_events(channel, next, wait_ms); });
+    is_over = true;
+    if (is_abandoned)
+      worker.shared().abandoned_waits.give_back(1);
+    changed.notify();
+  }
+
+  wakeup changed;
+  result<log_offset> end;
+  bool is_over = false;
+  bool has_client_left = false;
+  bool is_abandoned = false;
+};
+
+/// One read on its way.
+class read_job {
+public:
+  read_job(http_session& session, read_format format, read_query query)
+    : session_(session), bus_(session.bus()), format_(format),
+      query_(std::move(query)), channel_(session.request().key),
+      resumes_(format == read_format::sse
+               && !session.header("last-event-id").empty()) {}
+
+  task<> run();
+
+private:
+  task<result<void>> resolve();
+  task<result<bool>> next_piece();
+  task<result<bool>> retry_with_memory(size_t bytes);
+  task<bool> take_all(const actors::read_result& read);
+  bool take(const event_batch& batch);
+  task<result<void>> fill_page();
+  task<result<bool>> wait_for_more(int64_t wait_ms);
+  task<> answer_page();
+  task<> stream_lines();
+  task<> stream_events();
+  void tell_place(std::string& out, log_offset next);
+  task<> fail(const failure& why);
+  void add_headers(std::string& out);
+  void tell_progress();
+
+  bool is_full() const { return left_ == 0 || next_ >= stop_; }
+
+  http_session& session_;
+  bus& bus_;
+  const read_format format_;
+  const read_query query_;
+  actors::paced_filter filter_{query_.filter};
+  const std::shared_ptr<const actors::event_lookup> lookup_
+    = actors::lookup_of(query_.filter);
+  const bool is_exact_ = format_ != read_format::sse
+                         && prefers(session_.header_list("prefer"), "exact");
+  const bool tells_progress_
+    = format_ != read_format::batch
+      && prefers(session_.header_list("prefer"), "progress");
+  read_account account_;
+  uint64_t told_errors_ = 0;
+  int64_t told_ms_ = bus_.now_ms();
+  std::string channel_; ///< As `found_log::key`.
+  std::optional<uint32_t> partition_;
+  std::shared_ptr<actors::read_index> index_;
+  incarnation epoch_;
+  log_offset earliest_;
+  log_offset end_;
+  std::optional<log_offset> enough_; ///< No piece begins here or later.
+  log_offset next_;                  ///< First offset not yet answered.
+  log_offset stop_{~uint64_t{0}};
+  uint64_t left_ = ~uint64_t{0}; ///< Events that may still be answered.
+  std::string text_;
+  std::shared_ptr<event_wait> wait_;
+  log_offset told_;           ///< An EventSource would resume here.
+  bool is_costly_ = false;    ///< The filter has needed a job.
+  bool lacks_memory_ = false; ///< It has waited for memory in vain.
+  bool known_ = false;        ///< Where the channel stands.
+  bool resumes_;              ///< An EventSource that told the last id it has.
+};
+
+task<result<void>> read_job::resolve() {
+  auto log = co_await bus_.find_log(channel_, query_.partition);
+  if (!log)
+    co_return log.error();
+  const auto& status = log->status;
+  channel_ = log->key;
+  partition_ = log->partition;
+  index_ = log->index;
+  epoch_ = status.info.epoch;
+  earliest_ = status.earliest;
+  end_ = status.end;
+  // Far from the leader, a read would never catch up with steady publishers.
+  // The status of an engine's log may be old, so such a read goes on.
+  if (query_.wait_ms == 0 && format_ != read_format::sse && !partition_)
+    enough_ = end_;
+  known_ = true;
+  auto begin = query_.from;
+  if (resumes_ && status.info.in_memory && *query_.epoch != epoch_.value) {
+    // What it had ended with the memory of a node. An EventSource would take a
+    // 410 as the end for good.
+    begin = {position::kind::earliest, 0};
+    resumes_ = false;
+  } else if (query_.epoch && *query_.epoch != epoch_.value)
+    co_return failure{ec::epoch_mismatch,
+                      "the channel was created again or restored from a "
+                      "backup, or the position is of another channel; its "
+                      "epoch is "
+                        + std::to_string(epoch_.value),
+                      "epoch"};
+  auto from = co_await bus_.find_offset(channel_, status, begin);
+  if (!from)
+    co_return from.error();
+  next_ = *from;
+  if (next_ < earliest_)
+    co_return failure{ec::offset_trimmed,
+                      "the events before the earliest offset are gone",
+                      earliest_.value};
+  if (next_ > end_)
+    co_return beyond_the_end(next_, end_);
+  account_.removed
+    = removed_from_range(begin, next_, earliest_, status.removed_until_ms);
+  account_.memory_since = memory_since(begin, status.info);
+  if (query_.to) {
+    auto to = co_await bus_.find_offset(channel_, status, *query_.to);
+    if (!to)
+      co_return to.error();
+    if (auto ok = check_end(*to, end_); !ok)
+      co_return ok.error();
+    stop_ = *to;
+    if (query_.to->what == position::kind::offset)
+      account_.removed = std::min(account_.removed, stop_.value);
+  }
+  if (query_.limit)
+    left_ = *query_.limit;
+  else if (format_ == read_format::batch)
+    left_ = 1'000;
+  co_return result<void>{};
+}
+
+/// Reads one piece more into `text_`; answers whether there was any.
+task<result<bool>> read_job::next_piece() {
+  lacks_memory_ = false;
+  if (is_full() || (enough_ && next_ >= *enough_))
+    co_return false;
+  actors::read_request what;
+  what.from = next_;
+  what.events_max = static_cast<uint32_t>(
+    std::min<uint64_t>({query_.filter.takes_all() ? left_ : stop_.value,
+                        stop_ - next_, limits::read_events_max}));
+  what.bytes_max = limits::read_chunk_bytes_max;
+  what.lookup = lookup_;
+  what.lookup_end = stop_;
+  auto page = co_await bus_.read(channel_, what, index_);
+  if (auto same = check_same_log(page, epoch_, partition_); !same)
+    co_return same.error();
+  if (!page) {
+    // Retention went by between the look and the read: "earliest" moves on.
+    if (page.error() == ec::offset_trimmed && page.error().offset
+        && query_.from.what == position::kind::earliest && next_ == earliest_) {
+      earliest_ = next_ = log_offset{*page.error().offset};
+      account_.removed = next_.value;
+      if (enough_)
+        enough_ = std::max(*enough_, next_ + 1);
+      co_return co_await next_piece();
+    }
+    co_return page.error();
+  }
+  if (auto bytes = text_.size() + estimated_text_bytes(*page) / 3 * 4;
+      (text_.size() > small_answer_bytes_max || bytes > usual_answer_bytes)
+      && !session_.try_reserve_answer(bytes)) {
+    page->batches.clear();
+    co_return co_await retry_with_memory(bytes);
+  }
+  auto moved = page->next > next_;
+  auto is_taken = co_await take_all(*page);
+  if (!is_taken)
+    co_return failure{ec::overloaded, "too many costly filters are waiting"};
+  if (left_ > 0) // What remains of the piece are holes.
+    next_ = std::max(next_, std::min(page->next, stop_));
+  earliest_ = page->earliest;
+  end_ = page->end;
+  co_return moved;
+}
+
+/// Ends a page that has something to show. Otherwise it waits for memory, and
+/// holds none meanwhile, so that two readers cannot block each other.
+task<result<bool>> read_job::retry_with_memory(size_t bytes) {
+  if (!text_.empty() && text_ != "[")
+    co_return false;
+  session_.release_answer();
+  if (auto ok = co_await session_.reserve_answer(bytes); !ok) {
+    lacks_memory_ = true;
+    co_return ok.error();
+  }
+  co_return co_await next_piece();
+}
+
+/// Returns false if the filter needs a job, and there is no room for one.
+task<bool> read_job::take_all(const actors::read_result& read) {
+  if (query_.filter.takes_all())
+    text_.reserve(text_.size() + estimated_text_bytes(read));
+  filter_.begin_turn();
+  for (const auto& batch : read.batches) {
+    while (!take(batch)) {
+      is_costly_ = true;
+      auto has_run = co_await bus_.run_filter(filter_, read, next_);
+      if (!has_run)
+        co_return false;
+    }
+  }
+  co_return true;
+}
+
+/// Returns false if it has stopped at an event that needs a job.
+bool read_job::take(const event_batch& batch) {
+  if (query_.filter.takes_all() && batch.end_offset() <= stop_
+      && batch.size() <= left_) {
+    append_events(text_, format_, batch, epoch_, partition_, is_exact_);
+    left_ -= batch.size();
+    told_ = next_ = batch.end_offset();
+    return true;
+  }
+  for (size_t i = std::max(next_, batch.first_offset) - batch.first_offset;
+       i < batch.size() && left_ > 0 && batch.first_offset + i < stop_; ++i) {
+    auto verdict = filter_.verdict(batch[i], batch.first_offset + i);
+    if (!verdict)
+      return false;
+    next_ = batch.first_offset + i;
+    auto matches = *verdict == actors::filter_verdict::match;
+    // A reader that goes on after this event must know all errors before it.
+    if (matches && told_errors_ < account_.filter_errors)
+      tell_progress();
+    if (*verdict == actors::filter_verdict::error)
+      account_.count_error(filter_, batch[i], next_);
+    next_ = next_ + 1;
+    if (!matches)
+      continue;
+    append_events(text_, format_, batch.slice(i, i + 1), epoch_, partition_,
+                  is_exact_);
+    --left_;
+    told_ = next_;
+  }
+  return true;
+}
+
+void read_job::tell_progress() {
+  if (!tells_progress_ || query_.filter.takes_all())
+    return;
+  told_ms_ = bus_.now_ms();
+  search_progress progress{next_.value, account_};
+  progress.account.filter_errors
+    -= std::exchange(told_errors_, account_.filter_errors);
+  if (format_ == read_format::sse)
+    append_sse(text_, id_before(epoch_, next_), "progress", progress.json());
+  else
+    text_ += progress.json() + '\n';
+}
+
+/// Tells an EventSource where to resume, without giving it an event.
+void read_job::tell_place(std::string& out, log_offset next) {
+  append_start(out, id_before(epoch_, next),
+               !session_.header("sec-fetch-mode").empty());
+}
+
+/// Reads until there is a page's worth, the end or the limit is reached.
+task<result<void>> read_job::fill_page() {
+  bool any = false;
+  auto end_ms
+    = bus_.now_ms()
+      + (format_ == read_format::batch ? page_ms_max : progress_interval_ms);
+  for (size_t i = 0;
+       i < filtered_pieces_max && text_.size() < limits::read_bytes_max; ++i) {
+    auto more = co_await next_piece();
+    if (!more) {
+      // What was read stands; the next request meets the error first.
+      if (any)
+        break;
+      co_return more.error();
+    }
+    if (!*more || !session_.may_extend_answer(text_.size())
+        || (is_costly_ && session_.has_client_left())
+        || (!query_.filter.takes_all() && bus_.now_ms() >= end_ms))
+      break;
+    any = true;
+    // If a large page grew in steps, the heap would keep each smaller buffer.
+    constexpr auto quarter = limits::read_bytes_max / 4;
+    if (text_.size() >= quarter && !is_full() && next_ < end_)
+      text_.reserve(limits::read_bytes_max + quarter);
+  }
+  tell_progress();
+  co_return result<void>{};
+}
+
+/// @returns whether there is more now; false too when the client has left
+task<result<bool>> read_job::wait_for_more(int64_t wait_ms) {
+  session_.release_answer();
+  if (!wait_) {
+    wait_ = std::make_shared<event_wait>(bus_.context());
+    session_.when_client_leaves([wait = wait_] {
+      wait->has_client_left = true;
+      wait->changed.notify();
+    });
+  }
+  wait_->is_over = false;
+  spawn(bus_.context(), wait_->run(session_.worker(), channel_, next_, wait_ms),
+        wait_);
+  while (!wait_->is_over) {
+    if (wait_->has_client_left && session_.shared().abandoned_waits.take(1)) {
+      wait_->is_abandoned = true;
+      co_return false;
+    }
+    co_await wait_->changed.wait();
+  }
+  if (!wait_->end)
+    co_return wait_->end.error();
+  end_ = *wait_->end;
+  co_return end_ > next_;
+}
+
+void read_job::add_headers(std::string& out) {
+  add_header(out, "Eventd-Epoch", epoch_.value);
+  add_header(out, "Eventd-Earliest-Offset", earliest_.value);
+  add_header(out, "Eventd-End-Offset", end_.value);
+  add_range_notes(out, account_, query_.filter_warning);
+  if (is_exact_)
+    add_header(out, "Preference-Applied", "exact");
+}
+
+task<> read_job::fail(const failure& why) {
+  if (lacks_memory_)
+    co_return co_await session_.fail_as_node(why);
+  // Retention went by between the look and the read.
+  if (why == ec::offset_trimmed && why.offset)
+    earliest_ = log_offset{*why.offset};
+  std::string headers;
+  if (known_)
+    add_headers(headers);
+  co_await session_.fail(why, 0, headers);
+}
+
+task<> read_job::answer_page() {
+  if (format_ == read_format::batch)
+    text_ += ']';
+  auto& out = session_.begin(200);
+  add_header(out, "Content-Type", media_type(format_));
+  add_headers(out);
+  add_header(out, "Eventd-Next-Offset", next_.value);
+  add_filter_errors(out, account_);
+  return session_.finish(std::exchange(text_, {}));
+}
+
+task<> read_job::run() {
+  if (auto ok = co_await resolve(); !ok) {
+    if (format_ == read_format::sse && !query_.partition
+        && ok.error().partitions > 1)
+      co_return co_await stream_partitions(session_, ok.error().partitions);
+    co_return co_await fail(ok.error());
+  }
+  if (next_ < end_)
+    if (auto ok = co_await session_.reserve_answer(); !ok)
+      co_return co_await session_.fail_as_node(ok.error());
+  if (format_ == read_format::batch)
+    text_ = "[";
+  else if (format_ == read_format::sse && !resumes_)
+    tell_place(text_, next_);
+  auto begin = told_ = next_;
+  if (auto ok = co_await fill_page(); !ok)
+    co_return co_await fail(ok.error());
+  // Holes are no reason to answer before the time is over.
+  auto reached = query_.filter.takes_all() ? told_ : next_;
+  bool waits = reached == begin && query_.wait_ms > 0 && !is_full();
+  if (format_ == read_format::batch) {
+    if (waits) {
+      auto more = co_await wait_for_more(query_.wait_ms);
+      if (!more && more.error() != ec::shutting_down)
+        co_return co_await fail(more.error());
+      if (more && *more)
+        if (auto ok = co_await fill_page(); !ok)
+          co_return co_await fail(ok.error());
+    }
+    co_return co_await answer_page();
+  }
+  if (format_ == read_format::sse)
+    co_return co_await stream_events();
+  if (is_full() || (next_ >= end_ && query_.wait_ms == 0))
+    co_return co_await answer_page();
+  co_await stream_lines();
+}
+
+/// Sends each piece before it reads the next.
+task<> read_job::stream_lines() {
+  auto& out = session_.begin(200);
+  add_header(out, "Content-Type", media_type(format_));
+  add_headers(out);
+  if (session_.speaks_chunked())
+    add_header(
+      out, "Trailer",
+      query_.filter.takes_all()
+        ? "Eventd-Next-Offset"
+        : "Eventd-Next-Offset, Eventd-Filter-Errors, Eventd-Filter-Error");
+  if (!co_await session_.begin_stream())
+    co_return;
+  result<bool> more = true;
+  std::string trailer;
+  while (more && *more) {
+    auto is_empty = text_.empty();
+    auto writing = session_.write(std::exchange(text_, {}));
+    if (!co_await std::move(writing))
+      co_return;
+    trailer.clear();
+    add_header(trailer, "Eventd-Next-Offset", next_.value);
+    add_filter_errors(trailer, account_);
+    // A filter may skip events for hours, and an engine may give none. Then no
+    // write would ever fail.
+    if (is_empty && (partition_ || !query_.filter.takes_all())
+        && session_.has_client_left())
+      co_return;
+    // Live readers all wake at once, and share the few events that are new.
+    if (!wait_ && !is_full() && next_ < end_)
+      if (auto ok = co_await session_.reserve_answer(); !ok)
+        co_return session_.cut_answer();
+    more = co_await next_piece();
+    if (!more && lacks_memory_)
+      co_return session_.cut_answer();
+    if (more && *more
+        && (told_errors_ < account_.filter_errors
+            || bus_.now_ms() >= told_ms_ + progress_interval_ms))
+      tell_progress();
+    if (!more && more.error() == ec::overloaded) {
+      co_await sleep_ms(actors::filter_retry_ms);
+      more = true;
+    }
+    if (more && !*more && !is_full() && query_.wait_ms > 0)
+      more = co_await wait_for_more(query_.wait_ms);
+  }
+  if (more || more.error() == ec::shutting_down)
+    co_await session_.end_stream(trailer);
+  else
+    session_
+      .close(); // Lines have no place for an error, so the end is missing.
+}
+
+/// Sends the first page, and then follows the channel with all live readers.
+task<> read_job::stream_events() {
+  event_stream out{session_};
+  channel_follower follower{bus_, channel_, query_.filter};
+  follower.take_over({channel_, epoch_, next_, partition_, index_}, stop_,
+                     told_ != next_, end_);
+  const auto& next = follower.place().next;
+  auto epoch = std::to_string(epoch_.value) + ':';
+  follower.on_event = [&](feed_page& page, size_t i) {
+    append_sse(out.text, epoch + std::to_string(next.value), {}, page.json(i));
+    if (--left_ == 0)
+      follower.end();
+  };
+  // What the filter has skipped may be gone when the reader comes back.
+  auto tell_errors = [&] {
+    if (auto account = follower.take_account(); tells_progress_)
+      append_filter_errors(out.text, id_before(epoch_, next),
+                           {next.value, account});
+  };
+  follower.on_skipped = [&] {
+    tell_place(out.text, next);
+    tell_errors();
+  };
+  follower.on_idle = [&] { out.ping(); };
+  std::string headers;
+  add_headers(headers);
+  co_await out.begin(headers);
+  out.text = std::move(text_);
+  if (out.text.empty())
+    session_.release_answer();
+  else
+    out.flush();
+  result<void> done;
+  // A client that has closed only its half still gets the stored events.
+  session_.when_client_leaves([&] { follower.end_at(end_); });
+  if (left_ > 0)
+    done = co_await follower.run_until_failure(out);
+  session_.when_client_leaves({});
+  if (left_ > 0)
+    tell_errors();
+  std::string trailer;
+  if (done || done.error() == ec::shutting_down)
+    add_header(trailer, "Eventd-Next-Offset", next.value);
+  else
+    append_stream_error(out.text, done.error(), http_status(done.error().code));
+  co_await out.end(trailer);
+}
+
+} // namespace
+
+task<> handle_read(http_session& session) {
+  auto format = negotiate_read(session.header("accept"));
+  if (!format)
+    co_return co_await session.fail(format.error(), 406);
+  auto query = parse_read_query(session.request().query);
+  if (!query)
+    co_return co_await session.fail(query.error());
+  auto last_id = session.header("last-event-id");
+  if (*format == read_format::sse && !last_id.empty()) {
+    // If it lists several partitions, `stream_partitions` reads the others.
+    auto id = parse_event_id(
+      query->partition ? last_id : last_id.substr(0, last_id.find(',')));
+    if (!id)
+      co_return co_await session.fail({ec::invalid_request,
+                                       "Last-Event-ID must be epoch:offset",
+                                       "last-event-id"});
+    query->from = {position::kind::offset, id->next};
+    query->epoch = id->epoch;
+  }
+  read_job job{session, *format, std::move(*query)};
+  co_await job.run();
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,178 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Server-sent events of all partitions of a channel. An id lists the places in
+// all of them, "3:41,5:-1", so that an EventSource resumes in each.
+
+#include <deque>
+
+#include "actors/base/protocol/partition.hpp"
+#include "runtime/base/net/status.hpp"
+#include "runtime/gateway/bus/channel_follower.hpp"
+#include "runtime/gateway/http/event_stream.hpp"
+#include "runtime/gateway/rest/routes.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// With more partitions, an id would not fit into the headers of a request.
+constexpr uint32_t merged_partitions_max = 64;
+
+/// The followers wait while this much text does.
+constexpr size_t merged_bytes_max = size_t{256} << 10;
+
+/// Collects the events of one follower for each partition. Only the request's
+/// own coroutine writes to the client.
+struct merged_events final : downstream {
+  explicit merged_events(net::io_context& context)
+    : update(context), room(context) {}
+
+  bool is_open() const override { return !outcome; }
+  bool has_room() const override { return text.size() < merged_bytes_max; }
+  task<> wait_for_room() override { return room.wait(); }
+  void ping() override {}
+  void flush() override { update.notify(); }
+
+  std::string id() const {
+    std::string made;
+    for (const auto& x : ids)
+      made.append(made.empty() ? "" : ",").append(x);
+    return made;
+  }
+
+  void end(result<void> why) {
+    if (!outcome)
+      outcome = std::move(why);
+    for (auto& x : followers)
+      x.end();
+    update.notify();
+    room.notify();
+  }
+
+  task<result<void>> open(http_session& session, uint32_t partitions);
+  task<> follow(size_t partition);
+  task<> end_after_stored(bus& on);
+
+  std::deque<channel_follower> followers;
+  std::vector<std::string> ids; ///< Of the last event of each partition.
+  std::string text;
+  std::string headers;
+  size_t ended_followers = 0;
+  uint64_t left = 0;           ///< Events that may still be answered.
+  bool tells_by_event = false; ///< As in `append_start`.
+  bool tells_progress = false;
+  std::optional<result<void>> outcome;
+  wakeup update;
+  wakeup room;
+};
+
+task<result<void>> merged_events::open(http_session& session,
+                                       uint32_t partitions) {
+  auto query = parse_read_query(session.request().query).value();
+  if (query.from.what == position::kind::offset || query.to || query.epoch
+      || partitions > merged_partitions_max)
+    co_return actors::needs_partition(partitions);
+  left = query.limit ? *query.limit : UINT64_MAX;
+  tells_by_event = !session.header("sec-fetch-mode").empty();
+  tells_progress = prefers(session.header_list("prefer"), "progress");
+  std::string key{session.request().key};
+  auto last_ids = session.header("last-event-id");
+  // A partition that the id lacks is newer than all that the reader has got.
+  auto start = last_ids.empty() ? query.from : position{};
+  read_account account;
+  for (uint32_t i = 0; i < partitions; ++i) {
+    auto from = start;
+    std::optional<uint64_t> epoch;
+    if (!last_ids.empty()) {
+      auto last = parse_event_id(take_word(last_ids, ','));
+      if (!last)
+        co_return failure{
+          ec::invalid_request,
+          "Last-Event-ID must be epoch:offset for each partition",
+          "last-event-id"};
+      from = {position::kind::offset, last->next};
+      epoch = last->epoch;
+    }
+    auto& x = followers.emplace_back(session.bus(), key, query.filter);
+    if (auto ok = co_await x.open(from, epoch, i); !ok)
+      co_return ok;
+    if (!x.gap().empty())
+      co_return failure{
+        x.gap() == "epoch" ? ec::epoch_mismatch : ec::offset_trimmed,
+        "events of partition " + std::to_string(i) + " are gone"};
+    ids.push_back(id_before(x.place().epoch, x.place().next));
+    account.add(x.take_account());
+  }
+  add_range_notes(headers, account, query.filter_warning);
+  append_start(text, id(), tells_by_event);
+  co_return result<void>{};
+}
+
+task<> merged_events::follow(size_t partition) {
+  auto& x = followers[partition];
+  const auto& at = x.place();
+  x.on_event = [&](feed_page& page, size_t i) {
+    ids[partition] = id_before(at.epoch, at.next + 1);
+    append_sse(text, id(), {}, page.json(i));
+    if (--left == 0)
+      end({});
+  };
+  x.on_skipped = [&] {
+    ids[partition] = id_before(at.epoch, at.next);
+    append_start(text, id(), tells_by_event);
+    if (auto account = x.take_account(); tells_progress)
+      append_filter_errors(text, id(), {at.next.value, account});
+  };
+  auto done = co_await x.run_until_failure(*this);
+  if (!done || ++ended_followers == followers.size())
+    end(done);
+}
+
+/// A client that has closed only its half still gets the stored events.
+task<> merged_events::end_after_stored(bus& on) {
+  for (auto& x : followers) {
+    auto status = co_await on.status_of(x.place().channel);
+    if (!status)
+      co_return end(status.error());
+    x.end_at(status->end);
+  }
+}
+
+} // namespace
+
+task<> stream_partitions(http_session& session, uint32_t partitions) {
+  auto& on = session.bus();
+  auto all = std::make_shared<merged_events>(on.context());
+  if (auto ok = co_await all->open(session, partitions); !ok)
+    co_return co_await session.fail(ok.error());
+  auto added = actors::partition_name(session.request().key, partitions);
+  event_stream out{session};
+  co_await out.begin(all->headers);
+  for (size_t i = 0; i < partitions; ++i)
+    spawn(on.context(), all->follow(i), all);
+  session.when_client_leaves(
+    [all, &on] { spawn(on.context(), all->end_after_stored(on), all); });
+  while (out.is_open() && all->is_open()) {
+    auto has_update = true;
+    if (all->text.empty())
+      has_update = co_await all->update.wait_ms(limits::heartbeat_ms);
+    out.text = std::exchange(all->text, {});
+    if (!has_update)
+      out.ping();
+    all->room.notify();
+    if (!out.text.empty())
+      co_await out.send();
+    if (on.known(added))
+      all->end(failure{
+        ec::conflict, "partitions were added: connect again with the last id"});
+  }
+  auto done = all->outcome.value_or(result<void>{});
+  all->end(done);
+  out.text = std::move(all->text);
+  if (!done && done.error() != ec::shutting_down)
+    append_stream_error(out.text, done.error(), http_status(done.error().code));
+  co_await out.end();
+}
+
+} // namespace eventd::runtime

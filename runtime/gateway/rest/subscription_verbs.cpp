@@ -1,0 +1,180 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <boost/json/serialize.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/base/protocol/partition.hpp"
+#include "actors/objects/registry/registry.hpp"
+#include "runtime/gateway/bus/inquiries.hpp"
+#include "runtime/gateway/bus/losses.hpp"
+#include "runtime/gateway/bus/read_account.hpp"
+#include "runtime/gateway/http/http_session.hpp"
+#include "runtime/gateway/kube_api/shown.hpp"
+#include "runtime/gateway/rest/routes.hpp"
+
+/// Pauses, resumes and moves subscriptions.
+namespace eventd::runtime {
+
+namespace {
+
+/// Sets or removes the annotation `paused`.
+task<> set_paused(http_session& session, bool paused) {
+  const auto& request = session.request();
+  if (!request.query.empty())
+    co_return co_await session.fail({ec::invalid_request,
+                                     "this request takes no parameter",
+                                     std::string{request.query}});
+  const auto& resources = session.shared().wiring.resources;
+  std::string space{request.namespace_name};
+  auto name = request.kind->run_name(request.name);
+  auto changed = co_await session.bus().ask_owner<actors::resource_response>(
+    resources, actors::atom::pause_v, space, name, paused);
+  if (!changed)
+    co_return co_await session.fail(changed.error());
+  spdlog::info("subscription {} {}", request.key,
+               paused ? "paused" : "resumed");
+  auto found
+    = co_await find_subscription(session.bus(), std::string{request.key}, true);
+  if (!found)
+    co_return co_await session.fail(found.error());
+  auto text = boost::json::serialize(
+    shown(*found->objects[0], session.base_url(), found->statistics.get()));
+  co_await session.answer_json(text);
+}
+
+/// One SUBSCRIPTION that a seek moves.
+struct seek_step : subscription_part {
+  log_offset to = {};
+  uint64_t removed = 0;
+  log_offset from = {};
+  uint64_t skipped = 0; ///< Pending events that it passes over.
+};
+
+uint64_t skipped_by(const actors::subscription_status& before, log_offset to) {
+  if (to >= before.end)
+    return before.oldest.pending + (to - before.end);
+  return std::min(before.oldest.pending, std::max(to, before.low) - before.low);
+}
+
+/// Finds all offsets first, so that an engine which is away leaves all
+/// partitions where they are.
+task<result<std::vector<seek_step>>> seek(http_session& session,
+                                          seek_query query) {
+  auto& on = session.bus();
+  auto parts = co_await find_parts(on, std::string{session.request().key});
+  if (!parts)
+    co_return parts.error();
+  auto count = static_cast<uint32_t>(parts->size());
+  if (query.partition ? *query.partition >= count
+                      : count > 1 && query.to.what == position::kind::offset)
+    co_return actors::needs_partition(count);
+  std::vector<seek_step> all;
+  for (uint32_t i = 0; i < count; ++i)
+    if (query.partition.value_or(i) == i)
+      all.push_back({(*parts)[i]});
+  for (auto& x : all) {
+    auto log = co_await on.status_of(x.log);
+    if (!log)
+      co_return log.error();
+    auto offset = co_await on.find_offset(x.log, *log, query.to);
+    if (!offset)
+      co_return offset.error();
+    x.to = *offset;
+    x.removed = removed_from_range(query.to, x.to, log->earliest,
+                                   log->removed_until_ms);
+  }
+  for (size_t i = 0; i < all.size(); ++i) {
+    auto& x = all[i];
+    auto before = co_await on.asks().ask(x.actor, actors::atom::status_v);
+    if (!before && i == 0)
+      co_return before.error();
+    auto offset = co_await on.asks().ask(x.actor, actors::atom::seek_v, x.to);
+    if (!offset) {
+      failure why = offset.error();
+      if (i > 0)
+        why.detail
+          += "; only the partitions below " + std::to_string(i) + " were moved";
+      co_return why;
+    }
+    x.to = *offset;
+    x.from = before ? before->low : x.to;
+    x.skipped = before ? skipped_by(*before, x.to) : 0;
+  }
+  co_return all;
+}
+
+/// Says where it has moved and how to undo that.
+std::string describe_seek(const seek_step& step) {
+  auto partition = actors::partition_in(step.log);
+  return fmt::format(
+    "continues from offset {}{}, and was at {}{}", step.to.value,
+    partition ? " of partition " + std::to_string(*partition) : "",
+    step.from.value,
+    step.skipped == 0
+      ? ""
+      : fmt::format("; it skips {} pending event(s)", step.skipped));
+}
+
+std::string seek_answer(const std::vector<seek_step>& all) {
+  boost::json::array partitions;
+  uint64_t removed = 0;
+  uint64_t skipped = 0;
+  for (const auto& x : all) {
+    removed += x.removed;
+    skipped += x.skipped;
+    if (auto partition = actors::partition_in(x.log))
+      partitions.push_back(
+        boost::json::object{{"partition", *partition},
+                            {"offset", x.to.value},
+                            {"previousOffset", x.from.value}});
+  }
+  boost::json::object made;
+  made["offset"] = all.front().to.value;
+  made["previousOffset"] = all.front().from.value;
+  if (skipped > 0)
+    made["skipped"] = skipped;
+  if (removed > 0)
+    made["removed"] = removed;
+  if (!partitions.empty())
+    made["partitions"] = std::move(partitions);
+  return boost::json::serialize(made);
+}
+
+} // namespace
+
+task<> handle_pause(http_session& session) {
+  return set_paused(session, true);
+}
+
+task<> handle_resume(http_session& session) {
+  return set_paused(session, false);
+}
+
+task<> handle_seek(http_session& session) {
+  auto query = parse_seek_query(session.request().query);
+  if (!query)
+    co_return co_await session.fail(query.error());
+  auto moved = co_await find_owner<std::vector<seek_step>>(
+    [&] { return seek(session, *query); });
+  if (!moved)
+    co_return co_await session.fail(moved.error());
+  std::string skips;
+  for (const auto& step : *moved) {
+    spdlog::log(step.skipped > 0 ? spdlog::level::warn : spdlog::level::info,
+                "subscription {} {}", session.request().key,
+                describe_seek(step));
+    if (step.skipped > 0)
+      skips += (skips.empty() ? "after a seek, it " : "; it ")
+               + describe_seek(step);
+  }
+  if (!skips.empty())
+    if (auto found = co_await find_subscription(
+          session.bus(), std::string{session.request().key}, false))
+      co_await record_loss(session.bus(), found->objects[0], "EventsSkipped",
+                           skips);
+  auto text = seek_answer(*moved);
+  co_await session.answer_json(text);
+}
+
+} // namespace eventd::runtime
