@@ -14,6 +14,7 @@
 #include "actors/base/filter/characters.hpp"
 #include "actors/base/protocol/group_target.hpp"
 #include "actors/source/ping/zone_clock.hpp"
+#include "runtime/base/file/file_access.hpp"
 #include "runtime/base/net/neighbours.hpp"
 #include "runtime/base/net/url.hpp"
 #include "runtime/base/threads/thread_setup.hpp"

@@ -63,21 +63,4 @@ result<queue_binding> parse_binding(std::string_view text) {
   return std::move(all->front());
 }
 
-json::array binding_list_in(const json::object& document, bool is_queue) {
-  if (is_queue)
-    return array_at(document, "spec.bindings");
-  auto list = parse_json(annotation_of(document, exchange_key("bindings")));
-  return list && list->is_array() ? std::move(list->get_array())
-                                  : json::array{};
-}
-
-void set_binding_list(json::object& document, bool is_queue, json::array list) {
-  if (is_queue) {
-    ensure_object(document["spec"])["bindings"] = std::move(list);
-    return;
-  }
-  auto& notes = ensure_object(document["metadata"])["annotations"];
-  ensure_object(notes)[exchange_key("bindings")] = json::serialize(list);
-}
-
 } // namespace eventd::actors

@@ -44,8 +44,4 @@ std::optional<binding_verb> binding_verb_of(const object_request& request);
 /// @errors `ec::invalid_request`, `ec::invalid_resource`
 result<queue_binding> parse_binding(std::string_view text);
 
-/// Get and set the list of bindings in the document of a Queue or a Channel.
-json::array binding_list_in(const json::object& document, bool is_queue);
-void set_binding_list(json::object& document, bool is_queue, json::array list);
-
 } // namespace eventd::actors

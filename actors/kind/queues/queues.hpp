@@ -60,6 +60,10 @@ struct queue_binding {
 json::object binding_to_json(const queue_binding& x);
 json::array bindings_to_json(const std::vector<queue_binding>& all);
 
+/// Get and set the list of bindings in the document of a Queue or a Channel.
+json::array binding_list_in(const json::object& document, bool is_queue);
+void set_binding_list(json::object& document, bool is_queue, json::array list);
+
 /// @errors `ec::invalid_resource` with a field below `path`
 result<std::vector<queue_binding>> read_bindings(const json::array& list,
                                                  const std::string& path);

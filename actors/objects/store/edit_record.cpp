@@ -8,8 +8,6 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/base/object/metadata.hpp"
-#include "actors/extensions/queue/binding_change.hpp"
-#include "actors/extensions/queue/route_index.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/queues.hpp"

@@ -9,9 +9,10 @@
 
 #include "actors/base/host/program_requests.hpp"
 #include "actors/base/protocol/workloads.hpp"
-#include "runtime/base/file/file_access.hpp"
 
 namespace eventd::runtime {
+
+class open_file;
 
 /// So that one container cannot take the connections of all.
 inline constexpr long pod_connections_max = 1'024;

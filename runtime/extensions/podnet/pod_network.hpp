@@ -7,6 +7,7 @@
 #include <memory>
 #include <vector>
 
+#include "runtime/base/file/file_access.hpp"
 #include "runtime/base/net/neighbours.hpp"
 #include "runtime/base/net/net.hpp"
 #include "runtime/extensions/podnet/names.hpp"

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "runtime/base/file/file_access.hpp"
 #include "runtime/base/file/slow_work.hpp"
 #include "runtime/base/net/neighbours.hpp"
 #include "runtime/extensions/podnet/setup.hpp"

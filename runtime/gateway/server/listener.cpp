@@ -9,6 +9,7 @@
 #include <spdlog/spdlog.h>
 #include <sys/socket.h>
 
+#include "runtime/base/file/file_access.hpp"
 #include "runtime/base/net/neighbours.hpp"
 #include "runtime/base/net/server_socket.hpp"
 #include "runtime/gateway/server/worker.hpp"
