@@ -9,7 +9,7 @@
 #include "actors/base/text/utf8.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "runtime/extensions/amqp_management/handlers.hpp"
-#include "runtime/gateway/bus/queue_messages.hpp"
+#include "runtime/extensions/queues/messages.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::runtime::management {

@@ -5,7 +5,7 @@
 
 #include "runtime/base/net/response.hpp"
 #include "runtime/extensions/amqp_management/handlers.hpp"
-#include "runtime/gateway/bus/connections.hpp"
+#include "runtime/extensions/queues/connections.hpp"
 
 namespace eventd::runtime::management {
 

@@ -17,10 +17,10 @@
 #include "actors/objects/registry/channel_target.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "actors/subscription/subscription_filter.hpp"
+#include "runtime/extensions/queues/trace.hpp"
 #include "runtime/gateway/bus/event_search.hpp"
 #include "runtime/gateway/bus/inquiries.hpp"
 #include "runtime/gateway/bus/later.hpp"
-#include "runtime/gateway/bus/queue_trace.hpp"
 #include "runtime/gateway/bus/traced_followers.hpp"
 #include "storage/model/calendar.hpp"
 

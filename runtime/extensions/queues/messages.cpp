@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/gateway/bus/queue_messages.hpp"
+#include "runtime/extensions/queues/messages.hpp"
 
 #include "actors/extensions/queue/field_table.hpp"
 #include "actors/extensions/queue/hub.hpp"

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/gateway/bus/connections.hpp"
+#include "runtime/extensions/queues/connections.hpp"
 
 #include "actors/extensions/queue/hub.hpp"
 

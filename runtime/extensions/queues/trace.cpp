@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/gateway/bus/queue_trace.hpp"
+#include "runtime/extensions/queues/trace.hpp"
 
 #include <algorithm>
 

@@ -5,7 +5,7 @@
 #include "actors/extensions/queue/field_table.hpp"
 #include "actors/extensions/queue/hub.hpp"
 #include "actors/extensions/queue/queue_core.hpp"
-#include "runtime/gateway/bus/queue_messages.hpp"
+#include "runtime/extensions/queues/messages.hpp"
 
 namespace eventd::runtime {
 
