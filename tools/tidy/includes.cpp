@@ -82,72 +82,84 @@ bool is_posix(std::string_view path) {
          || names.find(" " + std::string{path} + " ") != std::string_view::npos;
 }
 
-/// Whether the folder, or one that it lies in, may include the path.
-bool allowed(const layer_map& layers, std::string_view folder,
-             std::string_view path, bool ours) {
+bool is_in_extension(std::string_view path) {
+  return (std::string{path} + '/').find("/extensions/") != std::string::npos;
+}
+
+/// Whether the source, or a folder that it lies in, may include the path. From
+/// outside, only a word that names an extension opens one.
+bool allowed(const layer_map& layers, std::string_view source,
+             const include& wanted) {
+  auto path = wanted.path;
+  auto is_closed = is_in_extension(path) && !is_in_extension(source);
   auto found = false;
   for (const auto& [layer, words] : layers) {
-    if (!covers(layer, folder))
+    if (!covers(layer, source))
       continue;
-    found = found || (ours && covers(layer, path));
+    found = found || (wanted.ours && !is_closed && covers(layer, path));
     for (std::string_view word : words) {
       if (word.starts_with('-') && covers(word.substr(1), path))
         return false;
-      found = found || (word == "posix" ? is_posix(path) : covers(word, path));
+      if (!is_closed || is_in_extension(word))
+        found |= word == "posix" ? is_posix(path) : covers(word, path);
     }
   }
   return found;
 }
 
-/// The first two folders of a path. `second` is empty if it has only one.
-struct place {
-  std::string top;
-  std::string second;
-};
-
-place place_of(std::string_view path) {
-  auto folder = folder_of(path);
-  auto slash = folder.find('/');
-  if (slash == std::string_view::npos)
-    return {std::string{folder}, {}};
-  auto rest = folder.substr(slash + 1);
-  return {std::string{folder.substr(0, slash)},
-          std::string{rest.substr(0, rest.find('/'))}};
+/// Returns the folder in `parent` that holds the file, or "." if `parent` itself
+/// does.
+std::string child_of(std::string_view parent, std::string_view path) {
+  path.remove_prefix(parent.size() + 1);
+  auto slash = path.find('/');
+  return slash == path.npos ? "." : std::string{path.substr(0, slash)};
 }
 
-/// Where a second-level folder stands in the line "top/*". None if there is no
-/// such line, or if the line lacks the folder.
-std::optional<size_t> rank_of(const layer_map& layers, const place& x) {
-  auto order = layers.find(x.top + "/*");
+/// Returns where a file stands in the line "parent/*". None if there is no such
+/// line, or if the line lacks its folder.
+std::optional<size_t> rank_of(const layer_map& layers, std::string_view parent,
+                              std::string_view path) {
+  auto order = layers.find(std::string{parent} + "/*");
   if (order == layers.end())
     return {};
+  auto child = child_of(parent, path);
   const auto& names = order->second;
   auto found = std::ranges::find_if(names, [&](const std::string& peers) {
-    return ('|' + peers + '|').find('|' + x.second + '|') != std::string::npos;
+    return ('|' + peers + '|').find('|' + child + '|') != std::string::npos;
   });
-  if (found == names.end())
+  if (found == names.end() && child != ".")
     return {};
   return static_cast<size_t>(found - names.begin());
 }
 
-bool lacks_rank(const layer_map& layers, const place& x) {
-  return !x.second.empty() && layers.contains(x.top + "/*")
-         && !rank_of(layers, x);
+/// Once a top folder has an order, each folder below it needs a place.
+bool lacks_rank(const layer_map& layers, std::string_view path) {
+  if (!layers.contains(std::string{path.substr(0, path.find('/'))} + "/*"))
+    return false;
+  for (auto parent = folder_of(folder_of(path)); !parent.empty();
+       parent = folder_of(parent))
+    if (!rank_of(layers, parent, path))
+      return true;
+  return false;
 }
 
-/// Files directly in a top folder, such as main.cpp, come after all its
-/// folders.
-bool points_up(const layer_map& layers, const place& from, const place& to) {
-  auto own = rank_of(layers, from);
-  return own && from.top == to.top
-         && (to.second.empty() || rank_of(layers, to) > own);
-}
-
-/// Whether they are two folders that share a place, as protocols do.
-bool are_peers(const layer_map& layers, const place& from, const place& to) {
-  auto own = rank_of(layers, from);
-  return own && from.top == to.top && from.second != to.second
-         && rank_of(layers, to) == own;
+/// Compares two files in the deepest folder that holds both.
+std::string offence_of_order(const layer_map& layers, std::string_view source,
+                             const std::string& included) {
+  auto parent = folder_of(source);
+  while (!parent.empty() && !included.starts_with(std::string{parent} + '/'))
+    parent = folder_of(parent);
+  if (parent.empty() || child_of(parent, source) == child_of(parent, included))
+    return {};
+  auto own = rank_of(layers, parent, source);
+  auto other = rank_of(layers, parent, included);
+  if (!own || other < own)
+    return {};
+  std::string folder{folder_of(source)};
+  if (other > own)
+    return folder + " comes before " + included + " (layers.txt)";
+  return folder + " stands beside " + included
+         + "; move what they share to an earlier folder (layers.txt)";
 }
 
 std::string offence(const tree& files, const layer_map& layers,
@@ -158,15 +170,13 @@ std::string offence(const tree& files, const layer_map& layers,
   auto in_c = source.ends_with(".c") || source.ends_with(".h");
   if (!x.ours && is_standard(x.path, in_c))
     return {};
-  auto folder = folder_of(source);
-  if (x.ours && points_up(layers, place_of(source), place_of(name)))
-    return std::string{folder} + " comes before " + name + " (layers.txt)";
-  if (x.ours && are_peers(layers, place_of(source), place_of(name)))
-    return std::string{folder} + " stands beside " + name
-           + "; move what they share to an earlier folder (layers.txt)";
-  if (allowed(layers, folder, x.path, x.ours))
+  if (x.ours)
+    if (auto text = offence_of_order(layers, source, name); !text.empty())
+      return text;
+  if (allowed(layers, source, x))
     return {};
-  return std::string{folder} + " may not include " + name + " (layers.txt)";
+  return std::string{folder_of(source)} + " may not include " + name
+         + " (layers.txt)";
 }
 
 bool is_product_header(std::string_view path) {
@@ -215,7 +225,7 @@ findings check_layers(const tree& files, std::string_view layers) {
   for (const auto& [path, text] : files) {
     if (!is_source(path))
       continue;
-    if (lacks_rank(rules, place_of(path)))
+    if (lacks_rank(rules, path))
       found.push_back({"layer", path, 0, "layers.txt lacks its folder"});
     size_t line_number = 0;
     for (auto line : lines_of(text)) {

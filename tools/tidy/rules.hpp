@@ -30,13 +30,10 @@ inline constexpr size_t class_file_lines_max = 1500;
 inline constexpr size_t function_lines_max = 60;
 inline constexpr size_t line_columns_max = 80;
 
-// -- one file each, in includes.cpp, shape.cpp and project.cpp
-// -----------------
-
 /// Rule "layer": a source includes only what `layers` allows its folder, and of
-/// ours only what exists, by its path from the root. Second-level folders have
-/// an order and include only earlier ones, so there is no cycle. Format:
-/// layers.txt.
+/// ours only what exists, by its path from the root. The folders of each level
+/// have an order and include only earlier ones, so there is no cycle. An
+/// extension is closed to all folders that `layers` does not let in by name.
 findings check_layers(const tree& files, std::string_view layers);
 
 /// Rules "length" (lines of a file), "function" (lines of a function, from its
@@ -55,6 +52,11 @@ findings check_listed(const tree& files);
 /// the same folder that uses it. A header without a source may be used from any
 /// folder. The rule does not measure how much of the code runs.
 findings check_tests(const tree& files);
+
+/// Rule "table": the README of a top folder other than `tests` has a row for
+/// each of its folders, and for no other. A folder of the next level that has
+/// C++ needs a row too, or its name in the row of its parent.
+findings check_tables(const tree& files);
 
 /// Rule "link": relative links of Markdown files lead to a file or folder.
 findings check_links(const tree& files);

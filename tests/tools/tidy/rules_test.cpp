@@ -72,6 +72,7 @@ TEST_CASE("a cycle between folders, or a folder without a place, is found",
                                         "#include <boost/beast.hpp>\n"},
              {"runtime/new/n.hpp", ""}};
   CHECK(places(check_layers(files, "runtime/*: bus http\n"
+                                   "runtime/bus/*: . deep\n"
                                    "runtime: boost\n"
                                    "runtime/bus: -boost/beast\n"))
         == "layer runtime/bus/deep/c.cpp:2\n"
@@ -94,6 +95,56 @@ TEST_CASE("protocols share what lies below them, and include no other",
         == "layer runtime/kube/k.hpp:2\n"
            "layer runtime/res/part_of_a_name.hpp:0\n"
            "layer runtime/rest/r.hpp:3\n");
+}
+
+TEST_CASE("the folders of each level have an order", "[tools][tidy]") {
+  std::string all = "#include \"actors/log/own.hpp\"\n"
+                    "#include \"actors/log/writer/w.hpp\"\n"
+                    "#include \"actors/log/replica/r.hpp\"\n";
+  tree files{{"actors/log/own.hpp", all},
+             {"actors/log/replica/deep/d.hpp", ""},
+             {"actors/log/replica/r.hpp", all},
+             {"actors/log/writer/w.hpp", all}};
+  CHECK(places(check_layers(files, "actors/*: log\n"
+                                   "actors/log/*: writer . replica\n"
+                                   "actors:\n"))
+        == "layer actors/log/own.hpp:3\n"
+           "layer actors/log/replica/deep/d.hpp:0\n"
+           "layer actors/log/writer/w.hpp:1\n"
+           "layer actors/log/writer/w.hpp:3\n");
+}
+
+TEST_CASE("the core includes an extension only if a line names it",
+          "[tools][tidy]") {
+  std::string both = "#include \"actors/extensions/queue/q.hpp\"\n"
+                     "#include \"actors/extensions/engine/e.hpp\"\n";
+  tree files{{"actors/control/c.hpp", both},
+             {"actors/extensions/engine/e.hpp", ""},
+             {"actors/extensions/queue/q.hpp", ""},
+             {"runtime/extensions/amqp/a.hpp", both},
+             {"runtime/gateway/g.hpp", both}};
+  CHECK(places(check_layers(files, "actors:\n"
+                                   "runtime: actors\n"
+                                   "runtime/gateway: actors/extensions/queue\n"))
+        == "layer actors/control/c.hpp:1\n"
+           "layer actors/control/c.hpp:2\n"
+           "layer runtime/gateway/g.hpp:2\n");
+}
+
+TEST_CASE("a README names each folder, and no other", "[tools][tidy]") {
+  tree files{{"actors/README.md", "| folder | job |\n|---|---|\n"
+                                  "| `log` | has a `writer` |\n"
+                                  "| `log/replica` | replicates |\n"
+                                  "| `gone` | nothing |\n\n"
+                                  "| script | job |\n| `other` | runs |\n"},
+             {"actors/log/mender/m.hpp", ""},
+             {"actors/log/replica/r.hpp", ""},
+             {"actors/log/writer/w.hpp", ""},
+             {"actors/new/n.hpp", ""}};
+  std::string all;
+  for (const auto& found : check_tables(files))
+    all += found.what + '\n';
+  CHECK(all == "gone does not exist\nit lacks log/mender\nit lacks new\n");
 }
 
 TEST_CASE("a file, a function and a line may be as large as their caps",
