@@ -29,6 +29,7 @@
 #include "runtime/cluster/backup/backup_maker.hpp"
 #include "runtime/cluster/tls.hpp"
 #include "runtime/extensions/amqp_management/definitions.hpp"
+#include "runtime/extensions/queues/view.hpp"
 #include "runtime/gateway/server/worker.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/kube_files.hpp"
@@ -417,6 +418,7 @@ void node::serve() {
   wiring.sources = controller_;
   wiring.groups = group_forwarder_;
   wiring.queues = queues_;
+  wiring.queue_view = make_queue_view(queues_);
   wiring.router = router_;
   wiring.resources = resources_;
   wiring.supervisor = supervisor_;
@@ -442,7 +444,7 @@ void node::serve() {
   wiring.version = EVENTD_VERSION;
   gateway_->serve(std::move(wiring));
   auto& worker = gateway_->first_worker();
-  spawn(worker.context(), record_history(worker.bus(), history_));
+  spawn(worker.context(), record_history(worker.bus(), history_, queues_->wall_ms));
 }
 
 std::string node::local_url() const {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "runtime/extensions/amqp_management/routes.hpp"
+#include "runtime/extensions/queues/routes.hpp"
 #include "runtime/extensions/rancher/routes.hpp"
 #include "runtime/extensions/serving/routes.hpp"
 #include "runtime/gateway/console/routes.hpp"
@@ -18,7 +19,7 @@ namespace eventd::runtime {
 inline const router& all_routes(bool has_amqp = false) {
   auto make = [](const http_route* other_api) {
     // A WebSocket on a channel's events has the path of a read, so it is first.
-    return router{{session_routes, rest_routes, kube_routes,
+    return router{{session_routes, rest_routes, queues_routes, kube_routes,
                    rancher::rancher_routes, serving_routes, console_routes},
                   {handle_service, handle_no_object, handle_no_channel,
                    handle_nothing, handle_root, other_api}};

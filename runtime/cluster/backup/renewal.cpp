@@ -14,7 +14,6 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/base/object/document.hpp"
-#include "actors/extensions/queue/spilled_messages.hpp"
 #include "actors/group/roster_rows.hpp"
 #include "actors/kind/messaging/replay.hpp"
 #include "actors/log/replica/trim_pause.hpp"
@@ -251,7 +250,7 @@ private:
         auto changes = actors::changes_row(name);
         rows[changes] = {changes, x.channel, shard.state().cursor_of(changes)};
         rows[name] = std::move(x);
-      } else if (name.starts_with(actors::aside_row_prefix)) {
+      } else if (name.starts_with(storage::aside_row_prefix)) {
         // The earlier cursor may need the messages of either row.
         if (rows[name].cursor != x.cursor)
           x.cursor += rows[name].cursor;

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// The routes that inspect and change queues and AMQP connections.
+#include "runtime/extensions/queues/routes.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -12,7 +12,6 @@
 #include "runtime/extensions/queues/connections.hpp"
 #include "runtime/extensions/queues/messages.hpp"
 #include "runtime/gateway/http/http_session.hpp"
-#include "runtime/gateway/rest/routes.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
 

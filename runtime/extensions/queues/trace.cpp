@@ -55,7 +55,7 @@ std::vector<traced_queue> queues_behind(const actors::topology& routes,
     if (!x || !seen.insert(x->log_key).second)
       continue;
     if (!x->exchange) {
-      made.push_back({x});
+      made.push_back({reference_to(x)});
       continue;
     }
     if (const auto* other = x->alternate())
@@ -139,6 +139,17 @@ actors::target_ptr dead_letter_target(const actors::topology& routes,
 
 } // namespace
 
+queue_ref reference_to(const actors::target_ptr& queue) {
+  std::string name{queue->object->name()};
+  const auto& amqp_name = queue->spec().name;
+  return {.target = queue,
+          .uid = queue->uid,
+          .namespace_name = queue->namespace_name,
+          .name = name,
+          .amqp_name = amqp_name == name ? "" : actors::to_stored(amqp_name),
+          .log_key = queue->log_key};
+}
+
 task<result<std::vector<traced_queue>>> queues_of(bus& on,
                                                   const found_event& at) {
   std::vector<traced_queue> all;
@@ -159,9 +170,9 @@ task<result<std::vector<traced_queue>>> queues_of(bus& on,
     co_return all;
   auto routed = routed_today(hub->routes, *own, at.event[0]);
   for (auto& x : all)
-    x.matches = routed.contains(x.target->uid);
+    x.matches = routed.contains(x.uid);
   std::ranges::sort(all, {}, [](const traced_queue& x) {
-    return std::pair{!x.matches, std::string_view{x.target->log_key}};
+    return std::pair{!x.matches, std::string_view{x.log_key}};
   });
   co_return all;
 }

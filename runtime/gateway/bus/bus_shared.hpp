@@ -41,6 +41,7 @@ namespace eventd::runtime {
 
 class node_history;
 class backup_maker;
+class queue_view;
 
 /// The messages of the CONTROLLER that are about sources.
 using sources_actor = caf::typed_actor<
@@ -59,7 +60,9 @@ struct bus_wiring {
   actors::store_actor store; ///< All objects.
   sources_actor sources;
   actors::group_forwarder_actor groups;
-  std::shared_ptr<actors::queue_hub> queues; ///< Null in some tests.
+  /// For the extensions. Both are null in some tests.
+  std::shared_ptr<actors::queue_hub> queues;
+  std::shared_ptr<const runtime::queue_view> queue_view;
   actors::delivery_router router;
   actors::resources_actor resources;   ///< Pauses and resumes subscriptions.
   actors::supervisor_actor supervisor; ///< Of this node.

@@ -3,9 +3,9 @@
 
 #include "runtime/gateway/bus/history.hpp"
 
-#include "actors/extensions/queue/hub.hpp"
 #include "runtime/base/net/wakeup.hpp"
 #include "runtime/gateway/bus/bus.hpp"
+#include "runtime/gateway/bus/queue_view.hpp"
 
 namespace eventd::runtime {
 
@@ -32,18 +32,19 @@ void add_traffic(namespace_traffic& sum, const namespace_traffic& part) {
 
 class history_recorder {
 public:
-  history_recorder(bus& on, node_history& history)
-    : on_(on), history_(history) {}
+  history_recorder(bus& on, node_history& history,
+                   std::function<int64_t()> wall_ms)
+    : on_(on), history_(history), wall_ms_(std::move(wall_ms)) {}
 
   task<> run() {
     auto measured_ms = on_.now_ms();
     for (;; ++round_) {
       // The small margin keeps an early timer from measuring twice.
       co_await sleep_ms(history_interval_ms + 50
-                        - hub_.wall_ms() % history_interval_ms);
+                        - wall_ms_() % history_interval_ms);
       if (on_.shared().draining)
         co_return;
-      history_sample sample{hub_.wall_ms() / 1'000, {}};
+      history_sample sample{wall_ms_() / 1'000, {}};
       // Otherwise the next interval would count all earlier events again.
       if (!co_await measure_logs())
         continue;
@@ -100,24 +101,24 @@ private:
 
   task<> measure_queues() {
     auto known = std::exchange(queues_, {});
-    for (size_t i = 0; const auto& queue : hub_.routes.queues()) {
-      if (hub_.node_of(*queue) != hub_.node() || on_.shared().draining)
-        continue;
-      auto last = known.find(queue->uid);
+    const auto& view = *wiring_.queue_view;
+    for (size_t i = 0; const auto& queue : view.local_queues()) {
+      if (on_.shared().draining)
+        break;
+      auto last = known.find(queue.uid);
       auto own = last == known.end() ? queue_counters{} : last->second;
-      auto end = ends_[queue->log_key];
+      auto end = ends_[queue.log_key];
       if (!own.is_idle || end != own.end
           || ++i % idle_queue_intervals == round_ % idle_queue_intervals)
-        if (auto answer = co_await ask(hub_.forwarder, actors::atom::call_v,
-                                       actors::queue_request{queue})) {
-          const auto& report = answer->report();
-          own = {report.delivered, report.ready,
-                 report.ready == 0 && report.idle_ms > 2 * history_interval_ms,
-                 end};
-        }
-      meter_.add(queue->uid,
-                 {queue->namespace_name, 0, own.delivered, 0, own.ready});
-      queues_[queue->uid] = own;
+        if (auto report
+            = co_await view.report_of(on_, queue, history_ask_timeout_s))
+          own
+            = {report->delivered, report->ready,
+               report->ready == 0 && report->idle_ms > 2 * history_interval_ms,
+               end};
+      meter_.add(queue.uid,
+                 {queue.namespace_name, 0, own.delivered, 0, own.ready});
+      queues_[queue.uid] = own;
     }
   }
 
@@ -143,8 +144,8 @@ private:
 
   bus& on_;
   node_history& history_;
+  std::function<int64_t()> wall_ms_;
   const bus_wiring& wiring_ = on_.shared().wiring;
-  actors::queue_hub& hub_ = *wiring_.queues;
   traffic_meter meter_;
   std::unordered_map<std::string, queue_counters> queues_; ///< By uid.
   std::unordered_map<std::string, uint64_t> ends_; ///< By the key of a log.
@@ -230,8 +231,9 @@ traffic_list node_history::own() const {
   return own_;
 }
 
-task<> record_history(bus& on, std::shared_ptr<node_history> history) {
-  history_recorder recorder{on, *history};
+task<> record_history(bus& on, std::shared_ptr<node_history> history,
+                      std::function<int64_t()> wall_ms) {
+  history_recorder recorder{on, *history, std::move(wall_ms)};
   co_await recorder.run();
 }
 

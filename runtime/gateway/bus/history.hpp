@@ -4,6 +4,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -77,6 +78,7 @@ private:
 };
 
 /// Fills the history until the node stops.
-task<> record_history(bus& on, std::shared_ptr<node_history> history);
+task<> record_history(bus& on, std::shared_ptr<node_history> history,
+                      std::function<int64_t()> wall_ms);
 
 } // namespace eventd::runtime

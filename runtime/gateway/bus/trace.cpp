@@ -17,10 +17,10 @@
 #include "actors/objects/registry/channel_target.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "actors/subscription/subscription_filter.hpp"
-#include "runtime/extensions/queues/trace.hpp"
 #include "runtime/gateway/bus/event_search.hpp"
 #include "runtime/gateway/bus/inquiries.hpp"
 #include "runtime/gateway/bus/later.hpp"
+#include "runtime/gateway/bus/queue_view.hpp"
 #include "runtime/gateway/bus/traced_followers.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -138,13 +138,15 @@ private:
     for (auto& follower : *followers)
       if (!is_over())
         co_await ask(follower, x);
-    auto queues = co_await queues_of(bus_, x);
+    result<std::vector<traced_queue>> queues;
+    if (const auto& view = bus_.shared().wiring.queue_view)
+      queues = co_await view->queues_of(bus_, x);
     if (!queues)
       co_return queues.error();
     // Not even their names are shown: who knows that of a reply queue can
     // publish to it.
     auto hidden = std::erase_if(*queues, [this](const traced_queue& y) {
-      return !reader_.may_read(y.target->log_key);
+      return !reader_.may_read(y.log_key);
     });
     fates_ += queues->size();
     origin from{x, depth};
@@ -231,13 +233,13 @@ private:
   }
 
   task<boost::json::object> fate_in(const traced_queue& x, const origin& from) {
-    auto fate = co_await fate_in_queue(search_, x, from.at, reader_.may_read);
+    auto fate = co_await bus_.shared().wiring.queue_view->fate_in(
+      search_, x, from.at, reader_.may_read);
     boost::json::object made;
-    made["name"] = x.target->object->name();
-    if (const auto& name = x.target->spec().name;
-        name != x.target->object->name())
-      made["amqpName"] = actors::to_stored(name);
-    made["kind"] = x.target->object->kind->name;
+    made["name"] = x.name;
+    if (!x.amqp_name.empty())
+      made["amqpName"] = x.amqp_name;
+    made["kind"] = "Queue";
     made["state"] = fate.state;
     made["detail"] = fate.detail;
     if (fate.offset)

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "actors/base/tracing/span.hpp"
-#include "actors/extensions/queue/hub.hpp"
 #include "runtime/base/observe/metrics.hpp"
 #include "runtime/cluster/backup/backup_maker.hpp"
+#include "runtime/gateway/bus/queue_view.hpp"
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/routes.hpp"
 
@@ -49,20 +49,14 @@ task<> answer_health(http_session& session, result<void> health) {
 constexpr uint64_t scrape_timeout_s = 2;
 
 task<bool> ask_queues(bus& on, metrics_input& out) {
-  const auto& hub = on.shared().wiring.queues;
-  if (!hub)
+  const auto& view = on.shared().wiring.queue_view;
+  if (!view)
     co_return true;
-  for (const auto& x : hub->routes.queues()) {
-    if (hub->node_of(*x) != hub->node())
-      continue;
-    actors::queue_request what{x};
-    auto answer = co_await on.asks().ask_within(
-      scrape_timeout_s, hub->forwarder, actors::atom::call_v, what);
-    if (answer)
-      out.queues.push_back(
-        {answer->report(),
-         x->namespace_name + '/' + std::string{x->object->name()}});
-    else if (!can_be_found_later(answer.error()))
+  for (const auto& queue : view->local_queues()) {
+    auto report = co_await view->report_of(on, queue, scrape_timeout_s);
+    if (report)
+      out.queues.push_back({*report, queue.namespace_name + '/' + queue.name});
+    else if (!can_be_found_later(report.error()))
       co_return false;
   }
   co_return true;

@@ -24,14 +24,6 @@ task<> handle_replays(http_session& session);
 task<> handle_trace(http_session& session);
 task<> handle_scheduled(http_session& session);
 task<> handle_scheduled_event(http_session& session);
-task<> handle_purge(http_session& session);
-task<> handle_move(http_session& session);
-task<> handle_messages(http_session& session);
-task<> handle_message(http_session& session);
-task<> handle_message_body(http_session& session);
-task<> handle_consumers(http_session& session);
-task<> handle_connections(http_session& session);
-task<> handle_disconnect(http_session& session);
 task<> handle_members(http_session& session);
 task<> handle_member(http_session& session);
 task<> handle_drain(http_session& session);
@@ -91,18 +83,6 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
   for_identified_readers(
     {"/v1/namespaces/{namespace}/{resource}/{name}/replays/{item}",
      "GET, DELETE", handle_replays, route_kinds::subscriptions, "seek"}),
-  {"/v1/namespaces/{namespace}/queues/{name}/purge", "POST", handle_purge,
-   route_kinds::logs, "consumers", "queues"},
-  {"/v1/namespaces/{namespace}/queues/{name}/move", "POST", handle_move,
-   route_kinds::logs, "consumers", "queues"},
-  {"/v1/namespaces/{namespace}/queues/{name}/consumers", "GET",
-   handle_consumers, route_kinds::logs, "consumers", "queues"},
-  {"/v1/namespaces/{namespace}/queues/{name}/messages", "GET", handle_messages,
-   route_kinds::logs, "events", "queues"},
-  {"/v1/namespaces/{namespace}/queues/{name}/messages/{item}", "GET",
-   handle_message, route_kinds::logs, "events", "queues"},
-  {"/v1/namespaces/{namespace}/queues/{name}/messages/{item}/body", "GET",
-   handle_message_body, route_kinds::logs, "events", "queues"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/trace", "GET", handle_trace,
    route_kinds::logs, "events"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/scheduled", "GET, DELETE",
@@ -137,12 +117,6 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
   for_streams({"/v1/namespaces/{namespace}/operations/{name}", "GET, DELETE",
                handle_operation, route_kinds::none, "", "operations"}),
 
-  {"/v1/connections", "GET", handle_connections, route_kinds::none, "",
-   "connections"},
-  {"/v1/namespaces/{namespace}/connections", "GET", handle_connections,
-   route_kinds::none, "", "connections"},
-  {"/v1/namespaces/{namespace}/connections/{name}", "DELETE", handle_disconnect,
-   route_kinds::none, "", "connections"},
   {"/v1/cluster", "GET", handle_cluster, route_kinds::none, "", "cluster"},
   {"/v1/cluster/nodes", "POST", handle_cluster, route_kinds::none, "", "nodes"},
   {"/v1/cluster/nodes/{name}", "DELETE", handle_cluster, route_kinds::none, "",

@@ -81,7 +81,10 @@ TEST_CASE("the OpenAPI document has all of eventd's own routes, and no others",
           "[openapi]") {
   auto found = described::rows();
   using table = std::span<const http_route>;
-  for (table rows : {table{rest_routes}, {session_routes}, {serving_routes}})
+  for (table rows : {table{rest_routes},
+                     {queues_routes},
+                     {session_routes},
+                     {serving_routes}})
     for (const auto& row : rows)
       for (const auto* method : described::methods)
         if (row.allows(method)) {

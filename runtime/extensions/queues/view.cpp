@@ -1,0 +1,61 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/extensions/queues/view.hpp"
+
+#include <utility>
+
+#include "runtime/extensions/queues/trace.hpp"
+#include "runtime/gateway/bus/bus.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+class hub_view : public queue_view {
+public:
+  explicit hub_view(std::shared_ptr<actors::queue_hub> hub)
+    : hub_(std::move(hub)) {}
+
+  std::vector<queue_ref> local_queues() const override {
+    std::vector<queue_ref> found;
+    for (const auto& queue : hub_->routes.queues())
+      if (hub_->node_of(*queue) == hub_->node())
+        found.push_back(reference_to(queue));
+    return found;
+  }
+
+  task<result<actors::queue_report>>
+  report_of(bus& on, const queue_ref& queue,
+            uint64_t timeout_s) const override {
+    actors::queue_request request{queue.target};
+    auto answer = co_await on.asks().ask_within(timeout_s, hub_->forwarder,
+                                                actors::atom::call_v, request);
+    if (!answer)
+      co_return answer.error();
+    co_return answer->report();
+  }
+
+  task<result<std::vector<traced_queue>>>
+  queues_of(bus& on, const found_event& at) const override {
+    return runtime::queues_of(on, at);
+  }
+
+  task<queue_fate> fate_in(const event_search& search,
+                           const traced_queue& queue, const found_event& at,
+                           const log_check& may_read) const override {
+    return fate_in_queue(search, queue, at, may_read);
+  }
+
+private:
+  std::shared_ptr<actors::queue_hub> hub_;
+};
+
+} // namespace
+
+std::shared_ptr<const queue_view>
+make_queue_view(std::shared_ptr<actors::queue_hub> hub) {
+  return std::make_shared<hub_view>(std::move(hub));
+}
+
+} // namespace eventd::runtime
