@@ -10,7 +10,7 @@ function(eventd_bundle name folder copy)
   file(MAKE_DIRECTORY ${copy})
   add_custom_command(OUTPUT ${copy}/files.cpp DEPENDS ${sources}
     COMMAND ${CMAKE_COMMAND} -E copy ${sources} .
-    COMMAND ${CMAKE_SOURCE_DIR}/tools/npm-install
+    COMMAND ${CMAKE_SOURCE_DIR}/tools/install/npm
     COMMAND node bundle.mjs
     WORKING_DIRECTORY ${copy} COMMENT "Bundling the ${name}")
   add_library(eventd_${name}_files STATIC ${copy}/files.cpp)

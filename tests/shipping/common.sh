@@ -113,7 +113,7 @@ need_package() {
 }
 
 need_compose() {
-  PATH=$PATH:$(tools/conda-install docker-compose)
+  PATH=$PATH:$(tools/install/conda docker-compose)
   need_root_and mmdebstrap podman runc podman-compose docker-compose curl jq ip
   docker-compose up --help | grep -- --wait >/dev/null \
     || not_run "needs docker-compose 2 or newer"

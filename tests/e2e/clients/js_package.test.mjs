@@ -27,7 +27,7 @@ test('the package is small and typed, and runs its README', async (t) => {
   const env = { NODE_EXTRA_CA_CERTS: process.env.NPM_CA_CERTS, ...process.env };
   const here = async (program, ...words) =>
     (await run(program, words, { cwd, env, timeout: 300_000 })).stdout;
-  // tools/npm-install has usually left esbuild in npm's cache.
+  // tools/install/npm has usually left esbuild in npm's cache.
   const npm = (...words) => here('npm', ...words, '--prefer-offline', '--no-audit');
   const installed = (file) =>
     readFileSync(join(cwd, 'node_modules/eventd-client', file), 'utf8');

@@ -101,8 +101,8 @@ test('the site', async (t) => {
 
 test('the build fails on broken links, and names each', async (t) => {
   const tree = temporary(t);
-  await run(join(root, 'tools/npm-install'), [], { cwd: join(root, 'tools/site') });
-  for (const file of ['docs', 'npm-install', 'site/src', 'site/package.json', 'site/package-lock.json'])
+  await run(join(root, 'tools/install/npm'), [], { cwd: join(root, 'tools/site') });
+  for (const file of ['docs', 'install', 'site/src', 'site/package.json', 'site/package-lock.json'])
     cpSync(join(root, 'tools', file), join(tree, 'tools', file), { recursive: true });
   symlinkSync(join(root, 'tools/site/node_modules'), join(tree, 'tools/site/node_modules'));
   for (const [file, text] of Object.entries({

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Real Kafka brokers and their ZooKeeper on loopback, from tools/kafka-install.
+// Real Kafka brokers and their ZooKeeper on loopback, from tools/install/kafka.
 
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import { freePort, startServer } from '../../../tools/bench/launcher.mjs';
 import { run } from './client_tools.mjs';
 import { range, until } from './inbox.mjs';
 
-const installer = fileURLToPath(new URL('../../../tools/kafka-install', import.meta.url));
+const installer = fileURLToPath(new URL('../../../tools/install/kafka', import.meta.url));
 
 /** Starts a Java server. `configure(dataDir, port)` returns its properties. */
 async function startJava(t, mainClass, ready, configure) {

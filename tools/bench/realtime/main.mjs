@@ -41,7 +41,7 @@ that has eventd (default: build/release/bin).
   --rounds N        the number of samples grows with it (3)
 
 tools/bench/compare --only P12 measures publishing, calls, and one event to many
-sessions. Needs Linux, and the npm packages that (cd tests/e2e && ../../tools/npm-install)
+sessions. Needs Linux, and the npm packages that (cd tests/e2e && ../../tools/install/npm)
 installs.`;
 
 /** @type {Record<string, (plan: Plan) => Promise<Row[]>>} */

@@ -38,7 +38,7 @@ export function npmPackage(name) {
   try {
     return requireOfTests(name);
   } catch (cause) {
-    throw new Error(`${name} is missing: cd tests/e2e && ../../tools/npm-install`, { cause });
+    throw new Error(`${name} is missing: cd tests/e2e && ../../tools/install/npm`, { cause });
   }
 }
 

@@ -17,7 +17,7 @@ add_signed_subscriber() { # SERVER
   receiver_port=$(free_port)
   step "Add the subscriber deploys, which takes only signed requests"
   echo "whsec_$(head -c 32 /dev/urandom | base64)" >"$work/key"
-  node tools/demo_receiver.mjs "$work/key" "$receiver_port" \
+  node tools/demo-parts/receiver.mjs "$work/key" "$receiver_port" \
     >"$work/deploys.1.ndjson" &
   receiver_pid=$!
   sed -e "s/127.0.0.1:9103/127.0.0.1:$receiver_port/" \
