@@ -6,11 +6,6 @@ add_executable(eventd-bench main.cpp)
 target_link_libraries(eventd-bench PRIVATE eventd::bench_tool)
 eventd_precompiled(plain eventd-bench)
 
-# For tools/bench/filters.
-add_executable(filter-speed filter_speed/main.cpp)
-target_link_libraries(filter-speed PRIVATE eventd::actors)
-eventd_precompiled(plain filter-speed)
-
 # For tools/bench/engines.
 add_executable(engine-client engine_client/main.cpp)
 target_link_libraries(engine-client PRIVATE eventd_rules rdkafka nats)

@@ -1,3 +1,3 @@
 # Copyright 2026 The eventd authors.
 # SPDX-License-Identifier: Apache-2.0
-"""What tools/bench/compare and tools/bench/curves share."""
+"""What the benchmarks share."""
