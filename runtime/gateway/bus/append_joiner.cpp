@@ -146,16 +146,17 @@ void append_joiner::add(std::string_view key,
 
 void append_joiner::append(std::string_view key,
                            std::span<const cloudevents::field> fields,
-                           std::string_view body, size_t bytes,
-                           publish_handler done, const later_options* when,
-                           const cloudevents::sender* from) {
+                           std::string_view body,
+                           const publish_options& options,
+                           publish_handler done) {
   auto bounds = bus_.shared().event_bounds;
-  bounds.from = from;
+  bounds.from = options.sender;
   auto whole = [&] { return cloudevents::parse_request(fields, body, bounds); };
   auto into = [&](std::string& records) {
     return cloudevents::append_request(records, fields, body, bounds);
   };
-  add(key, fields, body.size(), bytes, done, whole, into, when);
+  add(key, fields, body.size(), options.charged_bytes, done, whole, into,
+      options.when);
 }
 
 void append_joiner::append(std::string_view key, event_batch events,

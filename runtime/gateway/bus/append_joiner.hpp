@@ -19,6 +19,15 @@ namespace eventd::runtime {
 class bus;
 struct later_options;
 
+struct publish_options {
+  /// The bytes to take from `bus_shared::bodies` meanwhile. 0 if the caller has
+  /// done so.
+  size_t charged_bytes = 0;
+  const later_options* when = nullptr; ///< If set, the events are delayed.
+  /// May vouch for the user_id of AMQP messages.
+  const cloudevents::sender* sender = nullptr;
+};
+
 /// Gets the outcome of one publish request, once.
 using publish_handler
   = net::any_completion_handler<void(result<actors::append_result>)>;
@@ -39,8 +48,8 @@ public:
 
   /// Does the work of `bus::publish_then`.
   void append(std::string_view key, std::span<const cloudevents::field> fields,
-              std::string_view body, size_t bytes, publish_handler done,
-              const later_options* when, const cloudevents::sender* from);
+              std::string_view body, const publish_options& options,
+              publish_handler done);
   void append(std::string_view key, event_batch events, publish_handler done);
 
 private:

@@ -147,13 +147,11 @@ task<result<channel_route>> bus::look_up(std::string_view channel) {
 task<result<actors::append_result>>
 bus::publish(std::string_view channel,
              std::span<const cloudevents::field> fields, std::string_view body,
-             size_t bytes, const later_options* when,
-             const cloudevents::sender* from) {
+             publish_options options) {
   return net::async_initiate<decltype(use_task),
                              void(result<actors::append_result>)>(
-    [this, channel, fields, body, bytes, when, from](auto handler) {
-      appends_.append(channel, fields, body, bytes, std::move(handler), when,
-                      from);
+    [this, channel, fields, body, options](auto handler) {
+      appends_.append(channel, fields, body, options, std::move(handler));
     },
     use_task);
 }

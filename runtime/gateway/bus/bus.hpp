@@ -127,21 +127,16 @@ public:
   /// requests of one turn of the thread go to their channel together. Metrics
   /// count the outcome.
   /// @param fields say how to read the body, as in `cloudevents::parse_request`
-  /// @param bytes what to take from `bus_shared::bodies` meanwhile, if the
-  ///   caller has not done so
-  /// @param when if it is set, the events wait until then
-  /// @param from may vouch for the user_id of AMQP messages
   /// @errors those of the parser and of the channel; `ec::overloaded`
   task<result<actors::append_result>>
   publish(std::string_view channel, std::span<const cloudevents::field> fields,
-          std::string_view body, size_t bytes = 0,
-          const later_options* when = nullptr,
-          const cloudevents::sender* from = nullptr);
+          std::string_view body, publish_options options = {});
 
   /// The same for one event in JSON, or a list of them.
   task<result<actors::append_result>> publish(std::string_view channel,
                                               std::string_view json) {
-    return publish(channel, cloudevents::json_mode_of(json), json, json.size());
+    return publish(channel, cloudevents::json_mode_of(json), json,
+                   {.charged_bytes = json.size()});
   }
 
   /// The same for events that the protocol has made with an `event_writer`.
@@ -150,18 +145,11 @@ public:
 
   /// The same without a coroutine. The views are needed only during the call.
   /// `done` never runs inside it.
-  void publish_then(std::string_view channel,
-                    std::span<const cloudevents::field> fields,
-                    std::string_view body, size_t bytes, publish_handler done,
-                    const later_options* when = nullptr,
-                    const cloudevents::sender* from = nullptr) {
-    appends_.append(channel, fields, body, bytes, std::move(done), when, from);
-  }
-
   void publish_then(std::string_view channel, std::string_view json,
                     publish_handler done, const later_options* when = nullptr) {
-    publish_then(channel, cloudevents::json_mode_of(json), json, json.size(),
-                 std::move(done), when);
+    appends_.append(channel, cloudevents::json_mode_of(json), json,
+                    {.charged_bytes = json.size(), .when = when},
+                    std::move(done));
   }
 
   void publish_then(std::string_view channel, event_batch events,
@@ -246,7 +234,7 @@ public:
               std::function<bool()> has_left);
 
   /// Makes one attempt to deliver an event to any target, as a SOURCE does.
-  /// @param patience_ms how long to wait for a member or an instance
+  /// @param max_wait_ms how long to wait for a member or an instance
   task<result<actors::delivery_outcome>>
   send_event(actors::delivery_request request, int64_t max_wait_ms,
              std::function<bool()> has_left);

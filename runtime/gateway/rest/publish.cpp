@@ -61,8 +61,9 @@ store_for_later(http_session& session, std::string_view body,
       co_return ok.error();
   later_options later{when,
                       [&session] { return session.has_client_hung_up(); }};
-  co_return co_await session.bus().publish(key, session.fields(), body, 0,
-                                           &later, session.caller().get());
+  co_return co_await session.bus().publish(
+    key, session.fields(), body,
+    {.when = &later, .sender = session.caller().get()});
 }
 
 /// The copy of an event may be as large as an AMQP message can be.
@@ -116,8 +117,8 @@ task<> store_events(http_session& session) {
     count_refusal(session, when.error());
   } else if (body) {
     auto storing = *when ? store_for_later(session, *body, **when)
-                         : on.publish(key, session.fields(), *body, 0, nullptr,
-                                      session.caller().get());
+                         : on.publish(key, session.fields(), *body,
+                                      {.sender = session.caller().get()});
     auto stored = co_await std::move(storing);
     if (stored)
       co_await answer_stored(session, *stored);
