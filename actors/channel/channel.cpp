@@ -9,6 +9,7 @@
 #include "actors/channel/later_gate.hpp"
 #include "actors/channel/log_trimmer.hpp"
 #include "actors/channel/read_gate.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -155,8 +156,7 @@ private:
                                          + name() + "; see --memory-bytes-max"};
     } else if (!host_.room().disks_have_room()
                || host_.stats().storage.has_limits()) {
-      if (auto ok = find_room(x, kind); !ok)
-        return ok;
+      EVENTD_TRY(find_room(x, kind));
     } else {
       least_bytes_ = UINT64_MAX;
     }

@@ -16,6 +16,7 @@
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/inheritance.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/source_rows.hpp"
 
@@ -116,8 +117,7 @@ result<event_batch> event_to_store(const delivery_request& request,
   auto event = request.event[0];
   auto hops = hops_of(event) + 1;
   auto headers = headers_to_store(request);
-  if (auto ok = check_loop(request, log_key, hops, headers); !ok)
-    return ok.error();
+  EVENTD_TRY(check_loop(request, log_key, hops, headers));
   auto hops_text = std::to_string(hops);
   auto extra = extra_attributes_of(request);
   auto attributes = event.attributes();

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "storage/model/assert.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -122,8 +123,7 @@ result<bool> roster::join(group_member x, std::string_view previous_lease) {
   // This session was cut off and replaced. It must not replace its successor.
   if (old && !previous_lease.empty() && old->replaced == previous_lease)
     return failure{ec::fenced, "another session has joined as " + x.id};
-  if (auto ok = check_room(x, old); !ok)
-    return ok.error();
+  EVENTD_TRY(check_room(x, old));
   auto is_same = old && route_of(*old) == route_of(x)
                  && (!x.has_connection() || old->lease == previous_lease
                      || old->lease == x.lease);

@@ -9,6 +9,7 @@
 #include "actors/kind/check.hpp"
 #include "actors/kind/service_address.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -141,13 +142,10 @@ result<void> admit(const resource_kind& kind, const json::object& given,
   check_name(meta, kind.names, read.name);
   if (problem)
     return *problem;
-  if (auto ok = check_names_of_fields(kind, given); !ok)
-    return ok;
-  if (auto ok = check(*kind.fields, given); !ok)
-    return ok;
+  EVENTD_TRY(check_names_of_fields(kind, given));
+  EVENTD_TRY(check(*kind.fields, given));
   if (kind.is_namespaced)
-    if (auto ok = check_namespace(read.namespace_name); !ok)
-      return ok;
+    EVENTD_TRY(check_namespace(read.namespace_name));
   return kind.admit ? kind.admit(given, current) : result<void>{};
 }
 

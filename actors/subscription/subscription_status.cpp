@@ -4,6 +4,7 @@
 // What SUBSCRIPTION reports, and how it answers inquiries.
 
 #include "actors/subscription/subscription_state.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -159,8 +160,8 @@ subscription_state::change_failures(const inquiry_request& x) {
     return made;
   if (!drops)
     window_.try_now(offset);
-  else if (auto ok = sender_.give_up(offset); !ok)
-    return ok.error();
+  else
+    EVENTD_TRY(sender_.give_up(offset));
   made.changed = 1;
   made.state = event_state::retrying;
   return made;

@@ -22,6 +22,7 @@
 #include "runtime/gateway/access/access_updater.hpp"
 #include "runtime/gateway/server/worker.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -60,8 +61,7 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
   preload_system_files();
   auto n_workers = std::max(options.io_threads, 1U);
   std::unique_ptr<gateway> self{new gateway(std::move(options))};
-  if (auto ok = self->open_checks(); !ok)
-    return ok.error();
+  EVENTD_TRY(self->open_checks());
   std::vector<io_worker*> peers;
   for (unsigned i = 0; i < n_workers; ++i) {
     self->workers_.push_back(
@@ -72,8 +72,7 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
   for (const auto& spec : x.listeners) {
     auto& made
       = *self->listeners_.emplace_back(std::make_unique<listener>(spec, peers));
-    if (auto ok = made.open(); !ok)
-      return ok.error();
+    EVENTD_TRY(made.open());
     for (auto& url : spec.protocol->urls_of(made.here(), spec.kind))
       self->shared_.own_urls.push_back(std::move(url));
   }
@@ -83,8 +82,7 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
       access_updater::options{x.data_dir, x.listeners[0].host, x.web.public_url,
                               x.node_id, x.proxy});
     self->shared_.updater = self->updater_.get();
-    if (auto ok = self->updater_->open(); !ok)
-      return ok.error();
+    EVENTD_TRY(self->updater_->open());
   }
   if (!x.web.public_url.empty())
     self->shared_.own_urls.push_back(x.web.public_url);
@@ -101,11 +99,9 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
 /// Comes before the workers, whose clients use the guard.
 result<void> gateway::open_checks() {
   const auto& x = shared_.options.access;
-  auto allowed = read_host_patterns("allow-target", x.targets);
-  if (!allowed)
-    return allowed.error();
+  auto allowed = EVENTD_TRY(read_host_patterns("allow-target", x.targets));
   if (x.checks_targets)
-    shared_.authority.guard_targets(std::move(*allowed));
+    shared_.authority.guard_targets(std::move(allowed));
   if (!x.checks_callers && !x.checks_targets && !x.expects_passwords
       && x.audit_dir.empty())
     return {};

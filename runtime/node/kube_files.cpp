@@ -11,6 +11,7 @@
 
 #include "runtime/base/net/file_watch.hpp"
 #include "runtime/base/net/tls_context.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -33,24 +34,22 @@ private:
   }
 
   result<void> refresh() {
-    auto next = find_kube_access(kubeconfig_, pod_);
-    if (!next)
-      return next.error();
-    if (fields_of(*next) == fields_of(access_))
+    auto next = EVENTD_TRY(find_kube_access(kubeconfig_, pod_));
+    if (fields_of(next) == fields_of(access_))
       return {};
     auto name = kubeconfig_.empty() ? pod_.folder : kubeconfig_;
     auto refuse = [&](const std::string& why) {
       return failure{ec::invalid_config, name + ": " + why};
     };
-    if (next->url != access_.url)
+    if (next.url != access_.url)
       return refuse("another server needs a restart");
-    if (next->trust.ca.empty() && !access_.trust.ca.empty())
+    if (next.trust.ca.empty() && !access_.trust.ca.empty())
       return refuse("the CA certificate is missing");
-    if (auto usable = make_tls_context(next->trust, false); !usable)
+    if (auto usable = make_tls_context(next.trust, false); !usable)
       return refuse(usable.error().detail);
     spdlog::info("read {} again", name);
     std::lock_guard lock{mutex_};
-    access_ = std::move(*next);
+    access_ = std::move(next);
     return {};
   }
 

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "storage/model/try.hpp"
+
 namespace eventd::storage {
 
 bool channel_index::read(
@@ -27,10 +29,8 @@ result<void> channel_index::check(const run_file& file) {
     return {};
   auto first = std::max(range.first, *start);
   for (auto at : {first, log_offset{range.end.value - 1}}) {
-    auto matches = compare(file, at);
-    if (!matches)
-      return matches.error();
-    if (*matches)
+    auto matches = EVENTD_TRY(compare(file, at));
+    if (matches)
       continue;
     // If the oldest row that can be compared is stale, so may be all before it.
     if (at == first && run_from(*start) == range)
@@ -46,12 +46,10 @@ result<bool> channel_index::compare(const run_file& file, log_offset at) {
   auto place = log_.place_of(at);
   if (!place || !*place)
     return failure{ec::not_ready}; // The entry may not be applied yet.
-  auto stored = file.read(time_columns, {at, at + 1});
-  if (!stored)
-    return stored.error();
+  auto stored = EVENTD_TRY(file.read(time_columns, {at, at + 1}));
   index_row expected;
   expected.set_times((*place)->row.logged_at, (*place)->row.stored_at);
-  return stored->rows.front() == expected;
+  return stored.rows.front() == expected;
 }
 
 } // namespace eventd::storage

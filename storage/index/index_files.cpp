@@ -17,6 +17,7 @@
 #include "storage/codec/crc32c.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::storage {
@@ -218,10 +219,8 @@ std::optional<index_run> index_files::read_run(channel_id channel,
                                                log_offset at) {
   std::optional<index_run> run;
   read(channel, at, [&run](const run_file& file) -> result<void> {
-    auto all = file.read(columns_through(), file.range());
-    if (!all)
-      return all.error();
-    run = std::move(*all);
+    auto all = EVENTD_TRY(file.read(columns_through(), file.range()));
+    run = std::move(all);
     return {};
   });
   return run;
@@ -292,13 +291,11 @@ result<void> index_files::store_secret() {
 
 result<void> index_files::write(channel_id channel, const index_run& run,
                                 bool is_synced) {
-  if (auto done = store_secret(); !done)
-    return done;
+  EVENTD_TRY(store_secret());
   offset_range range{run.first, run.end()};
   auto path = path_of(channel, range);
   auto bytes = encode_run(run, seed_of(channel, range));
-  if (auto done = store(path, bytes, is_synced); !done)
-    return done;
+  EVENTD_TRY(store(path, bytes, is_synced));
   const std::lock_guard guard{mutex_};
   add(channel, range, bytes.size());
   std::erase(dropped_paths_, path);

@@ -16,6 +16,7 @@
 #include "storage/codec/crc32c.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::storage {
 
@@ -110,8 +111,7 @@ result<run_file> run_file::open(const std::string& path, offset_range range,
   if (file.file_.number < 0)
     return run_failure(errno);
   std::array<char, run_header_bytes> header{};
-  if (auto done = file.read_bytes(0, header); !done)
-    return done.error();
+  EVENTD_TRY(file.read_bytes(0, header));
   byte_reader in{{header.data(), header.size()}};
   auto format = in.fixed<uint32_t>();
   file.varying_ = in.fixed<uint32_t>();
@@ -158,10 +158,8 @@ result<std::vector<uint32_t>> run_file::read(column which,
          + column_words(row))
           * word_bytes;
   std::vector<uint32_t> words(column_words(pages_end - row));
-  if (auto done = read_bytes(position, {reinterpret_cast<char*>(words.data()),
-                                        words.size() * word_bytes});
-      !done)
-    return done.error();
+  EVENTD_TRY(read_bytes(position, {reinterpret_cast<char*>(words.data()),
+                                   words.size() * word_bytes}));
   // Checks each page, and moves its wanted values to the front.
   size_t kept = 0;
   for (size_t at = 0; row < end;
@@ -187,11 +185,9 @@ result<index_run> run_file::read(std::span<const column> columns,
     if ((varying_ >> static_cast<unsigned>(which) & 1U) == 0
         && first_row_[which] == 0)
       continue;
-    auto values = read(which, part);
-    if (!values)
-      return values.error();
+    auto values = EVENTD_TRY(read(which, part));
     for (size_t i = 0; i < run.rows.size(); ++i)
-      run.rows[i][which] = (*values)[i];
+      run.rows[i][which] = values[i];
   }
   return run;
 }

@@ -7,6 +7,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::storage {
 
@@ -67,17 +68,15 @@ result<std::vector<log_record>> read_records(const database& from,
   // One by one from where the walk met damage: what was written anew is read
   // past the damaged block.
   for (; expected <= last; ++expected) {
-    auto record = read_record(from, shard, expected);
-    if (!record)
-      return record.error();
-    if (!*record) {
+    auto record = EVENTD_TRY(read_record(from, shard, expected));
+    if (!record) {
       failure x{ec::corrupt_store,
                 "shard " + std::to_string(shard.value) + ", entry "
                   + std::to_string(expected.value) + ": it is missing"};
       x.damage = damaged_place{shard, expected, {}, {}, 0};
       return x;
     }
-    add(**record);
+    add(*record);
   }
   return out;
 }
@@ -86,10 +85,8 @@ result<std::optional<std::string>>
 body_of_row(result<std::optional<std::string>> row) {
   if (!row || !*row)
     return row;
-  auto body = open_row(**row);
-  if (!body)
-    return body.error();
-  return std::optional<std::string>{*body};
+  auto body = EVENTD_TRY(open_row(**row));
+  return std::optional<std::string>{body};
 }
 
 result<void> each_row(const database& from, state_row kind, shard_id shard,
@@ -99,22 +96,19 @@ result<void> each_row(const database& from, state_row kind, shard_id shard,
   auto walk = is_in_use ? from.walk_now().state : from.walk(state_family);
   for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
        walk.next()) {
-    auto body = open_row(walk.value());
-    if (!body)
-      return body.error();
-    take(std::string{walk.key().substr(prefix.size())}, byte_reader{*body});
+    auto body = EVENTD_TRY(open_row(walk.value()));
+    take(std::string{walk.key().substr(prefix.size())}, byte_reader{body});
   }
   return walk.status();
 }
 
 result<raft_index> load_index(const database& from, state_row kind,
                               shard_id shard) {
-  auto body = body_of_row(from.get(state_family, state_key(kind, shard)));
+  auto body
+    = EVENTD_TRY(body_of_row(from.get(state_family, state_key(kind, shard))));
   if (!body)
-    return body.error();
-  if (!*body)
     return raft_index{};
-  return raft_index{byte_reader{**body}.fixed<uint64_t>()};
+  return raft_index{byte_reader{*body}.fixed<uint64_t>()};
 }
 
 } // namespace eventd::storage

@@ -8,6 +8,7 @@
 
 #include "storage/log/clock_steps.hpp"
 #include "storage/log/records.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/read/channel_reader.hpp"
@@ -59,18 +60,14 @@ struct rescue_reader {
     while (batch.empty() || batch.end_offset() <= from) {
       raft_index index;
       auto record = std::make_shared<std::string>();
-      auto found = log->next(index, *record);
+      auto found = EVENTD_TRY(log->next(index, *record));
       if (!found)
-        return found.error();
-      if (!*found)
         return event_batch{};
       if (auto x = events_header_of(*record);
           !x || x->channel != channel.row.id)
         continue;
-      auto opened = open_events(record, record_header_bytes);
-      if (!opened)
-        return opened;
-      batch = std::move(*opened);
+      auto opened = EVENTD_TRY(open_events(record, record_header_bytes));
+      batch = std::move(opened);
     }
     return batch.slice(std::max(from, batch.first_offset) - batch.first_offset,
                        batch.size());
@@ -104,61 +101,48 @@ struct offline_reader::impl {
 /// Looks for the channel in one shard; applies, in memory, what the node had
 /// persisted and not yet applied.
 result<bool> offline_reader::impl::find(shard_id shard) {
-  auto state = shard_state::load(*db, shard);
-  if (!state)
-    return state.error();
-  auto raft = load_raft(*db, shard);
+  auto state = EVENTD_TRY(shard_state::load(*db, shard));
+  auto raft = EVENTD_TRY(load_raft(*db, shard));
   if (!raft)
-    return raft.error();
-  if (!*raft)
     return false;
-  auto before = *state;
-  auto records = read_records(*db, shard, state->applied() + 1, (*raft)->last);
-  if (!records)
-    return records.error();
+  auto before = state;
+  auto records
+    = EVENTD_TRY(read_records(*db, shard, state.applied() + 1, raft->last));
   std::vector<row_change> ignored;
-  for (const auto& record : *records)
-    if (auto done = state->apply(state->applied() + 1, record.type,
-                                 *record.payload, ignored);
-        !done)
-      return done.error();
+  for (const auto& record : records)
+    EVENTD_TRY(
+      state.apply(state.applied() + 1, record.type, *record.payload, ignored));
   // Shard 0 has the objects, and is looked at first.
   if (shard.value == 0)
-    objects = state->resources();
-  for (const auto& [id, x] : state->channels())
+    objects = state.resources();
+  for (const auto& [id, x] : state.channels())
     if (is_wanted(x))
       row = x;
   if (row.name.empty())
     return false;
   // Without them a time may mean an event that is too old, and none is missed.
   if (auto kept
-      = clock_steps::decode(state->cursor_of(clock_steps::row_of(row.id)));
+      = clock_steps::decode(state.cursor_of(clock_steps::row_of(row.id)));
       kept)
     steps = std::move(*kept);
   auto* known = before.channel(row.id);
   applied_end = known != nullptr ? known->end : log_offset{0};
-  for (const auto& record : *records) {
+  for (const auto& record : records) {
     auto header = decode_events_header(*record.payload);
     if (!header || header->channel != row.id)
       continue;
-    auto batch = open_events(record.payload, 0);
-    if (!batch)
-      return batch.error();
-    beyond.push_back(std::move(*batch));
+    auto batch = EVENTD_TRY(open_events(record.payload, 0));
+    beyond.push_back(std::move(batch));
   }
   return true;
 }
 
 result<void> offline_reader::impl::open_database() {
-  auto opened = database::open({path, 1, true, {}});
-  if (!opened)
-    return opened.error();
-  db = std::move(*opened);
+  auto opened = EVENTD_TRY(database::open({path, 1, true, {}}));
+  db = std::move(opened);
   for (shard_id i; i.value < db->shards(); ++i) {
-    auto found = find(i);
+    auto found = EVENTD_TRY(find(i));
     if (!found)
-      return found.error();
-    if (!*found)
       continue;
     reader.emplace(*db, i, row.id, label);
     return refuse_engine(objects, row);
@@ -170,19 +154,16 @@ result<void> offline_reader::impl::open_database() {
 result<void> offline_reader::impl::rescue(const failure& why) {
   if (!tells_of_damage(why))
     return why;
-  auto files = remains::open(path);
-  if (!files)
-    return files.error();
-  auto x = std::make_unique<rescue_reader>(std::move(*files));
+  auto files = EVENTD_TRY(remains::open(path));
+  auto x = std::make_unique<rescue_reader>(std::move(files));
   auto home = rescue_shard(x->files, {}, nullptr);
   if (!home)
     return home.error();
   std::string nameless;
   for (shard_id i; i.value < x->files.shards(); ++i) {
-    auto shard = i.value == 0 ? home : rescue_shard(x->files, i, &*home);
-    if (!shard)
-      return shard.error();
-    for (const auto& [id, channel] : shard->channels) {
+    auto shard
+      = EVENTD_TRY(i.value == 0 ? home : rescue_shard(x->files, i, &*home));
+    for (const auto& [id, channel] : shard.channels) {
       if (channel.row.namespace_name == salvaged_namespace)
         nameless += ' ' + channel.row.namespace_name + '/' + channel.row.name;
       // A deleted channel of this name may be back, with a lower id.
@@ -214,8 +195,7 @@ offline_reader::open(const std::string& path, const std::string& namespace_name,
   auto x = std::make_unique<impl>();
   if (!has_database_files(path))
     return failure{ec::not_found, path + " holds no eventd database"};
-  if (auto done = x->lock.take(path); !done)
-    return done.error();
+  EVENTD_TRY(x->lock.take(path));
   x->path = path;
   x->label = namespace_name + '/' + name;
   auto done = x->open_database();
@@ -256,13 +236,11 @@ offline_reader::read(log_offset from, uint32_t events_max, uint64_t bytes_max) {
   if (impl_->rescued) {
     for (uint64_t bytes = 0;
          events_max > 0 && (out.empty() || bytes < bytes_max);) {
-      auto batch = impl_->rescued->read(from);
-      if (!batch)
-        return batch.error();
-      if (batch->empty())
+      auto batch = EVENTD_TRY(impl_->rescued->read(from));
+      if (batch.empty())
         break;
       const auto& part = out.emplace_back(
-        batch->slice(0, std::min<size_t>(batch->size(), events_max)));
+        batch.slice(0, std::min<size_t>(batch.size(), events_max)));
       bytes += part.records().size();
       events_max -= static_cast<uint32_t>(part.size());
       from = part.end_offset();
@@ -288,17 +266,14 @@ result<log_offset> offline_reader::locate(log_time when) {
     auto at = impl_->reader->locate(when, among.first, high);
     if (at && *at < high)
       return at;
-    if (auto done = at ? result<void>{} : impl_->rescue(at.error()); !done)
-      return done.error();
+    EVENTD_TRY(at ? result<void>{} : impl_->rescue(at.error()));
   }
   for (auto at = std::max(among.first, earliest()); impl_->rescued;) {
-    auto batch = impl_->rescued->read(at);
-    if (!batch)
-      return batch.error();
+    auto batch = EVENTD_TRY(impl_->rescued->read(at));
     // Lost events before this batch may belong to the time, too.
-    if (batch->empty() || batch->stored_at >= when)
+    if (batch.empty() || batch.stored_at >= when)
       return std::min(at, upto);
-    at = batch->end_offset();
+    at = batch.end_offset();
   }
   for (const auto& batch : impl_->beyond)
     if (batch.first_offset >= among.first && batch.first_offset < upto

@@ -7,6 +7,7 @@
 
 #include "storage/codec/key.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/rocks/database_impl.hpp"
 #include "storage/rocks/failure_of.hpp"
 #include "storage/rocks/options.hpp"
@@ -117,8 +118,7 @@ result<feature_set> features_of_state(const database& db) {
   auto rows = db.walk(state_family);
   for (rows.seek({}); rows.valid(); rows.next())
     found |= features_of_state(rows.key(), rows.value());
-  if (auto done = rows.status(); !done)
-    return done.error();
+  EVENTD_TRY(rows.status());
   return found;
 }
 
@@ -138,11 +138,9 @@ result<void> database::impl::add_marks(feature_set wanted) {
 }
 
 result<void> database::mark_features() {
-  auto found = features_of_state(*this);
-  if (!found)
-    return found.error();
+  auto found = EVENTD_TRY(features_of_state(*this));
   std::lock_guard guard{impl_->write_mutex};
-  return impl_->add_marks(*found);
+  return impl_->add_marks(found);
 }
 
 result<void> database::remove_marks() {

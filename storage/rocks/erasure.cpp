@@ -8,6 +8,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "storage/rocks/database_impl.hpp"
 #include "storage/rocks/failure_of.hpp"
@@ -102,8 +103,7 @@ result<void> erasure::check_room(uint64_t bytes) const {
 /// Begins a log that is not written over an old one, and brings all that the
 /// older logs have into tables.
 result<void> erasure::renew_write_ahead_log() {
-  if (auto ok = check_room(0); !ok)
-    return ok;
+  EVENTD_TRY(check_room(0));
   auto& logs = *db_.impl_->logs;
   logs.spares().reuse_from(UINT32_MAX);
   // RocksDB keeps a log that is empty. No row has this key.
@@ -138,8 +138,7 @@ result<void> erasure::erase_records(const reclaim_step& step) {
   auto first = log_key(step.first);
   auto last = log_key(step.last);
   if (step.drops)
-    if (auto done = db_.drop_files(log, first, last); !done)
-      return done;
+    EVENTD_TRY(db_.drop_files(log, first, last));
   auto must_compact = step.has_overlap;
   for (int attempt = 0; attempt < erase_attempts_max; ++attempt) {
     auto found = has_removed_records(step);
@@ -151,8 +150,7 @@ result<void> erasure::erase_records(const reclaim_step& step) {
       return found.error();
     if (found && !*found && !must_compact)
       return {};
-    if (auto ok = check_room(step.needs); !ok)
-      return ok;
+    EVENTD_TRY(check_room(step.needs));
     const auto& damage = db_.impl_->damage;
     auto repairs = damage ? damage->repairs() : 0;
     auto done = db_.compact(log, first, last);
@@ -180,8 +178,7 @@ result<bool> erasure::has_removed_records(const reclaim_step& step) const {
        walk.next())
     if (is_removed_text(command_of_record(walk.value()), given_up))
       return true;
-  if (auto ok = walk.status(); !ok)
-    return ok.error();
+  EVENTD_TRY(walk.status());
   return false;
 }
 
@@ -199,8 +196,7 @@ result<void> erasure::erase_rows(family where, stage next) {
     // Under steady writes, there may always be a new mixed file.
     if (!may_have_removed_rows(where, "", last_row_key, false))
       return {};
-    if (auto done = compact_rows(where, "", last_row_key); !done)
-      return done;
+    EVENTD_TRY(compact_rows(where, "", last_row_key));
   }
   return failure{ec::conflict,
                  "old rows stay in the database; a repair may be using them"};

@@ -16,6 +16,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/failure_of.hpp"
@@ -120,14 +121,12 @@ result<remains> remains::open(std::string dir,
   for (const auto& listed : known.tables)
     tables.insert(listed.first);
   for (auto number : tables)
-    if (auto done = x.add_table(number, known); !done)
-      return done.error();
+    EVENTD_TRY(x.add_table(number, known));
   for (shard_id i; i.value < limits::shards_max; ++i)
     x.settled_[i].value = body_among(x.state_, state_key(state_row::applied, i))
                             .fixed<uint64_t>();
   for (auto number : numbers_of_files(names, ".log"))
-    if (auto done = x.add_log(number, known); !done)
-      return done.error();
+    EVENTD_TRY(x.add_log(number, known));
   auto node = body_among(x.state_, state_key(state_row::node, shard_id{0}));
   node.varint();
   auto shards = node.varint();
@@ -203,11 +202,9 @@ result<std::string> remains::read_file(const std::string& path) {
 result<void>
 remains::read_table(table& x,
                     const std::function<void(const table_row&)>& take) {
-  auto bytes = read_file(x.path);
-  if (!bytes)
-    return bytes.error();
+  auto bytes = EVENTD_TRY(read_file(x.path));
   auto data
-    = std::string_view{*bytes}.substr(0, x.data_bytes.value_or(bytes->size()));
+    = std::string_view{bytes}.substr(0, x.data_bytes.value_or(bytes.size()));
   auto is_log = x.about.family >= first_log_family_id;
   auto sound_bytes = each_table_row(data, is_log, [&](const table_row& row) {
     // The search after damage can find rows in the data of an event.
@@ -220,7 +217,7 @@ remains::read_table(table& x,
   x.is_sound = x.data_bytes == sound_bytes;
   if (!x.is_sound) {
     findings_.insert(
-      x.path + (bytes->empty() ? " is missing or empty" : " is damaged"));
+      x.path + (bytes.empty() ? " is missing or empty" : " is damaged"));
     sound_families_.erase(x.about.family);
   }
   return {};
@@ -265,9 +262,7 @@ result<void> remains::add_log(uint64_t number, const manifest& known) {
   // the data of an event, where the search after damage has found it.
   constexpr uint64_t changes_max = uint64_t{1} << 26;
   auto path = numbered_file(dir_, number, ".log");
-  auto bytes = read_file(path);
-  if (!bytes)
-    return bytes.error();
+  auto bytes = EVENTD_TRY(read_file(path));
   batch_reader reader{*this, known, number};
   auto has_gap = false;
   auto take = [&](const std::string& write) {
@@ -282,7 +277,7 @@ result<void> remains::add_log(uint64_t number, const manifest& known) {
     next_sequence_ = sequence;
     has_gap |= !rocksdb::WriteBatch{write}.Iterate(&reader).ok();
   };
-  if (!each_record(claimed_payloads(*bytes, wal_number(path)), take) || has_gap)
+  if (!each_record(claimed_payloads(bytes, wal_number(path)), take) || has_gap)
     findings_.insert(path + " lacks some writes");
   return {};
 }
@@ -297,8 +292,7 @@ result<bool> remains::walk::next(raft_index& index, std::string& record) {
            && (waiting_.empty()
                || log.tables[next_table_].about.first_key
                     <= waiting_.begin()->first))
-      if (auto done = from_->read_table(log.tables[next_table_++], take); !done)
-        return done.error();
+      EVENTD_TRY(from_->read_table(log.tables[next_table_++], take));
     if (waiting_.empty())
       return false;
     auto row = waiting_.extract(waiting_.begin());

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "storage/model/try.hpp"
 #include "storage/rocks/database_impl.hpp"
 #include "storage/rocks/failure_of.hpp"
 #include "storage/rocks/manifest.hpp"
@@ -100,10 +101,8 @@ result<void> schedule_rewrite::allow_compactions(bool is_allowed) {
 
 result<void> schedule_rewrite::begin() {
   watch();
-  if (auto done = allow_compactions(false); !done)
-    return done;
-  if (auto done = owner_.flush(schedule_family); !done)
-    return done;
+  EVENTD_TRY(allow_compactions(false));
+  EVENTD_TRY(owner_.flush(schedule_family));
   old_files_.clear();
   for (const auto& table :
        tables_by_age(*impl_.db, impl_.handle_of(schedule_family))) {
@@ -146,10 +145,8 @@ result<void> schedule_rewrite::delete_old_files() {
 }
 
 result<void> schedule_rewrite::finish() {
-  if (auto done = owner_.flush(schedule_family); !done)
-    return done;
-  if (auto done = delete_old_files(); !done)
-    return done;
+  EVENTD_TRY(owner_.flush(schedule_family));
+  EVENTD_TRY(delete_old_files());
   observe(nullptr);
   {
     std::lock_guard guard{impl_.write_mutex};

@@ -5,6 +5,7 @@
 
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
+#include "storage/model/try.hpp"
 #include "storage/rocks/data_features.hpp"
 #include "storage/rocks/log_contents.hpp"
 #include "storage/state/command.hpp"
@@ -31,18 +32,15 @@ feature_set features_when_applied(std::string_view record) {
 }
 
 result<feature_set> features_of_log(const database& db, shard_id shard) {
-  auto applied = load_index(db, state_row::applied, shard);
-  if (!applied)
-    return applied.error();
+  auto applied = EVENTD_TRY(load_index(db, state_row::applied, shard));
   feature_set found = 0;
   auto rows = db.walk(log_family(shard), true);
   for (rows.seek({}); rows.valid(); rows.next()) {
     found |= features_of_entry(rows.value());
-    if (index_of_log_key(rows.key()) > *applied)
+    if (index_of_log_key(rows.key()) > applied)
       found |= features_when_applied(rows.value());
   }
-  if (auto done = rows.status(); !done)
-    return done.error();
+  EVENTD_TRY(rows.status());
   return found;
 }
 

@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "storage/codec/key.hpp"
+#include "storage/model/try.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
@@ -44,18 +45,13 @@ public:
     all.reserve(channels.size());
     for (const auto& channel : channels) {
       auto& x = all.emplace_back(chain{channel, {}});
-      if (auto done = begin(x); !done)
-        return done.error();
-      auto is_open = follow_whole(x);
-      if (!is_open)
-        return is_open.error();
-      if (*is_open)
+      EVENTD_TRY(begin(x));
+      auto is_open = EVENTD_TRY(follow_whole(x));
+      if (is_open)
         open_.emplace(channel.id, &x);
     }
-    if (auto done = read_log(); !done)
-      return done.error();
-    if (auto done = end_open(); !done)
-      return done.error();
+    EVENTD_TRY(read_log());
+    EVENTD_TRY(end_open());
     std::vector<followed_rows> out;
     out.reserve(all.size());
     for (auto& x : all)
@@ -126,8 +122,7 @@ private:
       index = index_of_log_key(log_.key());
       if (index > applied_)
         return {};
-      if (auto done = take(index, log_.value()); !done)
-        return done;
+      EVENTD_TRY(take(index, log_.value()));
     }
     if (auto ok = log_.status(); !ok && !open_.empty())
       return damaged(index, ok.error());
@@ -164,10 +159,8 @@ private:
                    ? x.out.last->row.bytes_below + x.out.last->row.bytes
                    : x.channel.bytes_below;
     x.put(place_of_entry(shard_, index, payload, *events, below));
-    auto is_open = follow_whole(x);
+    auto is_open = EVENTD_TRY(follow_whole(x));
     if (!is_open)
-      return is_open.error();
-    if (!*is_open)
       open_.erase(found);
     return {};
   }
@@ -244,10 +237,8 @@ idx_place place_of_entry(shard_id shard, raft_index index,
 result<followed_rows> follow_rows(const database& db, shard_id shard,
                                   const channel_row& channel,
                                   raft_index applied, log_offset upto) {
-  auto x = follower{db, shard, applied, upto}.run({&channel, 1});
-  if (!x)
-    return x.error();
-  return std::move(x->front());
+  auto x = EVENTD_TRY(follower{db, shard, applied, upto}.run({&channel, 1}));
+  return std::move(x.front());
 }
 
 result<std::vector<followed_rows>>

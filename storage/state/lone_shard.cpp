@@ -9,6 +9,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/rocks/row_kinds.hpp"
 #include "storage/state/identity.hpp"
@@ -36,8 +37,7 @@ result<void> remove_keys(database& db, family where, std::string_view first,
     rows.push_back(
       {row_change::kind::remove, where, std::string{walk.key()}, {}});
     if (rows.size() >= lone_batch_rows)
-      if (auto done = write_changes(db, std::exchange(rows, {})); !done)
-        return done;
+      EVENTD_TRY(write_changes(db, std::exchange(rows, {})));
   }
   return walk.status();
 }
@@ -68,50 +68,36 @@ result<lone_shard> lone_shard::take_over(database& db, shard_id shard,
     put_index(state_key(state_row::applied, shard), x.state_.applied() + jump));
   if (done = x.write_rows(); !done)
     return done.error();
-  auto state = shard_state::load(db, shard, &x.rows_);
-  if (!state)
-    return state.error();
-  x.state_ = std::move(*state);
+  auto state = EVENTD_TRY(shard_state::load(db, shard, &x.rows_));
+  x.state_ = std::move(state);
   return x;
 }
 
 result<void> lone_shard::apply_log() {
-  auto raft = load_raft(*db_, shard_);
+  auto raft = EVENTD_TRY(load_raft(*db_, shard_));
   if (!raft)
-    return raft.error();
-  if (!*raft)
     return failure{ec::corrupt_store,
                    "shard " + std::to_string(shard_.value) + " has no log"};
-  term_ = (*raft)->term + 1;
-  auto state = shard_state::load(*db_, shard_, &rows_);
-  if (!state)
-    return state.error();
-  state_ = std::move(*state);
-  while (state_.applied() < (*raft)->last) {
-    auto records = read_records(*db_, shard_, state_.applied() + 1,
-                                (*raft)->last, lone_batch_bytes);
-    if (!records)
-      return records.error();
-    for (const auto& x : *records)
-      if (auto done
-          = state_.apply(state_.applied() + 1, x.type, *x.payload, rows_);
-          !done)
-        return done;
-    if (auto done = write_rows(); !done)
-      return done;
+  term_ = raft->term + 1;
+  auto state = EVENTD_TRY(shard_state::load(*db_, shard_, &rows_));
+  state_ = std::move(state);
+  while (state_.applied() < raft->last) {
+    auto records = EVENTD_TRY(read_records(*db_, shard_, state_.applied() + 1,
+                                           raft->last, lone_batch_bytes));
+    for (const auto& x : records)
+      EVENTD_TRY(state_.apply(state_.applied() + 1, x.type, *x.payload, rows_));
+    EVENTD_TRY(write_rows());
   }
   return write_rows();
 }
 
 /// A follower may have been copying entries, with their rows of `idx`.
 result<void> lone_shard::drop_unapplied() {
-  auto copied = load_copied(*db_, shard_);
-  if (!copied)
-    return copied.error();
+  auto copied = EVENTD_TRY(load_copied(*db_, shard_));
   auto configurations = state_key(state_row::configuration, shard_);
   auto done
     = remove_keys(*db_, state_family, configurations, configurations, rows_);
-  if (!done || copied->value == 0)
+  if (!done || copied.value == 0)
     return done;
   rows_.push_back(no_copied_row(shard_));
   done = remove_keys(*db_, log_family(shard_), log_key(state_.applied() + 1),
@@ -132,10 +118,8 @@ result<void> lone_shard::apply(const command& x) {
 
 result<void> lone_shard::set_epoch(channel_id id, incarnation epoch) {
   auto key = state_key(state_row::channel, shard_, id);
-  auto old = body_of_row(db_->get(state_family, key));
-  if (!old)
-    return old.error();
-  auto text = old->value_or("");
+  auto old = EVENTD_TRY(body_of_row(db_->get(state_family, key)));
+  auto text = old.value_or("");
   byte_reader in{text};
   std::string body;
   put_varint(body, in.varint());
@@ -147,14 +131,12 @@ result<void> lone_shard::set_epoch(channel_id id, incarnation epoch) {
 }
 
 result<void> lone_shard::store() {
-  auto servers
-    = encode_configuration({{lone_server, std::to_string(lone_server)}});
-  if (!servers)
-    return servers.error();
+  auto servers = EVENTD_TRY(
+    encode_configuration({{lone_server, std::to_string(lone_server)}}));
   auto end = state_.applied();
   rows_.push_back(state_.applied_row());
   rows_.push_back(hard_state_row(shard_, term_, 0));
-  rows_.push_back(start_row(shard_, {end, term_, end, std::move(*servers)}));
+  rows_.push_back(start_row(shard_, {end, term_, end, std::move(servers)}));
   rows_.push_back(terms_row(shard_, {}));
   rows_.push_back(log_end_row(shard_, end));
   return write_rows();
@@ -170,15 +152,13 @@ result<void> forget_cluster(database& db) {
     if (kind.owner != row_owner::peer)
       continue;
     auto prefix = state_key(kind.letter, shard_id{0});
-    if (auto done = remove_keys(db, state_family, prefix, prefix, rows); !done)
-      return done;
+    EVENTD_TRY(remove_keys(db, state_family, prefix, prefix, rows));
   }
   std::string node;
   put_varint(node, lone_server);
   put_varint(node, db.shards());
   rows.push_back(put_row(state_key(state_row::node, shard_id{0}), node));
-  if (auto done = write_changes(db, rows); !done)
-    return done;
+  EVENTD_TRY(write_changes(db, rows));
   identity alone;
   alone.server = lone_server;
   alone.bootstrapped = true;

@@ -10,6 +10,7 @@
 
 #include "storage/codec/key.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "storage/raft/configuration.hpp"
 #include "storage/state/schedule_rows.hpp"
@@ -32,10 +33,8 @@ public:
         take_rows(kind.letter);
     remains::walk log{from_, shard_};
     for (std::string record;;) {
-      auto found = log.next(index_, record);
+      auto found = EVENTD_TRY(log.next(index_, record));
       if (!found)
-        return found.error();
-      if (!*found)
         break;
       take_entry(record);
     }

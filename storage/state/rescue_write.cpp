@@ -8,6 +8,7 @@
 
 #include "storage/codec/key.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/rocks/data_features.hpp"
 #include "storage/state/rescue.hpp"
@@ -41,10 +42,8 @@ result<void> write_rescued_events(remains& from, shard_id shard,
   raft_index index;
   feature_set features = 0;
   for (std::string record;;) {
-    auto found = log.next(index, record);
+    auto found = EVENTD_TRY(log.next(index, record));
     if (!found)
-      return found.error();
-    if (!*found)
       return db.write(batch, false);
     auto header = events_header_of(record);
     if (!header || !x.channels.contains(header->channel))
@@ -71,8 +70,7 @@ result<void> write_rescued_events(remains& from, shard_id shard,
               encode_idx_row(last.row));
     if (batch.bytes() < rescued_batch_bytes)
       continue;
-    if (auto done = db.write(batch, false); !done)
-      return done;
+    EVENTD_TRY(db.write(batch, false));
     batch.clear();
   }
 }
@@ -95,8 +93,7 @@ result<void> write_rescued_schedule(shard_id shard, const rescued_channel& x,
     out.put(*event);
     totals.bytes += scheduled_bytes(event->record.size());
     if (rows.size() >= batch_rows)
-      if (auto done = write_changes(db, std::exchange(rows, {})); !done)
-        return done;
+      EVENTD_TRY(write_changes(db, std::exchange(rows, {})));
   }
   out.put(totals);
   return write_changes(db, rows);
@@ -130,8 +127,7 @@ result<void> write_rescued_state(shard_id shard, const rescued_shard& x,
     row.bytes_below = 0;
     rows.push_back(
       put_row(state_key(state_row::channel, shard, id), channel_body(row)));
-    if (auto done = write_rescued_schedule(shard, channel, x.last, db); !done)
-      return done;
+    EVENTD_TRY(write_rescued_schedule(shard, channel, x.last, db));
   }
   return write_changes(db, rows);
 }
@@ -148,8 +144,7 @@ write_rescued(remains& from, const std::vector<rescued_shard>& shards,
       if (x.second.runs.size() > 1)
         index = std::min(index, x.second.runs[1].index);
   }
-  if (auto done = from.link_logs(path, first_moved); !done)
-    return done.error();
+  EVENTD_TRY(from.link_logs(path, first_moved));
   auto db = database::open({path, from.shards(), false, {}});
   for (shard_id i; db && i.value < shards.size(); ++i) {
     auto done = write_rescued_events(from, i, shards[i.value], **db);

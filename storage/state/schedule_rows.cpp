@@ -7,6 +7,7 @@
 
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
+#include "storage/model/try.hpp"
 #include "storage/rocks/row_kinds.hpp"
 
 namespace eventd::storage {
@@ -63,19 +64,15 @@ result<scheduled_event> read_by_key(const database& db,
 
 result<void> read_by_hash(const database& db, const schedule_query& what,
                           const event_hash& hash, schedule_page& out) {
-  auto body = body_of_row(
-    db.get(schedule_family, hash_key(what.shard, what.channel, hash)));
+  auto body = EVENTD_TRY(body_of_row(
+    db.get(schedule_family, hash_key(what.shard, what.channel, hash))));
   if (!body)
-    return body.error();
-  if (!*body)
     return {};
-  byte_reader in{**body};
+  byte_reader in{*body};
   out.events.push_back({take_due_key(in), hash});
   if (what.with_sizes) {
-    auto event = read_by_key(db, what, out.events.back().key);
-    if (!event)
-      return event.error();
-    out.sizes.push_back(scheduled_bytes(event->record.size()));
+    auto event = EVENTD_TRY(read_by_key(db, what, out.events.back().key));
+    out.sizes.push_back(scheduled_bytes(event.record.size()));
   }
   return {};
 }
@@ -87,14 +84,10 @@ result<void> read_by_id(const database& db, const schedule_query& what,
   auto walk = db.walk_schedule(first + std::string(hash.size(), '\xff'));
   walk.seek(first);
   for (auto left = 2; left > 0 && walk.valid(); --left, walk.next()) {
-    auto body = open_row(walk.value());
-    if (!body)
-      return body.error();
-    byte_reader in{*body};
-    auto event = read_by_key(db, what, take_due_key(in));
-    if (!event)
-      return event.error();
-    out.events.push_back(std::move(*event));
+    auto body = EVENTD_TRY(open_row(walk.value()));
+    byte_reader in{body};
+    auto event = EVENTD_TRY(read_by_key(db, what, take_due_key(in)));
+    out.events.push_back(std::move(event));
   }
   return walk.status();
 }
@@ -168,17 +161,15 @@ schedule_totals decode_totals(byte_reader in) {
 
 result<scheduled_event> decode_scheduled(std::string_view key,
                                          std::string_view value) {
-  auto body = open_row(value);
-  if (!body)
-    return body.error();
+  auto body = EVENTD_TRY(open_row(value));
   byte_reader parts{key};
   parts.take(state_key_prefix_bytes + channel_id_bytes);
   scheduled_event x{{static_cast<int64_t>(parts.big_endian<uint64_t>()),
                      parts.big_endian<uint64_t>(),
                      parts.big_endian<uint32_t>()}};
-  if (!parts.at_end() || body->size() <= x.hash.size())
+  if (!parts.at_end() || body.size() <= x.hash.size())
     return failure{ec::corrupt_record, "row of a delayed event: bad length"};
-  x.record = body->substr(body->copy(x.hash.data(), x.hash.size()));
+  x.record = body.substr(body.copy(x.hash.data(), x.hash.size()));
   return x;
 }
 
@@ -196,8 +187,7 @@ result<schedule_page> read_schedule(const database& db,
   auto* read
     = what.what == schedule_query::kind::by_hash ? read_by_hash : read_by_id;
   for (const auto& hash : what.hashes)
-    if (auto done = read(db, what, hash, page); !done)
-      return done.error();
+    EVENTD_TRY(read(db, what, hash, page));
   return page;
 }
 

@@ -8,16 +8,15 @@
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/state/schedule_rows.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
 
 result<channel_row> decode_channel(std::string_view row) {
-  auto body = open_row(row);
-  if (!body)
-    return body.error();
-  byte_reader in{*body};
+  auto body = EVENTD_TRY(open_row(row));
+  byte_reader in{body};
   channel_row x;
   x.id = channel_id{in.varint()};
   x.epoch = incarnation{in.varint()};
@@ -40,28 +39,21 @@ result<shard_state> shard_state::load(const database& from, shard_id shard,
   std::vector<row_change> rows;
   shard_state x;
   x.shard_ = shard;
-  auto applied = load_index(from, state_row::applied, shard);
-  if (!applied)
-    return applied.error();
-  x.applied_ = *applied;
-  if (auto done = x.load_rows(from); !done)
-    return done.error();
-  if (auto done = x.load_channels(from, rows); !done)
-    return done.error();
-  if (auto done = x.load_totals(from); !done)
-    return done.error();
+  auto applied = EVENTD_TRY(load_index(from, state_row::applied, shard));
+  x.applied_ = applied;
+  EVENTD_TRY(x.load_rows(from));
+  EVENTD_TRY(x.load_channels(from, rows));
+  EVENTD_TRY(x.load_totals(from));
   if (mended != nullptr)
     *mended = std::move(rows);
   return x;
 }
 
 result<void> shard_state::load_rows(const database& from) {
-  auto counter = body_of_row(
-    from.get(state_family, state_key(state_row::id_counter, shard_)));
-  if (!counter)
-    return counter.error();
-  if (*counter)
-    channel_ids_end_ = byte_reader{**counter}.varint();
+  auto counter = EVENTD_TRY(body_of_row(
+    from.get(state_family, state_key(state_row::id_counter, shard_))));
+  if (counter)
+    channel_ids_end_ = byte_reader{*counter}.varint();
   auto take_cursor = [this](std::string uid, byte_reader in) {
     put_cursors::row row;
     row.subscription_uid = uid;
@@ -99,35 +91,27 @@ result<std::vector<channel_row>> shard_state::channel_rows(const database& from,
   auto walk = from.walk(state_family);
   for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
        walk.next()) {
-    auto row = decode_channel(walk.value());
-    if (!row)
-      return row.error();
-    rows.push_back(std::move(*row));
+    auto row = EVENTD_TRY(decode_channel(walk.value()));
+    rows.push_back(std::move(row));
   }
-  if (auto done = walk.status(); !done)
-    return done.error();
+  EVENTD_TRY(walk.status());
   return rows;
 }
 
 result<std::optional<channel_row>>
 shard_state::channel_row_of(const database& from, shard_id shard,
                             channel_id id) {
-  auto row = from.get(state_family, state_key(state_row::channel, shard, id));
+  auto row = EVENTD_TRY(
+    from.get(state_family, state_key(state_row::channel, shard, id)));
   if (!row)
-    return row.error();
-  if (!*row)
     return std::optional<channel_row>{};
-  auto x = decode_channel(**row);
-  if (!x)
-    return x.error();
-  return std::optional<channel_row>{std::move(*x)};
+  auto x = EVENTD_TRY(decode_channel(*row));
+  return std::optional<channel_row>{std::move(x)};
 }
 
 result<void> shard_state::load_channels(const database& from,
                                         std::vector<row_change>& mended) {
-  auto rows = channel_rows(from, shard_);
-  if (!rows)
-    return rows.error();
+  auto rows = EVENTD_TRY(channel_rows(from, shard_));
   // A channel without a last row has no readable events.
   auto add = [this](channel_row& row, const std::optional<idx_place>& last) {
     if (last) {
@@ -140,7 +124,7 @@ result<void> shard_state::load_channels(const database& from,
   };
   auto idx = from.walk(idx_family);
   std::vector<channel_row> damaged;
-  for (auto& row : *rows) {
+  for (auto& row : rows) {
     auto last = find_last(from, idx, row, applied_);
     if (last)
       add(row, *last);
@@ -153,11 +137,9 @@ result<void> shard_state::load_channels(const database& from,
   if (damaged.empty())
     return {};
   // Their rows can be rebuilt from the log.
-  auto followed = follow_ends(from, shard_, damaged, applied_);
-  if (!followed)
-    return followed.error();
+  auto followed = EVENTD_TRY(follow_ends(from, shard_, damaged, applied_));
   for (size_t i = 0; i < damaged.size(); ++i) {
-    auto& x = (*followed)[i];
+    auto& x = followed[i];
     add(damaged[i], x.last);
     std::move(x.rows.begin(), x.rows.end(), std::back_inserter(mended));
   }
@@ -172,20 +154,15 @@ result<std::optional<idx_place>> shard_state::idx_before(const database& from,
                                                          log_offset offset) {
   for (idx.seek_for_previous(idx_key(row.id, offset));; idx.previous()) {
     // Otherwise a damaged block would look like a channel without rows.
-    if (auto ok = idx.status(); !ok)
-      return ok.error();
+    EVENTD_TRY(idx.status());
     auto at = idx.valid() ? position_of_idx_key(idx.key()) : std::nullopt;
     if (!at || at->channel != row.id || at->first < row.start)
       return std::optional<idx_place>{};
-    auto value = from.get(idx_family, idx.key());
+    auto value = EVENTD_TRY(from.get(idx_family, idx.key()));
     if (!value)
-      return value.error();
-    if (!*value)
       continue;
-    auto place = decode_idx_row(**value);
-    if (!place)
-      return place.error();
-    return std::optional<idx_place>{{at->first, *place}};
+    auto place = EVENTD_TRY(decode_idx_row(*value));
+    return std::optional<idx_place>{{at->first, place}};
   }
 }
 

@@ -10,6 +10,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/raft/server_id.hpp"
 #include "storage/rocks/database.hpp"
 
@@ -31,21 +32,18 @@ std::string ledger_key() {
 
 result<std::shared_ptr<sync_ledger>>
 sync_ledger::open(database& db, uint64_t server, int64_t election_ms) {
-  auto body = body_of_row(db.get(state_family, ledger_key()));
-  if (!body)
-    return body.error();
+  auto body = EVENTD_TRY(body_of_row(db.get(state_family, ledger_key())));
   auto self = std::make_shared<sync_ledger>();
   self->server_ = server;
   self->all_shards_ = UINT64_MAX >> (64 - db.shards());
-  if (const auto& stored = *body; stored && !self->read(*stored))
+  if (const auto& stored = body; stored && !self->read(*stored))
     return failure{ec::corrupt_record, "the row of sync counts: bad length"};
   self->promised_ms_ = std::max(self->promised_ms_, election_ms);
   self->is_changed_ = true;
   // This sync does not count, so that restarts cannot hide a rollback.
   write_batch batch{db};
   self->stage(batch, false);
-  if (auto done = db.write(batch, true); !done)
-    return done.error();
+  EVENTD_TRY(db.write(batch, true));
   self->note_synced();
   return self;
 }

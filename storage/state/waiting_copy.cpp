@@ -9,6 +9,7 @@
 
 #include "storage/codec/crc32c.hpp"
 #include "storage/log/records.hpp"
+#include "storage/model/try.hpp"
 #include "storage/rocks/row_kinds.hpp"
 #include "storage/state/schedule_rows.hpp"
 
@@ -49,18 +50,16 @@ result<void> recount_waiting(database& db, shard_id shard, raft_index applied) {
   uint64_t bytes = 0;
   auto walk = db.walk_schedule(first_page_key(shard + 1));
   for (walk.seek(first_page_key(shard)); walk.valid(); walk.next()) {
-    auto event = decode_scheduled(walk.key(), walk.value());
-    if (!event)
-      return event.error();
-    auto size = scheduled_bytes(event->record.size());
-    if (event->key.index > applied.value) {
+    auto event = EVENTD_TRY(decode_scheduled(walk.key(), walk.value()));
+    auto size = scheduled_bytes(event.record.size());
+    if (event.key.index > applied.value) {
       rows.push_back({row_change::kind::remove,
                       schedule_family,
                       std::string{walk.key()},
                       {}});
     } else {
       auto channel = channel_of_key(walk.key());
-      schedule_rows{shard, channel, rows}.put(*event);
+      schedule_rows{shard, channel, rows}.put(event);
       auto& sum = totals[channel];
       sum = {applied, sum.count + 1, sum.bytes + size, {}};
     }
@@ -68,11 +67,9 @@ result<void> recount_waiting(database& db, shard_id shard, raft_index applied) {
     if (bytes < batch_bytes)
       continue;
     bytes = 0;
-    if (auto done = write_changes(db, std::exchange(rows, {})); !done)
-      return done;
+    EVENTD_TRY(write_changes(db, std::exchange(rows, {})));
   }
-  if (auto ok = walk.status(); !ok)
-    return ok;
+  EVENTD_TRY(walk.status());
   for (const auto& [channel, sum] : totals)
     schedule_rows{shard, channel, rows}.put(sum);
   return write_changes(db, rows);
@@ -90,8 +87,7 @@ result<copied_state> read_page(const database& db, shard_id shard,
   const auto* kind = kind_of_page(shard, from);
   if (kind == nullptr)
     return failure{ec::invalid_request, "no page begins at this key"};
-  if (auto ok = check_applied(db, shard, applied_min); !ok)
-    return ok.error();
+  EVENTD_TRY(check_applied(db, shard, applied_min));
   auto end = state_key(kind->letter, shard + 1);
   std::string out{page_mark};
   put_string(out, from);
@@ -104,8 +100,7 @@ result<copied_state> read_page(const database& db, shard_id shard,
       end = walk.key();
       break;
     }
-    if (auto ok = kind->check(walk.key(), walk.value()); !ok)
-      return ok.error();
+    EVENTD_TRY(kind->check(walk.key(), walk.value()));
     // Without spare room, the end would double the memory of a large row.
     if (used == 0)
       out.reserve(out.size() + size);
@@ -113,14 +108,11 @@ result<copied_state> read_page(const database& db, shard_id shard,
     put_string(out, walk.key());
     put_string(out, walk.value());
   }
-  if (auto ok = walk.status(); !ok)
-    return ok.error();
+  EVENTD_TRY(walk.status());
   put_string(out, end);
   put_fixed(out, crc32c(out));
-  auto newest = load_ahead(db, shard);
-  if (!newest)
-    return newest.error();
-  return copied_state{*newest, std::move(out)};
+  auto newest = EVENTD_TRY(load_ahead(db, shard));
+  return copied_state{newest, std::move(out)};
 }
 
 bool is_page(std::string_view bytes) {
@@ -163,13 +155,9 @@ result<waiting_page> open_page(shard_id shard, const std::string& from,
 }
 
 result<raft_index> load_ahead(const database& db, shard_id shard) {
-  auto applied = load_index(db, state_row::applied, shard);
-  if (!applied)
-    return applied;
-  auto ahead = load_index(db, state_row::ahead, shard);
-  if (!ahead)
-    return ahead;
-  return std::max(*applied, *ahead);
+  auto applied = EVENTD_TRY(load_index(db, state_row::applied, shard));
+  auto ahead = EVENTD_TRY(load_index(db, state_row::ahead, shard));
+  return std::max(applied, ahead);
 }
 
 bool has_pages_ahead(const database& db) {
@@ -181,12 +169,9 @@ bool has_pages_ahead(const database& db) {
 }
 
 result<void> drop_ahead(database& db, shard_id shard, raft_index applied) {
-  auto ahead = load_index(db, state_row::ahead, shard);
-  if (!ahead)
-    return ahead.error();
-  if (*ahead > applied)
-    if (auto done = recount_waiting(db, shard, applied); !done)
-      return done;
+  auto ahead = EVENTD_TRY(load_index(db, state_row::ahead, shard));
+  if (ahead > applied)
+    EVENTD_TRY(recount_waiting(db, shard, applied));
   return write_changes(db, {remove_row(state_key(state_row::ahead, shard))});
 }
 

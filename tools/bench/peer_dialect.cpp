@@ -3,6 +3,8 @@
 
 #include "tools/bench/peer_dialect.hpp"
 
+#include "storage/model/try.hpp"
+
 namespace eventd::bench {
 
 result<peer_news> peer_dialect::take(std::string_view bytes) {
@@ -12,8 +14,7 @@ result<peer_news> peer_dialect::take(std::string_view bytes) {
   std::string_view rest = buffer_;
   for (auto before = rest.size() + 1; rest.size() < before;) {
     before = rest.size();
-    if (auto taken = take_one(rest, news); !taken)
-      return taken.error();
+    EVENTD_TRY(take_one(rest, news));
   }
   taken_ = buffer_.size() - rest.size();
   return news;

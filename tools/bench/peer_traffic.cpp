@@ -11,6 +11,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 
+#include "storage/model/try.hpp"
 #include "tools/bench/net.hpp"
 #include "tools/client/command_line.hpp"
 
@@ -43,11 +44,9 @@ public:
 
   step pipeline(traffic kind) {
     auto& link = links_.front();
-    if (auto opened = co_await link.open(); !opened)
-      co_return opened;
+    EVENTD_CO_TRY(co_await link.open());
     if (kind == traffic::calls) {
-      if (auto joined = co_await subscribe(links_.back()); !joined)
-        co_return joined;
+      EVENTD_CO_TRY(co_await subscribe(links_.back()));
       start(answer_calls(links_.back()));
     } else if (auto made = co_await link.ask(link.dialect().prepare()); !made) {
       co_return made;
@@ -57,15 +56,12 @@ public:
       if (!is_over_ && sent_ns.size() < plan_.batch) {
         auto missing = plan_.batch - sent_ns.size();
         sent_ns.resize(plan_.batch, steady_ns());
-        if (auto sent = co_await send(link, kind, missing); !sent)
-          co_return sent;
+        EVENTD_CO_TRY(co_await send(link, kind, missing));
       }
-      auto news = co_await link.read();
-      if (!news)
-        co_return news.error();
-      if (news->stored > sent_ns.size())
+      auto news = EVENTD_CO_TRY(co_await link.read());
+      if (news.stored > sent_ns.size())
         co_return failure{ec::io_error, "more answers than requests"};
-      for (size_t i = 0; i < news->stored; ++i, sent_ns.pop_front())
+      for (size_t i = 0; i < news.stored; ++i, sent_ns.pop_front())
         count(1, sent_ns.front());
     }
     co_return result<void>{};
@@ -75,8 +71,7 @@ public:
   /// next, and the last that subscribes publishes the first.
   step listen(size_t number) {
     auto& link = links_[number];
-    if (auto subscribed = co_await subscribe(link); !subscribed)
-      co_return subscribed;
+    EVENTD_CO_TRY(co_await subscribe(link));
     for (auto n = started_ == 1 ? handshakes_max : 1;
          n > 0 && started_ < links_.size(); --n)
       start(listen(started_++));
@@ -88,11 +83,9 @@ public:
           co_return result<void>{};
         arrived_ = 0;
         published_ns_ = steady_ns();
-        if (auto sent = co_await send(link, traffic::events, 1); !sent)
-          co_return sent;
+        EVENTD_CO_TRY(co_await send(link, traffic::events, 1));
       }
-      if (auto got = co_await receive(link, received); !got)
-        co_return got;
+      EVENTD_CO_TRY(co_await receive(link, received));
     }
   }
 
@@ -108,16 +101,14 @@ private:
   }
 
   static step subscribe(peer_link& link) {
-    if (auto opened = co_await link.open(); !opened)
-      co_return opened;
+    EVENTD_CO_TRY(co_await link.open());
     co_return co_await link.ask(link.dialect().follow());
   }
 
   /// The dialect makes the answers, and the link sends them.
   static step answer_calls(peer_link& link) {
     for (;;)
-      if (auto news = co_await link.read(); !news)
-        co_return news.error();
+      EVENTD_CO_TRY(co_await link.read());
   }
 
   step send(peer_link& link, traffic kind, size_t messages) {
@@ -135,14 +126,12 @@ private:
   /// Waits for the event with this number, which must be the next that comes.
   step receive(peer_link& link, uint64_t number) {
     for (;;) {
-      auto news = co_await link.read();
-      if (!news)
-        co_return news.error();
-      if (news->events.empty())
+      auto news = EVENTD_CO_TRY(co_await link.read());
+      if (news.events.empty())
         continue;
       auto id = events_.id_of(number);
-      if (news->events.size() > 1
-          || news->events[0].find(id) == std::string_view::npos)
+      if (news.events.size() > 1
+          || news.events[0].find(id) == std::string_view::npos)
         co_return failure{ec::io_error, "another event came than " + id};
       co_return result<void>{};
     }

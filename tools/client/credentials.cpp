@@ -14,6 +14,7 @@
 #include "runtime/base/net/response.hpp"
 #include "runtime/base/net/tls_context.hpp"
 #include "runtime/base/text/unicode.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::tools {
 
@@ -74,12 +75,11 @@ result<std::shared_ptr<credentials>>
 credentials::make(const actors::kube_access& from, bool is_tls) {
   auto made = std::make_shared<credentials>();
   if (!from.token_file.empty() || !from.token.empty()) {
-    auto token = from.token_file.empty()
-                   ? token_in("the user of the kubeconfig", from.token)
-                   : read_bearer_token(from.token_file);
-    if (!token)
-      return token.error();
-    made->token_ = *token;
+    auto token
+      = EVENTD_TRY(from.token_file.empty()
+                     ? token_in("the user of the kubeconfig", from.token)
+                     : read_bearer_token(from.token_file));
+    made->token_ = token;
   }
   // A pipe can be read only once.
   if (std::error_code unknown;

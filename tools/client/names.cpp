@@ -10,6 +10,7 @@
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/rbac/user.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/problem.hpp"
 
@@ -73,11 +74,9 @@ void add_candidates(const std::string& ns, std::string_view text,
 
 /// Fails if the path is missing or forbidden, or if nobody answers.
 result<void> look_at(http_client& server, const std::string& path) {
-  auto answer = server.send({.target = path});
-  if (!answer)
-    return answer.error();
-  if (answer->status == 403 || answer->status == 404)
-    return failure_of(answer->status, answer->body);
+  auto answer = EVENTD_TRY(server.send({.target = path}));
+  if (answer.status == 403 || answer.status == 404)
+    return failure_of(answer.status, answer.body);
   return {};
 }
 
@@ -131,8 +130,7 @@ std::string plural_of(std::string_view word, const name_kinds& kinds) {
 result<std::vector<object_ref>> parse_name(std::string_view text,
                                            const name_scope& scope,
                                            const name_kinds& kinds) {
-  if (auto ok = scope.check(scope.ns(), text); !ok)
-    return ok.error();
+  EVENTD_TRY(scope.check(scope.ns(), text));
   std::vector<object_ref> out;
   result<void> namespace_fits;
   if (auto slash = text.find('/'); slash != text.npos) {
@@ -188,17 +186,15 @@ void mention_queue(http_client& server, std::string_view text,
 
 result<channel_name> find_channel(http_client& server, std::string_view text,
                                   const name_scope& scope) {
-  auto all = parse_name(text, scope, log_kinds);
-  if (!all)
-    return all.error();
-  if (all->size() == 1)
-    return all->front().channel();
+  auto all = EVENTD_TRY(parse_name(text, scope, log_kinds));
+  if (all.size() == 1)
+    return all.front().channel();
   auto look = [&server](const object_ref& x) {
     return look_at(server, x.path() + "/events?from=latest&limit=1");
   };
-  auto found = first_found(*all, look);
+  auto found = first_found(all, look);
   if (!found && found.error() == ec::forbidden)
-    return likeliest(*all).channel();
+    return likeliest(all).channel();
   if (!found)
     return found.error();
   mention_queue(server, text, *found);
@@ -207,11 +203,9 @@ result<channel_name> find_channel(http_client& server, std::string_view text,
 
 result<object_ref> find_group(http_client& server, std::string_view text,
                               const name_scope& scope) {
-  auto all = parse_name(text, scope, {{"groups"}});
-  if (!all)
-    return all.error();
-  const auto& first = all->front();
-  if (all->size() == 1)
+  auto all = EVENTD_TRY(parse_name(text, scope, {{"groups"}}));
+  const auto& first = all.front();
+  if (all.size() == 1)
     return first;
   // A group may not exist until a member joins, so the namespace decides.
   auto seen = look_at(server, "/api/v1/namespaces/" + first.ns);
@@ -219,7 +213,7 @@ result<object_ref> find_group(http_client& server, std::string_view text,
     seen = look_at(server, first.path() + "/members");
   if (!seen && seen.error() != ec::forbidden && seen.error() != ec::not_found)
     return seen.error();
-  return seen ? first : all->back();
+  return seen ? first : all.back();
 }
 
 } // namespace eventd::tools

@@ -5,6 +5,8 @@
 
 #include <optional>
 
+#include "storage/model/try.hpp"
+
 namespace eventd::tools {
 
 namespace {
@@ -19,12 +21,10 @@ constexpr std::chrono::milliseconds patient_probe{3'000};
 result<bool> node_list::probe(size_t node, std::chrono::milliseconds timeout,
                               const client_options& how) {
   http_client client{nodes_[node], {timeout, timeout, how.stop}};
-  auto answer = client.send({.target = "/readyz"});
-  if (!answer)
-    return answer.error();
+  auto answer = EVENTD_TRY(client.send({.target = "/readyz"}));
   answered_at_[node] = clock::now();
   // A proxy may hide this path.
-  return answer->status < 500;
+  return answer.status < 500;
 }
 
 result<size_t> node_list::choose(const client_options& how) {

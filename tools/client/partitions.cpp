@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/base/protocol/partition.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::tools {
@@ -27,24 +28,20 @@ result<partition_span> find_span(http_client& server,
                                  const channel_name& channel,
                                  const event_range& range, uint32_t partition) {
   auto from = range.from.empty() ? "earliest" : range.from;
-  auto begin = look_at(server, channel, from, partition);
-  if (!begin)
-    return begin.error();
-  auto first = parse_number(begin->header("Eventd-Next-Offset"));
-  auto end = parse_number(begin->header("Eventd-End-Offset"));
+  auto begin = EVENTD_TRY(look_at(server, channel, from, partition));
+  auto first = parse_number(begin.header("Eventd-Next-Offset"));
+  auto end = parse_number(begin.header("Eventd-End-Offset"));
   if (!range.to.empty()) {
-    auto stop = look_at(server, channel, range.to, partition);
-    if (!stop)
-      return stop.error();
-    end = parse_number(stop->header("Eventd-Next-Offset"));
+    auto stop = EVENTD_TRY(look_at(server, channel, range.to, partition));
+    end = parse_number(stop.header("Eventd-Next-Offset"));
   }
   if (!first || !end)
     return failure{ec::internal, "the answer for partition "
                                    + std::to_string(partition)
                                    + " has no offsets"};
-  return partition_span{std::string{begin->header("Eventd-Epoch")}, *first,
+  return partition_span{std::string{begin.header("Eventd-Epoch")}, *first,
                         std::max(*first, *end), from == "earliest",
-                        account_in(*begin).removed};
+                        account_in(begin).removed};
 }
 
 } // namespace
@@ -71,10 +68,8 @@ result<std::vector<partition_span>> find_spans(http_client& server,
                        "--partition, or give earliest, latest or a time"};
   std::vector<partition_span> spans;
   for (uint32_t i = 0; i < partitions; ++i) {
-    auto span = find_span(server, channel, range, i);
-    if (!span)
-      return span.error();
-    spans.push_back(std::move(*span));
+    auto span = EVENTD_TRY(find_span(server, channel, range, i));
+    spans.push_back(std::move(span));
   }
   return spans;
 }

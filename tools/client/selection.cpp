@@ -5,6 +5,7 @@
 
 #include "actors/base/filter/typed_filter.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/address.hpp"
 
@@ -69,8 +70,7 @@ result<std::string> filter_sql(const std::string& text) {
   auto pair = actors::key_value::parse(text);
   if (!pair)
     return text;
-  if (auto ok = check_exact(pair->key, pair->value, "--filter"); !ok)
-    return ok.error();
+  EVENTD_TRY(check_exact(pair->key, pair->value, "--filter"));
   return pair->sql();
 }
 

@@ -10,6 +10,7 @@
 
 #include "runtime/base/config/kube_access.hpp"
 #include "runtime/base/config/node_address.hpp"
+#include "storage/model/try.hpp"
 #include "tools/client/credentials.hpp"
 #include "tools/client/node_list.hpp"
 
@@ -98,10 +99,8 @@ result<void> override_with(const server_flags& flags, actors::kube_access& x) {
   }
   if (flags.ca.empty())
     return {};
-  auto ca = read_credential("the CA file " + flags.ca, flags.ca);
-  if (!ca)
-    return ca.error();
-  x.trust.ca = *ca;
+  auto ca = EVENTD_TRY(read_credential("the CA file " + flags.ca, flags.ca));
+  x.trust.ca = ca;
   return {};
 }
 
@@ -132,45 +131,38 @@ void add_server_flags(command to, server_flags& out) {
 }
 
 result<chosen_server> choose_server(server_flags flags) {
-  auto context = flags.kubeconfig.empty()
-                   ? use_environment(flags)
-                   : runtime::read_kube_context(flags.kubeconfig);
-  if (!context)
-    return context.error();
-  auto& access = context->access;
+  auto context = EVENTD_TRY(flags.kubeconfig.empty()
+                              ? use_environment(flags)
+                              : runtime::read_kube_context(flags.kubeconfig));
+  auto& access = context.access;
   set_if_empty(flags.url, access.url);
   set_if_empty(flags.url, "http://127.0.0.1:8080");
   std::vector<url> nodes;
   std::string name;
   for (const auto& text : split_servers(flags.url)) {
-    auto node = parse_server(text);
-    if (!node)
-      return node.error();
+    auto node = EVENTD_TRY(parse_server(text));
     auto has_password = text.find('@') != std::string::npos;
-    name += (name.empty() ? "" : ",") + (has_password ? node->base() : text);
+    name += (name.empty() ? "" : ",") + (has_password ? node.base() : text);
     if (!basic_login_in(text).empty())
       std::cerr << "warning: the user and password in the URL of "
-                << node->origin() << " are not sent; use --token-file\n";
-    nodes.push_back(*node);
+                << node.origin() << " are not sent; use --token-file\n";
+    nodes.push_back(node);
   }
-  if (auto done = override_with(flags, access); !done)
-    return done.error();
-  auto identity
-    = credentials::make(access, std::ranges::any_of(nodes, &url::is_tls));
-  if (!identity)
-    return identity.error();
+  EVENTD_TRY(override_with(flags, access));
+  auto identity = EVENTD_TRY(
+    credentials::make(access, std::ranges::any_of(nodes, &url::is_tls)));
   for (auto& node : nodes) {
-    if (!keeps_secrets(node) && !(*identity)->token().empty())
+    if (!keeps_secrets(node) && !identity->token().empty())
       return failure{
         ec::invalid_config,
         "a token is not sent to " + node.origin()
           + ", because others on the network could read it; use https"};
-    node.identity = *identity;
+    node.identity = identity;
   }
   auto address = nodes.front();
   if (nodes.size() > 1)
     address.nodes = std::make_shared<node_list>(std::move(nodes));
-  return chosen_server{address, name, context->ns, access.trust.ca};
+  return chosen_server{address, name, context.ns, access.trust.ca};
 }
 
 bool share_a_node(const std::string& one, const std::string& other) {

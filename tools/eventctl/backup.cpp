@@ -15,6 +15,7 @@
 #include "runtime/base/text/json_check.hpp"
 #include "runtime/cluster/backup/backup_file.hpp"
 #include "runtime/cluster/backup/open_file.hpp"
+#include "storage/model/try.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/client/progress.hpp"
 #include "tools/eventctl/table.hpp"
@@ -164,10 +165,8 @@ result<void> ask_for_backup(tools::http_client& server,
   if (x.without_majority)
     request.target += "?withoutMajority=true";
   request.is_repeatable = true;
-  auto answer = server.open(request);
-  if (!answer)
-    return answer.error();
-  if (answer->ok())
+  auto answer = EVENTD_TRY(server.open(request));
+  if (answer.ok())
     return {};
   std::string body(size_t{16} << 10, '\0');
   size_t size = 0;
@@ -177,7 +176,7 @@ result<void> ask_for_backup(tools::http_client& server,
       break;
     size += *n;
   }
-  return tools::failure_of(answer->status, body.substr(0, size));
+  return tools::failure_of(answer.status, body.substr(0, size));
 }
 
 /// An older file of the same name stays unless the new one is whole.
@@ -192,8 +191,7 @@ result<void> back_up_to_file(tools::http_client& server,
   tools::catch_interrupts();
   runtime::synced_file out;
   auto draft = x.file + ".partial-" + std::to_string(std::random_device{}());
-  if (auto done = out.open(draft, O_WRONLY | O_CREAT | O_EXCL); !done)
-    return done;
+  EVENTD_TRY(out.open(draft, O_WRONLY | O_CREAT | O_EXCL));
   backup_download download{out};
   auto done = ask_for_backup(server, x);
   if (done)
@@ -272,13 +270,11 @@ result<boost::json::object> read_to_end(const runtime::synced_file& in) {
   for (;;) {
     if (!in.await(POLLIN))
       continue;
-    auto n = in.read(buffer);
-    if (!n)
-      return n.error();
-    auto ok = *n == 0 ? reader.finish() : reader.feed({buffer.data(), *n});
+    auto n = EVENTD_TRY(in.read(buffer));
+    auto ok = n == 0 ? reader.finish() : reader.feed({buffer.data(), n});
     if (!ok)
       return failure{ok.error().code, in.path() + ' ' + ok.error().detail};
-    if (*n == 0)
+    if (n == 0)
       return about;
   }
 }
@@ -292,11 +288,9 @@ result<void> verify_backup(const backup_options& x) {
   if (ok && isatty(in.descriptor()) != 0)
     ok = failure{ec::invalid_config,
                  in.path() + " is a terminal; in a container, leave out -t"};
-  auto about = ok ? read_to_end(in) : ok.error();
-  if (!about)
-    return about.error();
-  std::cout << in.path() << " is a complete backup of node " << (*about)["node"]
-            << ", taken at " << tools::printable(text_at(*about, {"takenAt"}))
+  auto about = EVENTD_TRY(ok ? read_to_end(in) : ok.error());
+  std::cout << in.path() << " is a complete backup of node " << about["node"]
+            << ", taken at " << tools::printable(text_at(about, {"takenAt"}))
             << '\n';
   return {};
 }
@@ -309,17 +303,15 @@ result<void> take_backup(const globals& shared, const backup_options& x) {
     return failure{ec::invalid_config, "FILE is required"};
   if (x.only_verifies)
     return verify_backup(x);
-  auto server = client_of(shared);
-  if (!server)
-    return server.error();
+  auto server = EVENTD_TRY(client_of(shared));
   if (x.only_confirms)
-    return confirm_backup(*server);
-  auto done = x.file == "-" ? back_up_to_output(*server, x)
-                            : back_up_to_file(*server, x);
+    return confirm_backup(server);
+  auto done
+    = x.file == "-" ? back_up_to_output(server, x) : back_up_to_file(server, x);
   if (!done || x.never_confirms)
     return done;
   // Servers before 0.9.0 lack the route.
-  if (auto told = confirm_backup(*server);
+  if (auto told = confirm_backup(server);
       !told && told.error() != ec::not_found)
     std::cerr << "The backup is good, but the node's metrics may not show it: "
               << tools::printable(told.error().detail) << '\n';

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "runtime/gateway/bus/call_text.hpp"
+#include "storage/model/try.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/data_flag.hpp"
@@ -50,26 +51,21 @@ the call may have been carried out.)";
 
 result<tools::http_request> call_request(const tools::object_ref& group,
                                          const call_options& x) {
-  auto path = x.has_member ? member_path(group, x.member, "--member")
-                           : result<std::string>{group.path()};
-  if (!path)
-    return path.error();
-  *path += x.all ? "/call-all" : x.holder ? "/holder/call" : "/call";
-  *path += tools::query_of({{"require", x.all ? x.rule : ""},
-                            {"keep", x.keep ? "1" : ""},
-                            {"method", x.method}});
-  auto data = data_of(x.data, x.content_type);
-  if (!data)
-    return data.error();
+  auto path = EVENTD_TRY(x.has_member ? member_path(group, x.member, "--member")
+                                      : result<std::string>{group.path()});
+  path += x.all ? "/call-all" : x.holder ? "/holder/call" : "/call";
+  path += tools::query_of({{"require", x.all ? x.rule : ""},
+                           {"keep", x.keep ? "1" : ""},
+                           {"method", x.method}});
+  auto data = EVENTD_TRY(data_of(x.data, x.content_type));
   tools::header_list headers{{"Prefer", "wait=" + std::to_string(x.timeout_s)}};
-  auto type
-    = x.content_type.empty() ? tools::guess_type(*data) : x.content_type;
+  auto type = x.content_type.empty() ? tools::guess_type(data) : x.content_type;
   if (!type.empty())
     headers.emplace_back("Content-Type", type);
   return tools::http_request{.method = "POST",
-                             .target = *path,
+                             .target = path,
                              .headers = headers,
-                             .body = std::move(*data),
+                             .body = std::move(data),
                              .is_once = true};
 }
 

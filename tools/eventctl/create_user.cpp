@@ -14,6 +14,7 @@
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/rbac/user.hpp"
 #include "runtime/gateway/access/password.hpp"
+#include "storage/model/try.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/yaml_text.hpp"
@@ -50,26 +51,22 @@ result<std::string> prompt_for_password() {
 /// Only the hash leaves this machine.
 result<std::string> read_password_hash(const user_flags& flags) {
   auto path = flags.password_file.empty() ? "-" : flags.password_file;
-  auto text = path == "-" && ::isatty(STDIN_FILENO) == 1
-                ? prompt_for_password()
-                : tools::read_file(path);
-  if (!text)
-    return text;
-  text->erase(text->find_last_not_of("\r\n") + 1);
-  if (text->empty())
+  auto text = EVENTD_TRY(path == "-" && ::isatty(STDIN_FILENO) == 1
+                           ? prompt_for_password()
+                           : tools::read_file(path));
+  text.erase(text.find_last_not_of("\r\n") + 1);
+  if (text.empty())
     return failure{
       ec::invalid_config,
       "the password is empty; pipe it in, or give --password-file"};
-  return runtime::access::hash_password({*text});
+  return runtime::access::hash_password({text});
 }
 
 result<boost::json::object> changed_user(actors::amqp_user user,
                                          user_flags flags) {
   if (flags.sets_password()) {
-    auto hash = read_password_hash(flags);
-    if (!hash)
-      return hash.error();
-    user.password_hash = *hash;
+    auto hash = EVENTD_TRY(read_password_hash(flags));
+    user.password_hash = hash;
   }
   if (!flags.tags.empty())
     user.tags = flags.tags;
@@ -95,20 +92,18 @@ result<boost::json::value> store_user(const globals& shared,
   if (!current)
     return current;
   const auto* old = current->if_object();
-  auto manifest = changed_user(
-    old ? actors::read_user(*old) : actors::amqp_user{flags.name}, flags);
-  if (!manifest)
-    return manifest.error();
+  auto manifest = EVENTD_TRY(changed_user(
+    old ? actors::read_user(*old) : actors::amqp_user{flags.name}, flags));
   if (flags.is_dry)
-    return boost::json::value(*manifest);
+    return boost::json::value(manifest);
   if (!server)
     return server.error();
   if (old) // With its resourceVersion, so that no other change is lost.
-    (*manifest)["metadata"] = actors::object_at(*old, "metadata");
+    manifest["metadata"] = actors::object_at(*old, "metadata");
   auto answer = server->call({.method = old ? "PUT" : "POST",
                               .target = path,
                               .headers = {{"Content-Type", "application/json"}},
-                              .body = boost::json::serialize(*manifest),
+                              .body = boost::json::serialize(manifest),
                               .is_repeatable = false});
   if (answer)
     return parse_answer(answer->body);

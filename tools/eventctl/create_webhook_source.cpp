@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "storage/model/base64.hpp"
+#include "storage/model/try.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/creation.hpp"
 #include "tools/eventctl/fetch.hpp"
@@ -36,17 +37,15 @@ field_value existing_secret(const std::string& text) {
 
 /// Puts the file into a new Secret, and returns the reference to that.
 field_value secret_from_file(creation& x, const std::string& path) {
-  auto text = tools::read_text(path);
-  if (!text)
-    return text.error();
-  if (text->find_first_not_of(" \t\r\n") == text->npos)
+  auto text = EVENTD_TRY(tools::read_text(path));
+  if (text.find_first_not_of(" \t\r\n") == text.npos)
     return failure{ec::invalid_config, tools::shown_path(path) + " is empty"};
   auto name = x.name.substr(x.name.rfind('/') + 1) + "-webhook";
   x.companion = json::object{
     {"apiVersion", "v1"},
     {"kind", "Secret"},
     {"metadata", json::object{{"name", name}, {"namespace", x.ns}}},
-    {"data", json::object{{webhook_secret_key, to_base64(*text)}}}};
+    {"data", json::object{{webhook_secret_key, to_base64(text)}}}};
   return secret_selector(name, webhook_secret_key);
 }
 

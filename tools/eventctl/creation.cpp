@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/applied_fields.hpp"
 #include "tools/eventctl/change.hpp"
@@ -25,12 +26,10 @@ namespace json = boost::json;
 using tools::exit_code;
 
 result<json::object> manifest_of(const globals& shared, creation& x) {
-  if (auto ok = shared.scope.check_exact(); !ok)
-    return ok.error();
-  auto names = tools::parse_name(x.name, shared.scope, {{x.what.plural}});
-  if (!names)
-    return names.error();
-  const auto& own = names->front();
+  EVENTD_TRY(shared.scope.check_exact());
+  auto names
+    = EVENTD_TRY(tools::parse_name(x.name, shared.scope, {{x.what.plural}}));
+  const auto& own = names.front();
   if (!own.amqp_name.empty())
     return failure{ec::invalid_config,
                    "'" + x.name

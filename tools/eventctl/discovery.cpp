@@ -7,6 +7,7 @@
 
 #include "actors/kind/queues/queues.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
@@ -95,10 +96,9 @@ result<void> discovery::load_kinds(version& x) {
   if (x.kinds)
     return {};
   auto core = group_of(x.api_version).empty();
-  auto list = fetch(*server_, (core ? "/api/" : "/apis/") + x.api_version);
-  if (!list)
-    return list.error();
-  x.kinds = read_kinds(*list);
+  auto list
+    = EVENTD_TRY(fetch(*server_, (core ? "/api/" : "/apis/") + x.api_version));
+  x.kinds = read_kinds(list);
   return {};
 }
 
@@ -112,8 +112,7 @@ result<std::vector<kind>> discovery::find_word(std::string_view word) {
         && !is_suffix_of(std::string_view{wanted}.substr(dot + 1),
                          x.api_version))
       continue;
-    if (auto loaded = load_kinds(x); !loaded)
-      return loaded.error();
+    EVENTD_TRY(load_kinds(x));
     for (auto& each : *x.kinds) {
       if (each.is_called(name))
         return std::vector{each};
@@ -136,8 +135,7 @@ failure discovery::unknown_word(std::string_view word) {
             "exchanges are channels here, and virtual hosts are namespaces"};
   std::vector<std::string> known;
   for (auto& x : versions_) {
-    if (auto loaded = load_kinds(x); !loaded)
-      return loaded.error();
+    EVENTD_TRY(load_kinds(x));
     for (auto& each : *x.kinds)
       if (std::ranges::find(known, each.plural) == known.end())
         known.push_back(each.plural);
@@ -147,15 +145,12 @@ failure discovery::unknown_word(std::string_view word) {
 }
 
 result<std::vector<kind>> discovery::find(std::string_view words) {
-  if (auto loaded = load_versions(); !loaded)
-    return loaded.error();
+  EVENTD_TRY(load_versions());
   std::vector<kind> out;
   for (size_t begin = 0; begin <= words.size();) {
     auto end = std::min(words.find(',', begin), words.size());
-    auto some = find_word(words.substr(begin, end - begin));
-    if (!some)
-      return some;
-    out.insert(out.end(), some->begin(), some->end());
+    auto some = EVENTD_TRY(find_word(words.substr(begin, end - begin)));
+    out.insert(out.end(), some.begin(), some.end());
     begin = end + 1;
   }
   return out;
@@ -177,14 +172,12 @@ discovery::targets(const std::vector<std::string>& words,
     auto ns = has_ns ? std::string{take_word(rest, '/')} : scope.ns();
     if (auto ok = scope.check(ns, words[i]); has_ns && !ok)
       return ok.error();
-    auto found = find(in_one_word ? take_word(rest, '/') : words.front());
-    if (!found)
-      return found.error();
-    for (const auto& x : *found) {
-      auto name = has_names ? stored_name(x, rest, has_ns) : std::string{};
-      if (!name)
-        return name.error();
-      out.push_back({x, ns, *name});
+    auto found
+      = EVENTD_TRY(find(in_one_word ? take_word(rest, '/') : words.front()));
+    for (const auto& x : found) {
+      auto name
+        = EVENTD_TRY(has_names ? stored_name(x, rest, has_ns) : std::string{});
+      out.push_back({x, ns, name});
     }
   }
   return out;
@@ -192,15 +185,13 @@ discovery::targets(const std::vector<std::string>& words,
 
 result<kind> discovery::find_manifest(std::string_view api_version,
                                       std::string_view name) {
-  if (auto loaded = load_versions(); !loaded)
-    return loaded.error();
+  EVENTD_TRY(load_versions());
   std::vector<std::string> known;
   for (auto& x : versions_) {
     known.push_back(x.api_version);
     if (x.api_version != api_version)
       continue;
-    if (auto loaded = load_kinds(x); !loaded)
-      return loaded.error();
+    EVENTD_TRY(load_kinds(x));
     known.clear();
     for (auto& each : *x.kinds) {
       if (each.name == name)
@@ -219,8 +210,7 @@ result<kind> discovery::find_manifest(std::string_view api_version,
 }
 
 result<bool> discovery::has_tables() {
-  if (auto loaded = load_versions(); !loaded)
-    return loaded.error();
+  EVENTD_TRY(load_versions());
   return !is_first_;
 }
 

@@ -8,6 +8,7 @@
 
 #include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/partitions.hpp"
 #include "tools/eventctl/fetch.hpp"
@@ -65,15 +66,13 @@ parse_owner(const globals& shared, const std::vector<std::string>& words) {
 result<list_owner> find_list_owner(const globals& shared,
                                    tools::http_client& server,
                                    const failed_options& x) {
-  auto candidates = parse_owner(shared, x.words);
-  if (!candidates)
-    return candidates.error();
+  auto candidates = EVENTD_TRY(parse_owner(shared, x.words));
   auto query = tools::query_of(
     {{"limit", "1"},
      {"partition", x.partition ? std::to_string(*x.partition) : ""}});
   result<json::value> start = json::value{};
   auto found
-    = tools::first_found(*candidates, [&](const tools::object_ref& each) {
+    = tools::first_found(candidates, [&](const tools::object_ref& each) {
         start = fetch(server, list_owner{each}.path() + query);
         return start ? result<void>{} : start.error();
       });
@@ -81,12 +80,12 @@ result<list_owner> find_list_owner(const globals& shared,
     return list_owner{*found, *start};
   // Somebody who may not read the events may still retry or drop them.
   if (found.error() == ec::forbidden)
-    return list_owner{tools::likeliest(*candidates)};
+    return list_owner{tools::likeliest(candidates)};
   if (found.error() != ec::not_found || x.words.size() == 2
-      || candidates->back().has_kind)
+      || candidates.back().has_kind)
     return found.error();
   return failure{ec::not_found, "there is no Subscription or Trigger "
-                                  + candidates->front().text()};
+                                  + candidates.front().text()};
 }
 
 /// An event fails only after its last attempt, so the list can be empty while a
@@ -118,24 +117,22 @@ result<json::value> fetch_failed(tools::http_client& server,
                                  const failed_options& x) {
   json::array items;
   for (auto query = x.query();;) {
-    auto page = fetch(server, owner.path() + query);
-    if (!page)
-      return page;
-    if (!page->is_object())
+    auto page = EVENTD_TRY(fetch(server, owner.path() + query));
+    if (!page.is_object())
       return failure{ec::internal, "the server's answer is not an object"};
-    for (const auto& item : array_at(*page, {"items"}))
+    for (const auto& item : array_at(page, {"items"}))
       // Later pages go on into the next partitions.
       if (!x.partition
           || parse_number(text_at(item, {"partition"})).value_or(0)
                == static_cast<uint64_t>(*x.partition))
         items.push_back(item);
-    auto from = text_at(*page, {"next", "from"});
+    auto from = text_at(page, {"next", "from"});
     auto next
       = tools::query_of({{"from", from},
                          {"state", x.state()},
-                         {"partition", text_at(*page, {"next", "partition"})}});
+                         {"partition", text_at(page, {"next", "partition"})}});
     if (from.empty() || next == query) {
-      page->get_object()["items"] = std::move(items);
+      page.get_object()["items"] = std::move(items);
       return page;
     }
     query = next;

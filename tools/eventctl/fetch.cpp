@@ -5,6 +5,7 @@
 
 #include <boost/json/parse.hpp>
 
+#include "storage/model/try.hpp"
 #include "tools/client/address.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -25,10 +26,9 @@ result<json::value> parse_answer(std::string_view text) {
 
 result<json::value> fetch(tools::http_client& server, const std::string& path,
                           const std::string& accept) {
-  auto answer = server.call({"GET", path, {{"Accept", accept}}, {}});
-  if (!answer)
-    return answer.error();
-  return parse_answer(answer->body);
+  auto answer
+    = EVENTD_TRY(server.call({"GET", path, {{"Accept", accept}}, {}}));
+  return parse_answer(answer.body);
 }
 
 result<json::value> fetch_pages(tools::http_client& server,
@@ -38,17 +38,15 @@ result<json::value> fetch_pages(tools::http_client& server,
   json::array items;
   for (std::string from;;) {
     auto left = std::to_string(std::min(limit - std::ssize(items), page_max));
-    auto page = fetch(
-      server, path + tools::query_of({{"limit", left}, {cursor, from}}));
-    if (!page)
-      return page;
-    if (!page->is_object())
+    auto page = EVENTD_TRY(
+      fetch(server, path + tools::query_of({{"limit", left}, {cursor, from}})));
+    if (!page.is_object())
       return failure{ec::internal, "the server's answer is not an object"};
-    const auto& more = array_at(*page, {"items"});
+    const auto& more = array_at(page, {"items"});
     items.insert(items.end(), more.begin(), more.end());
-    from = text_at(*page, {"next", cursor});
+    from = text_at(page, {"next", cursor});
     if (from.empty() || more.empty() || std::ssize(items) >= limit) {
-      page->get_object()["items"] = std::move(items);
+      page.get_object()["items"] = std::move(items);
       return page;
     }
   }

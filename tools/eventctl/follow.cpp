@@ -9,6 +9,7 @@
 #include <mutex>
 #include <utility>
 
+#include "storage/model/try.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/client/retry.hpp"
@@ -33,13 +34,11 @@ void read_field(std::string_view line, sent_event& x) {
 failure print_stream(tools::event_stream& stream, const follower& who,
                      tools::retry& again) {
   for (sent_event event;;) {
-    auto lines = stream.next();
-    if (!lines)
-      return lines.error();
-    if (lines->empty())
+    auto lines = EVENTD_TRY(stream.next());
+    if (lines.empty())
       return {ec::unreachable, "the server ended the stream"};
     std::lock_guard hold{stdout_turn};
-    for (auto rest = *lines; !rest.empty();) {
+    for (auto rest = lines; !rest.empty();) {
       auto line = rest.substr(0, rest.find('\n'));
       rest.remove_prefix(line.size() + 1);
       read_field(line, event);

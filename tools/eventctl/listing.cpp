@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "storage/model/try.hpp"
 #include "tools/client/address.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
@@ -83,16 +84,15 @@ result<json::value> fetch_all(tools::http_client& server, const listing& x) {
   std::string next;
   do {
     auto request = x.request(next);
-    auto page = fetch(server, request.target, request.headers.front().second);
-    if (!page)
-      return page;
-    if (!page->is_object())
+    auto page = EVENTD_TRY(
+      fetch(server, request.target, request.headers.front().second));
+    if (!page.is_object())
       return failure{ec::internal, "the server's answer is not an object"};
-    next = text_at(*page, {"metadata", "continue"});
+    next = text_at(page, {"metadata", "continue"});
     auto known = elements_of(all);
-    auto more = elements_of(*page);
+    auto more = elements_of(page);
     if (known == nullptr || more == nullptr)
-      all = std::move(*page);
+      all = std::move(page);
     else
       known->insert(known->end(), std::make_move_iterator(more->begin()),
                     std::make_move_iterator(more->end()));

@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "storage/model/try.hpp"
 #include "tools/eventctl/shorthand.hpp"
 
 namespace eventd::eventctl {
@@ -39,20 +40,16 @@ result<void> manifest_flags::set(const flag& x, json::object& manifest) {
   for (size_t i = 1; i < x.field.size(); ++i)
     at = member(x.field[i]);
   for (const auto& text : x.pairs) {
-    auto pair = parse_pair(text);
-    if (!pair)
-      return pair.error();
-    auto* value = member(pair->first);
+    auto pair = EVENTD_TRY(parse_pair(text));
+    auto* value = member(pair.first);
     if (!value->is_null())
-      return failure{ec::invalid_config, pair->first + " is set twice"};
-    *value = pair->second;
+      return failure{ec::invalid_config, pair.first + " is set twice"};
+    *value = pair.second;
   }
   if (x.value.empty())
     return {};
-  auto value = x.read ? x.read(x.value) : json::value(x.value);
-  if (!value)
-    return value.error();
-  *at = std::move(*value);
+  auto value = EVENTD_TRY(x.read ? x.read(x.value) : json::value(x.value));
+  *at = std::move(value);
   return {};
 }
 

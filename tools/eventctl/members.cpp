@@ -10,6 +10,7 @@
 #include "runtime/base/cloudevents/json_writer.hpp"
 #include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 #include "tools/eventctl/follow.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/verbatim.hpp"
@@ -73,18 +74,16 @@ std::string members_table(std::string_view snapshot) {
 
 result<void> show_members(tools::http_client& server, const std::string& path,
                           output_format format) {
-  auto answer = server.call({.target = path});
-  if (!answer)
-    return answer.error();
-  if (raw_at(answer->body, "members").empty())
+  auto answer = EVENTD_TRY(server.call({.target = path}));
+  if (raw_at(answer.body, "members").empty())
     return failure{ec::internal,
                    "the server's answer is not a list of members"};
   if (!is_table(format))
-    std::cout << document_of(answer->body, format);
-  else if (elements_at(answer->body, "members").empty())
+    std::cout << document_of(answer.body, format);
+  else if (elements_at(answer.body, "members").empty())
     std::cerr << "The group has no members.\n";
   else
-    std::cout << members_table(answer->body);
+    std::cout << members_table(answer.body);
   return {};
 }
 

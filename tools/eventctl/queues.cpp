@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 
+#include "storage/model/try.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/queue_tables.hpp"
@@ -61,12 +62,10 @@ exit_code run(const globals& shared, const options& given, work what) {
 /// Does the work with the queue that the name means.
 template <work What>
 result<exit_code> on_queue(const context& in) {
-  auto candidates = tools::parse_name(in.given.name, in.shared.scope,
-                                      {.implied = {"queues"}});
-  if (!candidates)
-    return candidates.error();
+  auto candidates = EVENTD_TRY(
+    tools::parse_name(in.given.name, in.shared.scope, {.implied = {"queues"}}));
   result<exit_code> code;
-  auto found = tools::first_found(*candidates, [&](const auto& queue) {
+  auto found = tools::first_found(candidates, [&](const auto& queue) {
     code = What({in.shared, in.given, in.server, queue});
     // If only a message or the target is missing, the queue was the right one.
     return code || !code.error().field.empty() ? result<void>{} : code.error();
@@ -98,24 +97,21 @@ exit_code warn_of_nodes(const json::value& list) {
 }
 
 result<exit_code> connections(const context& in) {
-  auto list = fetch_pages(in.server, connections_path(in), "after", INT64_MAX);
-  if (!list)
-    return list.error();
-  in.print(*list,
-           connection_table(*list, in.given.all ? "" : in.shared.scope.ns()));
-  return warn_of_nodes(*list);
+  auto list = EVENTD_TRY(
+    fetch_pages(in.server, connections_path(in), "after", INT64_MAX));
+  in.print(list,
+           connection_table(list, in.given.all ? "" : in.shared.scope.ns()));
+  return warn_of_nodes(list);
 }
 
 result<exit_code> show_connection(const context& in) {
-  auto list
-    = fetch(in.server, connections_path(in)
-                         + tools::query_of({{"connection", in.given.name}}));
-  if (!list)
-    return list.error();
-  const auto& items = array_at(*list, {"items"});
+  auto list = EVENTD_TRY(
+    fetch(in.server, connections_path(in)
+                       + tools::query_of({{"connection", in.given.name}})));
+  const auto& items = array_at(list, {"items"});
   if (items.empty())
     return failure{
-      warn_of_nodes(*list) == exit_code::ok ? ec::not_found : ec::unreachable,
+      warn_of_nodes(list) == exit_code::ok ? ec::not_found : ec::unreachable,
       "found no such connection in namespace " + in.shared.scope.ns()};
   in.print(items.front(), to_readable_yaml(items.front()));
   return exit_code::ok;
@@ -124,49 +120,40 @@ result<exit_code> show_connection(const context& in) {
 result<exit_code> disconnect(const context& in) {
   auto path = connections_path(in) + '/' + tools::percent_encoded(in.given.name)
               + tools::query_of({{"reason", in.given.reason}});
-  if (auto done = in.server.call({.method = "DELETE", .target = path}); !done)
-    return done.error();
+  EVENTD_TRY(in.server.call({.method = "DELETE", .target = path}));
   in.print(json::object{{"closed", true}}, "closed " + in.given.name + '\n');
   return exit_code::ok;
 }
 
 result<exit_code> consumers(const context& in) {
-  auto list = fetch(in.server, in.queue.path() + "/consumers");
-  if (!list)
-    return list.error();
-  in.print(*list, consumer_table(*list, ""));
+  auto list = EVENTD_TRY(fetch(in.server, in.queue.path() + "/consumers"));
+  in.print(list, consumer_table(list, ""));
   return exit_code::ok;
 }
 
 // -- messages -----------------------------------------------------------------
 
 result<exit_code> messages(const context& in) {
-  auto list = fetch_pages(in.server, in.queue.path() + "/messages", "skip",
-                          in.given.limit);
-  if (!list)
-    return list.error();
-  in.print(*list, message_table(*list));
+  auto list = EVENTD_TRY(fetch_pages(in.server, in.queue.path() + "/messages",
+                                     "skip", in.given.limit));
+  in.print(list, message_table(list));
   return exit_code::ok;
 }
 
 result<exit_code> show_message(const context& in) {
   auto path = in.queue.path() + "/messages/"
               + std::to_string(in.given.offset.value_or(0));
-  auto answer
-    = in.server.call({.target = in.given.body ? path + "/body" : path});
-  if (!answer)
-    return answer.error();
+  auto answer = EVENTD_TRY(
+    in.server.call({.target = in.given.body ? path + "/body" : path}));
   if (in.given.body) {
     std::cout << (isatty(STDOUT_FILENO) != 0
-                    ? tools::printable(answer->body) + '\n'
-                    : answer->body);
+                    ? tools::printable(answer.body) + '\n'
+                    : answer.body);
     return exit_code::ok;
   }
-  auto message = parse_answer(answer->body);
-  if (!message)
-    return message.error();
-  in.print(*message, to_readable_yaml(*message));
-  if (text_at(*message, {"truncated"}) == "true")
+  auto message = EVENTD_TRY(parse_answer(answer.body));
+  in.print(message, to_readable_yaml(message));
+  if (text_at(message, {"truncated"}) == "true")
     std::cerr << "note: the body is truncated; --body prints all of it\n";
   return exit_code::ok;
 }
@@ -223,12 +210,10 @@ result<exit_code> move_messages(const context& in) {
 
 result<exit_code> purge(const context& in) {
   // A second purge would drop the messages that have come since the first.
-  auto answer = in.server.call({.method = "POST",
-                                .target = in.queue.path() + "/purge",
-                                .is_repeatable = false});
-  if (!answer)
-    return answer.error();
-  auto parsed = parse_answer(answer->body);
+  auto answer = EVENTD_TRY(in.server.call({.method = "POST",
+                                           .target = in.queue.path() + "/purge",
+                                           .is_repeatable = false}));
+  auto parsed = parse_answer(answer.body);
   if (!parsed || find_at(*parsed, {"purged"}) == nullptr)
     return failure{ec::internal, "the answer does not say what was purged"};
   std::cout << "queue.eventd.dev/" << in.queue.name << " purged of "

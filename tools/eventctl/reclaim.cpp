@@ -8,6 +8,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "storage/model/try.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -17,12 +18,10 @@ namespace {
 
 result<boost::json::value> post_reclaim(tools::http_client& server,
                                         const std::string& query) {
-  auto answer = server.call({.method = "POST",
-                             .target = "/v1/reclaim?" + query,
-                             .is_repeatable = true});
-  if (!answer)
-    return answer.error();
-  return parse_answer(answer->body);
+  auto answer = EVENTD_TRY(server.call({.method = "POST",
+                                        .target = "/v1/reclaim?" + query,
+                                        .is_repeatable = true}));
+  return parse_answer(answer.body);
 }
 
 /// Waits in short requests, because a balancer cuts a silent connection. Each
@@ -31,18 +30,16 @@ result<boost::json::value> post_reclaim(tools::http_client& server,
 result<void> reclaim_node(tools::http_client& server, const std::string& node,
                           std::string ticket) {
   for (;;) {
-    auto answer
-      = post_reclaim(server, "wait=5&node=" + node
-                               + (ticket.empty() ? "" : "&ticket=" + ticket));
-    if (!answer)
-      return answer.error();
-    const auto* is_done = find_at(*answer, {"done"});
+    auto answer = EVENTD_TRY(
+      post_reclaim(server, "wait=5&node=" + node
+                             + (ticket.empty() ? "" : "&ticket=" + ticket)));
+    const auto* is_done = find_at(answer, {"done"});
     if (is_done == nullptr)
       return failure{ec::internal,
                      "the answer does not say whether it is done"};
     if (*is_done == boost::json::value(true))
       return {};
-    ticket = text_at(*answer, {"ticket"});
+    ticket = text_at(answer, {"ticket"});
   }
 }
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/names.hpp"
 #include "tools/eventctl/kind.hpp"
@@ -43,10 +44,9 @@ const kind* sink_kind_called(std::string_view word) {
 /// Reads [NAMESPACE/]NAME. A sink may be in another namespace than -n names.
 result<tools::object_ref> sink_named(const kind& of, const std::string& text,
                                      const std::string& ns) {
-  auto all = tools::parse_name(text, {.context = ns}, {{of.plural}});
-  if (!all)
-    return all.error();
-  return all->front();
+  auto all
+    = EVENTD_TRY(tools::parse_name(text, {.context = ns}, {{of.plural}}));
+  return all.front();
 }
 
 /// Returns KIND:NAME for each object with this name that the caller can see.
@@ -93,13 +93,11 @@ result<json::object> parse_reference(const std::string& text,
                    "'" + text + "' is not KIND:NAME, with one of the kinds "
                      + words};
   }
-  auto x = sink_named(*of, name, ns);
-  if (!x)
-    return x.error();
+  auto x = EVENTD_TRY(sink_named(*of, name, ns));
   json::object out{
-    {"apiVersion", of->api_version}, {"kind", of->name}, {"name", x->name}};
+    {"apiVersion", of->api_version}, {"kind", of->name}, {"name", x.name}};
   if (name.find('/') != name.npos)
-    out["namespace"] = x->ns;
+    out["namespace"] = x.ns;
   return out;
 }
 
@@ -109,15 +107,13 @@ result<json::object> find_sink(tools::http_client* server,
     return json::object{{"uri", text}};
   auto ref = parse_reference(text, ns);
   if (!ref && server != nullptr && text.find(':') == text.npos) {
-    auto found = sinks_called(*server, text, ns);
-    if (!found)
-      return found.error();
-    if (found->size() > 1)
+    auto found = EVENTD_TRY(sinks_called(*server, text, ns));
+    if (found.size() > 1)
       return failure{ec::invalid_config,
-                     "several objects have this name: write " + found->front()
-                       + " or " + found->back()};
-    if (!found->empty())
-      ref = parse_reference(found->front(), ns);
+                     "several objects have this name: write " + found.front()
+                       + " or " + found.back()};
+    if (!found.empty())
+      ref = parse_reference(found.front(), ns);
     else
       ref = failure{ec::invalid_config,
                     "no sink has this name, and " + ref.error().detail};

@@ -4,6 +4,7 @@
 #include "tools/eventctl/shorthand.hpp"
 
 #include "actors/base/object/duration.hpp"
+#include "storage/model/try.hpp"
 #include "tools/client/selection.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -59,10 +60,8 @@ result<void> move_filter_to_sql(boost::json::object& manifest) {
 result<void> check_filter(const boost::json::value& manifest) {
   if (const auto* all = find_at(manifest, {"spec", "filter", "attributes"}))
     for (const auto& x : all->as_object())
-      if (auto ok = tools::check_exact(std::string{x.key()}, text_of(x.value()),
-                                       "--filter-sql");
-          !ok)
-        return ok;
+      EVENTD_TRY(tools::check_exact(std::string{x.key()}, text_of(x.value()),
+                                    "--filter-sql"));
   return {};
 }
 

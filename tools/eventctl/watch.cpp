@@ -12,6 +12,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "runtime/base/net/clock.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/event_stream.hpp"
@@ -149,16 +150,14 @@ public:
 
 private:
   result<void> list() {
-    auto found = fetch_all(stream_.client(), what_);
-    if (!found)
-      return found.error();
-    auto before = std::exchange(known_, texts_of(*found));
+    auto found = EVENTD_TRY(fetch_all(stream_.client(), what_));
+    auto before = std::exchange(known_, texts_of(found));
     for (const auto& [key, text] : before)
       if (!known_.contains(key))
         if (auto gone = parse_answer(text))
           printer_.print("DELETED", *gone);
-    printer_.print("ADDED", *found);
-    version_ = text_at(*found, {"metadata", "resourceVersion"});
+    printer_.print("ADDED", found);
+    version_ = text_at(found, {"metadata", "resourceVersion"});
     has_listed_ = true;
     if (version_.empty())
       return failure{ec::internal, "the list has no resourceVersion"};
@@ -192,11 +191,9 @@ private:
   }
 
   result<void> take(std::string_view line) {
-    auto change = parse_answer(line);
-    if (!change)
-      return change.error();
-    auto type = text_at(*change, {"type"});
-    auto object = find_at(*change, {"object"});
+    auto change = EVENTD_TRY(parse_answer(line));
+    auto type = text_at(change, {"type"});
+    auto object = find_at(change, {"object"});
     if (object == nullptr)
       return failure{ec::internal,
                      "the server sent a change without an object"};

@@ -10,6 +10,7 @@
 
 #include "runtime/base/cloudevents/json_writer.hpp"
 #include "storage/model/backoff.hpp"
+#include "storage/model/try.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/job_pool.hpp"
@@ -115,20 +116,18 @@ private:
   /// Returns the body of the answer. It also notices that the member is gone.
   result<std::string> ask(const char* method, std::string to,
                           std::string body = {}) {
-    auto answer
-      = server_.send({.method = method,
-                      .target = std::move(to),
-                      .headers = {{"Content-Type", "application/json"}},
-                      .body = std::move(body),
-                      .is_repeatable = true});
-    if (!answer)
-      return answer.error();
-    if (answer->ok())
-      return std::move(answer->body);
-    auto reason = string_at(answer->body, "reason");
+    auto answer = EVENTD_TRY(
+      server_.send({.method = method,
+                    .target = std::move(to),
+                    .headers = {{"Content-Type", "application/json"}},
+                    .body = std::move(body),
+                    .is_repeatable = true}));
+    if (answer.ok())
+      return std::move(answer.body);
+    auto reason = string_at(answer.body, "reason");
     has_left_ = reason == "left";
     if (reason != "lease-expired")
-      return tools::failure_of(answer->status, answer->body);
+      return tools::failure_of(answer.status, answer.body);
     pool_.cancel_all();
     lease_.clear();
     instance_ = tools::random_id();
@@ -145,10 +144,8 @@ private:
     out.number("credit", options_.parallel);
     out.number("calls", options_.parallel);
     out.close();
-    auto answer = ask("PUT", path_, body);
-    if (!answer)
-      return answer.error();
-    lease_ = string_at(*answer, "lease");
+    auto answer = EVENTD_TRY(ask("PUT", path_, body));
+    lease_ = string_at(answer, "lease");
     if (lease_.empty())
       return failure{ec::internal, "the server's answer has no lease"};
     cursor_ = "0";
@@ -163,15 +160,12 @@ private:
     auto wait = pool_.report_interval(options_.lease_s < 6 ? milliseconds{300}
                                                            : work_round);
     if (clock::now() >= reported_at_ + wait / 2)
-      if (auto done = report(); !done)
-        return done;
-    auto answer = take(wait);
-    if (!answer)
-      return answer.error();
-    cursor_ = string_at(*answer, "cursor");
+      EVENTD_TRY(report());
+    auto answer = EVENTD_TRY(take(wait));
+    cursor_ = string_at(answer, "cursor");
     if (cursor_.empty())
       return failure{ec::internal, "the server's answer has no cursor"};
-    for (auto item : elements_at(*answer, "items")) {
+    for (auto item : elements_at(answer, "items")) {
       is_old_node_ = is_old_node_ && raw_at(item, "job").empty();
       if (auto op = string_at(item, "op"); op == "cancel")
         pool_.cancel(string_at(item, "call"));
@@ -210,10 +204,8 @@ private:
       std::string list;
       for (const auto& x : reports)
         list += (list.empty() ? '[' : ',') + x.message;
-      auto answer = ask("POST", target("/ack"), list + ']');
-      if (!answer)
-        return answer.error();
-      auto items = elements_at(*answer, "items");
+      auto answer = EVENTD_TRY(ask("POST", target("/ack"), list + ']'));
+      auto items = elements_at(answer, "items");
       for (size_t i = 0; i < std::min(items.size(), reports.size()); ++i)
         if (auto status = raw_at(items[i], "status");
             status.empty() || status == "409")
@@ -224,11 +216,9 @@ private:
   }
 
   result<void> drain() {
-    auto answer = ask("POST", target("/drain"));
-    if (!answer)
-      return answer.error();
+    auto answer = EVENTD_TRY(ask("POST", target("/drain")));
     is_draining_ = true;
-    has_left_ = raw_at(*answer, "left") == "true";
+    has_left_ = raw_at(answer, "left") == "true";
     if (!pool_.is_idle())
       std::cerr << options_.member
                      + " finishes its jobs; another signal stops them\n";

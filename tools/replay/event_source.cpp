@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "runtime/gateway/bus/read_query.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/replay/progress.hpp"
 
@@ -28,8 +29,7 @@ result<std::string> find_last(event_source& source,
     // "earliest" stays valid while retention removes events.
     if (span.end > span.first)
       part.from = std::to_string(span.end);
-    if (auto opened = source.open(part); !opened)
-      return opened.error();
+    EVENTD_TRY(source.open(part));
     std::vector<uint64_t> offsets;
     auto note = [&](const stored_event& x) {
       offsets.push_back(x.offset);
@@ -41,9 +41,7 @@ result<std::string> find_last(event_source& source,
                      + std::to_string(span.end));
       return result<void>{};
     };
-    auto read = for_each_event(source, {note, show});
-    if (!read)
-      return read.error();
+    EVENTD_TRY(for_each_event(source, {note, show}));
     if (offsets.size() >= count)
       return std::to_string(offsets[offsets.size() - count]);
     count -= offsets.size();
@@ -56,35 +54,27 @@ result<std::string> find_last(event_source& source,
 result<void> for_each_event(event_source& source,
                             const event_visitor& visitor) {
   for (std::string event;;) {
-    auto page = source.next_page();
-    if (!page)
-      return page.error();
-    if (page->empty())
+    auto page = EVENTD_TRY(source.next_page());
+    if (page.empty())
       return {};
-    while (!page->empty()) {
+    while (!page.empty()) {
       if (tools::interrupted())
         return interruption();
-      auto line = take_word(*page, '\n');
+      auto line = take_word(page, '\n');
       if (auto progress = runtime::search_progress::parse(line)) {
-        if (auto ok = visitor.on_progress ? visitor.on_progress(*progress)
-                                          : result<void>{};
-            !ok)
-          return ok;
+        EVENTD_TRY(visitor.on_progress ? visitor.on_progress(*progress)
+                                       : result<void>{});
         continue;
       }
       event.clear();
-      auto marks = tools::append_unmarked(event, line, !source.is_exact());
-      if (!marks)
-        return marks.error();
-      auto offset = marks->offset;
+      auto marks
+        = EVENTD_TRY(tools::append_unmarked(event, line, !source.is_exact()));
+      auto offset = marks.offset;
       if (!offset)
         return failure{ec::invalid_event, "an event has no eventdoffset"};
       if (visitor.repeats && source.is_exact())
-        visitor.repeats->look_at(event, *marks);
-      if (auto ok
-          = visitor.on_event({event, *offset, marks->time, marks->trace});
-          !ok)
-        return ok;
+        visitor.repeats->look_at(event, marks);
+      EVENTD_TRY(visitor.on_event({event, *offset, marks.time, marks.trace}));
     }
   }
 }
@@ -92,21 +82,15 @@ result<void> for_each_event(event_source& source,
 result<source_span> open_selection(event_source& source,
                                    tools::event_range range,
                                    std::optional<int64_t> last) {
-  auto span = source.open(range);
-  if (!span)
-    return span;
+  auto span = EVENTD_TRY(source.open(range));
   if (auto to = parse_number(range.to))
-    if (auto ok = runtime::check_end(log_offset{*to}, log_offset{span->end});
-        !ok)
-      return ok.error();
+    EVENTD_TRY(runtime::check_end(log_offset{*to}, log_offset{span.end}));
   if (!last)
     return span;
-  range.epoch = span->epoch;
-  range.to = std::to_string(span->end);
-  auto from = find_last(source, range, *span, *last);
-  if (!from)
-    return from.error();
-  range.from = *from;
+  range.epoch = span.epoch;
+  range.to = std::to_string(span.end);
+  auto from = EVENTD_TRY(find_last(source, range, span, *last));
+  range.from = from;
   return source.open(range);
 }
 

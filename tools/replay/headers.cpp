@@ -8,6 +8,7 @@
 
 #include "runtime/base/net/response.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
 
@@ -42,17 +43,14 @@ result<void> read_header(std::string_view line, tools::header_list& out) {
 
 result<void> read_header_file(const std::string& path,
                               tools::header_list& out) {
-  auto text = tools::read_text(path);
-  if (!text)
-    return text.error();
+  auto text = EVENTD_TRY(tools::read_text(path));
   auto before = out.size();
-  for (std::string_view rest = *text; !rest.empty();) {
+  for (std::string_view rest = text; !rest.empty();) {
     auto line = take_word(rest, '\n');
     line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
     if (line.empty())
       continue;
-    if (auto ok = read_header(line, out); !ok)
-      return ok;
+    EVENTD_TRY(read_header(line, out));
   }
   if (out.size() == before)
     return failure{ec::invalid_config, "--header: " + path + " is empty"};
@@ -64,10 +62,8 @@ result<void> read_header_file(const std::string& path,
 result<tools::header_list> read_headers(const std::vector<std::string>& flags) {
   tools::header_list out;
   for (const auto& flag : flags) {
-    auto ok = flag.starts_with('@') ? read_header_file(flag.substr(1), out)
-                                    : read_header(flag, out);
-    if (!ok)
-      return ok.error();
+    EVENTD_TRY(flag.starts_with('@') ? read_header_file(flag.substr(1), out)
+                                     : read_header(flag, out));
   }
   return out;
 }

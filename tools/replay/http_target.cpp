@@ -9,6 +9,7 @@
 
 #include "runtime/base/cloudevents/copy_extensions.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
@@ -286,14 +287,13 @@ private:
   result<void> deliver(tools::http_client& client, delivery& x) {
     // An event that is too large as JSON may still fit as bytes.
     if (options_.into && x.joined.size() <= batch_bytes_max) {
-      auto answer = send(client, tools::batch_request(path_, x.joined), x);
-      if (!answer)
-        return answer.error();
-      if (answer->ok()) {
+      auto answer
+        = EVENTD_TRY(send(client, tools::batch_request(path_, x.joined), x));
+      if (answer.ok()) {
         std::lock_guard lock{mutex_};
         x.settled = x.entries.size();
         refused_from_.reset();
-        done_.add_accepted(*answer, x.settled, x.joined.size() + 1 - x.settled);
+        done_.add_accepted(answer, x.settled, x.joined.size() + 1 - x.settled);
         return {};
       }
     }
@@ -311,9 +311,8 @@ private:
       std::lock_guard lock{mutex_};
       if (!request)
         give_up(x, tools::one_line(request.error()));
-      else if (auto noted = answer ? note(x, *answer) : note(x, answer.error());
-               !noted)
-        return noted;
+      else
+        EVENTD_TRY(answer ? note(x, *answer) : note(x, answer.error()));
     }
     return {};
   }

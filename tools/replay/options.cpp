@@ -9,6 +9,7 @@
 #include "actors/base/object/duration.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "tools/client/selection.hpp"
 #include "tools/replay/headers.hpp"
 
@@ -75,7 +76,7 @@ result<void> check_local_flags(const raw_options& x) {
 
 result<void> check_flags(const raw_options& x) {
   auto targets = given(x.through, x.sink, x.into, x.output);
-  auto ok = first_misuse({
+  EVENTD_TRY(first_misuse({
     {!given(x.through) && given(x.detaches, x.lists, x.follow, x.cancel),
      "--detach, --list, --follow and --cancel need --through SUBSCRIPTION; "
      "'eventctl get replays' lists all replays"},
@@ -85,9 +86,7 @@ result<void> check_flags(const raw_options& x) {
     {given(x.to, x.until) > 1, "give --to or --until, but not both"},
     {x.is_strict && given(x.detaches, x.lists, x.cancel),
      "--strict is about the end of a replay: give it with --follow instead"},
-  });
-  if (!ok)
-    return ok;
+  }));
   return given(x.through) ? check_through_flags(x) : check_local_flags(x);
 }
 
@@ -102,41 +101,35 @@ result<void> read_bounds(const raw_options& raw, int64_t now_ms, options& out) {
     out.from = start->from;
   }
   if (given(raw.since)) {
-    auto since = tools::parse_ago("--since", raw.since, now_ms);
-    if (!since)
-      return since.error();
-    out.from = *since;
+    auto since = EVENTD_TRY(tools::parse_ago("--since", raw.since, now_ms));
+    out.from = since;
   }
   if (!given(raw.to, raw.until))
     return {};
-  auto to = given(raw.to) ? tools::parse_end(raw.to)
-                          : tools::parse_ago("--until", raw.until, now_ms);
-  if (!to)
-    return to.error();
-  out.to = std::move(*to);
+  auto to = EVENTD_TRY(given(raw.to)
+                         ? tools::parse_end(raw.to)
+                         : tools::parse_ago("--until", raw.until, now_ms));
+  out.to = std::move(to);
   return tools::check_order(out.from, out.to);
 }
 
 result<void> read_filter(const raw_options& raw, options& out) {
-  auto sql = tools::filter_sql(given(raw.filter) ? raw.filter : "TRUE");
-  if (!sql)
-    return sql.error();
-  auto filter = actors::parse_typed_filter(*sql);
+  auto sql
+    = EVENTD_TRY(tools::filter_sql(given(raw.filter) ? raw.filter : "TRUE"));
+  auto filter = actors::parse_typed_filter(sql);
   if (!filter)
     return misuse("--" + filter.error().detail);
   out.filter = *filter;
-  out.filter_warning = runtime::warning_about_filter(*sql);
+  out.filter_warning = runtime::warning_about_filter(sql);
   return {};
 }
 
 result<void> read_timing(const raw_options& raw, options& out) {
-  auto pace = parse_speed(given(raw.speed) ? raw.speed : "max");
-  if (!pace)
-    return pace.error();
-  out.speed = *pace;
+  auto pace = EVENTD_TRY(parse_speed(given(raw.speed) ? raw.speed : "max"));
+  out.speed = pace;
   if (given(raw.through)
-      && (pace->how == speed::kind::factor || pace->value > INT32_MAX
-          || pace->value != std::floor(pace->value)))
+      && (pace.how == speed::kind::factor || pace.value > INT32_MAX
+          || pace.value != std::floor(pace.value)))
     return misuse("with --through, --speed is max or a whole number of events "
                   "a second, such as 100/s");
   if (!given(raw.max_wait))
@@ -150,20 +143,16 @@ result<void> read_timing(const raw_options& raw, options& out) {
 
 result<void> read_target(const raw_options& raw, options& out) {
   if (given(raw.sink)) {
-    auto url = tools::parse_url(raw.sink);
-    if (!url)
-      return url.error();
-    out.sink = std::move(*url);
+    auto url = EVENTD_TRY(tools::parse_url(raw.sink));
+    out.sink = std::move(url);
   }
-  auto headers = read_headers(raw.headers);
-  if (!headers)
-    return headers.error();
+  auto headers = EVENTD_TRY(read_headers(raw.headers));
   tools::header_list own;
   if (given(raw.sink))
     own.emplace_back("User-Agent", "eventd-replay");
   if (auto login = tools::basic_login_in(raw.sink); !login.empty())
     own.emplace_back("Authorization", login);
-  out.headers = with_headers(std::move(own), *headers);
+  out.headers = with_headers(std::move(own), headers);
   for (const auto& header : out.headers)
     if (auto name = ascii::lower(header.first);
         given(raw.into) && (name == "authorization" || name.starts_with("ce-")))
@@ -175,18 +164,15 @@ result<void> read_target(const raw_options& raw, options& out) {
 
 result<void> read_source(const raw_options& raw, options& out) {
   if (!given(raw.data_dir)) {
-    auto server = tools::choose_server(raw.server);
-    if (!server)
-      return server.error();
-    out.server = std::move(*server);
+    auto server = EVENTD_TRY(tools::choose_server(raw.server));
+    out.server = std::move(server);
   }
   out.scope = {raw.scope.flag, out.server.ns};
   if (!given(raw.channel))
     return {};
-  auto names = tools::parse_name(raw.channel, out.scope, tools::log_kinds);
-  if (!names)
-    return names.error();
-  out.candidates = std::move(*names);
+  auto names
+    = EVENTD_TRY(tools::parse_name(raw.channel, out.scope, tools::log_kinds));
+  out.candidates = std::move(names);
   out.channel = out.candidates.front().channel();
   return {};
 }
@@ -194,14 +180,12 @@ result<void> read_source(const raw_options& raw, options& out) {
 } // namespace
 
 result<options> check(const raw_options& raw, int64_t now_ms) {
-  if (auto ok = check_flags(raw); !ok)
-    return ok.error();
+  EVENTD_TRY(check_flags(raw));
   options out{raw};
   if (auto ok = read_bounds(raw, now_ms, out); !ok)
     return misuse(ok.error().detail);
   for (auto* read : {read_filter, read_timing, read_target, read_source})
-    if (auto ok = read(raw, out); !ok)
-      return ok.error();
+    EVENTD_TRY(read(raw, out));
   return out;
 }
 

@@ -3,6 +3,7 @@
 
 #include "tools/replay/plan.hpp"
 
+#include "storage/model/try.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/replay/progress.hpp"
 
@@ -15,28 +16,25 @@ namespace {
 result<void> find_into(options& what, bool has_answered) {
   if (what.typed.into.empty())
     return {};
-  auto names = tools::parse_name(what.typed.into, {.context = what.channel.ns},
-                                 tools::log_kinds);
-  if (!names)
-    return names.error();
+  auto names = EVENTD_TRY(tools::parse_name(
+    what.typed.into, {.context = what.channel.ns}, tools::log_kinds));
   if (const auto& own = what.scope;
       !own.context.empty() && own.ns() != what.channel.ns
-      && names->back().ns == what.channel.ns
+      && names.back().ns == what.channel.ns
       && !what.typed.into.starts_with(what.channel.ns + '/'))
     return failure{ec::invalid_config, "--into could be in " + own.ns()
                                          + " or in " + what.channel.ns
                                          + ": write its namespace"};
   tools::http_client server{what.server.address};
   waiter patient{what.typed.into, what.retry};
-  auto found = tools::first_found(*names, [&](const auto& x) -> result<void> {
+  auto found = tools::first_found(names, [&](const auto& x) -> result<void> {
     for (outage down;;) {
       auto answer = server.call({.target = x.path() + "/events?from=latest"});
       if (answer || answer.error().partitions > 0)
         return {};
       if (!has_answered && answer.error() == ec::unreachable)
         return answer.error();
-      if (auto waited = patient.wait(down, answer.error()); !waited)
-        return waited;
+      EVENTD_TRY(patient.wait(down, answer.error()));
     }
   });
   // The user may be allowed to publish there, but not to read.
@@ -44,7 +42,7 @@ result<void> find_into(options& what, bool has_answered) {
     return found.error();
   if (found)
     tools::mention_queue(server, what.typed.into, *found);
-  what.into = (found ? *found : tools::likeliest(*names)).channel();
+  what.into = (found ? *found : tools::likeliest(names)).channel();
   if (what.into->text() == what.channel.text())
     return failure{ec::invalid_config,
                    "--into names the channel that is being read, so the "
@@ -53,17 +51,13 @@ result<void> find_into(options& what, bool has_answered) {
 }
 
 result<void> open_range(plan& x, const tools::event_range& range) {
-  auto source = x.what.typed.data_dir.empty()
-                  ? make_online_source(x.what, x.resumes)
-                  : make_offline_source(x.what);
-  if (!source)
-    return source.error();
-  x.source = std::move(*source);
-  auto span = open_selection(*x.source, range,
-                             x.resumes ? std::nullopt : x.what.typed.last);
-  if (!span)
-    return span.error();
-  x.span = *span;
+  auto source = EVENTD_TRY(x.what.typed.data_dir.empty()
+                             ? make_online_source(x.what, x.resumes)
+                             : make_offline_source(x.what));
+  x.source = std::move(source);
+  auto span = EVENTD_TRY(open_selection(
+    *x.source, range, x.resumes ? std::nullopt : x.what.typed.last));
+  x.span = span;
   x.token.enter(range.partition, x.span);
   return {};
 }
@@ -81,12 +75,10 @@ result<void> open_new(plan& x) {
                    "the partitions of " + what.channel.text()
                      + " have no common order, so --last needs --partition"};
   tools::http_client server{what.server.address};
-  auto spans
-    = tools::find_spans(server, what.channel, range, opened.error().partitions);
-  if (!spans)
-    return spans.error();
+  auto spans = EVENTD_TRY(
+    tools::find_spans(server, what.channel, range, opened.error().partitions));
   server.close();
-  x.token.spans = std::move(*spans);
+  x.token.spans = std::move(spans);
   return open_range(x, x.token.range_of(0));
 }
 
@@ -116,10 +108,8 @@ result<void> plan_the_rest(plan& x) {
   for (const auto& name : x.what.candidates)
     if (name.channel().text() == x.token.channel)
       x.what.channel = name.channel();
-  if (auto ok = find_into(x.what, false); !ok)
-    return ok;
-  if (auto ok = check_matches(x.token, x.what); !ok)
-    return ok;
+  EVENTD_TRY(find_into(x.what, false));
+  EVENTD_TRY(check_matches(x.token, x.what));
   auto text = "resumes at offset " + std::to_string(x.token.next);
   if (x.token.partition)
     text += " of partition " + std::to_string(*x.token.partition);
@@ -141,14 +131,11 @@ result<plan> make_plan(const options& what) {
   plan made;
   made.what = what;
   if (!what.typed.resume.empty()) {
-    auto token = load_token(what.typed.resume);
-    if (!token)
-      return token.error();
-    made.resumes = token->has_value();
-    made.token = token->value_or(resume_token{});
+    auto token = EVENTD_TRY(load_token(what.typed.resume));
+    made.resumes = token.has_value();
+    made.token = token.value_or(resume_token{});
   }
-  if (auto ok = made.resumes ? plan_the_rest(made) : plan_anew(made); !ok)
-    return ok.error();
+  EVENTD_TRY(made.resumes ? plan_the_rest(made) : plan_anew(made));
   return made;
 }
 

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/client/selection.hpp"
@@ -63,8 +64,7 @@ private:
     }
     // The first token fixes the range: a later "--since 1h" would be another.
     if (keeps_token())
-      if (auto saved = save_token(typed_.resume, token_); !saved)
-        return saved;
+      EVENTD_TRY(save_token(typed_.resume, token_));
     auto so_far = token_.done;
     so_far.failures = 0;
     auto target = make_target(plan_.what, so_far,
@@ -126,10 +126,8 @@ private:
       if (i == last)
         range.to = std::to_string(token_.next);
       auto opened = open_remains(range);
-      if (auto read = opened ? for_each_event(source_, {show, show, repeats()})
-                             : opened.error();
-          !read)
-        return read;
+      EVENTD_TRY(opened ? for_each_event(source_, {show, show, repeats()})
+                        : opened.error());
     }
     auto opened = source_.open(token_.rest());
     return opened ? result<void>{} : opened.error();
@@ -139,8 +137,7 @@ private:
     if (token_.missing.empty())
       return {};
     for (int64_t i = 0; i <= token_.partition.value_or(0); ++i)
-      if (auto sent = send_missing_of(i); !sent)
-        return sent;
+      EVENTD_TRY(send_missing_of(i));
     auto opened = source_.open(token_.rest());
     return opened ? result<void>{} : opened.error();
   }
@@ -155,8 +152,7 @@ private:
       = token_.spans.empty() ? token_.rest() : token_.range_of(partition);
     range.from = std::to_string(unseen.begin()->second);
     range.to = std::to_string(unseen.rbegin()->second + 1);
-    if (auto opened = open_remains(range); !opened)
-      return opened.error();
+    EVENTD_TRY(open_remains(range));
     auto sent = pass(partition, true, [&](const stored_event& x) {
       if (unseen.erase({partition, x.offset}) == 0)
         return result<void>{};
@@ -191,10 +187,8 @@ private:
       if (number >= token_.spans.size())
         return {};
       auto range = token_.range_of(static_cast<int64_t>(number));
-      auto opened = source_.open(range);
-      if (!opened)
-        return opened.error();
-      token_.enter(range.partition, *opened);
+      auto opened = EVENTD_TRY(source_.open(range));
+      token_.enter(range.partition, opened);
       skip(token_.spans[number].first, token_.next);
       token_.account.removed
         += token_.next - std::min(token_.next, token_.spans[number].first);
@@ -232,11 +226,9 @@ private:
     // A file takes events too fast to look at the clock for each.
     constexpr uint64_t events_per_look = 64;
     if (!pacer_.unpaced()) {
-      if (auto waited = wait_until_due(x); !waited)
-        return waited;
+      EVENTD_TRY(wait_until_due(x));
     } else if (typed_.output.empty() || ++written_ % events_per_look == 0) {
-      if (auto told = tell(); !told)
-        return told;
+      EVENTD_TRY(tell());
     }
     return target_->take(x);
   }
@@ -292,8 +284,7 @@ private:
   result<void> save() {
     if (!keeps_token())
       return {};
-    if (auto synced = target_->sync(); !synced)
-      return synced;
+    EVENTD_TRY(target_->sync());
     auto token = token_;
     token.done = target_->done();
     token.done.failures = token_.done.failures;

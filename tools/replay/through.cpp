@@ -9,6 +9,7 @@
 #include <iostream>
 
 #include "actors/base/object/document.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
@@ -107,15 +108,14 @@ public:
     }
     if (name.empty())
       return start();
-    auto replay = ask(typed_.cancel.empty() ? "GET" : "DELETE", '/' + name);
-    if (!replay)
-      return replay.error();
+    auto replay
+      = EVENTD_TRY(ask(typed_.cancel.empty() ? "GET" : "DELETE", '/' + name));
     if (typed_.cancel.empty())
-      return follow(name, std::move(*replay));
-    auto was_done = text_in(*replay, "state") == "done";
+      return follow(name, std::move(replay));
+    auto was_done = text_in(replay, "state") == "done";
     std::cout << (was_done ? "removed " : "cancelled ") << name << '\n';
-    if (!was_done && replay->contains("delivered"))
-      say("it had delivered " + events_text(count_in(*replay, "delivered")));
+    if (!was_done && replay.contains("delivered"))
+      say("it had delivered " + events_text(count_in(replay, "delivered")));
     return exit_code::ok;
   }
 
@@ -152,28 +152,23 @@ private:
                         : answer.error();
       if (!has_answered_ || (answer && !is_outage(answer->status)))
         return why;
-      if (auto waited = waiter_.wait(down, why); !waited)
-        return waited.error();
+      EVENTD_TRY(waiter_.wait(down, why));
     }
   }
 
   /// Sets `owner_`, and returns the list of its replays.
   result<json_object> find_owner(const std::string& default_namespace) {
     tools::name_scope scope{options_.scope.flag, default_namespace};
-    auto names = tools::parse_name(typed_.through, scope,
-                                   {{"subscriptions", "triggers"}});
-    if (!names)
-      return names.error();
+    auto names = EVENTD_TRY(tools::parse_name(typed_.through, scope,
+                                              {{"subscriptions", "triggers"}}));
     json_object list;
     auto attempt = [&](const tools::object_ref& x) -> result<void> {
       owner_ = x;
-      auto answer = ask("GET", "");
-      if (!answer)
-        return answer.error();
-      list = std::move(*answer);
+      auto answer = EVENTD_TRY(ask("GET", ""));
+      list = std::move(answer);
       return {};
     };
-    auto found = tools::first_found(*names, attempt);
+    auto found = tools::first_found(names, attempt);
     if (!found)
       return explained(found.error());
     if (!found->has_kind && found->plural == "subscriptions"
@@ -235,13 +230,11 @@ private:
 
   result<exit_code> start() {
     constexpr size_t prefix_max = 50;
-    auto channel = channel_to_check();
-    if (!channel)
-      return channel.error();
+    auto channel = EVENTD_TRY(channel_to_check());
     auto name
       = owner_.name.substr(0, std::min(owner_.name.find('.'), prefix_max)) + '-'
         + tools::random_id().substr(0, 8);
-    auto replay = ask("POST", start_query(name, *channel));
+    auto replay = ask("POST", start_query(name, channel));
     if (!replay && is_retryable(replay.error()) && !typed_.is_dry_run)
       say("the replay " + name + " may have started; see: " + own_command()
           + " --list");

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "storage/codec/key.hpp"
+#include "storage/model/try.hpp"
 #include "storage/state/removal_record.hpp"
 #include "storage/state/shard_state.hpp"
 
@@ -33,12 +34,11 @@ result<index_run> read_dedup_rows(const storage::run_file& file,
                                     alias_middle};
   if (!is_brief)
     return file.read(whole, part);
-  auto last = file.read(whole, {log_offset{part.end.value - 1}, part.end});
-  if (!last)
-    return last;
+  auto last
+    = EVENTD_TRY(file.read(whole, {log_offset{part.end.value - 1}, part.end}));
   auto run = file.read(brief, part);
   if (run)
-    run->rows.back() = last->rows.back();
+    run->rows.back() = last.rows.back();
   return run;
 }
 
@@ -75,12 +75,10 @@ result<index_run> fingerprint_reader::read_rows(const rows_query& what) {
   skips_damage_ = what.skips_damage;
   near_block_ = what.near_block;
   auto [from, end] = what.range;
-  auto start = log_.start();
-  if (!start)
-    return start.error();
-  if (from < *start)
-    return what.reads_log ? index_run{std::min(end, *start)}
-                          : read_removed({from, std::min(end, *start)});
+  auto start = EVENTD_TRY(log_.start());
+  if (from < start)
+    return what.reads_log ? index_run{std::min(end, start)}
+                          : read_removed({from, std::min(end, start)});
   if (!what.reads_log) {
     if (auto run = read_index(what.range, what.is_brief))
       return std::move(*run);
@@ -98,10 +96,9 @@ fingerprint_reader::read_index(storage::offset_range range, bool is_brief) {
   index_.read(range.first, [&](const storage::run_file& file) -> result<void> {
     auto end = std::min(
       {range.end, range.first + answered_rows_max, file.range().end});
-    auto found = read_dedup_rows(file, {range.first, end}, is_brief);
-    if (!found)
-      return found.error();
-    run = std::move(*found);
+    auto found
+      = EVENTD_TRY(read_dedup_rows(file, {range.first, end}, is_brief));
+    run = std::move(found);
     run->secret = hasher_.secret();
     return {};
   });
@@ -128,17 +125,15 @@ result<index_run> fingerprint_reader::read_log(storage::offset_range range,
 
 result<index_run>
 fingerprint_reader::read_removed(storage::offset_range range) {
-  auto found = find_block(range.first);
+  auto found = EVENTD_TRY(find_block(range.first));
   if (!found)
-    return found.error();
-  if (!*found)
     return read_unrecorded(
       {std::clamp(recorded_end(), range.first, range.end), range.end});
-  const auto& first = (*found)->block;
+  const auto& first = found->block;
   index_run run{.first
                 = std::clamp(first.range().first, range.first, range.end),
                 .secret = first.secret(),
-                .last_block = (*found)->at};
+                .last_block = found->at};
   if (run.first == range.end)
     return run;
   auto end = std::min(range.end, run.first + fingerprint_block::rows_max);
@@ -204,10 +199,8 @@ result<storage::offset_range> fingerprint_reader::block_range() {
 
 auto fingerprint_reader::first_block(storage::offset_range among)
   -> maybe_block {
-  auto all = block_range();
-  if (!all)
-    return all.error();
-  for (auto at = among.first; at < std::min(among.end, all->end); ++at) {
+  auto all = EVENTD_TRY(block_range());
+  for (auto at = among.first; at < std::min(among.end, all.end); ++at) {
     std::vector<event_batch> batches;
     auto done = blocks().read(at, at + 1, 1, 1, batches);
     auto block
@@ -230,21 +223,17 @@ auto fingerprint_reader::find_block(log_offset from) -> maybe_block {
         && from < (*near)->block.range().end)
       return near;
   std::optional<stored_block> best;
-  auto all = block_range();
-  if (!all)
-    return all.error();
-  for (auto [low, high] = *all; low < high;) {
+  auto all = EVENTD_TRY(block_range());
+  for (auto [low, high] = all; low < high;) {
     auto middle = low + (high - low) / 2;
-    auto found = first_block({middle, high});
-    if (!found)
-      return found;
-    if (*found && (*found)->block.range().end <= from) {
-      low = (*found)->at + 1;
+    auto found = EVENTD_TRY(first_block({middle, high}));
+    if (found && found->block.range().end <= from) {
+      low = found->at + 1;
       continue;
     }
     high = middle;
-    if (*found)
-      best = std::move(*found);
+    if (found)
+      best = std::move(found);
   }
   return best;
 }
@@ -309,21 +298,16 @@ result<void> fingerprint_reader::take_over(storage::offset_range range,
 
 result<next_block> fingerprint_reader::make_block(block_query what) {
   skips_damage_ = what.skips_damage;
-  if (auto ok = what.secret ? result<void>{} : find_last_block(what); !ok)
-    return ok.error();
+  EVENTD_TRY(what.secret ? result<void>{} : find_last_block(what));
   const auto& window = what.window;
   auto end = window.log.end;
   auto from = std::clamp(what.kept_end, window.log.first, end);
-  auto start = log_.start();
-  if (!start)
-    return start.error();
+  auto start = EVENTD_TRY(log_.start());
   next_block next;
   index_run run{.first = from,
                 .secret = what.secret.value_or(hasher_.secret())};
-  if (from < std::min(*start, end)) {
-    if (auto done = take_over({from, std::min(*start, end)}, window, run, next);
-        !done)
-      return done.error();
+  if (from < std::min(start, end)) {
+    EVENTD_TRY(take_over({from, std::min(start, end)}, window, run, next));
   } else if (auto first = first_in_window(window); first > from) {
     run.first = first;
     if (auto time = time_at(log_offset{first.value - 1}))

@@ -7,6 +7,7 @@
 
 #include "storage/index/channel_index.hpp"
 #include "storage/log/records.hpp"
+#include "storage/model/try.hpp"
 #include "storage/rocks/reclaim.hpp"
 #include "storage/state/removal_record.hpp"
 #include "storage/state/shard_state.hpp"
@@ -238,10 +239,8 @@ void index_builder::merge_up_to(channel_id channel, log_offset end) {
   index_run merged{whole.first};
   merged.rows.reserve(whole.size());
   auto take = [&merged](const storage::run_file& file) -> result<void> {
-    auto part = file.read(storage::columns_through(), file.range());
-    if (!part)
-      return part.error();
-    merged.append(*part);
+    auto part = EVENTD_TRY(file.read(storage::columns_through(), file.range()));
+    merged.append(part);
     return {};
   };
   while (merged.end() < end)
@@ -282,10 +281,8 @@ result<void> index_builder::erase() {
       }
     }
   }
-  auto damaged = index_.files.sweep(true);
-  if (!damaged)
-    return damaged.error();
-  for (auto channel : *damaged)
+  auto damaged = EVENTD_TRY(index_.files.sweep(true));
+  for (auto channel : damaged)
     backlog_.try_emplace(channel, 0);
   return {};
 }
@@ -350,20 +347,18 @@ index_builder::find_gaps(channel_id channel,
       gaps.push_back({from, range.first});
     from = std::max(from, range.end);
   }
-  auto last = log.last_place();
-  if (!last)
-    return last.error();
+  auto last = EVENTD_TRY(log.last_place());
   auto own = buffers_.find(channel);
   auto end = own != buffers_.end() ? own->second.run.first
-             : *last               ? (*last)->end()
+             : last                ? last->end()
                                    : from;
-  if (from >= end || !*last)
+  if (from >= end || !last)
     return gaps;
   auto first = log.place_of(from);
-  auto is_large = !first || !*first
-                  || (*last)->row.bytes_below + (*last)->row.bytes
-                         - (*first)->row.bytes_below
-                       >= index_.tuning.run_bytes;
+  auto is_large
+    = !first || !*first
+      || last->row.bytes_below + last->row.bytes - (*first)->row.bytes_below
+           >= index_.tuning.run_bytes;
   if (is_large || end - from >= index_.tuning.run_events || has_older_nodes_)
     gaps.push_back({from, end});
   return gaps;
@@ -405,17 +400,15 @@ result<bool> index_builder::fill(channel_id channel,
                                  storage::channel_reader& log,
                                  storage::offset_range gap) {
   auto& known = channels_.at(channel);
-  auto applied
-    = storage::load_index(database_, storage::state_row::applied, known.shard);
-  if (!applied)
-    return applied.error();
+  auto applied = EVENTD_TRY(
+    storage::load_index(database_, storage::state_row::applied, known.shard));
   index_run run{gap.first
                 + (gap.size() - 1) / merged_rows_max * merged_rows_max};
   result<void> done;
   while (done && run.end() < gap.end && run.event_bytes < filled_bytes_max) {
     std::vector<event_batch> batches;
     done = log.read(run.end(), gap.end, buffer_rows_max, filled_piece_bytes,
-                    batches, *applied);
+                    batches, applied);
     if (batches.empty())
       break;
     for (const auto& batch : batches)

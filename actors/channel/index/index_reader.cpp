@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "storage/model/try.hpp"
+
 namespace eventd::actors {
 
 namespace {
@@ -49,10 +51,8 @@ result<log_offset> index_reader::read(const read_request& what, log_offset end,
       return next;
     out.clear();
   }
-  auto done
-    = log_.read(what.from, end, what.events_max, what.bytes_max, out, applied);
-  if (!done)
-    return done.error();
+  EVENTD_TRY(
+    log_.read(what.from, end, what.events_max, what.bytes_max, out, applied));
   return out.empty() ? what.from : out.back().end_offset();
 }
 
@@ -74,13 +74,11 @@ index_reader::select(const storage::run_file& file, storage::offset_range part,
                      const std::vector<hashed_term>& terms) {
   std::vector<uint32_t> hits;
   for (const auto& term : terms) {
-    auto values = file.read(term.attribute, part);
-    if (!values)
-      return values.error();
+    auto values = EVENTD_TRY(file.read(term.attribute, part));
     if (&term == &terms.front())
-      hits = positions_of(*values, term.hashes);
+      hits = positions_of(values, term.hashes);
     std::erase_if(hits, [&](uint32_t i) {
-      return !std::ranges::binary_search(term.hashes, (*values)[i]);
+      return !std::ranges::binary_search(term.hashes, values[i]);
     });
     if (hits.empty())
       break;
@@ -111,10 +109,8 @@ log_offset index_reader::read_selected(read_request what, log_offset end,
     std::vector<storage::offset_range> ranges;
     auto search = [&](const storage::run_file& file) -> result<void> {
       part = {from, std::min({end, file.range().end, from + step})};
-      auto found = select(file, part, terms);
-      if (!found)
-        return found.error();
-      ranges = std::move(*found);
+      auto found = EVENTD_TRY(select(file, part, terms));
+      ranges = std::move(found);
       return {};
     };
     if (!index_.read(from, search))

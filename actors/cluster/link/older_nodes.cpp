@@ -15,6 +15,7 @@
 #include "actors/base/protocol/group_target.hpp"
 #include "actors/base/protocol/inquiry.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -198,10 +199,8 @@ std::string payload_text(const cluster_view& x) {
 }
 
 result<void> read_payload(const std::string& text, cluster_view& x) {
-  auto document = parse_document(text);
-  if (!document)
-    return document.error();
-  x.document = std::move(*document);
+  auto document = EVENTD_TRY(parse_document(text));
+  x.document = std::move(document);
   return {};
 }
 

@@ -19,6 +19,7 @@
 #include "actors/cluster/link/wire_verbs.hpp"
 #include "actors/cluster/link/workload_fields.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -304,8 +305,7 @@ result<void> from_wire(call_name call, call_part part, caf::message& x,
   if (const auto* verb = wire_verb_of(call); verb && part == call_part::request)
     x.get_mutable_as<caf::atom_value>(0) = verb->own;
   if (auto codec = codec_of(call, part); codec.read != nullptr)
-    if (auto done = codec.read(x); !done)
-      return done;
+    EVENTD_TRY(codec.read(x));
   // All reports come without a number. With 0, the caller asks for all again.
   if (call.wants_updates && part == call_part::answer && x.size() == 1)
     x = caf::message::concat(caf::make_message(uint64_t{0}), x);

@@ -17,6 +17,7 @@
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/queues/policy.hpp"
 #include "actors/objects/registry/registry.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -188,8 +189,7 @@ result<void> check_flow(const object_table& table, const resource_kind& kind,
         effects.redirected.push_back(row->object);
     } else if (auto next
                = plan_part(flow, part, {&*old, row->object->version}, {}, 0)) {
-      if (auto ok = check_log(table, *part.kind, &*old, *next, effects); !ok)
-        return ok;
+      EVENTD_TRY(check_log(table, *part.kind, &*old, *next, effects));
     }
   }
   effects.removed = with_dependents(table, spare_parts(table, kind, flow));

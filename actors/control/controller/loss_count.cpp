@@ -13,6 +13,7 @@
 #include "actors/base/text/debug_log.hpp"
 #include "actors/extensions/queue/hub.hpp"
 #include "actors/objects/registry/registry.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -146,13 +147,11 @@ private:
 
   template <class Answer>
   term_task<Answer> ask_log(channel_info log, auto... message) const {
-    auto actor = co_await core_.request<channel_actor>(
+    auto actor = EVENTD_CO_TRY(co_await core_.request<channel_actor>(
       core_.wiring.directory, loss_count_timeout, atom::lookup_v,
-      log.namespace_name + '/' + log.name);
-    if (!actor)
-      co_return actor.error();
-    co_return co_await core_.request<Answer>(
-      caf::actor_cast<caf::actor>(*actor), loss_count_timeout, message...);
+      log.namespace_name + '/' + log.name));
+    co_return co_await core_.request<Answer>(caf::actor_cast<caf::actor>(actor),
+                                             loss_count_timeout, message...);
   }
 
   term_task<> count_events(loss_notice& out, bool has_only_copies) const {
@@ -190,11 +189,9 @@ private:
 
   term_task<uint64_t> messages_in(target_ptr queue) const {
     queue_request trace{.to = std::move(queue), .verb = queue_verb::trace};
-    auto answer = co_await core_.request<queue_answer>(
-      core_.wiring.queues->forwarder, loss_count_timeout, atom::call_v, trace);
-    if (!answer)
-      co_return answer.error();
-    const auto& report = answer->report();
+    auto answer = EVENTD_CO_TRY(co_await core_.request<queue_answer>(
+      core_.wiring.queues->forwarder, loss_count_timeout, atom::call_v, trace));
+    const auto& report = answer.report();
     co_return report.ready + report.open + report.held_letters;
   }
 

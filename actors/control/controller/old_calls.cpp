@@ -11,6 +11,7 @@
 #include "actors/kind/status.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "actors/objects/store/edit.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -99,14 +100,12 @@ std::optional<resource_request> as_old_call(const object_request& x) {
 }
 
 result<object_response> from_old_answer(const resource_response& x) {
-  auto document = parse_document(x.body);
-  if (!document)
-    return document.error();
+  auto document = EVENTD_TRY(parse_document(x.body));
   object_response made;
   made.created = x.created;
-  made.gone = string_at(*document, "kind") == "Status";
-  made.version = parse_number(string_at(*document, "metadata.resourceVersion"))
-                   .value_or(0);
+  made.gone = string_at(document, "kind") == "Status";
+  made.version
+    = parse_number(string_at(document, "metadata.resourceVersion")).value_or(0);
   made.body = x.body;
   return made;
 }

@@ -33,6 +33,7 @@
 #include "storage/model/ascii.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -291,13 +292,11 @@ term_task<> reconciler::edit_object(pending_change& change) {
   auto planned = plan_as_shown(change, current);
   if (!planned)
     co_return co_await refuse(change, planned.error());
-  if (auto ok = check_edit(change, *planned, current); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(check_edit(change, *planned, current));
   auto object = row ? row->object : nullptr;
   auto is_marked = row && row->deleting;
   auto is_due = is_due_for_removal(row);
-  if (auto ok = co_await guard_events(change, current.document, *planned); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(co_await guard_events(change, current.document, *planned));
   response.warnings = planned->warnings;
   response.created = change.is_new = planned->created;
   if (request.dry_run) {
@@ -337,10 +336,8 @@ term_task<> reconciler::store(pending_change& change, edit planned) {
   auto& document = planned.document;
   note_author(change, document);
   if (planned.created)
-    if (auto ok = prepare_new(kind, document); !ok)
-      co_return ok;
-  if (auto ok = fit_members(kind, document); !ok)
-    co_return ok;
+    EVENTD_CO_TRY(prepare_new(kind, document));
+  EVENTD_CO_TRY(fit_members(kind, document));
   auto before = object_at(document, "status");
   // `kn` sees by the old observedGeneration that something has changed.
   auto seen = number_at(before, "observedGeneration");
@@ -437,34 +434,31 @@ result<void> reconciler::read_request(object_request request,
   auto kind = find_kind(request.group, request.version, request.plural);
   if (!kind)
     return kind.error();
-  if (auto ok = core_.wiring.members.all_speak((*kind)->since); !ok)
-    return ok;
+  EVENTD_TRY(core_.wiring.members.all_speak((*kind)->since));
   change.kind = *kind;
   auto may_create = !request.subresource.empty()
                     && request.subresource == change.kind->create_subresource;
   if (may_create)
     request.subresource.clear();
   change.uid = core_.wiring.new_uid();
-  auto wanted = prepare(**kind, std::move(request), change.uid);
-  if (!wanted)
-    return wanted.error();
-  change.key = change.kind->key(wanted->namespace_name, wanted->name);
+  auto wanted = EVENTD_TRY(prepare(**kind, std::move(request), change.uid));
+  change.key = change.kind->key(wanted.namespace_name, wanted.name);
   if (change.kind->is_derived && !may_create
-      && wanted->verb != object_verb::remove) {
-    if (wanted->subresource.empty()
-        || wanted->subresource != change.kind->node_subresource)
+      && wanted.verb != object_verb::remove) {
+    if (wanted.subresource.empty()
+        || wanted.subresource != change.kind->node_subresource)
       return is_not_written(**kind);
     // It has no scope, because no node acts on it.
     change.plan = [this, kind = *kind,
-                   body = wanted->body](const stored_document& current) {
+                   body = wanted.body](const stored_document& current) {
       return plan_derived(core_.table, *kind, parse_document(body), current);
     };
   } else {
-    change.is_binding = binding_verb_of(*wanted).has_value();
+    change.is_binding = binding_verb_of(wanted).has_value();
     // Each node routes by the bindings, and no actor depends on them.
     change.scope.emplace().everywhere = change.is_binding;
   }
-  change.request = std::move(*wanted);
+  change.request = std::move(wanted);
   return {};
 }
 
@@ -488,10 +482,8 @@ result<void> reconciler::check_edit(const pending_change& change,
                                     const edit& planned,
                                     const stored_document& current) const {
   if (planned.action == edit_action::remove && change.kind->admit_removal)
-    if (auto ok = change.kind->admit_removal(change.request.name); !ok)
-      return ok;
-  if (auto ok = workloads_.check(*change.kind, planned, current); !ok)
-    return ok;
+    EVENTD_TRY(change.kind->admit_removal(change.request.name));
+  EVENTD_TRY(workloads_.check(*change.kind, planned, current));
   return planned.created ? check_quotas(core_, change.key, creating)
                          : result<void>{};
 }
@@ -552,8 +544,7 @@ result<void> reconciler::prepare_new(const resource_kind& kind,
 result<void> reconciler::fit_members(const resource_kind& kind,
                                      json::object& document) const {
   if (kind.splits_traffic)
-    if (auto ok = workloads_.check_traffic(document); !ok)
-      return ok;
+    EVENTD_TRY(workloads_.check_traffic(document));
   if (object_at(document, "status.eventd").contains(branch_numbers_key))
     return core_.wiring.members.all_speak(feature::safe_edits,
                                           "branches that move in their list");
@@ -618,8 +609,7 @@ term_task<> reconciler::guard_events(pending_change& change,
   change.end_tick = ticks + effect_ticks;
   // Another object may have been protected meanwhile.
   auto warnings = planned.warnings;
-  if (auto again = guard(); !again)
-    co_return again.error();
+  EVENTD_CO_TRY(guard());
   planned.warnings = std::move(warnings);
   for (auto& text : bounded_warnings(warnings_about(change.losses)))
     planned.warnings.push_back(std::move(text));
@@ -1060,28 +1050,26 @@ term_task<> reconciler::edit_binding(pending_change& change) {
   auto to = queues_.target_at(change.key);
   if (!to)
     co_return {}; // As if it had gone just after the change.
-  auto writes = queues_.rows().plan(
+  auto writes = EVENTD_CO_TRY(queues_.rows().plan(
     *to, change.request,
-    core_.wiring.members.all_speak(feature::binding_rows).has_value());
-  if (!writes)
-    co_return writes.error();
-  if (writes->patch) {
-    change.request = std::move(*writes->patch);
-    change.spare_rows = std::move(writes->spare_rows);
+    core_.wiring.members.all_speak(feature::binding_rows).has_value()));
+  if (writes.patch) {
+    change.request = std::move(*writes.patch);
+    change.spare_rows = std::move(writes.spare_rows);
     co_return co_await edit_object(change);
   }
-  if (writes->new_row.empty() && writes->spare_rows.empty())
+  if (writes.new_row.empty() && writes.spare_rows.empty())
     co_return co_await take_effect(change);
   // Its status may name the missing exchange of a row that now goes.
   auto was_visible
     = queues_.rows().are_shown(*to) || core_.table.find(change.key)->not_ready;
   result<void> done;
-  if (writes->new_row.empty())
-    done = co_await remove_rows(std::move(writes->spare_rows));
+  if (writes.new_row.empty())
+    done = co_await remove_rows(std::move(writes.spare_rows));
   else
     done = co_await core_.propose(
       shard_id{0},
-      storage::put_resource{writes->new_row, change.request.body, 0});
+      storage::put_resource{writes.new_row, change.request.body, 0});
   // Without rows, only a new version makes an older list conflict.
   if (queues_.rows().count_of(*to) == 0)
     rewrite_now(change.key);
@@ -1144,8 +1132,7 @@ term_task<> reconciler::remove_rows(std::vector<std::string> keys) {
         core_.propose(shard_id{0}, storage::remove_resource{keys.back()}));
       keys.pop_back();
     }
-    if (auto ok = co_await batch.join(); !ok)
-      co_return ok;
+    EVENTD_CO_TRY(co_await batch.join());
   }
   co_return {};
 }
@@ -1296,8 +1283,7 @@ term_task<> reconciler::tear_down(const std::string& key) {
   // They are marked before their owner goes, so that a crash forgets none.
   for (auto owned = dependents_of(core_.table, *row); !owned.empty();
        owned = dependents_of(core_.table, *row)) {
-    if (auto ok = co_await remove_all(std::move(owned)); !ok)
-      co_return ok;
+    EVENTD_CO_TRY(co_await remove_all(std::move(owned)));
     row = core_.table.find(key);
     if (!is_due_for_removal(row))
       co_return {};
@@ -1307,8 +1293,7 @@ term_task<> reconciler::tear_down(const std::string& key) {
   if (kind.contains_objects && core_.table.is_used(row->object->name()))
     co_return {};
   if (auto* its_runner = core_.runner_of(kind))
-    if (auto ok = co_await its_runner->tear_down(*row); !ok)
-      co_return ok;
+    EVENTD_CO_TRY(co_await its_runner->tear_down(*row));
   co_return co_await core_.propose(shard_id{0}, storage::remove_resource{key});
 }
 
@@ -1333,8 +1318,7 @@ term_task<> reconciler::remove_all(std::vector<std::string> keys) {
       batch.add(ignore_not_found(from_callback<object_response>(
         [&](answer then) { change(std::move(request), std::move(then)); })));
     }
-    if (auto ok = co_await batch.join(); !ok)
-      co_return ok;
+    EVENTD_CO_TRY(co_await batch.join());
     keys.resize(keys.size() - count);
   }
   co_return {};

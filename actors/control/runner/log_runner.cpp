@@ -17,6 +17,7 @@
 #include "actors/objects/registry/registry.hpp"
 #include "actors/objects/store/edit.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -404,35 +405,31 @@ result<void> log_runner::give_log(json::object& document, json::object own) {
 /// Gives the object the log that another object of its name has, or a new one.
 result<void> log_runner::prepare(const resource_kind& kind,
                                  json::object& document) {
-  auto wanted = kind.read_log(document);
-  if (!wanted)
-    return wanted.error();
-  if (!wanted->no_log.empty())
+  auto wanted = EVENTD_TRY(kind.read_log(document));
+  if (!wanted.no_log.empty())
     return {};
-  if (wanted->engine != engine_kind::none) {
-    auto own = choose_engine(kind, document, *wanted);
+  if (wanted.engine != engine_kind::none) {
+    auto own = choose_engine(kind, document, wanted);
     if (own)
       return give_log(document, std::move(*own));
-    if (!wanted->needs_engine && own.error() == ec::invalid_resource)
+    if (!wanted.needs_engine && own.error() == ec::invalid_resource)
       ensure_object(ensure_object(document["status"])["eventd"])["awaitsEngine"]
         = true;
-    if (needs_engine(*wanted, document))
+    if (needs_engine(wanted, document))
       return {};
   }
-  auto twin = twin_of(kind, document);
+  auto twin = EVENTD_TRY(twin_of(kind, document));
   if (!twin)
-    return twin.error();
-  if (!*twin)
     return give_log(document, {});
-  if (wanted->in_memory != (*twin)->log->info.in_memory)
+  if (wanted.in_memory != twin->log->info.in_memory)
     return failure{
       ec::conflict,
       "metadata.annotations[eventd.dev/durability]: the "
-        + std::string{(*twin)->object->kind->name}
+        + std::string{twin->object->kind->name}
         + " of this name shares the log, but has a different durability",
       "metadata.annotations[eventd.dev/durability]"};
   return give_log(document,
-                  object_at(document_in(*twin).value(), "status.eventd"));
+                  object_at(document_in(twin).value(), "status.eventd"));
 }
 
 // -- opening it ---------------------------------------------------------------
@@ -450,9 +447,7 @@ log_runner::advance(const table_row& row, const json::object& document) {
     if (!own && own.error() != ec::conflict)
       co_return std::nullopt;
     auto next = document;
-    auto given = own ? give_log(next, std::move(*own)) : own.error();
-    if (!given)
-      co_return given.error();
+    EVENTD_CO_TRY(own ? give_log(next, std::move(*own)) : own.error());
     binding_.insert(key);
     co_return std::move(next);
   }
@@ -473,8 +468,7 @@ log_runner::advance(const table_row& row, const json::object& document) {
   auto partitions = static_cast<uint32_t>(number_at(own, "partitions"));
   auto next = document;
   ensure_object(next["status"])["eventd"] = std::move(own);
-  if (auto ok = co_await open_on_shards(*row.log, partitions); !ok)
-    co_return ok.error();
+  EVENTD_CO_TRY(co_await open_on_shards(*row.log, partitions));
   co_return std::move(next);
 }
 
@@ -567,8 +561,7 @@ term_task<> log_runner::close_on_shards(const log_part& log) {
   for (const auto& x : log.partitions(core.replicas.size()))
     shutdowns.add(ignore_not_found(core.request(
       core.supervisors[x.shard.value], tear_down_timeout, atom::shut_v, x.id)));
-  if (auto ok = co_await shutdowns.join(); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(co_await shutdowns.join());
   task_group proposals;
   // The fingerprints go first, so that they never outlive their channel.
   if (!is_in_engine

@@ -20,6 +20,7 @@
 #include "actors/objects/registry/channel_target.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "actors/objects/store/edit.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -108,10 +109,8 @@ result<subscription_manifest> manifest_to_run(const object_table& table,
 result<resolved_subscription> resolve(const controller_core& core,
                                       const resource_kind& kind,
                                       const json::object& document) {
-  auto manifest = manifest_to_run(core.table, kind, document);
-  if (!manifest)
-    return manifest.error();
-  const auto& to = manifest->channel;
+  auto manifest = EVENTD_TRY(manifest_to_run(core.table, kind, document));
+  const auto& to = manifest.channel;
   const auto* its_kind = kind_of_manifest(to.api_version, to.kind);
   auto known = its_kind && its_kind->role == kind_role::log;
   const auto* row = known ? core.table.find_live(to) : nullptr;
@@ -122,14 +121,14 @@ result<resolved_subscription> resolve(const controller_core& core,
   if (log && log->engine && log->engine->is_sink)
     return failure{ec::invalid_resource,
                    "a " + to.kind + " takes events, but cannot be read"};
-  if (log && manifest->spec.start == start_kind::group
+  if (log && manifest.spec.start == start_kind::group
       && !(log->engine && log->engine->has_offsets()))
     return failure{
       ec::invalid_resource,
       "eventd.dev/start names a consumer group, but the events of '" + to.name
         + "' are not in Kafka or NATS"};
   auto made
-    = resolve(*manifest, log ? &log->delivery : nullptr, core.finder(document));
+    = resolve(manifest, log ? &log->delivery : nullptr, core.finder(document));
   made.channel_known = known;
   made.channel_exists = log != nullptr;
   if (log && !log->engine && group_target_of(made.spec.subscriber_uri))
@@ -619,11 +618,9 @@ term_task<> subscription_runner::tear_down(const table_row& row) {
 
 term_task<> subscription_runner::remove_cursor(channel_info partition,
                                                std::string uid) {
-  auto stopped = co_await ignore_not_found(
+  EVENTD_CO_TRY(co_await ignore_not_found(
     core.request(core.supervisors.at(partition.shard.value), tear_down_timeout,
-                 atom::unfollow_v, uid));
-  if (!stopped)
-    co_return stopped;
+                 atom::unfollow_v, uid)));
   storage::put_cursors removal{{{uid, whole_id(partition.id), ""}}};
   co_return co_await core.propose(partition.shard, removal);
 }

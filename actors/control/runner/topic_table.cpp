@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/objects/registry/registry.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -111,25 +112,23 @@ std::vector<std::string> topic_table::users_of(const std::string& key) const {
 result<json::object> topic_table::bind(const json::object& document,
                                        engine_kind engine) const {
   std::set<std::string> asked;
-  auto order = order_of(document, engine, asked);
-  if (!order)
-    return order.error();
+  auto order = EVENTD_TRY(order_of(document, engine, asked));
   auto all = core_.wiring.members.all_speak(
     feature::engines, "channels in " + std::string{title_of(engine)});
   if (!all)
     return failure{ec::conflict, all.error().detail, because{"NodeTooOld"}};
   // The topic and its servers stay for good, so they must be the right ones.
-  if (!order->plan.problem.empty())
-    return failure{ec::invalid_resource, order->plan.problem,
+  if (!order.plan.problem.empty())
+    return failure{ec::invalid_resource, order.plan.problem,
                    because{"ConfigInvalid"}};
   json::object made{{"engine", word_of(engine)},
-                    {"topic", order->plan.name},
-                    {"origin", order->origin},
+                    {"topic", order.plan.name},
+                    {"origin", order.origin},
                     {"owner", string_at(document, "metadata.uid")}};
-  if (!order->plan.may_create && !order->plan.is_sink)
+  if (!order.plan.may_create && !order.plan.is_sink)
     made["adopted"] = true;
-  if (!order->plan.subject.empty())
-    made["subject"] = order->plan.subject;
+  if (!order.plan.subject.empty())
+    made["subject"] = order.plan.subject;
   return made;
 }
 

@@ -13,6 +13,7 @@
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/objects/registry/channel_target.hpp"
 #include "actors/objects/store/edit.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -105,11 +106,10 @@ workload_runner::make_order(child& x, const json::object& document) {
     if (made.pools.empty() && served_host_of(document).empty())
       return failure{ec::invalid_resource, "no revision may start"};
   } else {
-    auto pool = has_revisions(*x.kind) ? rolling_pool(x, past)
-                                       : changing_source_pool(x, document);
-    if (!pool)
-      return pool.error();
-    made.pools[0] = std::move(*pool);
+    auto pool
+      = EVENTD_TRY(has_revisions(*x.kind) ? rolling_pool(x, past)
+                                          : changing_source_pool(x, document));
+    made.pools[0] = std::move(pool);
   }
   for (auto& [number, pool] : made.pools) {
     pool.title = made.pools.size() == 1 ? made.title
@@ -126,10 +126,9 @@ workload_runner::make_order(child& x, const json::object& document) {
 
 result<pool_order> workload_runner::source_pool(child& x,
                                                 const json::object& document) {
-  auto spec = allowed_workload(*x.kind, document, core.wiring.allowed);
-  if (!spec)
-    return spec.error();
-  auto made = pool_for(*spec, make_blueprint(x, document, *spec));
+  auto spec
+    = EVENTD_TRY(allowed_workload(*x.kind, document, core.wiring.allowed));
+  auto made = pool_for(spec, make_blueprint(x, document, spec));
   made.is_exclusive = true;
   // A ContainerSource says in its own conditions what it lacks.
   if (!made.wanted->launch)
@@ -156,10 +155,8 @@ workload_runner::changing_source_pool(child& x, const json::object& document) {
 
 result<pool_order> workload_runner::revision_pool(child& x, const history& past,
                                                   const revision& of) {
-  auto spec = past.startable(of);
-  if (!spec)
-    return spec.error();
-  auto wanted = make_blueprint(x, past.document_of(of), *spec);
+  auto spec = EVENTD_TRY(past.startable(of));
+  auto wanted = make_blueprint(x, past.document_of(of), spec);
   if (auto& launch = wanted.launch; launch && kind_of_revisions(*x.kind)) {
     wanted.pin = of.pin;
     launch->refreshes_image
@@ -167,9 +164,9 @@ result<pool_order> workload_runner::revision_pool(child& x, const history& past,
   }
   if (wanted.launch)
     wanted.launch->limits_each_process = of.is_inherited;
-  auto made = pool_for(*spec, std::move(wanted));
+  auto made = pool_for(spec, std::move(wanted));
   made.is_proven = of.is_ready();
-  made.trial_ms = trial_ms_of(past, of, *spec);
+  made.trial_ms = trial_ms_of(past, of, spec);
   made.has_standby = past.latest_ready(&of) != nullptr;
   return made;
 }

@@ -8,6 +8,8 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "storage/model/try.hpp"
+
 namespace eventd::actors {
 
 namespace {
@@ -54,13 +56,9 @@ std::optional<binding_verb> binding_verb_of(const object_request& request) {
 }
 
 result<queue_binding> parse_binding(std::string_view text) {
-  auto item = parse_json(text);
-  if (!item)
-    return item.error();
-  auto all = read_bindings(json::array(1, *item), "bindings");
-  if (!all)
-    return all.error();
-  return std::move(all->front());
+  auto item = EVENTD_TRY(parse_json(text));
+  auto all = EVENTD_TRY(read_bindings(json::array(1, item), "bindings"));
+  return std::move(all.front());
 }
 
 } // namespace eventd::actors

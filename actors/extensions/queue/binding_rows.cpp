@@ -11,6 +11,7 @@
 #include "actors/base/object/metadata.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/rocks/data_features.hpp"
 
 namespace eventd::actors {
@@ -252,8 +253,7 @@ result<binding_writes> binding_rows::plan(const route_target& to,
   if (!group && (is_short || !all_know_rows))
     return binding_writes{.patch = change.as_patch(to)};
   auto weight = weight_of_binding(change.binding, request.body.size() + 1);
-  if (auto ok = check_room(to, weight); !ok)
-    return ok.error();
+  EVENTD_TRY(check_room(to, weight));
   return binding_writes{.new_row = std::move(key)};
 }
 

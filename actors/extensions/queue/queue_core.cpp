@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/extensions/queue/seal.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -203,8 +204,7 @@ result<void> queue_core::check(const receiver_sync& x) const {
 }
 
 result<void> queue_core::sync(const receiver_sync& x) {
-  if (auto ok = check(x); !ok)
-    return ok;
+  EVENTD_TRY(check(x));
   auto [found, is_new] = receivers_.try_emplace(x.id);
   auto& own = found->second;
   if (is_new)

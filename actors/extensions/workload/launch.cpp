@@ -11,6 +11,7 @@
 #include "actors/kind/label_selector.hpp"
 #include "actors/kind/workloads/program_spec.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -105,19 +106,17 @@ private:
   }
 
   result<void> look_up(const program_variable& x, const reference& from) {
-    auto entries = entries_of(from, x.is_optional);
-    if (!entries)
-      return entries.error();
+    auto entries = EVENTD_TRY(entries_of(from, x.is_optional));
     if (!x.key.empty()) {
-      auto found = entries->find(x.key);
-      if (found != entries->end())
+      auto found = entries.find(x.key);
+      if (found != entries.end())
         set(x.name, found->second);
       else if (!x.is_optional)
         return missing_key(from, x.key);
       return {};
     }
     // As in a pod, keys that cannot be variables are left out.
-    for (const auto& [key, value] : *entries)
+    for (const auto& [key, value] : entries)
       if (problem_of_variable(x.name + key, in_.as_image).empty())
         set(x.name + key, value);
     return {};
@@ -230,12 +229,10 @@ private:
   }
 
   result<void> add_files(const program_mount& x) {
-    auto entries = entries_of(x.from, x.is_optional, true);
-    if (!entries)
-      return entries.error();
+    auto entries = EVENTD_TRY(entries_of(x.from, x.is_optional, true));
     auto items = x.items;
     if (items.empty())
-      for (const auto& entry : *entries)
+      for (const auto& entry : entries)
         items.push_back({entry.first, entry.first, x.mode});
     // It also hides the files of a mount around it.
     std::erase_if(made_.files, [&](const program_file& file) {
@@ -243,13 +240,13 @@ private:
     });
     auto before = made_.files.size();
     for (const auto& [key, path, mode] : items) {
-      auto found = entries->find(key);
-      if (found == entries->end() && !x.is_optional)
+      auto found = entries.find(key);
+      if (found == entries.end() && !x.is_optional)
         return missing_key(x.from, key);
       // What follows `subPath`: nothing if it names the file itself.
       auto inner = '/' + path;
       auto outer = x.sub_path.empty() ? "" : '/' + x.sub_path;
-      if (found == entries->end() || !(inner + '/').starts_with(outer + '/'))
+      if (found == entries.end() || !(inner + '/').starts_with(outer + '/'))
         continue;
       file_bytes_ += found->second.size();
       if (made_.files.size() == files_max || file_bytes_ > files_bytes_max)

@@ -9,6 +9,7 @@
 #include "actors/base/text/parsing.hpp"
 #include "actors/kind/engines/entries.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -108,30 +109,26 @@ read_rabbitmq_access(const json::object& cluster_reference,
   if (name.empty())
     return engines::invalid_config(
       "spec.rabbitmqClusterReference must have a connectionSecret or a name");
-  auto secret = engines::find_secret(namespace_name, name, find);
-  if (!secret)
-    return secret.error();
+  auto secret = EVENTD_TRY(engines::find_secret(namespace_name, name, find));
   engine_access made;
   made.kind = engine_kind::rabbitmq;
   made.is_guarded = true;
   made.space = vhost;
-  made.user = secret->word({"username"});
-  made.password = secret->first_of({"password"});
-  made.ca = secret->first_of({"ca.crt"});
-  made.certificate = secret->first_of({"tls.crt"});
-  made.key = secret->first_of({"tls.key"});
-  if (auto other = secret->word({"caSecretName"}); !other.empty()) {
-    auto ca = engines::find_secret_entry(namespace_name, other, "ca.crt", find);
-    if (!ca)
-      return ca.error();
-    made.ca = *ca;
+  made.user = secret.word({"username"});
+  made.password = secret.first_of({"password"});
+  made.ca = secret.first_of({"ca.crt"});
+  made.certificate = secret.first_of({"tls.crt"});
+  made.key = secret.first_of({"tls.key"});
+  if (auto other = secret.word({"caSecretName"}); !other.empty()) {
+    auto ca = EVENTD_TRY(
+      engines::find_secret_entry(namespace_name, other, "ca.crt", find));
+    made.ca = ca;
   }
-  if (auto ok = read_rabbitmq_uri(*secret, made); !ok)
-    return ok.error();
+  EVENTD_TRY(read_rabbitmq_uri(secret, made));
   if (made.key.empty()) // Then it is the server's certificate.
     made.certificate.clear();
   if (made.user.empty() || made.password.empty())
-    return secret->lacks(made.user.empty() ? "username" : "password");
+    return secret.lacks(made.user.empty() ? "username" : "password");
   if (made.space.empty())
     made.space = "/";
   return made;
@@ -145,14 +142,12 @@ result<std::string> read_kafka_servers(const json::value* servers) {
       auto word = engines::trimmed(take_word(rest, ','));
       if (word.empty())
         continue;
-      auto server = read_kafka_server(word);
-      if (!server)
-        return server;
+      auto server = EVENTD_TRY(read_kafka_server(word));
       if (++count > kafka_servers_max)
         return engines::invalid_config("must name at most "
                                        + std::to_string(kafka_servers_max)
                                        + " servers");
-      made.append(made.empty() ? "" : ",").append(*server);
+      made.append(made.empty() ? "" : ",").append(server);
     }
   if (made.empty())
     return engines::invalid_config("must name a server, such as kafka:9092");

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "storage/model/base64.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors::engines {
@@ -82,12 +83,10 @@ result<std::string> find_secret_entry(std::string_view namespace_name,
                                       std::string_view name,
                                       std::string_view key,
                                       const object_finder& find) {
-  auto secret = find_secret(namespace_name, name, find);
-  if (!secret)
-    return secret.error();
-  auto text = secret->first_of({key});
+  auto secret = EVENTD_TRY(find_secret(namespace_name, name, find));
+  auto text = secret.first_of({key});
   if (text.empty())
-    return secret->lacks(key);
+    return secret.lacks(key);
   return text;
 }
 

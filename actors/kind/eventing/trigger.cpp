@@ -11,6 +11,7 @@
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/shapes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -112,9 +113,7 @@ std::optional<reference> read_dependency(strict_reader annotations,
 }
 
 result<subscription_manifest> read_trigger(const json::object& document) {
-  auto filter = filter_of_spec(object_at(document, "spec"));
-  if (!filter)
-    return filter.error();
+  auto filter = EVENTD_TRY(filter_of_spec(object_at(document, "spec")));
   std::optional<failure> problem;
   subscription_manifest made;
   auto ns = string_at(document, "metadata.namespace");
@@ -136,8 +135,8 @@ result<subscription_manifest> read_trigger(const json::object& document) {
   made.delivery = read_delivery(spec.object("delivery"), ns);
   made.dependency
     = read_dependency(root.object("metadata").object("annotations"), ns);
-  if (!filter->takes_all())
-    made.spec.filter = std::make_shared<const event_filter>(std::move(*filter));
+  if (!filter.takes_all())
+    made.spec.filter = std::make_shared<const event_filter>(std::move(filter));
   read_options(document, problem, made);
   made.spec.name = trigger_kind.run_name(made.spec.name);
   if (problem)

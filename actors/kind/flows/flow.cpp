@@ -11,6 +11,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/workloads/workloads.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -58,8 +59,7 @@ result<void> admit_options(const json::object& given,
   read_options(only_options(given, subscription_options), problem, unused);
   if (problem)
     return *problem;
-  if (auto ok = admit_knative_ordering(given, current); !ok)
-    return ok;
+  EVENTD_TRY(admit_knative_ordering(given, current));
   auto before = only_options(current ? *current : given, channel_options);
   return admit_log(only_options(given, channel_options), &before);
 }

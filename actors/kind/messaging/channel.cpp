@@ -17,6 +17,7 @@
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/warnings.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -162,13 +163,9 @@ resolution log_address(const json::object& document, const service_map&) {
 }
 
 result<void> admit_log(const json::object& given, const json::object* current) {
-  auto wanted = read_channel(given);
-  if (!wanted)
-    return wanted.error();
-  if (auto exchange = read_exchange(given); !exchange)
-    return exchange.error();
-  if (auto ok = admit_knative_ordering(given, current); !ok)
-    return ok;
+  auto wanted = EVENTD_TRY(read_channel(given));
+  EVENTD_TRY(read_exchange(given));
+  EVENTD_TRY(admit_knative_ordering(given, current));
   if (const auto* x = find_path(given, "spec.subscribers");
       x && !x->is_null() && *x != json::array{})
     return invalid_field(
@@ -177,10 +174,10 @@ result<void> admit_log(const json::object& given, const json::object* current) {
   if (!current)
     return {};
   auto stored = read_channel(*current);
-  if (stored && stored->in_memory != wanted->in_memory)
+  if (stored && stored->in_memory != wanted.in_memory)
     return immutable("metadata.annotations[eventd.dev/durability]",
                      stored->in_memory ? "memory" : "fsync",
-                     wanted->in_memory ? "memory" : "fsync");
+                     wanted.in_memory ? "memory" : "fsync");
   return {};
 }
 

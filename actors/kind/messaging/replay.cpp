@@ -10,6 +10,7 @@
 #include "actors/base/object/metadata.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/shapes.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -121,10 +122,8 @@ result<subscription_manifest> manifest_of_replay(const json::object& replay,
     return failure{ec::not_found,
                    owner.kind + " '" + owner.name + "' was deleted"};
   auto own = replay_parts::read(replay);
-  auto manifest = own ? kind->read_subscription(through) : own;
-  if (!manifest)
-    return manifest;
-  auto& spec = manifest->spec;
+  auto manifest = EVENTD_TRY(own ? kind->read_subscription(through) : own);
+  auto& spec = manifest.spec;
   spec.replay = replay_spec{{}, std::exchange(spec.name, own->spec.name)};
   spec.uid = own->spec.uid;
   spec.paused = spec.paused || own->spec.paused;

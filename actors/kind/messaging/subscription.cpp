@@ -16,6 +16,7 @@
 #include "actors/kind/shapes.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -226,17 +227,14 @@ void read_options(const json::object& document, std::optional<failure>& problem,
 result<void>
 admit_follower(result<subscription_manifest> (*read)(const json::object&),
                const json::object& given, const json::object* current) {
-  auto wanted = read(given);
-  if (!wanted)
-    return wanted.error();
-  if (auto ok = admit_knative_ordering(given, current); !ok)
-    return ok;
+  auto wanted = EVENTD_TRY(read(given));
+  EVENTD_TRY(admit_knative_ordering(given, current));
   if (!current)
     return {};
   auto stored = read(*current);
-  if (stored && path_of(stored->channel) != path_of(wanted->channel))
+  if (stored && path_of(stored->channel) != path_of(wanted.channel))
     return immutable("spec.channel", path_of(stored->channel),
-                     path_of(wanted->channel));
+                     path_of(wanted.channel));
   if (start_of(given) != start_of(*current))
     return immutable("metadata.annotations[eventd.dev/start]",
                      start_of(*current),

@@ -11,6 +11,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/policy.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -87,30 +88,26 @@ constexpr auto in_memory_text = "a transient or exclusive queue has no log; "
                                 "publish to one of its exchanges";
 
 result<channel_manifest> read_log(const json::object& document) {
-  auto made = read_channel(document);
-  if (!made)
-    return made;
-  if (made->in_memory)
+  auto made = EVENTD_TRY(read_channel(document));
+  if (made.in_memory)
     return invalid_field("metadata.annotations[eventd.dev/durability]",
                          "must be fsync for a Queue");
   if (find_path(document, "spec.memory.node"))
-    made->no_log = in_memory_text;
+    made.no_log = in_memory_text;
   if (annotation_of(document, "eventd.dev/retention-age").empty())
-    made->settings.retention_age_ms = consumed_age_ms;
+    made.settings.retention_age_ms = consumed_age_ms;
   if (annotation_of(document, "eventd.dev/retention-bytes").empty())
-    made->settings.retention_bytes = consumed_bytes;
+    made.settings.retention_bytes = consumed_bytes;
   if (count_retention_limits(document) == 0)
-    made->settings.copies = copy_policy::if_room;
-  made->settings.keep_from = log_offset{0};
+    made.settings.copies = copy_policy::if_room;
+  made.settings.keep_from = log_offset{0};
   return made;
 }
 
 result<void> admit_queue(const json::object& given,
                          const json::object* current) {
-  if (auto x = read_queue(given); !x)
-    return x.error();
-  if (auto x = read_log(given); !x)
-    return x.error();
+  EVENTD_TRY(read_queue(given));
+  EVENTD_TRY(read_log(given));
   const auto& is = object_at(given, "spec.memory");
   if (!is.empty() && is_protected(given))
     return invalid_field(path_to("metadata.annotations", protect_key),
@@ -290,18 +287,14 @@ result<queue_spec> read_queue(const json::object& document) {
   if (problem)
     return *problem;
   made.arguments = object_at(document, "spec.arguments");
-  auto rules = read_queue_rules(made.arguments, "spec.arguments");
-  if (!rules)
-    return rules.error();
-  made.declared = std::move(*rules);
+  auto rules = EVENTD_TRY(read_queue_rules(made.arguments, "spec.arguments"));
+  made.declared = std::move(rules);
   made.declared.has_quorum_order = is_true_at(document, "status.eventd.quorum");
   made.rules = rules_with(made, {});
   made.policy_ttls = read_policy_ttls(document);
-  auto all
-    = read_bindings(array_at(document, "spec.bindings"), "spec.bindings");
-  if (!all)
-    return all.error();
-  made.bindings = std::move(*all);
+  auto all = EVENTD_TRY(
+    read_bindings(array_at(document, "spec.bindings"), "spec.bindings"));
+  made.bindings = std::move(all);
   return made;
 }
 

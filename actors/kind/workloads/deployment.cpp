@@ -15,6 +15,7 @@
 #include "actors/kind/workloads/pod_template.hpp"
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/workloads.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -167,20 +168,19 @@ result<void> admit_deployment(const json::object& given,
 }
 
 result<workload_spec> read_deployment(const json::object& document) {
-  auto made = read_template(document, "spec.template", program_use::server);
-  if (!made)
-    return made;
-  auto& scale = made->scale;
+  auto made
+    = EVENTD_TRY(read_template(document, "spec.template", program_use::server));
+  auto& scale = made.scale;
   scale.min = static_cast<uint32_t>(
     std::min<uint64_t>(deployment_parts::replicas_of(document), instances_max));
   scale.max = std::max<uint32_t>(scale.min, 1);
   scale.proves = scale.min > 0;
-  made->labels[template_hash_label] = template_hash_of(document);
-  made->trial_ms = std::max(
-    made->trial_ms,
+  made.labels[template_hash_label] = template_hash_of(document);
+  made.trial_ms = std::max(
+    made.trial_ms,
     static_cast<int64_t>(number_at(document, "spec.minReadySeconds")) * 1'000);
   if (auto s = number_at(document, "spec.progressDeadlineSeconds"); s > 0)
-    made->progress_deadline_ms = static_cast<int64_t>(s) * 1'000;
+    made.progress_deadline_ms = static_cast<int64_t>(s) * 1'000;
   return made;
 }
 

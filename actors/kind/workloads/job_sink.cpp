@@ -10,6 +10,7 @@
 #include "actors/kind/workloads/pod_template.hpp"
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/workloads.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -131,17 +132,16 @@ std::vector<flow_part> read_job_parts(const json::object& sink) {
 
 result<workload_spec> read_job(const json::object& sink) {
   using namespace job_sink_parts;
-  auto made = read_template(sink, "spec.job.spec.template", program_use::job);
-  if (!made)
-    return made;
-  made->shape = workload_shape::job;
-  made->scale.min = 0;
-  made->scale.max = static_cast<uint32_t>(
+  auto made = EVENTD_TRY(
+    read_template(sink, "spec.job.spec.template", program_use::job));
+  made.shape = workload_shape::job;
+  made.scale.min = 0;
+  made.scale.max = static_cast<uint32_t>(
     std::clamp<uint64_t>(window_of(sink), 1, instances_max));
-  made->scale.proves = false;
-  made->scale.concurrency = made->scale.target = 1;
-  made->timeout_ms = static_cast<int64_t>(deadline_s_of(sink)) * 1'000;
-  made->labels["sinks.knative.dev/job-sink-name"] = short_name_of(sink);
+  made.scale.proves = false;
+  made.scale.concurrency = made.scale.target = 1;
+  made.timeout_ms = static_cast<int64_t>(deadline_s_of(sink)) * 1'000;
+  made.labels["sinks.knative.dev/job-sink-name"] = short_name_of(sink);
   return made;
 }
 

@@ -9,6 +9,7 @@
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/traffic.hpp"
 #include "actors/kind/workloads/workloads.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -205,21 +206,19 @@ result<workload_spec> read_service(const json::object& service) {
     return failure{ec::invalid_resource,
                    "spec.template is not set, so there is nothing to run",
                    because{"TemplateMissing"}};
-  auto made = read_template(service, path, program_use::server);
-  if (!made)
-    return made;
+  auto made = EVENTD_TRY(read_template(service, path, program_use::server));
   std::optional<failure> problem;
   strict_reader from{object_at(service, path), path, problem};
   auto meta = from.object("metadata");
   if (auto name = meta.string("name").value_or("");
       !name.empty() && !is_label(name))
     meta.refuse("name", std::string{label_rule});
-  made->shape = workload_shape::on_demand;
-  read_requests(from.object("spec"), *made);
-  read_scale(setting_reader{meta.object("annotations")}, *made);
+  made.shape = workload_shape::on_demand;
+  read_requests(from.object("spec"), made);
+  read_scale(setting_reader{meta.object("annotations")}, made);
   if (problem)
     return with_reason(*problem);
-  name_pods(service, *made);
+  name_pods(service, made);
   return made;
 }
 

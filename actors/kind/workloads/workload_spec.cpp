@@ -8,6 +8,7 @@
 
 #include "actors/base/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -196,8 +197,7 @@ result<workload_spec> allowed_workload(const resource_kind& kind,
                    "with --transform-runtime /usr/bin/node",
                    because{"TransformsNotAllowed"}};
   if (made && !made->transform)
-    if (auto ok = check_allowed(allowed, made->program); !ok)
-      return ok.error();
+    EVENTD_TRY(check_allowed(allowed, made->program));
   return made;
 }
 

@@ -10,6 +10,7 @@
 #include "actors/log/replica/state_fetch.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/rocks/on_disk.hpp"
 #include "storage/state/schedule_rows.hpp"
 
@@ -35,10 +36,8 @@ result<storage::waiting_page>
 page_or_state(shard_id shard, const std::string& from, std::string_view bytes) {
   if (storage::is_page(bytes))
     return storage::open_page(shard, from, bytes);
-  auto rows = storage::rows_of_state(shard, bytes);
-  if (!rows)
-    return rows.error();
-  return storage::waiting_page{std::move(*rows), std::nullopt};
+  auto rows = EVENTD_TRY(storage::rows_of_state(shard, bytes));
+  return storage::waiting_page{std::move(rows), std::nullopt};
 }
 
 } // namespace
@@ -178,29 +177,25 @@ void schedule_repair::next_peer(const std::string& why) {
 
 /// Makes the hashes from the events, so that their damage needs no other node.
 result<void> schedule_repair::take_page(const storage::copied_state& copy) {
-  auto page = page_or_state(shard_, page_key_, copy.bytes);
-  if (!page)
-    return page.error();
+  auto page = EVENTD_TRY(page_or_state(shard_, page_key_, copy.bytes));
   auto prefix = state_key(storage::state_row::by_time, shard_);
   rows_.clear();
-  for (auto& row : page->rows) {
+  for (auto& row : page.rows) {
     if (row.where.which != storage::family::kind::schedule
         || row.what != storage::row_change::kind::put
         || !row.key.starts_with(prefix))
       continue;
-    auto event
-      = storage::decode_scheduled(row.key, std::exchange(row.value, {}));
-    if (!event)
-      return event.error();
+    auto event = EVENTD_TRY(
+      storage::decode_scheduled(row.key, std::exchange(row.value, {})));
     std::vector<storage::row_change> both;
     storage::schedule_rows{shard_, storage::channel_of_key(row.key), both}.put(
-      *event);
+      event);
     for (auto& x : both)
       rows_.emplace_back(std::move(x.key), std::move(x.value));
   }
   rows_applied_ = copy.applied;
   next_page_key_
-    = page->next && page->next->starts_with(prefix) ? page->next : std::nullopt;
+    = page.next && page.next->starts_with(prefix) ? page.next : std::nullopt;
   return {};
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/base/protocol/messages.hpp"
+#include "storage/model/try.hpp"
 #include "storage/raft/message.hpp"
 #include "storage/state/waiting_copy.hpp"
 
@@ -73,10 +74,8 @@ public:
   /// @param applied how far this replica is
   result<void> take_state(shard_id shard, const storage::copied_state& state,
                           raft_index applied) {
-    auto rows = storage::rows_of_state(shard, state.bytes);
-    if (!rows)
-      return rows.error();
-    state_ = std::move(*rows);
+    auto rows = EVENTD_TRY(storage::rows_of_state(shard, state.bytes));
+    state_ = std::move(rows);
     state_applied_ = state.applied;
     own_applied_ = applied;
     if (storage::needs_pages(state_))
@@ -92,11 +91,9 @@ public:
       return failure{ec::conflict, "the log has moved on"};
     if (!storage::is_page(bytes))
       return failure{ec::conflict, "an older node leads now"};
-    auto page = storage::open_page(job.shard, *next_page_, bytes);
-    if (!page)
-      return page.error();
-    job.rows = std::move(page->rows);
-    next_page_ = std::move(page->next);
+    auto page = EVENTD_TRY(storage::open_page(job.shard, *next_page_, bytes));
+    job.rows = std::move(page.rows);
+    next_page_ = std::move(page.next);
     return {};
   }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/log/replica/entry_window.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -41,18 +42,14 @@ public:
                      "too many writes are waiting for the disk"};
     if (!storage::holds_events(payload))
       return admit_change(payload);
-    auto header = storage::decode_events_header(payload);
-    if (!header)
-      return header.error();
-    auto known = expected_.find(header->channel);
-    if (known == expected_.end() || known->second != header->first)
+    auto header = EVENTD_TRY(storage::decode_events_header(payload));
+    auto known = expected_.find(header.channel);
+    if (known == expected_.end() || known->second != header.first)
       return failure{ec::conflict,
                      "an earlier entry of the channel was refused"};
-    if (header->command_bytes > 0)
-      if (auto ok = admit_change(payload.substr(storage::events_header_bytes));
-          !ok)
-        return ok;
-    known->second = header->first + header->count;
+    if (header.command_bytes > 0)
+      EVENTD_TRY(admit_change(payload.substr(storage::events_header_bytes)));
+    known->second = header.first + header.count;
     return {};
   }
 

@@ -5,6 +5,7 @@
 
 #include "actors/log/replica/copy_fetcher.hpp"
 #include "actors/log/replica/entry_applier.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -48,22 +49,18 @@ private:
     if (host_.has_failed() || fetcher_.is_installing()
         || state.applied < applier_.state().applied())
       return {};
-    auto rows = storage::rows_of_state(shard_, state.bytes);
-    if (!rows)
-      return rows.error();
+    auto rows = EVENTD_TRY(storage::rows_of_state(shard_, state.bytes));
     auto prefix = storage::state_key(storage::state_row::channel, shard_);
     std::unordered_map<channel_id, storage::channel_row> channels;
     storage::reclaim_rules::channel_starts starts;
-    for (const auto& row : *rows) {
+    for (const auto& row : rows) {
       if (row.what != storage::row_change::kind::put
           || row.where.which != storage::family::kind::state
           || !row.key.starts_with(prefix))
         continue;
-      auto channel = storage::decode_channel(row.value);
-      if (!channel)
-        return channel.error();
-      starts.emplace(channel->id, channel->start);
-      channels.emplace(channel->id, *channel);
+      auto channel = EVENTD_TRY(storage::decode_channel(row.value));
+      starts.emplace(channel.id, channel.start);
+      channels.emplace(channel.id, channel);
     }
     applier_.trim_ahead(channels);
     fetcher_.trim_copy(state.applied, std::move(starts));

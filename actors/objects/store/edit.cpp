@@ -20,6 +20,7 @@
 #include "actors/objects/store/edit_wanted.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -126,8 +127,7 @@ result<edit> plan_remove(const object_request& request,
   metadata expected;
   expected.uid = request.uid;
   expected.resource_version = request.version_wanted;
-  if (auto ok = check_version(request, expected, current); !ok)
-    return ok.error();
+  EVENTD_TRY(check_version(request, expected, current));
   edit made{edit_action::remove, *current.document};
   drop_finalizers_of_knative(made.document);
   if (!is_deleting(made.document))
@@ -210,15 +210,11 @@ result<object_request> prepare(const resource_kind& kind,
   if (!kind.is_namespaced)
     request.namespace_name.clear();
   if (has_manifest(request)) {
-    auto given = parse_document(request.body);
-    if (!given)
-      return given.error();
-    auto place
-      = place_of(kind, *given, {request.namespace_name, request.name}, uid);
-    if (!place)
-      return place.error();
-    request.namespace_name = std::move(place->namespace_name);
-    request.name = std::move(place->name);
+    auto given = EVENTD_TRY(parse_document(request.body));
+    auto place = EVENTD_TRY(
+      place_of(kind, given, {request.namespace_name, request.name}, uid));
+    request.namespace_name = std::move(place.namespace_name);
+    request.name = std::move(place.name);
   }
   if (kind.is_namespaced && request.namespace_name.empty())
     request.namespace_name = "default";
@@ -234,32 +230,24 @@ result<edit> plan(const resource_kind& kind, const object_request& request,
       return missing(kind, request);
     return plan_remove(request, current, now_ms);
   }
-  if (auto ok = check_state(kind, request, old); !ok)
-    return ok.error();
+  EVENTD_TRY(check_state(kind, request, old));
   if (!request.version_wanted.empty()
       && request.version_wanted != std::to_string(old ? current.version : 0))
     return conflicting(named(kind, request) + " has just changed; try again");
-  auto wanted = read_wanted(kind, request, current, now_ms);
-  if (!wanted)
-    return wanted.error();
+  auto wanted = EVENTD_TRY(read_wanted(kind, request, current, now_ms));
   if (old) {
-    if (auto ok = check_version(request, wanted->meta, current); !ok)
-      return ok.error();
-    if (auto ok = check_finalizers(wanted->meta, *old); !ok)
-      return ok.error();
+    EVENTD_TRY(check_version(request, wanted.meta, current));
+    EVENTD_TRY(check_finalizers(wanted.meta, *old));
   }
   std::vector<std::string> warnings;
-  auto filled = add_defaults(kind, *wanted, old, defaults, warnings);
-  auto made = object_after(kind, request, *wanted, old, uid, now_ms);
-  if (!made)
-    return made.error();
+  auto filled = add_defaults(kind, wanted, old, defaults, warnings);
+  auto made = EVENTD_TRY(object_after(kind, request, wanted, old, uid, now_ms));
   auto keeps = old && kind.has_log() && request.subresource.empty()
-               && keep_safeguards(kind, *old, *made, wanted->warnings);
-  note_managers(kind, request, old, wanted->document, *made, now_ms, filled);
-  if (auto ok = check_extent(*made); !ok)
-    return ok.error();
-  auto done = settled(old, std::move(*made));
-  done.warnings = std::move(wanted->warnings);
+               && keep_safeguards(kind, *old, made, wanted.warnings);
+  note_managers(kind, request, old, wanted.document, made, now_ms, filled);
+  EVENTD_TRY(check_extent(made));
+  auto done = settled(old, std::move(made));
+  done.warnings = std::move(wanted.warnings);
   done.keeps_safeguards = keeps;
   if (!request.subresource.empty() || is_deleting(done.document))
     return done;

@@ -15,6 +15,7 @@
 #include "actors/objects/store/object_table.hpp"
 #include "actors/source/kinds.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -224,8 +225,7 @@ result<json::object> with_fields(const resource_kind& kind,
                                  const json::object& fields) {
   json::value made = given;
   apply_merge_patch(made, fields);
-  if (auto ok = admit(kind, made.get_object(), nullptr); !ok)
-    return ok.error();
+  EVENTD_TRY(admit(kind, made.get_object(), nullptr));
   return std::move(made.get_object());
 }
 

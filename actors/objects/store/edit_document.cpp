@@ -10,6 +10,7 @@
 #include "actors/base/object/metadata.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -100,8 +101,7 @@ result<json::object> object_after(const resource_kind& kind,
                                   std::string_view uid, int64_t now_ms) {
   if (!request.subresource.empty())
     return with_status(*old, wanted.document);
-  if (auto ok = admit(kind, wanted.document, old); !ok)
-    return ok.error();
+  EVENTD_TRY(admit(kind, wanted.document, old));
   auto& meta = wanted.meta;
   if (old && is_manifest(request))
     keep_unnamed(*old, meta);

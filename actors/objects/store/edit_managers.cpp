@@ -14,6 +14,7 @@
 #include "actors/base/object/patch/managers.hpp"
 #include "actors/base/object/patch/parts.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -171,11 +172,10 @@ result<json::object> apply_fields(const resource_kind& kind,
   bool is_kubectl = old && request.field_manager == "kubectl";
   auto free
     = is_kubectl ? applied_by_client(shape.get(), *old, live) : field_set{};
-  auto merged = all.apply(manager_of(kind, request, now_ms), shape.get(), live,
-                          managed_part(wanted, is_status), free, request.force);
-  if (!merged)
-    return merged.error();
-  auto made = std::move(merged->get_object());
+  auto merged = EVENTD_TRY(
+    all.apply(manager_of(kind, request, now_ms), shape.get(), live,
+              managed_part(wanted, is_status), free, request.force));
+  auto made = std::move(merged.get_object());
   auto& meta = ensure_object(made["metadata"]);
   for (auto key : {"name", "namespace", "uid", "resourceVersion"})
     if (auto* x = find_path(wanted, "metadata." + std::string{key}))

@@ -15,6 +15,7 @@
 #include "actors/objects/store/edit.hpp"
 #include "actors/objects/store/edit_managers.hpp"
 #include "actors/objects/store/edit_record.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -84,12 +85,9 @@ result<json::object> patched(const resource_kind& kind,
       "a " + std::string{kind.name}
         + " does not support strategic merge patches; use "
           "application/merge-patch+json (kubectl patch --type=merge)"};
-  auto patch = parse_json(request.body);
-  if (!patch)
-    return patch.error();
+  auto patch = EVENTD_TRY(parse_json(request.body));
   json::value made = shown(kind, request, current);
-  if (auto ok = change(kind, request, made, *patch); !ok)
-    return ok.error();
+  EVENTD_TRY(change(kind, request, made, patch));
   if (!made.is_object())
     return failure{ec::invalid_resource,
                    "the result of the patch is not an object"};
@@ -214,8 +212,7 @@ result<wanted_object> read_wanted(const resource_kind& kind,
                                   const object_request& request,
                                   const stored_document& current,
                                   int64_t now_ms) {
-  if (auto ok = check_manager(request); !ok)
-    return ok.error();
+  EVENTD_TRY(check_manager(request));
   auto given = has_manifest(request) ? parse_document(request.body)
                                      : patched(kind, request, current);
   if (!given)
@@ -223,8 +220,7 @@ result<wanted_object> read_wanted(const resource_kind& kind,
   wanted_object made;
   std::optional<failure> problem;
   object_place in_url{request.namespace_name, request.name};
-  if (auto ok = place_of(kind, *given, in_url, ""); !ok)
-    return ok.error();
+  EVENTD_TRY(place_of(kind, *given, in_url, ""));
   complete_type(kind, *given);
   complete_name(kind, request, *given);
   if (has_manifest(request))

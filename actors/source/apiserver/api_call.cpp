@@ -11,6 +11,7 @@
 
 #include "actors/source/origin_reply.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -92,11 +93,9 @@ http_call discovery_call(const watch_order& order) {
 
 result<api_resource> find_resource(const watch_order& order,
                                    std::string_view body) {
-  auto document = parse_document(body);
-  if (!document)
-    return document.error();
+  auto document = EVENTD_TRY(parse_document(body));
   auto name = order.pattern.api_version + ' ' + order.pattern.kind;
-  for (const auto* resource : objects_at(*document, "resources")) {
+  for (const auto* resource : objects_at(document, "resources")) {
     if (string_at(*resource, "kind") != order.pattern.kind)
       continue;
     api_resource made{std::string{string_at(*resource, "name")}, true};

@@ -10,6 +10,7 @@
 #include "actors/source/apiserver/watch_plan.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -133,10 +134,8 @@ result<std::vector<watch_order>> read_orders(const json::object& document) {
     common.namespace_name.clear();
     common.namespace_labels = read_label_selector(spaces);
   }
-  auto filter = filter_of_spec(object_at(document, "spec"));
-  if (!filter)
-    return filter.error();
-  common.pattern.filter = *filter;
+  auto filter = EVENTD_TRY(filter_of_spec(object_at(document, "spec")));
+  common.pattern.filter = filter;
   std::vector<watch_order> made;
   for_each_object(spec, "resources", [&](strict_reader x) {
     read_resource(std::move(x), made.emplace_back(common));
@@ -151,30 +150,25 @@ result<std::vector<watch_order>> read_orders(const json::object& document) {
 
 result<void> admit_api_server(const json::object& given,
                               const json::object* current) {
-  if (auto ok = admit_source(given, current); !ok)
-    return ok;
+  EVENTD_TRY(admit_source(given, current));
   auto read = read_orders(given);
   return read ? result<void>{} : read.error();
 }
 
 result<std::shared_ptr<const source_plan>>
 read_api_server(const json::object& document, const source_context& in) {
-  auto orders = read_orders(document);
-  if (!orders)
-    return orders.error();
+  auto orders = EVENTD_TRY(read_orders(document));
   // With a selector, the namespaces are not known before the source runs.
   json::object status;
-  if (orders->front().namespace_labels.empty())
-    status["namespaces"] = json::array{orders->front().namespace_name};
-  return make_watch_plan(std::move(*orders), document, in, std::move(status));
+  if (orders.front().namespace_labels.empty())
+    status["namespaces"] = json::array{orders.front().namespace_name};
+  return make_watch_plan(std::move(orders), document, in, std::move(status));
 }
 
 result<std::shared_ptr<const source_plan>>
 read_old_api_server(const json::object& document, const source_context& in) {
-  auto orders = read_orders(document);
-  if (!orders)
-    return orders.error();
-  return make_watch_plan(std::move(*orders), document, in);
+  auto orders = EVENTD_TRY(read_orders(document));
+  return make_watch_plan(std::move(orders), document, in);
 }
 
 } // namespace

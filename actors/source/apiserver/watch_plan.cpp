@@ -9,6 +9,7 @@
 
 #include "actors/source/apiserver/watch_reader.hpp"
 #include "actors/source/secret_value.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -124,15 +125,13 @@ result<std::shared_ptr<const source_plan>>
 make_watch_plan(std::vector<watch_order> orders, const json::object& document,
                 const source_context& in, json::object status) {
   std::string account{string_at(document, "spec.serviceAccountName")};
-  auto access = access_of(
-    in, std::string{string_at(document, "metadata.namespace")}, account);
-  if (!access)
-    return access.error();
+  auto access = EVENTD_TRY(access_of(
+    in, std::string{string_at(document, "metadata.namespace")}, account));
   auto source = source_of(in);
   std::map<std::string, int> readers;
   watch_orders all;
   for (auto& x : orders) {
-    x.access = *access;
+    x.access = access;
     x.is_own_api = in.cluster.url.empty();
     x.pattern.source = source;
     x.pattern.is_selective = !x.labels.empty();

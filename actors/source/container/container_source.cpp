@@ -8,6 +8,7 @@
 #include "actors/kind/workloads/pod_shapes.hpp"
 #include "actors/kind/workloads/pod_template.hpp"
 #include "actors/source/kinds.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -91,11 +92,9 @@ result<void> admit_container(const json::object& given,
 }
 
 result<workload_spec> read_container_source(const json::object& source) {
-  auto made = read_template(source, has_template(source) ? "spec.template" : "",
-                            program_use::source);
-  if (!made)
-    return made;
-  auto& program = made->program;
+  auto made = EVENTD_TRY(read_template(
+    source, has_template(source) ? "spec.template" : "", program_use::source));
+  auto& program = made.program;
   // Only an absolute command can be a program.
   if (program.not_as_image && !program.image.empty()
       && (program.command.empty() || !program.command[0].starts_with('/')))
@@ -103,11 +102,11 @@ result<workload_spec> read_container_source(const json::object& source) {
   program.overrides = overrides_of(source);
   program.is_old = string_at(source, "apiVersion").ends_with("/v1alpha1");
   auto name = short_name_of(source);
-  made->pod_stem = short_name_of(source, 46) + "-deployment";
-  made->labels["sources.knative.dev/source"] = "container-source-controller";
-  made->labels["sources.knative.dev/containerSource"] = name;
+  made.pod_stem = short_name_of(source, 46) + "-deployment";
+  made.labels["sources.knative.dev/source"] = "container-source-controller";
+  made.labels["sources.knative.dev/containerSource"] = name;
   if (program.is_old)
-    made->labels["eventing.knative.dev/source"] = name;
+    made.labels["eventing.knative.dev/source"] = name;
   return made;
 }
 

@@ -12,6 +12,7 @@
 #include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/source/secret_value.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -137,22 +138,16 @@ std::string webhook_url(const json::object& document, const source_context& in,
 
 result<std::shared_ptr<const source_plan>>
 plan_github(const json::object& document, const source_context& in) {
-  auto spec = read_github(document);
-  if (!spec)
-    return spec.error();
+  auto spec = EVENTD_TRY(read_github(document));
   auto space = string_at(document, "metadata.namespace");
-  auto secret = secret_value(in, space, spec->secret_token);
-  if (!secret)
-    return secret.error();
-  spec->rules.secret = std::move(*secret);
+  auto secret = EVENTD_TRY(secret_value(in, space, spec.secret_token));
+  spec.rules.secret = std::move(secret);
   auto made = std::make_shared<source_plan>();
-  if (!spec->access_token.name.empty()) {
-    auto token = secret_value(in, space, spec->access_token);
-    if (!token)
-      return token.error();
+  if (!spec.access_token.name.empty()) {
+    auto token = EVENTD_TRY(secret_value(in, space, spec.access_token));
     auto wanted = std::make_shared<webhook_registration>(webhook_registration{
-      spec->api, std::move(*token), webhook_url(document, in, spec->is_secure),
-      spec->rules});
+      spec.api, std::move(token), webhook_url(document, in, spec.is_secure),
+      spec.rules});
     made->begin = [wanted](const source_marks& marks, int64_t) {
       return one_reader(make_registration(wanted, marks));
     };
@@ -161,14 +156,14 @@ plan_github(const json::object& document, const source_context& in) {
     };
   }
   made->receive
-    = [rules = spec->rules](const hook_request& request,
-                            const source_marks& marks, int64_t now_ms) {
+    = [rules = spec.rules](const hook_request& request,
+                           const source_marks& marks, int64_t now_ms) {
         return answer_webhook(rules, request, now_ms, marks);
       };
-  for (const auto& x : spec->rules.event_types)
+  for (const auto& x : spec.rules.event_types)
     if (x != "*")
       made->attributes.emplace_back(github_event_type(x),
-                                    github_event_source(spec->rules));
+                                    github_event_source(spec.rules));
   return made;
 }
 

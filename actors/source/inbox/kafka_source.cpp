@@ -9,6 +9,7 @@
 #include "actors/source/inbox/inbox_reader.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/source/secret_value.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -185,10 +186,8 @@ result<void> read_source_net(const json::object& document,
   if (is_true_at(document, "spec.net.sasl.enable")) {
     access.user = value("sasl.user");
     access.password = value("sasl.password");
-    auto mechanism = read_sasl_mechanism(value("sasl.type"));
-    if (!mechanism)
-      return mechanism.error();
-    access.mechanism = std::move(*mechanism);
+    auto mechanism = EVENTD_TRY(read_sasl_mechanism(value("sasl.type")));
+    access.mechanism = std::move(mechanism);
   }
   if (problem)
     return *problem;
@@ -197,12 +196,9 @@ result<void> read_source_net(const json::object& document,
 
 result<std::shared_ptr<const source_plan>>
 plan_kafka_source(const json::object& document, const source_context& in) {
-  auto order = read_kafka_source(document);
-  if (!order)
-    return order.error();
-  if (auto read = read_source_net(document, in, order->inbox.access); !read)
-    return read.error();
-  return plan_inbox(std::move(*order));
+  auto order = EVENTD_TRY(read_kafka_source(document));
+  EVENTD_TRY(read_source_net(document, in, order.inbox.access));
+  return plan_inbox(std::move(order));
 }
 
 std::vector<std::string> warn_of_kafka_source(const json::object& document) {

@@ -8,6 +8,7 @@
 #include "actors/kind/engines/access.hpp"
 #include "actors/source/inbox/inbox_reader.hpp"
 #include "actors/source/kinds.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -99,27 +100,23 @@ result<inbox_order> read_rabbitmq_source(const json::object& document) {
 
 result<std::shared_ptr<const source_plan>>
 plan_rabbitmq_source(const json::object& document, const source_context& in) {
-  auto order = read_rabbitmq_source(document);
-  if (!order)
-    return order.error();
-  auto access
-    = read_rabbitmq_access(object_at(document, "spec.rabbitmqClusterReference"),
-                           order->inbox.access.space,
-                           string_at(document, "metadata.namespace"), in.find);
-  if (!access)
-    return access.error();
-  order->inbox.access = std::move(*access);
+  auto order = EVENTD_TRY(read_rabbitmq_source(document));
+  auto access = EVENTD_TRY(
+    read_rabbitmq_access(object_at(document, "spec.rabbitmqClusterReference"),
+                         order.inbox.access.space,
+                         string_at(document, "metadata.namespace"), in.find));
+  order.inbox.access = std::move(access);
   // RabbitMQ limits how long a consumer holds a message, and how often it gives
   // one back. So the source holds only what its sink is working on.
-  order->are_independent = !in.sink_is_log;
+  order.are_independent = !in.sink_is_log;
   if (in.sink_is_log)
-    order->inbox.prefetch = rabbitmq_source_parts::log_prefetch;
-  order->inbox.moves_messages
+    order.inbox.prefetch = rabbitmq_source_parts::log_prefetch;
+  order.inbox.moves_messages
     = in.sink_is_queue
       && object_at(document, "spec.ceOverrides.extensions").empty();
   // Where callers are checked, nobody may forge one with a server of their own.
-  order->inbox.trusts_user_id = in.tokens == nullptr;
-  return plan_inbox(std::move(*order));
+  order.inbox.trusts_user_id = in.tokens == nullptr;
+  return plan_inbox(std::move(order));
 }
 
 std::vector<std::string> warn_of_rabbitmq_source(const json::object& document) {

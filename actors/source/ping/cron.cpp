@@ -12,6 +12,7 @@
 
 #include "actors/base/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -104,10 +105,8 @@ result<uint64_t> read_range(const cron_part& part, std::string_view text) {
 result<uint64_t> read_part(const cron_part& part, std::string_view text) {
   uint64_t made = 0;
   for (auto element : split_at(text, ",")) {
-    auto range = read_range(part, element);
-    if (!range)
-      return range;
-    made |= *range;
+    auto range = EVENTD_TRY(read_range(part, element));
+    made |= range;
   }
   return made;
 }
@@ -218,10 +217,8 @@ result<cron_times> parse_cron(std::string_view text) {
     words.insert(words.begin(), "0");
   std::array<uint64_t, parts.size()> sets{};
   for (size_t i = 0; i < parts.size(); ++i) {
-    auto set = read_part(parts.at(i), words[i]);
-    if (!set)
-      return set.error();
-    sets.at(i) = *set;
+    auto set = EVENTD_TRY(read_part(parts.at(i), words[i]));
+    sets.at(i) = set;
   }
   cron_times made{sets[0],
                   sets[1],

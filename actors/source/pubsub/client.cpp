@@ -14,6 +14,8 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 
+#include "storage/model/try.hpp"
+
 namespace eventd::actors {
 
 namespace {
@@ -98,8 +100,7 @@ result<google_key> read_google_key(std::string_view text) {
     made.token_url = "https://oauth2.googleapis.com/token";
   if (made.email.empty())
     return bad_key("has no client_email");
-  if (auto signed_text = sign_token(made, "{}"); !signed_text)
-    return signed_text.error();
+  EVENTD_TRY(sign_token(made, "{}"));
   return made;
 }
 

@@ -14,6 +14,7 @@
 #include "actors/source/pubsub/pull_reader.hpp"
 #include "actors/source/secret_value.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -102,21 +103,15 @@ result<pubsub_spec> read_pubsub(const json::object& document) {
 
 result<std::shared_ptr<const source_plan>>
 plan_pubsub(const json::object& document, const source_context& in) {
-  auto spec = read_pubsub(document);
-  if (!spec)
-    return spec.error();
-  if (!spec->account.name.empty()) {
-    auto text = secret_value(in, string_at(document, "metadata.namespace"),
-                             spec->account);
-    if (!text)
-      return text.error();
-    auto key = read_google_key(*text);
-    if (!key)
-      return key.error();
-    spec->order.key = std::move(*key);
+  auto spec = EVENTD_TRY(read_pubsub(document));
+  if (!spec.account.name.empty()) {
+    auto text = EVENTD_TRY(secret_value(
+      in, string_at(document, "metadata.namespace"), spec.account));
+    auto key = EVENTD_TRY(read_google_key(text));
+    spec.order.key = std::move(key);
   }
-  spec->order.sink_is_log = in.sink_is_log;
-  auto order = std::make_shared<const pull_order>(std::move(spec->order));
+  spec.order.sink_is_log = in.sink_is_log;
+  auto order = std::make_shared<const pull_order>(std::move(spec.order));
   auto made = std::make_shared<source_plan>();
   made->begin = [order](const source_marks& marks, int64_t) {
     return one_reader(std::make_unique<pull_reader>(order, marks));
@@ -131,9 +126,7 @@ plan_pubsub(const json::object& document, const source_context& in) {
 /// The topic of a subscription cannot change.
 result<void> admit_pubsub(const json::object& given,
                           const json::object* current) {
-  auto spec = read_pubsub(given);
-  if (!spec)
-    return spec.error();
+  EVENTD_TRY(read_pubsub(given));
   for (const auto* path : {"spec.googleCloudProject", "spec.topic"})
     if (current != nullptr
         && string_at(given, path) != string_at(*current, path))

@@ -11,6 +11,7 @@
 #include "actors/source/secret_value.hpp"
 #include "actors/source/webhook/receiver.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -186,16 +187,12 @@ result<webhook_spec> read_spec(const json::object& document) {
 
 result<std::shared_ptr<const source_plan>> plan(const json::object& document,
                                                 const source_context& in) {
-  auto spec = read_spec(document);
-  if (!spec)
-    return spec.error();
-  auto& wanted = spec->wanted;
+  auto spec = EVENTD_TRY(read_spec(document));
+  auto& wanted = spec.wanted;
   std::string space{string_at(document, "metadata.namespace")};
-  if (const auto& from = spec->secret_token; !from.name.empty()) {
-    auto text = secret_value(in, space, from);
-    if (!text)
-      return text.error();
-    auto secrets = read_secrets(wanted.rules.authentication, *text);
+  if (const auto& from = spec.secret_token; !from.name.empty()) {
+    auto text = EVENTD_TRY(secret_value(in, space, from));
+    auto secrets = read_secrets(wanted.rules.authentication, text);
     if (!secrets) {
       auto why = secrets.error();
       why.detail.insert(0, "the value '" + from.key + "' of Secret '"

@@ -14,6 +14,7 @@
 #include "storage/model/base64.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::cloudevents {
@@ -110,22 +111,20 @@ result<void> write_copy(std::string& out, const event_view& event,
   auto digest = parse_number(repeat.empty() ? "0" : repeat);
   if (!digest)
     return attribute_failure(repeat_extension, "must be a number");
-  auto data = spacing.empty() || event.kind() != data_kind::json
-                ? result<std::string>{std::string{event.data()}}
-                : with_spacing(event.data(), spacing);
-  if (!data)
-    return data.error();
+  auto data = EVENTD_TRY(spacing.empty() || event.kind() != data_kind::json
+                           ? result<std::string>{std::string{event.data()}}
+                           : with_spacing(event.data(), spacing));
   auto all = event.attributes();
   std::ranges::copy(event.headers(), std::back_inserter(all));
   std::string lineage;
   actors::add_digest(*digest, all, lineage);
   // Only a request's body has white space around its JSON.
   auto kind
-    = data->size() == event.data().size() ? event.kind() : data_kind::binary;
+    = data.size() == event.data().size() ? event.kind() : data_kind::binary;
   event_writer writer{out, event.version(), kind, all.size()};
   for (const auto& attribute : all)
     writer.attribute(attribute);
-  writer.data(*data);
+  writer.data(data);
   return {};
 }
 

@@ -17,6 +17,7 @@
 #include "runtime/base/text/unicode.hpp"
 #include "runtime/base/text/yaml.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -235,10 +236,8 @@ result<actors::kube_access> find_kube_access(const std::string& kubeconfig,
                                              const pod_environment& pod) {
   if (kubeconfig.empty())
     return access_of_pod(pod);
-  auto context = read_kube_context(kubeconfig);
-  if (!context)
-    return context.error();
-  return context->access;
+  auto context = EVENTD_TRY(read_kube_context(kubeconfig));
+  return context.access;
 }
 
 result<kube_context> read_kube_context(const std::string& kubeconfig) {

@@ -6,6 +6,7 @@
 #include <boost/asio/ip/address.hpp>
 
 #include "runtime/base/config/options.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -40,11 +41,9 @@ result<bool> read_listen(const std::string& flag, const std::string& text,
 }
 
 result<void> check_amqp_listen(config& x) {
-  auto is_local
-    = read_listen("amqp-listen", x.amqp_listen, x.amqp_host, x.amqp_port);
-  if (!is_local)
-    return is_local.error();
-  if (!*is_local && !x.insecure && !x.access.tls)
+  auto is_local = EVENTD_TRY(
+    read_listen("amqp-listen", x.amqp_listen, x.amqp_host, x.amqp_port));
+  if (!is_local && !x.insecure && !x.access.tls)
     return bad_option(
       "amqp-listen",
       "this is not a loopback address; add --tls, or --tls-cert and --tls-key, "
@@ -55,12 +54,10 @@ result<void> check_amqp_listen(config& x) {
 
 result<void> check_management_listen(config& x) {
   auto is_local
-    = read_listen("amqp-management-listen", x.amqp_management_listen,
-                  x.amqp_management_host, x.amqp_management_port);
-  if (!is_local)
-    return is_local.error();
-  x.is_management_local = *is_local;
-  if (!*is_local && !x.insecure && !x.access.tls && x.amqp_plain_listen.empty())
+    = EVENTD_TRY(read_listen("amqp-management-listen", x.amqp_management_listen,
+                             x.amqp_management_host, x.amqp_management_port));
+  x.is_management_local = is_local;
+  if (!is_local && !x.insecure && !x.access.tls && x.amqp_plain_listen.empty())
     return bad_option("amqp-management-listen",
                       "this is not a loopback address; add --tls, or accept "
                       "passwords without TLS with --amqp-plain-listen");
@@ -82,10 +79,8 @@ result<void> check_amqp(config& x) {
                         "'" + name
                           + "' must be a name, with * only at its end");
   if (has_plain)
-    if (auto read = read_listen("amqp-plain-listen", x.amqp_plain_listen,
-                                x.amqp_plain_host, x.amqp_plain_port);
-        !read)
-      return read.error();
+    EVENTD_TRY(read_listen("amqp-plain-listen", x.amqp_plain_listen,
+                           x.amqp_plain_host, x.amqp_plain_port));
   auto ok = has_management ? check_management_listen(x) : result<void>{};
   return ok && !x.amqp_listen.empty() ? check_amqp_listen(x) : ok;
 }
@@ -116,15 +111,11 @@ void add_listen_options(CLI::App& app, config& x) {
 }
 
 result<void> check_listen(config& x) {
-  if (auto sinks = read_listen("sink-listen", x.sources.sink_listen,
-                               x.sources.sink_host, x.sources.sink_port);
-      !sinks)
-    return sinks.error();
+  EVENTD_TRY(read_listen("sink-listen", x.sources.sink_listen,
+                         x.sources.sink_host, x.sources.sink_port));
   if (!x.probe_listen.empty())
-    if (auto probes = read_listen("probe-listen", x.probe_listen, x.probe_host,
-                                  x.probe_port);
-        !probes)
-      return probes.error();
+    EVENTD_TRY(
+      read_listen("probe-listen", x.probe_listen, x.probe_host, x.probe_port));
   auto is_local = read_listen("listen", x.listen, x.host, x.port);
   auto ok = is_local ? check_access(x.access, *is_local, x.insecure)
                      : is_local.error();

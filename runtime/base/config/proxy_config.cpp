@@ -11,6 +11,7 @@
 
 #include "runtime/base/config/options.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -79,12 +80,9 @@ void add_proxy_options(CLI::App& app, proxy_flags& x) {
 result<proxy_config> check_proxy(const proxy_flags& given) {
   proxy_config made;
   if (!given.proxy.empty())
-    if (auto done = read_proxy(given.proxy, made); !done)
-      return done.error();
-  auto direct = read_host_patterns("no-proxy", given.direct);
-  if (!direct)
-    return direct.error();
-  made.direct = std::move(*direct);
+    EVENTD_TRY(read_proxy(given.proxy, made));
+  auto direct = EVENTD_TRY(read_host_patterns("no-proxy", given.direct));
+  made.direct = std::move(direct);
   return made;
 }
 

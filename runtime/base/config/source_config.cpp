@@ -15,6 +15,7 @@
 
 #include "actors/kind/workloads/workload_spec.hpp"
 #include "runtime/base/config/options.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -155,22 +156,14 @@ result<void> check_source_config(source_config& x) {
   x.given_program_dirs = x.program_dirs;
   for (auto& dir : x.given_program_dirs)
     dir.erase(0, dir.find_first_not_of(' '));
-  if (auto done = find_runtime("container-runtime", x.container_runtime,
-                               {"podman", "docker"});
-      !done)
-    return done;
-  if (auto done = find_runtime("transform-runtime", x.transform_runtime,
-                               {"node", "nodejs"});
-      !done)
-    return done;
-  if (auto done = check_image_prefixes(x); !done)
-    return done;
-  if (auto done = check_service_domain(x.domain); !done)
-    return done;
-  if (auto done = resolve_dirs("program-dir", x.program_dirs); !done)
-    return done;
-  if (auto done = resolve_dirs("file-dir", x.file_dirs); !done)
-    return done;
+  EVENTD_TRY(find_runtime("container-runtime", x.container_runtime,
+                          {"podman", "docker"}));
+  EVENTD_TRY(
+    find_runtime("transform-runtime", x.transform_runtime, {"node", "nodejs"}));
+  EVENTD_TRY(check_image_prefixes(x));
+  EVENTD_TRY(check_service_domain(x.domain));
+  EVENTD_TRY(resolve_dirs("program-dir", x.program_dirs));
+  EVENTD_TRY(resolve_dirs("file-dir", x.file_dirs));
   if (x.kubeconfig.empty())
     return {};
   std::error_code problem;

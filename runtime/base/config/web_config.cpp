@@ -8,6 +8,7 @@
 
 #include "runtime/base/config/options.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -71,23 +72,19 @@ result<void> check_web(web_config& x) {
   for (auto& origin : x.origins) {
     // A space may follow a comma.
     origin.erase(0, origin.find_first_not_of(' '));
-    auto address = parse_address(allow_flag, origin);
-    if (!address)
-      return address.error();
-    if (!address->path.empty())
+    auto address = EVENTD_TRY(parse_address(allow_flag, origin));
+    if (!address.path.empty())
       return bad_option(allow_flag,
                         "'" + origin
                           + "' must end after its host and port: browsers do "
                             "not send the path of a page");
-    origin = std::move(address->origin);
+    origin = std::move(address.origin);
   }
   if (x.public_url.empty())
     return {};
-  auto address = parse_address(public_flag, x.public_url);
-  if (!address)
-    return address.error();
-  x.public_url = address->origin + address->path;
-  x.origins.push_back(std::move(address->origin));
+  auto address = EVENTD_TRY(parse_address(public_flag, x.public_url));
+  x.public_url = address.origin + address.path;
+  x.origins.push_back(std::move(address.origin));
   return {};
 }
 

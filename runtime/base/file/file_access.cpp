@@ -22,6 +22,8 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
+#include "storage/model/try.hpp"
+
 namespace eventd::runtime {
 
 namespace {
@@ -190,11 +192,9 @@ result<open_file> file_rules::find(const std::string& path) const {
 
 result<open_file> open_folder(const file_rules& rules,
                               const std::string& path) {
-  auto found = rules.find(path);
-  if (!found)
-    return found.error();
+  auto found = EVENTD_TRY(rules.find(path));
   open_file made{
-    ::open(own_path(found->fd()).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    ::open(own_path(found.fd()).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (made.fd() < 0)
     return system_failure(errno, path);
   return made;
@@ -210,8 +210,7 @@ result<actors::folder_listing> list(const file_rules& rules,
     return system_failure(errno, path);
   folder_scan scan{rules, names.get(), path};
   for (int i = 0; i < scans_max && !scan.is_confirmed; ++i)
-    if (auto ok = scan.run(); !ok)
-      return ok.error();
+    EVENTD_TRY(scan.run());
   actors::folder_listing made;
   for (auto& [key, file] : scan.files)
     made.files.push_back(std::move(file));
@@ -229,16 +228,14 @@ result<actors::folder_listing> list(const file_rules& rules,
 
 result<open_file> open_regular(const file_rules& rules,
                                const std::string& path) {
-  auto found = rules.find(path);
-  if (!found)
-    return found.error();
+  auto found = EVENTD_TRY(rules.find(path));
   struct statx facts{};
-  if (!look_at(found->fd(), facts))
+  if (!look_at(found.fd(), facts))
     return failure{ec::io_error, system_words(errno)};
   if (!S_ISREG(facts.stx_mode))
     return failure{ec::invalid_request, "it is not a regular file"};
   open_file made{
-    ::open(own_path(found->fd()).c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY)};
+    ::open(own_path(found.fd()).c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY)};
   if (made.fd() < 0)
     return failure{ec::io_error, system_words(errno)};
   return made;

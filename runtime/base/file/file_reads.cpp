@@ -18,6 +18,7 @@
 #include "actors/source/file/file_name.hpp"
 #include "actors/source/file/file_spec.hpp"
 #include "runtime/base/file/file_reader.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -60,14 +61,12 @@ result<actors::folder_listing> watch_and_list(const file_rules& rules,
                                               const actors::await_change& what,
                                               int inotify,
                                               std::vector<int>& watches) {
-  auto folder = open_folder(rules, what.path);
-  if (!folder)
-    return folder.error();
+  auto folder = EVENTD_TRY(open_folder(rules, what.path));
   auto is_followed = !what.followed.empty();
   // Watches before it lists, so that no change is missed in between.
-  watches.push_back(folder_watch::add(inotify, folder->fd(), !is_followed));
+  watches.push_back(folder_watch::add(inotify, folder.fd(), !is_followed));
   link_targets links;
-  auto made = list(rules, *folder, what.path, &links);
+  auto made = list(rules, folder, what.path, &links);
   for (const auto& x : links) {
     if (watches.size() > link_folders_max)
       break;
@@ -140,13 +139,11 @@ task<result<actors::folder_listing>> file_reads::scan(actors::await_change what,
     made.files = holder ? holder->list(what, look) : look();
     return made;
   };
-  auto made = co_await work_.run(path, std::move(work));
-  if (!made)
-    co_return made.error();
-  watch_.listed(path, std::move(made->watches), made->took);
-  if (made->files)
-    made->files->version = version;
-  co_return std::move(made->files);
+  auto made = EVENTD_CO_TRY(co_await work_.run(path, std::move(work)));
+  watch_.listed(path, std::move(made.watches), made.took);
+  if (made.files)
+    made.files->version = version;
+  co_return std::move(made.files);
 }
 
 task<result<actors::folder_listing>>
@@ -248,10 +245,8 @@ task<result<actors::file_piece>> file_reads::read(actors::read_file what,
         reader->use(holder->find(device, inode));
       return reader->step();
     };
-    auto is_done = co_await work_.run(folder, std::move(step));
-    if (!is_done)
-      co_return is_done.error();
-    if (*is_done)
+    auto is_done = EVENTD_CO_TRY(co_await work_.run(folder, std::move(step)));
+    if (is_done)
       co_return reader->take();
   }
 }

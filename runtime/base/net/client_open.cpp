@@ -35,6 +35,7 @@
 #include "runtime/base/net/offload.hpp"
 #include "runtime/base/net/request_head.hpp"
 #include "runtime/base/net/tls_context.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -200,10 +201,8 @@ result<client::way> client::way_to(const http_url& url,
     to.key += "/guarded";
   if (!url.is_tls)
     return to;
-  auto found = tls_.find(trust);
-  if (!found)
-    return found.error();
-  to.tls = std::move(*found);
+  auto found = EVENTD_TRY(tls_.find(trust));
+  to.tls = std::move(found);
   to.key += "/tls" + std::to_string(to.tls->id);
   return to;
 }

@@ -13,6 +13,7 @@
 #include "runtime/base/net/client.hpp"
 #include "runtime/base/net/connection.hpp"
 #include "runtime/base/net/message_parser.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -168,16 +169,14 @@ client::open_stream(const http_url& url, std::string request,
                     std::shared_ptr<const actors::http_trust> trust) {
   if (closed_)
     co_return failure{ec::unreachable, "the client is closed"};
-  auto to = way_to(url, trust.get());
-  if (!to)
-    co_return to.error();
+  auto to = EVENTD_CO_TRY(way_to(url, trust.get()));
   auto text = std::make_shared<const std::string>(
-    request_for(url, *to, std::move(request)));
+    request_for(url, to, std::move(request)));
   auto end = deadline::clock::now() + std::chrono::milliseconds{timeout_ms};
-  auto x = add(to->key);
+  auto x = add(to.key);
   auto stream = std::make_shared<client_stream::state>(x);
   x->late.set(end);
-  auto done = co_await open(*x, url, *to, end);
+  auto done = co_await open(*x, url, to, end);
   if (done) {
     x->send(std::move(text));
     co_await client_stream::state::read_until(stream,

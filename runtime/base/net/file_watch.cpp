@@ -13,6 +13,7 @@
 #include <spdlog/spdlog.h>
 
 #include "runtime/base/text/unicode.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -53,11 +54,9 @@ file_changes::follow(const texts& paths,
   texts files;
   std::vector<size_t> hashes;
   for (const auto& path : paths) {
-    auto text = read_setting_file(path);
-    if (!text)
-      return text.error();
-    hashes.push_back(std::hash<std::string>{}(*text));
-    files.push_back(std::move(*text));
+    auto text = EVENTD_TRY(read_setting_file(path));
+    hashes.push_back(std::hash<std::string>{}(text));
+    files.push_back(std::move(text));
   }
   if (taken_[paths] == hashes)
     return {};

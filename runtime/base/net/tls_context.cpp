@@ -11,6 +11,7 @@
 #include <openssl/x509_vfy.h>
 
 #include "runtime/base/net/pem.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -106,18 +107,15 @@ result<tls_context> make_tls_context(const actors::http_trust& trust,
   out.has_own_ca = !trust.ca.empty();
   out.is_unchecked = trust.is_unchecked;
   if (!trust.certificate.empty())
-    if (auto done = use_certificate(raw, "the client certificate",
-                                    trust.certificate, trust.key);
-        !done)
-      return done.error();
+    EVENTD_TRY(use_certificate(raw, "the client certificate", trust.certificate,
+                               trust.key));
   if (trust.is_unchecked)
     return out;
   // A trusted certificate does not have to be self-signed.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(raw),
                               X509_V_FLAG_PARTIAL_CHAIN);
   if (out.has_own_ca)
-    if (auto done = add_authorities(raw, trust.ca); !done)
-      return done.error();
+    EVENTD_TRY(add_authorities(raw, trust.ca));
   auto wants_system = !out.has_own_ca || trust.also_system;
   if (wants_system && !may_block)
     out.system = std::make_shared<system_store>();
@@ -135,12 +133,10 @@ make_server_context(const std::string& chain, const std::string& key,
   if (!raw || SSL_CTX_set_cipher_list(raw, "ECDHE+AESGCM:ECDHE+CHACHA20") != 1)
     return unusable("TLS cannot be set up");
   SSL_CTX_set_mode(raw, SSL_MODE_NO_AUTO_CHAIN);
-  if (auto done = use_certificate(raw, "the certificate", chain, key); !done)
-    return done.error();
+  EVENTD_TRY(use_certificate(raw, "the certificate", chain, key));
   if (!client_ca)
     return made;
-  if (auto done = add_authorities(raw, *client_ca); !done)
-    return done.error();
+  EVENTD_TRY(add_authorities(raw, *client_ca));
   SSL_CTX_set_verify(raw, SSL_VERIFY_PEER, nullptr);
   SSL_CTX_set_cert_verify_callback(
     raw, [](X509_STORE_CTX*, void*) { return 1; }, nullptr);
@@ -157,14 +153,13 @@ tls_contexts::find(const actors::http_trust* trust) {
     found->second.used_at = ++n_asked_;
     return found->second.context;
   }
-  auto made = make_tls_context(trust ? *trust : actors::http_trust{}, false);
-  if (!made)
-    return made.error();
+  auto made = EVENTD_TRY(
+    make_tls_context(trust ? *trust : actors::http_trust{}, false));
   if (known_.size() >= tls_contexts_max)
     known_.erase(std::ranges::min_element(
       known_, {}, [](const auto& x) { return x.second.used_at; }));
-  made->id = ++n_asked_;
-  auto shared = std::make_shared<const tls_context>(std::move(*made));
+  made.id = ++n_asked_;
+  auto shared = std::make_shared<const tls_context>(std::move(made));
   known_[std::move(key)] = {shared, shared->id};
   return shared;
 }

@@ -11,6 +11,7 @@
 #include <boost/nowide/utf/utf.hpp>
 
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -107,10 +108,8 @@ std::string with_line_feeds(std::string_view text) {
 
 result<std::string> decoded_lines(std::string_view bytes) {
   std::string memory;
-  auto text = decoded(bytes, memory);
-  if (!text)
-    return text.error();
-  return with_line_feeds(*text);
+  auto text = EVENTD_TRY(decoded(bytes, memory));
+  return with_line_feeds(text);
 }
 
 } // namespace eventd::runtime

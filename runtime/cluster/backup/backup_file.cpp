@@ -7,6 +7,7 @@
 
 #include "storage/codec/crc32c.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -61,13 +62,11 @@ result<void> backup_reader::feed(std::string_view bytes) {
   unread_ += bytes;
   std::string_view rest = unread_;
   while (!rest.empty()) {
-    auto used = at_ == 0 ? read_first_line(rest) : read_frame(rest);
-    if (!used)
-      return used.error();
-    if (*used == 0)
+    auto used = EVENTD_TRY(at_ == 0 ? read_first_line(rest) : read_frame(rest));
+    if (used == 0)
       break;
-    at_ += *used;
-    rest.remove_prefix(*used);
+    at_ += used;
+    rest.remove_prefix(used);
   }
   unread_.erase(0, unread_.size() - rest.size());
   return {};
@@ -113,8 +112,7 @@ result<size_t> backup_reader::read_frame(std::string_view bytes) {
   if (!may_follow(kind, payload))
     return damaged("it has something that does not belong in a backup");
   last_ = kind;
-  if (auto done = take_(kind, payload); !done)
-    return done.error();
+  EVENTD_TRY(take_(kind, payload));
   return frame_head_bytes + size + frame_crc_bytes;
 }
 

@@ -25,6 +25,7 @@
 #include "storage/model/bytes.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/rocks/erasure.hpp"
 #include "storage/rocks/frame_check.hpp"
 #include "storage/rocks/table_rows.hpp"
@@ -60,16 +61,12 @@ channels_elsewhere(const storage::database& db) {
       engines[actors::number_at(*x, "status.eventd.id")]
         = actors::string_at(*x, "status.eventd.engine");
   };
-  if (auto ok = storage::each_row(db, storage::state_row::resource, shard_id{0},
-                                  note, true);
-      !ok)
-    return ok.error();
+  EVENTD_TRY(storage::each_row(db, storage::state_row::resource, shard_id{0},
+                               note, true));
   std::map<std::string, std::string> found;
   for (uint32_t i = 0; i < db.shards(); ++i) {
-    auto rows = storage::shard_state::channel_rows(db, shard_id{i});
-    if (!rows)
-      return rows.error();
-    for (const auto& x : *rows)
+    auto rows = EVENTD_TRY(storage::shard_state::channel_rows(db, shard_id{i}));
+    for (const auto& x : rows)
       if (auto where = x.in_memory ? "memory" : engines[x.id.value];
           x.in_memory || where == "kafka" || where == "jetstream")
         found[x.namespace_name + '/' + x.name] = where;
@@ -99,13 +96,11 @@ result<std::string> backup_maker::begin(bool without_majority) {
   }
   if (!done)
     return done.error();
-  auto about = describe(without_majority);
-  if (!about)
-    return about;
+  auto about = EVENTD_TRY(describe(without_majority));
   had_room_ = !wiring_.reserve->low();
   std::string out;
   writer_ = {};
-  writer_.add(out, backup_frame::about, *about);
+  writer_.add(out, backup_frame::about, about);
   return out;
 }
 
@@ -232,16 +227,12 @@ result<void> backup_maker::catch_up() {
   std::vector<raft_index> wanted;
   auto take = [&](raft_index committed) { wanted.push_back(committed); };
   for (uint32_t i = 0; i < wiring_.shards.size(); ++i)
-    if (auto done = ask_leader(shard_id{i}, take, actors::atom::confirm_v);
-        !done)
-      return done;
+    EVENTD_TRY(ask_leader(shard_id{i}, take, actors::atom::confirm_v));
   auto end_us = steady_us() + catch_up_timeout_us;
   for (uint32_t i = 0; i < wanted.size();) {
-    auto applied = storage::load_index(
-      *wiring_.database, storage::state_row::applied, shard_id{i});
-    if (!applied)
-      return applied.error();
-    if (*applied >= wanted[i])
+    auto applied = EVENTD_TRY(storage::load_index(
+      *wiring_.database, storage::state_row::applied, shard_id{i}));
+    if (applied >= wanted[i])
       ++i;
     else if (is_closed_)
       return backup_stopped();
@@ -265,10 +256,8 @@ result<void> backup_maker::save_cursors() {
       out << bytes;
       size += bytes.size();
     };
-    if (auto ok
-        = storage::each_cursor(*wiring_.database, shard_id{i}, save, true);
-        !ok)
-      return ok;
+    EVENTD_TRY(
+      storage::each_cursor(*wiring_.database, shard_id{i}, save, true));
   }
   if (!out.flush())
     return file_error(path, {errno, std::generic_category()});
@@ -301,11 +290,9 @@ result<void> backup_maker::save_keys() {
 }
 
 result<std::string> backup_maker::describe(bool without_majority) const {
-  auto elsewhere = channels_elsewhere(*wiring_.database);
-  if (!elsewhere)
-    return elsewhere.error();
+  auto elsewhere = EVENTD_TRY(channels_elsewhere(*wiring_.database));
   boost::json::array lacks;
-  for (const auto& [name, where] : *elsewhere)
+  for (const auto& [name, where] : elsewhere)
     if (lacks.size() < named_channels_max)
       lacks.push_back(boost::json::object{{"channel", name}, {"in", where}});
   uint64_t bytes = 0;
@@ -318,7 +305,7 @@ result<std::string> backup_maker::describe(bool without_majority) const {
                         {"withoutMajority", without_majority},
                         {"bytes", bytes},
                         {"lacks", std::move(lacks)},
-                        {"lacksTotal", elsewhere->size()}});
+                        {"lacksTotal", elsewhere.size()}});
 }
 
 result<std::string> backup_maker::next() {
@@ -331,8 +318,7 @@ result<std::string> backup_maker::next() {
   std::string out;
   if (files_.empty())
     return out;
-  if (auto done = read_piece(out); !done)
-    return done.error();
+  EVENTD_TRY(read_piece(out));
   if (files_.empty())
     writer_.add(out, backup_frame::end, damage_);
   return out;
@@ -342,8 +328,7 @@ result<void> backup_maker::read_piece(std::string& out) {
   auto& [name, left] = files_.back();
   if (!file_.is_open()) {
     if (name.ends_with(".sst") && !name.starts_with("access/"))
-      if (auto done = note_damage(storage::check_table(folder_ / name)); !done)
-        return done;
+      EVENTD_TRY(note_damage(storage::check_table(folder_ / name)));
     file_.open(folder_ / name, std::ios::binary);
     writer_.add(out, backup_frame::file, name);
   }

@@ -13,6 +13,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/downgrade.hpp"
 #include "storage/state/lone_shard.hpp"
@@ -52,8 +53,7 @@ result<void> remove_unused_timers(storage::database& db) {
       rows.push_back(storage::put_row(
         storage::state_key(storage::state_row::cursor, shard, name), body));
     };
-    if (auto done = storage::each_cursor(db, shard, clear); !done)
-      return done;
+    EVENTD_TRY(storage::each_cursor(db, shard, clear));
   }
   return storage::write_changes(db, rows);
 }

@@ -21,6 +21,7 @@
 #include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/lone_shard.hpp"
 #include "storage/state/removal_record.hpp"
@@ -55,19 +56,15 @@ public:
 
   result<void> run(std::string_view cursors, uint32_t random) {
     // A resource version is an index in the log of shard 0.
-    auto version
-      = storage::load_index(db_, storage::state_row::applied, shard_id{0});
-    if (!version)
-      return version.error();
+    auto version = EVENTD_TRY(
+      storage::load_index(db_, storage::state_row::applied, shard_id{0}));
     for (uint32_t i = 0; i < db_.shards(); ++i) {
-      auto shard = storage::lone_shard::take_over(
-        db_, shard_id{i}, i == 0 ? jump_from(version->value) : 0);
-      if (!shard)
-        return shard.error();
-      for (const auto& [id, channel] : shard->state().channels())
+      auto shard = EVENTD_TRY(storage::lone_shard::take_over(
+        db_, shard_id{i}, i == 0 ? jump_from(version.value) : 0));
+      for (const auto& [id, channel] : shard.state().channels())
         if (!storage::is_fingerprint_log(channel.name))
           ++row_counts_[id.value];
-      shards_.push_back(std::move(*shard));
+      shards_.push_back(std::move(shard));
     }
     auto done = read_cursors(cursors);
     if (done)
@@ -135,8 +132,7 @@ private:
         storage::put_resource{key, boost::json::serialize(*document), 0});
     }
     for (const auto& x : changes)
-      if (auto done = home.apply(x); !done)
-        return done;
+      EVENTD_TRY(home.apply(x));
     return {};
   }
 
@@ -260,8 +256,7 @@ private:
         rows.try_emplace(name, std::move(x));
       }
     };
-    if (auto done = storage::each_cursor(db_, shard_id{index}, take); !done)
-      return done;
+    EVENTD_TRY(storage::each_cursor(db_, shard_id{index}, take));
     std::string mark{actors::first_mark_row};
     auto old = parse_number(shard.state().cursor_of(mark)).value_or(0);
     rows[mark]

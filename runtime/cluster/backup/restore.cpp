@@ -20,6 +20,7 @@
 #include "runtime/cluster/backup/backup_file.hpp"
 #include "runtime/cluster/backup/open_file.hpp"
 #include "runtime/cluster/backup/renewal.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -52,8 +53,7 @@ public:
       return announce(payload);
     if (kind == backup_frame::data)
       return out_.write(payload);
-    if (auto done = out_.is_open() ? out_.sync() : result<void>{}; !done)
-      return done;
+    EVENTD_TRY(out_.is_open() ? out_.sync() : result<void>{});
     if (kind == backup_frame::end) {
       if (!payload.empty())
         spdlog::warn("a file was damaged when the backup was taken, so some "
@@ -100,13 +100,11 @@ result<void> unpack_backup(synced_file& in, const std::filesystem::path& folder,
       return failure{ec::shutting_down, "the restore was interrupted"};
     if (!in.await(POLLIN))
       continue;
-    auto n = in.read(buffer);
-    if (!n)
-      return n.error();
-    auto done = *n == 0 ? reader.finish() : reader.feed({buffer.data(), *n});
+    auto n = EVENTD_TRY(in.read(buffer));
+    auto done = n == 0 ? reader.finish() : reader.feed({buffer.data(), n});
     if (!done && done.error() != ec::io_error)
       return failure{done.error().code, in.path() + ' ' + done.error().detail};
-    if (!done || *n == 0)
+    if (!done || n == 0)
       return done;
   }
 }
@@ -122,10 +120,8 @@ result<void> renew_unpacked(const std::filesystem::path& folder) {
   storage::database::options options;
   options.path = folder.string();
   options.shards = 1; // It keeps those that it has.
-  auto db = storage::database::open(options);
-  if (!db)
-    return db.error();
-  return renew(**db, cursors, static_cast<uint64_t>(wall_ms()),
+  auto db = EVENTD_TRY(storage::database::open(options));
+  return renew(*db, cursors, static_cast<uint64_t>(wall_ms()),
                std::random_device{}());
 }
 
@@ -133,12 +129,10 @@ result<void> renew_unpacked(const std::filesystem::path& folder) {
 /// @param moved gets the new paths
 result<void> move_up(const std::filesystem::path& folder,
                      std::vector<std::filesystem::path>& moved) {
-  auto names = names_in_folder(folder);
-  if (!names)
-    return names.error();
+  auto names = EVENTD_TRY(names_in_folder(folder));
   auto parent = folder.parent_path();
   std::error_code why;
-  for (const auto& name : *names) {
+  for (const auto& name : names) {
     if (name == "access")
       why = sync_directory(folder / name);
     if (!why)
@@ -155,16 +149,13 @@ result<void> move_up(const std::filesystem::path& folder,
 
 /// Makes sure that the directory is empty, and that no other restore uses it.
 result<void> claim_directory(const std::string& data_dir, synced_file& lock) {
-  if (auto done = lock.open(data_dir, O_RDONLY | O_DIRECTORY); !done)
-    return done;
+  EVENTD_TRY(lock.open(data_dir, O_RDONLY | O_DIRECTORY));
   if (::flock(lock.descriptor(), LOCK_EX | LOCK_NB) != 0
       && errno == EWOULDBLOCK)
     return failure{ec::data_dir_in_use,
                    "another restore is writing to " + data_dir};
-  auto names = names_in_folder(data_dir);
-  if (!names)
-    return names.error();
-  for (const auto& name : *names)
+  auto names = EVENTD_TRY(names_in_folder(data_dir));
+  for (const auto& name : names)
     if (name != "lost+found" && name != restore_folder)
       return failure{ec::already_exists,
                      data_dir + " is not empty, and a restore overwrites "
@@ -178,10 +169,8 @@ result<void> claim_directory(const std::string& data_dir, synced_file& lock) {
 result<void> restore(const std::string& file, const std::string& data_dir,
                      const std::function<bool()>& interrupted) {
   synced_file in;
-  if (auto done = file == "-" ? in.share(STDIN_FILENO, "standard input")
-                              : in.open(file, O_RDONLY);
-      !done)
-    return done;
+  EVENTD_TRY(file == "-" ? in.share(STDIN_FILENO, "standard input")
+                         : in.open(file, O_RDONLY));
   if (::isatty(in.descriptor()) != 0)
     return failure{ec::invalid_config,
                    "--restore: " + in.path()
@@ -192,8 +181,7 @@ result<void> restore(const std::string& file, const std::string& data_dir,
   if (why = make_directories(data_dir); why)
     return file_error(data_dir, why);
   synced_file lock;
-  if (auto done = claim_directory(data_dir, lock); !done)
-    return done;
+  EVENTD_TRY(claim_directory(data_dir, lock));
   auto folder = std::filesystem::path{data_dir} / restore_folder;
   std::filesystem::remove_all(folder, why); // Of a restore that was killed.
   if (!why)

@@ -14,6 +14,7 @@
 #include "runtime/cluster/backup/renewal.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "storage/rocks/on_disk.hpp"
 #include "storage/rocks/set_aside.hpp"
@@ -46,14 +47,10 @@ failure salvage_of_member(const std::string& dir) {
 /// Sound files may lack events, if an earlier start has not noticed damage.
 result<void> check_all_events(const std::string& dir,
                               const std::function<bool()>& interrupted) {
-  auto files = storage::remains::open(dir, interrupted);
-  if (!files)
-    return files.error();
-  for (shard_id i; i.value < files->shards(); ++i) {
-    auto shard = storage::rescue_shard(*files, i, nullptr);
-    if (!shard)
-      return shard.error();
-    for (const auto& [id, x] : shard->channels)
+  auto files = EVENTD_TRY(storage::remains::open(dir, interrupted));
+  for (shard_id i; i.value < files.shards(); ++i) {
+    auto shard = EVENTD_TRY(storage::rescue_shard(files, i, nullptr));
+    for (const auto& [id, x] : shard.channels)
       if (auto lost = x.lost(x.row.start, x.row.end); !lost.empty())
         return failure{ec::corrupt_store, "the channel " + x.row.namespace_name
                                             + '/' + x.row.name + " lacks "
@@ -68,24 +65,19 @@ result<void> check_all_files(const std::string& dir,
   auto db = storage::database::open({dir, 1, true, {}});
   if (!db) // A first start that was cut short leaves no shards.
     return db.error() == ec::not_found ? result<void>{} : db.error();
-  auto who = storage::load_identity(**db);
-  if (!who)
-    return who.error();
-  if (!who->cluster_id.empty())
+  auto who = EVENTD_TRY(storage::load_identity(**db));
+  if (!who.cluster_id.empty())
     return salvage_of_member(dir);
   for (const auto& x : storage::read_manifest(dir).tables) {
     if (interrupted())
       return failure{ec::shutting_down, "interrupted"};
-    if (auto ok
-        = storage::check_table(storage::numbered_file(dir, x.first, ".sst"));
-        !ok)
-      return ok;
+    EVENTD_TRY(
+      storage::check_table(storage::numbered_file(dir, x.first, ".sst")));
   }
-  for (shard_id i; who->bootstrapped && i.value < (*db)->shards(); ++i) {
+  for (shard_id i; who.bootstrapped && i.value < (*db)->shards(); ++i) {
     storage::raft_driver::options options;
     options.shard = i;
-    if (auto ok = storage::recover(**db, options, 0); !ok)
-      return ok.error();
+    EVENTD_TRY(storage::recover(**db, options, 0));
   }
   return check_all_events(dir, interrupted);
 }
@@ -104,36 +96,30 @@ bool is_of_cluster(const storage::remains& files) {
 
 result<void> build_salvaged(const std::string& dir, const fs::path& draft,
                             const std::function<bool()>& interrupted) {
-  auto files = storage::remains::open(dir, interrupted);
-  if (!files)
-    return files.error();
-  if (is_of_cluster(*files))
+  auto files = EVENTD_TRY(storage::remains::open(dir, interrupted));
+  if (is_of_cluster(files))
     return salvage_of_member(dir);
   std::vector<storage::rescued_shard> shards;
-  for (shard_id i; i.value < files->shards(); ++i) {
-    auto shard
-      = storage::rescue_shard(*files, i, shards.empty() ? nullptr : &shards[0]);
-    if (!shard)
-      return shard.error();
-    if (i.value == 0 && shard->has_other_servers)
+  for (shard_id i; i.value < files.shards(); ++i) {
+    auto shard = EVENTD_TRY(
+      storage::rescue_shard(files, i, shards.empty() ? nullptr : &shards[0]));
+    if (i.value == 0 && shard.has_other_servers)
       return salvage_of_member(dir);
-    shards.push_back(std::move(*shard));
+    shards.push_back(std::move(shard));
   }
-  for (const auto& x : files->findings())
+  for (const auto& x : files.findings())
     spdlog::warn("salvage: {}", x);
-  reconcile_rescued(shards, files->is_damaged(storage::row_owner::shard));
+  reconcile_rescued(shards, files.is_damaged(storage::row_owner::shard));
   if (auto why = make_directories(draft / salvage_old))
     return file_error(draft, why);
-  auto db = storage::write_rescued(*files, shards, draft.string());
-  if (!db)
-    return db.error();
+  auto db = EVENTD_TRY(storage::write_rescued(files, shards, draft.string()));
   std::string cursors;
   for (uint32_t i = 0; i < shards.size(); ++i)
     for (const auto& x : shards[i].cursors)
       cursors += saved_cursor(i, x.second);
-  auto done = renew(**db, cursors, static_cast<uint64_t>(wall_ms()),
+  auto done = renew(*db, cursors, static_cast<uint64_t>(wall_ms()),
                     std::random_device{}());
-  return done ? (*db)->flush() : done;
+  return done ? db->flush() : done;
 }
 
 /// The lock, and whatever else the directory holds, stays.

@@ -8,6 +8,7 @@
 #include "actors/base/text/debug_log.hpp"
 #include "actors/base/text/token.hpp"
 #include "runtime/extensions/amqp/permissions.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -21,11 +22,9 @@ outcome<pending> channel::take(method& x) {
     return now(take_content({frame_type::method, number_, {}}));
   switch (x.id) {
   case basic_publish: {
-    auto exchange = sending_.begin(x);
-    if (!exchange)
-      return exchange.error();
-    if (*exchange && !(*exchange)->object)
-      return pending{objects_.realize(*exchange)};
+    auto exchange = EVENTD_TRY(sending_.begin(x));
+    if (exchange && !exchange->object)
+      return pending{objects_.realize(exchange)};
     return {};
   }
   case basic_ack:
@@ -103,8 +102,7 @@ outcome<> channel::set_option(const method& x) {
 }
 
 task<outcome<>> channel::on_exchange(const method& x) {
-  if (auto ok = check_permission(client_, x); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(check_permission(client_, x));
   auto done = co_await (x.id == exchange_declare  ? objects_.declare_exchange(x)
                         : x.id == exchange_delete ? objects_.delete_exchange(x)
                                                   : objects_.bind(x));
@@ -123,8 +121,7 @@ task<outcome<>> channel::on_queue(method& x) {
     x.key = x.key.empty() ? x.queue : x.key;
   }
   if (x.id != queue_declare) // That may have no name yet.
-    if (auto ok = check_permission(client_, x); !ok)
-      co_return ok;
+    EVENTD_CO_TRY(check_permission(client_, x));
   if (x.id == queue_bind || x.id == queue_unbind) {
     auto done = co_await objects_.bind(x);
     co_return done
@@ -145,11 +142,10 @@ task<outcome<>> channel::on_queue(method& x) {
     co_return co_await empty_queue(x);
   if (x.id == basic_consume && x.queue == actors::reply_queue)
     co_return co_await receiving_.consume_replies(x);
-  auto queue = objects_.find_queue(x.queue, "create", "consumers");
-  if (!queue)
-    co_return queue.error();
-  co_return co_await (x.id == basic_get ? receiving_.get(x, *queue)
-                                        : receiving_.consume(x, *queue));
+  auto queue
+    = EVENTD_CO_TRY(objects_.find_queue(x.queue, "create", "consumers"));
+  co_return co_await (x.id == basic_get ? receiving_.get(x, queue)
+                                        : receiving_.consume(x, queue));
 }
 
 task<outcome<>> channel::declare(const method& x) {
@@ -157,25 +153,19 @@ task<outcome<>> channel::declare(const method& x) {
                               : std::string{x.queue};
   auto named = x;
   named.queue = name;
-  if (auto ok = check_permission(client_, named); !ok)
-    co_return ok;
-  auto found = co_await objects_.declare_queue(x, name);
-  if (!found)
-    co_return found.error();
+  EVENTD_CO_TRY(check_permission(client_, named));
+  auto found = EVENTD_CO_TRY(co_await objects_.declare_queue(x, name));
   last_queue_ = name;
-  co_return reply(x, queue_declare_ok, name,
-                  static_cast<uint32_t>(found->count),
-                  static_cast<uint32_t>(found->report().consumers));
+  co_return reply(x, queue_declare_ok, name, static_cast<uint32_t>(found.count),
+                  static_cast<uint32_t>(found.report().consumers));
 }
 
 /// As from RabbitMQ, delete-ok comes before the basic.cancel that it causes.
 task<outcome<>> channel::empty_queue(const method& x) {
   receiving_.delay_cancels(true);
-  auto count = co_await objects_.empty_queue(x);
-  if (!count)
-    co_return count.error();
+  auto count = EVENTD_CO_TRY(co_await objects_.empty_queue(x));
   auto done = reply(x, x.id == queue_purge ? queue_purge_ok : queue_delete_ok,
-                    static_cast<uint32_t>(*count));
+                    static_cast<uint32_t>(count));
   receiving_.delay_cancels(false);
   co_return done;
 }
@@ -198,8 +188,7 @@ task<outcome<>> channel::end_transaction(const method& x) {
     co_return reply(x, tx_rollback_ok);
   }
   // In this order, a crash repeats work, and loses none.
-  if (auto done = co_await sending_.commit(); !done)
-    co_return done;
+  EVENTD_CO_TRY(co_await sending_.commit());
   receiving_.commit();
   co_await receiving_.flush();
   co_return reply(x, tx_commit_ok);

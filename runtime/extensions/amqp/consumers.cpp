@@ -13,6 +13,7 @@
 #include "actors/extensions/queue/carried_message.hpp"
 #include "actors/extensions/queue/queue.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -125,8 +126,7 @@ consumers::add_receiver(actors::target_ptr queue) {
                    "too many consumers: a channel may have "
                      + std::to_string(channel_receivers_max) + ", and a node "
                      + std::to_string(node_max)};
-  if (auto ok = client_.check_consumer(*queue); !ok)
-    return ok.error();
+  EVENTD_TRY(client_.check_consumer(*queue));
   receiver_owner& owner = *this;
   auto made = std::make_shared<receiver>(client_, owner, std::move(queue));
   made->channel = channel_;
@@ -162,10 +162,9 @@ task<outcome<>> consumers::consume(const method& x, actors::target_ptr queue) {
     co_return refusal{reply_code::not_allowed,
                       "attempt to reuse consumer tag '" + tag + "'"};
   auto arguments = read_consumer_arguments(client_, x.table);
-  auto made = arguments ? add_receiver(std::move(queue)) : arguments.error();
-  if (!made)
-    co_return made.error();
-  auto& own = **made;
+  auto made = EVENTD_CO_TRY(arguments ? add_receiver(std::move(queue))
+                                      : arguments.error());
+  auto& own = *made;
   own.is_consumer = true;
   own.shown_tag = tag;
   own.is_exclusive = x.exclusive;
@@ -190,8 +189,7 @@ task<outcome<>> consumers::consume_replies(const method& x) {
     co_return refusal{reply_code::precondition_failed,
                       replies_ ? "reply consumer already set"
                                : "reply consumer cannot acknowledge"};
-  if (auto ok = client_.check_own_queue(false); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(client_.check_own_queue(false));
   auto& hub = client_.hub();
   replies_ = hub.routes.queue(
     client_.space, std::string{actors::reply_queue} + '.'
@@ -212,16 +210,14 @@ void consumers::close_replies() {
 }
 
 task<consumers::receiver_ptr> consumers::cancel(std::string_view tag) {
-  auto x = find(tag);
-  if (!x)
-    co_return x;
+  auto x = EVENTD_CO_TRY(find(tag));
   // What is on its way still arrives, as it does from RabbitMQ.
-  x->is_consumer = false;
-  x->ask_for_receipt();
-  co_await client_.wait_until([&] { return !x->awaits_receipt(); });
-  x->tag.clear();
-  if (x->open == 0)
-    remove(*x);
+  x.is_consumer = false;
+  x.ask_for_receipt();
+  co_await client_.wait_until([&] { return !x.awaits_receipt(); });
+  x.tag.clear();
+  if (x.open == 0)
+    remove(x);
   co_return x;
 }
 
@@ -233,10 +229,9 @@ task<outcome<>> consumers::get(const method& x, actors::target_ptr queue) {
   auto found = std::ranges::find_if(receivers_, [&](const auto& y) {
     return !y->is_consumer && y->target->uid == queue->uid;
   });
-  auto made = found == receivers_.end() ? add_receiver(queue) : *found;
-  if (!made)
-    co_return made.error();
-  auto& own = **made;
+  auto made
+    = EVENTD_CO_TRY(found == receivers_.end() ? add_receiver(queue) : *found);
+  auto& own = *made;
   own.no_ack = x.no_ack;
   own.is_getting = true;
   own.has_got = false;
@@ -444,8 +439,8 @@ outcome<> consumers::pass_second() {
     if (!x->is_consumer && x->open == 0 && !x->is_getting
         && x->used_s + 1 < now_s)
       remove(*x);
-    else if (auto ok = client_.check_consumer(*x->target); !ok)
-      return ok;
+    else
+      EVENTD_TRY(client_.check_consumer(*x->target));
   }
   for (const auto* all : {&open_, &uncommitted_})
     for (const auto& [tag, x] : *all) {

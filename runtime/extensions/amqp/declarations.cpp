@@ -13,6 +13,7 @@
 #include "actors/kind/messaging/retention.hpp"
 #include "runtime/extensions/amqp/permissions.hpp"
 #include "runtime/gateway/access/route_rights.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -205,8 +206,7 @@ task<outcome<>> declarations::remove_abandoned() {
     });
     if (next == all.end())
       co_return outcome<>{};
-    if (auto done = co_await remove_only(*next); !done)
-      co_return done;
+    EVENTD_CO_TRY(co_await remove_only(*next));
   }
 }
 
@@ -259,13 +259,9 @@ declarations::plan_exchange(actors::exchange_spec wanted,
     return refusal{reply_code::precondition_failed,
                    "the Channel " + other->log_key + " is another exchange"};
   if (channel || !known)
-    if (auto ok
-        = check(channel_kind, wanted.name, channel ? "update" : "create");
-        !ok)
-      return ok.error();
+    EVENTD_TRY(check(channel_kind, wanted.name, channel ? "update" : "create"));
   if (channel && !read_target(channel))
-    if (auto ok = check_adoption(client_, *channel); !ok)
-      return ok.error();
+    EVENTD_TRY(check_adoption(client_, *channel));
   wanted.owns_channel = !channel;
   json::object document;
   auto& notes
@@ -306,19 +302,17 @@ task<outcome<>> declarations::declare_exchange(const method& x) {
   auto found = find_exchange(x.exchange);
   if (x.passive)
     co_return found ? outcome<>{} : found.error();
-  auto wanted = exchange_of(x);
-  if (!wanted)
-    co_return wanted.error();
+  auto wanted = EVENTD_CO_TRY(exchange_of(x));
   if (found && client_.is_in_cluster())
     client_.losses.declared_again(*found);
   if (found)
-    co_return compare(**found, *wanted);
+    co_return compare(**found, wanted);
   if (x.exchange.starts_with("amq."))
     co_return refusal{reply_code::access_refused,
-                      "exchange name '" + wanted->name
+                      "exchange name '" + wanted.name
                         + "' contains reserved prefix 'amq.*'"};
-  ok = co_await check_shared_log(client_, wanted->name);
-  co_return ok ? co_await ensure_exchange(*wanted) : ok;
+  ok = co_await check_shared_log(client_, wanted.name);
+  co_return ok ? co_await ensure_exchange(wanted) : ok;
 }
 
 /// The queues and exchanges that have yet to leave an exchange.
@@ -435,10 +429,8 @@ task<outcome<>> declarations::bind(const method& x) {
     co_return done;
   done = co_await edit_bindings(*to, edit);
   // An auto-delete exchange may have lost its last binding just before.
-  auto source = find_exchange(x.exchange);
-  if (!source)
-    co_return source.error();
-  client_.losses.used(**source);
+  auto source = EVENTD_CO_TRY(find_exchange(x.exchange));
+  client_.losses.used(*source);
   co_return done;
 }
 

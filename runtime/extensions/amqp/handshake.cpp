@@ -4,6 +4,7 @@
 #include "runtime/extensions/amqp/handshake.hpp"
 
 #include "actors/base/object/metadata.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -95,9 +96,7 @@ task<outcome<>> handshake::log_in(login given) {
 
 task<outcome<>> handshake::start(const method& x) {
   auto given = decode_login(x.type, x.secret);
-  auto done = given ? co_await log_in(*given) : given.error();
-  if (!done)
-    co_return done;
+  auto done = EVENTD_CO_TRY(given ? co_await log_in(*given) : given.error());
   auto properties = actors::table_to_json(x.table);
   auto can = actors::object_at(properties, "capabilities");
   client_.hears_cancel = can["consumer_cancel_notify"] == true;
@@ -138,8 +137,7 @@ task<outcome<>> handshake::open(const method& x) {
     co_return refusal{reply_code::not_allowed,
                       "vhost " + client_.virtual_host
                         + " not found: that namespace is reserved"};
-  if (auto done = co_await catch_up(); !done)
-    co_return done;
+  EVENTD_CO_TRY(co_await catch_up());
   auto& caller = *client_.caller();
   caller.catch_up();
   if (!caller.may_enter(client_.virtual_host)) {

@@ -5,6 +5,7 @@
 
 #include "actors/kind/rbac/user.hpp"
 #include "runtime/extensions/amqp/channel.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -135,8 +136,7 @@ task<result<bool>> local_client::publish(const message& outgoing) {
 
 task<result<std::optional<local_client::message>>>
 local_client::get(std::string_view queue) {
-  if (auto ok = co_await run({.id = method_id::basic_get, .queue = queue}); !ok)
-    co_return ok.error();
+  EVENTD_CO_TRY(co_await run({.id = method_id::basic_get, .queue = queue}));
   auto bytes = state_->take_output();
   auto answers = frames_in(bytes);
   if (answers.empty() || !is_method(answers[0], method_id::basic_get_ok))

@@ -6,6 +6,7 @@
 #include "actors/extensions/queue/message.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/objects/registry/registry.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -128,8 +129,7 @@ task<outcome<>> check_shared_log(session& client, std::string exchange) {
     if (!found)
       co_return refusal::of(found.error());
     for (const auto& log : found->objects)
-      if (auto ok = check_adoption(client, *log); !ok)
-        co_return ok;
+      EVENTD_CO_TRY(check_adoption(client, *log));
   }
   co_return outcome<>{};
 }

@@ -13,6 +13,7 @@
 #include "runtime/extensions/amqp/channel.hpp"
 #include "runtime/extensions/amqp/handshake.hpp"
 #include "runtime/extensions/amqp/listed_connection.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -286,10 +287,8 @@ private:
     if (x.type == frame_type::heartbeat)
       return {};
     if (x.type == frame_type::method) {
-      auto decoded = decode_method(x.payload);
-      if (!decoded)
-        return decoded.error();
-      method_ = *decoded;
+      auto decoded = EVENTD_TRY(decode_method(x.payload));
+      method_ = decoded;
       EVENTD_TRACE("AMQP client {}: channel {}: {} exchange='{}' queue='{}'",
                    caller_->address(), x.channel, method_name(method_.id),
                    method_.exchange, method_.queue);

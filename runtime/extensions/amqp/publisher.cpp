@@ -9,6 +9,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "runtime/extensions/amqp/permissions.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -41,14 +42,12 @@ actors::span_ptr trace_publish(std::string_view channel,
                                std::string_view exchange, std::string_view key,
                                engine::message_events& events) {
   auto are_same = events.for_exchange.buffer() == events.for_queue.buffer();
-  auto span = actors::begin_publish(channel, events.for_queue);
-  if (!span)
-    return span;
-  span->set("messaging.rabbitmq.destination.routing_key", key);
-  span->set("eventd.exchange", exchange);
+  auto span = EVENTD_TRY(actors::begin_publish(channel, events.for_queue));
+  span.set("messaging.rabbitmq.destination.routing_key", key);
+  span.set("eventd.exchange", exchange);
   events.for_exchange
     = are_same ? events.for_queue
-               : actors::with_trace(events.for_exchange, span->context());
+               : actors::with_trace(events.for_exchange, span.context());
   return span;
 }
 
@@ -92,13 +91,11 @@ outcome<actors::target_ptr> publisher::begin(const method& x) {
   key_ = x.key;
   is_mandatory_ = x.mandatory;
   if (client_.caller()->account())
-    if (auto ok = check_permission(client_, x); !ok)
-      return ok.error();
+    EVENTD_TRY(check_permission(client_, x));
   if (x.exchange.empty())
     return exchange_ = nullptr;
   if (client_.caller()->is_checked())
-    if (auto ok = client_.check_publish(actors::channel_kind, x.exchange); !ok)
-      return ok.error();
+    EVENTD_TRY(client_.check_publish(actors::channel_kind, x.exchange));
   exchange_ = client_.hub().routes.exchange(client_.space, x.exchange);
   if (!exchange_)
     return refusal::not_found(client_.title("exchange", x.exchange));
@@ -135,18 +132,16 @@ refusal publisher::lack_of_memory() const {
 }
 
 outcome<> publisher::take_header(std::string_view payload) {
-  auto x = decode_header(payload);
-  if (!x)
-    return x.error();
-  if (x->body_bytes > client_.bounds().amqp_message_bytes_max)
-    return too_large(x->body_bytes);
+  auto x = EVENTD_TRY(decode_header(payload));
+  if (x.body_bytes > client_.bounds().amqp_message_bytes_max)
+    return too_large(x.body_bytes);
   if (payload.size() > free_message_bytes
       && !message_charge_.add(payload.size()))
     return lack_of_memory();
-  if (x->body_bytes > limits::amqp_large_bytes)
-    out_.expect_large(x->body_bytes);
-  properties_ = x->properties;
-  body_bytes_ = x->body_bytes;
+  if (x.body_bytes > limits::amqp_large_bytes)
+    out_.expect_large(x.body_bytes);
+  properties_ = x.properties;
+  body_bytes_ = x.body_bytes;
   next_ = frame_type::body;
   return {};
 }
@@ -159,8 +154,7 @@ outcome<> publisher::take(const frame& x, const actors::route_target* replies) {
                                                  : "expected a content body"};
   std::string_view body;
   if (x.type == frame_type::header) {
-    if (auto ok = take_header(x.payload); !ok)
-      return ok;
+    EVENTD_TRY(take_header(x.payload));
   } else if (body_.size() + x.payload.size() > body_bytes_) {
     return refusal{reply_code::frame_error,
                    "a body is longer than its header says"};
@@ -210,8 +204,7 @@ outcome<> publisher::check(actors::message_properties& x) const {
 outcome<> publisher::check_queues(std::string_view headers) const {
   if (client_.caller()->is_checked())
     for (auto name : actors::routing_keys(key_, headers))
-      if (auto ok = check_queue(name); !ok)
-        return ok;
+      EVENTD_TRY(check_queue(name));
   return {};
 }
 
@@ -254,8 +247,7 @@ outcome<> publisher::finish(std::string_view body,
   if (exchange_)
     message.exchange = exchange_->spec().name;
   auto properties = message.parsed();
-  if (auto ok = check(properties); !ok)
-    return ok;
+  EVENTD_TRY(check(properties));
   auto headers = properties.get(property::headers);
   routed made{
     client_.hub().routes.route(client_.space, message.exchange, key_, headers),
@@ -339,8 +331,7 @@ outcome<> publisher::select(ledger::mode wanted) {
 task<outcome<>> publisher::commit() {
   EVENTD_ASSERT(mode() == ledger::mode::transactions);
   if (client_.caller()->is_checked())
-    if (auto ok = check_uncommitted(); !ok)
-      co_return ok;
+    EVENTD_CO_TRY(check_uncommitted());
   for (auto& [x, exchange] : uncommitted_) {
     // A queue may have been deleted since the publish, or made again.
     for (auto& to : x.targets)

@@ -9,6 +9,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "runtime/extensions/amqp/declarations.hpp"
 #include "runtime/gateway/bus/losses.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -33,8 +34,7 @@ constexpr size_t releases_max = 64;
 /// Returns the arguments to store. Like RabbitMQ, it keeps unknown ones.
 result<json::object> checked_arguments(std::string_view table) {
   auto given = actors::table_to_json(table);
-  if (auto rules = actors::read_queue_rules(given, ""); !rules)
-    return rules.error();
+  EVENTD_TRY(actors::read_queue_rules(given, ""));
   return actors::arguments_to_store(given);
 }
 
@@ -56,10 +56,8 @@ outcome<target_ptr> declarations::find_queue(std::string_view name,
     return found;
   // An auto-delete queue of its own may have just gone.
   if (found || !exclusive_.contains(std::string{name}))
-    if (auto ok = verb == "get" ? check_sight(queue_kind, name)
-                                : check(queue_kind, name, verb, subresource);
-        !ok)
-      return ok.error();
+    EVENTD_TRY(verb == "get" ? check_sight(queue_kind, name)
+                             : check(queue_kind, name, verb, subresource));
   if (!found || !found->object || client_.hub().has_ended(*found))
     return refusal::not_found(client_.title("queue", name));
   if (!found->queue.value().connection.empty())
@@ -161,10 +159,8 @@ declarations::planned declarations::plan_queue(const method& x,
                                                const json::object& arguments) {
   if (routes().queue(client_.space, name))
     return {};
-  if (auto ok = x.exclusive ? check_exclusive(!x.queue.empty())
-                            : check(queue_kind, name, "create");
-      !ok)
-    return ok.error();
+  EVENTD_TRY(x.exclusive ? check_exclusive(!x.queue.empty())
+                         : check(queue_kind, name, "create"));
   json::object document;
   auto& spec = actors::ensure_object(document["spec"]);
   if (actors::object_name_for(name) != name)
@@ -246,21 +242,18 @@ declarations::declare_once(const method& x, const std::string& name) {
   if (!x.passive && ok)
     ok = co_await change(
       [&](const auto&) { return plan_queue(x, name, *arguments); });
-  auto found = ok ? find_queue(name, "get") : ok.error();
-  if (!found)
-    co_return found.error();
-  if (auto same = x.passive ? ok : compare(**found, x, *arguments); !same)
-    co_return same.error();
+  auto found = EVENTD_CO_TRY(ok ? find_queue(name, "get") : ok.error());
+  EVENTD_CO_TRY(x.passive ? ok : compare(*found, x, *arguments));
   // A reader must not keep the queue of another client from expiring.
-  auto verb = client_.owns(**found) || client_.is_writer()
+  auto verb = client_.owns(*found) || client_.is_writer()
                 ? actors::queue_verb::declare
                 : actors::queue_verb::inspect;
-  auto answer = co_await ask({*found, verb});
+  auto answer = co_await ask({found, verb});
   if (answer && !x.passive && client_.is_in_cluster()) {
-    if ((*found)->node() == client_.hub().node())
-      client_.losses.declared_here(*found);
-    if (before && before->uid == (*found)->uid)
-      client_.losses.declared_again(*found);
+    if (found->node() == client_.hub().node())
+      client_.losses.declared_here(found);
+    if (before && before->uid == found->uid)
+      client_.losses.declared_again(found);
   }
   co_return answer;
 }

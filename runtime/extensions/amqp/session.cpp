@@ -11,6 +11,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "runtime/extensions/amqp/receiver.hpp"
 #include "storage/model/backoff.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -221,10 +222,8 @@ outcome<> session::check_consumer(const actors::route_target& queue) {
 
 outcome<> session::check_sources(const actors::route_target& queue) {
   for (const auto& exchange : hub().routes.sources_of(queue))
-    if (auto ok = check(access::on_events(
-          "watch", space + '/' + actors::object_name_for(exchange)));
-        !ok)
-      return ok;
+    EVENTD_TRY(check(access::on_events(
+      "watch", space + '/' + actors::object_name_for(exchange))));
   return {};
 }
 

@@ -9,6 +9,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "runtime/extensions/amqp_management/definitions.hpp"
 #include "runtime/extensions/amqp_management/handlers.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::management {
 
@@ -84,17 +85,15 @@ task<result<rows>> find_policies(call& request, bool is_operator) {
   const auto& kind = actors::queue_policy_kind;
   auto name = request.part("name");
   auto visible = request.hosts_for(kind);
-  auto all
-    = visible
-        ? co_await request.documents(
-            kind, request.host ? request.host->space : "",
-            name.empty() ? "" : actors::policy_object_name(name, is_operator))
-        : visible.error();
-  if (!all)
-    co_return all.error();
+  auto all = EVENTD_CO_TRY(
+    visible
+      ? co_await request.documents(
+          kind, request.host ? request.host->space : "",
+          name.empty() ? "" : actors::policy_object_name(name, is_operator))
+      : visible.error());
   rows items;
-  co_await request.bus().compute(all->size() * limits::pattern_bytes_max, [&] {
-    for (const auto& document : *all) {
+  co_await request.bus().compute(all.size() * limits::pattern_bytes_max, [&] {
+    for (const auto& document : all) {
       auto host = std::ranges::find(
         *visible, string_at(document, "metadata.namespace"), &vhost::space);
       auto x = actors::read_policy(document);
@@ -187,13 +186,12 @@ answering get_vhosts(call& request) {
   auto visible = request.hosts_for(actors::queue_kind, sees_all);
   auto queues = visible ? co_await request.collect(listed::queues, sees_all)
                         : visible.error();
-  auto sums = queues ? co_await add_up(request, *queues) : queues.error();
-  if (!sums)
-    co_return sums.error();
+  auto sums = EVENTD_CO_TRY(queues ? co_await add_up(request, *queues)
+                                   : queues.error());
   rows items;
   for (const auto* host : *visible) {
     items.push_back({show_vhost(*host)});
-    add_figures(items.back().fields, (*sums)[host]);
+    add_figures(items.back().fields, sums[host]);
   }
   co_return co_await (request.host ? request.send_first(items)
                                    : request.send_list(std::move(items)));
@@ -209,8 +207,7 @@ answering put_vhost(call& request) {
                      {"configure", ".*"},
                      {"write", ".*"},
                      {"read", ".*"}};
-    if (auto done = co_await store_permission(request, all); !done)
-      co_return done.error();
+    EVENTD_CO_TRY(co_await store_permission(request, all));
   }
   co_return co_await request.confirm(is_new);
 }
@@ -233,46 +230,37 @@ answering delete_vhost(call& request) {
 
 answering get_users(call& request) {
   auto list = request.part("list");
-  auto items = co_await find_users(request, list);
-  if (!items)
-    co_return items.error();
+  auto items = EVENTD_CO_TRY(co_await find_users(request, list));
   auto is_one
     = request.path.contains("user")
       && (list == "users"
-          || (request.host && (list == "permissions" || items->empty())));
-  co_return co_await (is_one ? request.send_first(*items)
-                             : request.send_list(std::move(*items)));
+          || (request.host && (list == "permissions" || items.empty())));
+  co_return co_await (is_one ? request.send_first(items)
+                             : request.send_list(std::move(items)));
 }
 
 answering put_user(call& request) {
   auto fields = user_shape;
   // Or a script that sets a password would take the user's tags away.
   std::ranges::find(fields, "tags", &member::key)->fallback = {};
-  auto entry = co_await request.read(fields);
-  if (!entry)
-    co_return entry.error();
+  auto entry = EVENTD_CO_TRY(co_await request.read(fields));
   co_return co_await request.confirm(co_await request.edit_user(
     request.part("name"), [&](amqp_user& user, bool is_new) {
-      return request.set_login(user, is_new, *entry);
+      return request.set_login(user, is_new, entry);
     }));
 }
 
 answering delete_user(call& request) {
-  auto found = co_await find_users(request, "users");
-  if (!found)
-    co_return found.error();
+  EVENTD_CO_TRY(co_await find_users(request, "users"));
   co_return co_await request.confirm(
     co_await request.remove(administrator, actors::user_kind, "",
                             actors::object_name_for(request.part("user"))));
 }
 
 answering put_permission(call& request) {
-  auto entry = co_await request.read(
-    request.part("list") == "permissions" ? permission_shape : topic_shape);
-  if (!entry)
-    co_return entry.error();
-  co_return co_await request.confirm(
-    co_await store_permission(request, *entry));
+  auto entry = EVENTD_CO_TRY(co_await request.read(
+    request.part("list") == "permissions" ? permission_shape : topic_shape));
+  co_return co_await request.confirm(co_await store_permission(request, entry));
 }
 
 answering delete_permission(call& request) {
@@ -295,20 +283,17 @@ answering delete_permission(call& request) {
 // -- policies -----------------------------------------------------------------
 
 answering get_policies(call& request) {
-  auto items = co_await find_policies(request, is_for_operator(request));
-  if (!items)
-    co_return items.error();
+  auto items
+    = EVENTD_CO_TRY(co_await find_policies(request, is_for_operator(request)));
   co_return co_await (request.path.contains("name")
-                        ? request.send_first(*items)
-                        : request.send_list(std::move(*items)));
+                        ? request.send_first(items)
+                        : request.send_list(std::move(items)));
 }
 
 answering put_policy(call& request) {
-  auto entry = co_await request.read(policy_shape);
-  if (!entry)
-    co_return entry.error();
+  auto entry = EVENTD_CO_TRY(co_await request.read(policy_shape));
   co_return co_await request.confirm(
-    co_await request.put_policy(*entry, is_for_operator(request)));
+    co_await request.put_policy(entry, is_for_operator(request)));
 }
 
 answering delete_policy(call& request) {
@@ -334,22 +319,18 @@ answering get_definitions(call& request) {
   if (request.host)
     text
       += R"(,"original_vhost_name":)" + json::serialize(request.path["vhost"]);
-  if (auto ok = check_definitions(request, "list"); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(check_definitions(request, "list"));
   for (const auto& list : definition_lists) {
     if (request.host && !list.is_in_vhost)
       continue;
-    auto items = co_await rows_to_export(request, list.key);
-    if (!items)
-      co_return items.error();
+    auto items = EVENTD_CO_TRY(co_await rows_to_export(request, list.key));
     text.append(",\"").append(list.key).append("\":[");
-    for (const auto* comma = ""; const auto& item : *items) {
+    for (const auto* comma = ""; const auto& item : items) {
       auto entry = exported(item, list);
       if (request.host)
         entry.erase("vhost");
       text.append(std::exchange(comma, ",")).append(json::serialize(entry));
-      if (auto ok = co_await request.write(std::exchange(text, {})); !ok)
-        co_return ok;
+      EVENTD_CO_TRY(co_await request.write(std::exchange(text, {})));
     }
     text += ']';
   }
@@ -358,21 +339,19 @@ answering get_definitions(call& request) {
 
 answering post_definitions(call& request) {
   auto ok = check_definitions(request, "create");
-  auto body
-    = ok ? co_await request.session.read_body(limits::definitions_bytes_max)
-         : ok.error();
-  if (!body)
-    co_return body.error();
+  auto body = EVENTD_CO_TRY(
+    ok ? co_await request.session.read_body(limits::definitions_bytes_max)
+       : ok.error());
   result<definitions> given;
-  co_await request.bus().compute(16 * body->size(), [&] {
-    given = read_definitions(*body, request.part("vhost"));
+  co_await request.bus().compute(16 * body.size(), [&] {
+    given = read_definitions(body, request.part("vhost"));
   });
   if (!given)
     co_return given.error();
   if (request.has_tag(administrator))
     request.caller().permit_all_names();
   auto report = co_await import_definitions(request, *given);
-  co_await request.bus().compute(body->size(), [&] { given = definitions{}; });
+  co_await request.bus().compute(body.size(), [&] { given = definitions{}; });
   if (!report || report->left_out.empty())
     co_return report ? co_await request.confirm(false) : report.error();
   json::object answer;

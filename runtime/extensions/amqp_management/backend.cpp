@@ -12,6 +12,7 @@
 #include "runtime/extensions/amqp/protocol.hpp"
 #include "runtime/extensions/amqp_management/definitions.hpp"
 #include "runtime/gateway/access/route_rights.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::management {
 
@@ -118,16 +119,14 @@ result<void> backend::check(std::string_view tag,
 task<result<std::vector<json::object>>>
 backend::documents(const actors::resource_kind& kind, std::string space,
                    std::string name) {
-  auto found
-    = co_await bus().find_objects({&kind, std::move(space), std::move(name)});
-  if (!found)
-    co_return found.error();
+  auto found = EVENTD_CO_TRY(
+    co_await bus().find_objects({&kind, std::move(space), std::move(name)}));
   size_t bytes = 0;
-  for (const auto& x : found->objects)
+  for (const auto& x : found.objects)
     bytes += x->document().size();
   std::vector<json::object> all;
   co_await bus().compute(bytes, [&] {
-    for (const auto& x : found->objects)
+    for (const auto& x : found.objects)
       if (auto document = actors::parse_document(x->document()))
         all.push_back(std::move(*document));
   });
@@ -151,10 +150,8 @@ task<result<bool>> backend::edit(std::string_view tag,
                                  document_change change) {
   const auto& kind = *which.kind;
   for (uint64_t tries = 1;; ++tries) {
-    auto found = co_await bus().find_objects(which);
-    if (!found)
-      co_return found.error();
-    auto current = found->objects.empty() ? nullptr : found->objects[0];
+    auto found = EVENTD_CO_TRY(co_await bus().find_objects(which));
+    auto current = found.objects.empty() ? nullptr : found.objects[0];
     json::object before{{"apiVersion", kind.api_version()},
                         {"kind", kind.name},
                         {"metadata", json::object{{"name", which.name}}}};
@@ -206,21 +203,17 @@ task<result<void>> backend::remove(std::string_view tag,
 // -- virtual hosts ------------------------------------------------------------
 
 task<result<void>> backend::load_hosts(std::string space) {
-  auto spaces = co_await documents(namespace_kind, "", space);
-  if (!spaces)
-    co_return spaces.error();
+  auto spaces = EVENTD_CO_TRY(co_await documents(namespace_kind, "", space));
   hosts.clear();
-  for (const auto& document : *spaces) {
+  for (const auto& document : spaces) {
     auto host = read_vhost(document);
     hosts[host.space] = host;
   }
   if (hosts.contains(space) && hosts[space].is_named
       && !is_closed_to_amqp(space))
     co_return result<void>{};
-  auto policies = co_await bus().find_objects(
-    {&actors::queue_policy_kind, space, "", false});
-  if (!policies)
-    co_return policies.error();
+  auto policies = EVENTD_CO_TRY(co_await bus().find_objects(
+    {&actors::queue_policy_kind, space, "", false}));
   if (auto rights = shared().authority.now().rights)
     for (auto [key, name] : rights->vhosts())
       if (space.empty() || key == space)
@@ -228,7 +221,7 @@ task<result<void>> backend::load_hosts(std::string space) {
             !std::exchange(host.is_named, true))
           host.name = name;
   std::set<std::string_view> used{"default"};
-  for (const auto& x : policies->objects)
+  for (const auto& x : policies.objects)
     used.insert(x->namespace_name());
   // Its queues must not pass to a new virtual host that is called "default".
   if (auto& root = hosts["default"]; !root.is_named) {
@@ -299,9 +292,7 @@ task<result<bool>> backend::put_vhost(const json::object& entry) {
 }
 
 task<result<void>> backend::revoke_all(const vhost& host) {
-  auto all = co_await users();
-  if (!all)
-    co_return all.error();
+  auto all = EVENTD_CO_TRY(co_await users());
   auto revoke = [&](amqp_user& user) {
     auto is_here = [&](const auto& x) {
       return namespace_of_vhost(x.vhost) == host.space;
@@ -310,7 +301,7 @@ task<result<void>> backend::revoke_all(const vhost& host) {
              + std::erase_if(user.topics, is_here)
            > 0;
   };
-  for (auto& known : *all) {
+  for (auto& known : all) {
     if (!revoke(known))
       continue;
     auto done = co_await edit_user(
@@ -330,12 +321,9 @@ task<result<void>> backend::delete_vhost(const vhost& host) {
       co_return actors::refusal_by_protection(
         *target->object, "its virtual host cannot be deleted");
   // First, so that its clients declare nothing again.
-  if (auto ok = co_await revoke_all(host); !ok)
-    co_return ok;
-  auto policies
-    = co_await bus().find_objects({&actors::queue_policy_kind, host.space, ""});
-  if (!policies)
-    co_return policies.error();
+  EVENTD_CO_TRY(co_await revoke_all(host));
+  auto policies = EVENTD_CO_TRY(
+    co_await bus().find_objects({&actors::queue_policy_kind, host.space, ""}));
   auto targets = hub().routes.targets(host.space);
   auto ok = co_await for_each_index(
     bus(), targets.size(), [&](size_t i) -> task<result<void>> {
@@ -346,7 +334,7 @@ task<result<void>> backend::delete_vhost(const vhost& host) {
         done = co_await store(removal_of(*now), what);
       co_return !done && done.error() == ec::not_found ? result<void>{} : done;
     });
-  for (const auto& x : policies->objects)
+  for (const auto& x : policies.objects)
     if (ok)
       ok = co_await remove(administrator, *x->kind, host.space,
                            std::string{x->name()});
@@ -367,13 +355,11 @@ task<result<void>> backend::delete_vhost(const vhost& host) {
 // -- users and policies -------------------------------------------------------
 
 task<result<std::vector<amqp_user>>> backend::users(std::string_view name) {
-  auto found = co_await documents(
-    actors::user_kind, "", name.empty() ? "" : actors::object_name_for(name));
-  if (!found)
-    co_return found.error();
+  auto found = EVENTD_CO_TRY(co_await documents(
+    actors::user_kind, "", name.empty() ? "" : actors::object_name_for(name)));
   std::vector<amqp_user> all;
-  co_await bus().compute(found->size() * user_steps, [&] {
-    for (const auto& document : *found)
+  co_await bus().compute(found.size() * user_steps, [&] {
+    for (const auto& document : found)
       if (auto user = actors::read_user(document);
           name.empty() || user.name == name)
         all.push_back(std::move(user));
@@ -412,12 +398,10 @@ task<result<void>> backend::set_login(amqp_user& user, bool is_new,
     co_return result<void>{};
   auto text
     = [&](std::string_view key) { return std::string{string_at(entry, key)}; };
-  auto hash = co_await shared().authority.passwords.hash_for(
+  auto hash = EVENTD_CO_TRY(co_await shared().authority.passwords.hash_for(
     {text("password"), text("password_hash"), text("hashing_algorithm")},
-    user.password_hash);
-  if (!hash)
-    co_return hash.error();
-  user.password_hash = *hash;
+    user.password_hash));
+  user.password_hash = hash;
   co_return result<void>{};
 }
 
@@ -480,10 +464,9 @@ amqp::local_client backend::connect(std::string_view host) const {
 task<result<void>> backend::declare(amqp::method_id what,
                                     const json::object& entry) const {
   using actors::is_true_at;
-  auto table = encode_table(actors::object_at(entry, "arguments"));
-  if (!table)
-    co_return table.error();
-  if (table->size() > limits::amqp_frame_bytes_max)
+  auto table
+    = EVENTD_CO_TRY(encode_table(actors::object_at(entry, "arguments")));
+  if (table.size() > limits::amqp_frame_bytes_max)
     co_return failure{ec::invalid_request,
                       "the arguments do not fit into a frame"};
   auto is_binding = entry.contains("source");
@@ -498,7 +481,7 @@ task<result<void>> backend::declare(amqp::method_id what,
      .destination = name,
      .key = key,
      .type = string_at(entry, "type"),
-     .table = *table,
+     .table = table,
      .durable = is_true_at(entry, "durable"),
      .auto_delete = is_true_at(entry, "auto_delete"),
      .internal = is_true_at(entry, "internal")});

@@ -11,6 +11,7 @@
 #include "runtime/base/text/json_check.hpp"
 #include "runtime/base/text/unicode.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::management {
@@ -123,8 +124,7 @@ task<result<json::object>> call::read(shape wanted) {
 result<std::vector<const vhost*>>
 call::hosts_for(const actors::resource_kind& kind, bool sees_all) const {
   if (host)
-    if (auto ok = check(any_tag, on_kind("list", kind, host->space)); !ok)
-      return ok.error();
+    EVENTD_TRY(check(any_tag, on_kind("list", kind, host->space)));
   std::vector<const vhost*> visible;
   for (const auto& [space, x] : hosts)
     if (sees_all || has_tag(administrator)
@@ -271,10 +271,9 @@ answering call::send_list(rows items) {
   if (option("sort_reverse") == "true")
     std::ranges::reverse(items);
   if (is_paged) {
-    auto head = cut_page(items, total, option("page"), option("page_size"));
-    if (!head)
-      co_return head.error();
-    unsent_ = json::serialize(*head);
+    auto head = EVENTD_CO_TRY(
+      cut_page(items, total, option("page"), option("page_size")));
+    unsent_ = json::serialize(head);
     unsent_.back() = ',';
     unsent_ += R"("items":)";
   }

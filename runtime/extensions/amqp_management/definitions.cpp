@@ -14,6 +14,7 @@
 #include "actors/kind/queues/policy.hpp"
 #include "runtime/base/text/json_check.hpp"
 #include "runtime/base/text/unicode.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::management {
@@ -152,34 +153,32 @@ result<void> add_entry(definitions& out, const definition_list& list,
     out.left_out.push_back("the protection from deletion of "
                            + title_of(list.noun, given) + ": eventd has none");
   given.emplace("durable", true);
-  auto entry = read_shape(given, list.fields);
-  if (!entry)
-    return entry.error();
-  if (auto to = string_at(*entry, "destination_type");
+  auto entry = EVENTD_TRY(read_shape(given, list.fields));
+  if (auto to = string_at(entry, "destination_type");
       !to.empty() && to != "queue" && to != "exchange")
     return failure{ec::invalid_request,
                    "destination_type must be queue or exchange"};
-  if (list.key == "queues" && is_temporary(out, given, *entry)) {
-    out.temporary.emplace(bytes_at(*entry, "vhost"), bytes_at(*entry, "name"));
+  if (list.key == "queues" && is_temporary(out, given, entry)) {
+    out.temporary.emplace(bytes_at(entry, "vhost"), bytes_at(entry, "name"));
     return {};
   }
   // The default exchange has no topics, so this restricts nothing.
-  if (list.key == "topic_permissions" && bytes_at(*entry, "exchange").empty()) {
-    out.left_out.push_back(title_of(list.noun, *entry)
+  if (list.key == "topic_permissions" && bytes_at(entry, "exchange").empty()) {
+    out.left_out.push_back(title_of(list.noun, entry)
                            + ": it has no effect on the default exchange");
     return {};
   }
   // rabbitmqctl writes the type beside the arguments.
-  if (auto type = string_at(*entry, "type");
+  if (auto type = string_at(entry, "type");
       list.key == "queues"
       && (type == "classic" || type == "quorum" || type == "stream"))
-    entry->at("arguments").get_object().emplace("x-queue-type", type);
+    entry.at("arguments").get_object().emplace("x-queue-type", type);
   if (list.key == "queues")
-    drop_invalid_arguments(out, *entry);
-  if (entry->contains("definition"))
-    drop_invalid_keys(out, list.noun, *entry);
-  name_unknown(out, list, given, *entry);
-  out.lists[list.key].push_back(std::move(*entry));
+    drop_invalid_arguments(out, entry);
+  if (entry.contains("definition"))
+    drop_invalid_keys(out, list.noun, entry);
+  name_unknown(out, list, given, entry);
+  out.lists[list.key].push_back(std::move(entry));
   return {};
 }
 
@@ -280,27 +279,24 @@ result<definitions> read_definitions(std::string_view bytes,
   std::string memory;
   auto text = decoded(bytes, memory);
   // RabbitMQ 3 takes trailing commas, so people have such files.
-  auto all = text ? parse_json(*text, limits::definitions_values_max,
-                               /*allows_trailing_commas=*/true)
-                  : text.error();
-  if (!all)
-    return all.error();
-  if (!all->is_object())
+  auto all = EVENTD_TRY(text ? parse_json(*text, limits::definitions_values_max,
+                                          /*allows_trailing_commas=*/true)
+                             : text.error());
+  if (!all.is_object())
     return failure{ec::invalid_request, "definitions must be a JSON object"};
   // Without --fail, curl saves a refusal in place of the export.
-  if (auto error = string_at(all->get_object(), "error"); !error.empty())
+  if (auto error = string_at(all.get_object(), "error"); !error.empty())
     return failure{ec::invalid_request,
                    "these are not definitions, but the error "
                      + std::string{error}};
   definitions out;
-  out.is_seed = actors::is_true_at(all->get_object(), "eventd_seed");
-  out.is_export = all->get_object().contains("rabbit_version");
-  auto fallback = host.empty() ? settle_vhost(all->get_object()) : "";
+  out.is_seed = actors::is_true_at(all.get_object(), "eventd_seed");
+  out.is_export = all.get_object().contains("rabbit_version");
+  auto fallback = host.empty() ? settle_vhost(all.get_object()) : "";
   for (const auto& list : definition_lists)
-    if (auto ok = add_list(out, list, all->get_object(), host, fallback); !ok)
-      return ok.error();
+    EVENTD_TRY(add_list(out, list, all.get_object(), host, fallback));
   drop_temporary(out);
-  name_the_rest(out, all->get_object());
+  name_the_rest(out, all.get_object());
   return out;
 }
 

@@ -11,6 +11,7 @@
 #include "runtime/base/config/directories.hpp"
 #include "runtime/extensions/amqp_management/backend.hpp"
 #include "runtime/extensions/amqp_management/definitions.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::management {
 
@@ -32,16 +33,14 @@ constexpr int64_t uptake_ms_max = 3'000;
 task<result<void>> await_users(backend& to) {
   auto end_ms = to.bus().now_ms() + uptake_ms_max;
   for (uint64_t tries = 0; to.shared().options.access.has_amqp; ++tries) {
-    auto stored = co_await to.users();
-    if (!stored)
-      co_return stored.error();
+    auto stored = EVENTD_CO_TRY(co_await to.users());
     auto rights = to.shared().authority.now().rights;
     auto is_known = [&](const amqp_user& user) {
       auto known = rights->login(user.name);
       return known && known->user == user;
     };
     // If others keep changing users, the two may never be equal.
-    if ((rights && std::ranges::all_of(*stored, is_known))
+    if ((rights && std::ranges::all_of(stored, is_known))
         || to.bus().now_ms() >= end_ms)
       break;
     co_await amqp::session::pause(tries);
@@ -214,8 +213,7 @@ private:
     for (const auto& entry : given_.lists.at("vhosts"))
       ranked.emplace(uses[string_at(entry, "name")], &entry);
     for (const auto& [count, entry] : ranked)
-      if (auto ok = co_await add_once(definition_lists.front(), *entry); !ok)
-        co_return ok;
+      EVENTD_CO_TRY(co_await add_once(definition_lists.front(), *entry));
     co_return result<void>{};
   }
 
@@ -257,13 +255,11 @@ private:
       auto done = co_await to_.put_vhost(entry);
       co_return done ? result<void>{} : done.error();
     }
-    auto host = host_of(entry);
-    if (!host)
-      co_return host.error();
+    auto host = EVENTD_CO_TRY(host_of(entry));
     if (list == "queues")
-      co_return co_await add_queue((*host)->space, entry);
+      co_return co_await add_queue(host->space, entry);
     if (list == "exchanges")
-      co_return co_await add_exchange((*host)->space, entry);
+      co_return co_await add_exchange(host->space, entry);
     if (list == "bindings")
       co_return co_await to_.declare(entry.at("destination_type") == "queue"
                                        ? method_id::queue_bind
@@ -311,11 +307,9 @@ private:
       if (kind->role != actors::kind_role::log || kind->has_own_names
           || is_there())
         continue;
-      auto found = co_await to_.bus().find_objects(
-        {kind, space, actors::object_name_for(name), false});
-      if (!found)
-        co_return found.error();
-      if (!found->objects.empty() && !actors::read_target(found->objects[0]))
+      auto found = EVENTD_CO_TRY(co_await to_.bus().find_objects(
+        {kind, space, actors::object_name_for(name), false}));
+      if (!found.objects.empty() && !actors::read_target(found.objects[0]))
         co_return failure{ec::conflict,
                           "a " + std::string{kind->name}
                             + " of that name has other events; to share them, "
@@ -329,8 +323,7 @@ private:
   }
 
   result<void> check_grant(const json::object& entry, account& owner) {
-    if (auto host = host_of(entry); !host)
-      return host.error();
+    EVENTD_TRY(host_of(entry));
     auto host = string_at(entry, "vhost");
     for (std::string right : {"configure", "write", "read"}) {
       std::string text{string_at(entry, right)};
@@ -459,14 +452,12 @@ private:
 /// `before` if none has changed, which saves a slow hash for each user.
 task<result<std::string>>
 digest_of_logins(backend& to, const definitions& given, std::string before) {
-  auto stored = co_await to.users();
-  if (!stored)
-    co_return stored.error();
+  auto stored = EVENTD_CO_TRY(co_await to.users());
   std::string text = given.is_seed ? "seed" : ""; // It may have been skipped.
   for (const auto& entry : given.lists.at("users")) {
     text += json::serialize(entry);
     for (const auto& user : std::ranges::equal_range(
-           *stored, bytes_at(entry, "name"), {}, &amqp_user::name))
+           stored, bytes_at(entry, "name"), {}, &amqp_user::name))
       text += user.password_hash;
   }
   co_return co_await to.shared().authority.passwords.hash_for({text}, before);

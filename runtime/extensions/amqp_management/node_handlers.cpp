@@ -7,6 +7,7 @@
 
 #include "actors/cluster/fitness.hpp"
 #include "runtime/extensions/amqp_management/handlers.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::management {
 
@@ -102,8 +103,7 @@ answering get_health(call& request) {
 }
 
 answering get_nodes(call& request) {
-  if (auto ok = check_sight_of_nodes(request); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(check_sight_of_nodes(request));
   auto items = list_nodes(request);
   if (request.path.contains("name"))
     co_return co_await request.send_first(items);
@@ -113,8 +113,7 @@ answering get_nodes(call& request) {
 /// After an error, Telegraf would not even report that the node is down. So a
 /// node without statistics gets an empty answer.
 answering get_node_memory(call& request) {
-  if (auto ok = check_sight_of_nodes(request); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(check_sight_of_nodes(request));
   auto items = list_nodes(request);
   if (items.empty())
     co_return no_such_object();

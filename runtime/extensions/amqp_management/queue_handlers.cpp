@@ -11,6 +11,7 @@
 #include "runtime/extensions/amqp_management/handlers.hpp"
 #include "runtime/extensions/queues/messages.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::management {
 
@@ -86,8 +87,7 @@ task<result<rows>> find_bindings(call& request) {
                || (!key.empty() && properties_key(*x.binding) != other_key);
       });
   });
-  if (auto ok = co_await request.keep(found->size() * sizeof(row)); !ok)
-    co_return ok.error();
+  EVENTD_CO_TRY(co_await request.keep(found->size() * sizeof(row)));
   co_return found;
 }
 
@@ -137,19 +137,16 @@ result<amqp::method> settlement_of(const json::object& wanted) {
 } // namespace
 
 answering list_targets(call& request) {
-  auto items = co_await request.collect(is_about_queue(request) ? listed::queues
-                                        : request.part("list") == "exchanges"
-                                          ? listed::exchanges
-                                          : listed::bindings);
-  if (!items)
-    co_return items.error();
-  co_return co_await request.send_list(std::move(*items));
+  auto items = EVENTD_CO_TRY(co_await request.collect(
+    is_about_queue(request)               ? listed::queues
+    : request.part("list") == "exchanges" ? listed::exchanges
+                                          : listed::bindings));
+  co_return co_await request.send_list(std::move(items));
 }
 
 answering get_target(call& request) {
   auto name = request.part("name");
-  if (auto ok = check_target(request, "get", name); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(check_target(request, "get", name));
   row item{{}, request.host, find_target(request, name)};
   if (!item.target)
     co_return no_such_object();
@@ -168,20 +165,17 @@ answering get_target(call& request) {
 
 answering put_target(call& request) {
   auto is_queue = is_about_queue(request);
-  auto entry
-    = co_await request.read(is_queue ? shape{queue_shape} : exchange_shape);
-  if (!entry)
-    co_return entry.error();
+  auto entry = EVENTD_CO_TRY(
+    co_await request.read(is_queue ? shape{queue_shape} : exchange_shape));
   auto is_new = !find_target(request, request.part("name"));
   auto ok = co_await request.declare(
-    is_queue ? method_id::queue_declare : method_id::exchange_declare, *entry);
+    is_queue ? method_id::queue_declare : method_id::exchange_declare, entry);
   co_return ok ? co_await request.confirm(is_new) : ok;
 }
 
 answering delete_target(call& request) {
   auto name = request.part("name");
-  if (auto ok = check_target(request, "delete", name); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(check_target(request, "delete", name));
   if (!find_target(request, name))
     co_return no_such_object();
   auto client = request.connect(request.host->name);
@@ -204,25 +198,21 @@ answering purge_queue(call& request) {
 // -- bindings -----------------------------------------------------------------
 
 answering get_bindings(call& request) {
-  auto found = co_await find_bindings(request);
-  if (!found)
-    co_return found.error();
+  auto found = EVENTD_CO_TRY(co_await find_bindings(request));
   co_return co_await (request.path.contains("key")
-                        ? request.send_first(*found)
-                        : request.send_list(std::move(*found)));
+                        ? request.send_first(found)
+                        : request.send_list(std::move(found)));
 }
 
 answering post_binding(call& request) {
   auto is_queue = is_about_queue(request);
   request.path["destination_type"] = is_queue ? "queue" : "exchange";
   auto entry = co_await request.read(binding_shape);
-  auto ok
-    = entry
-        ? co_await request.declare(
-            is_queue ? method_id::queue_bind : method_id::exchange_bind, *entry)
-        : entry.error();
-  if (!ok)
-    co_return ok;
+  EVENTD_CO_TRY(
+    entry
+      ? co_await request.declare(
+          is_queue ? method_id::queue_bind : method_id::exchange_bind, *entry)
+      : entry.error());
   // The key must be that of the arguments as they are stored.
   auto table = encode_table(actors::object_at(*entry, "arguments")).value();
   auto key = properties_key(
@@ -247,11 +237,9 @@ answering delete_binding(call& request) {
 
 answering publish_message(call& request) {
   auto entry = co_await request.read(publish_shape);
-  auto properties
-    = entry ? encode_properties(actors::object_at(*entry, "properties"))
-            : entry.error();
-  if (!properties)
-    co_return properties.error();
+  auto properties = EVENTD_CO_TRY(
+    entry ? encode_properties(actors::object_at(*entry, "properties"))
+          : entry.error());
   std::optional<std::string> body{string_at(*entry, "payload")};
   if (auto encoding = string_at(*entry, "payload_encoding");
       encoding != "string") {
@@ -263,12 +251,10 @@ answering publish_message(call& request) {
       ec::invalid_request,
       "payload_encoding must be string or base64, and fit the payload"};
   auto client = request.connect(request.host->name);
-  auto is_routed = co_await client.publish({request.part("source"),
-                                            bytes_at(*entry, "routing_key"),
-                                            *properties, std::move(*body)});
-  if (!is_routed)
-    co_return is_routed.error();
-  co_return co_await request.send({{"routed", *is_routed}});
+  auto is_routed = EVENTD_CO_TRY(co_await client.publish(
+    {request.part("source"), bytes_at(*entry, "routing_key"), properties,
+     std::move(*body)}));
+  co_return co_await request.send({{"routed", is_routed}});
 }
 
 answering get_messages(call& request) {
@@ -282,12 +268,10 @@ answering get_messages(call& request) {
   for (auto left
        = std::min(actors::number_at(*wanted, "count"), got_messages_max);
        ok && left > 0 && text.size() < got_bytes_max; --left) {
-    auto got = co_await client.get(request.part("name"));
+    auto got = EVENTD_CO_TRY(co_await client.get(request.part("name")));
     if (!got)
-      co_return got.error();
-    if (!*got)
       break;
-    const auto& message = got->value();
+    const auto& message = got.value();
     auto before = text.size();
     co_await request.bus().compute(message.body.size(), [&] {
       text.append(before > 1 ? "," : "").append(show_message(message, *wanted));

@@ -10,6 +10,7 @@
 #include "runtime/base/net/status.hpp"
 #include "runtime/base/net/url.hpp"
 #include "runtime/extensions/amqp_management/handlers.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::management {
@@ -145,10 +146,8 @@ result<const route*> find_route(call& request) {
   std::string query; // Here a plus is a space.
   for (auto c : request.session.request().query)
     query += c == '+' ? std::string_view{"%20"} : std::string_view{&c, 1};
-  auto parameters = split_query(query);
-  if (!parameters)
-    return parameters.error();
-  request.query = std::move(*parameters);
+  auto parameters = EVENTD_TRY(split_query(query));
+  request.query = std::move(parameters);
   for (auto text = request.option("columns"); !text.empty();)
     request.columns.insert(take_word(text, ','));
   if (request.columns.size() > columns_max)
@@ -184,8 +183,7 @@ result<const route*> find_route(call& request) {
 answering enter_host(call& request, const route& way) {
   auto name = request.part("vhost");
   auto space = actors::namespace_of_vhost(name);
-  if (auto ok = co_await request.load_hosts(space); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(co_await request.load_hosts(space));
   auto found = request.find_host(name);
   if (!found)
     co_return failure{way.answer == put_permission ? ec::invalid_request
@@ -223,10 +221,8 @@ answering serve(http_session& session) {
   if (request.caller().account() && !request.has_tag(any_tag))
     co_return request.caller().refuse(session.action(),
                                       {ec::forbidden, "Not management user"});
-  auto found = find_route(request);
-  if (!found)
-    co_return found.error();
-  const auto& way = **found;
+  auto found = EVENTD_CO_TRY(find_route(request));
+  const auto& way = *found;
   if (way.method != "GET")
     ok = session.admit_change();
   if (ok && request.path.contains("vhost"))

@@ -12,6 +12,7 @@
 #include "runtime/base/cloudevents/text.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::management {
@@ -169,18 +170,14 @@ result<std::string> encode_table(const json::object& table) {
 }
 
 result<std::string> encode_properties(const json::object& given) {
-  auto known = read_shape(given, properties_shape);
-  if (!known)
-    return known.error();
+  auto known = EVENTD_TRY(read_shape(given, properties_shape));
   std::array<std::string, properties_shape.size()> memory;
   actors::message_properties properties;
   for (size_t i = 0; i < memory.size(); ++i) {
     auto key = properties_shape.at(i).key;
-    if (const auto* value = known->if_contains(key)) {
-      auto bytes = encode_property(key, *value);
-      if (!bytes)
-        return bytes;
-      properties[static_cast<actors::property>(i)] = memory.at(i) = *bytes;
+    if (const auto* value = known.if_contains(key)) {
+      auto bytes = EVENTD_TRY(encode_property(key, *value));
+      properties[static_cast<actors::property>(i)] = memory.at(i) = bytes;
     }
   }
   return properties.encode();

@@ -6,6 +6,7 @@
 #include "runtime/base/net/response.hpp"
 #include "runtime/extensions/amqp_management/handlers.hpp"
 #include "runtime/extensions/queues/connections.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::management {
 
@@ -115,9 +116,8 @@ answering get_overview(call& request) {
     = exchanges
         ? co_await request.collect(listed::queues, request.has_tag(monitoring))
         : exchanges;
-  auto sums = queues ? co_await add_up(request, *queues) : queues.error();
-  if (!sums)
-    co_return sums.error();
+  auto sums = EVENTD_CO_TRY(queues ? co_await add_up(request, *queues)
+                                   : queues.error());
   uint64_t connections = 0;
   uint64_t channels = 0;
   co_await each_connection(request, [&](const auto& x) {
@@ -125,12 +125,12 @@ answering get_overview(call& request) {
     channels += x.channels;
   });
   json::object messages;
-  add_figures(messages, (*sums)[nullptr]);
+  add_figures(messages, sums[nullptr]);
   auto rates = messages["message_stats"];
   messages.erase("message_stats");
   json::object objects{{"connections", connections},
                        {"channels", channels},
-                       {"consumers", (*sums)[nullptr].consumers},
+                       {"consumers", sums[nullptr].consumers},
                        {"exchanges", exchanges->size()},
                        {"queues", queues->size()}};
   json::object fields{{"product_name", "eventd"},
@@ -172,13 +172,12 @@ answering get_feature_flags(call& request) {
 
 answering get_consumers(call& request) {
   auto sees_all = !request.host && request.has_tag(monitoring);
-  auto queues = co_await request.collect(listed::queues, sees_all);
-  if (!queues)
-    co_return queues.error();
+  auto queues
+    = EVENTD_CO_TRY(co_await request.collect(listed::queues, sees_all));
   rows items;
   auto ok = co_await request.inspect(
-    *queues, limits::listed_clients_max, [&](size_t i, const auto& report) {
-      const auto& queue = (*queues)[i];
+    queues, limits::listed_clients_max, [&](size_t i, const auto& report) {
+      const auto& queue = queues[i];
       if (report
           && (sees_all
               || request.may(

@@ -17,6 +17,7 @@
 #include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::engine {
@@ -214,19 +215,17 @@ void claimed_event::set_version(std::string_view text) {
 result<bool> claimed_event::read_json(std::string_view text) {
   if (auto unicode = decoded(text, texts.emplace_front()))
     text = *unicode;
-  auto members = claimed_members(without_blanks(text));
-  if (!members)
-    return members.error();
+  auto members = EVENTD_TRY(claimed_members(without_blanks(text)));
   auto is = [this](const ce::json_member& x, std::string_view name) {
     return ascii::iequals(claimed_text(*this, x.name), name);
   };
   auto is_version = [&](const ce::json_member& x) {
     return is(x, "specversion") || is(x, "cloudeventsversion");
   };
-  auto said = std::ranges::find_if(*members, is_version);
-  set_version(said == members->end() ? "" : claimed_text(*this, said->value));
+  auto said = std::ranges::find_if(members, is_version);
+  set_version(said == members.end() ? "" : claimed_text(*this, said->value));
   const ce::json_member* body = nullptr;
-  for (const auto& x : *members) {
+  for (const auto& x : members) {
     if (is(x, "data") || is(x, "data_base64")) {
       if (body && body->value.raw != x.value.raw)
         return ce::attribute_failure("data", "appears twice");
@@ -240,10 +239,9 @@ result<bool> claimed_event::read_json(std::string_view text) {
     }
   }
   repair();
-  if (auto taken = body ? claim_data(*this, *body) : result<void>{}; !taken)
-    return taken.error();
+  EVENTD_TRY(body ? claim_data(*this, *body) : result<void>{});
   // Other formats have a "specVersion", too.
-  return said != members->end()
+  return said != members.end()
          && (said->name.inside() == "specversion"
              || !(value_of("id").empty() || value_of("source").empty()));
 }

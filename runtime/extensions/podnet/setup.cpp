@@ -22,6 +22,7 @@
 
 #include "runtime/extensions/podnet/names.hpp"
 #include "runtime/extensions/podnet/redirects.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -107,15 +108,13 @@ open_sockets(const std::vector<uint32_t>& name_servers) {
     sockets.push_back(std::move(*front));
     sockets.push_back(std::move(*back));
   }
-  if (auto added = add_redirects(rules); !added)
-    return added.error();
+  EVENTD_TRY(add_redirects(rules));
   return sockets;
 }
 
 result<std::vector<open_file>> prepare(std::span<char* const> arguments) {
   if (arguments.size() > 2)
-    if (auto entered = enter_network_of(arguments[2]); !entered)
-      return entered.error();
+    EVENTD_TRY(enter_network_of(arguments[2]));
   std::string path = arguments[1];
   std::ifstream file{path};
   if (!file)

@@ -16,6 +16,7 @@
 #include "runtime/extensions/podnet/setup.hpp"
 #include "runtime/extensions/program/instance_files.hpp"
 #include "runtime/extensions/program/program_text.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -71,8 +72,7 @@ result<void> add_container_variables(container_command& made,
 }
 
 result<void> check_mount_path(const std::string& path) {
-  if (auto fits = check_file_path(path); !fits)
-    return fits;
+  EVENTD_TRY(check_file_path(path));
   auto top = path.substr(0, path.find('/', 1));
   if (path.find_first_of(":,") != path.npos || top == "/proc" || top == "/sys"
       || top == "/dev")
@@ -86,8 +86,7 @@ result<void> add_container_files(container_command& made,
                                  const actors::run_program& x,
                                  const container_setting& in) {
   for (const auto& file : x.files) {
-    if (auto fits = check_mount_path(file.path); !fits)
-      return fits;
+    EVENTD_TRY(check_mount_path(file.path));
     // The container's user must have the owner's rights. With U, podman gives
     // it the file. docker cannot, so there all users get these rights.
     auto mode = file.mode | 0400;
@@ -137,8 +136,7 @@ result<void> add_container_dirs(container_command& made,
   }
   for (const auto& dir :
        std::set(x.mounted_dirs.begin(), x.mounted_dirs.end())) {
-    if (auto fits = check_mount_path(dir); !fits)
-      return fits;
+    EVENTD_TRY(check_mount_path(dir));
     if (std::ranges::count(x.empty_dirs, dir, &actors::empty_dir::path) > 0)
       continue;
     made.files.push_back({manifest_files + dir + '/', {}});

@@ -7,6 +7,7 @@
 #include "actors/kind/workloads/workload_spec.hpp"
 #include "runtime/extensions/program/container_runtime.hpp"
 #include "runtime/extensions/program/instance_files.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -37,14 +38,12 @@ task<result<image_pin>> container_runtime::find_image(std::string name,
                                                       std::string image) {
   words command{"image", "inspect", "--format={{.Id}} {{.RepoDigests}}", "--",
                 name};
-  auto output = co_await call(std::move(command));
-  if (!output)
-    co_return output.error();
+  auto output = EVENTD_CO_TRY(co_await call(std::move(command)));
   auto at = name.find('@');
   auto wanted
     = repository_of_image(image) + (at == name.npos ? "@" : name.substr(at));
   image_pin made;
-  for (auto word : actors::split_at(*output, "[] \n")) {
+  for (auto word : actors::split_at(output, "[] \n")) {
     if (is_image_id(word))
       made.id = word;
     else if (auto x = actors::full_image_name(word);
@@ -67,9 +66,7 @@ container_runtime::pull_with(instance& x, std::string name, std::string login) {
   if (login.empty())
     co_return co_await call(command, &x);
   std::vector<actors::program_file> files{{"/login/config.json", login, 0600}};
-  if (auto done = co_await write_private_files(work_, x.directory, files);
-      !done)
-    co_return done.error();
+  EVENTD_CO_TRY(co_await write_private_files(work_, x.directory, files));
   if (facts_.is_podman) {
     command.insert(command.begin() + 1,
                    "--authfile=" + x.directory + files[0].path);
@@ -77,10 +74,8 @@ container_runtime::pull_with(instance& x, std::string name, std::string login) {
   }
   // With another configuration, docker forgets where its engine is.
   words ask{"context", "inspect", "--format={{.Endpoints.docker.Host}}"};
-  auto engine = co_await call(ask);
-  if (!engine)
-    co_return engine;
-  for (auto line : actors::split_at(*engine, "\n"))
+  auto engine = EVENTD_CO_TRY(co_await call(ask));
+  for (auto line : actors::split_at(engine, "\n"))
     if (line.starts_with("unix://"))
       command.insert(command.begin(), "--host=" + std::string{line});
   command.insert(command.begin(), "--config=" + x.directory + "/login");

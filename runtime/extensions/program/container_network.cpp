@@ -6,6 +6,7 @@
 #include "runtime/extensions/podnet/pod_network.hpp"
 #include "runtime/extensions/program/container_runtime.hpp"
 #include "runtime/extensions/program/instance_files.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -52,8 +53,7 @@ container_runtime::start_sandbox(instance& x,
       {"/empty.tar", std::string(1'024, '\0')}};
     words command{"import", x.directory + files[0].path, sandbox_image};
     co_await write_private_files(work_, x.directory, files);
-    if (auto imported = co_await call(command); !imported)
-      co_return imported;
+    EVENTD_CO_TRY(co_await call(command));
   }
   x.may_have_sandbox = true;
   co_return co_await call(make_sandbox_command(x.what, setting, own_files_));

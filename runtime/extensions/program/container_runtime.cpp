@@ -17,6 +17,7 @@
 #include "runtime/extensions/podnet/pod_network.hpp"
 #include "runtime/extensions/program/instance_files.hpp"
 #include "runtime/extensions/program/process_facts.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -117,15 +118,13 @@ task<result<std::string>> container_runtime::run_tool(std::string program,
 task<result<std::string>> container_runtime::inspect(const instance& x,
                                                      std::string fields) {
   auto format = "--format=value=" + fields;
-  auto output
-    = co_await call(runtime_words("container", "inspect", format, x.name));
-  if (!output)
-    co_return output;
+  auto output = EVENTD_CO_TRY(
+    co_await call(runtime_words("container", "inspect", format, x.name)));
   // The output may also have warnings.
-  for (auto line : actors::split_at(*output, "\n"))
+  for (auto line : actors::split_at(output, "\n"))
     if (take_word(line, '=') == "value")
       co_return std::string{line};
-  co_return failure{ec::io_error, last_line_of_runtime(*output)};
+  co_return failure{ec::io_error, last_line_of_runtime(output)};
 }
 
 task<result<void>> container_runtime::prepare() {
@@ -148,14 +147,10 @@ task<result<void>> container_runtime::prepare() {
 }
 
 task<result<void>> container_runtime::detect() {
-  auto version = co_await call(runtime_words("--version"));
-  if (!version)
-    co_return version.error();
-  auto info = co_await call(
-    runtime_words("info", "--format=" + facts_format(*version)));
-  if (!info)
-    co_return info.error();
-  facts_ = facts_of(*version, *info);
+  auto version = EVENTD_CO_TRY(co_await call(runtime_words("--version")));
+  auto info = EVENTD_CO_TRY(
+    co_await call(runtime_words("info", "--format=" + facts_format(version))));
+  facts_ = facts_of(version, info);
   auto& options = facts_.options;
   options.push_back("--label=" + machine_label());
   if (!facts_.is_podman)
@@ -166,7 +161,7 @@ task<result<void>> container_runtime::detect() {
   options.push_back(ulimit_option("nproc", RLIMIT_NPROC, processes_max));
   // crun refuses a mix of both versions of cgroups.
   if (is_on_disk("/sys/fs/cgroup/unified")
-      && info->find("runtime=crun") != info->npos)
+      && info.find("runtime=crun") != info.npos)
     options.emplace_back("--runtime=runc");
   co_return result<void>{};
 }
@@ -209,11 +204,9 @@ task<result<void>> container_runtime::remove_listed(words list, words remove,
   constexpr int tries_max = 3;
   result<void> done;
   for (int i = 0; i < tries_max; ++i) {
-    auto names = co_await call(list);
-    if (!names)
-      co_return names.error();
+    auto names = EVENTD_CO_TRY(co_await call(list));
     auto command = remove;
-    for (auto name : actors::split_at(*names, " \t\n"))
+    for (auto name : actors::split_at(names, " \t\n"))
       if (chosen(name))
         command.emplace_back(name);
     if (command.size() == remove.size())
@@ -285,22 +278,16 @@ task<result<void>> container_runtime::create_connected(instance& x) {
 
 task<result<void>> container_runtime::create(instance& x,
                                              const container_setting& setting) {
-  auto command = make_container_command(x.what, setting);
-  if (!command)
-    co_return command.error();
-  auto written
-    = co_await write_private_files(work_, x.directory, command->files);
-  if (!written)
-    co_return written;
-  while (x.secrets < command->secrets) {
+  auto command = EVENTD_CO_TRY(make_container_command(x.what, setting));
+  EVENTD_CO_TRY(
+    co_await write_private_files(work_, x.directory, command.files));
+  while (x.secrets < command.secrets) {
     auto name = secret_name(x.name, x.secrets);
-    auto file = x.directory + command->files[x.secrets].path;
-    auto made = co_await call(runtime_words("secret", "create", name, file));
-    if (!made)
-      co_return made.error();
+    auto file = x.directory + command.files[x.secrets].path;
+    EVENTD_CO_TRY(co_await call(runtime_words("secret", "create", name, file)));
     ++x.secrets;
   }
-  auto made = co_await call(command->create);
+  auto made = co_await call(command.create);
   x.may_have_container = made || made.error() == ec::timeout;
   co_return made ? result<void>{} : made.error();
 }
@@ -311,12 +298,10 @@ task<result<void>> container_runtime::attach(instance& x) {
   auto command = runtime_words("start", "--attach", x.name);
   if (facts_.is_podman) // Its own warnings would be in the container's log.
     command.insert(command.begin() + 1, "--log-level=fatal");
-  auto child = child_process::watch(context_.get_executor(),
-                                    start_tool(program_, command, x.directory),
-                                    x.changed);
-  if (!child)
-    co_return child.error();
-  x.child = *child;
+  auto child = EVENTD_CO_TRY(child_process::watch(
+    context_.get_executor(), start_tool(program_, command, x.directory),
+    x.changed));
+  x.child = child;
   auto until = wakeup::clock::now() + runtime_timeout;
   auto has_exited = [&] { return x.has_exited(); };
   for (auto pause = 40ms; wakeup::clock::now() < until; pause += pause / 4) {

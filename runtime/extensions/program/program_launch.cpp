@@ -15,6 +15,7 @@
 #include "runtime/base/config/systemd.hpp"
 #include "runtime/extensions/program/instance_files.hpp"
 #include "runtime/extensions/transform/script.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -90,11 +91,9 @@ result<void> check_program(const actors::run_program& x,
 result<started_program> launch_program(instance& x,
                                        std::span<const std::string> folders) {
   auto& what = x.what;
-  auto path = find_program(what, folders);
-  if (!path)
-    return path.error();
+  auto path = EVENTD_TRY(find_program(what, folders));
   result<std::string> folder
-    = std::filesystem::path{*path}.parent_path().string();
+    = std::filesystem::path{path}.parent_path().string();
   if (!what.folder.empty())
     folder = find_below(what.folder, folders);
   if (!folder)
@@ -110,7 +109,7 @@ result<started_program> launch_program(instance& x,
     point_to_private_files(x);
   set_own_variable(what, "HOME", *folder);
   set_own_variable(what, actors::mark_variable, x.mark);
-  return start_program(*path, *folder, what);
+  return start_program(path, *folder, what);
 }
 
 result<started_program> launch_beside(const instance& x,
@@ -123,10 +122,8 @@ result<started_program> launch_beside(const instance& x,
   fill_in_port(command, x);
   actors::run_program what{std::move(command), x.what.environment,
                            x.what.folder};
-  auto path = find_program(what, allowed.program_dirs);
-  if (!path)
-    return path.error();
-  return start_program(*path, what.folder, what);
+  auto path = EVENTD_TRY(find_program(what, allowed.program_dirs));
+  return start_program(path, what.folder, what);
 }
 
 void describe_exit(instance& x) {

@@ -20,6 +20,7 @@
 #include "runtime/extensions/program/program_launch.hpp"
 #include "runtime/extensions/program/program_watch.hpp"
 #include "runtime/gateway/access/token_file.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -269,8 +270,7 @@ task<> program_runs::live(instance_ptr x) {
 }
 
 task<result<void>> program_runs::start(instance& x) {
-  if (auto admitted = admit(x); !admitted)
-    co_return admitted;
+  EVENTD_CO_TRY(admit(x));
   if (x.is_container())
     co_return co_await containers_.start(x);
   if (x.what.is_dry_run)
@@ -310,15 +310,12 @@ task<result<void>> program_runs::start_process(instance& x) {
   if (x.what.is_transform)
     add_transform_program(x.what, allowed_);
   for (auto& file : x.what.files) {
-    if (auto fits = check_file_path(file.path); !fits)
-      co_return fits;
+    EVENTD_CO_TRY(check_file_path(file.path));
     file.path.insert(0, manifest_files);
   }
   if (!x.directory.empty())
-    if (auto done = co_await write_private_files(work_, x.directory,
-                                                 std::move(x.what.files));
-        !done)
-      co_return done;
+    EVENTD_CO_TRY(co_await write_private_files(work_, x.directory,
+                                               std::move(x.what.files)));
   auto child
     = child_process::watch(context_.get_executor(),
                            launch_program(x, allowed_.program_dirs), x.changed);

@@ -6,18 +6,17 @@
 #include "actors/extensions/queue/field_table.hpp"
 #include "actors/extensions/queue/hub.hpp"
 #include "runtime/gateway/bus/losses.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
 task<result<actors::target_ptr>> look_up_queue(bus& on, std::string space,
                                                std::string name) {
   actors::object_query query{&actors::queue_kind, space, name};
-  auto found = co_await on.find_objects(query);
-  if (!found)
-    co_return found.error();
+  auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
   const auto& hub = on.shared().wiring.queues;
   auto target
-    = found->objects.empty() ? nullptr : actors::read_target(found->objects[0]);
+    = found.objects.empty() ? nullptr : actors::read_target(found.objects[0]);
   if (!hub || !target || hub->has_ended(*target))
     co_return failure{ec::not_found,
                       "the queue " + space + '/' + name + " does not exist"};
@@ -37,10 +36,8 @@ task<result<actors::queue_answer>> call_queue(bus& on,
                       title + " is exclusive: only its connection can "
                         + (request.verb == purge ? "purge it" : "read it")};
   if (request.peek.count > 0)
-    if (auto ok = hub.members.all_speak(actors::feature::amqp_management,
-                                        "this request");
-        !ok)
-      co_return ok.error();
+    EVENTD_CO_TRY(
+      hub.members.all_speak(actors::feature::amqp_management, "this request"));
   auto answer = co_await on.ask_owner<actors::queue_answer>(
     hub.forwarder, actors::atom::call_v, request);
   if (!answer) {

@@ -6,6 +6,7 @@
 #include "actors/extensions/queue/hub.hpp"
 #include "actors/extensions/queue/queue_core.hpp"
 #include "runtime/extensions/queues/messages.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -84,8 +85,7 @@ private:
         ec::conflict,
         "no header x-death names a queue, so you have to name one"};
     name = actors::object_name_for(name);
-    if (auto ok = order_.check(name); !ok)
-      co_return ok.error();
+    EVENTD_CO_TRY(order_.check(name));
     auto queue = co_await look_up_queue(on_, order_.from->namespace_name, name);
     if (queue && (*queue)->uid == order_.from->uid)
       co_return failure{ec::conflict,
@@ -130,21 +130,19 @@ private:
     actors::queue_request request{order_.from, actors::queue_verb::peek};
     request.sync.id = on_.shared().wiring.queues->new_receiver();
     request.peek = order_.which;
-    auto claimed = co_await call_queue(on_, request);
-    if (!claimed)
-      co_return claimed.error();
-    outcome_.left = claimed->count;
+    auto claimed = EVENTD_CO_TRY(co_await call_queue(on_, request));
+    outcome_.left = claimed.count;
     // A message that dies again at once must not move a second time.
-    order_.which.before = order_.which.before.value_or(claimed->end);
-    auto by_target = copy(*claimed);
+    order_.which.before = order_.which.before.value_or(claimed.end);
+    auto by_target = copy(claimed);
     if (by_target.empty() && order_.which.only)
       co_return failure{ec::conflict, "the message is not ready; if a consumer "
                                       "holds it, close its connection first"};
-    if (!claimed->messages.empty())
-      order_.which.from = claimed->messages.back().delivery.offset + 1;
+    if (!claimed.messages.empty())
+      order_.which.from = claimed.messages.back().delivery.offset + 1;
     if (by_target.empty())
-      co_return claimed->may_have_more ? may_go_on() : result<bool>{false};
-    claimed->messages.clear();
+      co_return claimed.may_have_more ? may_go_on() : result<bool>{false};
+    claimed.messages.clear();
     for (auto& [name, events] : by_target)
       co_await send_to(name, events);
     request = {order_.from,
@@ -187,23 +185,19 @@ private:
 
   /// Takes the stored ones out of `events`.
   task<result<void>> offer(const std::string& name, copies& events) {
-    auto queue = co_await find_target(name);
-    if (!queue)
-      co_return queue.error();
+    auto queue = EVENTD_CO_TRY(co_await find_target(name));
     auto count = events.size();
     for (auto pauses = 0; !events.empty() && !is_late();) {
-      actors::queue_request request{*queue, actors::queue_verb::offer, events};
+      actors::queue_request request{queue, actors::queue_verb::offer, events};
       request.events.resize(std::min(count, events.size()));
-      auto answer = co_await call_queue(on_, request);
-      if (!answer)
-        co_return answer.error();
-      auto stored = take_stored(events, request.events.size(), answer->refused);
+      auto answer = EVENTD_CO_TRY(co_await call_queue(on_, request));
+      auto stored = take_stored(events, request.events.size(), answer.refused);
       outcome_.targets[name].moved += stored;
       outcome_.moved += stored;
       if (stored > 0)
         pauses = 0;
-      else if (answer->count > 0)
-        count = answer->count;
+      else if (answer.count > 0)
+        count = answer.count;
       else if (++pauses <= move_pauses_max)
         co_await sleep_ms(move_pause_ms);
       else

@@ -14,6 +14,7 @@
 #include "runtime/gateway/http/http_session.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -37,11 +38,9 @@ struct parameters {
 result<parameters> parse(const http_session& session,
                          std::initializer_list<std::string_view> numbers,
                          std::initializer_list<std::string_view> texts = {}) {
-  auto all = split_query(session.request().query);
-  if (!all)
-    return all.error();
+  auto all = EVENTD_TRY(split_query(session.request().query));
   parameters given;
-  for (const auto& x : *all) {
+  for (const auto& x : all) {
     auto is_text = std::ranges::count(texts, x.name) > 0;
     if (!is_text && std::ranges::count(numbers, x.name) == 0)
       return unknown_parameter(x);
@@ -68,10 +67,8 @@ task<result<actors::target_ptr>> queue_of(http_session& session) {
 
 task<result<actors::queue_answer>>
 ask(http_session& session, actors::queue_verb verb, actors::peek_query query) {
-  auto queue = co_await queue_of(session);
-  if (!queue)
-    co_return queue.error();
-  actors::queue_request request{.to = *queue, .verb = verb, .peek = query};
+  auto queue = EVENTD_CO_TRY(co_await queue_of(session));
+  actors::queue_request request{.to = queue, .verb = verb, .peek = query};
   co_return co_await call_queue(session.bus(), request);
 }
 
@@ -126,48 +123,41 @@ object message_to_json(const actors::peeked_message& peeked,
 }
 
 task<result<object>> list_messages(http_session& session) {
-  auto given = parse(session, {"limit", "skip"});
-  if (!given)
-    co_return given.error();
-  actors::peek_query query{given->numbers["limit"].value_or(page_default),
-                           given->numbers["skip"].value_or(0)};
+  auto given = EVENTD_CO_TRY(parse(session, {"limit", "skip"}));
+  actors::peek_query query{given.numbers["limit"].value_or(page_default),
+                           given.numbers["skip"].value_or(0)};
   if (query.skip >= limits::peek_depth_max)
     co_return failure{ec::invalid_request,
                       "a list has only the first "
                         + std::to_string(limits::peek_depth_max)
                         + " messages; name a later one by its offset",
                       "skip"};
-  auto found = co_await ask(session, actors::queue_verb::peek, query);
-  if (!found)
-    co_return found.error();
+  auto found
+    = EVENTD_CO_TRY(co_await ask(session, actors::queue_verb::peek, query));
   object page;
   auto& items = page["items"].emplace_array();
-  for (const auto& message : found->messages)
+  for (const auto& message : found.messages)
     items.push_back(message_to_json(message, listed_body_bytes));
   if (auto next = query.skip + items.size();
-      !items.empty() && next < std::min(found->count, limits::peek_depth_max))
+      !items.empty() && next < std::min(found.count, limits::peek_depth_max))
     page["next"] = object{{"skip", next}};
-  page["total"] = found->count;
+  page["total"] = found.count;
   co_return page;
 }
 
 task<result<actors::queue_answer>> find_message(http_session& session) {
   auto given = parse(session, {});
-  auto offset = given
-                  ? number_in({"offset", std::string{session.request().item}})
-                  : given.error();
-  if (!offset)
-    co_return offset.error();
-  actors::peek_query query{.count = 1, .only = *offset};
+  auto offset = EVENTD_CO_TRY(
+    given ? number_in({"offset", std::string{session.request().item}})
+          : given.error());
+  actors::peek_query query{.count = 1, .only = offset};
   co_return co_await ask(session, actors::queue_verb::peek, query);
 }
 
 task<result<object>> show_message(http_session& session) {
-  auto found = co_await find_message(session);
-  if (!found)
-    co_return found.error();
-  auto item = message_to_json(found->messages.front(), single_body_bytes);
-  for (const auto& holder : found->report().receivers)
+  auto found = EVENTD_CO_TRY(co_await find_message(session));
+  auto item = message_to_json(found.messages.front(), single_body_bytes);
+  for (const auto& holder : found.report().receivers)
     item["holder"] = actors::receiver_to_json(holder);
   co_return item;
 }
@@ -176,10 +166,9 @@ task<result<object>> purge(http_session& session) {
   if (auto query = session.request().query; !query.empty())
     co_return failure{ec::invalid_request, "this request takes no parameter",
                       std::string{query}};
-  auto done = co_await ask(session, actors::queue_verb::purge, {});
-  if (!done)
-    co_return done.error();
-  co_return object{{"purged", done->count}};
+  auto done
+    = EVENTD_CO_TRY(co_await ask(session, actors::queue_verb::purge, {}));
+  co_return object{{"purged", done.count}};
 }
 
 // -- moves --------------------------------------------------------------------
@@ -211,19 +200,16 @@ object move_to_json(const move_outcome& done) {
 }
 
 task<result<object>> run_move(http_session& session) {
-  auto given = parse(session, {"offset", "before"}, {"all", "to"});
-  if (!given)
-    co_return given.error();
-  auto only = given->numbers["offset"];
-  if (given->texts["all"] != (only ? "" : "true"))
+  auto given
+    = EVENTD_CO_TRY(parse(session, {"offset", "before"}, {"all", "to"}));
+  auto only = given.numbers["offset"];
+  if (given.texts["all"] != (only ? "" : "true"))
     co_return failure{ec::invalid_request, "name either an offset or all=true",
                       "offset"};
-  auto from = co_await queue_of(session);
-  if (!from)
-    co_return from.error();
-  move_order order{*from,
-                   actors::from_stored(given->texts["to"]),
-                   {.before = given->numbers["before"], .only = only}};
+  auto from = EVENTD_CO_TRY(co_await queue_of(session));
+  move_order order{from,
+                   actors::from_stored(given.texts["to"]),
+                   {.before = given.numbers["before"], .only = only}};
   order.check = [&session](const std::string& name) {
     return session.caller()->check(publishing_to(session, name));
   };
@@ -232,7 +218,7 @@ task<result<object>> run_move(http_session& session) {
     if (x.moved > 0)
       session.caller()->note_change(
         publishing_to(session, actors::object_name_for(name)), 200,
-        "moved " + std::to_string(x.moved) + " from " + (*from)->log_key);
+        "moved " + std::to_string(x.moved) + " from " + from->log_key);
   if (done.problem && done.moved == 0)
     co_return *done.problem;
   co_return move_to_json(done);
@@ -241,16 +227,13 @@ task<result<object>> run_move(http_session& session) {
 // -- clients ------------------------------------------------------------------
 
 task<result<object>> list_consumers(http_session& session) {
-  auto given = parse(session, {"limit"});
-  if (!given)
-    co_return given.error();
-  actors::peek_query query{std::min(
-    given->numbers["limit"].value_or(UINT64_MAX), limits::listed_clients_max)};
-  auto found = co_await ask(session, actors::queue_verb::inspect, query);
-  if (!found)
-    co_return found.error();
+  auto given = EVENTD_CO_TRY(parse(session, {"limit"}));
+  actors::peek_query query{std::min(given.numbers["limit"].value_or(UINT64_MAX),
+                                    limits::listed_clients_max)};
+  auto found
+    = EVENTD_CO_TRY(co_await ask(session, actors::queue_verb::inspect, query));
   boost::json::array items;
-  for (const auto& x : found->report().receivers) {
+  for (const auto& x : found.report().receivers) {
     auto item = actors::receiver_to_json(x);
     if (x.is_consumer)
       item["state"] = x.is_active ? "active" : "standby";
@@ -264,7 +247,7 @@ task<result<object>> list_consumers(http_session& session) {
       item["heldOffset"] = x.offset;
     items.push_back(std::move(item));
   }
-  auto total = std::max<uint64_t>(found->report().consumers, items.size());
+  auto total = std::max<uint64_t>(found.report().consumers, items.size());
   co_return object{{"items", std::move(items)}, {"total", total}};
 }
 
@@ -282,12 +265,11 @@ object connection_to_json(const actors::connection_report& x) {
 }
 
 task<result<object>> list_connections(http_session& session) {
-  auto given = parse(session, {"limit"}, {"after", "connection"});
-  if (!given)
-    co_return given.error();
+  auto given
+    = EVENTD_CO_TRY(parse(session, {"limit"}, {"after", "connection"}));
   actors::connection_query query{
-    std::string{session.request().namespace_name}, given->texts["connection"],
-    given->texts["after"], given->numbers["limit"].value_or(0)};
+    std::string{session.request().namespace_name}, given.texts["connection"],
+    given.texts["after"], given.numbers["limit"].value_or(0)};
   auto found = co_await ask_connections(session.bus(), query);
   object page;
   auto& items = page["items"].emplace_array();
@@ -303,15 +285,11 @@ task<result<object>> list_connections(http_session& session) {
 }
 
 task<result<object>> disconnect(http_session& session) {
-  auto given = parse(session, {}, {"reason"});
-  if (!given)
-    co_return given.error();
+  auto given = EVENTD_CO_TRY(parse(session, {}, {"reason"}));
   std::string space{session.request().namespace_name};
   std::string id{session.request().name};
-  auto reason = actors::readable(given->texts["reason"]);
-  if (auto done = co_await close_connection(session.bus(), space, id, reason);
-      !done)
-    co_return done.error();
+  auto reason = actors::readable(given.texts["reason"]);
+  EVENTD_CO_TRY(co_await close_connection(session.bus(), space, id, reason));
   co_return object{{"closed", true}};
 }
 

@@ -7,6 +7,7 @@
 
 #include "runtime/extensions/queues/trace.hpp"
 #include "runtime/gateway/bus/bus.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -29,11 +30,9 @@ public:
   report_of(bus& on, const queue_ref& queue,
             uint64_t timeout_s) const override {
     actors::queue_request request{queue.target};
-    auto answer = co_await on.asks().ask_within(timeout_s, hub_->forwarder,
-                                                actors::atom::call_v, request);
-    if (!answer)
-      co_return answer.error();
-    co_return answer->report();
+    auto answer = EVENTD_CO_TRY(co_await on.asks().ask_within(
+      timeout_s, hub_->forwarder, actors::atom::call_v, request));
+    co_return answer.report();
   }
 
   task<result<std::vector<traced_queue>>>

@@ -10,6 +10,7 @@
 #include "runtime/base/cloudevents/text.hpp"
 #include "runtime/base/net/url.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::rancher {
@@ -103,14 +104,12 @@ result<names_by_group> read_wanted(const parameters& all) {
   auto agent = agent_number(value_of(all, "agentId"));
   for (auto [at, end] = all.equal_range("eventNames"); at != end; ++at) {
     const auto& text = at->second;
-    auto name = read_name(agent.empty() ? text
-                                        : text.substr(0, text.find(';'))
-                                            + ";agent=" + agent);
-    if (!name)
-      return name.error();
+    auto name = EVENTD_TRY(read_name(
+      agent.empty() ? text
+                    : text.substr(0, text.find(';')) + ";agent=" + agent));
     if (!agent.empty())
-      name->suffix.clear();
-    wanted[name->group].push_back(*name);
+      name.suffix.clear();
+    wanted[name.group].push_back(name);
   }
   if (wanted.empty() || all.count("eventNames") > names_max
       || wanted.size() - wanted.count("") > groups_max)

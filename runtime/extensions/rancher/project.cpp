@@ -10,6 +10,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "runtime/gateway/bus/bus.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::rancher {
 
@@ -52,22 +53,20 @@ std::vector<actors::object_request> objects_for(const std::string& space,
 
 result<project> project_of(const http_session& session) {
   const auto& request = session.request();
-  auto query = read_parameters(request.query);
-  if (!query)
-    return query.error();
+  auto query = EVENTD_TRY(read_parameters(request.query));
   std::string name{request.namespace_name};
   if (name.empty())
     name = session.header("x-api-project-id");
   if (name.empty())
-    name = value_of(*query, "projectId");
+    name = value_of(query, "projectId");
   auto api = session.base_url().append("/").append(request.version);
   if (name.empty())
-    return project{"default", api, api, std::move(*query)};
+    return project{"default", api, api, std::move(query)};
   if (auto ok = actors::check_namespace(name); !ok)
     return failure{ec::invalid_request,
                    "a project is a namespace: " + ok.error().detail,
                    "projectId"};
-  return project{name, api, api + "/projects/" + name, std::move(*query)};
+  return project{name, api, api + "/projects/" + name, std::move(query)};
 }
 
 actors::object_request request_for(const actors::resource_kind& kind,
@@ -102,8 +101,7 @@ task<result<std::string>> provide_channel(bus& on, std::string space,
       co_await sleep_ms(limits::owner_retry_ms);
       continue;
     }
-    if (auto ok = co_await create_objects(on, space, group); !ok)
-      co_return ok.error();
+    EVENTD_CO_TRY(co_await create_objects(on, space, group));
   }
   co_return key;
 }

@@ -10,6 +10,7 @@
 #include "runtime/extensions/rancher/names.hpp"
 #include "runtime/gateway/kube_api/shown.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::rancher {
 
@@ -119,11 +120,9 @@ bus_event change_event(const actors::object_change& x,
 }
 
 result<handler_patch> read_handler(std::string_view text) {
-  auto given = actors::parse_document(text);
-  if (!given)
-    return given.error();
+  auto given = EVENTD_TRY(actors::parse_document(text));
   std::optional<failure> problem;
-  actors::strict_reader in{*given, "", problem};
+  actors::strict_reader in{given, "", problem};
   auto name = read_name("*;handler=" + in.string("name").value_or(""));
   if (!name)
     in.refuse("name", "must be a short text of letters, digits and ._-:/");
@@ -145,7 +144,7 @@ result<handler_patch> read_handler(std::string_view text) {
   json::object kept;
   for (const auto* key : {"name", "uuid", "priority", "processConfigs",
                           "retries", "timeoutMillis"})
-    kept[key] = (*given)[key];
+    kept[key] = given[key];
   auto patch
     = annotating({{handler_key, json::serialize(kept)}, {state_key, "active"}});
   patch["spec"].emplace_object()["delivery"] = std::move(delivery);

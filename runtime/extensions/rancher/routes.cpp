@@ -15,6 +15,7 @@
 #include "runtime/base/text/unicode.hpp"
 #include "runtime/extensions/rancher/project.hpp"
 #include "runtime/extensions/rancher/resources.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::rancher {
 
@@ -55,8 +56,7 @@ find_objects(http_session& session, const actors::resource_kind& kind,
              std::string_view verb, std::string_view space,
              std::string_view name = {}) {
   access::action wanted{verb, kind.group, kind.plural, "", space, name};
-  if (auto ok = session.caller()->check(wanted); !ok)
-    co_return ok.error();
+  EVENTD_CO_TRY(session.caller()->check(wanted));
   actors::object_query what{&kind, std::string{space}, std::string{name}};
   co_return co_await session.bus().find_objects(what);
 }
@@ -75,12 +75,10 @@ page show_schemas(http_session&, const project& in) {
 }
 
 page list_projects(http_session& session, const project& in) {
-  auto found
-    = co_await find_objects(session, actors::namespace_kind, "list", "");
-  if (!found)
-    co_return found.error();
+  auto found = EVENTD_CO_TRY(
+    co_await find_objects(session, actors::namespace_kind, "list", ""));
   json::array all;
-  for (const auto& x : found->objects)
+  for (const auto& x : found.objects)
     all.push_back(root_at(in.api_url + "/projects/" + std::string{x->name()},
                           "project", x->name()));
   co_return json::serialize(collection_of("project", std::move(all)));
@@ -104,10 +102,8 @@ std::string echo_of(const bus_event& x, std::string_view ignored = {}) {
 /// give up its work.
 page pass_reply(http_session& session, const bus_event& x,
                 const reply_address& to) {
-  if (auto ok = session.caller()->check(
-        access::on_group("create", "members", to.group));
-      !ok)
-    co_return ok.error();
+  EVENTD_CO_TRY(
+    session.caller()->check(access::on_group("create", "members", to.group)));
   if (actors::stable_hash(x.previous_id) != to.id_hash)
     co_return echo_of(x, "previousIds must begin with the id of the request");
   actors::group_request request{to.group, answer_of(x, to.token)};
@@ -128,28 +124,21 @@ page publish(http_session& session, const project& in) {
     body = decoded(*body, memory);
   if (!body)
     co_return body.error();
-  auto x = read_event(*body);
-  if (!x)
-    co_return x.error();
-  if (x->id.empty())
-    x->id = actors::new_token();
-  if (x->time_ms == 0)
-    x->time_ms = options.wall_ms();
-  if (auto to = read_reply_name(x->name))
-    co_return co_await pass_reply(session, *x, *to);
-  auto name = read_name(x->name);
-  if (!name)
-    co_return name.error();
-  auto key = in.name + '/' + channel_for(name->group);
-  if (auto ok = session.caller()->check(access::on_events("create", key)); !ok)
-    co_return ok.error();
-  auto channel = co_await provide_channel(on, in.name, name->group);
-  if (!channel)
-    co_return channel.error();
-  auto event = cloud_event_of(*x, name->type);
-  if (auto ok = co_await on.publish(*channel, event); !ok)
-    co_return ok.error();
-  co_return echo_of(*x);
+  auto x = EVENTD_CO_TRY(read_event(*body));
+  if (x.id.empty())
+    x.id = actors::new_token();
+  if (x.time_ms == 0)
+    x.time_ms = options.wall_ms();
+  if (auto to = read_reply_name(x.name))
+    co_return co_await pass_reply(session, x, *to);
+  auto name = EVENTD_CO_TRY(read_name(x.name));
+  auto key = in.name + '/' + channel_for(name.group);
+  EVENTD_CO_TRY(session.caller()->check(access::on_events("create", key)));
+  auto channel
+    = EVENTD_CO_TRY(co_await provide_channel(on, in.name, name.group));
+  auto event = cloud_event_of(x, name.type);
+  EVENTD_CO_TRY(co_await on.publish(channel, event));
+  co_return echo_of(x);
 }
 
 // -- external handlers --------------------------------------------------------
@@ -163,18 +152,15 @@ result<std::string> handler_text(std::string_view subscription,
 
 page change_handler(http_session& session, const project& in,
                     std::string_view group, const json::object& patch) {
-  if (auto ok = session.admit_change(); !ok)
-    co_return ok.error();
+  EVENTD_CO_TRY(session.admit_change());
   auto request = request_for(actors::subscription_kind, in.name, patch);
   request.verb = actors::object_verb::patch;
   request.patch = actors::patch_kind::merge;
   request.name = channel_for(group);
-  auto done = co_await session.bus().change_object(request);
-  if (!done)
-    co_return done.error();
+  auto done = EVENTD_CO_TRY(co_await session.bus().change_object(request));
   session.caller()->note_change(on_handler("patch", in, request.name), 200,
                                 "an external handler");
-  co_return handler_text(done->body, in);
+  co_return handler_text(done.body, in);
 }
 
 page create_handler(http_session& session, const project& in) {
@@ -184,18 +170,13 @@ page create_handler(http_session& session, const project& in) {
     body = decoded(*body, memory);
   if (!body)
     co_return body.error();
-  auto x = read_handler(*body);
-  if (!x)
-    co_return x.error();
-  auto name = channel_for(x->group);
+  auto x = EVENTD_CO_TRY(read_handler(*body));
+  auto name = channel_for(x.group);
   for (const auto* verb : {"create", "patch"})
-    if (auto ok = session.caller()->check(on_handler(verb, in, name)); !ok)
-      co_return ok.error();
-  if (auto ok = session.admit_change(); !ok)
-    co_return ok.error();
-  if (auto ok = co_await create_objects(session.bus(), in.name, x->group); !ok)
-    co_return ok.error();
-  co_return co_await change_handler(session, in, x->group, x->patch);
+    EVENTD_CO_TRY(session.caller()->check(on_handler(verb, in, name)));
+  EVENTD_CO_TRY(session.admit_change());
+  EVENTD_CO_TRY(co_await create_objects(session.bus(), in.name, x.group));
+  co_return co_await change_handler(session, in, x.group, x.patch);
 }
 
 bool is_listed(const json::object& handler, const parameters& query) {
@@ -208,13 +189,11 @@ bool is_listed(const json::object& handler, const parameters& query) {
 }
 
 page list_handlers(http_session& session, const project& in) {
-  auto found = co_await find_objects(session, actors::subscription_kind, "list",
-                                     in.name);
-  if (!found)
-    co_return found.error();
+  auto found = EVENTD_CO_TRY(
+    co_await find_objects(session, actors::subscription_kind, "list", in.name));
   json::array all;
   turn_meter turn;
-  for (const auto& object : found->objects) {
+  for (const auto& object : found.objects) {
     co_await turn.count(object->document().size());
     if (auto x = handler_in(object->document(), in.url);
         x && is_listed(*x, in.query))
@@ -226,24 +205,18 @@ page list_handlers(http_session& session, const project& in) {
 page show_handler(http_session& session, const project& in) {
   auto name = channel_for(session.request().name);
   const auto* verb = session.method() == "GET" ? "get" : "patch";
-  auto found = co_await find_objects(session, actors::subscription_kind, verb,
-                                     in.name, name);
-  if (!found)
-    co_return found.error();
-  if (found->objects.empty())
+  auto found = EVENTD_CO_TRY(co_await find_objects(
+    session, actors::subscription_kind, verb, in.name, name));
+  if (found.objects.empty())
     co_return handler_text("", in);
-  co_return handler_text(found->objects.front()->document(), in);
+  co_return handler_text(found.objects.front()->document(), in);
 }
 
 page act_on_handler(http_session& session, const project& in) {
-  auto patch = patch_for_action(
-    session.method() == "DELETE" ? "remove" : value_of(in.query, "action"));
-  if (!patch)
-    co_return patch.error();
-  if (auto known = co_await show_handler(session, in); !known)
-    co_return known;
-  co_return co_await change_handler(session, in, session.request().name,
-                                    *patch);
+  auto patch = EVENTD_CO_TRY(patch_for_action(
+    session.method() == "DELETE" ? "remove" : value_of(in.query, "action")));
+  EVENTD_CO_TRY(co_await show_handler(session, in));
+  co_return co_await change_handler(session, in, session.request().name, patch);
 }
 
 } // namespace

@@ -20,6 +20,7 @@
 #include "runtime/gateway/bus/object_follower.hpp"
 #include "runtime/gateway/bus/session_member.hpp"
 #include "runtime/gateway/websocket/websocket.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::rancher {
@@ -85,33 +86,27 @@ private:
 };
 
 task<result<void>> subscriber::open(const http_session& session) {
-  auto in = project_of(session);
-  if (!in)
-    co_return in.error();
-  auto wanted = read_wanted(in->query);
-  if (!wanted)
-    co_return wanted.error();
-  space_ = in->name;
-  wanted_ = std::move(*wanted);
+  auto in = EVENTD_CO_TRY(project_of(session));
+  auto wanted = EVENTD_CO_TRY(read_wanted(in.query));
+  space_ = in.name;
+  wanted_ = std::move(wanted);
   auto fans_out
-    = in->query.contains("fanout") && is_true(value_of(in->query, "fanout"));
-  auto last_id = value_of(in->query, "lastEventId");
+    = in.query.contains("fanout") && is_true(value_of(in.query, "fanout"));
+  auto last_id = value_of(in.query, "lastEventId");
   if (!last_id.empty() && fans_out && wanted_.size() > 1)
     co_return failure{
       ec::invalid_request,
       "with fanout, lastEventId needs the same suffix on all names",
       "lastEventId"};
-  if (auto ok = hold_rights(fans_out); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(hold_rights(fans_out));
   for (const auto& x : wanted_) {
     if (!x.first.empty() && !fans_out)
       continue;
-    if (auto ok = co_await open_channel(x.first, last_id); !ok)
-      co_return ok;
+    EVENTD_CO_TRY(co_await open_channel(x.first, last_id));
   }
   if (!wanted_.contains("") || !name_among(wanted_.at(""), "resource.change"))
     co_return result<void>{};
-  auto version = value_of(in->query, "resourceVersion");
+  auto version = value_of(in.query, "resourceVersion");
   co_return co_await open_changes(version);
 }
 
@@ -122,8 +117,7 @@ result<void> subscriber::hold_rights(bool fans_out) {
       space_ + '/' + (joins ? group : channel_for(group)));
     auto what = joins ? access::on_group("create", "members", key)
                       : access::on_events("watch", key);
-    if (auto ok = caller_->hold(what, weak_from_this()); !ok)
-      return ok;
+    EVENTD_TRY(caller_->hold(what, weak_from_this()));
   }
   return {};
 }
@@ -195,8 +189,7 @@ task<result<void>> subscriber::open_channel(std::string group,
   // A publish would create the channel, too. Reading gives no such right.
   auto may_create = caller_->may(access::on_events("create", key));
   if (may_create)
-    if (auto made = co_await provide_channel(bus_, space_, group); !made)
-      co_return made.error();
+    EVENTD_CO_TRY(co_await provide_channel(bus_, space_, group));
   auto& x = followers_.try_emplace(group, bus_, key).first->second;
   auto ok = co_await x.open(from, epoch);
   auto is_missing = !ok && ok.error() == ec::not_found && !may_create;
@@ -253,11 +246,9 @@ task<result<void>> subscriber::open_changes(std::string version) {
   // Any small query will do, because each answer has the version of the whole
   // store.
   actors::object_query what{&actors::namespace_kind, "", space_};
-  auto now = co_await bus_.find_objects(what);
-  if (!now)
-    co_return now.error();
-  auto after = version.empty() ? now->version : parse_number(version);
-  if (!after || *after > now->version)
+  auto now = EVENTD_CO_TRY(co_await bus_.find_objects(what));
+  auto after = version.empty() ? now.version : parse_number(version);
+  if (!after || *after > now.version)
     co_return failure{
       ec::invalid_request,
       "resourceVersion must be the version of an earlier change",

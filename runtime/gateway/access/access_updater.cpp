@@ -12,6 +12,7 @@
 #include "actors/source/plan.hpp"
 #include "runtime/gateway/bus/bus.hpp"
 #include "runtime/gateway/bus/object_follower.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -74,8 +75,7 @@ access_updater::access_updater(bus& on, access::authority& node,
 
 result<void> access_updater::open() {
   const auto& oidc = node_.options.config.oidc;
-  if (auto ok = access::check_issuers(oidc); !ok)
-    return ok;
+  EVENTD_TRY(access::check_issuers(oidc));
   issuers_.emplace(bus_.context(), node_, answers_, settings_.proxy);
   return has_files() ? files_.refresh() : result<void>{};
 }
@@ -134,10 +134,8 @@ task<result<uint64_t>> access_updater::load_objects() {
     queries.push_back({kind, "", ""});
   std::vector<actors::object_list> lists;
   for (const auto& what : queries) {
-    auto found = co_await bus_.find_objects(what);
-    if (!found)
-      co_return found.error();
-    lists.push_back(std::move(*found));
+    auto found = EVENTD_CO_TRY(co_await bus_.find_objects(what));
+    lists.push_back(std::move(found));
   }
   parts_.clear();
   keys_.clear();

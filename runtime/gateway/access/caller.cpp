@@ -11,6 +11,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "runtime/gateway/access/certificates.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::access {
 
@@ -78,8 +79,7 @@ result<void> caller::identify(const result<credentials>& shown) {
       return shown.error();
     token_ = shown->token();
   }
-  if (auto ok = confirm(); !ok)
-    return ok;
+  EVENTD_TRY(confirm());
   if (shown->is_in_url && !self_->is_local
       && self_->expires_ms > node_.options.wall_ms() + url_token_ms_max)
     return unknown_caller("a token in a URL must expire within 5 minutes");

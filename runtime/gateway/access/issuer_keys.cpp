@@ -8,6 +8,7 @@
 #include <spdlog/spdlog.h>
 
 #include "runtime/base/net/request_head.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::access {
 
@@ -107,27 +108,23 @@ task<> issuer_keys::refresh(issuer& x) {
 
 task<result<json::object>> issuer_keys::fetch(const issuer& x,
                                               std::string address) {
-  auto url = parse_safe_url(address);
-  if (!url)
-    co_return url.error();
+  auto url = EVENTD_CO_TRY(parse_safe_url(address));
   auto how = std::make_shared<actors::http_trust>();
   how->ca = node_.now().trusted->issuer_ca;
   how->also_system = true;
-  how->is_configured = url->key() == parse_http_url(x.url)->key();
+  how->is_configured = url.key() == parse_http_url(x.url)->key();
   std::string request;
-  begin_request(request, "GET", url->target, url->authority);
+  begin_request(request, "GET", url.target, url.authority);
   add_header(request, "User-Agent", "eventd");
   add_header(request, "Accept", "*/*");
   end_request(request);
   byte_budget own{limits::answer_bytes_max};
-  auto answer
-    = co_await client_.exchange(*url, request, issuer_timeout_ms, own, how);
-  if (!answer)
-    co_return answer.error();
-  if ((*answer)->status != 200)
-    co_return failure{ec::unreachable, address + " answers "
-                                         + std::to_string((*answer)->status)};
-  co_return actors::parse_document((*answer)->content.body());
+  auto answer = EVENTD_CO_TRY(
+    co_await client_.exchange(url, request, issuer_timeout_ms, own, how));
+  if (answer->status != 200)
+    co_return failure{ec::unreachable,
+                      address + " answers " + std::to_string(answer->status)};
+  co_return actors::parse_document(answer->content.body());
 }
 
 result<void> issuer_keys::take(issuer& x, const json::object& key_set) {

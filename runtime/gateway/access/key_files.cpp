@@ -18,6 +18,7 @@
 #include "runtime/gateway/access/certificates.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::access {
 
@@ -198,8 +199,7 @@ result<void> key_files::take_issuer_ca(const texts& files) {
     auto trial = new_tls_context(TLS_client_method());
     if (!trial)
       return failure{ec::internal, "TLS cannot be set up"};
-    if (auto ok = add_authorities(trial.get(), files[0]); !ok)
-      return ok;
+    EVENTD_TRY(add_authorities(trial.get(), files[0]));
   }
   node_.change_trust([&](trust& x) { x.issuer_ca = files[0]; });
   return {};
@@ -211,10 +211,8 @@ result<void> key_files::take_certificate(const texts& files) {
     own = make_certificate(*own, hosts_);
   if (!own)
     return own.error();
-  auto made = make_server_context(own->chain, own->key,
-                                  files.size() > 2 ? &files[2] : nullptr);
-  if (!made)
-    return made.error();
+  auto made = EVENTD_TRY(make_server_context(
+    own->chain, own->key, files.size() > 2 ? &files[2] : nullptr));
   if (X509_cmp_current_time(
         X509_get0_notAfter(read_certificates(own->chain)->front().get()))
       < 0) {
@@ -224,7 +222,7 @@ result<void> key_files::take_certificate(const texts& files) {
     spdlog::warn("{} has expired; clients will refuse it", config_.tls_cert);
   }
   node_.change_trust([&](trust& x) {
-    x.tls = *made;
+    x.tls = made;
     x.anchor = anchor_of(own->chain);
   });
   chain_ = own->chain;
@@ -239,10 +237,8 @@ result<void> key_files::take_tokens(const texts& files) {
       != fs::perms::none)
     return failure{ec::invalid_config,
                    "other users can read or write it; run chmod 600 on it"};
-  auto table = read_token_file(files[0]);
-  if (!table)
-    return table.error();
-  node_.change_trust([&](trust& x) { x.tokens = std::move(*table); });
+  auto table = EVENTD_TRY(read_token_file(files[0]));
+  node_.change_trust([&](trust& x) { x.tokens = std::move(table); });
   return {};
 }
 

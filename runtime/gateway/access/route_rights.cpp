@@ -9,6 +9,7 @@
 
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/queues/policy.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::access {
 
@@ -133,10 +134,8 @@ result<void> check_exit_names(caller& who, const actors::resource_kind& kind,
     return x ? check("queue", x->name, x->rules.dead_letter_exchange)
              : x.error();
   }
-  auto x = actors::read_exchange(document);
-  if (!x)
-    return x.error();
-  const auto& exchange = *x;
+  auto x = EVENTD_TRY(actors::read_exchange(document));
+  const auto& exchange = x;
   return exchange ? check("exchange", exchange->name, exchange->alternate)
                   : result<void>{};
 }
@@ -164,20 +163,15 @@ result<void> check_routes(caller& who, const actors::resource_kind& kind,
                           const actors::stored_object* before) {
   if (!who.is_checked() || !has_routes(kind))
     return {};
-  auto now = actors::parse_document(document);
-  if (!now)
-    return now.error();
-  auto needed = route_rights_in(kind, *now, before == nullptr);
+  auto now = EVENTD_TRY(actors::parse_document(document));
+  auto needed = route_rights_in(kind, now, before == nullptr);
   if (before)
     for (const auto& x : route_rights_in(
            kind, actors::parse_document(before->document()).value(), false))
       needed.erase(x);
   for (const auto& x : needed)
-    if (auto ok
-        = who.check(x.in(actors::string_at(*now, "metadata.namespace")));
-        !ok)
-      return ok;
-  return who.account() ? check_exit_names(who, kind, *now) : result<void>{};
+    EVENTD_TRY(who.check(x.in(actors::string_at(now, "metadata.namespace"))));
+  return who.account() ? check_exit_names(who, kind, now) : result<void>{};
 }
 
 } // namespace eventd::runtime::access

@@ -3,6 +3,8 @@
 
 #include "runtime/gateway/access/trust.hpp"
 
+#include "storage/model/try.hpp"
+
 namespace eventd::runtime::access {
 
 using actors::string_at, actors::strings_in;
@@ -10,12 +12,10 @@ using actors::string_at, actors::strings_in;
 namespace {
 
 result<identity> own_identity(const json::object& claims, int64_t now_ms) {
-  auto end = check_claims(claims, own_issuer, {own_issuer}, now_ms);
-  if (!end)
-    return end.error();
+  auto end = EVENTD_TRY(check_claims(claims, own_issuer, {own_issuer}, now_ms));
   auto made = identity_of(std::string{string_at(claims, "sub")},
                           strings_in(claims.if_contains("groups")));
-  made.expires_ms = *end;
+  made.expires_ms = end;
   made.account_uid = string_at(claims, "uid");
   made.only_sink = string_at(claims, "sink");
   return made;
@@ -24,9 +24,7 @@ result<identity> own_identity(const json::object& claims, int64_t now_ms) {
 result<identity> oidc_identity(const json::object& claims,
                                const std::string& issuer,
                                const oidc_config& rules, int64_t now_ms) {
-  auto end = check_claims(claims, issuer, rules.audiences, now_ms);
-  if (!end)
-    return end.error();
+  auto end = EVENTD_TRY(check_claims(claims, issuer, rules.audiences, now_ms));
   const auto* name = claims.if_contains(rules.username_claim);
   if (!name || !name->is_string() || name->get_string().empty())
     return unknown_caller("the token has no user in " + rules.username_claim);
@@ -37,7 +35,7 @@ result<identity> oidc_identity(const json::object& claims,
   for (auto& group : groups)
     group.insert(0, issuer + '#');
   auto made = identity_of(issuer + '#' + strings_in(name)[0], groups);
-  made.expires_ms = *end;
+  made.expires_ms = end;
   return made;
 }
 
@@ -90,10 +88,9 @@ result<identity_ptr> trust::identify(std::string_view token,
   if (auto found = tokens.find(digest_of(token)); found != tokens.end())
     return found->second;
   auto read = read_token(token);
-  auto who = read ? verified_identity(*this, *read, now_ms) : read.error();
-  if (!who)
-    return who.error();
-  return std::make_shared<const identity>(std::move(*who));
+  auto who
+    = EVENTD_TRY(read ? verified_identity(*this, *read, now_ms) : read.error());
+  return std::make_shared<const identity>(std::move(who));
 }
 
 json::object claims_of(const identity& who) {

@@ -11,6 +11,7 @@
 #include "runtime/base/net/offload.hpp"
 #include "runtime/gateway/bus/group_client.hpp"
 #include "storage/model/backoff.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -263,13 +264,11 @@ task<result<log_offset>> bus::find_offset(std::string channel,
 task<result<log_offset>> bus::wait_for_events(std::string_view channel,
                                               log_offset next,
                                               int64_t wait_ms) {
-  auto route = co_await look_up(channel);
-  if (!route)
-    co_return route.error();
+  auto route = EVENTD_CO_TRY(co_await look_up(channel));
   auto timeout_s
     = static_cast<uint64_t>(wait_ms) / 1'000 + limits::ask_timeout_s;
   actors::await_request what{next, wait_ms};
-  co_return co_await bridge_.wait_for(timeout_s, route->channel,
+  co_return co_await bridge_.wait_for(timeout_s, route.channel,
                                       actors::atom::await_v, what);
 }
 

@@ -13,6 +13,7 @@
 #include "runtime/gateway/bus/problem.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -142,15 +143,13 @@ result<void> decode_json_body(actors::call_body& x) {
   if (x.bytes.empty() || !type || !is_json(*type))
     return {};
   std::string memory;
-  auto text = decoded(x.bytes, memory);
-  if (!text)
-    return text.error();
-  cloudevents::json_reader in{*text, limits::json_depth_max};
+  auto text = EVENTD_TRY(decoded(x.bytes, memory));
+  cloudevents::json_reader in{text, limits::json_depth_max};
   if (cloudevents::json_value value; !in.read_value(value) || !in.at_end())
-    return failure_at(*text, in.position(), "the body is not valid JSON");
+    return failure_at(text, in.position(), "the body is not valid JSON");
   if (!memory.empty())
     x.type.resize(std::min(x.type.find(';'), x.type.size())); // Its charset.
-  x.bytes = std::string{*text};
+  x.bytes = std::string{text};
   return {};
 }
 

@@ -7,6 +7,7 @@
 
 #include "runtime/gateway/bus/bus.hpp"
 #include "runtime/gateway/bus/event_json.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -131,8 +132,7 @@ result<void> check_same_log(const result<actors::read_result>& page,
 task<result<channel_feed::page_ptr>> channel_feed::read(const feed_place& at) {
   actors::read_request what{at.next, page_events_max, page_bytes_max};
   auto found = co_await bus_.read(at.channel, what, at.index);
-  if (auto same = check_same_log(found, at.epoch, at.partition); !same)
-    co_return same.error();
+  EVENTD_CO_TRY(check_same_log(found, at.epoch, at.partition));
   if (!found)
     co_return found.error();
   co_return std::make_shared<feed_page>(std::move(*found), at.partition);

@@ -8,6 +8,7 @@
 #include "actors/base/protocol/partition.hpp"
 #include "actors/channel/event_hasher.hpp"
 #include "runtime/gateway/bus/bus.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -54,24 +55,20 @@ task<result<void>> channel_follower::open(position from,
                                           std::optional<uint64_t> epoch,
                                           std::optional<uint32_t> partition) {
   std::string whole{actors::whole_name(at_.channel)};
-  auto log = co_await bus_.find_log(whole, partition);
-  if (!log)
-    co_return log.error();
-  const auto& status = log->status;
-  auto next = co_await bus_.find_offset(log->key, status, from);
-  if (!next)
-    co_return next.error();
+  auto log = EVENTD_CO_TRY(co_await bus_.find_log(whole, partition));
+  const auto& status = log.status;
+  auto next = EVENTD_CO_TRY(co_await bus_.find_offset(log.key, status, from));
   gap_ = epoch && *epoch != status.info.epoch.value ? "epoch"
-         : *next < status.earliest                  ? "trimmed"
+         : next < status.earliest                   ? "trimmed"
                                                     : "";
-  if (gap_.empty() && *next > status.end)
-    co_return beyond_the_end(*next, status.end);
+  if (gap_.empty() && next > status.end)
+    co_return beyond_the_end(next, status.end);
   filter_.forget();
   account_.removed
-    = removed_from_range(from, *next, status.earliest, status.removed_until_ms);
+    = removed_from_range(from, next, status.earliest, status.removed_until_ms);
   known_end_ = status.end;
-  at_ = {log->key, status.info.epoch, gap_.empty() ? *next : status.earliest,
-         log->partition, log->index};
+  at_ = {log.key, status.info.epoch, gap_.empty() ? next : status.earliest,
+         log.partition, log.index};
   co_return result<void>{};
 }
 
@@ -88,9 +85,7 @@ task<result<void>> channel_follower::run(downstream& to) {
     auto done = co_await run_until_failure(to);
     if (done)
       co_return done;
-    auto recovered = co_await recover(done.error());
-    if (!recovered)
-      co_return recovered;
+    EVENTD_CO_TRY(co_await recover(done.error()));
   }
 }
 
@@ -111,8 +106,7 @@ task<result<void>> channel_follower::run_until_failure(downstream& to) {
       co_await wake_.wait_ms(actors::filter_retry_ms);
     } else if (lookup_ && !at_.partition
                && at_.next + catch_up_events < known_end_) {
-      if (auto done = co_await catch_up(to); !done)
-        co_return done;
+      EVENTD_CO_TRY(co_await catch_up(to));
     } else if (auto page = co_await bus_.feed().follow(at_, wake_, on_page);
                !page) {
       co_return page.error();
@@ -127,8 +121,7 @@ task<result<void>> channel_follower::catch_up(downstream& to) {
   actors::read_request what{at_.next, catch_up_events, catch_up_bytes,
                             nullptr,  lookup_,         stop_};
   auto read = co_await bus_.read(at_.channel, what, at_.index);
-  if (auto same = check_same_log(read, at_.epoch, at_.partition); !same)
-    co_return same;
+  EVENTD_CO_TRY(check_same_log(read, at_.epoch, at_.partition));
   if (!read)
     co_return read.error();
   known_end_ = read->end;

@@ -12,6 +12,7 @@
 #include "runtime/gateway/bus/delivery_time.hpp"
 #include "runtime/gateway/bus/member_text.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -256,8 +257,7 @@ result<actors::group_verb::any> read_posted_message(std::string_view text) {
   else
     in.refuse("op",
               "must be one of: ack, answer, progress, beat, drain, leave");
-  if (auto ok = in.done(); !ok)
-    return ok.error();
+  EVENTD_TRY(in.done());
   return std::move(x.request.verb);
 }
 

@@ -8,6 +8,7 @@
 #include "actors/base/object/duration.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -15,11 +16,9 @@ namespace {
 
 result<actors::delivery_time> parse_delay(std::string_view text) {
   auto is_iso = text.starts_with('P') || text.starts_with("-P");
-  auto ms = is_iso ? actors::parse_duration(text)
-                   : actors::parse_typed_duration(text);
-  if (!ms)
-    return ms.error();
-  return actors::delivery_time{*ms, true};
+  auto ms = EVENTD_TRY(is_iso ? actors::parse_duration(text)
+                              : actors::parse_typed_duration(text));
+  return actors::delivery_time{ms, true};
 }
 
 failure bad_replace_header(const std::string& why) {
@@ -30,14 +29,12 @@ failure bad_replace_header(const std::string& why) {
 } // namespace
 
 result<actors::delivery_time> parse_deliver_at(std::string_view text) {
-  auto ms = parse_time(text);
-  if (!ms)
-    return ms.error();
+  auto ms = EVENTD_TRY(parse_time(text));
   // An event is never early, so what `parse_time` has cut off rounds up.
   auto fraction = text.substr(std::min(text.find('.'), text.size()));
   auto digits = fraction.substr(0, fraction.find_first_not_of("0123456789", 1));
   auto is_cut = digits.find_first_not_of('0', sizeof "123") != digits.npos;
-  return actors::delivery_time{std::max<int64_t>(*ms + (is_cut ? 1 : 0), 0)};
+  return actors::delivery_time{std::max<int64_t>(ms + (is_cut ? 1 : 0), 0)};
 }
 
 result<std::optional<actors::delivery_time>>

@@ -9,6 +9,7 @@
 #include "actors/channel/event_hasher.hpp"
 #include "actors/channel/lineage.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -103,10 +104,8 @@ logs_to_search(bus& on, const std::string& channel,
   else if (partition || one.error().partitions == 0)
     co_return one.error();
   for (uint32_t i = 0; !one && i < one.error().partitions; ++i) {
-    auto part = co_await on.find_log(channel, i);
-    if (!part)
-      co_return part.error();
-    all.push_back(std::move(*part));
+    auto part = EVENTD_CO_TRY(co_await on.find_log(channel, i));
+    all.push_back(std::move(part));
   }
   co_return all;
 }
@@ -114,37 +113,31 @@ logs_to_search(bus& on, const std::string& channel,
 task<result<found_event>>
 event_search::at(std::string channel, uint64_t offset,
                  std::optional<uint32_t> partition) const {
-  auto log = co_await on.find_log(channel, partition);
-  if (!log)
-    co_return log.error();
+  auto log = EVENTD_CO_TRY(co_await on.find_log(channel, partition));
   log_offset first{offset};
   std::optional<found_event> found;
   event_visitor keep
-    = [&](const event_batch& x, size_t i) { found = keep_found(*log, x, i); };
-  auto ok = co_await visit_events(*this, *log, first,
-                                  std::min(first + 1, log->status.end), keep);
-  if (!ok)
-    co_return ok.error();
+    = [&](const event_batch& x, size_t i) { found = keep_found(log, x, i); };
+  EVENTD_CO_TRY(co_await visit_events(
+    *this, log, first, std::min(first + 1, log.status.end), keep));
   if (found)
     co_return std::move(*found);
   co_return failure{
     ec::not_found,
     channel + " has no event at offset " + std::to_string(offset)
-      + (first < log->status.earliest ? ": retention has removed it" : "")};
+      + (first < log.status.earliest ? ": retention has removed it" : "")};
 }
 
 task<result<found_event>>
 event_search::by_id(std::string channel, std::string id, std::string source,
                     std::optional<uint32_t> partition) const {
-  auto logs = co_await logs_to_search(on, channel, partition);
-  if (!logs)
-    co_return logs.error();
+  auto logs = EVENTD_CO_TRY(co_await logs_to_search(on, channel, partition));
   std::optional<found_event> found;
   auto is_trimmed = false;
   auto lookup = actors::lookup_of(storage::column::id, id);
-  for (auto step = first_step_events; !logs->empty();
+  for (auto step = first_step_events; !logs.empty();
        step = std::min(2 * step, step_events_max)) {
-    for (auto& log : *logs) {
+    for (auto& log : logs) {
       auto& end = log.status.end;
       log_offset from{end.value - std::min(step, end - log.status.earliest)};
       event_visitor look = [&](const event_batch& x, size_t i) {
@@ -162,7 +155,7 @@ event_search::by_id(std::string channel, std::string id, std::string source,
       end = from;
       is_trimmed = is_trimmed || log.status.earliest.value > 0;
     }
-    std::erase_if(*logs, [](const found_log& x) {
+    std::erase_if(logs, [](const found_log& x) {
       return x.status.end <= x.status.earliest;
     });
   }
@@ -200,10 +193,8 @@ event_search::last_matching(const found_log& in, log_offset from,
           = "offset " + std::to_string(errors.back().value) + ": " + why;
       }
     };
-    if (auto ok
-        = co_await visit_events(*this, in, begin, end, look, lookup, filter);
-        !ok)
-      co_return ok.error();
+    EVENTD_CO_TRY(
+      co_await visit_events(*this, in, begin, end, look, lookup, filter));
     if (auto taken = std::min(most - found.count, offsets.size()); taken > 0)
       found
         = {found.count + taken, offsets[offsets.size() - taken], found.account};

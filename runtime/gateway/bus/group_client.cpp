@@ -8,6 +8,7 @@
 #include "actors/kind/kind.hpp"
 #include "runtime/gateway/bus/bus.hpp"
 #include "storage/model/backoff.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -96,8 +97,7 @@ result<void> group_client::admit(const pending& x) {
   if (is_closed_ || (x.waits && refuses_waits_))
     return node_stops();
   const auto& request = *x.what.request;
-  if (auto ok = check_versions(request.novelty()); !ok)
-    return ok;
+  EVENTD_TRY(check_versions(request.novelty()));
   const auto* join = std::get_if<group_verb::join>(&request.verb);
   auto is_new = request.is<group_verb::call>()
                 || request.is<group_verb::members>()

@@ -6,6 +6,7 @@
 #include "actors/base/protocol/partition.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -33,15 +34,12 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
                                                         std::string key) {
   auto& asks = on.asks();
   const auto& catalog = on.shared().wiring.catalog;
-  auto first = co_await asks.ask(catalog, actors::atom::lookup_v, key);
-  if (!first)
-    co_return first.error();
-  auto status = co_await asks.ask(*first, actors::atom::status_v);
-  if (!status)
-    co_return status.error();
-  auto log = status->namespace_name + '/' + status->channel;
+  auto first
+    = EVENTD_CO_TRY(co_await asks.ask(catalog, actors::atom::lookup_v, key));
+  auto status = EVENTD_CO_TRY(co_await asks.ask(first, actors::atom::status_v));
+  auto log = status.namespace_name + '/' + status.channel;
   std::vector<subscription_part> all;
-  all.push_back({*first, log});
+  all.push_back({first, log});
   for (uint32_t i = 1; actors::partition_in(log) && i < actors::partitions_max;
        ++i) {
     auto name = actors::partition_name(key, i);
@@ -57,11 +55,9 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
 
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
                                              actors::inquiry_request what) {
-  auto actor = co_await on.asks().ask(on.shared().wiring.catalog,
-                                      actors::atom::lookup_v, key);
-  if (!actor)
-    co_return actor.error();
-  co_return co_await on.asks().ask(*actor, actors::atom::inquire_v, what);
+  auto actor = EVENTD_CO_TRY(co_await on.asks().ask(
+    on.shared().wiring.catalog, actors::atom::lookup_v, key));
+  co_return co_await on.asks().ask(actor, actors::atom::inquire_v, what);
 }
 
 std::string url_view::operator()(std::string text) const {

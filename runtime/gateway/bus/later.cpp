@@ -16,6 +16,7 @@
 #include "runtime/base/net/clock.hpp"
 #include "runtime/gateway/bus/event_search.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -43,9 +44,7 @@ task<result<schedule_answer>> ask_schedule_once(bus& on, std::string channel,
                                                 schedule_request what,
                                                 has_left_check has_left,
                                                 event_batch events = {}) {
-  auto route = co_await on.look_up(channel);
-  if (!route)
-    co_return route.error();
+  auto route = EVENTD_CO_TRY(co_await on.look_up(channel));
   const auto& members = on.shared().wiring.members;
   auto known = members.all_speak(actors::feature::timers,
                                  "how to replace, get or send a delayed event");
@@ -66,7 +65,7 @@ task<result<schedule_answer>> ask_schedule_once(bus& on, std::string channel,
                       "the client has closed its connection; keep it open "
                       "until a request about delayed events is answered"};
   co_return co_await on.asks().ask(
-    caf::actor_cast<actors::schedule_actor>(route->channel),
+    caf::actor_cast<actors::schedule_actor>(route.channel),
     actors::atom::schedule_v, std::move(events), std::move(what));
 }
 
@@ -91,34 +90,32 @@ struct later_publish {
   }
 
   task<result<actors::append_result>> attempt() {
-    auto answer
-      = co_await ask_schedule_once(on, channel, what, has_left, events);
-    if (!answer)
-      co_return answer.error();
-    if (answer->cancelled_ms != 0) {
+    auto answer = EVENTD_CO_TRY(
+      co_await ask_schedule_once(on, channel, what, has_left, events));
+    if (answer.cancelled_ms != 0) {
       // The next attempt checks the client again, whatever the clocks say.
-      what.seen_ms = answer->cancelled_ms;
+      what.seen_ms = answer.cancelled_ms;
       co_return failure{ec::not_ready, "a cancel has overtaken the publish"};
     }
-    if (answer->is_too_late)
+    if (answer.is_too_late)
       co_return failure{ec::not_ready,
                         "an event with this source and id is due, and the "
                         "engine has not confirmed it yet"};
     result<actors::append_result> stored = actors::append_result{
-      log_offset{answer->offset.value_or(0)}, answer->stored,
-      answer->duplicates, std::nullopt, answer->offset.has_value()};
-    if (answer->stored + answer->duplicates == 0) {
-      auto batch = answer->needs_marks
+      log_offset{answer.offset.value_or(0)}, answer.stored, answer.duplicates,
+      std::nullopt, answer.offset.has_value()};
+    if (answer.stored + answer.duplicates == 0) {
+      auto batch = answer.needs_marks
                      ? actors::with_timer_marks(events, what.when)
                      : events;
       stored = co_await on.ask_channel<actors::append_result>(
         channel, actors::atom::append_v, batch);
     }
-    was_marked = answer->needs_marks;
+    was_marked = answer.needs_marks;
     if (stored)
-      stored->due_ms = answer->due_ms;
+      stored->due_ms = answer.due_ms;
     if (stored && what.when.replaces)
-      stored->replaced = answer->replaced;
+      stored->replaced = answer.replaced;
     co_return stored;
   }
 
@@ -195,12 +192,10 @@ task<result<listed_event>> cancel_scheduled(bus& on, std::string channel,
   what.verb = schedule_verb::find;
   // An attempt whose answer is lost may have removed the event. This tells that
   // case from one in which it never waited.
-  auto before = co_await ask_schedule(on, channel, what);
-  if (!before)
-    co_return before.error();
+  auto before = EVENTD_CO_TRY(co_await ask_schedule(on, channel, what));
   what.verb = schedule_verb::cancel;
-  if (before->events.empty())
-    co_return co_await explain_absence(on, channel, what, *before, 0);
+  if (before.events.empty())
+    co_return co_await explain_absence(on, channel, what, before, 0);
   auto attempts = 0;
   result<schedule_answer> x;
   do
@@ -221,9 +216,9 @@ task<result<listed_event>> cancel_scheduled(bus& on, std::string channel,
                  "Otherwise it is published as soon as possible");
   if (!x->events.empty())
     co_return std::move(x->events.front());
-  auto seen = std::move(before->events.front());
+  auto seen = std::move(before.events.front());
   // Another request may have made it enter before its time.
-  auto since_ms = std::min(before->due_ms, seen.key.due_ms);
+  auto since_ms = std::min(before.due_ms, seen.key.due_ms);
   auto why = co_await explain_absence(on, channel, what, *x, since_ms);
   if (attempts > 1 && why != ec::conflict && x->due_ms < seen.key.due_ms)
     co_return seen;
@@ -281,19 +276,17 @@ find_scheduled(bus& on, std::string channel, std::string source, std::string id,
                         id};
   std::set<std::string> tried;
   do {
-    auto page = co_await ask_schedule(on, channel, what);
-    if (!page)
-      co_return page.error();
-    auto found = std::ranges::find(page->events, id, &listed_event::id);
-    if (found != page->events.end())
+    auto page = EVENTD_CO_TRY(co_await ask_schedule(on, channel, what));
+    auto found = std::ranges::find(page.events, id, &listed_event::id);
+    if (found != page.events.end())
       co_return std::move(*found);
-    what.from = page->next;
-    if (what.from == due_key{} && page->cancelled_ms != 0)
-      co_return was_cancelled(id, page->cancelled_ms);
+    what.from = page.next;
+    if (what.from == due_key{} && page.cancelled_ms != 0)
+      co_return was_cancelled(id, page.cancelled_ms);
     if (what.from == due_key{})
       co_return std::nullopt;
     // Most channels have few sources, so this finds an event far down the list.
-    for (const auto& x : page->events) {
+    for (const auto& x : page.events) {
       if (tried.size() == tried_sources_max || !tried.insert(x.source).second)
         continue;
       schedule_request guess{schedule_verb::find, {}, {}, 0, x.source, id};

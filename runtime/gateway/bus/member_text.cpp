@@ -8,6 +8,7 @@
 #include "runtime/base/cloudevents/cloudevents.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -57,8 +58,7 @@ result<actors::last_will> read_will(std::string_view text,
   json_fields has{given};
   if (!has.any("type"))
     in.refuse("event", "must have a type");
-  if (auto ok = in.done(); !ok)
-    return ok.error();
+  EVENTD_TRY(in.done());
   std::string event;
   json_object_writer out{event};
   auto fill_in = [&](std::string_view name, const std::string& value) {
@@ -71,11 +71,9 @@ result<actors::last_will> read_will(std::string_view text,
           "/v1/namespaces/" + space + "groups/" + group.substr(space.size()));
   fill_in("subject", id);
   out.close_with(given);
-  auto stored = cloudevents::parse_request(cloudevents::json_mode_of(event),
-                                           event, {1, limits::json_depth_max});
-  if (!stored)
-    return stored.error();
-  return actors::last_will{channel, std::move(*stored)};
+  auto stored = EVENTD_TRY(cloudevents::parse_request(
+    cloudevents::json_mode_of(event), event, {1, limits::json_depth_max}));
+  return actors::last_will{channel, std::move(stored)};
 }
 
 void write_member(json_object_writer& out, const actors::group_member& x) {

@@ -4,6 +4,7 @@
 #include "runtime/gateway/bus/object_follower.hpp"
 
 #include "runtime/gateway/bus/bus.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -15,12 +16,10 @@ constexpr uint64_t watch_slack_s = 5;
 } // namespace
 
 task<result<object_follower::changes>> object_follower::list() {
-  auto found = co_await bus_.find_objects(what_);
-  if (!found)
-    co_return found.error();
-  version_ = found->version;
+  auto found = EVENTD_CO_TRY(co_await bus_.find_objects(what_));
+  version_ = found.version;
   changes all;
-  for (auto& x : found->objects)
+  for (auto& x : found.objects)
     all.push_back({nullptr, std::move(x), version_});
   co_return all;
 }

@@ -9,6 +9,7 @@
 #include "actors/kind/workloads/pod.hpp"
 #include "runtime/gateway/kube_api/request.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -59,14 +60,12 @@ result<void> read_log_option(const query_parameter& x, int64_t now_ms,
   auto is_tail = x.name == "tailLines";
   if (!is_tail && x.name != "limitBytes" && x.name != "sinceSeconds")
     return {};
-  auto number = log_number(x, is_tail ? 0 : 1);
-  if (!number)
-    return number.error();
+  auto number = EVENTD_TRY(log_number(x, is_tail ? 0 : 1));
   auto now = static_cast<uint64_t>(now_ms);
   if (x.name == "sinceSeconds")
-    out.what.since_ms = now - std::min(*number, now / 1'000) * 1'000;
+    out.what.since_ms = now - std::min(number, now / 1'000) * 1'000;
   else
-    (is_tail ? out.what.tail : out.bytes_max) = *number;
+    (is_tail ? out.what.tail : out.bytes_max) = number;
   out.what.has_tail = out.what.has_tail || is_tail;
   return {};
 }
@@ -98,14 +97,11 @@ result<void> check_process(const boost::json::object& pod, const log_query& x) {
 } // namespace
 
 result<log_query> parse_log_query(std::string_view query, int64_t now_ms) {
-  auto all = split_query(query);
-  if (!all)
-    return all.error();
+  auto all = EVENTD_TRY(split_query(query));
   log_query made;
   int starts = 0;
-  for (const auto& x : *all) {
-    if (auto ok = read_log_option(x, now_ms, made); !ok)
-      return ok.error();
+  for (const auto& x : all) {
+    EVENTD_TRY(read_log_option(x, now_ms, made));
     starts += x.name == "sinceTime" || x.name == "sinceSeconds" ? 1 : 0;
   }
   if (starts > 1)
@@ -122,18 +118,14 @@ task<result<std::string>> pod_log_reader::begin(std::string namespace_name,
     co_return failure{ec::overloaded,
                       "too many requests are waiting for groups and logs"};
   actors::object_query what{&actors::pod_kind, namespace_name, name};
-  auto found = co_await bus_.find_objects(what);
-  if (!found)
-    co_return found.error();
-  if (found->objects.empty())
+  auto found = EVENTD_CO_TRY(co_await bus_.find_objects(what));
+  if (found.objects.empty())
     co_return failure{ec::not_found,
                       "there is no Pod '" + namespace_name + '/' + name + "'"};
-  auto pod = actors::parse_document(found->objects.front()->document());
-  if (!pod)
-    co_return pod.error();
-  if (auto ok = check_process(*pod, query_); !ok)
-    co_return ok.error();
-  workload_ = actors::workload_of(*pod);
+  auto pod
+    = EVENTD_CO_TRY(actors::parse_document(found.objects.front()->document()));
+  EVENTD_CO_TRY(check_process(pod, query_));
+  workload_ = actors::workload_of(pod);
   query_.what.pod = name;
   auto answer = co_await ask();
   if (!answer && answer.error() == ec::not_found)

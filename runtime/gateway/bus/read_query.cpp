@@ -13,6 +13,7 @@
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -64,10 +65,8 @@ result<void> take(const query_parameter& x, read_query& out) {
     return {};
   }
   if (x.name == "filter") {
-    auto filter = actors::parse_typed_filter(x.value);
-    if (!filter)
-      return filter.error();
-    out.filter = std::move(*filter);
+    auto filter = EVENTD_TRY(actors::parse_typed_filter(x.value));
+    out.filter = std::move(filter);
     out.filter_warning = warning_about_filter(x.value);
     return {};
   }
@@ -200,26 +199,20 @@ result<void> check_end(log_offset to, log_offset end) {
 }
 
 result<read_query> parse_read_query(std::string_view query) {
-  auto parameters = split_query(query);
-  if (!parameters)
-    return parameters.error();
+  auto parameters = EVENTD_TRY(split_query(query));
   read_query out;
-  for (const auto& x : *parameters)
-    if (auto ok = take(x, out); !ok)
-      return ok.error();
+  for (const auto& x : parameters)
+    EVENTD_TRY(take(x, out));
   return out;
 }
 
 result<seek_query> parse_seek_query(std::string_view query) {
-  auto parameters = split_query(query);
-  if (!parameters)
-    return parameters.error();
+  auto parameters = EVENTD_TRY(split_query(query));
   read_query out;
-  for (const auto& x : *parameters) {
+  for (const auto& x : parameters) {
     if (x.name != "to" && x.name != "partition")
       return unknown_parameter(x);
-    if (auto ok = take(x, out); !ok)
-      return ok.error();
+    EVENTD_TRY(take(x, out));
   }
   if (!out.to)
     return failure{ec::invalid_request, "parameter to is missing", "to"};

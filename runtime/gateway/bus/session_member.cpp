@@ -6,6 +6,7 @@
 #include "actors/group/job_outbox.hpp"
 #include "runtime/gateway/bus/bus.hpp"
 #include "runtime/gateway/bus/group_client.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -55,14 +56,12 @@ void session_member::send_leave() {
 task<result<actors::group_mark>>
 session_member::join(std::string previous_lease) {
   actors::group_request x{group_, group_verb::join{member_, previous_lease}};
-  auto answer = co_await bus_.ask_group(std::move(x));
-  if (!answer)
-    co_return answer.error();
+  auto answer = EVENTD_CO_TRY(co_await bus_.ask_group(std::move(x)));
   is_member_ = true;
   renewed_ms_ = bus_.now_ms();
   if (!leaving_.empty())
     send_leave();
-  co_return answer->mark;
+  co_return answer.mark;
 }
 
 void session_member::heard() {

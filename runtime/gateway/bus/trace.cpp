@@ -23,6 +23,7 @@
 #include "runtime/gateway/bus/queue_view.hpp"
 #include "runtime/gateway/bus/traced_followers.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -116,11 +117,9 @@ private:
 
   task<result<boost::json::object>> scheduled_node(std::string key,
                                                    actors::listed_event x) {
-    auto followers = co_await followers_of(bus_, key);
-    if (!followers)
-      co_return followers.error();
+    auto followers = EVENTD_CO_TRY(co_await followers_of(bus_, key));
     auto made = scheduled_trace(key, x);
-    for (const auto& y : *followers)
+    for (const auto& y : followers)
       add_scheduled_fate(made, *y.object, x);
     co_return made;
   }
@@ -128,14 +127,11 @@ private:
   task<result<boost::json::object>> node_of(const found_event& x,
                                             size_t depth) {
     ++events_;
-    auto followers = co_await followers_of(bus_, x.log);
-    if (!followers)
-      co_return followers.error();
-    if (auto ok = co_await add_replays(bus_, *followers, x); !ok)
-      co_return ok.error();
-    fates_ += followers->size();
+    auto followers = EVENTD_CO_TRY(co_await followers_of(bus_, x.log));
+    EVENTD_CO_TRY(co_await add_replays(bus_, followers, x));
+    fates_ += followers.size();
     // First the states, because the searches may use up the time.
-    for (auto& follower : *followers)
+    for (auto& follower : followers)
       if (!is_over())
         co_await ask(follower, x);
     result<std::vector<traced_queue>> queues;
@@ -151,7 +147,7 @@ private:
     fates_ += queues->size();
     origin from{x, depth};
     boost::json::array all;
-    for (const auto& follower : *followers) {
+    for (const auto& follower : followers) {
       auto fate = co_await fate_in(follower, from);
       all.push_back(std::move(fate));
     }
@@ -313,8 +309,7 @@ private:
                != subscription
           || (via == "dead-letter" && !event.find("knativeerrordest")))
         continue;
-      if (auto ok = co_await add_step(x, via, from, steps); !ok)
-        co_return ok;
+      EVENTD_CO_TRY(co_await add_step(x, via, from, steps));
     }
     if (steps.empty() && !caused.doubt.empty())
       co_return failure{ec::not_found, caused.doubt};
@@ -332,11 +327,9 @@ private:
       co_return failure{
         ec::overloaded,
         "the trace ends here, because it is too large or too slow"};
-    auto node = co_await node_of(x, from.depth + 1);
-    if (!node)
-      co_return node.error();
-    (*node)["via"] = via;
-    steps.push_back(std::move(*node));
+    auto node = EVENTD_CO_TRY(co_await node_of(x, from.depth + 1));
+    node["via"] = via;
+    steps.push_back(std::move(node));
     co_return result<void>{};
   }
 
@@ -363,10 +356,9 @@ private:
 task<result<std::string>> trace_event(bus& on, std::string channel,
                                       trace_query query, trace_reader reader) {
   tracer one{on, std::move(reader)};
-  auto made = co_await one.run(std::move(channel), std::move(query));
-  if (!made)
-    co_return made.error();
-  co_return boost::json::serialize(*made);
+  auto made
+    = EVENTD_CO_TRY(co_await one.run(std::move(channel), std::move(query)));
+  co_return boost::json::serialize(made);
 }
 
 } // namespace eventd::runtime

@@ -8,6 +8,7 @@
 #include "actors/base/object/metadata.hpp"
 #include "actors/kind/messaging/replay.hpp"
 #include "actors/objects/registry/registry.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -44,10 +45,8 @@ followers_of(bus& on, const std::string& log) {
     if (kind->role != actors::kind_role::subscription || kind->is_derived)
       continue;
     actors::object_query query{kind, std::string{named.namespace_name}, ""};
-    auto found = co_await on.find_objects(query);
-    if (!found)
-      co_return found.error();
-    for (const auto& x : found->objects) {
+    auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
+    for (const auto& x : found.objects) {
       if (x->document().find(quoted) == std::string::npos)
         continue;
       // The other clients of this thread need not wait for thousands.
@@ -67,10 +66,8 @@ task<result<void>> add_replays(bus& on, std::vector<traced_follower>& all,
                                const found_event& at) {
   actors::object_query query{&actors::replay_kind,
                              at.log.substr(0, at.log.find('/')), ""};
-  auto found = co_await on.find_objects(query);
-  if (!found)
-    co_return found.error();
-  for (const auto& x : found->objects) {
+  auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
+  for (const auto& x : found.objects) {
     co_await net::post(co_await net::this_coro::executor, use_task);
     if (auto spec = replay_with(at, *x, all))
       all.push_back({x, std::move(*spec)});

@@ -6,6 +6,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/source/origin_reply.hpp"
 #include "runtime/gateway/delivery/secret_headers.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -14,12 +15,10 @@ task<result<T>>
 delivery_proofs::read(const std::string& space, const std::string& name,
                       result<T> (*take)(const boost::json::object&)) {
   actors::object_query what{&actors::secret_kind, space, name, false};
-  auto found = co_await find_object_(what);
-  if (!found)
-    co_return found.error();
+  auto found = EVENTD_CO_TRY(co_await find_object_(what));
   result<T> made = failure{ec::not_found, "does not exist"};
-  if (!found->objects.empty())
-    made = take(actors::parse_document(found->objects[0]->document()).value());
+  if (!found.objects.empty())
+    made = take(actors::parse_document(found.objects[0]->document()).value());
   if (!made)
     co_return failure{ec::invalid_resource,
                       "the Secret '" + name + "' " + made.error().detail};
@@ -37,10 +36,9 @@ delivery_proofs::find(const actors::delivery_request& request) {
   delivery_proof made;
   made.now_s = wall_ms_() / 1'000;
   if (!names.headers.empty()) {
-    auto headers = co_await read(space, names.headers, read_secret_headers);
-    if (!headers)
-      co_return headers.error();
-    made.headers = std::move(*headers);
+    auto headers
+      = EVENTD_CO_TRY(co_await read(space, names.headers, read_secret_headers));
+    made.headers = std::move(headers);
   }
   if (!names.token.empty()) {
     if (!actors::header_in(made.headers, "Authorization").empty())
@@ -48,16 +46,14 @@ delivery_proofs::find(const actors::delivery_request& request) {
                         "the Secret '" + names.headers
                           + "' sets Authorization, and so does "
                             "eventd.dev/token-secret; remove one of them"};
-    auto token = co_await read(space, names.token, access::delivery_token);
-    if (!token)
-      co_return token.error();
-    made.token = *token;
+    auto token = EVENTD_CO_TRY(
+      co_await read(space, names.token, access::delivery_token));
+    made.token = token;
   }
   if (!names.signing.empty()) {
-    auto keys = co_await read(space, names.signing, access::webhook_keys::read);
-    if (!keys)
-      co_return keys.error();
-    made.keys = *keys;
+    auto keys = EVENTD_CO_TRY(
+      co_await read(space, names.signing, access::webhook_keys::read));
+    made.keys = keys;
   }
   known_[key] = made;
   co_return made;

@@ -14,6 +14,7 @@
 #include "actors/base/protocol/workloads.hpp"
 #include "runtime/base/net/url.hpp"
 #include "runtime/gateway/delivery/outgoing.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -173,13 +174,11 @@ dispatcher::target_of(const std::string& key, const std::string& url_text,
                       const std::string& ca) {
   if (auto found = targets_.find(key); found != targets_.end())
     return found->second;
-  auto url = parse_http_url(url_text);
-  if (!url)
-    return url.error();
+  auto url = EVENTD_TRY(parse_http_url(url_text));
   if (targets_.size() >= targets_max)
     std::erase_if(targets_,
                   [](const auto& x) { return x.second->attempts == 0; });
-  auto made = std::make_shared<target>(key, std::move(*url),
+  auto made = std::make_shared<target>(key, std::move(url),
                                        options_.answers.bytes_max() / 4);
   if (!ca.empty()) {
     actors::http_trust trust;

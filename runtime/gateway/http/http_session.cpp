@@ -11,6 +11,7 @@
 #include "actors/objects/registry/channel_target.hpp"
 #include "runtime/base/net/neighbours.hpp"
 #include "runtime/gateway/kube_api/object_options.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -250,8 +251,7 @@ result<bool> http_session::parse_header() {
     failed = http::error::bad_version;
   if (!failed || failed == http::error::need_more)
     return false;
-  if (auto ok = check_no_proxy_preface({input_.data(), end_}); !ok)
-    return ok.error();
+  EVENTD_TRY(check_no_proxy_preface({input_.data(), end_}));
   auto large = failed == http::error::header_limit;
   return failure{large ? ec::payload_too_large : ec::invalid_request,
                  "the request's header: " + failed.message()

@@ -15,6 +15,7 @@
 #include "runtime/gateway/http/page_guard.hpp"
 #include "runtime/gateway/kube_api/object_options.hpp"
 #include "runtime/gateway/server/proxy_headers.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -190,8 +191,7 @@ task<> http_session::handle_unidentified(failure why) {
 }
 
 result<void> http_session::authorize() {
-  if (auto ok = caller_->count(action_, 0); !ok)
-    return ok;
+  EVENTD_TRY(caller_->count(action_, 0));
   is_admitted_ = true;
   auto audience = routed_.row->open_to;
   if (audience == route_audience::identified

@@ -14,6 +14,7 @@
 #include "runtime/gateway/access/route_rights.hpp"
 #include "runtime/gateway/access/token_secret.hpp"
 #include "runtime/gateway/kube/object_answers.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -32,8 +33,7 @@ bool is_served_here(http_session& session, std::string_view url) {
 result<void> check_urls(http_session& session, const boost::json::value& x) {
   if (const auto* list = x.if_array())
     for (const auto& item : *list)
-      if (auto ok = check_urls(session, item); !ok)
-        return ok;
+      EVENTD_TRY(check_urls(session, item));
   if (!x.is_object())
     return {};
   for (const auto& [key, value] : x.get_object()) {
@@ -123,32 +123,25 @@ result<void> check_preview(http_session& session,
                            const actors::object_response& x) {
   auto& caller = *session.caller();
   const auto& kind = *session.request().kind;
-  auto document = actors::parse_document(x.body);
-  if (!document)
-    return document.error();
-  if (auto ok = x.created ? caller.check(creation_by(session)) : result<void>{};
-      !ok)
-    return ok;
+  auto document = EVENTD_TRY(actors::parse_document(x.body));
+  EVENTD_TRY(x.created ? caller.check(creation_by(session)) : result<void>{});
   if (kind.group == actors::role_kind.group)
     if (auto why
-        = caller.rights().problem_of_grant(caller.who(), kind, *document);
+        = caller.rights().problem_of_grant(caller.who(), kind, document);
         !why.empty())
       return caller.refuse(session.action(), {ec::forbidden, why});
   if (!sends_secrets(kind) || !session.request().subresource.empty())
     return {};
   if (!kind.read_subscription) {
-    auto name = login_of_sink(kind, *document);
+    auto name = login_of_sink(kind, document);
     return name.empty() ? result<void>{}
                         : caller.check(reading_secret(session, name));
   }
-  auto manifest = kind.read_subscription(*document);
-  if (!manifest)
-    return manifest.error();
-  const auto& secrets = manifest->spec.secrets;
+  auto manifest = EVENTD_TRY(kind.read_subscription(document));
+  const auto& secrets = manifest.spec.secrets;
   for (const auto& name : {secrets.token, secrets.signing, secrets.headers})
     if (!name.empty())
-      if (auto ok = caller.check(reading_secret(session, name)); !ok)
-        return ok;
+      EVENTD_TRY(caller.check(reading_secret(session, name)));
   return {};
 }
 
@@ -160,10 +153,8 @@ task<result<actors::object_ptr>> find_beside(http_session& session,
     co_return actors::object_ptr{};
   actors::object_query what{
     &kind, std::string{session.request().namespace_name}, std::move(name)};
-  auto found = co_await session.bus().find_objects(what);
-  if (!found)
-    co_return found.error();
-  co_return found->objects.empty() ? actors::object_ptr{} : found->objects[0];
+  auto found = EVENTD_CO_TRY(co_await session.bus().find_objects(what));
+  co_return found.objects.empty() ? actors::object_ptr{} : found.objects[0];
 }
 
 /// A token is valid while a Secret holds it. So whoever puts it into another
@@ -181,15 +172,13 @@ task<result<void>> check_copied_token(http_session& session,
   auto secret = actors::parse_document(preview).value();
   secret.erase("data");
   auto name = access::account_to_fill(secret);
-  auto account
-    = co_await find_beside(session, actors::service_account_kind, name);
-  if (!account)
-    co_return account.error();
+  auto account = EVENTD_CO_TRY(
+    co_await find_beside(session, actors::service_account_kind, name));
   // The right for the named account covers only that account's own tokens.
-  if (!*account
+  if (!account
       || uid.substr(0, uid.find('/'))
            != actors::string_at(
-             actors::parse_document((*account)->document()).value(),
+             actors::parse_document(account->document()).value(),
              "metadata.uid"))
     name.clear();
   co_return session.caller()->check(creating_token(session, name));
@@ -201,26 +190,18 @@ task<result<actors::object_response>>
 change_after_preview(http_session& session, actors::object_request change) {
   actors::object_ptr current;
   if (change.verb != actors::object_verb::create) {
-    auto found
-      = co_await find_beside(session, *session.request().kind, change.name);
-    if (!found)
-      co_return found.error();
-    current = *found;
+    auto found = EVENTD_CO_TRY(
+      co_await find_beside(session, *session.request().kind, change.name));
+    current = found;
     change.version_wanted = std::to_string(current ? current->version : 0);
   }
   auto is_dry = std::exchange(change.dry_run, true);
   auto preview = co_await session.bus().change_object(change);
-  if (auto ok = preview ? check_preview(session, *preview) : preview.error();
-      !ok)
-    co_return ok.error();
-  if (auto ok = access::check_routes(*session.caller(), *session.request().kind,
-                                     preview->body, current.get());
-      !ok)
-    co_return ok.error();
+  EVENTD_CO_TRY(preview ? check_preview(session, *preview) : preview.error());
+  EVENTD_CO_TRY(access::check_routes(*session.caller(), *session.request().kind,
+                                     preview->body, current.get()));
   if (session.request().kind == &actors::secret_kind) {
-    auto ok = co_await check_copied_token(session, preview->body, current);
-    if (!ok)
-      co_return ok.error();
+    EVENTD_CO_TRY(co_await check_copied_token(session, preview->body, current));
   }
   if (is_dry)
     co_return preview;
@@ -252,20 +233,15 @@ task<result<std::string>> add_token_to(boost::json::object& secret,
   if (!caller.may(what))
     co_return access::cannot(caller.who(), what);
   std::string name{what.name};
-  auto account
-    = co_await find_beside(session, actors::service_account_kind, name);
+  auto account = EVENTD_CO_TRY(
+    co_await find_beside(session, actors::service_account_kind, name));
   if (!account)
-    co_return account.error();
-  if (!*account)
     co_return "create the ServiceAccount '" + name + "' before the Secret";
   name = session.request().name;
-  auto current = co_await find_beside(session, actors::secret_kind, name);
-  if (!current)
-    co_return current.error();
-  auto key = co_await await_signing_key(session);
-  if (!key)
-    co_return key.error();
-  auto token = access::token_for_secret(*key, **account, current->get(),
+  auto current
+    = EVENTD_CO_TRY(co_await find_beside(session, actors::secret_kind, name));
+  auto key = EVENTD_CO_TRY(co_await await_signing_key(session));
+  auto token = access::token_for_secret(key, *account, current.get(),
                                         node.options.wall_ms());
   access::fill_secret(secret, token, what.namespace_name,
                       node.now().trusted->anchor);
@@ -281,18 +257,14 @@ change_secret(http_session& session, actors::object_request change) {
   if (account.empty())
     co_return co_await change_checked(session, change);
   auto what = creating_token(session, account);
-  auto problem = co_await add_token_to(*secret, session, what);
-  if (!problem)
-    co_return problem.error();
+  auto problem = EVENTD_CO_TRY(co_await add_token_to(*secret, session, what));
   change.body = boost::json::serialize(*secret);
-  auto done = co_await change_checked(session, change);
-  if (!done)
-    co_return done;
-  if (problem->empty()) // A dry run returns the token, too.
+  auto done = EVENTD_CO_TRY(co_await change_checked(session, change));
+  if (problem.empty()) // A dry run returns the token, too.
     session.caller()->note_change(what, 201, "for a Secret");
-  if (auto stored = actors::parse_document(done->body);
+  if (auto stored = actors::parse_document(done.body);
       stored && !access::account_to_fill(*stored).empty())
-    done->warnings.push_back("the Secret has no token: " + *problem);
+    done.warnings.push_back("the Secret has no token: " + problem);
   co_return done;
 }
 
@@ -312,8 +284,7 @@ change_if_allowed(http_session& session, actors::object_request change) {
   change.may_run_programs = may_start_programs(session);
   if (session.shared().authority.targets())
     if (auto given = actors::parse_json(change.body))
-      if (auto ok = check_urls(session, *given); !ok)
-        co_return ok.error();
+      EVENTD_CO_TRY(check_urls(session, *given));
   if (session.request().kind == &actors::secret_kind
       && actors::has_manifest(change) && change.subresource.empty())
     co_return co_await change_secret(session, change);

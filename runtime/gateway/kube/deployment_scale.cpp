@@ -8,6 +8,7 @@
 #include "actors/kind/label_selector.hpp"
 #include "runtime/gateway/kube/object_answers.hpp"
 #include "runtime/gateway/kube/routes.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -57,29 +58,23 @@ result<void> scale_as_patch(actors::object_request& change) {
 
 task<result<std::string>> read_scale(http_session& session) {
   auto query = query_of(session.request(), {});
-  auto found = co_await session.bus().find_objects(query);
-  if (!found)
-    co_return found.error();
-  if (found->objects.empty())
+  auto found = EVENTD_CO_TRY(co_await session.bus().find_objects(query));
+  if (found.objects.empty())
     co_return failure{ec::not_found, "there is no Deployment '"
                                        + query.namespace_name + '/' + query.name
                                        + "'"};
-  co_return scale_of(found->objects[0]->document(), found->objects[0]->version);
+  co_return scale_of(found.objects[0]->document(), found.objects[0]->version);
 }
 
 task<result<std::string>> change_scale(http_session& session) {
-  auto body = co_await session.read_body(limits::manifest_bytes_max);
-  if (!body)
-    co_return body.error();
-  auto change = co_await parse_change(session, *body);
-  if (auto ok = change ? scale_as_patch(*change) : change.error(); !ok)
-    co_return ok.error();
+  auto body
+    = EVENTD_CO_TRY(co_await session.read_body(limits::manifest_bytes_max));
+  auto change = co_await parse_change(session, body);
+  EVENTD_CO_TRY(change ? scale_as_patch(*change) : change.error());
   if (change->dry_run)
     session.mark_dry_run();
-  auto answer = co_await change_if_allowed(session, *change);
-  if (!answer)
-    co_return answer.error();
-  co_return scale_of(answer->body, answer->version);
+  auto answer = EVENTD_CO_TRY(co_await change_if_allowed(session, *change));
+  co_return scale_of(answer.body, answer.version);
 }
 
 } // namespace

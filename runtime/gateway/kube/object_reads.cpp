@@ -17,6 +17,7 @@
 #include "runtime/gateway/kube/routes.hpp"
 #include "runtime/gateway/kube_api/definitions.hpp"
 #include "runtime/gateway/kube_api/shown.hpp"
+#include "storage/model/try.hpp"
 
 /// Reads single objects and lists.
 namespace eventd::runtime {
@@ -89,11 +90,9 @@ task<result<actors::object_list>> find_page(bus& on, actors::object_query query,
     query.limit = std::max<uint64_t>(query.limit, selected_at_once);
   std::unordered_set<actors::object_ptr> refused;
   for (;; query.limit *= 2) {
-    auto found = co_await on.find_objects(query);
-    if (!found)
-      co_return found;
-    co_await keep_selected(found->objects, options, refused);
-    if (found->remaining == 0 || found->objects.size() >= options.limit)
+    auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
+    co_await keep_selected(found.objects, options, refused);
+    if (found.remaining == 0 || found.objects.size() >= options.limit)
       co_return found;
     query.fresh = false;
   }

@@ -15,6 +15,7 @@
 #include "runtime/gateway/kube_api/protobuf.hpp"
 #include "runtime/gateway/kube_api/reviews.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -109,22 +110,18 @@ task<result<json::object>> token_status(http_session& session,
                       "this eventd has no authentication, so it needs no "
                       "token; start it with --tls"};
   auto what = token_action(session.request().path);
-  if (auto ok = caller.check(what); !ok)
-    co_return ok.error();
-  if (auto ok = session.admit_change(); !ok)
-    co_return ok.error();
+  EVENTD_CO_TRY(caller.check(what));
+  EVENTD_CO_TRY(session.admit_change());
   actors::object_query query{&actors::service_account_kind,
                              std::string{what.namespace_name},
                              std::string{what.name}};
-  auto found = co_await session.bus().find_objects(query);
-  if (!found)
-    co_return found.error();
-  if (found->objects.empty())
+  auto found = EVENTD_CO_TRY(co_await session.bus().find_objects(query));
+  if (found.objects.empty())
     co_return failure{ec::not_found,
                       "serviceaccounts \"" + query.name + "\" not found"};
   auto key = co_await await_signing_key(session);
   auto made
-    = key ? sign_token(*key, *found->objects[0], spec, node.options.wall_ms())
+    = key ? sign_token(*key, *found.objects[0], spec, node.options.wall_ms())
           : key.error();
   if (made)
     caller.note_change(what, 201, {});
@@ -134,14 +131,13 @@ task<result<json::object>> token_status(http_session& session,
 /// The answer repeats the question, with a status.
 task<result<json::object>> answer_review(http_session& session,
                                          const review& what) {
-  auto body = co_await session.read_body(limits::manifest_bytes_max);
-  if (!body)
-    co_return body.error();
+  auto body
+    = EVENTD_CO_TRY(co_await session.read_body(limits::manifest_bytes_max));
   result<json::object> made;
   if (session.header("content-type").starts_with(protobuf_media_type))
-    made = decode_protobuf(*body);
-  else if (!body->empty())
-    made = actors::parse_document(*body);
+    made = decode_protobuf(body);
+  else if (!body.empty())
+    made = actors::parse_document(body);
   if (!made)
     co_return made;
   auto spec = actors::object_at(*made, "spec");
@@ -159,10 +155,8 @@ task<result<json::object>> answer_review(http_session& session,
     x["status"] = user_status(session.caller()->who());
     break;
   case review_topic::token:
-    auto status = co_await token_status(session, spec);
-    if (!status)
-      co_return status;
-    x["status"] = *status;
+    auto status = EVENTD_CO_TRY(co_await token_status(session, spec));
+    x["status"] = status;
   }
   co_return made;
 }

@@ -15,6 +15,7 @@
 #include "runtime/base/text/yaml.hpp"
 #include "runtime/gateway/kube_api/protobuf.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -157,10 +158,9 @@ result<read_options> read_options_of(const api_request& request,
                       });
   if (!ok)
     return ok.error();
-  auto select = selector::parse(labels, fields, *request.kind->fields);
-  if (!select)
-    return select.error();
-  x.select = std::move(*select);
+  auto select
+    = EVENTD_TRY(selector::parse(labels, fields, *request.kind->fields));
+  x.select = std::move(select);
   x.fresh = !(x.version && *x.version == 0);
   if (x.version && (*x.version == 0 || x.initial_events))
     x.version.reset();
@@ -242,27 +242,22 @@ result<boost::json::value> document_in(object_request& out,
                                        std::string_view content_type,
                                        std::string_view body) {
   if (type_alone(content_type) == protobuf_media_type) {
-    auto made = decode_protobuf(body);
-    if (!made)
-      return made.error();
+    auto made = EVENTD_TRY(decode_protobuf(body));
     // Braces would make a list of it.
-    return boost::json::value(std::move(*made));
+    return boost::json::value(std::move(made));
   }
   auto is_removal = out.verb == object_verb::remove;
-  auto format = is_removal ? result<manifest_format>{manifest_format::guess}
-                           : format_of(out, content_type);
-  if (!format)
-    return format.error();
-  auto all = parse_manifests(body, *format);
-  if (!all)
-    return all.error();
-  if (all->empty() && is_removal)
+  auto format
+    = EVENTD_TRY(is_removal ? result<manifest_format>{manifest_format::guess}
+                            : format_of(out, content_type));
+  auto all = EVENTD_TRY(parse_manifests(body, format));
+  if (all.empty() && is_removal)
     return boost::json::value{};
-  if (all->size() != 1)
+  if (all.size() != 1)
     return failure{ec::invalid_request,
                    "the body must hold one document, but it holds "
-                     + std::to_string(all->size())};
-  return std::move(all->front());
+                     + std::to_string(all.size())};
+  return std::move(all.front());
 }
 
 /// Refuses unknown words, so that a typo cannot delete what should be kept.
@@ -338,23 +333,19 @@ result<object_request> change_of(const api_request& request,
   made.namespace_name = request.namespace_name;
   made.name = request.name;
   made.subresource = request.subresource;
-  if (auto ok = read_change_query(request.query, made); !ok)
-    return ok.error();
+  EVENTD_TRY(read_change_query(request.query, made));
   if (made.verb == object_verb::remove && body.empty())
     return made;
-  auto document = document_in(made, content_type, body);
-  if (!document)
-    return document.error();
+  auto document = EVENTD_TRY(document_in(made, content_type, body));
   if (made.verb == object_verb::remove) {
-    if (document->is_object())
-      if (auto ok = read_removal(document->get_object(), made); !ok)
-        return ok.error();
+    if (document.is_object())
+      EVENTD_TRY(read_removal(document.get_object(), made));
     return made;
   }
   if (made.patch == patch_kind::manifest && !made.field_manager.empty()
       && made.verb == object_verb::patch)
     made.patch = patch_kind::apply;
-  made.body = boost::json::serialize(*document);
+  made.body = boost::json::serialize(document);
   return made;
 }
 

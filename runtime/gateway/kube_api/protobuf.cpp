@@ -22,6 +22,7 @@
 #include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -161,10 +162,8 @@ result<json::value> read_number_or_text(std::string_view bytes) {
     if (x.number == 2)
       number = static_cast<int64_t>(x.value);
     if (x.number == 3) {
-      auto read = read_text(x);
-      if (!read)
-        return read;
-      text = std::move(*read);
+      auto read = EVENTD_TRY(read_text(x));
+      text = std::move(read);
     }
   }
   if (in.is_damaged())
@@ -174,12 +173,10 @@ result<json::value> read_number_or_text(std::string_view bytes) {
 
 /// JSON has the members of a probe's handler in the probe itself.
 result<json::object> read_probe(std::string_view bytes, size_t depth) {
-  auto made = read_object(bytes, probe_messages::probe, depth);
-  if (!made)
-    return made;
-  auto handler = actors::object_at(*made, "handler");
-  made->erase("handler");
-  made->insert(handler.begin(), handler.end());
+  auto made = EVENTD_TRY(read_object(bytes, probe_messages::probe, depth));
+  auto handler = actors::object_at(made, "handler");
+  made.erase("handler");
+  made.insert(handler.begin(), handler.end());
   return made;
 }
 
@@ -205,12 +202,10 @@ result<json::value> read_value(const wire_field& x, const schema& type,
   case value_type::object: {
     if (!x.bytes.empty() && actors::pod_shapes::needs_json(type))
       return failure{ec::unsupported_media};
-    auto made = &type == &actors::pod_shapes::probe
-                  ? read_probe(x.bytes, depth + 1)
-                  : read_object(x.bytes, type, depth + 1);
-    if (!made)
-      return made.error();
-    return json::value(std::move(*made));
+    auto made = EVENTD_TRY(&type == &actors::pod_shapes::probe
+                             ? read_probe(x.bytes, depth + 1)
+                             : read_object(x.bytes, type, depth + 1));
+    return json::value(std::move(made));
   }
   case value_type::any:
   case value_type::list:
@@ -253,15 +248,13 @@ result<void> read_field(const wire_field& x, const field& to, size_t depth,
                       actors::ensure_object(out[to.name]));
   }
   auto is_list = type.type == value_type::list;
-  auto read = read_value(x, is_list ? *type.items : type, depth);
-  if (!read)
-    return read.error();
+  auto read = EVENTD_TRY(read_value(x, is_list ? *type.items : type, depth));
   // An empty string in a list has a meaning, such as the core group.
   if (is_list) {
     auto& list = out.emplace(to.name, json::array{}).first->value();
-    list.get_array().push_back(std::move(*read));
-  } else if (!is_unset(*read) || &type == &actors::pod_shapes::count) {
-    out[to.name] = std::move(*read);
+    list.get_array().push_back(std::move(read));
+  } else if (!is_unset(read) || &type == &actors::pod_shapes::count) {
+    out[to.name] = std::move(read);
   }
   return {};
 }
@@ -358,11 +351,10 @@ result<json::object> decode_protobuf(std::string_view body) {
     return failure{ec::unsupported_media,
                    "'" + outer->api_version + ' ' + outer->kind
                      + "' cannot be read from protobuf; send it as JSON"};
-  auto read = decode_message(outer->message, {value_type::object, fields});
-  if (!read)
-    return read;
+  auto read
+    = EVENTD_TRY(decode_message(outer->message, {value_type::object, fields}));
   json::object made{{"apiVersion", outer->api_version}, {"kind", outer->kind}};
-  for (auto& x : *read)
+  for (auto& x : read)
     made[x.key()] = std::move(x.value());
   return made;
 }

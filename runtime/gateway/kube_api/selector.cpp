@@ -12,6 +12,7 @@
 #include "actors/base/object/document.hpp"
 #include "runtime/base/cloudevents/text.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -36,8 +37,7 @@ public:
     if (at_end())
       return made;
     do
-      if (auto ok = read_term(made.emplace_back()); !ok)
-        return ok.error();
+      EVENTD_TRY(read_term(made.emplace_back()));
     while (take(","));
     if (!at_end())
       return refuse("expected a comma");
@@ -234,15 +234,11 @@ bool selector::term::holds(std::optional<std::string_view> value) const {
 result<selector> selector::parse(std::string_view labels,
                                  std::string_view fields,
                                  const schema& kind_fields) {
-  auto by_label = label_reader{labels}.read();
-  if (!by_label)
-    return by_label.error();
-  auto by_field = read_fields(fields, kind_fields);
-  if (!by_field)
-    return by_field.error();
+  auto by_label = EVENTD_TRY(label_reader{labels}.read());
+  auto by_field = EVENTD_TRY(read_fields(fields, kind_fields));
   selector made;
-  made.terms_ = std::move(*by_field);
-  std::ranges::move(*by_label, std::back_inserter(made.terms_));
+  made.terms_ = std::move(by_field);
+  std::ranges::move(by_label, std::back_inserter(made.terms_));
   return made;
 }
 

@@ -11,6 +11,7 @@
 #include "runtime/gateway/rest/group_question.hpp"
 #include "runtime/gateway/rest/routes.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -65,16 +66,14 @@ task<result<void>> call_group(group_question& x) {
   auto& session = x.session;
   group_verb::call asked{{}, {x.member}, std::move(x.body), x.rule};
   asked.keeps = x.keeps;
-  if (auto ok = read_preferences(session.header_list("prefer"), asked); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(read_preferences(session.header_list("prefer"), asked));
   asked.is_for_holder = x.is_for_holder;
   if (x.timeout_ms != 0)
     asked.timeout_ms = x.timeout_ms;
   else if (asked.timeout_ms == 0)
     asked.timeout_ms
       = asked.is_operation ? operation_ms_default : call_ms_default;
-  if (auto ok = decode_json_body(asked.body); !ok)
-    co_return ok;
+  EVENTD_CO_TRY(decode_json_body(asked.body));
   auto is_operation = asked.is_operation;
   const auto& group = x.group;
   open_call call{session.bus(), {group, std::move(asked)}};
@@ -114,19 +113,15 @@ task<result<void>> call_holder(group_question& x) {
 task<result<void>> report_progress(group_question& x) {
   group_verb::any verb = group_verb::progress{
     std::string{x.session.request().item}, {}, std::move(x.body)};
-  auto answer = co_await x.ask(std::move(verb));
-  if (!answer)
-    co_return answer.error();
+  EVENTD_CO_TRY(co_await x.ask(std::move(verb)));
   co_return co_await answer_group_json(x.session, "{}");
 }
 
 task<result<void>> show_kept(group_question& x) {
   group_verb::any verb = group_verb::kept{};
-  auto answer = co_await x.ask(std::move(verb));
-  if (!answer)
-    co_return answer.error();
-  call_outcome kept{200, std::move(answer->kept)};
-  co_return co_await answer_outcome(x.session, kept, answer->kept_number);
+  auto answer = EVENTD_CO_TRY(co_await x.ask(std::move(verb)));
+  call_outcome kept{200, std::move(answer.kept)};
+  co_return co_await answer_outcome(x.session, kept, answer.kept_number);
 }
 
 task<result<void>> forget_kept(group_question& x) {

@@ -13,6 +13,7 @@
 #include "runtime/base/text/json_check.hpp"
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 
 /// Which nodes there are, and how that is changed.
 namespace eventd::runtime {
@@ -33,10 +34,8 @@ failure bad_field(std::string text, std::string field) {
 
 /// Reads the body of "add".
 result<member_change> parse_node(std::string_view body) {
-  auto parsed = parse_json(body);
-  if (!parsed)
-    return parsed.error();
-  const auto* object = parsed->if_object();
+  auto parsed = EVENTD_TRY(parse_json(body));
+  const auto* object = parsed.if_object();
   if (object == nullptr)
     return bad_field("the body must be an object with id and address", "");
   for (const auto& member : *object)
@@ -66,10 +65,8 @@ result<member_change> parse_node(std::string_view body) {
 task<result<member_change>> read_change(http_session& session) {
   auto name = session.request().name;
   if (name.empty()) {
-    auto body = co_await session.read_body(node_bytes_max);
-    if (!body)
-      co_return body.error();
-    co_return parse_node(*body);
+    auto body = EVENTD_CO_TRY(co_await session.read_body(node_bytes_max));
+    co_return parse_node(body);
   }
   auto node = parse_node_id(name);
   if (!node)
@@ -97,16 +94,14 @@ task<result<cluster_view>> carry_out(http_session& session) {
   if (session.method() == "GET")
     co_return co_await session.bus().asks().ask(cluster,
                                                 actors::atom::status_v);
-  auto wanted = co_await read_change(session);
-  if (!wanted)
-    co_return wanted.error();
+  auto wanted = EVENTD_CO_TRY(co_await read_change(session));
   auto done = co_await find_owner<cluster_view>([&] {
     return session.bus().asks().wait_for(change_timeout_s, cluster,
-                                         actors::atom::change_v, *wanted);
+                                         actors::atom::change_v, wanted);
   });
   // Who changed what is the first question after a surprise.
-  spdlog::info("cluster: {} node {}{}: {}", verb_of(*wanted), wanted->node,
-               wanted->address.empty() ? "" : " at " + wanted->address,
+  spdlog::info("cluster: {} node {}{}: {}", verb_of(wanted), wanted.node,
+               wanted.address.empty() ? "" : " at " + wanted.address,
                done ? "done" : done.error().detail);
   co_return done;
 }

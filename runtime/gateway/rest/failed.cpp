@@ -16,6 +16,7 @@
 #include "runtime/gateway/rest/item_list.hpp"
 #include "runtime/gateway/rest/routes.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -68,22 +69,17 @@ result<void> take_failed_parameter(const query_parameter& x, inquiry_verb verb,
                                                : nullptr;
   if (!field)
     return unknown_parameter(x);
-  auto number = number_in(x);
-  if (!number)
-    return number.error();
-  *field = *number;
+  auto number = EVENTD_TRY(number_in(x));
+  *field = number;
   return {};
 }
 
 result<failed_query> parse_failed_query(std::string_view query,
                                         inquiry_verb verb, int64_t now_ms) {
-  auto parameters = split_query(query);
-  if (!parameters)
-    return parameters.error();
+  auto parameters = EVENTD_TRY(split_query(query));
   failed_query made;
-  for (const auto& x : *parameters)
-    if (auto ok = take_failed_parameter(x, verb, now_ms, made); !ok)
-      return ok.error();
+  for (const auto& x : parameters)
+    EVENTD_TRY(take_failed_parameter(x, verb, now_ms, made));
   if (made.is_about_waiting && verb != inquiry_verb::list && !made.offset)
     return failure{ec::invalid_request,
                    "name the waiting event with the parameter offset",
@@ -123,8 +119,7 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
   auto parts = co_await find_owner<std::vector<subscription_part>>(
     [&] { return find_parts(session.bus(), key); });
   if (verb == inquiry_verb::list && (parts || parts.error() == ec::not_found))
-    if (auto ok = check_reader(session, parts); !ok)
-      co_return ok.error();
+    EVENTD_CO_TRY(check_reader(session, parts));
   if (!parts)
     co_return parts.error();
   auto count = static_cast<uint32_t>(parts->size());
@@ -208,8 +203,7 @@ task<result<boost::json::object>> list_failed(http_session& session,
       // One more than there is room for shows where the next page begins.
       step.what.limit = rest.empty() ? room + 1 : 0;
       found = actors::inquiry_answer{}; // A slow client must not hold them.
-      if (auto ok = co_await items.make_room(step.what.limit); !ok)
-        co_return ok.error();
+      EVENTD_CO_TRY(co_await items.make_room(step.what.limit));
       found = co_await take_step(session.bus(), step);
       if (!found)
         co_return found.error();

@@ -11,6 +11,7 @@
 #include "runtime/gateway/bus/read_query.hpp"
 #include "runtime/gateway/http/event_text.hpp"
 #include "runtime/gateway/http/http_session.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -88,10 +89,8 @@ result<void> take_parameter(const query_parameter& given, group_question& x) {
   } else if (given.name == "wait") {
     return take_wait(given, x);
   } else if (given.name == "require") {
-    auto rule = parse_rule(given.value);
-    if (!rule)
-      return rule.error();
-    x.rule = *rule;
+    auto rule = EVENTD_TRY(parse_rule(given.value));
+    x.rule = rule;
   } else if (x.since = parse_number(given.value); !x.since) {
     return parameter_must_be(given, "a revision");
   }
@@ -109,23 +108,18 @@ result<void> read_target(group_question& x, std::string_view known) {
     x.operation = name.substr(dot + 1);
     name = name.substr(0, dot);
   }
-  auto group
-    = full_name(std::string{asked.namespace_name} + '/' + std::string{name});
-  if (!group)
-    return group.error();
-  x.group = *group;
+  auto group = EVENTD_TRY(
+    full_name(std::string{asked.namespace_name} + '/' + std::string{name}));
+  x.group = group;
   x.member = percent_decoded(asked.item).value_or("");
   if (auto ok = check_member_id(x.member); !ok && !asked.item.empty())
     return ok;
   x.watches = x.session.header("accept") == media_type(read_format::sse);
-  auto parameters = split_query(asked.query);
-  if (!parameters)
-    return parameters.error();
-  for (const auto& given : *parameters) {
+  auto parameters = EVENTD_TRY(split_query(asked.query));
+  for (const auto& given : parameters) {
     if (known.find(' ' + given.name + ' ') == known.npos)
       return unknown_parameter(given);
-    if (auto ok = take_parameter(given, x); !ok)
-      return ok;
+    EVENTD_TRY(take_parameter(given, x));
   }
   if (auto last = x.session.header("last-event-id"); !last.empty())
     return take_parameter({"Last-Event-ID", std::string{last}}, x);

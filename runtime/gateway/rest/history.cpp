@@ -9,6 +9,7 @@
 #include "runtime/gateway/bus/read_query.hpp"
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 
 /// The last hour of traffic, as far as the caller may see it.
 namespace eventd::runtime {
@@ -16,11 +17,9 @@ namespace eventd::runtime {
 namespace {
 
 result<std::string> history_namespace(std::string_view query) {
-  auto parameters = split_query(query);
-  if (!parameters)
-    return parameters.error();
+  auto parameters = EVENTD_TRY(split_query(query));
   std::string space;
-  for (const auto& given : *parameters) {
+  for (const auto& given : parameters) {
     if (given.name != "namespace")
       return failure{ec::invalid_request,
                      "this request takes only the parameter namespace",

@@ -14,6 +14,7 @@
 #include "runtime/base/net/clock.hpp"
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 
 /// Passes webhooks on to their sources.
 namespace eventd::runtime {
@@ -69,10 +70,9 @@ ask_sources(http_session& session, std::optional<std::string_view> body,
   }
   // A node may lag, and GitHub does not send a webhook a second time.
   for (const auto& x : sources) {
-    auto fresh = co_await asks.ask(wiring.store, actors::atom::find_v, x);
-    if (!fresh)
-      co_return fresh.error();
-    if (has_live_source(*fresh))
+    auto fresh
+      = EVENTD_CO_TRY(co_await asks.ask(wiring.store, actors::atom::find_v, x));
+    if (has_live_source(fresh))
       co_return failure{ec::not_ready, "the source is not running"};
   }
   co_return answer;

@@ -10,6 +10,7 @@
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/group_question.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -55,10 +56,8 @@ std::string channel_at(http_session& session, std::string_view text) {
 result<void> read_settings(group_question& x, actors::group_member& member) {
   auto& session = x.session;
   std::string memory;
-  auto text = decoded(x.body.bytes, memory);
-  if (!text)
-    return text.error();
-  cloudevents::json_fields in{*text};
+  auto text = EVENTD_TRY(decoded(x.body.bytes, memory));
+  cloudevents::json_fields in{text};
   member = read_member(in, x.group, x.member, false);
   auto ok = in.done();
   for (const auto& channel :
@@ -72,9 +71,7 @@ task<result<void>> put_member(group_question& x) {
   auto joins = !x.body.bytes.empty();
   group_verb::any verb = group_verb::renew{{x.member}};
   if (joins)
-    if (auto ok = read_settings(x, verb.emplace<group_verb::join>().member);
-        !ok)
-      co_return ok;
+    EVENTD_CO_TRY(read_settings(x, verb.emplace<group_verb::join>().member));
   auto answer = co_await x.ask(std::move(verb));
   if (!answer && (joins || answer.error() != ec::not_found))
     co_return answer.error();

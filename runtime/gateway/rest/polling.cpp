@@ -16,6 +16,7 @@
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/group_question.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -99,18 +100,16 @@ std::string taken_json(const actors::group_answer& x, const std::string& member,
 
 task<result<void>> take_for_poller(group_question& x) {
   auto& session = x.session;
-  auto poll = poll_of(x);
-  if (!poll)
-    co_return poll.error();
+  auto poll = EVENTD_CO_TRY(poll_of(x));
   auto hang_up = [&] {
-    session.bus().tell_group({x.group, group_verb::hang_up{x.ref(), poll->id}});
+    session.bus().tell_group({x.group, group_verb::hang_up{x.ref(), poll.id}});
   };
   bool has_left = false;
   session.when_client_leaves([&] {
     has_left = true;
     hang_up();
   });
-  auto answer = co_await wait_for_jobs(x, *poll, has_left);
+  auto answer = co_await wait_for_jobs(x, poll, has_left);
   session.when_client_leaves({});
   if (auto ok = session.check_caller_again(); !ok)
     answer = ok.error();
@@ -145,20 +144,16 @@ struct posted_messages {
 
 result<posted_messages> read_posted(std::string_view body) {
   std::string memory;
-  auto text = decoded(body, memory);
-  if (!text)
-    return text.error();
+  auto text = EVENTD_TRY(decoded(body, memory));
   posted_messages all;
-  auto first = text->find_first_not_of(" \t\r\n");
-  all.is_list = first != text->npos && (*text)[first] == '[';
+  auto first = text.find_first_not_of(" \t\r\n");
+  all.is_list = first != text.npos && text[first] == '[';
   if (!all.is_list) {
-    auto verb = read_posted_message(*text);
-    if (!verb)
-      return verb.error();
-    all.verbs.push_back(std::move(*verb));
+    auto verb = EVENTD_TRY(read_posted_message(text));
+    all.verbs.push_back(std::move(verb));
     return all;
   }
-  cloudevents::json_reader in{*text, limits::json_depth_max + 2};
+  cloudevents::json_reader in{text, limits::json_depth_max + 2};
   in.open_array();
   for (cloudevents::json_value one; in.next_element() && in.read_value(one);) {
     if (all.verbs.size() == posted_messages_max)
@@ -174,7 +169,7 @@ result<posted_messages> read_posted(std::string_view body) {
     all.verbs.push_back(std::move(*verb));
   }
   if (in.failed() || !in.at_end())
-    return failure_at(*text, in.position(), "the body is not valid JSON");
+    return failure_at(text, in.position(), "the body is not valid JSON");
   return all;
 }
 
@@ -212,18 +207,16 @@ task<std::vector<result<void>>> post_all(group_question& x,
 }
 
 task<result<void>> ack_for_poller(group_question& x) {
-  auto posted = read_posted(x.body.bytes);
-  if (!posted)
-    co_return posted.error();
-  auto outcomes = co_await post_all(x, std::move(posted->verbs));
+  auto posted = EVENTD_CO_TRY(read_posted(x.body.bytes));
+  auto outcomes = co_await post_all(x, std::move(posted.verbs));
   constexpr std::string_view acked = R"({"op":"acked"})";
   // If the group was not reached at all, the client should try another node.
   auto may_work_later
     = [](const result<void>& ok) { return !ok && is_retryable(ok.error()); };
   if (!outcomes.empty() && !outcomes[0]
-      && (!posted->is_list || std::ranges::all_of(outcomes, may_work_later)))
+      && (!posted.is_list || std::ranges::all_of(outcomes, may_work_later)))
     co_return outcomes[0];
-  std::string text{posted->is_list ? R"({"items":[)" : ""};
+  std::string text{posted.is_list ? R"({"items":[)" : ""};
   for (const auto& ok : outcomes) {
     text.append(&ok == outcomes.data() ? "" : ",");
     text.append(ok ? std::string_view{acked} : error_message({}, ok.error()));
@@ -231,7 +224,7 @@ task<result<void>> ack_for_poller(group_question& x) {
       EVENTD_DEBUG("{}: refused an item: {}", x.session.request().path,
                    loggable(ok.error()));
   }
-  text.append(posted->is_list ? "]}" : "");
+  text.append(posted.is_list ? "]}" : "");
   co_return co_await answer_group_json(x.session, std::move(text));
 }
 

@@ -10,6 +10,7 @@
 #include "runtime/gateway/rest/routes.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 /// POST and OPTIONS on a channel: the hot path of a single event is one look
@@ -56,9 +57,7 @@ store_for_later(http_session& session, std::string_view body,
                 actors::delivery_time when) {
   auto key = session.request().key;
   if (when.replaces)
-    if (auto ok = session.caller()->check(access::on_events("delete", key));
-        !ok)
-      co_return ok.error();
+    EVENTD_CO_TRY(session.caller()->check(access::on_events("delete", key)));
   later_options later{when,
                       [&session] { return session.has_client_hung_up(); }};
   co_return co_await session.bus().publish(

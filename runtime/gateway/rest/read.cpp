@@ -12,6 +12,7 @@
 #include "runtime/gateway/http/event_text.hpp"
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 
 /// GET …/events: reads as one page, as lines or as server-sent events. A
 /// reader holds one piece of text in memory; while it is being sent, nothing
@@ -123,13 +124,11 @@ private:
 };
 
 task<result<void>> read_job::resolve() {
-  auto log = co_await bus_.find_log(channel_, query_.partition);
-  if (!log)
-    co_return log.error();
-  const auto& status = log->status;
-  channel_ = log->key;
-  partition_ = log->partition;
-  index_ = log->index;
+  auto log = EVENTD_CO_TRY(co_await bus_.find_log(channel_, query_.partition));
+  const auto& status = log.status;
+  channel_ = log.key;
+  partition_ = log.partition;
+  index_ = log.index;
   epoch_ = status.info.epoch;
   earliest_ = status.earliest;
   end_ = status.end;
@@ -151,10 +150,8 @@ task<result<void>> read_job::resolve() {
                       "epoch is "
                         + std::to_string(epoch_.value),
                       "epoch"};
-  auto from = co_await bus_.find_offset(channel_, status, begin);
-  if (!from)
-    co_return from.error();
-  next_ = *from;
+  auto from = EVENTD_CO_TRY(co_await bus_.find_offset(channel_, status, begin));
+  next_ = from;
   if (next_ < earliest_)
     co_return failure{ec::offset_trimmed,
                       "the events before the earliest offset are gone",
@@ -165,12 +162,10 @@ task<result<void>> read_job::resolve() {
     = removed_from_range(begin, next_, earliest_, status.removed_until_ms);
   account_.memory_since = memory_since(begin, status.info);
   if (query_.to) {
-    auto to = co_await bus_.find_offset(channel_, status, *query_.to);
-    if (!to)
-      co_return to.error();
-    if (auto ok = check_end(*to, end_); !ok)
-      co_return ok.error();
-    stop_ = *to;
+    auto to
+      = EVENTD_CO_TRY(co_await bus_.find_offset(channel_, status, *query_.to));
+    EVENTD_CO_TRY(check_end(to, end_));
+    stop_ = to;
     if (query_.to->what == position::kind::offset)
       account_.removed = std::min(account_.removed, stop_.value);
   }
@@ -195,8 +190,7 @@ task<result<bool>> read_job::next_piece() {
   what.lookup = lookup_;
   what.lookup_end = stop_;
   auto page = co_await bus_.read(channel_, what, index_);
-  if (auto same = check_same_log(page, epoch_, partition_); !same)
-    co_return same.error();
+  EVENTD_CO_TRY(check_same_log(page, epoch_, partition_));
   if (!page) {
     // Retention went by between the look and the read: "earliest" moves on.
     if (page.error() == ec::offset_trimmed && page.error().offset

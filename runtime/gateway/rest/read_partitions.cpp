@@ -11,6 +11,7 @@
 #include "runtime/gateway/bus/channel_follower.hpp"
 #include "runtime/gateway/http/event_stream.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -95,8 +96,7 @@ task<result<void>> merged_events::open(http_session& session,
       epoch = last->epoch;
     }
     auto& x = followers.emplace_back(session.bus(), key, query.filter);
-    if (auto ok = co_await x.open(from, epoch, i); !ok)
-      co_return ok;
+    EVENTD_CO_TRY(co_await x.open(from, epoch, i));
     if (!x.gap().empty())
       co_return failure{
         x.gap() == "epoch" ? ec::epoch_mismatch : ec::offset_trimmed,

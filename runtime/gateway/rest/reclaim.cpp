@@ -9,6 +9,7 @@
 #include "runtime/gateway/bus/read_query.hpp"
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 /// Erases removed data from the files of a node.
@@ -28,11 +29,9 @@ struct reclaim_query {
 };
 
 result<reclaim_query> parse_reclaim_query(std::string_view text) {
-  auto parameters = split_query(text);
-  if (!parameters)
-    return parameters.error();
+  auto parameters = EVENTD_TRY(split_query(text));
   reclaim_query query;
-  for (const auto& x : *parameters) {
+  for (const auto& x : parameters) {
     std::string name{x.name};
     if (name != "node" && name != "ticket" && name != "wait")
       return failure{ec::invalid_request,
@@ -71,29 +70,25 @@ task<result<bool>> await_erasure(http_session& session,
 }
 
 task<result<boost::json::object>> run_reclaim(http_session& session) {
-  auto query = parse_reclaim_query(session.request().query);
-  if (!query)
-    co_return query.error();
+  auto query = EVENTD_CO_TRY(parse_reclaim_query(session.request().query));
   const auto& shared = session.shared();
   if (!shared.wiring.erasers)
     co_return failure{ec::not_found, "this node has no data directory"};
   auto erasers = shared.wiring.erasers();
-  auto node = query->node.value_or(shared.options.node_id);
+  auto node = query.node.value_or(shared.options.node_id);
   if (!erasers.contains(node))
     co_return failure{ec::not_found,
                       "there is no node " + std::to_string(node)};
-  result<uint64_t> ticket = query->ticket.value_or(0);
-  if (!query->ticket)
+  result<uint64_t> ticket = query.ticket.value_or(0);
+  if (!query.ticket)
     ticket
       = co_await session.bus().asks().ask(erasers[node], actors::atom::erase_v);
   if (!ticket)
     co_return ticket.error();
-  auto is_done
-    = co_await await_erasure(session, erasers[node], *ticket, query->wait_s);
-  if (!is_done)
-    co_return is_done.error();
+  auto is_done = EVENTD_CO_TRY(
+    co_await await_erasure(session, erasers[node], *ticket, query.wait_s));
   boost::json::object answer{
-    {"node", node}, {"ticket", *ticket}, {"done", *is_done}};
+    {"node", node}, {"ticket", *ticket}, {"done", is_done}};
   auto& nodes = answer["nodes"].emplace_array();
   for (const auto& x : erasers)
     nodes.emplace_back(x.first);

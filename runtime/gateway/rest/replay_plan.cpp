@@ -7,6 +7,7 @@
 
 #include "actors/base/protocol/partition.hpp"
 #include "actors/kind/messaging/replay.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -57,19 +58,16 @@ public:
     if (!has_room_ && counts())
       co_return failure{ec::overloaded,
                         "too many replays are being counted on this node"};
-    if (auto ok = read(through); !ok)
-      co_return ok.error();
+    EVENTD_CO_TRY(read(through));
     auto key = spec_.namespace_name + '/' + spec_.channel;
-    auto logs = co_await logs_to_search(search_.on, key, query_.partition);
-    if (!logs)
-      co_return logs.error();
-    if (logs->size() > 1 && query_.needs_one_log())
-      co_return actors::needs_partition(logs->size());
-    for (const auto& log : *logs)
-      if (auto ok = co_await add_range(log); !ok)
-        co_return ok.error();
-    if (logs->size() > std::min(query_.rate.value_or(UINT64_MAX),
-                                query_.parallel.value_or(UINT64_MAX)))
+    auto logs = EVENTD_CO_TRY(
+      co_await logs_to_search(search_.on, key, query_.partition));
+    if (logs.size() > 1 && query_.needs_one_log())
+      co_return actors::needs_partition(logs.size());
+    for (const auto& log : logs)
+      EVENTD_CO_TRY(co_await add_range(log));
+    if (logs.size() > std::min(query_.rate.value_or(UINT64_MAX),
+                               query_.parallel.value_or(UINT64_MAX)))
       warn(
         "each partition sends at least one event at a time, and one a second");
     auto& spec = plan_.document["spec"].get_object();
@@ -89,23 +87,20 @@ private:
 
   result<void> read(const actors::stored_object& through) {
     auto document = actors::parse_document(through.document()).value();
-    auto manifest = through.kind->read_subscription(document);
-    if (!manifest)
-      return manifest.error();
+    auto manifest = EVENTD_TRY(through.kind->read_subscription(document));
     auto title = std::string{through.kind->name} + " '"
                  + std::string{through.name()} + "'";
-    const auto& channel = manifest->channel;
+    const auto& channel = manifest.channel;
     if (const auto& named = query_.channel;
         !named.empty() && named != channel.name && named != channel.run_name())
       return failure{ec::invalid_request,
                      title + " gets the events of the " + channel.kind + " '"
                        + channel.name + "', not those of '" + named + "'",
                      "channel"};
-    plan_.document = replay_document(through, *manifest, query_);
-    auto merged = actors::manifest_of_replay(plan_.document, document);
-    if (!merged)
-      return merged.error();
-    spec_ = merged->spec;
+    plan_.document = replay_document(through, manifest, query_);
+    auto merged
+      = EVENTD_TRY(actors::manifest_of_replay(plan_.document, document));
+    spec_ = merged.spec;
     if (auto warning = warning_about_filter(query_.filter); !warning.empty())
       warn(warning);
     if (spec_.paused)
@@ -114,9 +109,9 @@ private:
       warn(title + " allows only " + std::to_string(spec_.max_in_flight)
            + " deliveries at a time");
     if (query_.parallel > 1U
-        && merged->delivery.ordering == actors::delivery_ordering::ordered)
+        && merged.delivery.ordering == actors::delivery_ordering::ordered)
       warn(title + " is ordered, so the replay sends one event at a time");
-    if (auto rate = manifest->spec.rate;
+    if (auto rate = manifest.spec.rate;
         rate > 0 && query_.rate.value_or(rate) >= rate)
       warn(title + " allows only " + std::to_string(spec_.rate)
            + " requests a second; the replay shares them with the live events, "
@@ -130,22 +125,18 @@ private:
     auto to = co_await search_.on.find_offset(log.key, log.status, query_.to);
     if (!from || !to)
       co_return from ? to.error() : from.error();
-    auto range = range_in(log.status, query_, *from, *to);
-    if (!range)
-      co_return range.error();
+    auto range = EVENTD_CO_TRY(range_in(log.status, query_, *from, *to));
     auto removed
-      = removed_from_range(query_.from, range->from, log.status.earliest,
+      = removed_from_range(query_.from, range.from, log.status.earliest,
                            log.status.removed_until_ms);
     if (counts()) {
-      auto found = co_await search_.last_matching(
-        log, range->from, range->end, spec_.filter.get(),
-        query_.last.value_or(UINT64_MAX));
-      if (!found)
-        co_return found.error();
-      plan_.matching += found->count;
-      plan_.account.add(found->account);
-      if (found->count == query_.last) {
-        range->from = found->first;
+      auto found = EVENTD_CO_TRY(co_await search_.last_matching(
+        log, range.from, range.end, spec_.filter.get(),
+        query_.last.value_or(UINT64_MAX)));
+      plan_.matching += found.count;
+      plan_.account.add(found.account);
+      if (found.count == query_.last) {
+        range.from = found.first;
         removed = 0;
       }
     }
@@ -156,9 +147,9 @@ private:
            "with the earliest one that is left");
     if (log.status.scheduled.count > 0)
       warn("the replay leaves out delayed events that are not due yet");
-    boost::json::object item{{"epoch", range->epoch.value},
-                             {"from", range->from.value},
-                             {"to", range->end.value}};
+    boost::json::object item{{"epoch", range.epoch.value},
+                             {"from", range.from.value},
+                             {"to", range.end.value}};
     if (log.partition)
       item["partition"] = *log.partition;
     ranges_.push_back(std::move(item));

@@ -12,6 +12,7 @@
 #include "actors/base/filter/typed_filter.hpp"
 #include "actors/base/object/document.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -55,11 +56,9 @@ result<void> take_replay_parameter(const query_parameter& x, int64_t now_ms,
       return refusal(": " + at.error().detail);
     (x.name == "to" || x.name == "until" ? query.to : query.from) = *at;
   } else if (x.name == "filter") {
-    auto filter = actors::parse_typed_filter(x.value);
-    if (!filter)
-      return filter.error();
+    auto filter = EVENTD_TRY(actors::parse_typed_filter(x.value));
     query.filter = actors::sql_of_typed(x.value);
-    query.reads_data = filter->reads_data();
+    query.reads_data = filter.reads_data();
   } else if (x.name == "dryRun") {
     query.is_dry_run = x.value == "true";
     if (!query.is_dry_run && x.value != "false")
@@ -95,8 +94,7 @@ result<replay_query> parse_replay_query(std::string_view query,
     if (!given.insert(x.name).second)
       return failure{ec::invalid_request,
                      "parameter " + x.name + " is given twice", x.name};
-    if (auto ok = take_replay_parameter(x, now_ms, parsed); !ok)
-      return ok.error();
+    EVENTD_TRY(take_replay_parameter(x, now_ms, parsed));
   }
   if (given.contains("from") && given.contains("since"))
     return failure{ec::invalid_request, "give from or since, but not both",

@@ -17,6 +17,7 @@
 #include "runtime/gateway/rest/replay_plan.hpp"
 #include "runtime/gateway/rest/routes.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 /// Starts, lists and cancels the Replays of a Subscription or Trigger.
 namespace eventd::runtime {
@@ -107,30 +108,25 @@ public:
     // The right to start a replay includes following it.
     if (auto right = session_.action(); !caller().may(right)) {
       right.verb = "create";
-      if (auto ok = caller().check(right); !ok)
-        co_return ok.error();
+      EVENTD_CO_TRY(caller().check(right));
     }
     auto starts = session_.method() == "POST";
     if (!starts && !request_.query.empty())
       co_return failure{ec::invalid_request, "this request takes no parameter",
                         std::string{request_.query}};
-    if (auto ok = co_await find_through(); !ok)
-      co_return ok.error();
+    EVENTD_CO_TRY(co_await find_through());
     if (starts)
       co_return co_await start();
-    auto found = co_await list(std::string{request_.item});
-    if (!found)
-      co_return found.error();
+    auto found = EVENTD_CO_TRY(co_await list(std::string{request_.item}));
     if (request_.item.empty())
       co_return boost::json::object{
-        {"items", boost::json::array(found->begin(), found->end())}};
+        {"items", boost::json::array(found.begin(), found.end())}};
     if (session_.method() == "DELETE") {
-      if (auto ok = co_await remove(request_.item); !ok)
-        co_return ok.error();
+      EVENTD_CO_TRY(co_await remove(request_.item));
       spdlog::info("subscription {}: replay {} was removed on request",
                    request_.key, request_.item);
     }
-    co_return found->front();
+    co_return found.front();
   }
 
 private:
@@ -145,11 +141,9 @@ private:
     if (request_.kind == &replay_kind)
       co_return failure{ec::invalid_request,
                         "a replay goes through a Subscription or a Trigger"};
-    auto found
-      = co_await find_subscription(bus_, std::string{request_.key}, false);
-    if (!found)
-      co_return found.error();
-    through_ = found->objects[0];
+    auto found = EVENTD_CO_TRY(
+      co_await find_subscription(bus_, std::string{request_.key}, false));
+    through_ = found.objects[0];
     co_return result<void>{};
   }
 
@@ -194,17 +188,14 @@ private:
 
   task<answer> start() {
     auto body = co_await session_.read_body(limits::small_body_bytes_max);
-    auto query = body ? parse_replay_query(request_.query, *body, now_ms_)
-                      : body.error();
-    if (!query)
-      co_return query.error();
-    if (auto ok = check(*query); !ok)
-      co_return ok.error();
+    auto query = EVENTD_CO_TRY(
+      body ? parse_replay_query(request_.query, *body, now_ms_) : body.error());
+    EVENTD_CO_TRY(check(query));
     hash_ = std::to_string(
       actors::lineage_hash(0, {request_.key, request_.query, *body}));
-    if (query->name.empty())
-      query->name = new_name();
-    if (auto known = co_await repeat(query->name);
+    if (query.name.empty())
+      query.name = new_name();
+    if (auto known = co_await repeat(query.name);
         known || known.error() != ec::not_found)
       co_return known;
     event_search search{bus_, [this] {
@@ -214,23 +205,21 @@ private:
                         }};
     search.on_searched = [this](uint64_t more) { return note_searched(more); };
 
-    auto plan = co_await plan_replay(search, through_, *query);
-    if (!plan)
-      co_return plan.error();
+    auto plan = EVENTD_CO_TRY(co_await plan_replay(search, through_, query));
     answer summary = boost::json::object{
       {"dryRun", true},
-      {"matching", plan->matching},
-      {"events", events_in_ranges(plan->document)},
-      {"ranges", actors::array_at(plan->document, "spec.ranges")}};
-    if (!query->is_dry_run)
-      summary = co_await create(query->name, std::move(plan->document));
+      {"matching", plan.matching},
+      {"events", events_in_ranges(plan.document)},
+      {"ranges", actors::array_at(plan.document, "spec.ranges")}};
+    if (!query.is_dry_run)
+      summary = co_await create(query.name, std::move(plan.document));
     if (!summary)
       co_return summary;
-    (*summary)["warnings"] = std::move(plan->warnings);
+    (*summary)["warnings"] = std::move(plan.warnings);
     // A replay that runs counts its errors itself.
-    if (!query->is_dry_run)
-      plan->account.filter_errors = 0;
-    add_account(*summary, plan->account);
+    if (!query.is_dry_run)
+      plan.account.filter_errors = 0;
+    add_account(*summary, plan.account);
     co_return summary;
   }
 
@@ -250,15 +239,12 @@ private:
   result<void> check(const replay_query& query) {
     // Counts for many such filters would spell out the data.
     if (query.reads_data) {
-      auto manifest = through_->kind->read_subscription(
-        actors::parse_document(through_->document()).value());
-      if (!manifest)
-        return manifest.error();
-      auto log = space_ + '/' + manifest->spec.channel;
+      auto manifest = EVENTD_TRY(through_->kind->read_subscription(
+        actors::parse_document(through_->document()).value()));
+      auto log = space_ + '/' + manifest.spec.channel;
       auto reading = access::on_events("get", log);
       reading.path = request_.path;
-      if (auto ok = caller().check(reading); !ok)
-        return ok;
+      EVENTD_TRY(caller().check(reading));
     }
     return bus_.shared().wiring.members.all_speak(actors::feature::replays,
                                                   "replays");

@@ -12,6 +12,7 @@
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/item_list.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -48,11 +49,9 @@ std::optional<due_key> parse_token(std::string_view text) {
 
 result<scheduled_query> parse_scheduled_query(std::string_view query,
                                               bool names_one) {
-  auto parameters = split_query(query);
-  if (!parameters)
-    return parameters.error();
+  auto parameters = EVENTD_TRY(split_query(query));
   scheduled_query made;
-  for (const auto& x : *parameters) {
+  for (const auto& x : parameters) {
     if (names_one && (x.name == "id" || x.name == "source")) {
       (x.name == "id" ? made.id : made.source) = x.value;
     } else if (!names_one && x.name == "from") {
@@ -86,19 +85,17 @@ task<result<boost::json::object>> scheduled_page(bus& on, item_list& items,
   boost::json::object made;
   size_t reads = 0;
   do {
-    if (auto ok = co_await items.make_room(what.limit); !ok)
-      co_return ok.error();
-    auto part = co_await list_scheduled(on, channel, what.from, what.limit);
-    if (!part)
-      co_return part.error();
-    for (const auto& x : part->events) {
+    EVENTD_CO_TRY(co_await items.make_room(what.limit));
+    auto part = EVENTD_CO_TRY(
+      co_await list_scheduled(on, channel, what.from, what.limit));
+    for (const auto& x : part.events) {
       boost::json::object item;
       add_scheduled(item, x);
       items.add(item);
     }
-    made["total"] = part->total;
-    what.from = part->next;
-    what.limit -= std::min<uint64_t>(what.limit, part->events.size());
+    made["total"] = part.total;
+    what.from = part.next;
+    what.limit -= std::min<uint64_t>(what.limit, part.events.size());
   } while (what.from != due_key{} && what.limit > 0
            && ++reads < scheduled_page_reads_max);
   if (what.from != due_key{})
@@ -110,13 +107,10 @@ task<result<actors::listed_event>> act_on_named(http_session& session,
                                                 actors::schedule_verb verb) {
   std::string key{session.request().key};
   if (verb == actors::schedule_verb::send)
-    if (auto ok = session.caller()->check(access::on_events("delete", key));
-        !ok)
-      co_return ok.error();
-  auto query = parse_scheduled_query(session.request().query, true);
-  if (!query)
-    co_return query.error();
-  actors::schedule_request what{verb, {}, {}, 0, query->source, query->id};
+    EVENTD_CO_TRY(session.caller()->check(access::on_events("delete", key)));
+  auto query
+    = EVENTD_CO_TRY(parse_scheduled_query(session.request().query, true));
+  actors::schedule_request what{verb, {}, {}, 0, query.source, query.id};
   has_left_check has_left = [&session] { return session.has_client_hung_up(); };
   auto event = co_await act_on_scheduled(session.bus(), key, what, has_left);
   if (event)

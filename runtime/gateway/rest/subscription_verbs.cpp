@@ -12,6 +12,7 @@
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/kube_api/shown.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 
 /// Pauses, resumes and moves subscriptions.
 namespace eventd::runtime {
@@ -62,27 +63,22 @@ uint64_t skipped_by(const actors::subscription_status& before, log_offset to) {
 task<result<std::vector<seek_step>>> seek(http_session& session,
                                           seek_query query) {
   auto& on = session.bus();
-  auto parts = co_await find_parts(on, std::string{session.request().key});
-  if (!parts)
-    co_return parts.error();
-  auto count = static_cast<uint32_t>(parts->size());
+  auto parts = EVENTD_CO_TRY(
+    co_await find_parts(on, std::string{session.request().key}));
+  auto count = static_cast<uint32_t>(parts.size());
   if (query.partition ? *query.partition >= count
                       : count > 1 && query.to.what == position::kind::offset)
     co_return actors::needs_partition(count);
   std::vector<seek_step> all;
   for (uint32_t i = 0; i < count; ++i)
     if (query.partition.value_or(i) == i)
-      all.push_back({(*parts)[i]});
+      all.push_back({parts[i]});
   for (auto& x : all) {
-    auto log = co_await on.status_of(x.log);
-    if (!log)
-      co_return log.error();
-    auto offset = co_await on.find_offset(x.log, *log, query.to);
-    if (!offset)
-      co_return offset.error();
-    x.to = *offset;
-    x.removed = removed_from_range(query.to, x.to, log->earliest,
-                                   log->removed_until_ms);
+    auto log = EVENTD_CO_TRY(co_await on.status_of(x.log));
+    auto offset = EVENTD_CO_TRY(co_await on.find_offset(x.log, log, query.to));
+    x.to = offset;
+    x.removed
+      = removed_from_range(query.to, x.to, log.earliest, log.removed_until_ms);
   }
   for (size_t i = 0; i < all.size(); ++i) {
     auto& x = all[i];

@@ -6,31 +6,28 @@
 #include "actors/kind/kind.hpp"
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
 result<trace_query> parse_trace_query(std::string_view query) {
-  auto parameters = split_query(query);
-  if (!parameters)
-    return parameters.error();
+  auto parameters = EVENTD_TRY(split_query(query));
   trace_query made;
-  for (const auto& x : *parameters) {
+  for (const auto& x : parameters) {
     if (x.name == "id" || x.name == "source") {
       (x.name == "id" ? made.id : made.source) = x.value;
       continue;
     }
     if (x.name != "offset" && x.name != "partition")
       return unknown_parameter(x);
-    auto number = number_in(x);
-    if (!number)
-      return number.error();
+    auto number = EVENTD_TRY(number_in(x));
     if (x.name == "offset")
-      made.offset = *number;
+      made.offset = number;
     else
       made.partition
-        = static_cast<uint32_t>(std::min<uint64_t>(*number, UINT32_MAX));
+        = static_cast<uint32_t>(std::min<uint64_t>(number, UINT32_MAX));
   }
   if (made.offset ? !made.id.empty() || !made.source.empty() : made.id.empty())
     return failure{ec::invalid_request,

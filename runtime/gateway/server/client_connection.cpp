@@ -16,6 +16,7 @@
 #include "runtime/gateway/access/access_updater.hpp"
 #include "runtime/gateway/bus/owner.hpp"
 #include "runtime/gateway/server/proxy_headers.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -319,12 +320,10 @@ task<result<void>> client_connection::try_password(std::string user,
     problem = only_loopback;
   else
     attempt.stored = account->user.password_hash;
-  auto is_right = co_await shared().authority.passwords.check(
-    std::move(attempt), shared().draining);
-  if (!is_right)
-    co_return is_right.error();
-  co_return *is_right ? caller_->log_in(account)
-                      : access::unknown_caller(problem);
+  auto is_right = EVENTD_CO_TRY(co_await shared().authority.passwords.check(
+    std::move(attempt), shared().draining));
+  co_return is_right ? caller_->log_in(account)
+                     : access::unknown_caller(problem);
 }
 
 task<result<void>> client_connection::log_in(std::string user,

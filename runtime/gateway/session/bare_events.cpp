@@ -8,6 +8,7 @@
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/session/routes.hpp"
 #include "runtime/gateway/websocket/websocket.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -50,18 +51,14 @@ task<> send_bare(websocket_ptr socket, channel_follower& x) {
 
 task<result<std::shared_ptr<channel_follower>>>
 open_bare(http_session& session) {
-  auto query = parse_read_query(session.request().query);
-  if (!query)
-    co_return query.error();
-  if (query->to || query->limit || query->wait_ms > 0)
+  auto query = EVENTD_CO_TRY(parse_read_query(session.request().query));
+  if (query.to || query.limit || query.wait_ms > 0)
     co_return failure{
       ec::invalid_request,
       "a WebSocket takes the parameters from, epoch, filter and partition"};
   auto x = std::make_shared<channel_follower>(
-    session.bus(), std::string{session.request().key}, query->filter);
-  if (auto ok = co_await x->open(query->from, query->epoch, query->partition);
-      !ok)
-    co_return ok.error();
+    session.bus(), std::string{session.request().key}, query.filter);
+  EVENTD_CO_TRY(co_await x->open(query.from, query.epoch, query.partition));
   if (!x->gap().empty())
     co_return gap_of(*x);
   co_return x;

@@ -19,6 +19,7 @@
 #include "runtime/gateway/session/routes.hpp"
 #include "runtime/gateway/session/session_rights.hpp"
 #include "runtime/gateway/websocket/websocket.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -305,14 +306,12 @@ task<result<void>> v1_session::subscribe(stream& x, read_query query) {
 
 task<result<void>> v1_session::join(stream& x, std::string previous_lease) {
   auto& member = *x.member;
-  auto mark = co_await member.join(std::move(previous_lease));
-  if (!mark)
-    co_return mark.error();
+  auto mark = EVENTD_CO_TRY(co_await member.join(std::move(previous_lease)));
   send(server_message{"joined", x.tag}
          .string("member", member.settings().id)
          .string("lease", member.settings().lease)
          .number("leaseMs", member.settings().lease_ms)
-         .number("revision", mark->revision)
+         .number("revision", mark.revision)
          .end());
   member.on_role = [&](uint64_t fence) {
     send(fence == 0
@@ -329,16 +328,14 @@ task<result<void>> v1_session::join(stream& x, std::string previous_lease) {
 
 task<result<void>> v1_session::watch(stream& x, member_watch members) {
   while (!x.has_ended) {
-    auto notes = co_await members.next();
-    if (!notes)
-      co_return notes.error();
+    auto notes = EVENTD_CO_TRY(co_await members.next());
     size_t bytes = 0;
-    for (const auto& note : *notes)
+    for (const auto& note : notes)
       bytes += note.json.size();
     if (!hold(bytes))
       co_return failure{ec::overloaded,
                         "too many bytes are waiting to be sent"};
-    for (const auto& note : *notes) {
+    for (const auto& note : notes) {
       co_await socket_->wait_for_room();
       if (!x.has_ended)
         send(server_message{"presence", x.tag}
@@ -346,7 +343,7 @@ task<result<void>> v1_session::watch(stream& x, member_watch members) {
                .end(note.json));
     }
     release(bytes);
-    notes->clear();
+    notes.clear();
     co_await socket_->wait_for_room();
   }
   co_return result<void>{};

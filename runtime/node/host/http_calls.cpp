@@ -13,6 +13,7 @@
 #include "runtime/base/net/request_head.hpp"
 #include "runtime/base/net/retry_after.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -139,16 +140,12 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
   if (!url)
     co_return failure{ec::invalid_request,
                       "'" + what.url + "': " + url.error().detail};
-  auto token = read_token(what.token_file);
-  if (!token)
-    co_return token.error();
-  auto request = to_wire(what, *url, *token);
-  if (!request)
-    co_return request.error();
+  auto token = EVENTD_CO_TRY(read_token(what.token_file));
+  auto request = EVENTD_CO_TRY(to_wire(what, *url, token));
   byte_budget of_request{proxied_.bytes_max()};
   auto& own = what.is_proxied ? of_request : reader.held;
   held_bytes sent{what.is_proxied ? proxied_ : held_, own};
-  if (!sent.grow_to(request->size()))
+  if (!sent.grow_to(request.size()))
     co_return failure{
       ec::overloaded,
       std::string{what.is_proxied ? "the Services" : "the sources"}
@@ -159,8 +156,8 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
   if (what.is_stream)
     reader.stream = nullptr;
   auto work = what.is_stream || is_head
-                ? open(what, *url, std::move(*request), opened)
-                : exchange(what, *url, std::move(*request), own);
+                ? open(what, *url, std::move(request), opened)
+                : exchange(what, *url, std::move(request), own);
   auto reply = co_await std::move(work);
   if (!reply)
     co_return with_server(reply.error(), *url);
@@ -176,22 +173,19 @@ task<result<actors::http_reply>>
 http_calls::exchange(const actors::http_call& what, const http_url& url,
                      std::string request, byte_budget& own) {
   auto& caller = what.is_proxied ? instances_ : client_;
-  auto answer = co_await caller.exchange(url, std::move(request),
-                                         checked_timeout(what.timeout_ms), own,
-                                         trust_of(what), what.is_once);
-  if (!answer)
-    co_return answer.error();
-  auto& content = (*answer)->content;
+  auto answer = EVENTD_CO_TRY(co_await caller.exchange(
+    url, std::move(request), checked_timeout(what.timeout_ms), own,
+    trust_of(what), what.is_once));
+  auto& content = answer->content;
   // For a source, the status of an error is enough.
-  if ((*answer)->body_dropped
-      && (what.is_proxied || (*answer)->status / 100 == 2))
+  if (answer->body_dropped && (what.is_proxied || answer->status / 100 == 2))
     co_return failure{ec::payload_too_large,
                       "the answer is larger than "
                         + std::to_string(what.is_proxied
                                            ? proxied_answer_bytes_max
                                            : limits::answer_bytes_max)
                         + " bytes"};
-  auto out = reply_of((*answer)->status, content.fields());
+  auto out = reply_of(answer->status, content.fields());
   out.body = std::move(content.body());
   co_return out;
 }
@@ -200,11 +194,9 @@ task<result<actors::http_reply>>
 http_calls::open(const actors::http_call& what, const http_url& url,
                  std::string request, std::unique_ptr<client_stream>& stream) {
   auto& caller = what.is_proxied ? instances_ : client_;
-  auto opened = co_await caller.open_stream(
-    url, std::move(request), checked_timeout(what.timeout_ms), trust_of(what));
-  if (!opened)
-    co_return opened.error();
-  stream = std::move(*opened);
+  auto opened = EVENTD_CO_TRY(co_await caller.open_stream(
+    url, std::move(request), checked_timeout(what.timeout_ms), trust_of(what)));
+  stream = std::move(opened);
   co_return reply_of(stream->status(), stream->fields());
 }
 

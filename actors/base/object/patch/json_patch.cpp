@@ -12,6 +12,7 @@
 
 #include "actors/base/object/document.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -114,34 +115,31 @@ public:
       return wrong("must be an object");
     const auto& members = x.get_object();
     op_ = string_at(members, "op");
-    auto path = read_pointer(members, "path");
-    if (!path)
-      return path.error();
+    auto path = EVENTD_TRY(read_pointer(members, "path"));
     path_ = string_at(members, "path");
     if (op_ == "remove") {
-      auto taken = take(*path);
+      auto taken = take(path);
       return taken ? result<void>{} : taken.error();
     }
     if (op_ == "move" || op_ == "copy")
-      return transfer(members, *path);
+      return transfer(members, path);
     if (op_ != "add" && op_ != "replace" && op_ != "test")
       return wrong("op must be add, remove, replace, move, copy or test");
     const auto* value = members.if_contains("value");
     if (!value)
       return wrong("value is required");
     if (op_ == "add")
-      return put(*path, *value);
-    auto* place = find(*path, path->size());
-    if (!place && !is_in_object(*path))
+      return put(path, *value);
+    auto* place = find(path, path.size());
+    if (!place && !is_in_object(path))
       return missing();
     if (op_ == "test")
       return (place ? is_same(*place, *value) : value->is_null())
                ? result<void>{}
                : unfit("the field has a different value");
     if (!place)
-      return put(*path, *value);
-    if (auto ok = spend(*path, *value); !ok)
-      return ok;
+      return put(path, *value);
+    EVENTD_TRY(spend(path, *value));
     *place = *value;
     return {};
   }
@@ -224,15 +222,13 @@ private:
       return taken;
     }
     auto& list = parent->get_array();
-    if (auto ok = spend(list.size()); !ok)
-      return ok.error();
+    EVENTD_TRY(spend(list.size()));
     list.erase(list.begin() + (x - list.data()));
     return taken;
   }
 
   result<void> put(const pointer& path, json::value x) {
-    if (auto ok = spend(path, x); !ok)
-      return ok;
+    EVENTD_TRY(spend(path, x));
     if (path.empty()) {
       document_ = std::move(x);
       return {};
@@ -250,31 +246,26 @@ private:
                                  : index_of(path.back(), list.size() + 1);
     if (!at)
       return unfit("the list has " + std::to_string(list.size()) + " elements");
-    if (auto ok = spend(list.size()); !ok)
-      return ok;
+    EVENTD_TRY(spend(list.size()));
     list.insert(list.begin() + static_cast<std::ptrdiff_t>(*at), std::move(x));
     return {};
   }
 
   result<void> transfer(const json::object& members, const pointer& path) {
-    auto from = read_pointer(members, "from");
-    if (!from)
-      return from.error();
-    auto* x = find(*from, from->size());
+    auto from = EVENTD_TRY(read_pointer(members, "from"));
+    auto* x = find(from, from.size());
     if (!x)
       return unfit("there is no '" + std::string{string_at(members, "from")}
                    + "'");
     if (op_ == "copy")
       return put(path, *x);
-    if (from->size() < path.size()
-        && std::equal(from->begin(), from->end(), path.begin()))
+    if (from.size() < path.size()
+        && std::equal(from.begin(), from.end(), path.begin()))
       return unfit("a field cannot be moved into itself");
-    if (*from == path)
+    if (from == path)
       return {};
-    auto taken = take(*from);
-    if (!taken)
-      return taken.error();
-    return put(path, std::move(*taken));
+    auto taken = EVENTD_TRY(take(from));
+    return put(path, std::move(taken));
   }
 
   json::value& document_;
@@ -298,8 +289,7 @@ result<void> apply_json_patch(json::value& document,
                                           + " operations"};
   size_t work = 0;
   for (size_t i = 0; i < all.size(); ++i)
-    if (auto ok = json_operation{document, i, work}.run(all[i]); !ok)
-      return ok;
+    EVENTD_TRY(json_operation{document, i, work}.run(all[i]));
   return {};
 }
 

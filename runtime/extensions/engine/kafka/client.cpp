@@ -12,6 +12,7 @@
 
 #include "runtime/base/threads/thread_setup.hpp"
 #include "runtime/extensions/engine/tls_setup.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::engine::kafka {
 
@@ -336,13 +337,11 @@ result<owned<rd_kafka_topic_t>> client::topic(const std::string& name) {
 result<std::vector<int32_t>>
 client::leaders(const std::string& name, milliseconds wait,
                 std::vector<replica_count>* replicas) {
-  auto handle = topic(name);
-  if (!handle)
-    return handle.error();
+  auto handle = EVENTD_TRY(topic(name));
   auto end = clock::now() + wait;
   const rd_kafka_metadata_t* answer = nullptr;
   while (auto code = rd_kafka_metadata(
-           handle_, 0, handle->get(), &answer,
+           handle_, 0, handle.get(), &answer,
            ms_until(std::min(end, clock::now() + first_try)))) {
     auto why = brokers_.explain(code, the_topic(name));
     if (why.code != ec::unreachable || clock::now() >= end

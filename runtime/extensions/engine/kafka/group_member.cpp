@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/channel/lineage.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::engine::kafka {
 
@@ -201,18 +202,15 @@ result<void> group_member::assign(rd_kafka_topic_partition_list_t* partitions) {
   for (auto& x : items_of(*partitions)) {
     topic_partition key{x.topic, x.partition};
     if (!starts.contains(key)) {
-      auto found = offsets_.find_starts(*client_, key.first, uncommitted);
-      if (!found)
-        return found.error();
-      starts.merge(*found);
+      auto found
+        = EVENTD_TRY(offsets_.find_starts(*client_, key.first, uncommitted));
+      starts.merge(found);
     }
     auto start = starts.find(key);
     x.offset
       = start == starts.end() ? RD_KAFKA_OFFSET_BEGINNING : start->second;
   }
-  auto is_stored = offsets_.commit(*client_, uncommitted);
-  if (!is_stored)
-    return is_stored.error();
+  auto is_stored = EVENTD_TRY(offsets_.commit(*client_, uncommitted));
   for (const auto& x : items_of(*partitions))
     if (auto* queue
         = rd_kafka_queue_get_partition(client_->get(), x.topic, x.partition)) {
@@ -222,15 +220,14 @@ result<void> group_member::assign(rd_kafka_topic_partition_list_t* partitions) {
   if (auto code = rd_kafka_assign(client_->get(), partitions))
     return offsets_.explain(code);
   // If the commit has failed, another assignment follows.
-  is_assigned_ = is_assigned_ || *is_stored;
+  is_assigned_ = is_assigned_ || is_stored;
   return {};
 }
 
 /// Commits what the sink has, before the partitions go to other members.
 result<void> group_member::revoke() {
   error_.reset();
-  if (auto done = offsets_.verify(*client_); !done)
-    return done;
+  EVENTD_TRY(offsets_.verify(*client_));
   if (receipts_->recall() && !await_call(revoke_wait))
     page_.warn("the consumer group has changed during a delivery, so another "
                "member may get that record, too");
@@ -249,12 +246,9 @@ result<void> group_member::commit() {
     offsets[streams_.at(x.message.stream)]
       = record_offsets_.at(x.message.ticket - first_ticket_) + 1;
   // The offsets of a deleted topic would skip the records of a new one.
-  if (auto done = offsets_.verify(*client_); !done)
-    return done;
-  auto is_stored = offsets_.commit(*client_, offsets);
-  if (!is_stored)
-    return is_stored.error();
-  if (*is_stored)
+  EVENTD_TRY(offsets_.verify(*client_));
+  auto is_stored = EVENTD_TRY(offsets_.commit(*client_, offsets));
+  if (is_stored)
     receipts_->confirm(due);
   return {};
 }
@@ -278,9 +272,7 @@ result<void> group_member::pull() {
     }
     if (is_closed_)
       return closed();
-    auto done = error_ ? take_error(std::move(error_)) : follow_group(0);
-    if (!done)
-      return done;
+    EVENTD_TRY(error_ ? take_error(std::move(error_)) : follow_group(0));
     if (!must_join_)
       read_records();
     // They may be from the middle of a new topic.
@@ -329,17 +321,13 @@ result<void> group_member::take_error(owned<rd_kafka_event_t> event) {
     rd_kafka_topic_partition_destroy(x);
   }
   if (code != RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET) {
-    if (auto found = check_topics(); !found)
-      return found;
+    EVENTD_TRY(check_topics());
     return key.first.empty() ? offsets_.explain(code)
                              : brokers_.explain(code, the_topic(key.first));
   }
   offset_map moved;
-  if (auto found = offsets_.find_starts(*client_, key.first, moved, key.second);
-      !found)
-    return found.error();
-  if (auto stored = offsets_.commit(*client_, moved); !stored)
-    return stored.error();
+  EVENTD_TRY(offsets_.find_starts(*client_, key.first, moved, key.second));
+  EVENTD_TRY(offsets_.commit(*client_, moved));
   // The partition has stopped, and only a new assignment starts it again.
   must_join_ = true;
   return {};

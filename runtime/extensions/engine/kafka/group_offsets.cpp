@@ -3,6 +3,8 @@
 
 #include "runtime/extensions/engine/kafka/group_offsets.hpp"
 
+#include "storage/model/try.hpp"
+
 namespace eventd::runtime::engine::kafka {
 
 namespace {
@@ -69,10 +71,8 @@ result<offset_map> group_offsets::find_starts(client& member,
                                               const std::string& topic,
                                               offset_map& uncommitted,
                                               int32_t lost) {
-  auto leaders = member.leaders(topic);
-  if (!leaders)
-    return leaders.error();
-  auto count = static_cast<int32_t>(leaders->size());
+  auto leaders = EVENTD_TRY(member.leaders(topic));
+  auto count = static_cast<int32_t>(leaders.size());
   auto ask = [&](offset_list& list, auto* call, int64_t question) {
     list.reset(rd_kafka_topic_partition_list_new(count));
     for (int32_t i = 0; i < count; ++i)

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "runtime/extensions/engine/kafka/topics.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::engine::kafka {
 
@@ -25,8 +26,7 @@ result<int64_t> topic_admin::offset_at(const std::string& topic,
                                        int32_t partition, int64_t time) {
   constexpr milliseconds lookup{1'000};
   if (last_leader(topic, partition) < 0)
-    if (auto found = leaders(topic); !found)
-      return found.error();
+    EVENTD_TRY(leaders(topic));
   for (auto end = clock::now() + max_wait - lookup;;) {
     auto list = list_of(topic, partition, time);
     auto code
@@ -48,30 +48,24 @@ result<int64_t> topic_admin::offset_at(const std::string& topic,
 result<actors::log_bounds> topic_admin::bounds(const std::string& topic,
                                                int32_t partition) {
   auto start = offset_at(topic, partition, RD_KAFKA_OFFSET_BEGINNING);
-  auto end = start ? offset_at(topic, partition, RD_KAFKA_OFFSET_END) : start;
-  if (!end)
-    return end.error();
-  if (*start < 0 || *end < 0)
+  auto end = EVENTD_TRY(start ? offset_at(topic, partition, RD_KAFKA_OFFSET_END)
+                              : start);
+  if (*start < 0 || end < 0)
     return brokers_.explain(RD_KAFKA_RESP_ERR_OFFSET_NOT_AVAILABLE,
                             the_topic(topic));
   return actors::log_bounds{
-    log_offset{static_cast<uint64_t>(std::min(*start, *end))},
-    log_offset{static_cast<uint64_t>(*end)}, 0,
-    refusals.find(topic, partition)};
+    log_offset{static_cast<uint64_t>(std::min(*start, end))},
+    log_offset{static_cast<uint64_t>(end)}, 0, refusals.find(topic, partition)};
 }
 
 result<log_offset> topic_admin::locate(const std::string& topic,
                                        int32_t partition, log_time when) {
   // The end comes first. Otherwise we could skip what is stored in between.
-  auto all = bounds(topic, partition);
-  if (!all)
-    return all.error();
-  auto found = offset_at(
-    topic, partition,
-    static_cast<int64_t>(std::min<uint64_t>(when.value, INT64_MAX)));
-  if (!found)
-    return found.error();
-  return *found < 0 ? all->end : log_offset{static_cast<uint64_t>(*found)};
+  auto all = EVENTD_TRY(bounds(topic, partition));
+  auto found = EVENTD_TRY(
+    offset_at(topic, partition,
+              static_cast<int64_t>(std::min<uint64_t>(when.value, INT64_MAX))));
+  return found < 0 ? all.end : log_offset{static_cast<uint64_t>(found)};
 }
 
 result<std::optional<log_offset>>
@@ -81,8 +75,7 @@ topic_admin::position_of(const std::string& topic, int32_t partition,
   client visitor{brokers_,
                  RD_KAFKA_CONSUMER,
                  {{"group.id", group}, {"enable.auto.commit", "false"}}};
-  if (auto started = visitor.start(); !started)
-    return started.error();
+  EVENTD_TRY(visitor.start());
   auto list = list_of(topic, partition, RD_KAFKA_OFFSET_INVALID);
   auto code = rd_kafka_committed(visitor.get(), list.get(),
                                  static_cast<int>(max_wait.count()));

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "storage/model/try.hpp"
+
 namespace eventd::runtime::engine::kafka {
 
 namespace {
@@ -190,12 +192,8 @@ result<client*> producer::client_for(log_target& to) {
 }
 
 result<bool> producer::send(call& x) {
-  auto via = client_for(*x.to);
-  if (!via)
-    return via.error();
-  auto topic = (*via)->topic(x.to->plan.name);
-  if (!topic)
-    return topic.error();
+  auto via = EVENTD_TRY(client_for(*x.to));
+  auto topic = EVENTD_TRY(via->topic(x.to->plan.name));
   x.is_sent = true;
   if (brokers_.sessions)
     x.watched = brokers_.sessions->begin_write();
@@ -209,10 +207,10 @@ result<bool> producer::send(call& x) {
     x.slots[i] = {&x, i, x.to->partition};
     // After any other error, a later event must not get ahead of this one.
     if (!code || code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE)
-      code = produce(**via, topic->get(), x.slots[i], writer);
+      code = produce(*via, topic.get(), x.slots[i], writer);
     if (!code)
       continue;
-    fail(**via, x.slots[i],
+    fail(*via, x.slots[i],
          code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE ? ec::payload_too_large
                                                       : ec::unreachable,
          code);

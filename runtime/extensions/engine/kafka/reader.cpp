@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "runtime/base/threads/thread_setup.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::engine::kafka {
 
@@ -253,12 +254,9 @@ result<void> reader::start(stream& x, const request& y) {
   if (y.from.value > INT64_MAX)
     return failure{ec::offset_out_of_range, "Kafka has no such offset"};
   if (!x.topic) {
-    if (auto started = client_.start(); !started)
-      return started;
-    auto topic = client_.topic(name);
-    if (!topic)
-      return topic.error();
-    x.topic = std::move(*topic);
+    EVENTD_TRY(client_.start());
+    auto topic = EVENTD_TRY(client_.topic(name));
+    x.topic = std::move(topic);
     x.partition = y.log->partition;
     client_.refresh(x.topic.get(), 0);
   }

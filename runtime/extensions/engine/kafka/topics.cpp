@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/channel/lineage.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::engine::kafka {
@@ -104,22 +105,18 @@ topic_admin::ensure(const actors::topic_plan& plan,
   auto is_small = found && found->size() < plan.partitions_min;
   if (found && !made.is_own
       && (how.must_own || how.applies_settings || is_small)) {
-    auto is_own = check_mark(plan, how, *found);
-    if (!is_own)
-      return is_own.error();
-    made.is_own = *is_own;
+    auto is_own = EVENTD_TRY(check_mark(plan, how, *found));
+    made.is_own = is_own;
   }
   // More partitions move the keys of other clients, and cannot be taken back.
   if (is_small && made.is_own.value_or(false)) {
-    if (auto grown = grow(plan); !grown)
-      return grown.error();
+    EVENTD_TRY(grow(plan));
     found = await_leaders(plan.name, plan.partitions_min);
   }
   if (!found)
     return found.error();
   // The brokers may have named addresses that the guard refuses.
-  if (auto allowed = brokers_.check_guard(); !allowed)
-    return allowed.error();
+  EVENTD_TRY(brokers_.check_guard());
   made.partitions = static_cast<uint32_t>(found->size());
   if (auto old = recall(plan.name);
       clock::now() >= old.settings_end && std::ranges::count(*found, -1) == 0) {
@@ -166,10 +163,8 @@ result<bool> topic_admin::remove(const actors::topic_plan& plan) {
   if (!is_own || !*is_own)
     return is_own;
   auto* x = rd_kafka_DeleteTopic_new(plan.name.c_str());
-  auto done = verdict(
-    ask(rd_kafka_DeleteTopics, x, rd_kafka_DeleteTopic_destroy), plan.name);
-  if (!done)
-    return done.error();
+  EVENTD_TRY(verdict(
+    ask(rd_kafka_DeleteTopics, x, rd_kafka_DeleteTopic_destroy), plan.name));
   std::lock_guard lock{mutex_};
   known_.erase(plan.name);
   return true;
@@ -178,11 +173,9 @@ result<bool> topic_admin::remove(const actors::topic_plan& plan) {
 result<bool> topic_admin::check_mark(const actors::topic_plan& plan,
                                      const actors::topic_check& how,
                                      const std::vector<int32_t>& leaders) {
-  auto found = describe(plan.name, leaders);
-  if (!found)
-    return found.error();
-  remember(plan.name, found->all);
-  auto is_own = found->own[mark_setting] == mark_of(plan);
+  auto found = EVENTD_TRY(describe(plan.name, leaders));
+  remember(plan.name, found.all);
+  auto is_own = found.own[mark_setting] == mark_of(plan);
   if (!is_own && how.must_own)
     return failure{ec::already_exists,
                    the_topic(plan.name)
@@ -191,22 +184,20 @@ result<bool> topic_admin::check_mark(const actors::topic_plan& plan,
   if (!is_own || !how.applies_settings)
     return is_own;
   auto wanted = wanted_settings(plan);
-  keep_retention(wanted, found->all, how.may_shorten);
-  if (std::ranges::includes(found->all, wanted))
+  keep_retention(wanted, found.all, how.may_shorten);
+  if (std::ranges::includes(found.all, wanted))
     return true;
   // Kafka resets the settings that the request leaves out.
-  wanted.merge(found->own);
-  if (auto done = alter(plan.name, wanted); !done)
-    return done.error();
-  wanted.merge(found->all);
+  wanted.merge(found.own);
+  EVENTD_TRY(alter(plan.name, wanted));
+  wanted.merge(found.all);
   remember(plan.name, std::move(wanted));
   return true;
 }
 
 result<std::vector<int32_t>> topic_admin::leaders(const std::string& topic,
                                                   milliseconds wait) {
-  if (auto started = client_.start(); !started)
-    return started.error();
+  EVENTD_TRY(client_.start());
   std::vector<replica_count> replicas;
   auto found = client_.leaders(topic, wait, &replicas);
   std::lock_guard lock{mutex_};
@@ -232,10 +223,8 @@ topic_admin::known_topic topic_admin::recall(const std::string& topic) {
 
 result<size_t> topic_admin::batch_limit(const std::string& topic) {
   auto where = leaders(topic);
-  auto found = where ? describe(topic, *where) : where.error();
-  if (!found)
-    return found.error();
-  return parse_number(found->all["max.message.bytes"]).value_or(SIZE_MAX);
+  auto found = EVENTD_TRY(where ? describe(topic, *where) : where.error());
+  return parse_number(found.all["max.message.bytes"]).value_or(SIZE_MAX);
 }
 
 size_t topic_admin::last_batch_limit(const std::string& topic) {

@@ -12,6 +12,7 @@
 
 #include "runtime/base/cloudevents/text.hpp"
 #include "runtime/extensions/engine/tls_setup.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::engine::nats {
 
@@ -182,8 +183,7 @@ result<connection_ptr> dialer::dial() {
         || natsOptions_SetExpectedHostname(options, x.host.c_str()) != NATS_OK)
       return invalid("libnats cannot use TLS: "
                      + last_library_error(NATS_SSL_ERROR));
-    if (auto done = tls.apply(x.host); !done)
-      return done.error();
+    EVENTD_TRY(tls.apply(x.host));
   }
   status = natsOptions_SetURL(options, ("nats://" + x.address).c_str());
   if (status == NATS_OK)

@@ -11,6 +11,7 @@
 #include "runtime/extensions/engine/nats/health.hpp"
 #include "runtime/extensions/engine/nats/reader.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::engine::nats {
 
@@ -44,13 +45,11 @@ public:
     writer_.write(event);
     if (writer_.refusal)
       return *writer_.refusal;
-    auto made = make_message(subject, reply_to, writer_.body);
-    if (!made)
-      return made;
+    auto made = EVENTD_TRY(make_message(subject, reply_to, writer_.body));
     auto is_whole = true;
     auto add = [&](std::string_view name, std::string_view value) {
       is_whole = is_whole
-                 && natsMsgHeader_Add(made->get(), name_.assign(name).c_str(),
+                 && natsMsgHeader_Add(made.get(), name_.assign(name).c_str(),
                                       value_.assign(value).c_str())
                       == NATS_OK;
     };

@@ -17,6 +17,7 @@
 #include "actors/base/text/utf8.hpp"
 #include "actors/channel/lineage.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
 
@@ -214,16 +215,13 @@ result<void> connection::send(amqp_method_number_t method, void* arguments) {
 }
 
 result<void> connection::call(amqp_method_number_t method, void* arguments) {
-  if (auto sent = send(method, arguments); !sent)
-    return sent;
+  EVENTD_TRY(send(method, arguments));
   for (auto end = clock::now() + max_wait; clock::now() < end;) {
-    auto x = read();
-    if (!x)
-      return x.error();
+    auto x = EVENTD_TRY(read());
     // The answers to all methods that we call have the next number.
-    if (x->method == method + 1)
+    if (x.method == method + 1)
       return {};
-    if (x->method == 0)
+    if (x.method == 0)
       wait(-1, 100);
   }
   return lose(
@@ -286,13 +284,11 @@ result<incoming> connection::read() {
     begin_write(); // It may send a heartbeat.
     auto status = amqp_simple_wait_frame_noblock(state_, &frame, &no_wait);
     auto is_idle = status == AMQP_STATUS_TIMEOUT;
-    if (auto done = end_write(is_idle ? AMQP_STATUS_OK : status); !done)
-      return done.error();
+    EVENTD_TRY(end_write(is_idle ? AMQP_STATUS_OK : status));
     if (is_idle)
       break;
     if (frame.frame_type == AMQP_FRAME_METHOD) {
-      if (auto taken = take_method(frame.payload.method); !taken)
-        return taken.error();
+      EVENTD_TRY(take_method(frame.payload.method));
     } else if (frame.frame_type == AMQP_FRAME_HEADER && missing_ == 1
                && frame.payload.properties.class_id == AMQP_BASIC_CLASS) {
       missing_ = partial_.body_bytes = frame.payload.properties.body_size;

@@ -13,6 +13,7 @@
 #include "runtime/extensions/engine/message.hpp"
 #include "runtime/extensions/engine/rabbitmq/queue_setup.hpp"
 #include "runtime/extensions/engine/rabbitmq/worker.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
 
@@ -153,20 +154,17 @@ private:
   /// Takes what has come. The prefetch ends the loop.
   result<void> read() {
     while (!is_full()) {
-      auto got = link_.read();
-      if (!got)
-        return got.error();
-      if (got->method == 0)
+      auto got = EVENTD_TRY(link_.read());
+      if (got.method == 0)
         break;
-      if (got->method == AMQP_BASIC_CANCEL_METHOD)
+      if (got.method == AMQP_BASIC_CANCEL_METHOD)
         return failure{ec::not_found,
                        "RabbitMQ has cancelled the consumer; the queue '"
                          + setup_->queue + "' may have been deleted",
                        because{"TopicNotFound"}};
-      if (got->method == AMQP_BASIC_DELIVER_METHOD) {
+      if (got.method == AMQP_BASIC_DELIVER_METHOD) {
         setup_->note_message(page_);
-        if (auto done = take(std::move(*got)); !done)
-          return done;
+        EVENTD_TRY(take(std::move(got)));
       }
     }
     return {};
@@ -232,11 +230,9 @@ private:
     for (const auto& x : std::span{due}.last(is_all ? 1 : due.size())) {
       amqp_basic_ack_t ack{x.message.ticket, /*multiple=*/is_all ? 1 : 0};
       amqp_basic_reject_t rejection{x.message.ticket, /*requeue=*/0};
-      auto done = x.has_arrived
-                    ? link_.send(AMQP_BASIC_ACK_METHOD, &ack)
-                    : link_.send(AMQP_BASIC_REJECT_METHOD, &rejection);
-      if (!done)
-        return done;
+      EVENTD_TRY(x.has_arrived
+                   ? link_.send(AMQP_BASIC_ACK_METHOD, &ack)
+                   : link_.send(AMQP_BASIC_REJECT_METHOD, &rejection));
     }
     receipts_->confirm(due);
     return {};

@@ -7,6 +7,7 @@
 
 #include "runtime/extensions/engine/rabbitmq/outgoing_message.hpp"
 #include "runtime/extensions/engine/rabbitmq/worker.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
 
@@ -147,15 +148,13 @@ private:
 
   /// Reads or sends one thing. Returns false if there is nothing to do.
   result<bool> step() {
-    auto got = link_.read();
-    if (!got)
-      return got.error();
-    if (got->method == AMQP_BASIC_RETURN_METHOD)
-      take_return(*got);
-    if (got->method == AMQP_BASIC_ACK_METHOD
-        || got->method == AMQP_BASIC_NACK_METHOD)
-      take_confirm(*got);
-    if (got->method != 0)
+    auto got = EVENTD_TRY(link_.read());
+    if (got.method == AMQP_BASIC_RETURN_METHOD)
+      take_return(got);
+    if (got.method == AMQP_BASIC_ACK_METHOD
+        || got.method == AMQP_BASIC_NACK_METHOD)
+      take_confirm(got);
+    if (got.method != 0)
       return true;
     if (!link_.blockage().empty()) {
       for (auto& x : unconfirmed_)
@@ -223,9 +222,7 @@ private:
          fingerprint_of(text_of(message_.properties.message_id),
                         message_.source(), message_.body),
          clock::now() + max_wait};
-    if (auto done = link_.publish(plan_, message_.properties, message_.body);
-        !done)
-      return done.error();
+    EVENTD_TRY(link_.publish(plan_, message_.properties, message_.body));
     return true;
   }
 
