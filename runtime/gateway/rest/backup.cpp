@@ -31,8 +31,8 @@ uint64_t backup_timeout_ms(const http_session& session) {
   return session.bounds().idle_timeout_s * 1'000 / 3;
 }
 
-/// Lets the kernel cut the connection if the client takes no byte for so long.
-/// Unlike the deadline of a write, this spares a client that is only slow.
+/// Lets the kernel cut the connection if the client reads nothing for `ms`.
+/// Unlike a write deadline, this spares a client that is only slow.
 /// @param ms 0 turns it off
 void limit_client_silence(http_session& session, uint64_t ms) {
   auto value = static_cast<unsigned>(ms);
@@ -128,15 +128,15 @@ task<> handle_backup(http_session& session) {
   if (auto ok = co_await claim_backup_slot(session); !ok)
     co_return co_await session.fail(ok.error());
   slow_work threads{session.worker().context()};
-  // A silent client keeps all others from taking a backup.
+  // A silent client would block the backups of all other clients.
   limit_client_silence(session, backup_timeout_ms(session));
   auto sent = co_await send_backup(session, threads);
-  limit_client_silence(session, 0);
+  limit_client_silence(session, /*ms=*/0);
   if (sent)
     spdlog::info("backup: sent {} bytes", *sent);
   else
     spdlog::warn("backup: failed: {}", sent.error().detail);
-  // This comes before the end of the answer, so the client can ask again.
+  // Ends the backup before the answer, so the client can ask again at once.
   auto end = [maker = session.shared().wiring.backups] {
     maker->end();
     return true;

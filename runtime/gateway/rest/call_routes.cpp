@@ -20,33 +20,35 @@ namespace group_verb = actors::group_verb;
 
 namespace {
 
-task<result<void>> answer_outcome(http_session& session, const call_outcome& x,
+task<result<void>> answer_outcome(http_session& session,
+                                  const call_outcome& outcome,
                                   uint64_t kept_number = 0) {
-  auto& out = session.begin(x.status);
-  if (!x.body.type.empty())
-    add_header(out, "Content-Type", x.body.type);
-  if (!x.member.empty())
-    add_header(out, "Eventd-Member", x.member);
-  if (!x.body.method.empty())
-    add_header(out, "Eventd-Method", x.body.method);
+  auto& out = session.begin(outcome.status);
+  if (!outcome.body.type.empty())
+    add_header(out, "Content-Type", outcome.body.type);
+  if (!outcome.member.empty())
+    add_header(out, "Eventd-Member", outcome.member);
+  if (!outcome.body.method.empty())
+    add_header(out, "Eventd-Method", outcome.body.method);
   if (kept_number != 0)
     add_header(out, "Eventd-Kept-Number", std::to_string(kept_number));
   // The body comes from a member. A browser must not run it as one of our
   // pages.
   add_header(out, "Content-Security-Policy", "sandbox");
   add_header(out, "X-Content-Type-Options", "nosniff");
-  co_await session.finish(x.body.bytes);
+  co_await session.finish(outcome.body.bytes);
   co_return result<void>{};
 }
 
 /// Sets `timeout_ms` and `is_operation` from the header `Prefer` (RFC 7240).
-result<void> read_preferences(std::string_view prefer, group_verb::call& x) {
+result<void> read_preferences(std::string_view prefer, group_verb::call& call) {
   using cloudevents::trimmed;
   while (!prefer.empty()) {
     auto item = prefer.substr(0, prefer.find_first_of(",;"));
     prefer.remove_prefix(std::min(item.size() + 1, prefer.size()));
     auto name = trimmed(item.substr(0, item.find('=')));
-    x.is_operation = x.is_operation || ascii::iequals(name, "respond-async");
+    call.is_operation
+      = call.is_operation || ascii::iequals(name, "respond-async");
     if (!ascii::iequals(name, "wait"))
       continue;
     std::string value{trimmed(item.substr(item.find('=') + 1))};
@@ -57,25 +59,26 @@ result<void> read_preferences(std::string_view prefer, group_verb::call& x) {
                      "Prefer: wait must be a whole number of seconds from 1 to "
                        + std::to_string(call_ms_max / 1'000),
                      "prefer"};
-    x.timeout_ms = seconds * 1'000;
+    call.timeout_ms = seconds * 1'000;
   }
   return {};
 }
 
-task<result<void>> call_group(group_question& x) {
-  auto& session = x.session;
-  group_verb::call asked{{}, {x.member}, std::move(x.body), x.rule};
-  asked.keeps = x.keeps;
+task<result<void>> call_group(group_question& question) {
+  auto& session = question.session;
+  group_verb::call asked{
+    {}, {question.member}, std::move(question.body), question.rule};
+  asked.keeps = question.keeps;
   EVENTD_CO_TRY(read_preferences(session.header_list("prefer"), asked));
-  asked.is_for_holder = x.is_for_holder;
-  if (x.timeout_ms != 0)
-    asked.timeout_ms = x.timeout_ms;
+  asked.is_for_holder = question.is_for_holder;
+  if (question.timeout_ms != 0)
+    asked.timeout_ms = question.timeout_ms;
   else if (asked.timeout_ms == 0)
     asked.timeout_ms
       = asked.is_operation ? operation_ms_default : call_ms_default;
   EVENTD_CO_TRY(decode_json_body(asked.body));
   auto is_operation = asked.is_operation;
-  const auto& group = x.group;
+  const auto& group = question.group;
   open_call call{session.bus(), {group, std::move(asked)}};
   if (!is_operation)
     session.when_client_leaves([&call] { call.cancel(); });
@@ -99,54 +102,54 @@ task<result<void>> call_group(group_question& x) {
   co_return result<void>{};
 }
 
-task<result<void>> call_all(group_question& x) {
-  if (x.rule == actors::call_rule::one)
-    x.rule = actors::call_rule::all;
-  return call_group(x);
+task<result<void>> call_all(group_question& question) {
+  if (question.rule == actors::call_rule::one)
+    question.rule = actors::call_rule::all;
+  return call_group(question);
 }
 
-task<result<void>> call_holder(group_question& x) {
-  x.is_for_holder = true;
-  return call_group(x);
+task<result<void>> call_holder(group_question& question) {
+  question.is_for_holder = true;
+  return call_group(question);
 }
 
-task<result<void>> report_progress(group_question& x) {
+task<result<void>> report_progress(group_question& question) {
   group_verb::any verb = group_verb::progress{
-    std::string{x.session.request().item}, {}, std::move(x.body)};
-  EVENTD_CO_TRY(co_await x.ask(std::move(verb)));
-  co_return co_await answer_group_json(x.session, "{}");
+    std::string{question.session.request().item}, {}, std::move(question.body)};
+  EVENTD_CO_TRY(co_await question.ask(std::move(verb)));
+  co_return co_await answer_group_json(question.session, "{}");
 }
 
-task<result<void>> show_kept(group_question& x) {
+task<result<void>> show_kept(group_question& question) {
   group_verb::any verb = group_verb::kept{};
-  auto answer = EVENTD_CO_TRY(co_await x.ask(std::move(verb)));
+  auto answer = EVENTD_CO_TRY(co_await question.ask(std::move(verb)));
   call_outcome kept{200, std::move(answer.kept)};
-  co_return co_await answer_outcome(x.session, kept, answer.kept_number);
+  co_return co_await answer_outcome(question.session, kept, answer.kept_number);
 }
 
-task<result<void>> forget_kept(group_question& x) {
-  return remove_from_group(x, group_verb::forget{});
+task<result<void>> forget_kept(group_question& question) {
+  return remove_from_group(question, group_verb::forget{});
 }
 
-task<result<void>> show_operation(group_question& x) {
-  group_verb::any verb = group_verb::follow{x.operation};
-  if (x.session.method() == "DELETE")
-    verb = group_verb::cancel{x.operation};
-  auto answer = co_await x.ask(verb);
+task<result<void>> show_operation(group_question& question) {
+  group_verb::any verb = group_verb::follow{question.operation};
+  if (question.session.method() == "DELETE")
+    verb = group_verb::cancel{question.operation};
+  auto answer = co_await question.ask(verb);
   if (!answer)
     co_return answer.error();
-  const auto& group = x.group;
-  if (!x.watches)
-    co_return co_await answer_group_json(x.session,
+  const auto& group = question.group;
+  if (!question.watches)
+    co_return co_await answer_group_json(question.session,
                                          operation_json(group, answer->call));
-  event_stream out{x.session};
+  event_stream out{question.session};
   co_await out.begin();
-  verb = group_verb::follow{x.operation, 0, actors::group_wait_ms_max};
+  verb = group_verb::follow{question.operation, 0, actors::group_wait_ms_max};
   auto& after = std::get<group_verb::follow>(verb).after;
   while (answer) {
     const auto& view = answer->call;
     if (view.revision != after || view.has_ended())
-      append_sse(out.text, std::to_string(view.revision), {},
+      append_sse(out.text, std::to_string(view.revision), /*name=*/{},
                  operation_json(group, view));
     else
       out.ping();
@@ -154,8 +157,8 @@ task<result<void>> show_operation(group_question& x) {
     co_await out.send();
     if (!out.is_open() || view.has_ended())
       break;
-    x.session.close_when_client_leaves();
-    answer = co_await x.ask(verb);
+    question.session.close_when_client_leaves();
+    answer = co_await question.ask(verb);
   }
   co_await out.end();
   co_return result<void>{};

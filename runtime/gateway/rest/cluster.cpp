@@ -15,15 +15,15 @@
 #include "runtime/gateway/rest/routes.hpp"
 #include "storage/model/try.hpp"
 
-/// Which nodes there are, and how that is changed.
+/// Lists the nodes of the cluster, and changes its membership.
 namespace eventd::runtime {
 
 namespace {
 
-/// A node that joins first gets a copy of every shard.
+/// This is long, because a joining node first gets a snapshot of every shard.
 constexpr uint64_t change_timeout_s = 600;
 
-/// `{"id":4,"address":"HOST:PORT"}`, with the longest of names.
+/// Enough for `{"id":4,"address":"HOST:PORT"}` with the longest host name.
 constexpr size_t node_bytes_max = 4'096;
 
 using actors::cluster_view, actors::member_change;
@@ -37,7 +37,8 @@ result<member_change> parse_node(std::string_view body) {
   auto parsed = EVENTD_TRY(parse_json(body));
   const auto* object = parsed.if_object();
   if (object == nullptr)
-    return bad_field("the body must be an object with id and address", "");
+    return bad_field("the body must be an object with id and address",
+                     /*field=*/"");
   for (const auto& member : *object)
     if (member.key() != "id" && member.key() != "address")
       return bad_field("unknown field",
@@ -99,7 +100,7 @@ task<result<cluster_view>> carry_out(http_session& session) {
     return session.bus().asks().wait_for(change_timeout_s, cluster,
                                          actors::atom::change_v, wanted);
   });
-  // Who changed what is the first question after a surprise.
+  // After an incident, operators first ask what was changed.
   spdlog::info("cluster: {} node {}{}: {}", verb_of(wanted), wanted.node,
                wanted.address.empty() ? "" : " at " + wanted.address,
                done ? "done" : done.error().detail);

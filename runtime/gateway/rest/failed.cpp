@@ -36,40 +36,43 @@ struct failed_query {
   bool is_about_waiting = false;
 };
 
-/// What one request asks of one partition.
+/// The part of a request that goes to one partition.
 struct failed_step {
   std::string key; ///< Of the SUBSCRIPTION.
   std::optional<uint32_t> partition;
   actors::inquiry_request what;
 };
 
-result<void> take_failed_parameter(const query_parameter& x, inquiry_verb verb,
-                                   int64_t now_ms, failed_query& made) {
-  if (x.name == "state") {
-    made.is_about_waiting = x.value == "waiting";
-    if (!made.is_about_waiting && x.value != "failed")
+result<void> take_failed_parameter(const query_parameter& given,
+                                   inquiry_verb verb, int64_t now_ms,
+                                   failed_query& query) {
+  if (given.name == "state") {
+    query.is_about_waiting = given.value == "waiting";
+    if (!query.is_about_waiting && given.value != "failed")
       return failure{ec::invalid_request,
-                     "parameter state must be waiting or failed", x.name};
+                     "parameter state must be waiting or failed", given.name};
     return {};
   }
-  if (verb == inquiry_verb::retry && (x.name == "since" || x.name == "until")) {
-    auto at = parse_since(x.value, now_ms);
+  if (verb == inquiry_verb::retry
+      && (given.name == "since" || given.name == "until")) {
+    auto at = parse_since(given.value, now_ms);
     if (!at)
       return failure{ec::invalid_request,
-                     "parameter " + x.name + ": " + at.error().detail, x.name};
-    (x.name == "since" ? made.since_ms : made.until_ms)
+                     "parameter " + given.name + ": " + at.error().detail,
+                     given.name};
+    (given.name == "since" ? query.since_ms : query.until_ms)
       = static_cast<int64_t>(at->value);
     return {};
   }
   auto is_list = verb == inquiry_verb::list;
-  auto* field = x.name == "offset"             ? &made.offset
-                : x.name == "partition"        ? &made.partition
-                : x.name == "from" && is_list  ? &made.from
-                : x.name == "limit" && is_list ? &made.limit
-                                               : nullptr;
+  auto* field = given.name == "offset"             ? &query.offset
+                : given.name == "partition"        ? &query.partition
+                : given.name == "from" && is_list  ? &query.from
+                : given.name == "limit" && is_list ? &query.limit
+                                                   : nullptr;
   if (!field)
-    return unknown_parameter(x);
-  auto number = EVENTD_TRY(number_in(x));
+    return unknown_parameter(given);
+  auto number = EVENTD_TRY(number_in(given));
   *field = number;
   return {};
 }
@@ -77,25 +80,25 @@ result<void> take_failed_parameter(const query_parameter& x, inquiry_verb verb,
 result<failed_query> parse_failed_query(std::string_view query,
                                         inquiry_verb verb, int64_t now_ms) {
   auto parameters = EVENTD_TRY(split_query(query));
-  failed_query made;
-  for (const auto& x : parameters)
-    EVENTD_TRY(take_failed_parameter(x, verb, now_ms, made));
-  if (made.is_about_waiting && verb != inquiry_verb::list && !made.offset)
+  failed_query parsed;
+  for (const auto& given : parameters)
+    EVENTD_TRY(take_failed_parameter(given, verb, now_ms, parsed));
+  if (parsed.is_about_waiting && verb != inquiry_verb::list && !parsed.offset)
     return failure{ec::invalid_request,
                    "name the waiting event with the parameter offset",
                    "offset"};
-  if (made.offset && (made.since_ms || made.until_ms))
+  if (parsed.offset && (parsed.since_ms || parsed.until_ms))
     return failure{ec::invalid_request, "give an offset or times, but not both",
                    "offset"};
-  if (made.since_ms > made.until_ms.value_or(INT64_MAX))
+  if (parsed.since_ms > parsed.until_ms.value_or(INT64_MAX))
     return failure{ec::invalid_request, "since is later than until", "since"};
-  if (made.limit.value_or(1) == 0 || made.limit > failed_page_max)
+  if (parsed.limit.value_or(1) == 0 || parsed.limit > failed_page_max)
     return failure{ec::invalid_request,
                    "parameter limit must be a number from 1 to 10000", "limit"};
-  if (made.offset && made.from)
+  if (parsed.offset && parsed.from)
     return failure{ec::invalid_request, "give offset or from, but not both",
                    "from"};
-  return made;
+  return parsed;
 }
 
 /// A caller learns that a subscription is missing only if it may read all
@@ -106,11 +109,11 @@ result<void> check_reader(http_session& session,
   auto key = parts ? std::string{actors::whole_name(parts->front().log)}
                    : std::string{request.namespace_name}
                        + (request.kind->has_own_names ? "/brokers/x" : "/x");
-  auto what = access::on_events("get", key);
+  auto action = access::on_events("get", key);
   if (!parts)
-    what.name = {};
-  what.path = request.path;
-  return session.caller()->check(what);
+    action.name = {};
+  action.path = request.path;
+  return session.caller()->check(action);
 }
 
 task<result<std::vector<failed_step>>>
@@ -134,55 +137,56 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
   for (uint32_t i = 0; i < count; ++i) {
     if (query.partition && i != chosen && !query.from)
       continue;
-    failed_step x{key, actors::partition_in((*parts)[i].log), {verb}};
-    x.what.is_only_waiting = query.is_about_waiting;
+    failed_step step{key, actors::partition_in((*parts)[i].log), {verb}};
+    step.what.is_only_waiting = query.is_about_waiting;
     if (verb == inquiry_verb::retry_period) {
-      x.what.since_ms = query.since_ms.value_or(0);
-      x.what.until_ms = query.until_ms.value_or(INT64_MAX);
+      step.what.since_ms = query.since_ms.value_or(0);
+      step.what.until_ms = query.until_ms.value_or(INT64_MAX);
     }
-    if (x.partition)
-      x.key = actors::partition_name(key, i);
+    if (step.partition)
+      step.key = actors::partition_name(key, i);
     if (i == chosen)
-      x.what.first = query.offset.value_or(query.from.value_or(0));
+      step.what.first = query.offset.value_or(query.from.value_or(0));
     // The partitions before a page are asked only for their totals.
     if (i >= chosen)
-      x.what.end = query.offset ? *query.offset + 1 : UINT64_MAX;
-    steps.push_back(std::move(x));
+      step.what.end = query.offset ? *query.offset + 1 : UINT64_MAX;
+    steps.push_back(std::move(step));
   }
   co_return steps;
 }
 
-task<result<actors::inquiry_answer>> take_step(bus& on, const failed_step& x) {
+task<result<actors::inquiry_answer>> take_step(bus& on,
+                                               const failed_step& step) {
   co_return co_await find_owner<actors::inquiry_answer>(
-    [&] { return inquire(on, x.key, x.what); });
+    [&] { return inquire(on, step.key, step.what); });
 }
 
-boost::json::object in_partition(boost::json::object made,
+boost::json::object in_partition(boost::json::object item,
                                  const failed_step& step) {
   if (step.partition)
-    made["partition"] = *step.partition;
-  return made;
+    item["partition"] = *step.partition;
+  return item;
 }
 
-boost::json::object failed_item(const actors::failed_event& x,
+boost::json::object failed_item(const actors::failed_event& event,
                                 const failed_step& step,
                                 const url_view& shown) {
-  auto made = in_partition({{"offset", x.offset}}, step);
-  made["id"] = x.id;
-  made["source"] = x.cause.source;
-  made["type"] = x.cause.type;
-  add_attempts(made, x, shown);
+  auto item = in_partition({{"offset", event.offset}}, step);
+  item["id"] = event.id;
+  item["source"] = event.cause.source;
+  item["type"] = event.cause.type;
+  add_attempts(item, event, shown);
   auto waits = step.what.verb == inquiry_verb::list_waiting;
-  made["outcome"] = waits                    ? "waiting"
-                    : x.cause.is_dead_letter ? "dead-lettered"
-                                             : "given-up";
-  if (waits && x.cause.is_dead_letter)
-    made["deadLetter"] = true;
-  if (x.next_ms > 0)
-    made["nextAt"] = to_rfc3339(x.next_ms);
-  if (x.is_retrying)
-    made["retrying"] = true;
-  return made;
+  item["outcome"] = waits                        ? "waiting"
+                    : event.cause.is_dead_letter ? "dead-lettered"
+                                                 : "given-up";
+  if (waits && event.cause.is_dead_letter)
+    item["deadLetter"] = true;
+  if (event.next_ms > 0)
+    item["nextAt"] = to_rfc3339(event.next_ms);
+  if (event.is_retrying)
+    item["retrying"] = true;
+  return item;
 }
 
 /// Returns the fields that follow the items.
@@ -200,21 +204,21 @@ task<result<boost::json::object>> list_failed(http_session& session,
   for (auto& step : steps) {
     result<actors::inquiry_answer> found = actors::inquiry_answer{};
     do {
-      // One more than there is room for shows where the next page begins.
+      // Asks for one extra event, which shows where the next page begins.
       step.what.limit = rest.empty() ? room + 1 : 0;
-      found = actors::inquiry_answer{}; // A slow client must not hold them.
+      found = actors::inquiry_answer{}; // A slow client must not pin events.
       EVENTD_CO_TRY(co_await items.make_room(step.what.limit));
       found = co_await take_step(session.bus(), step);
       if (!found)
         co_return found.error();
-      for (const auto& x : found->events) {
+      for (const auto& event : found->events) {
         if (room == 0) {
-          rest["next"] = in_partition({{"from", x.offset}}, step);
+          rest["next"] = in_partition({{"from", event.offset}}, step);
           break;
         }
         --room;
-        items.add(failed_item(x, step, shown));
-        step.what.first = x.offset + 1;
+        items.add(failed_item(event, step, shown));
+        step.what.first = event.offset + 1;
       }
     } while (found->events.size() == actors::inquiry_events_max);
     total += found->total;
@@ -260,9 +264,9 @@ task<result<std::string>> change_failed(http_session& session,
       which + " was removed by retention, and cannot be sent again"};
   }
   auto drops = steps.front().what.verb == inquiry_verb::drop;
-  boost::json::object made;
+  boost::json::object answer;
   if (was_waiting) {
-    made["state"] = "waiting";
+    answer["state"] = "waiting";
     spdlog::info("subscription {}: the event at offset {} is {} on request",
                  session.request().key, offset.value_or(0),
                  drops ? "given up" : "tried now");
@@ -270,13 +274,13 @@ task<result<std::string>> change_failed(http_session& session,
     spdlog::info("subscription {}: {} failed events {}", session.request().key,
                  changed, drops ? "were dropped" : "are sent again");
   }
-  made[drops ? "dropped" : "retried"] = changed;
+  answer[drops ? "dropped" : "retried"] = changed;
   if (!drops)
-    made["removed"] = removed;
+    answer["removed"] = removed;
   if (removed > 0)
-    made["detail"] = "retention has removed " + std::to_string(removed)
-                     + " of the events, so they cannot be sent again";
-  co_return boost::json::serialize(made);
+    answer["detail"] = "retention has removed " + std::to_string(removed)
+                       + " of the events, so they cannot be sent again";
+  co_return boost::json::serialize(answer);
 }
 
 } // namespace

@@ -18,8 +18,9 @@ namespace eventd::runtime {
 
 namespace {
 
-failure parameter_must_be(const query_parameter& x, const std::string& what) {
-  return {ec::invalid_request, x.name + " must be " + what, x.name};
+failure parameter_must_be(const query_parameter& given,
+                          const std::string& expected) {
+  return {ec::invalid_request, given.name + " must be " + expected, given.name};
 }
 
 template <class T>
@@ -34,23 +35,23 @@ result<void> take_count(const query_parameter& given, uint64_t most, T& to,
   return {};
 }
 
-result<void> take_busy(const query_parameter& given, group_question& x) {
-  // So many fit into a URL that proxies pass on.
+result<void> take_busy(const query_parameter& given, group_question& question) {
+  // This many job names fit into a URL that proxies accept.
   constexpr size_t jobs_max = 128;
   constexpr size_t name_bytes = 16;
   for (std::string_view rest = given.value; !rest.empty();) {
     auto name = take_word(rest, ',');
-    if (name.size() != name_bytes || x.busy.size() == jobs_max)
+    if (name.size() != name_bytes || question.busy.size() == jobs_max)
       return parameter_must_be(given, "the field job of at most "
                                         + std::to_string(jobs_max)
                                         + " events, comma-separated");
-    x.busy.emplace_back(name);
+    question.busy.emplace_back(name);
   }
   return {};
 }
 
 /// Reads seconds, which may have a fraction.
-result<void> take_wait(const query_parameter& given, group_question& x) {
+result<void> take_wait(const query_parameter& given, group_question& question) {
   std::string_view text = given.value;
   auto dot = std::min(text.find('.'), text.size());
   auto seconds = parse_number(text.substr(0, dot)).value_or(call_ms_max);
@@ -62,67 +63,70 @@ result<void> take_wait(const query_parameter& given, group_question& x) {
   if (!is_number || ms > call_ms_max)
     return parameter_must_be(given, "a number of seconds from 0 to "
                                       + std::to_string(call_ms_max / 1'000));
-  x.wait_ms = ms;
+  question.wait_ms = ms;
   return {};
 }
 
-result<void> take_parameter(const query_parameter& given, group_question& x) {
+result<void> take_parameter(const query_parameter& given,
+                            group_question& question) {
   if (given.name == "watch") {
-    x.watches = is_true(given.value);
+    question.watches = is_true(given.value);
   } else if (given.name == "keep") {
-    x.keeps = is_true(given.value);
+    question.keeps = is_true(given.value);
   } else if (given.name == "lease") {
-    x.lease = given.value;
+    question.lease = given.value;
   } else if (given.name == "after") {
-    x.cursor = given.value;
+    question.cursor = given.value;
   } else if (given.name == "method") {
-    return check_method(x.body.method = given.value);
+    return check_method(question.body.method = given.value);
   } else if (given.name == "timeoutMs") {
-    return take_count(given, call_ms_max, x.timeout_ms);
+    return take_count(given, call_ms_max, question.timeout_ms);
   } else if (given.name == "max") {
-    return take_count(given, limits::in_flight_max, x.max);
+    return take_count(given, limits::in_flight_max, question.max);
   } else if (given.name == "events" || given.name == "calls") {
-    auto& room = given.name == "events" ? x.events : x.calls;
-    return take_count(given, limits::in_flight_max, room.emplace(), 0);
+    auto& room = given.name == "events" ? question.events : question.calls;
+    return take_count(given, limits::in_flight_max, room.emplace(),
+                      /*least=*/0);
   } else if (given.name == "busy") {
-    return take_busy(given, x);
+    return take_busy(given, question);
   } else if (given.name == "wait") {
-    return take_wait(given, x);
+    return take_wait(given, question);
   } else if (given.name == "require") {
     auto rule = EVENTD_TRY(parse_rule(given.value));
-    x.rule = rule;
-  } else if (x.since = parse_number(given.value); !x.since) {
+    question.rule = rule;
+  } else if (question.since = parse_number(given.value); !question.since) {
     return parameter_must_be(given, "a revision");
   }
   return {};
 }
 
 /// @param known the route's parameters, each between two spaces
-result<void> read_target(group_question& x, std::string_view known) {
-  const auto& asked = x.session.request();
+result<void> read_target(group_question& question, std::string_view known) {
+  const auto& asked = question.session.request();
   auto name = asked.name;
   if (asked.resource == "operations") {
     auto dot = name.rfind('.');
     if (dot == name.npos)
       return failure{ec::not_found, "there is no such operation"};
-    x.operation = name.substr(dot + 1);
+    question.operation = name.substr(dot + 1);
     name = name.substr(0, dot);
   }
   auto group = EVENTD_TRY(
     full_name(std::string{asked.namespace_name} + '/' + std::string{name}));
-  x.group = group;
-  x.member = percent_decoded(asked.item).value_or("");
-  if (auto ok = check_member_id(x.member); !ok && !asked.item.empty())
+  question.group = group;
+  question.member = percent_decoded(asked.item).value_or("");
+  if (auto ok = check_member_id(question.member); !ok && !asked.item.empty())
     return ok;
-  x.watches = x.session.header("accept") == media_type(read_format::sse);
+  question.watches
+    = question.session.header("accept") == media_type(read_format::sse);
   auto parameters = EVENTD_TRY(split_query(asked.query));
   for (const auto& given : parameters) {
     if (known.find(' ' + given.name + ' ') == known.npos)
       return unknown_parameter(given);
-    EVENTD_TRY(take_parameter(given, x));
+    EVENTD_TRY(take_parameter(given, question));
   }
-  if (auto last = x.session.header("last-event-id"); !last.empty())
-    return take_parameter({"Last-Event-ID", std::string{last}}, x);
+  if (auto last = question.session.header("last-event-id"); !last.empty())
+    return take_parameter({"Last-Event-ID", std::string{last}}, question);
   return {};
 }
 
@@ -135,17 +139,17 @@ group_question::ask(actors::group_verb::any verb) {
 
 task<> serve_group(http_session& session, group_handler handler,
                    std::string_view parameters) {
-  group_question x{session};
-  auto done = read_target(x, parameters);
+  group_question question{session};
+  auto done = read_target(question, parameters);
   if (done) {
     auto body = co_await session.read_body(session.bounds().body_bytes_max);
     if (body) {
       if (session.method() == "GET")
         if (auto ok = co_await session.reserve_answer(); !ok)
           co_return co_await session.fail_as_node(ok.error());
-      x.body.type = session.header("content-type");
-      x.body.bytes = *body;
-      done = co_await handler(x);
+      question.body.type = session.header("content-type");
+      question.body.bytes = *body;
+      done = co_await handler(question);
     } else {
       done = body.error();
     }
@@ -173,12 +177,12 @@ task<result<void>> answer_gone(http_session& session, failure why,
   co_return result<void>{};
 }
 
-task<result<void>> remove_from_group(group_question& x,
+task<result<void>> remove_from_group(group_question& question,
                                      actors::group_verb::any verb) {
-  auto answer = co_await x.ask(std::move(verb));
+  auto answer = co_await question.ask(std::move(verb));
   if (!answer && answer.error() != ec::not_found)
     co_return answer.error();
-  co_return co_await answer_group_json(x.session, "{}");
+  co_return co_await answer_group_json(question.session, "{}");
 }
 
 } // namespace eventd::runtime

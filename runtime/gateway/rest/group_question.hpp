@@ -10,7 +10,7 @@
 #include "actors/base/protocol/groups.hpp"
 #include "runtime/base/net/net.hpp"
 
-/// What the routes of groups have in common.
+/// Helpers that all routes of groups share.
 namespace eventd::runtime {
 
 class http_session;
@@ -44,10 +44,10 @@ struct group_question {
 };
 
 /// If a handler fails, its caller sends the error response.
-using group_handler = task<result<void>> (*)(group_question& x);
+using group_handler = task<result<void>> (*)(group_question& question);
 
 /// Reads the request, and passes it to the handler.
-/// @param parameters those that the route knows, each between two spaces
+/// @param parameters the names that the route accepts, each between two spaces
 task<> serve_group(http_session& session, group_handler handler,
                    std::string_view parameters = {});
 
@@ -57,9 +57,9 @@ task<result<void>> answer_group_json(http_session& session, std::string text);
 task<result<void>> answer_gone(http_session& session, failure why,
                                std::string reason);
 
-/// Asks the group to remove something. It is no error if that is missing, so a
-/// client can repeat the request.
-task<result<void>> remove_from_group(group_question& x,
+/// Asks the group to remove something. It also succeeds if that is missing, so
+/// a client can retry the request.
+task<result<void>> remove_from_group(group_question& question,
                                      actors::group_verb::any verb);
 
 } // namespace eventd::runtime

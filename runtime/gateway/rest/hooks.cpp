@@ -41,7 +41,7 @@ bool has_live_source(const actors::object_list& found) {
   return document && !actors::is_deleting(*document);
 }
 
-/// Each attempt makes its own copy, which moves on into the event.
+/// Each attempt makes its own copy, which is then moved into the event.
 /// @param body none if it is too large
 actors::hook_request request_of(http_session& session,
                                 std::optional<std::string_view> body,
@@ -61,17 +61,17 @@ ask_sources(http_session& session, std::optional<std::string_view> body,
   const auto& wiring = session.shared().wiring;
   auto sources = sources_named_by(session);
   result<actors::hook_response> answer = failure{ec::not_found};
-  for (const auto& x : sources) {
-    auto key = x.kind->key(x.namespace_name, x.name);
+  for (const auto& source : sources) {
+    auto key = source.kind->key(source.namespace_name, source.name);
     answer = co_await asks.ask(wiring.sources, actors::atom::hook_v,
                                std::move(key), request_of(session, body, uuid));
     if (answer || answer.error() != ec::not_found)
       co_return answer;
   }
   // A node may lag, and GitHub does not send a webhook a second time.
-  for (const auto& x : sources) {
-    auto fresh
-      = EVENTD_CO_TRY(co_await asks.ask(wiring.store, actors::atom::find_v, x));
+  for (const auto& source : sources) {
+    auto fresh = EVENTD_CO_TRY(
+      co_await asks.ask(wiring.store, actors::atom::find_v, source));
     if (has_live_source(fresh))
       co_return failure{ec::not_ready, "the source is not running"};
   }
@@ -99,7 +99,7 @@ task<> handle_hook(http_session& session) {
   auto& out = session.begin(static_cast<unsigned>(answer->status));
   for (const auto& [name, value] : answer->headers)
     add_header(out, name, value);
-  // It is plain text, because people read it in the sender's list of
+  // The message is plain text, because people read it in the sender's list of
   // deliveries.
   if (!answer->message.empty()
       && actors::header_in(answer->headers, "Content-Type").empty()) {

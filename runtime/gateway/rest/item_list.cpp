@@ -12,10 +12,10 @@ namespace eventd::runtime {
 
 namespace {
 
-/// An item as its actor returns it, and as text.
+/// The memory for one item: its actor's answer plus its text.
 constexpr size_t listed_item_bytes = 4'096;
 
-/// The actors return about so many at a time, however many are wanted.
+/// Actors return about this many items at a time, even if more are requested.
 constexpr uint64_t listed_at_once = 1'000;
 
 } // namespace

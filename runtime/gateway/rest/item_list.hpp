@@ -18,13 +18,13 @@ public:
   explicit item_list(http_session& session) : session_(session) {}
 
   /// Call it before you ask for at most `count` more items. It sends the
-  /// earlier ones if they are many, and takes memory for the next.
+  /// buffered items if there are many, and reserves memory for the next ones.
   task<result<void>> make_room(uint64_t count);
 
   void add(const boost::json::object& item);
 
-  /// Ends the answer with the fields after the items, of which there is at
-  /// least one. An error cuts the connection if a piece has been sent.
+  /// Ends the answer with the fields in `rest`, which must not be empty. An
+  /// error cuts the connection if a piece has already been sent.
   task<> end(result<boost::json::object> rest);
 
 private:

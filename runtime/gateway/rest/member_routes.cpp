@@ -18,16 +18,16 @@ namespace group_verb = actors::group_verb;
 
 namespace {
 
-task<result<void>> list_members(group_question& x) {
-  member_watch watch{x.session.bus(), x.group,
-                     x.watches ? x.since : std::nullopt};
+task<result<void>> list_members(group_question& question) {
+  member_watch watch{question.session.bus(), question.group,
+                     question.watches ? question.since : std::nullopt};
   auto notes = co_await watch.next();
   if (!notes)
     co_return notes.error();
-  if (!x.watches)
-    co_return co_await answer_group_json(x.session,
+  if (!question.watches)
+    co_return co_await answer_group_json(question.session,
                                          std::move(notes->front().json));
-  event_stream out{x.session};
+  event_stream out{question.session};
   co_await out.begin();
   while (notes) {
     for (const auto& note : *notes)
@@ -39,50 +39,53 @@ task<result<void>> list_members(group_question& x) {
     co_await out.send();
     if (!out.is_open())
       break;
-    x.session.close_when_client_leaves();
+    question.session.close_when_client_leaves();
     notes = co_await watch.next();
   }
   co_await out.end(); // The client learns the reason when it connects again.
   co_return result<void>{};
 }
 
-/// Returns the key of the channel at this URL, or an empty text.
+/// Returns the key of the channel at this URL, or an empty string.
 std::string channel_at(http_session& session, std::string_view text) {
   const auto& own_urls = session.shared().own_urls;
   auto channel = actors::channel_target_of(text, own_urls);
   return channel ? channel->key : "";
 }
 
-result<void> read_settings(group_question& x, actors::group_member& member) {
-  auto& session = x.session;
+result<void> read_settings(group_question& question,
+                           actors::group_member& member) {
+  auto& session = question.session;
   std::string memory;
-  auto text = EVENTD_TRY(decoded(x.body.bytes, memory));
+  auto text = EVENTD_TRY(decoded(question.body.bytes, memory));
   cloudevents::json_fields in{text};
-  member = read_member(in, x.group, x.member, false);
+  member
+    = read_member(in, question.group, question.member, /*is_session=*/false);
   auto ok = in.done();
-  for (const auto& channel :
-       {channel_of_will(x.group, member), channel_at(session, member.url)})
+  for (const auto& channel : {channel_of_will(question.group, member),
+                              channel_at(session, member.url)})
     if (ok && !channel.empty())
       ok = session.caller()->check(access::on_events("create", channel));
   return ok ? session.check_target(member.url) : ok;
 }
 
-task<result<void>> put_member(group_question& x) {
-  auto joins = !x.body.bytes.empty();
-  group_verb::any verb = group_verb::renew{{x.member}};
+task<result<void>> put_member(group_question& question) {
+  auto joins = !question.body.bytes.empty();
+  group_verb::any verb = group_verb::renew{{question.member}};
   if (joins)
-    EVENTD_CO_TRY(read_settings(x, verb.emplace<group_verb::join>().member));
-  auto answer = co_await x.ask(std::move(verb));
+    EVENTD_CO_TRY(
+      read_settings(question, verb.emplace<group_verb::join>().member));
+  auto answer = co_await question.ask(std::move(verb));
   if (!answer && (joins || answer.error() != ec::not_found))
     co_return answer.error();
   if (!answer || answer->members.empty()
       || answer->members[0].has_connection()) {
-    failure why{ec::not_found, "the group " + x.group + " has no endpoint "
-                                 + x.member
+    failure why{ec::not_found, "the group " + question.group
+                                 + " has no endpoint " + question.member
                                  + "; to join, send a JSON object as the body"};
     if (!answer || answer->reason.empty())
       co_return why;
-    co_return co_await answer_gone(x.session, why, answer->reason);
+    co_return co_await answer_gone(question.session, why, answer->reason);
   }
   std::string text;
   cloudevents::json_object_writer out{text};
@@ -90,50 +93,50 @@ task<result<void>> put_member(group_question& x) {
   out.number("expiresInMs", answer->members[0].lease_ms);
   write_mark(out, answer->mark);
   out.close();
-  co_return co_await answer_group_json(x.session, std::move(text));
+  co_return co_await answer_group_json(question.session, std::move(text));
 }
 
-task<result<void>> remove_member(group_question& x) {
+task<result<void>> remove_member(group_question& question) {
   return remove_from_group(
-    x, group_verb::leave{x.ref(), actors::leave_reason::left});
+    question, group_verb::leave{question.ref(), actors::leave_reason::left});
 }
 
 /// Whether the answer to `group_verb::members` shows that this member is gone.
-bool shows_end_of(const actors::group_answer& x,
+bool shows_end_of(const actors::group_answer& answer,
                   const actors::group_member& member) {
   // A session that connects again has a new lease, but keeps its place.
   auto is_it = [&](const actors::group_member& other) {
     return other.id == member.id && other.since_ms == member.since_ms;
   };
-  if (x.is_snapshot)
-    return std::ranges::none_of(x.members, is_it);
-  return std::ranges::any_of(x.changes, [&](const auto& change) {
+  if (answer.is_snapshot)
+    return std::ranges::none_of(answer.members, is_it);
+  return std::ranges::any_of(answer.changes, [&](const auto& change) {
     return change.kind == actors::change_kind::leave && is_it(change.member);
   });
 }
 
-task<result<void>> drain_member(group_question& x) {
-  auto& on = x.session.bus();
-  auto until_ms = on.now_ms() + x.wait_ms.value_or(0);
-  group_verb::any verb = group_verb::drain{x.ref()};
-  auto answer = co_await x.ask(verb);
+task<result<void>> drain_member(group_question& question) {
+  auto& on = question.session.bus();
+  auto until_ms = on.now_ms() + question.wait_ms.value_or(0);
+  group_verb::any verb = group_verb::drain{question.ref()};
+  auto answer = co_await question.ask(verb);
   auto has_left = answer && answer->members.empty();
   auto member
     = answer && !has_left ? answer->members[0] : actors::group_member{};
   while (answer && !has_left && on.now_ms() < until_ms
-         && !x.session.has_client_left()) {
-    x.session.close_when_client_leaves();
+         && !question.session.has_client_left()) {
+    question.session.close_when_client_leaves();
     verb = group_verb::members{answer->mark.revision, true,
                                std::clamp<int64_t>(until_ms - on.now_ms(), 1,
                                                    actors::group_wait_ms_max)};
-    answer = co_await x.ask(verb);
+    answer = co_await question.ask(verb);
     has_left = answer && shows_end_of(*answer, member);
   }
   if (!answer && answer.error() != ec::not_found)
     co_return answer.error();
   std::string text
     = !answer || has_left ? R"({"left":true})" : R"({"left":false})";
-  co_return co_await answer_group_json(x.session, std::move(text));
+  co_return co_await answer_group_json(question.session, std::move(text));
 }
 
 } // namespace

@@ -22,7 +22,7 @@ result<void> readiness(server_shared& shared) {
   return ready;
 }
 
-/// After so long without a probe, the node assumes that it has no balancer.
+/// After this long without a probe, the node assumes that it has no balancer.
 constexpr int64_t balancer_silence_us = 40'000'000;
 
 /// Returns why a balancer should send its clients to other nodes.
@@ -39,7 +39,7 @@ result<void> takes_clients(server_shared& shared) {
 }
 
 task<> answer_health(http_session& session, result<void> health) {
-  // Whatever keeps a node from serving, the one who asks tries again.
+  // Every failure gets 503, so that the caller tries again.
   if (!health)
     co_return co_await session.fail(health.error(), 503);
   co_await session.answer_uncached("text/plain; charset=utf-8", "ok\n");
@@ -63,7 +63,7 @@ task<bool> ask_queues(bus& on, metrics_input& out) {
 }
 
 /// Asks only actors of this node, so it needs no majority. It stops at the
-/// first that does not answer, which must not hide the other statistics.
+/// first actor that fails to answer. The other statistics are still shown.
 task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
   const auto& wiring = session.shared().wiring;
   auto ask = [&asks = session.bus().asks()](const auto& whom, auto... what) {
@@ -95,7 +95,7 @@ task<std::string> metrics_text(http_session& session) {
   metrics_input input{EVENTD_VERSION, shared.publishes, *shared.options.stats};
   input.requests = session.protocol().load->requests.snapshot();
   input.cluster.leaders.resize(shared.options.shards);
-  if (shared.serving) { // Until then there is nobody to ask.
+  if (shared.serving) { // Until then, there are no actors to ask.
     input.version = shared.wiring.version;
     input.is_complete = co_await ask_for_metrics(session, input);
     input.is_ready = readiness(shared).has_value();
@@ -161,7 +161,7 @@ task<> handle_started(http_session& session) {
 }
 
 task<> handle_metrics(http_session& session) {
-  // The statistics take about as much again as their text.
+  // The statistics need about as much memory as their text.
   auto& page_bytes = session.protocol().metrics_bytes;
   if (auto ok = co_await session.reserve_answer(2 * page_bytes); !ok)
     co_return co_await session.fail_as_node(ok.error());

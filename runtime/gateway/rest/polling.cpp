@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Members that poll: docs/reference/polling.md. The node keeps nothing about
-// them, so each request may go to another one.
+// them, so each request may go to a different node.
 
 #include <boost/algorithm/string/split.hpp>
 
@@ -33,83 +33,89 @@ constexpr size_t posted_messages_max = size_t{2} * limits::in_flight_max;
 
 // -- take ---------------------------------------------------------------------
 
-result<group_verb::poll> poll_of(const group_question& x) {
-  group_verb::poll made{x.ref(), actors::new_token(), x.max};
-  made.whole_wait_ms = x.wait_ms.value_or(take_wait_ms_default);
-  made.fewer_events = x.max - std::min(x.max, x.events.value_or(x.max));
-  made.fewer_calls = x.max - std::min(x.max, x.calls.value_or(x.max));
-  made.busy = x.busy;
-  made.has_cursor = x.cursor.has_value();
-  if (!x.cursor || *x.cursor == "0")
-    return made;
+result<group_verb::poll> poll_of(const group_question& question) {
+  group_verb::poll poll{question.ref(), actors::new_token(), question.max};
+  poll.whole_wait_ms = question.wait_ms.value_or(take_wait_ms_default);
+  poll.fewer_events
+    = question.max
+      - std::min(question.max, question.events.value_or(question.max));
+  poll.fewer_calls
+    = question.max
+      - std::min(question.max, question.calls.value_or(question.max));
+  poll.busy = question.busy;
+  poll.has_cursor = question.cursor.has_value();
+  if (!question.cursor || *question.cursor == "0")
+    return poll;
   std::vector<std::string> parts;
-  boost::split(parts, *x.cursor, [](char c) { return c == '.'; });
+  boost::split(parts, *question.cursor, [](char c) { return c == '.'; });
   auto after = parts.size() == 3 ? parse_number(parts[1]) : std::nullopt;
   auto role = after ? parse_number(parts[2]) : std::nullopt;
   if (!role)
     return failure{ec::invalid_request,
                    "after must be the cursor of the last answer, or 0",
                    "after"};
-  made.life = parts[0];
-  made.after = *after;
-  made.role = *role;
-  return made;
+  poll.life = parts[0];
+  poll.after = *after;
+  poll.role = *role;
+  return poll;
 }
 
 /// Polls until the GROUP has updates, the time is over, or the client has left.
-task<result<actors::group_answer>>
-wait_for_jobs(group_question& x, group_verb::poll poll, const bool& has_left) {
-  auto& on = x.session.bus();
+task<result<actors::group_answer>> wait_for_jobs(group_question& question,
+                                                 group_verb::poll poll,
+                                                 const bool& has_left) {
+  auto& on = question.session.bus();
   auto until_ms = on.now_ms() + poll.whole_wait_ms;
   for (;; poll.is_continued = true) {
     auto asked_ms = on.now_ms();
     poll.wait_ms
       = std::clamp<int64_t>(until_ms - asked_ms, 0, actors::group_wait_ms_max);
-    group_ask asked{shared_request({x.group, poll})};
+    group_ask asked{shared_request({question.group, poll})};
     asked.is_given_up = &has_left;
     auto answer = co_await on.groups().answer_to(std::move(asked));
     if (!answer || !answer->reason.empty() || has_left)
       co_return answer;
-    // The delay may have been on the way to the group, and then the call has
-    // not expired. The same poll gets it again if so.
+    // A call seems to have expired in transit. If the delay was on the way to
+    // the group, the call is still valid, and the same poll gets it again.
     if (deduct_travel(answer->jobs, on.now_ms() - asked_ms - answer->held_ms))
       continue;
     if (!answer->jobs.empty() || answer->held_ms < poll.wait_ms
         || poll.wait_ms < actors::group_wait_ms_max || on.now_ms() >= until_ms
-        || !x.session.check_caller_again())
+        || !question.session.check_caller_again())
       co_return answer;
   }
 }
 
-std::string taken_json(const actors::group_answer& x, const std::string& member,
-                       int64_t wall_ms) {
+std::string taken_json(const actors::group_answer& answer,
+                       const std::string& member, int64_t wall_ms) {
   std::string text;
   cloudevents::json_object_writer out{text};
   out.raw("items", "[");
-  for (const auto& job : x.jobs)
-    text.append(&job == x.jobs.data() ? "" : ",")
-      .append(job_message({}, job, wall_ms));
+  for (const auto& job : answer.jobs)
+    text.append(&job == answer.jobs.data() ? "" : ",")
+      .append(job_message(/*tag=*/{}, job, wall_ms));
   text.push_back(']');
-  auto role = x.mark.holder == member ? x.mark.fence : 0;
-  out.string("cursor", x.life + '.' + std::to_string(x.after) + '.'
+  auto role = answer.mark.holder == member ? answer.mark.fence : 0;
+  out.string("cursor", answer.life + '.' + std::to_string(answer.after) + '.'
                          + std::to_string(role));
-  write_mark(out, x.mark);
+  write_mark(out, answer.mark);
   out.close();
   return text;
 }
 
-task<result<void>> take_for_poller(group_question& x) {
-  auto& session = x.session;
-  auto poll = EVENTD_CO_TRY(poll_of(x));
+task<result<void>> take_for_poller(group_question& question) {
+  auto& session = question.session;
+  auto poll = EVENTD_CO_TRY(poll_of(question));
   auto hang_up = [&] {
-    session.bus().tell_group({x.group, group_verb::hang_up{x.ref(), poll.id}});
+    session.bus().tell_group(
+      {question.group, group_verb::hang_up{question.ref(), poll.id}});
   };
   bool has_left = false;
   session.when_client_leaves([&] {
     has_left = true;
     hang_up();
   });
-  auto answer = co_await wait_for_jobs(x, poll, has_left);
+  auto answer = co_await wait_for_jobs(question, poll, has_left);
   session.when_client_leaves({});
   if (auto ok = session.check_caller_again(); !ok)
     answer = ok.error();
@@ -125,13 +131,15 @@ task<result<void>> take_for_poller(group_question& x) {
   if (!reason.empty()) {
     auto why
       = reason == actors::leave_reason::replaced
-          ? failure{ec::fenced, "another process has joined as " + x.member}
-          : failure{ec::not_found, "the group " + x.group + " has no member "
-                                     + x.member
+          ? failure{ec::fenced,
+                    "another process has joined as " + question.member}
+          : failure{ec::not_found, "the group " + question.group
+                                     + " has no member " + question.member
                                      + "; to join, PUT {\"poll\": true}"};
     co_return co_await answer_gone(session, why, reason);
   }
-  auto text = taken_json(*answer, x.member, session.shared().options.wall_ms());
+  auto text
+    = taken_json(*answer, question.member, session.shared().options.wall_ms());
   co_return co_await answer_group_json(session, std::move(text));
 }
 
@@ -174,20 +182,20 @@ result<posted_messages> read_posted(std::string_view body) {
 }
 
 /// Sends all messages to the group at once, and returns the outcome of each.
-task<std::vector<result<void>>> post_all(group_question& x,
+task<std::vector<result<void>>> post_all(group_question& question,
                                          std::vector<group_verb::any> verbs) {
   struct progress {
     std::vector<result<void>> outcomes;
     size_t open;
     wakeup done;
   };
-  auto& on = x.session.bus();
+  auto& on = question.session.bus();
   std::shared_ptr<progress> all{
     new progress{std::vector<result<void>>(verbs.size()), verbs.size(),
                  wakeup{on.context()}}};
-  on.tell_group({x.group, group_verb::renew{x.ref()}});
+  on.tell_group({question.group, group_verb::renew{question.ref()}});
   for (size_t i = 0; i < verbs.size(); ++i) {
-    actors::set_member(verbs[i], x.ref());
+    actors::set_member(verbs[i], question.ref());
     auto leaves = std::holds_alternative<group_verb::leave>(verbs[i]);
     auto then = [all, i, leaves](const result<actors::group_answer>& answer) {
       if (!answer)
@@ -198,17 +206,18 @@ task<std::vector<result<void>>> post_all(group_question& x,
       if (--all->open == 0)
         all->done.notify();
     };
-    on.groups().ask({shared_request({x.group, std::move(verbs[i])}), then});
+    on.groups().ask(
+      {shared_request({question.group, std::move(verbs[i])}), then});
   }
-  // The bus ends each request in time.
+  // This loop ends, because the bus times out each request.
   while (all->open > 0)
     co_await all->done.wait_ms(limits::stream_retry_ms);
   co_return std::move(all->outcomes);
 }
 
-task<result<void>> ack_for_poller(group_question& x) {
-  auto posted = EVENTD_CO_TRY(read_posted(x.body.bytes));
-  auto outcomes = co_await post_all(x, std::move(posted.verbs));
+task<result<void>> ack_for_poller(group_question& question) {
+  auto posted = EVENTD_CO_TRY(read_posted(question.body.bytes));
+  auto outcomes = co_await post_all(question, std::move(posted.verbs));
   constexpr std::string_view acked = R"({"op":"acked"})";
   // If the group was not reached at all, the client should try another node.
   auto may_work_later
@@ -219,13 +228,14 @@ task<result<void>> ack_for_poller(group_question& x) {
   std::string text{posted.is_list ? R"({"items":[)" : ""};
   for (const auto& ok : outcomes) {
     text.append(&ok == outcomes.data() ? "" : ",");
-    text.append(ok ? std::string_view{acked} : error_message({}, ok.error()));
+    text.append(ok ? std::string_view{acked}
+                   : error_message(/*tag=*/{}, ok.error()));
     if (!ok)
-      EVENTD_DEBUG("{}: refused an item: {}", x.session.request().path,
+      EVENTD_DEBUG("{}: refused an item: {}", question.session.request().path,
                    loggable(ok.error()));
   }
   text.append(posted.is_list ? "]}" : "");
-  co_return co_await answer_group_json(x.session, std::move(text));
+  co_return co_await answer_group_json(question.session, std::move(text));
 }
 
 } // namespace

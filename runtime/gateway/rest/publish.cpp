@@ -13,8 +13,8 @@
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
-/// POST and OPTIONS on a channel: the hot path of a single event is one look
-/// into the route table, one parse, one question, one write.
+/// POST and OPTIONS on a channel. The hot path of a single event is one route
+/// lookup, one parse, one request to an actor, and one write.
 namespace eventd::runtime {
 
 namespace {
@@ -73,8 +73,8 @@ size_t publish_bytes_max(http_session& session) {
            : bounds.body_bytes_max;
 }
 
-/// A publish ignores its query. But an event that is meant for later must not
-/// be delivered now.
+/// A publish ignores its query. But it refuses a delay there, because the event
+/// would otherwise be delivered at once.
 result<void> check_publish_query(std::string_view query) {
   while (!query.empty()) {
     auto parameter = take_word(query, '&');
@@ -139,7 +139,7 @@ task<> shake_hands(http_session& session) {
   auto& out = session.begin(200);
   add_header(out, "Allow", "POST, OPTIONS");
   add_header(out, "Eventd-Amqp", "keep");
-  // CloudEvents HTTP webhook 4.2: granting means naming the origin.
+  // CloudEvents HTTP webhook 4.2: naming the origin grants it permission.
   if (auto origin = session.header("webhook-request-origin"); !origin.empty()) {
     add_header(out, "WebHook-Allowed-Origin", origin);
     add_header(out, "WebHook-Allowed-Rate", "*");

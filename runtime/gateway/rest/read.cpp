@@ -15,22 +15,22 @@
 #include "storage/model/try.hpp"
 
 /// GET …/events: reads as one page, as lines or as server-sent events. A
-/// reader holds one piece of text in memory; while it is being sent, nothing
-/// more is read for it.
+/// reader holds one piece of text in memory. The node reads the next piece only
+/// after it has sent that one.
 namespace eventd::runtime {
 
 namespace {
 
-/// A page ends after so many pieces of the log, even if a filter has left it
-/// empty. `Eventd-Next-Offset` says where to go on.
+/// A page ends after this many pieces of the log, even if a filter has left it
+/// empty. `Eventd-Next-Offset` says where to continue.
 constexpr size_t filtered_pieces_max = 256;
 
-/// A search that has taken this long sends what it has. It tells a reader who
-/// has asked for progress as often.
+/// A search that has taken this long sends its results so far. A reader that
+/// has asked for progress gets it at the same interval.
 constexpr int64_t progress_interval_ms = 1'000;
 constexpr int64_t page_ms_max = 10'000;
 
-/// A text that grew with each event would be copied again and again.
+/// Sizes the text in advance. Growing it for each event would copy it often.
 size_t estimated_text_bytes(const actors::read_result& read) {
   constexpr size_t added_bytes = 192; // Punctuation, version, offset and time.
   size_t bytes = 0;
@@ -60,7 +60,7 @@ struct event_wait {
   bool is_abandoned = false;
 };
 
-/// One read on its way.
+/// One read in progress.
 class read_job {
 public:
   read_job(http_session& session, read_format format, read_query query)
@@ -111,16 +111,16 @@ private:
   log_offset earliest_;
   log_offset end_;
   std::optional<log_offset> enough_; ///< No piece begins here or later.
-  log_offset next_;                  ///< First offset not yet answered.
+  log_offset next_;                  ///< First offset not yet in the answer.
   log_offset stop_{~uint64_t{0}};
-  uint64_t left_ = ~uint64_t{0}; ///< Events that may still be answered.
+  uint64_t left_ = ~uint64_t{0}; ///< Events that may still be sent.
   std::string text_;
   std::shared_ptr<event_wait> wait_;
   log_offset told_;           ///< An EventSource would resume here.
   bool is_costly_ = false;    ///< The filter has needed a job.
-  bool lacks_memory_ = false; ///< It has waited for memory in vain.
-  bool known_ = false;        ///< Where the channel stands.
-  bool resumes_;              ///< An EventSource that told the last id it has.
+  bool lacks_memory_ = false; ///< The wait for memory has failed.
+  bool known_ = false;        ///< The channel's status is known.
+  bool resumes_;              ///< An EventSource has sent its last id.
 };
 
 task<result<void>> read_job::resolve() {
@@ -133,14 +133,14 @@ task<result<void>> read_job::resolve() {
   earliest_ = status.earliest;
   end_ = status.end;
   // Far from the leader, a read would never catch up with steady publishers.
-  // The status of an engine's log may be old, so such a read goes on.
+  // The status of an engine's log may be old, so such a read continues.
   if (query_.wait_ms == 0 && format_ != read_format::sse && !partition_)
     enough_ = end_;
   known_ = true;
   auto begin = query_.from;
   if (resumes_ && status.info.in_memory && *query_.epoch != epoch_.value) {
-    // What it had ended with the memory of a node. An EventSource would take a
-    // 410 as the end for good.
+    // The old log was lost with the memory of a node. Start over, because an
+    // EventSource never reconnects after a 410.
     begin = {position::kind::earliest, 0};
     resumes_ = false;
   } else if (query_.epoch && *query_.epoch != epoch_.value)
@@ -176,23 +176,23 @@ task<result<void>> read_job::resolve() {
   co_return result<void>{};
 }
 
-/// Reads one piece more into `text_`; answers whether there was any.
+/// Reads one more piece into `text_`, and returns whether there was one.
 task<result<bool>> read_job::next_piece() {
   lacks_memory_ = false;
   if (is_full() || (enough_ && next_ >= *enough_))
     co_return false;
-  actors::read_request what;
-  what.from = next_;
-  what.events_max = static_cast<uint32_t>(
+  actors::read_request request;
+  request.from = next_;
+  request.events_max = static_cast<uint32_t>(
     std::min<uint64_t>({query_.filter.takes_all() ? left_ : stop_.value,
                         stop_ - next_, limits::read_events_max}));
-  what.bytes_max = limits::read_chunk_bytes_max;
-  what.lookup = lookup_;
-  what.lookup_end = stop_;
-  auto page = co_await bus_.read(channel_, what, index_);
+  request.bytes_max = limits::read_chunk_bytes_max;
+  request.lookup = lookup_;
+  request.lookup_end = stop_;
+  auto page = co_await bus_.read(channel_, request, index_);
   EVENTD_CO_TRY(check_same_log(page, epoch_, partition_));
   if (!page) {
-    // Retention went by between the look and the read: "earliest" moves on.
+    // Retention ran between the lookup and the read, so "earliest" advances.
     if (page.error() == ec::offset_trimmed && page.error().offset
         && query_.from.what == position::kind::earliest && next_ == earliest_) {
       earliest_ = next_ = log_offset{*page.error().offset};
@@ -213,15 +213,15 @@ task<result<bool>> read_job::next_piece() {
   auto is_taken = co_await take_all(*page);
   if (!is_taken)
     co_return failure{ec::overloaded, "too many costly filters are waiting"};
-  if (left_ > 0) // What remains of the piece are holes.
+  if (left_ > 0) // The rest of the piece has only holes.
     next_ = std::max(next_, std::min(page->next, stop_));
   earliest_ = page->earliest;
   end_ = page->end;
   co_return moved;
 }
 
-/// Ends a page that has something to show. Otherwise it waits for memory, and
-/// holds none meanwhile, so that two readers cannot block each other.
+/// Ends the page if it is not empty. Otherwise it waits for memory. It holds
+/// none meanwhile, so that two readers cannot block each other.
 task<result<bool>> read_job::retry_with_memory(size_t bytes) {
   if (!text_.empty() && text_ != "[")
     co_return false;
@@ -265,7 +265,7 @@ bool read_job::take(const event_batch& batch) {
       return false;
     next_ = batch.first_offset + i;
     auto matches = *verdict == actors::filter_verdict::match;
-    // A reader that goes on after this event must know all errors before it.
+    // A reader that resumes after this event must know all errors before it.
     if (matches && told_errors_ < account_.filter_errors)
       tell_progress();
     if (*verdict == actors::filter_verdict::error)
@@ -300,7 +300,7 @@ void read_job::tell_place(std::string& out, log_offset next) {
                !session_.header("sec-fetch-mode").empty());
 }
 
-/// Reads until there is a page's worth, the end or the limit is reached.
+/// Reads until the page is full, or until it reaches the end or the limit.
 task<result<void>> read_job::fill_page() {
   bool any = false;
   auto end_ms
@@ -310,7 +310,7 @@ task<result<void>> read_job::fill_page() {
        i < filtered_pieces_max && text_.size() < limits::read_bytes_max; ++i) {
     auto more = co_await next_piece();
     if (!more) {
-      // What was read stands; the next request meets the error first.
+      // Keeps the events read so far. The next request gets the error.
       if (any)
         break;
       co_return more.error();
@@ -367,13 +367,13 @@ void read_job::add_headers(std::string& out) {
 task<> read_job::fail(const failure& why) {
   if (lacks_memory_)
     co_return co_await session_.fail_as_node(why);
-  // Retention went by between the look and the read.
+  // Retention ran between the lookup and the read.
   if (why == ec::offset_trimmed && why.offset)
     earliest_ = log_offset{*why.offset};
   std::string headers;
   if (known_)
     add_headers(headers);
-  co_await session_.fail(why, 0, headers);
+  co_await session_.fail(why, /*status=*/0, headers);
 }
 
 task<> read_job::answer_page() {
@@ -404,7 +404,7 @@ task<> read_job::run() {
   auto begin = told_ = next_;
   if (auto ok = co_await fill_page(); !ok)
     co_return co_await fail(ok.error());
-  // Holes are no reason to answer before the time is over.
+  // A read that has found only holes still waits.
   auto reached = query_.filter.takes_all() ? told_ : next_;
   bool waits = reached == begin && query_.wait_ms > 0 && !is_full();
   if (format_ == read_format::batch) {
@@ -474,8 +474,7 @@ task<> read_job::stream_lines() {
   if (more || more.error() == ec::shutting_down)
     co_await session_.end_stream(trailer);
   else
-    session_
-      .close(); // Lines have no place for an error, so the end is missing.
+    session_.close(); // Lines cannot carry an error, so the end is left out.
 }
 
 /// Sends the first page, and then follows the channel with all live readers.
@@ -487,11 +486,12 @@ task<> read_job::stream_events() {
   const auto& next = follower.place().next;
   auto epoch = std::to_string(epoch_.value) + ':';
   follower.on_event = [&](feed_page& page, size_t i) {
-    append_sse(out.text, epoch + std::to_string(next.value), {}, page.json(i));
+    append_sse(out.text, epoch + std::to_string(next.value), /*name=*/{},
+               page.json(i));
     if (--left_ == 0)
       follower.end();
   };
-  // What the filter has skipped may be gone when the reader comes back.
+  // Events that the filter has skipped may be gone when the reader reconnects.
   auto tell_errors = [&] {
     if (auto account = follower.take_account(); tells_progress_)
       append_filter_errors(out.text, id_before(epoch_, next),

@@ -1,8 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Server-sent events of all partitions of a channel. An id lists the places in
-// all of them, "3:41,5:-1", so that an EventSource resumes in each.
+// Server-sent events of all partitions of a channel. An id lists the position
+// in each partition, "3:41,5:-1", so that an EventSource resumes in all.
 
 #include <deque>
 
@@ -20,7 +20,7 @@ namespace {
 /// With more partitions, an id would not fit into the headers of a request.
 constexpr uint32_t merged_partitions_max = 64;
 
-/// The followers wait while this much text does.
+/// The followers pause while this much text is waiting to be sent.
 constexpr size_t merged_bytes_max = size_t{256} << 10;
 
 /// Collects the events of one follower for each partition. Only the request's
@@ -36,10 +36,10 @@ struct merged_events final : downstream {
   void flush() override { update.notify(); }
 
   std::string id() const {
-    std::string made;
+    std::string joined;
     for (const auto& x : ids)
-      made.append(made.empty() ? "" : ",").append(x);
-    return made;
+      joined.append(joined.empty() ? "" : ",").append(x);
+    return joined;
   }
 
   void end(result<void> why) {
@@ -60,8 +60,8 @@ struct merged_events final : downstream {
   std::string text;
   std::string headers;
   size_t ended_followers = 0;
-  uint64_t left = 0;           ///< Events that may still be answered.
-  bool tells_by_event = false; ///< As in `append_start`.
+  uint64_t left = 0;           ///< Events that may still be sent.
+  bool tells_by_event = false; ///< `as_event` of `append_start`.
   bool tells_progress = false;
   std::optional<result<void>> outcome;
   wakeup update;
@@ -79,7 +79,7 @@ task<result<void>> merged_events::open(http_session& session,
   tells_progress = prefers(session.header_list("prefer"), "progress");
   std::string key{session.request().key};
   auto last_ids = session.header("last-event-id");
-  // A partition that the id lacks is newer than all that the reader has got.
+  // A partition that the id lacks was added after the reader's last event.
   auto start = last_ids.empty() ? query.from : position{};
   read_account account;
   for (uint32_t i = 0; i < partitions; ++i) {
@@ -95,14 +95,14 @@ task<result<void>> merged_events::open(http_session& session,
       from = {position::kind::offset, last->next};
       epoch = last->epoch;
     }
-    auto& x = followers.emplace_back(session.bus(), key, query.filter);
-    EVENTD_CO_TRY(co_await x.open(from, epoch, i));
-    if (!x.gap().empty())
+    auto& follower = followers.emplace_back(session.bus(), key, query.filter);
+    EVENTD_CO_TRY(co_await follower.open(from, epoch, i));
+    if (!follower.gap().empty())
       co_return failure{
-        x.gap() == "epoch" ? ec::epoch_mismatch : ec::offset_trimmed,
+        follower.gap() == "epoch" ? ec::epoch_mismatch : ec::offset_trimmed,
         "events of partition " + std::to_string(i) + " are gone"};
-    ids.push_back(id_before(x.place().epoch, x.place().next));
-    account.add(x.take_account());
+    ids.push_back(id_before(follower.place().epoch, follower.place().next));
+    account.add(follower.take_account());
   }
   add_range_notes(headers, account, query.filter_warning);
   append_start(text, id(), tells_by_event);
@@ -110,32 +110,32 @@ task<result<void>> merged_events::open(http_session& session,
 }
 
 task<> merged_events::follow(size_t partition) {
-  auto& x = followers[partition];
-  const auto& at = x.place();
-  x.on_event = [&](feed_page& page, size_t i) {
+  auto& follower = followers[partition];
+  const auto& at = follower.place();
+  follower.on_event = [&](feed_page& page, size_t i) {
     ids[partition] = id_before(at.epoch, at.next + 1);
-    append_sse(text, id(), {}, page.json(i));
+    append_sse(text, id(), /*name=*/{}, page.json(i));
     if (--left == 0)
       end({});
   };
-  x.on_skipped = [&] {
+  follower.on_skipped = [&] {
     ids[partition] = id_before(at.epoch, at.next);
     append_start(text, id(), tells_by_event);
-    if (auto account = x.take_account(); tells_progress)
+    if (auto account = follower.take_account(); tells_progress)
       append_filter_errors(text, id(), {at.next.value, account});
   };
-  auto done = co_await x.run_until_failure(*this);
+  auto done = co_await follower.run_until_failure(*this);
   if (!done || ++ended_followers == followers.size())
     end(done);
 }
 
 /// A client that has closed only its half still gets the stored events.
 task<> merged_events::end_after_stored(bus& on) {
-  for (auto& x : followers) {
-    auto status = co_await on.status_of(x.place().channel);
+  for (auto& follower : followers) {
+    auto status = co_await on.status_of(follower.place().channel);
     if (!status)
       co_return end(status.error());
-    x.end_at(status->end);
+    follower.end_at(status->end);
   }
 }
 

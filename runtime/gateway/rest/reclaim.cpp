@@ -31,12 +31,12 @@ struct reclaim_query {
 result<reclaim_query> parse_reclaim_query(std::string_view text) {
   auto parameters = EVENTD_TRY(split_query(text));
   reclaim_query query;
-  for (const auto& x : parameters) {
-    std::string name{x.name};
+  for (const auto& given : parameters) {
+    std::string name{given.name};
     if (name != "node" && name != "ticket" && name != "wait")
       return failure{ec::invalid_request,
                      "the parameters are node, ticket and wait", name};
-    auto number = parse_number(x.value);
+    auto number = parse_number(given.value);
     if (!number)
       return failure{ec::invalid_request,
                      "parameter " + name + " must be a whole number", name};

@@ -13,8 +13,8 @@ namespace eventd::runtime {
 
 namespace {
 
-/// A count may read a whole log, so a node runs few at a time. Past
-/// it: `ec::overloaded`.
+/// A count may read a whole log, so a node runs only this many at a time.
+/// Further counts fail with `ec::overloaded`.
 constexpr size_t replay_plans_max = 16;
 
 /// Returns a Replay without its ranges.
@@ -72,7 +72,7 @@ public:
         "each partition sends at least one event at a time, and one a second");
     auto& spec = plan_.document["spec"].get_object();
     spec["ranges"] = std::move(ranges_);
-    // Whoever asks for the earliest event knows that older ones are gone.
+    // A caller that asks for the earliest event knows older ones are gone.
     auto wants_remains
       = query_.from.what == position::kind::earliest && !query_.last;
     if (plan_.account.removed > 0 && !wants_remains
@@ -156,7 +156,7 @@ private:
     co_return result<void>{};
   }
 
-  /// Several partitions may have the same to say.
+  /// Skips duplicates, because several partitions may cause the same warning.
   void warn(std::string_view text) {
     auto& all = plan_.warnings;
     if (std::find(all.begin(), all.end(), boost::json::value(text))

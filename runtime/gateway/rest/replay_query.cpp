@@ -34,43 +34,45 @@ constexpr auto replay_numbers = std::to_array<replay_number>({
   {"rate", &replay_query::rate, 1, INT32_MAX},
 });
 
-result<void> take_replay_parameter(const query_parameter& x, int64_t now_ms,
+result<void> take_replay_parameter(const query_parameter& given, int64_t now_ms,
                                    replay_query& query) {
-  auto refusal = [&x](const std::string& why) {
-    return failure{ec::invalid_request, "parameter " + x.name + why, x.name};
+  auto refusal = [&given](const std::string& why) {
+    return failure{ec::invalid_request, "parameter " + given.name + why,
+                   given.name};
   };
-  if (x.value.empty())
+  if (given.value.empty())
     return refusal(" is empty; give it a value, or leave it out");
   const auto* number
-    = std::ranges::find(replay_numbers, x.name, &replay_number::name);
+    = std::ranges::find(replay_numbers, given.name, &replay_number::name);
   if (number != replay_numbers.end()) {
-    auto value = query.*number->field = parse_number(x.value);
+    auto value = query.*number->field = parse_number(given.value);
     if (!value || value < number->least || value > number->most)
       return refusal(" must be a number from " + std::to_string(number->least)
                      + " to " + std::to_string(number->most));
-  } else if (x.name == "from" || x.name == "to" || x.name == "since"
-             || x.name == "until") {
-    auto at = x.name == "from" || x.name == "to" ? parse_position(x.value)
-                                                 : parse_since(x.value, now_ms);
+  } else if (given.name == "from" || given.name == "to" || given.name == "since"
+             || given.name == "until") {
+    auto at = given.name == "from" || given.name == "to"
+                ? parse_position(given.value)
+                : parse_since(given.value, now_ms);
     if (!at)
       return refusal(": " + at.error().detail);
-    (x.name == "to" || x.name == "until" ? query.to : query.from) = *at;
-  } else if (x.name == "filter") {
-    auto filter = EVENTD_TRY(actors::parse_typed_filter(x.value));
-    query.filter = actors::sql_of_typed(x.value);
+    (given.name == "to" || given.name == "until" ? query.to : query.from) = *at;
+  } else if (given.name == "filter") {
+    auto filter = EVENTD_TRY(actors::parse_typed_filter(given.value));
+    query.filter = actors::sql_of_typed(given.value);
     query.reads_data = filter.reads_data();
-  } else if (x.name == "dryRun") {
-    query.is_dry_run = x.value == "true";
-    if (!query.is_dry_run && x.value != "false")
+  } else if (given.name == "dryRun") {
+    query.is_dry_run = given.value == "true";
+    if (!query.is_dry_run && given.value != "false")
       return refusal(" must be true or false");
-  } else if (x.name == "name") {
-    query.name = x.value;
-    if (!is_subdomain(x.value))
+  } else if (given.name == "name") {
+    query.name = given.value;
+    if (!is_subdomain(given.value))
       return refusal(" must be the name of an object, such as billing-1");
-  } else if (x.name == "channel") {
-    query.channel = x.value;
+  } else if (given.name == "channel") {
+    query.channel = given.value;
   } else {
-    return unknown_parameter(x);
+    return unknown_parameter(given);
   }
   return {};
 }
@@ -90,11 +92,12 @@ result<replay_query> parse_replay_query(std::string_view query,
                                : boost::json::serialize(value)});
   replay_query parsed;
   std::set<std::string_view> given;
-  for (const auto& x : *parameters) {
-    if (!given.insert(x.name).second)
+  for (const auto& parameter : *parameters) {
+    if (!given.insert(parameter.name).second)
       return failure{ec::invalid_request,
-                     "parameter " + x.name + " is given twice", x.name};
-    EVENTD_TRY(take_replay_parameter(x, now_ms, parsed));
+                     "parameter " + parameter.name + " is given twice",
+                     parameter.name};
+    EVENTD_TRY(take_replay_parameter(parameter, now_ms, parsed));
   }
   if (given.contains("from") && given.contains("since"))
     return failure{ec::invalid_request, "give from or since, but not both",

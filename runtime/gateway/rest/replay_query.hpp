@@ -18,19 +18,19 @@ struct replay_query {
   std::optional<uint64_t> parallel;
   std::optional<uint64_t> rate;
   std::string filter;
-  bool reads_data = false; ///< The filter does.
+  bool reads_data = false; ///< The filter reads the events' data.
   std::string channel;
   std::string name;
   bool is_dry_run = false;
 
-  /// Whether it has a meaning only within one partition.
+  /// Whether the query makes sense only within one partition.
   bool needs_one_log() const {
     return last || from.what == position::kind::offset
            || to.what == position::kind::offset;
   }
 };
 
-/// The parameters stand in the query, or in a JSON object as the body.
+/// Reads the parameters from the query, or from a JSON object in the body.
 /// @errors `ec::invalid_request`, also if nothing says where to begin
 result<replay_query> parse_replay_query(std::string_view query,
                                         std::string_view body, int64_t now_ms);

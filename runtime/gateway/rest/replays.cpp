@@ -28,7 +28,7 @@ using actors::number_at;
 using actors::replay_kind;
 using actors::string_at;
 
-/// A count ends if it has not advanced for so long.
+/// A count ends if it has not advanced for this long.
 constexpr int64_t stall_ms_max = 300'000;
 
 uint64_t events_in_ranges(const boost::json::object& replay) {
@@ -48,14 +48,14 @@ void add_account(boost::json::object& summary, const read_account& account) {
   summary["filterError"] = account.filter_error;
 }
 
-boost::json::object replay_summary(const actors::stored_object& x,
+boost::json::object replay_summary(const actors::stored_object& stored,
                                    const actors::object_statistics* statistics,
                                    const url_view& urls) {
-  auto replay = shown(x, "", statistics);
+  auto replay = shown(stored, /*base_url=*/"", statistics);
   auto through = actors::through_of(replay);
   boost::json::object summary{
-    {"name", x.name()},
-    {"namespace", x.namespace_name()},
+    {"name", stored.name()},
+    {"namespace", stored.namespace_name()},
     {"through", {{"kind", through.kind}, {"name", through.name}}},
     {"channel", string_at(replay, "spec.channel.name")},
     {"createdAt", string_at(replay, "spec.requestedAt")},
@@ -105,7 +105,7 @@ public:
   bool has_created() const { return has_created_; }
 
   task<answer> run() {
-    // The right to start a replay includes following it.
+    // A caller that may start a replay may also follow it.
     if (auto right = session_.action(); !caller().may(right)) {
       right.verb = "create";
       EVENTD_CO_TRY(caller().check(right));
@@ -141,8 +141,8 @@ private:
     if (request_.kind == &replay_kind)
       co_return failure{ec::invalid_request,
                         "a replay goes through a Subscription or a Trigger"};
-    auto found = EVENTD_CO_TRY(
-      co_await find_subscription(bus_, std::string{request_.key}, false));
+    auto found = EVENTD_CO_TRY(co_await find_subscription(
+      bus_, std::string{request_.key}, /*with_statistics=*/false));
     through_ = found.objects[0];
     co_return result<void>{};
   }
@@ -180,7 +180,7 @@ private:
   }
 
   task<result<actors::object_response>> remove(std::string_view name) {
-    auto removal = creation_of(replay_kind, space_, "");
+    auto removal = creation_of(replay_kind, space_, /*manifest=*/"");
     removal.verb = actors::object_verb::remove;
     removal.name = name;
     return bus_.change_object(std::move(removal));
@@ -192,7 +192,7 @@ private:
       body ? parse_replay_query(request_.query, *body, now_ms_) : body.error());
     EVENTD_CO_TRY(check(query));
     hash_ = std::to_string(
-      actors::lineage_hash(0, {request_.key, request_.query, *body}));
+      actors::lineage_hash(/*seed=*/0, {request_.key, request_.query, *body}));
     if (query.name.empty())
       query.name = new_name();
     if (auto known = co_await repeat(query.name);
@@ -237,7 +237,7 @@ private:
   }
 
   result<void> check(const replay_query& query) {
-    // Counts for many such filters would spell out the data.
+    // The counts of many such filters would reveal the events' data.
     if (query.reads_data) {
       auto manifest = EVENTD_TRY(through_->kind->read_subscription(
         actors::parse_document(through_->document()).value()));
@@ -257,7 +257,7 @@ private:
     return std::string{prefix} + '-' + new_uuid().substr(0, 8);
   }
 
-  /// Returns the Replay that this same request has made.
+  /// Returns the Replay that an identical request has created.
   task<answer> repeat(const std::string& name) {
     actors::object_query query{&replay_kind, space_, name};
     auto stored = co_await bus_.find_objects(query);
@@ -273,16 +273,16 @@ private:
     co_return found ? answer{found->front()} : found.error();
   }
 
-  /// If no Replay can go, the CONTROLLER refuses the new one.
+  /// If no Replay can be removed, the CONTROLLER refuses the new one.
   task<> make_room() {
-    auto all = co_await list("");
+    auto all = co_await list(/*name=*/"");
     if (!all)
       co_return;
     auto count = all->size();
-    for (const auto& x : *all)
-      if (count >= actors::replays_max && string_at(x, "state") == "done"
-          && number_at(x, "failed") == 0
-          && co_await remove(string_at(x, "name")))
+    for (const auto& replay : *all)
+      if (count >= actors::replays_max && string_at(replay, "state") == "done"
+          && number_at(replay, "failed") == 0
+          && co_await remove(string_at(replay, "name")))
         --count;
   }
 
@@ -295,8 +295,8 @@ private:
       = creation_of(replay_kind, space_, boost::json::serialize(replay));
     creation.subresource = actors::replay_start;
     auto stored = co_await bus_.change_object(creation);
-    // The Replay may exist in spite of an error, and a retry would make a
-    // second.
+    // The Replay may exist in spite of an error, and a retry would create a
+    // duplicate.
     auto summary = co_await repeat(name);
     if (!stored && !summary)
       co_return stored.error();
@@ -304,7 +304,7 @@ private:
       summary
         = replay_summary({replay_kind.key(space_, name), &replay_kind,
                           std::make_shared<const std::string>(stored->body)},
-                         nullptr, {});
+                         /*statistics=*/nullptr, /*urls=*/{});
     has_created_ = stored || stored.error() != ec::already_exists;
     if (has_created_)
       spdlog::info("subscription {}: replay {} begins, over {} events",

@@ -14,7 +14,7 @@ task<> handle_events(http_session& session);
 task<> handle_hook(http_session& session);
 task<> handle_read(http_session& session);
 
-/// Answers a read of server-sent events that names none of several partitions.
+/// Sends all partitions as server-sent events, for a read that names none.
 task<> stream_partitions(http_session& session, uint32_t partitions);
 task<> handle_pause(http_session& session);
 task<> handle_resume(http_session& session);
@@ -71,7 +71,7 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    route_kinds::subscriptions, "resume"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/seek", "POST", handle_seek,
    route_kinds::subscriptions, "seek"},
-  // Who lists them must be allowed to read the channel: the handler checks it.
+  // Listing them needs permission to read the channel. The handler checks that.
   for_identified_readers({"/v1/namespaces/{namespace}/{resource}/{name}/failed",
                           "GET, DELETE", handle_failed,
                           route_kinds::subscriptions, "seek"}),

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Lists the events that wait for their time, and gets, sends or cancels one.
+// Lists delayed events, and gets, sends or cancels one.
 
 #include <string>
 
@@ -50,57 +50,57 @@ std::optional<due_key> parse_token(std::string_view text) {
 result<scheduled_query> parse_scheduled_query(std::string_view query,
                                               bool names_one) {
   auto parameters = EVENTD_TRY(split_query(query));
-  scheduled_query made;
-  for (const auto& x : parameters) {
-    if (names_one && (x.name == "id" || x.name == "source")) {
-      (x.name == "id" ? made.id : made.source) = x.value;
-    } else if (!names_one && x.name == "from") {
-      auto key = parse_token(x.value);
+  scheduled_query parsed;
+  for (const auto& given : parameters) {
+    if (names_one && (given.name == "id" || given.name == "source")) {
+      (given.name == "id" ? parsed.id : parsed.source) = given.value;
+    } else if (!names_one && given.name == "from") {
+      auto key = parse_token(given.value);
       if (!key)
         return failure{ec::invalid_request,
                        "parameter from must be the one in next of a page",
-                       x.name};
-      made.from = *key;
-    } else if (!names_one && x.name == "limit") {
-      made.limit = parse_number(x.value).value_or(0);
-      if (made.limit == 0 || made.limit > scheduled_page_max)
+                       given.name};
+      parsed.from = *key;
+    } else if (!names_one && given.name == "limit") {
+      parsed.limit = parse_number(given.value).value_or(0);
+      if (parsed.limit == 0 || parsed.limit > scheduled_page_max)
         return failure{ec::invalid_request,
                        "parameter limit must be a number from 1 to 10000",
-                       x.name};
+                       given.name};
     } else {
-      return unknown_parameter(x);
+      return unknown_parameter(given);
     }
   }
-  if (names_one && (made.id.empty() || made.source.empty()))
+  if (names_one && (parsed.id.empty() || parsed.source.empty()))
     return failure{ec::invalid_request,
                    "name the event with the parameters id and source",
-                   made.id.empty() ? "id" : "source"};
-  return made;
+                   parsed.id.empty() ? "id" : "source"};
+  return parsed;
 }
 
 /// Returns the fields that follow the items.
 task<result<boost::json::object>> scheduled_page(bus& on, item_list& items,
                                                  std::string channel,
-                                                 scheduled_query what) {
-  boost::json::object made;
+                                                 scheduled_query query) {
+  boost::json::object rest;
   size_t reads = 0;
   do {
-    EVENTD_CO_TRY(co_await items.make_room(what.limit));
+    EVENTD_CO_TRY(co_await items.make_room(query.limit));
     auto part = EVENTD_CO_TRY(
-      co_await list_scheduled(on, channel, what.from, what.limit));
-    for (const auto& x : part.events) {
+      co_await list_scheduled(on, channel, query.from, query.limit));
+    for (const auto& event : part.events) {
       boost::json::object item;
-      add_scheduled(item, x);
+      add_scheduled(item, event);
       items.add(item);
     }
-    made["total"] = part.total;
-    what.from = part.next;
-    what.limit -= std::min<uint64_t>(what.limit, part.events.size());
-  } while (what.from != due_key{} && what.limit > 0
+    rest["total"] = part.total;
+    query.from = part.next;
+    query.limit -= std::min<uint64_t>(query.limit, part.events.size());
+  } while (query.from != due_key{} && query.limit > 0
            && ++reads < scheduled_page_reads_max);
-  if (what.from != due_key{})
-    made["next"] = {{"from", token_of(what.from)}};
-  co_return made;
+  if (query.from != due_key{})
+    rest["next"] = {{"from", token_of(query.from)}};
+  co_return rest;
 }
 
 task<result<actors::listed_event>> act_on_named(http_session& session,
@@ -108,16 +108,16 @@ task<result<actors::listed_event>> act_on_named(http_session& session,
   std::string key{session.request().key};
   if (verb == actors::schedule_verb::send)
     EVENTD_CO_TRY(session.caller()->check(access::on_events("delete", key)));
-  auto query
-    = EVENTD_CO_TRY(parse_scheduled_query(session.request().query, true));
-  actors::schedule_request what{verb, {}, {}, 0, query.source, query.id};
+  auto query = EVENTD_CO_TRY(
+    parse_scheduled_query(session.request().query, /*names_one=*/true));
+  actors::schedule_request request{verb, {}, {}, 0, query.source, query.id};
   has_left_check has_left = [&session] { return session.has_client_hung_up(); };
-  auto event = co_await act_on_scheduled(session.bus(), key, what, has_left);
+  auto event = co_await act_on_scheduled(session.bus(), key, request, has_left);
   if (event)
     co_return event;
   auto why = event.error();
   if (why == ec::not_found && !why.field.empty()
-      && (what.id + what.source).find('+') != std::string::npos)
+      && (request.id + request.source).find('+') != std::string::npos)
     why.detail += "; a + in the query is a plus, so write a space as %20";
   co_return why;
 }
@@ -127,7 +127,8 @@ task<result<actors::listed_event>> act_on_named(http_session& session,
 task<> handle_scheduled(http_session& session) {
   if (session.method() == "DELETE")
     co_return co_await handle_scheduled_event(session);
-  auto query = parse_scheduled_query(session.request().query, false);
+  auto query
+    = parse_scheduled_query(session.request().query, /*names_one=*/false);
   if (!query)
     co_return co_await session.fail(query.error());
   std::string key{session.request().key};
@@ -152,7 +153,8 @@ task<> handle_scheduled_event(http_session& session) {
   // Parsing the event would change its numbers.
   if (!event->whole.empty()) {
     cloudevents::extra_attributes extra;
-    cloudevents::add_amqp_extension(extra, event->whole[0], true, 0);
+    cloudevents::add_amqp_extension(extra, event->whole[0], /*is_json=*/true,
+                                    /*place=*/0);
     text.pop_back();
     cloudevents::append_json(text += R"(,"event":)", event->whole[0], extra);
     text += '}';

@@ -35,8 +35,8 @@ task<> set_paused(http_session& session, bool paused) {
     co_return co_await session.fail(changed.error());
   spdlog::info("subscription {} {}", request.key,
                paused ? "paused" : "resumed");
-  auto found
-    = co_await find_subscription(session.bus(), std::string{request.key}, true);
+  auto found = co_await find_subscription(
+    session.bus(), std::string{request.key}, /*with_statistics=*/true);
   if (!found)
     co_return co_await session.fail(found.error());
   auto text = boost::json::serialize(
@@ -58,8 +58,8 @@ uint64_t skipped_by(const actors::subscription_status& before, log_offset to) {
   return std::min(before.oldest.pending, std::max(to, before.low) - before.low);
 }
 
-/// Finds all offsets first, so that an engine which is away leaves all
-/// partitions where they are.
+/// Finds all offsets first, so that no partition moves if the engine is
+/// unreachable.
 task<result<std::vector<seek_step>>> seek(http_session& session,
                                           seek_query query) {
   auto& on = session.bus();
@@ -73,19 +73,21 @@ task<result<std::vector<seek_step>>> seek(http_session& session,
   for (uint32_t i = 0; i < count; ++i)
     if (query.partition.value_or(i) == i)
       all.push_back({parts[i]});
-  for (auto& x : all) {
-    auto log = EVENTD_CO_TRY(co_await on.status_of(x.log));
-    auto offset = EVENTD_CO_TRY(co_await on.find_offset(x.log, log, query.to));
-    x.to = offset;
-    x.removed
-      = removed_from_range(query.to, x.to, log.earliest, log.removed_until_ms);
+  for (auto& step : all) {
+    auto log = EVENTD_CO_TRY(co_await on.status_of(step.log));
+    auto offset
+      = EVENTD_CO_TRY(co_await on.find_offset(step.log, log, query.to));
+    step.to = offset;
+    step.removed = removed_from_range(query.to, step.to, log.earliest,
+                                      log.removed_until_ms);
   }
   for (size_t i = 0; i < all.size(); ++i) {
-    auto& x = all[i];
-    auto before = co_await on.asks().ask(x.actor, actors::atom::status_v);
+    auto& step = all[i];
+    auto before = co_await on.asks().ask(step.actor, actors::atom::status_v);
     if (!before && i == 0)
       co_return before.error();
-    auto offset = co_await on.asks().ask(x.actor, actors::atom::seek_v, x.to);
+    auto offset
+      = co_await on.asks().ask(step.actor, actors::atom::seek_v, step.to);
     if (!offset) {
       failure why = offset.error();
       if (i > 0)
@@ -93,14 +95,14 @@ task<result<std::vector<seek_step>>> seek(http_session& session,
           += "; only the partitions below " + std::to_string(i) + " were moved";
       co_return why;
     }
-    x.to = *offset;
-    x.from = before ? before->low : x.to;
-    x.skipped = before ? skipped_by(*before, x.to) : 0;
+    step.to = *offset;
+    step.from = before ? before->low : step.to;
+    step.skipped = before ? skipped_by(*before, step.to) : 0;
   }
   co_return all;
 }
 
-/// Says where it has moved and how to undo that.
+/// Names the new offset, and the old one so that the seek can be undone.
 std::string describe_seek(const seek_step& step) {
   auto partition = actors::partition_in(step.log);
   return fmt::format(
@@ -116,35 +118,35 @@ std::string seek_answer(const std::vector<seek_step>& all) {
   boost::json::array partitions;
   uint64_t removed = 0;
   uint64_t skipped = 0;
-  for (const auto& x : all) {
-    removed += x.removed;
-    skipped += x.skipped;
-    if (auto partition = actors::partition_in(x.log))
+  for (const auto& step : all) {
+    removed += step.removed;
+    skipped += step.skipped;
+    if (auto partition = actors::partition_in(step.log))
       partitions.push_back(
         boost::json::object{{"partition", *partition},
-                            {"offset", x.to.value},
-                            {"previousOffset", x.from.value}});
+                            {"offset", step.to.value},
+                            {"previousOffset", step.from.value}});
   }
-  boost::json::object made;
-  made["offset"] = all.front().to.value;
-  made["previousOffset"] = all.front().from.value;
+  boost::json::object answer;
+  answer["offset"] = all.front().to.value;
+  answer["previousOffset"] = all.front().from.value;
   if (skipped > 0)
-    made["skipped"] = skipped;
+    answer["skipped"] = skipped;
   if (removed > 0)
-    made["removed"] = removed;
+    answer["removed"] = removed;
   if (!partitions.empty())
-    made["partitions"] = std::move(partitions);
-  return boost::json::serialize(made);
+    answer["partitions"] = std::move(partitions);
+  return boost::json::serialize(answer);
 }
 
 } // namespace
 
 task<> handle_pause(http_session& session) {
-  return set_paused(session, true);
+  return set_paused(session, /*paused=*/true);
 }
 
 task<> handle_resume(http_session& session) {
-  return set_paused(session, false);
+  return set_paused(session, /*paused=*/false);
 }
 
 task<> handle_seek(http_session& session) {
@@ -166,7 +168,8 @@ task<> handle_seek(http_session& session) {
   }
   if (!skips.empty())
     if (auto found = co_await find_subscription(
-          session.bus(), std::string{session.request().key}, false))
+          session.bus(), std::string{session.request().key},
+          /*with_statistics=*/false))
       co_await record_loss(session.bus(), found->objects[0], "EventsSkipped",
                            skips);
   auto text = seek_answer(*moved);

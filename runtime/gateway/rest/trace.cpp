@@ -14,27 +14,28 @@ namespace {
 
 result<trace_query> parse_trace_query(std::string_view query) {
   auto parameters = EVENTD_TRY(split_query(query));
-  trace_query made;
-  for (const auto& x : parameters) {
-    if (x.name == "id" || x.name == "source") {
-      (x.name == "id" ? made.id : made.source) = x.value;
+  trace_query parsed;
+  for (const auto& given : parameters) {
+    if (given.name == "id" || given.name == "source") {
+      (given.name == "id" ? parsed.id : parsed.source) = given.value;
       continue;
     }
-    if (x.name != "offset" && x.name != "partition")
-      return unknown_parameter(x);
-    auto number = EVENTD_TRY(number_in(x));
-    if (x.name == "offset")
-      made.offset = number;
+    if (given.name != "offset" && given.name != "partition")
+      return unknown_parameter(given);
+    auto number = EVENTD_TRY(number_in(given));
+    if (given.name == "offset")
+      parsed.offset = number;
     else
-      made.partition
+      parsed.partition
         = static_cast<uint32_t>(std::min<uint64_t>(number, UINT32_MAX));
   }
-  if (made.offset ? !made.id.empty() || !made.source.empty() : made.id.empty())
+  if (parsed.offset ? !parsed.id.empty() || !parsed.source.empty()
+                    : parsed.id.empty())
     return failure{ec::invalid_request,
                    "name the event by id, with an optional source, or else by "
                    "offset",
                    "id"};
-  return made;
+  return parsed;
 }
 
 } // namespace
