@@ -59,18 +59,18 @@ int64_t pause_asked_by_api(const http_reply& reply) {
 /// Any answer can be long, so the reader reads it in pieces.
 http_call call(const watch_order& order, const std::string& target,
                std::string accept) {
-  http_call made;
+  http_call request;
   auto api = order.access.api.now();
-  made.url = api.url + target;
-  made.headers.emplace_back("Accept", std::move(accept));
+  request.url = api.url + target;
+  request.headers.emplace_back("Accept", std::move(accept));
   if (!api.token.empty())
-    made.headers.emplace_back("Authorization", "Bearer " + api.token);
-  made.token_file = api.token_file;
-  made.trust = api.trust;
-  made.trust.is_configured = true;
-  made.timeout_ms = answer_wait_ms;
-  made.is_stream = true;
-  return made;
+    request.headers.emplace_back("Authorization", "Bearer " + api.token);
+  request.token_file = api.token_file;
+  request.trust = api.trust;
+  request.trust.is_configured = true;
+  request.timeout_ms = answer_wait_ms;
+  request.is_stream = true;
+  return request;
 }
 
 std::string label_query(const std::string& labels) {
@@ -98,14 +98,14 @@ result<api_resource> find_resource(const watch_order& order,
   for (const auto* resource : objects_at(document, "resources")) {
     if (string_at(*resource, "kind") != order.pattern.kind)
       continue;
-    api_resource made{std::string{string_at(*resource, "name")}, true};
-    if (made.plural.empty() || made.plural.find('/') != made.plural.npos)
+    api_resource found{std::string{string_at(*resource, "name")}, true};
+    if (found.plural.empty() || found.plural.find('/') != found.plural.npos)
       continue; // "pods/status" is a subresource with the same kind.
     if (!can_watch(*resource))
       return failure{ec::invalid_request, name + " cannot be watched"};
     const auto* scope = resource->if_contains("namespaced");
-    made.is_namespaced = !scope || *scope != false;
-    return made;
+    found.is_namespaced = !scope || *scope != false;
+    return found;
   }
   return failure{ec::not_found,
                  "there is no kind " + name + " at " + order.access.api.url};
@@ -115,7 +115,7 @@ http_call namespaces_call(const watch_order& order) {
   return call(order,
               "/api/v1/namespaces?labelSelector="
                 + escaped(order.namespace_labels),
-              list_form(true));
+              list_form(/*only_metadata=*/true));
 }
 
 http_call list_call(const watch_order& order, const api_resource& resource,
@@ -133,7 +133,7 @@ http_call version_call(const watch_order& order, const api_resource& resource,
               path_of_resource(order, resource, order.namespace_name)
                 + "?limit=1&resourceVersionMatch=NotOlderThan&resourceVersion="
                 + escaped(version),
-              list_form(true));
+              list_form(/*only_metadata=*/true));
 }
 
 http_call lookup_call(const watch_order& order, const api_resource& resource,
@@ -143,12 +143,12 @@ http_call lookup_call(const watch_order& order, const api_resource& resource,
   for (auto c : string_at(object, "metadata.name"))
     selector.append(c == '\\' || c == ',' || c == '=' ? "\\" : "").push_back(c);
   std::string space{string_at(object, "metadata.namespace")};
-  auto made = call(order,
-                   path_of_resource(order, resource, space)
-                     + "?fieldSelector=" + escaped(selector),
-                   list_form(true));
-  made.is_stream = false;
-  return made;
+  auto request = call(order,
+                      path_of_resource(order, resource, space)
+                        + "?fieldSelector=" + escaped(selector),
+                      list_form(/*only_metadata=*/true));
+  request.is_stream = false;
+  return request;
 }
 
 http_call watch_call(const watch_order& order, const api_resource& resource,
@@ -169,28 +169,28 @@ bool is_version_lost(const http_reply& reply) {
 }
 
 give_up refusal(const watch_order& order, std::string_view verb,
-                std::string_view what, const http_reply& reply) {
+                std::string_view resource, const http_reply& reply) {
   auto said = quoted_reason(reply.body);
   const auto& account = order.access.account;
-  auto demand = std::string{verb} + ' ' + std::string{what};
-  give_up made{reply.status == 429 ? "RateLimited" : "ApiServerFailed",
-               order.access.api.url + " answers " + std::to_string(reply.status)
-                 + " to a " + std::string{verb} + " of " + std::string{what}
-                 + said};
+  auto demand = std::string{verb} + ' ' + std::string{resource};
+  give_up why{reply.status == 429 ? "RateLimited" : "ApiServerFailed",
+              order.access.api.url + " answers " + std::to_string(reply.status)
+                + " to a " + std::string{verb} + " of " + std::string{resource}
+                + said};
   if (reply.status == 401)
-    made
+    why
       = {"Unauthorized", order.access.api.url + " does not accept the token of "
                            + account + ", which wants to " + demand + said};
   if (reply.status == 403) {
-    auto place = order.namespace_name.empty() || what == "namespaces"
+    auto place = order.namespace_name.empty() || resource == "namespaces"
                    ? "in all namespaces: bind a ClusterRole with this verb"
                    : "in the namespace " + order.namespace_name
                        + ": bind a Role with this verb";
-    made = {"Forbidden", account + " may not " + demand + ' ' + place + " to it"
-                           + (said.empty() ? "" : " (" + said.substr(2) + ')')};
+    why = {"Forbidden", account + " may not " + demand + ' ' + place + " to it"
+                          + (said.empty() ? "" : " (" + said.substr(2) + ')')};
   }
-  made.pause_ms = pause_asked_by_api(reply);
-  return made;
+  why.pause_ms = pause_asked_by_api(reply);
+  return why;
 }
 
 } // namespace eventd::actors

@@ -65,8 +65,8 @@ http_call version_call(const watch_order& order, const api_resource& resource,
                        const std::string& version);
 
 /// Asks for the object with the namespace and name of `object`, whatever its
-/// labels are. The call is a list, so it needs no further right. It is not a
-/// stream, so an open watch stays open.
+/// labels are. The call is a list, so it needs no extra permission. It is not
+/// a stream, so an open watch stays open.
 http_call lookup_call(const watch_order& order, const api_resource& resource,
                       const json::object& object);
 
@@ -78,7 +78,7 @@ inline constexpr int64_t watch_s = 120;
 http_call watch_call(const watch_order& order, const api_resource& resource,
                      const std::string& version);
 
-/// How many ms each piece of an answer may take.
+/// The timeout for each piece of an answer.
 inline constexpr int64_t answer_wait_ms = 30'000;
 inline constexpr int64_t watch_wait_ms = watch_s * 1'000 + answer_wait_ms;
 
@@ -88,8 +88,8 @@ bool is_version_lost(const http_reply& reply);
 
 /// Turns an error of the API into a reason and a message for the user.
 /// @param verb "list" or "watch"
-/// @param what "pods"
+/// @param resource "pods"
 give_up refusal(const watch_order& order, std::string_view verb,
-                std::string_view what, const http_reply& reply);
+                std::string_view resource, const http_reply& reply);
 
 } // namespace eventd::actors

@@ -108,7 +108,7 @@ void read_resource(strict_reader fields, watch_order& order) {
     fields.refuse("apiVersion", "'" + order.pattern.api_version
                                   + "' is not a version, such as apps/v1");
   order.pattern.kind = fields.string("kind").value_or("");
-  if (!is_alnum_or(order.pattern.kind, ""))
+  if (!is_alnum_or(order.pattern.kind, /*others=*/""))
     fields.refuse("kind", "'" + order.pattern.kind
                             + "' is not a kind, such as Deployment");
   for (const auto* key : {"selector", "labelSelector"})
@@ -122,7 +122,7 @@ void read_resource(strict_reader fields, watch_order& order) {
 
 result<std::vector<watch_order>> read_orders(const json::object& document) {
   std::optional<failure> problem;
-  strict_reader root{document, "", problem};
+  strict_reader root{document, /*path=*/"", problem};
   auto spec = root.object("spec");
   watch_order common;
   common.namespace_name = string_at(document, "metadata.namespace");
@@ -136,16 +136,16 @@ result<std::vector<watch_order>> read_orders(const json::object& document) {
   }
   auto filter = EVENTD_TRY(filter_of_spec(object_at(document, "spec")));
   common.pattern.filter = filter;
-  std::vector<watch_order> made;
+  std::vector<watch_order> orders;
   for_each_object(spec, "resources", [&](strict_reader x) {
-    read_resource(std::move(x), made.emplace_back(common));
+    read_resource(std::move(x), orders.emplace_back(common));
   });
-  if (made.empty())
+  if (orders.empty())
     spec.refuse("resources",
                 "are required: list the kinds of objects to watch");
   if (problem)
     return *problem;
-  return made;
+  return orders;
 }
 
 result<void> admit_api_server(const json::object& given,

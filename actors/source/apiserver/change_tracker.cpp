@@ -9,8 +9,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// The stored position gets at most this old while nothing happens. Kubernetes
-/// remembers changes for at least 5 minutes.
+/// Even without events, the tracker stores its position after this time.
+/// Kubernetes remembers changes for at least 5 minutes.
 constexpr int64_t unstored_ms_max = 4 * 60'000;
 
 } // namespace
@@ -65,25 +65,26 @@ void change_tracker::begin_list(const std::string& version) {
 }
 
 void change_tracker::take_page(const std::vector<json_item>& items) {
-  for (const auto& x : items) {
-    if (has_name(x))
-      take_item(x);
+  for (const auto& item : items) {
+    if (has_name(item))
+      take_item(item);
     else
       has_nameless_ = true;
   }
 }
 
 void change_tracker::take_item(const json_item& item) {
-  auto x = seen(item.value);
+  auto object = seen(item.value);
   if (!is_wanted(item.value))
-    return position_.ignore(x);
-  auto pass = [&] { position_.pass(x, list_version_); };
+    return position_.ignore(object);
+  auto pass = [&] { position_.pass(object, list_version_); };
   if (position_.version().empty() && !order_->sends_existing)
     return pass();
-  auto update = position_.compare(x);
+  auto update = position_.compare(object);
   if (!update.replaced.empty())
     emit(change_type::remove,
-         last_known({x.key, update.replaced, position_.version(), 0}), [] {});
+         last_known({object.key, update.replaced, position_.version(), 0}),
+         [] {});
   if (update.change)
     emit(*update.change, item, pass);
   else
@@ -91,11 +92,11 @@ void change_tracker::take_item(const json_item& item) {
 }
 
 void change_tracker::end_list() {
-  for (const auto& x : position_.gone()) {
+  for (const auto& object : position_.gone()) {
     if (order_->labels.empty() && !has_nameless_)
-      emit_removed(last_known(x), false);
+      emit_removed(last_known(object), /*exists=*/false);
     else
-      doubts_.push_back(last_known(x));
+      doubts_.push_back(last_known(object));
   }
   if (doubts_.empty())
     finish_list();
@@ -104,20 +105,20 @@ void change_tracker::end_list() {
 /// The removals can take several portions. Only the last has the new version.
 void change_tracker::finish_list() {
   position_.end_list(std::exchange(list_version_, {}), now_ms_);
-  portions_.end(position_, true);
+  portions_.end(position_, /*only_marks=*/true);
 }
 
 // -- a watch ------------------------------------------------------------------
 
 void change_tracker::take_change(change_type change, const json_item& item) {
-  auto x = seen(item.value);
+  auto object = seen(item.value);
   if (!has_name(item) || !is_wanted(item.value)) {
-    position_.ignore(x);
-    position_.skip_to(x.version, now_ms_);
+    position_.ignore(object);
+    position_.skip_to(object.version, now_ms_);
   } else if (change != change_type::remove) {
-    emit(change, item, [&] { position_.take(change, x, now_ms_); });
+    emit(change, item, [&] { position_.take(change, object, now_ms_); });
   } else if (order_->labels.empty()) {
-    emit_removed(item, false);
+    emit_removed(item, /*exists=*/false);
   } else {
     doubts_.push_back(item);
   }
@@ -147,12 +148,12 @@ void change_tracker::settle(bool exists) {
 }
 
 void change_tracker::emit_removed(const json_item& item, bool exists) {
-  auto x = seen(item.value);
+  auto object = seen(item.value);
   auto advance = [&] {
     if (list_version_.empty())
-      position_.take(change_type::remove, x, now_ms_);
+      position_.take(change_type::remove, object, now_ms_);
     else
-      position_.drop(x);
+      position_.drop(object);
   };
   if (exists)
     advance();
@@ -172,7 +173,7 @@ void change_tracker::emit(change_type change, const json_item& item,
     warn_("a change of the " + order_->pattern.kind + ' ' + seen(item.value).key
           + " was skipped: " + item.problem);
     advance();
-    portions_.end(position_, true);
+    portions_.end(position_, /*only_marks=*/true);
     return;
   }
   if (event)
@@ -211,18 +212,19 @@ seen_object change_tracker::seen(const json::object& object) const {
 }
 
 /// Returns what is known of an object whose deletion the watch has missed.
-json_item change_tracker::last_known(const seen_object& x) const {
-  auto slash = x.key.find('/');
-  auto has_space = slash != x.key.npos;
-  json::object meta{{"name", has_space ? x.key.substr(slash + 1) : x.key},
-                    {"uid", x.uid},
-                    {"resourceVersion", x.version}};
+json_item change_tracker::last_known(const seen_object& object) const {
+  auto slash = object.key.find('/');
+  auto has_space = slash != object.key.npos;
+  json::object meta{
+    {"name", has_space ? object.key.substr(slash + 1) : object.key},
+    {"uid", object.uid},
+    {"resourceVersion", object.version}};
   if (resource_.is_namespaced)
     meta["namespace"]
-      = has_space ? x.key.substr(0, slash) : order_->namespace_name;
-  json_item made;
-  made.value["metadata"] = std::move(meta);
-  return made;
+      = has_space ? object.key.substr(0, slash) : order_->namespace_name;
+  json_item item;
+  item.value["metadata"] = std::move(meta);
+  return item;
 }
 
 } // namespace eventd::actors

@@ -46,8 +46,8 @@ public:
   /// Whether a selector limits the namespaces.
   bool selects_namespaces() const;
   void set_namespaces(const std::vector<json_item>& selected);
-  /// Returns true if it is not known whether the object's namespace is
-  /// selected. It does so only once for each namespace.
+  /// Returns true if the tracker does not know yet whether the object's
+  /// namespace is selected. That happens only once for each namespace.
   bool meets_namespace(const json::object& object);
 
   // -- a list -----------------------------------------------------------------
@@ -81,7 +81,7 @@ private:
   bool has_name(const json_item& item);
   bool is_wanted(const json::object& object) const;
   seen_object seen(const json::object& object) const;
-  json_item last_known(const seen_object& x) const;
+  json_item last_known(const seen_object& object) const;
 
   std::shared_ptr<const watch_order> order_;
   std::function<void(std::string)> warn_;
@@ -96,8 +96,8 @@ private:
 
   std::string list_version_;  ///< Empty unless a list is being read.
   bool has_nameless_ = false; ///< The list has an item without a readable name.
-  /// Holds one object during a watch. After a list, it holds at most all that
-  /// the position knows.
+  /// Holds one object during a watch. After a list, it can hold as many as the
+  /// position knows.
   std::deque<json_item> doubts_;
 };
 

@@ -9,9 +9,10 @@ namespace eventd::actors {
 
 namespace {
 
-size_t bytes_of(const source_event& x) {
-  auto n = x.id.size() + x.source.size() + x.type.size() + x.data.size();
-  for (const auto& [name, value] : x.attributes)
+size_t bytes_of(const source_event& event) {
+  auto n = event.id.size() + event.source.size() + event.type.size()
+           + event.data.size();
+  for (const auto& [name, value] : event.attributes)
     n += name.size() + value.size();
   return n;
 }

@@ -19,7 +19,7 @@ public:
   /// Ends the current portion if the event does not fit into it.
   /// @param position must not count the event yet
   void prepare(const source_event& next, watch_position& position);
-  /// @pre `prepare` was called for it
+  /// @pre `prepare` was called for this event
   void add(source_event next);
   /// Ends the current portion, if it has events.
   /// @param only_marks ends it even without events

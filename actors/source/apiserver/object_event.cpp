@@ -38,23 +38,23 @@ std::string reference_text(const event_pattern& pattern,
     kind = string_at(owner, "kind");
     name = string_at(owner, "name");
   }
-  json::object made{{"kind", kind}};
+  json::object reference{{"kind", kind}};
   if (auto space = string_at(object, "metadata.namespace"); !space.empty())
-    made["namespace"] = space;
-  made["name"] = name;
-  made["apiVersion"] = api_version;
-  return json::serialize(made);
+    reference["namespace"] = space;
+  reference["name"] = name;
+  reference["apiVersion"] = api_version;
+  return json::serialize(reference);
 }
 
 /// Adds `apiVersion` and `kind`, because the objects in a list lack them.
 std::string resource_text(const event_pattern& pattern,
                           const json::object& object) {
-  json::object made{{"apiVersion", pattern.api_version},
-                    {"kind", pattern.kind}};
+  json::object resource{{"apiVersion", pattern.api_version},
+                        {"kind", pattern.kind}};
   for (const auto& x : object)
     if (x.key() != "apiVersion" && x.key() != "kind")
-      made.insert(x);
-  return json::serialize(made);
+      resource.insert(x);
+  return json::serialize(resource);
 }
 
 /// A change has the same id whether it comes from a list or from a watch.
@@ -71,37 +71,37 @@ std::string id_of(const event_pattern& pattern, change_type change,
 
 source_event kubernetes_event_of(const event_pattern& pattern,
                                  const json::object& object) {
-  source_event made;
-  made.id = string_at(object, "metadata.uid");
+  source_event event;
+  event.id = string_at(object, "metadata.uid");
   auto api_version
     = std::string{string_at(object, "involvedObject.apiVersion")};
   // Some components name only the group.
   if (api_version.find('.') != api_version.npos
       && api_version.find('/') == api_version.npos)
     api_version += "/versionUnknown";
-  made.source = "/apis/" + api_version + "/namespaces/"
-                + std::string{string_at(object, "involvedObject.namespace")}
-                + '/' + ascii::lower(string_at(object, "involvedObject.kind"))
-                + "s/" + std::string{string_at(object, "involvedObject.name")};
-  made.type = type_of(event_form::kubernetes_event, change_type::add);
+  event.source = "/apis/" + api_version + "/namespaces/"
+                 + std::string{string_at(object, "involvedObject.namespace")}
+                 + '/' + ascii::lower(string_at(object, "involvedObject.kind"))
+                 + "s/" + std::string{string_at(object, "involvedObject.name")};
+  event.type = type_of(event_form::kubernetes_event, change_type::add);
   if (auto time = string_at(object, "metadata.creationTimestamp");
       !time.empty())
-    made.attributes.emplace_back("time", time);
-  made.attributes.emplace_back("datacontenttype", "application/json");
-  made.kind = data_kind::json;
-  made.data = resource_text(pattern, object);
-  return made;
+    event.attributes.emplace_back("time", time);
+  event.attributes.emplace_back("datacontenttype", "application/json");
+  event.kind = data_kind::json;
+  event.data = resource_text(pattern, object);
+  return event;
 }
 
 source_event change_of(const event_pattern& pattern, change_type change,
                        const json::object& object, int64_t now_ms) {
   auto name = string_at(object, "metadata.name");
   auto space = string_at(object, "metadata.namespace");
-  source_event made;
-  made.id = id_of(pattern, change, object);
-  made.source = pattern.source;
-  made.type = type_of(pattern.form, change);
-  made.attributes = {
+  source_event event;
+  event.id = id_of(pattern, change, object);
+  event.source = pattern.source;
+  event.type = type_of(pattern.form, change);
+  event.attributes = {
     {"subject", path_of_object(pattern.api_version, pattern.kind, space, name)},
     {"time", to_rfc3339(now_ms)},
     {"datacontenttype", "application/json"},
@@ -109,12 +109,12 @@ source_event change_of(const event_pattern& pattern, change_type change,
     {"kind", pattern.kind},
     {"name", std::string{name}}};
   if (!space.empty())
-    made.attributes.emplace_back("namespace", space);
-  made.kind = data_kind::json;
-  made.data = pattern.form == event_form::reference
-                ? reference_text(pattern, object)
-                : resource_text(pattern, object);
-  return made;
+    event.attributes.emplace_back("namespace", space);
+  event.kind = data_kind::json;
+  event.data = pattern.form == event_form::reference
+                 ? reference_text(pattern, object)
+                 : resource_text(pattern, object);
+  return event;
 }
 
 } // namespace
@@ -156,11 +156,12 @@ std::optional<source_event> event_of(const event_pattern& pattern,
       return {};
     return kubernetes_event_of(pattern, object);
   }
-  auto made = change_of(pattern, change, object, now_ms);
+  auto event = change_of(pattern, change, object, now_ms);
   if (!pattern.filter.takes_all()
-      && !pattern.filter.matches(to_batch({&made, 1}, {}, {})[0]))
+      && !pattern.filter.matches(
+        to_batch({&event, 1}, /*overrides=*/{}, /*position=*/{})[0]))
     return {};
-  return made;
+  return event;
 }
 
 } // namespace eventd::actors

@@ -8,9 +8,9 @@
 #include "storage/model/words.hpp"
 
 // A reader has these marks:
-//   LANE        "VERSION TIME", and " ?" if it does not know all objects
-//   LANE/KEY    uid of a known object
-//   LANE list   "VERSION KEY": how far a list was read that was not finished
+//   READER        "VERSION TIME", and " ?" if it does not know all objects
+//   READER/KEY    uid of a known object
+//   READER list   "VERSION KEY": how far it has read an unfinished list
 
 namespace eventd::actors {
 
@@ -34,16 +34,16 @@ bool watch_position::owns(std::string_view reader, std::string_view mark) {
 
 // -- names --------------------------------------------------------------------
 
-void watch_position::object_names::put(const seen_object& x) {
+void watch_position::object_names::put(const seen_object& object) {
   if (!is_complete)
     return;
-  drop(x.key);
-  if (!has_room(x)) {
+  drop(object.key);
+  if (!has_room(object)) {
     *this = {};
     return;
   }
-  bytes += x.key.size() + x.uid.size();
-  uids.emplace(x.key, x.uid);
+  bytes += object.key.size() + object.uid.size();
+  uids.emplace(object.key, object.uid);
 }
 
 void watch_position::object_names::drop(std::string_view key) {
@@ -54,7 +54,7 @@ void watch_position::object_names::drop(std::string_view key) {
   uids.erase(found);
 }
 
-/// Replaces the known objects, and marks the differences.
+/// Replaces the known objects, and updates the marks that differ.
 void watch_position::know(object_names now) {
   for (const auto& [key, uid] : known_.uids)
     if (!now.uids.contains(key))
@@ -66,15 +66,15 @@ void watch_position::know(object_names now) {
   known_ = std::move(now);
 }
 
-void watch_position::learn(const seen_object& x) {
-  auto known = known_.uids.find(x.key);
+void watch_position::learn(const seen_object& object) {
+  auto known = known_.uids.find(object.key);
   if (!known_.is_complete
-      || (known != known_.uids.end() && known->second == x.uid))
+      || (known != known_.uids.end() && known->second == object.uid))
     return;
-  if (!known_.has_room(x))
+  if (!known_.has_room(object))
     return know({});
-  known_.put(x);
-  marks_[reader_ + '/' + x.key] = x.uid;
+  known_.put(object);
+  marks_[reader_ + '/' + object.key] = object.uid;
 }
 
 // -- the position -------------------------------------------------------------
@@ -108,10 +108,10 @@ void watch_position::rewind() {
   drop_mark(reader_ + " list");
 }
 
-void watch_position::ignore(const seen_object& x) {
-  auto known = known_.uids.find(x.key);
-  if (known != known_.uids.end() && known->second == x.uid)
-    drop(x);
+void watch_position::ignore(const seen_object& object) {
+  auto known = known_.uids.find(object.key);
+  if (known != known_.uids.end() && known->second == object.uid)
+    drop(object);
 }
 
 void watch_position::mark_version() {
@@ -126,19 +126,21 @@ void watch_position::begin_list() {
   found_.is_complete = needs_names_;
 }
 
-watch_position::difference watch_position::compare(const seen_object& x) const {
+watch_position::difference
+watch_position::compare(const seen_object& object) const {
   const auto& told
-    = x.key <= passed_key_ && is_later_version(passed_version_, version_)
+    = object.key <= passed_key_ && is_later_version(passed_version_, version_)
         ? passed_version_
         : version_;
-  auto known = known_.uids.find(x.key);
-  auto is_other = known != known_.uids.end() && known->second != x.uid;
+  auto known = known_.uids.find(object.key);
+  auto is_other = known != known_.uids.end() && known->second != object.uid;
   // If the cluster was created again, a new object can have an old version.
-  if (!is_later_version(x.version, told) && !(is_other && x.key > passed_key_))
+  if (!is_later_version(object.version, told)
+      && !(is_other && object.key > passed_key_))
     return {};
   if (!known_.is_complete) {
     // Creation times are whole seconds.
-    auto is_new = x.created_ms + 1'000 > time_ms_;
+    auto is_new = object.created_ms + 1'000 > time_ms_;
     return {is_new ? change_type::add : change_type::update, {}};
   }
   if (known == known_.uids.end())
@@ -148,12 +150,12 @@ watch_position::difference watch_position::compare(const seen_object& x) const {
   return {change_type::update, {}};
 }
 
-void watch_position::pass(const seen_object& x,
+void watch_position::pass(const seen_object& object,
                           const std::string& list_version) {
-  found_.put(x);
-  if (x.key <= passed_key_)
+  found_.put(object);
+  if (object.key <= passed_key_)
     return;
-  passed_key_ = x.key;
+  passed_key_ = object.key;
   passed_version_ = list_version;
   marks_[reader_ + " list"] = passed_version_ + ' ' + passed_key_;
 }
@@ -167,9 +169,9 @@ std::vector<seen_object> watch_position::gone() const {
   return gone;
 }
 
-void watch_position::drop(const seen_object& x) {
-  known_.drop(x.key);
-  drop_mark(reader_ + '/' + x.key);
+void watch_position::drop(const seen_object& object) {
+  known_.drop(object.key);
+  drop_mark(reader_ + '/' + object.key);
 }
 
 void watch_position::end_list(const std::string& list_version, int64_t now_ms) {
@@ -181,13 +183,13 @@ void watch_position::end_list(const std::string& list_version, int64_t now_ms) {
 
 // -- a watch ------------------------------------------------------------------
 
-void watch_position::take(change_type change, const seen_object& x,
+void watch_position::take(change_type change, const seen_object& object,
                           int64_t now_ms) {
   if (change == change_type::remove)
-    drop(x);
+    drop(object);
   else
-    learn(x);
-  skip_to(x.version, now_ms);
+    learn(object);
+  skip_to(object.version, now_ms);
 }
 
 void watch_position::skip_to(const std::string& version, int64_t now_ms) {

@@ -19,7 +19,7 @@ namespace eventd::actors {
 /// What happened to an object.
 enum class change_type : uint8_t { add, update, remove };
 
-/// An object of the API, as far as a position needs to know it.
+/// The fields of an API object that a position needs.
 struct seen_object {
   /// Its name, or "NAMESPACE/NAME" if the reader watches all namespaces.
   std::string key;
@@ -56,7 +56,7 @@ public:
   void rewind();
 
   /// Forgets an object that exists, but is not wanted any more.
-  void ignore(const seen_object& x);
+  void ignore(const seen_object& object);
 
   // -- a list, in the order of the keys ---------------------------------------
 
@@ -68,13 +68,13 @@ public:
     /// The uid of an earlier object with this name, which is gone.
     std::string replaced;
   };
-  difference compare(const seen_object& x) const;
+  difference compare(const seen_object& object) const;
   /// Records that the reader has emitted the events for this object.
   /// @param list_version the `resourceVersion` of the list
-  void pass(const seen_object& x, const std::string& list_version);
+  void pass(const seen_object& object, const std::string& list_version);
 
-  /// Whether the reader can skip the rest of the list. It can if it only reads
-  /// the list to learn the names, and there are too many.
+  /// Whether the reader can skip the rest of the list: it reads the list only
+  /// to learn the names, and there are too many to remember.
   bool has_enough() const {
     return version_.empty() && needs_names_ && !found_.is_complete;
   }
@@ -83,13 +83,13 @@ public:
   /// existed. Call this after the last object of a list.
   std::vector<seen_object> gone() const;
   /// Records that the reader has emitted the deletion of this object.
-  void drop(const seen_object& x);
+  void drop(const seen_object& object);
   /// Records that the reader has emitted all events of the list.
   void end_list(const std::string& list_version, int64_t now_ms);
 
   // -- a watch ----------------------------------------------------------------
 
-  void take(change_type change, const seen_object& x, int64_t now_ms);
+  void take(change_type change, const seen_object& object, int64_t now_ms);
   /// Records that nothing else has happened up to this version.
   void skip_to(const std::string& version, int64_t now_ms);
 
@@ -108,15 +108,15 @@ private:
     size_t bytes = 0;
     bool is_complete = false; ///< If false, `uids` is empty.
 
-    bool has_room(const seen_object& x) const {
-      return bytes + x.key.size() + x.uid.size() <= known_bytes_max;
+    bool has_room(const seen_object& object) const {
+      return bytes + object.key.size() + object.uid.size() <= known_bytes_max;
     }
-    void put(const seen_object& x);
+    void put(const seen_object& object);
     void drop(std::string_view key);
   };
 
   void know(object_names now);
-  void learn(const seen_object& x);
+  void learn(const seen_object& object);
   void mark_version();
 
   std::string reader_;
@@ -124,7 +124,7 @@ private:
   std::string version_;
   int64_t time_ms_ = 0; ///< When `version_` was reached, in ms since 1970.
   object_names known_;
-  // These describe the list that is being read, or was when the reader ended.
+  // These describe the current list, or the one that a restart interrupted.
   object_names found_;
   std::string passed_key_;     ///< The last key whose events were emitted.
   std::string passed_version_; ///< The version of the list at that time.

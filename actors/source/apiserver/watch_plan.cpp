@@ -30,7 +30,7 @@ source_readers begin_watches(const watch_orders& orders,
   source_readers readers;
   for (const auto& order : orders) {
     auto reader = std::make_unique<watch_reader>(order, marks, now_ms);
-    // Removes the marks of resources that the object no longer names.
+    // Removes the marks of resources that the spec no longer names.
     if (readers.empty())
       for (const auto& [name, value] : marks)
         if (!has_owner(name))
@@ -47,8 +47,8 @@ std::optional<std::string> token_of(const source_context& in,
   auto found = in.find({"v1", "ServiceAccount", namespace_name, account});
   if (!found)
     return {};
-  for (const auto* x : objects_at(*found, "secrets")) {
-    std::string name{string_at(*x, "name")};
+  for (const auto* ref : objects_at(*found, "secrets")) {
+    std::string name{string_at(*ref, "name")};
     auto secret = in.find({"v1", "Secret", namespace_name, name});
     if (secret && string_at(*secret, "type") == token_secret)
       return name;
@@ -77,31 +77,31 @@ result<api_access> access_of(const source_context& in,
                              const std::string& namespace_name,
                              const std::string& account) {
   const auto name = account.empty() ? std::string{default_account} : account;
-  api_access made{in.cluster, "the ServiceAccount " + name};
-  if (made.api.url.empty()) {
-    made.api.url = in.own_url;
+  api_access access{in.cluster, "the ServiceAccount " + name};
+  if (access.api.url.empty()) {
+    access.api.url = in.own_url;
     if (in.tokens)
-      made.api.token = in.tokens->of_account(namespace_name, name);
-    return made;
+      access.api.token = in.tokens->of_account(namespace_name, name);
+    return access;
   }
   auto secret = token_of(in, namespace_name, name);
-  // If eventd checks its callers, they must not borrow its own credentials.
+  // With authentication on, users must not borrow eventd's own credentials.
   if (!secret && (!account.empty() || in.tokens))
     return failure{ec::invalid_resource,
-                   made.account
+                   access.account
                      + " has no token here: put its token and ca.crt into a "
                        "Secret of the type "
                      + std::string{token_secret}
                      + ", and list that Secret in the secrets of the account",
                    because{"TokenNotFound"}};
   if (!secret) {
-    made.account = "the account that eventd is configured with";
-    return made;
+    access.account = "the account that eventd is configured with";
+    return access;
   }
   auto token = secret_value(in, namespace_name, {*secret, "token"});
   if (!token)
     return failure{ec::invalid_resource,
-                   "the Secret " + *secret + " of " + made.account
+                   "the Secret " + *secret + " of " + access.account
                      + " has no token",
                    because{"SecretNotComplete"}};
   auto renew = [cluster = in.cluster, token = std::move(*token),
@@ -116,9 +116,9 @@ result<api_access> access_of(const source_context& in,
     api.trust.key.clear();
     return api;
   };
-  made.api = renew();
-  made.api.renew = renew;
-  return made;
+  access.api = renew();
+  access.api.renew = renew;
+  return access;
 }
 
 result<std::shared_ptr<const source_plan>>
@@ -130,27 +130,28 @@ make_watch_plan(std::vector<watch_order> orders, const json::object& document,
   auto source = source_of(in);
   std::map<std::string, int> readers;
   watch_orders all;
-  for (auto& x : orders) {
-    x.access = access;
-    x.is_own_api = in.cluster.url.empty();
-    x.pattern.source = source;
-    x.pattern.is_selective = !x.labels.empty();
-    x.reader = x.pattern.api_version + '/' + x.pattern.kind + ' '
-               + (x.namespace_name.empty() ? "*" : x.namespace_name);
-    if (auto n = ++readers[x.reader]; n > 1)
-      x.reader += '#' + std::to_string(n);
-    all.push_back(std::make_shared<const watch_order>(std::move(x)));
+  for (auto& order : orders) {
+    order.access = access;
+    order.is_own_api = in.cluster.url.empty();
+    order.pattern.source = source;
+    order.pattern.is_selective = !order.labels.empty();
+    order.reader
+      = order.pattern.api_version + '/' + order.pattern.kind + ' '
+        + (order.namespace_name.empty() ? "*" : order.namespace_name);
+    if (auto n = ++readers[order.reader]; n > 1)
+      order.reader += '#' + std::to_string(n);
+    all.push_back(std::make_shared<const watch_order>(std::move(order)));
   }
-  auto made = std::make_shared<source_plan>();
-  made->begin = std::bind_front(begin_watches, all);
-  made->status = std::move(status);
+  auto plan = std::make_shared<source_plan>();
+  plan->begin = std::bind_front(begin_watches, all);
+  plan->status = std::move(status);
   // The source of a Kubernetes Event is the object that it is about.
   if (auto form = all.front()->pattern.form;
       form != event_form::kubernetes_event)
     for (auto change :
          {change_type::add, change_type::update, change_type::remove})
-      made->attributes.emplace_back(type_of(form, change), source);
-  return made;
+      plan->attributes.emplace_back(type_of(form, change), source);
+  return plan;
 }
 
 } // namespace eventd::actors

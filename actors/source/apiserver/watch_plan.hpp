@@ -18,9 +18,9 @@ inline constexpr std::string_view default_account = "default";
 /// Returns the API that a source watches, and its credentials there. That is
 /// the configured Kubernetes API, or eventd's own if there is none. A
 /// ServiceAccount must name a Secret with its token, or else its source would
-/// get the rights of the configuration.
+/// get the permissions of eventd's configured account.
 /// @param account a ServiceAccount of this namespace. If empty, the source gets
-///   the token of `default`, or else that of the configuration.
+///   the token of `default`, or else that of the configured account.
 /// @errors `ec::invalid_resource`; `reason` is that of a condition
 result<api_access> access_of(const source_context& in,
                              const std::string& namespace_name,

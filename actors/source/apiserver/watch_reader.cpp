@@ -17,7 +17,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// The least time between two watches, in case the server ends each at once.
+/// The minimum time between two watches, in case the server ends each at once.
 constexpr int64_t watch_pause_ms = 1'000;
 
 /// The reader fails if its watch is cut this often within the same change.
@@ -118,10 +118,10 @@ source_step watch_reader::ask_next(int64_t now_ms) {
   return ask(question::changes, watch_call(*order_, resource, version));
 }
 
-source_step watch_reader::ask(question what, http_call call) {
+source_step watch_reader::ask(question asked, http_call call) {
   close();
-  asked_ = what;
-  items_ = what == question::changes ? change_reader() : list_reader();
+  asked_ = asked;
+  items_ = asked == question::changes ? change_reader() : list_reader();
   return host_request{std::move(call)};
 }
 
@@ -148,13 +148,13 @@ void watch_reader::take(host_answer answer) {
   has_update_ = true;
 }
 
-/// Proxies cut quiet connections. If the server itself is away, the next call
-/// fails.
+/// Proxies cut idle connections, so the reader resumes a watch that was cut. If
+/// the server itself is down, the next call fails.
 bool watch_reader::recover(const failure& why, int64_t) {
   if (tracker_.in_doubt()) {
     // The answer about an object that is gone is never large.
     if (why == ec::payload_too_large)
-      tracker_.settle(true);
+      tracker_.settle(/*exists=*/true);
     return why == ec::payload_too_large;
   }
   if (asked_ != question::changes || !is_open_ || reply_.status != 200)
@@ -216,7 +216,7 @@ void watch_reader::read_resource() {
 
 void watch_reader::read_lookup(const http_reply& reply) {
   if (reply.status == 404) // The whole kind is gone.
-    return tracker_.settle(false);
+    return tracker_.settle(/*exists=*/false);
   if (reply.status != 200) {
     failed_ = refusal(*order_, "list",
                       name_in_roles(*order_, tracker_.resource()), reply);
@@ -291,7 +291,7 @@ void watch_reader::read_page(const json::object& list) {
 void watch_reader::read_changes() {
   auto text = std::exchange(reply_.body, {});
   std::string_view rest{text};
-  // A change can end the watch, or can have to wait for a lookup.
+  // A change may end the watch, or need a lookup first.
   while (!rest.empty() && reply_.status == 200 && !tracker_.in_doubt()) {
     auto end = rest.find('\n');
     items_.add(rest.substr(0, end));

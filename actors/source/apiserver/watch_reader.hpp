@@ -36,7 +36,7 @@ public:
   watch_reader(const watch_reader&) = delete;
   watch_reader& operator=(const watch_reader&) = delete;
 
-  /// Removes a mark that no reader owns, together with the next events.
+  /// Removes a mark that no reader owns. The next events carry the removal.
   void drop_mark(const std::string& name) { tracker_.drop_mark(name); }
 
   source_step next(int64_t now_ms) override;
@@ -54,7 +54,7 @@ private:
   };
 
   source_step ask_next(int64_t now_ms);
-  source_step ask(question what, http_call call);
+  source_step ask(question asked, http_call call);
   void close();
 
   // These read the answers.

@@ -17,7 +17,7 @@ namespace github_tables {
 struct subject_row {
   std::string_view event;
   std::string_view path; ///< Where the subject is in the payload.
-  bool is_url = false;   ///< Only what follows the last slash.
+  bool is_url = false;   ///< The subject is the part after the last slash.
 };
 
 // As in pkg/common/events.go of knative-extensions/eventing-github.
@@ -60,7 +60,7 @@ struct extension_row {
   std::string_view path;
 };
 
-// The first path that leads to a value counts.
+// If a name has several paths, the first one with a value wins.
 constexpr auto extensions = std::to_array<extension_row>({
   {"owner", "repository.owner.login"},
   {"owner", "organization.login"},
@@ -126,14 +126,14 @@ std::string subject_of(std::string_view event, const json::object& payload) {
 
 std::vector<std::pair<std::string, std::string>>
 extensions_of(const json::object& payload) {
-  std::vector<std::pair<std::string, std::string>> made;
+  std::vector<std::pair<std::string, std::string>> extensions;
   for (const auto& [name, path] : github_tables::extensions) {
-    if (!made.empty() && made.back().first == name)
+    if (!extensions.empty() && extensions.back().first == name)
       continue;
     if (auto value = scalar_at(payload, path); !value.empty())
-      made.emplace_back(name, std::move(value));
+      extensions.emplace_back(name, std::move(value));
   }
-  return made;
+  return extensions;
 }
 
 } // namespace eventd::actors

@@ -82,43 +82,43 @@ bool is_github_name(std::string_view x) {
   return x != "." && x != ".." && is_alnum_or(x, "-_.");
 }
 
-void read_github_rules(strict_reader& spec, webhook_rules& made) {
+void read_github_rules(strict_reader& spec, webhook_rules& rules) {
   auto origin = spec.string("ownerAndRepository").value_or("");
   auto slash = origin.find('/');
-  made.owner = origin.substr(0, slash);
+  rules.owner = origin.substr(0, slash);
   if (slash != origin.npos)
-    made.repository = origin.substr(slash + 1);
-  if (!is_github_name(made.owner)
-      || (slash != origin.npos && !is_github_name(made.repository)))
+    rules.repository = origin.substr(slash + 1);
+  if (!is_github_name(rules.owner)
+      || (slash != origin.npos && !is_github_name(rules.repository)))
     spec.refuse("ownerAndRepository",
                 "'" + origin
                   + "' must be owner/repository, or an organization");
-  made.event_types = strings_in(spec.any("eventTypes"));
-  if (made.event_types.empty())
+  rules.event_types = strings_in(spec.any("eventTypes"));
+  if (rules.event_types.empty())
     spec.refuse("eventTypes", "is required: write ['*'] for all events");
 }
 
 result<github_spec> read_github(const json::object& document) {
   std::optional<failure> problem;
-  github_spec made;
-  auto spec = strict_reader{document, "", problem}.object("spec");
-  read_github_rules(spec, made.rules);
-  made.secret_token
+  github_spec parsed;
+  auto spec = strict_reader{document, /*path=*/"", problem}.object("spec");
+  read_github_rules(spec, parsed.rules);
+  parsed.secret_token
     = read_secret_key(spec.object("secretToken").object("secretKeyRef"));
   if (auto token = spec.object("accessToken"); token.present())
-    made.access_token = read_secret_key(token.object("secretKeyRef"));
-  made.api = spec.string("githubAPIURL").value_or("");
-  if (made.api.empty())
-    made.api = "https://api.github.com";
-  if (auto why = problem_of_url(made.api); !why.empty())
+    parsed.access_token = read_secret_key(token.object("secretKeyRef"));
+  parsed.api = spec.string("githubAPIURL").value_or("");
+  if (parsed.api.empty())
+    parsed.api = "https://api.github.com";
+  if (auto why = problem_of_url(parsed.api); !why.empty())
     spec.refuse("githubAPIURL", why);
-  made.api = without_end_slashes(made.api);
+  parsed.api = without_end_slashes(parsed.api);
   const auto* secure = spec.any("secure");
   if (secure != nullptr && secure->is_bool())
-    made.is_secure = secure->get_bool();
+    parsed.is_secure = secure->get_bool();
   if (problem)
     return *problem;
-  return made;
+  return parsed;
 }
 
 /// Returns the URL that GitHub calls, or an empty text without a public URL.
@@ -142,29 +142,29 @@ plan_github(const json::object& document, const source_context& in) {
   auto space = string_at(document, "metadata.namespace");
   auto secret = EVENTD_TRY(secret_value(in, space, spec.secret_token));
   spec.rules.secret = std::move(secret);
-  auto made = std::make_shared<source_plan>();
+  auto plan = std::make_shared<source_plan>();
   if (!spec.access_token.name.empty()) {
     auto token = EVENTD_TRY(secret_value(in, space, spec.access_token));
     auto wanted = std::make_shared<webhook_registration>(webhook_registration{
       spec.api, std::move(token), webhook_url(document, in, spec.is_secure),
       spec.rules});
-    made->begin = [wanted](const source_marks& marks, int64_t) {
+    plan->begin = [wanted](const source_marks& marks, int64_t) {
       return one_reader(make_registration(wanted, marks));
     };
-    made->farewell = [wanted](const source_marks& marks, int64_t) {
+    plan->farewell = [wanted](const source_marks& marks, int64_t) {
       return remove_webhook(*wanted, marks);
     };
   }
-  made->receive
+  plan->receive
     = [rules = spec.rules](const hook_request& request,
                            const source_marks& marks, int64_t now_ms) {
         return answer_webhook(rules, request, now_ms, marks);
       };
-  for (const auto& x : spec.rules.event_types)
-    if (x != "*")
-      made->attributes.emplace_back(github_event_type(x),
+  for (const auto& type : spec.rules.event_types)
+    if (type != "*")
+      plan->attributes.emplace_back(github_event_type(type),
                                     github_event_source(spec.rules));
-  return made;
+  return plan;
 }
 
 constexpr auto admit_github = admit_after<read_github>;

@@ -17,7 +17,7 @@ namespace {
 
 constexpr int64_t check_interval_ms = 12LL * 3'600'000;
 
-/// GitHub asks for this pause if a rate limit names none.
+/// GitHub asks clients to wait this long if a rate limit names no pause.
 constexpr int64_t rate_limit_pause_ms = 60'000;
 
 /// The most redirects of one call. One more counts as an error.
@@ -25,84 +25,86 @@ constexpr uint32_t github_redirects_max = 3;
 
 http_call call_github(const webhook_registration& to, std::string method,
                       std::string url, std::string body = {}) {
-  http_call made;
-  made.method = std::move(method);
-  made.url = std::move(url);
-  made.headers = {{"Accept", "application/vnd.github+json"},
-                  {"Authorization", "Bearer " + to.token},
-                  {"X-GitHub-Api-Version", "2022-11-28"}};
+  http_call request;
+  request.method = std::move(method);
+  request.url = std::move(url);
+  request.headers = {{"Accept", "application/vnd.github+json"},
+                     {"Authorization", "Bearer " + to.token},
+                     {"X-GitHub-Api-Version", "2022-11-28"}};
   if (!body.empty())
-    made.headers.emplace_back("Content-Type", "application/json");
-  made.body = std::move(body);
-  return made;
+    request.headers.emplace_back("Content-Type", "application/json");
+  request.body = std::move(body);
+  return request;
 }
 
 /// Returns the URL of the webhooks of the repository or organization.
-std::string hooks_url(const webhook_registration& x) {
-  auto is_organization = x.rules.repository.empty();
-  return x.api + (is_organization ? "/orgs/" : "/repos/") + x.rules.origin()
-         + "/hooks";
+std::string hooks_url(const webhook_registration& wanted) {
+  auto is_organization = wanted.rules.repository.empty();
+  return wanted.api + (is_organization ? "/orgs/" : "/repos/")
+         + wanted.rules.origin() + "/hooks";
 }
 
 /// Returns the body that creates or updates the webhook.
-std::string hook_text(const webhook_registration& x) {
-  json::array events(x.rules.event_types.begin(), x.rules.event_types.end());
+std::string hook_text(const webhook_registration& wanted) {
+  json::array events(wanted.rules.event_types.begin(),
+                     wanted.rules.event_types.end());
   return json::serialize(json::object{{"name", "web"},
                                       {"active", true},
                                       {"events", std::move(events)},
                                       {"config",
-                                       {{"url", x.url},
+                                       {{"url", wanted.url},
                                         {"content_type", "json"},
                                         {"insecure_ssl", "0"},
-                                        {"secret", x.rules.secret}}}});
+                                        {"secret", wanted.rules.secret}}}});
 }
 
-/// GitHub answers 403 both to a missing right and to too many calls.
-bool is_rate_limit(const http_reply& x) {
-  return x.status == 429
-         || (x.status == 403
-             && (!header_in(x.headers, "retry-after").empty()
-                 || header_in(x.headers, "x-ratelimit-remaining") == "0"
-                 || x.body.find("rate limit") != std::string::npos));
+/// GitHub answers 403 both to a missing permission and to too many calls.
+bool is_rate_limit(const http_reply& reply) {
+  return reply.status == 429
+         || (reply.status == 403
+             && (!header_in(reply.headers, "retry-after").empty()
+                 || header_in(reply.headers, "x-ratelimit-remaining") == "0"
+                 || reply.body.find("rate limit") != std::string::npos));
 }
 
-int64_t pause_of_rate_limit(const http_reply& x, int64_t now_ms) {
-  if (auto asked = retry_after_in(x); asked > 0)
+int64_t pause_of_rate_limit(const http_reply& reply, int64_t now_ms) {
+  if (auto asked = retry_after_in(reply); asked > 0)
     return asked;
   auto reset_s
-    = parse_number(header_in(x.headers, "x-ratelimit-reset")).value_or(0);
+    = parse_number(header_in(reply.headers, "x-ratelimit-reset")).value_or(0);
   auto reset_ms
     = static_cast<int64_t>(std::min<uint64_t>(reset_s, UINT32_MAX)) * 1'000;
-  if (header_in(x.headers, "x-ratelimit-remaining") == "0" && reset_ms > now_ms)
+  if (header_in(reply.headers, "x-ratelimit-remaining") == "0"
+      && reset_ms > now_ms)
     return reset_ms - now_ms;
   return rate_limit_pause_ms;
 }
 
-give_up refusal_of(const http_reply& x, const webhook_registration& by,
+give_up refusal_of(const http_reply& reply, const webhook_registration& by,
                    int64_t now_ms) {
-  auto answer = quoted_answer("GitHub", x);
-  if (is_rate_limit(x))
+  auto answer = quoted_answer("GitHub", reply);
+  if (is_rate_limit(reply))
     return {"RateLimited",
             "eventd will set up the webhook when the rate limit resets"
               + answer,
-            false, pause_of_rate_limit(x, now_ms)};
-  if (x.status == 401)
+            false, pause_of_rate_limit(reply, now_ms)};
+  if (reply.status == 401)
     return {"Unauthorized", "the access token is not valid" + answer};
-  if (x.status == 403 || x.status == 404)
+  if (reply.status == 403 || reply.status == 404)
     return {"Forbidden", "the access token may not manage the webhooks of "
                            + by.rules.origin()
                            + ", or there is no such owner or repository"
                            + answer};
   return {"WebhookFailed", "the webhook could not be set up" + answer, false,
-          retry_after_in(x)};
+          retry_after_in(reply)};
 }
 
 /// Returns the URL in a mark. The token must not go to another server, so the
 /// result is empty unless the URL belongs to the API.
-std::string url_in_mark(const webhook_registration& x,
+std::string url_in_mark(const webhook_registration& wanted,
                         const source_marks& marks, std::string_view name) {
   auto url = mark_value(marks, name);
-  return std::string{url.starts_with(x.api + '/') ? url : ""};
+  return std::string{url.starts_with(wanted.api + '/') ? url : ""};
 }
 
 class registration_reader final : public source_reader {
@@ -198,13 +200,13 @@ private:
   void find_in(std::string_view body) {
     auto hooks = parse_json(body);
     if (hooks && hooks->is_array())
-      for (const auto& x : hooks->get_array()) {
-        if (!x.is_object()
-            || string_at(x.get_object(), "config.url") != wanted_->url)
+      for (const auto& hook : hooks->get_array()) {
+        if (!hook.is_object()
+            || string_at(hook.get_object(), "config.url") != wanted_->url)
           continue;
-        auto id = '/' + std::to_string(number_at(x.get_object(), "id"));
+        auto id = '/' + std::to_string(number_at(hook.get_object(), "id"));
         hook_ = hooks_ + id;
-        // The user has only followed a rename: it is the same webhook.
+        // The spec changed only because of a rename: it is the same webhook.
         if (old_hook_.ends_with(id))
           old_hook_.clear();
         update_[std::string{webhook_mark}] = hook_;
@@ -252,8 +254,8 @@ private:
   std::string old_hook_; ///< Our webhook in the previous repository, if any.
   source_marks update_;  ///< Marks that are not stored yet.
   step step_ = step::keep;
-  bool has_missed_
-    = false;             ///< The reader looks for a missing webhook only once.
+  /// The reader looks for a missing webhook only once.
+  bool has_missed_ = false;
   std::string redirect_; ///< If set, the next call goes here instead.
   uint32_t redirects_ = 0;
   std::optional<int64_t> checked_ms_;

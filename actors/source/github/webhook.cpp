@@ -25,17 +25,18 @@ namespace {
 
 /// Returns the JSON in the body. A webhook can also send it as a form with the
 /// field `payload`.
-std::optional<std::string> payload_of(const hook_request& x) {
+std::optional<std::string> payload_of(const hook_request& request) {
   constexpr std::string_view form = "application/x-www-form-urlencoded";
-  auto type = header_in(x.headers, "Content-Type");
+  auto type = header_in(request.headers, "Content-Type");
   if (!ascii::iequals(type.substr(0, form.size()), form))
-    return x.body;
-  auto fields = boost::urls::parse_query(x.body);
+    return request.body;
+  auto fields = boost::urls::parse_query(request.body);
   if (!fields)
     return {};
   for (auto field : *fields)
     if (field.key == "payload")
-      return field.value.decode(boost::urls::encoding_opts{true});
+      return field.value.decode(
+        boost::urls::encoding_opts{/*space_as_plus_=*/true});
   return {};
 }
 
@@ -58,11 +59,11 @@ bool is_from(const webhook_rules& rules, std::string_view origin) {
          || ascii::iequals(origin.substr(slash + 1), rules.repository);
 }
 
-/// The mark is "NAME ID", and " NEW-NAME" after a rename. NAME is as in the
-/// `spec`, so the id does not count once the user names something else.
+/// The mark is "NAME ID", plus " NEW-NAME" after a rename. NAME comes from the
+/// `spec`, so the id no longer matches once the user changes the name there.
 constexpr std::string_view origin_mark = "origin";
 
-/// Returns GitHub's id of what the rules name, or 0 if the payload has none.
+/// Returns GitHub's id of the repository or owner in the payload, or 0.
 uint64_t origin_id_of(const webhook_rules& rules, const json::object& payload) {
   if (!rules.repository.empty())
     return number_at(payload, "repository.id");
@@ -79,7 +80,7 @@ hook_answer check_origin(const webhook_rules& rules,
   auto id = origin_id_of(rules, payload);
   std::string known{mark_value(marks, origin_mark)};
   auto mark = rules.origin() + ' ' + std::to_string(id);
-  hook_answer made;
+  hook_answer answer;
   if (!is_from(rules, origin)) {
     if (!(known + ' ').starts_with(mark + ' '))
       return {403,
@@ -90,19 +91,19 @@ hook_answer check_origin(const webhook_rules& rules,
       = rules.repository.empty() ? origin.substr(0, origin.find('/')) : origin;
     mark += ' ' + name;
     if (mark != known)
-      made.warning = rules.origin() + " is called " + name
-                     + " now: change ownerAndRepository";
+      answer.warning = rules.origin() + " is called " + name
+                       + " now: change ownerAndRepository";
   }
   if (id != 0 && mark != known)
-    made.marks.emplace(origin_mark, std::move(mark));
-  return made;
+    answer.marks.emplace(origin_mark, std::move(mark));
+  return answer;
 }
 
 /// The gateway passes on only the headers of a request that is too large.
-bool has_lost_body(const hook_request& x) {
-  auto length = header_in(x.headers, "Content-Length");
-  return x.body.empty()
-         && (!header_in(x.headers, "Transfer-Encoding").empty()
+bool has_lost_body(const hook_request& request) {
+  auto length = header_in(request.headers, "Content-Length");
+  return request.body.empty()
+         && (!header_in(request.headers, "Transfer-Encoding").empty()
              || (!length.empty() && length != "0"));
 }
 
@@ -125,8 +126,8 @@ bool is_equal(std::string_view x, std::string_view y) {
          && CRYPTO_memcmp(x.data(), y.data(), x.size()) == 0;
 }
 
-/// The longest id or event name. No signature covers the headers that have
-/// them, so they are checked before an event takes them.
+/// The longest id or event name. The signature does not cover their headers, so
+/// the source checks them before it puts them into an event.
 constexpr size_t github_word_bytes_max = 100;
 
 } // namespace
@@ -146,11 +147,11 @@ std::string github_event_source(const webhook_rules& rules) {
 std::string signature_of(std::string_view body, std::string_view secret) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> code{};
   unsigned size = 0;
-  const auto* made
+  const auto* mac
     = HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()),
            reinterpret_cast<const unsigned char*>(body.data()), body.size(),
            code.data(), &size);
-  if (made == nullptr)
+  if (mac == nullptr)
     return {};
   return "sha256=" + ascii::hex(std::span{code}.first(size));
 }
@@ -172,15 +173,14 @@ hook_answer answer_webhook(const webhook_rules& rules,
             "the signature is wrong: give the webhook the secret of this "
             "source",
             {}};
-  auto event = header_in(request.headers, "X-GitHub-Event");
-  if (!is_printable_word(event, github_word_bytes_max))
+  auto name = header_in(request.headers, "X-GitHub-Event");
+  if (!is_printable_word(name, github_word_bytes_max))
     return lacks("X-GitHub-Event");
   auto id = header_in(request.headers, "X-GitHub-Delivery");
   if (!is_printable_word(id, github_word_bytes_max))
     return lacks("X-GitHub-Delivery");
-  if (!is_wanted(rules, event))
-    return {
-      200, "ignored: " + std::string{event} + " is not in eventTypes", {}};
+  if (!is_wanted(rules, name))
+    return {200, "ignored: " + std::string{name} + " is not in eventTypes", {}};
   auto text = payload_of(request);
   if (!text)
     return {400, "the form has no field payload", {}};
@@ -190,18 +190,18 @@ hook_answer answer_webhook(const webhook_rules& rules,
   auto answer = check_origin(rules, *payload, marks);
   if (answer.status >= 400)
     return answer;
-  source_event made;
-  made.id = id;
-  made.source = github_event_source(rules);
-  made.type = github_event_type(event);
-  made.attributes = extensions_of(*payload);
-  if (auto subject = subject_of(event, *payload); !subject.empty())
-    made.attributes.emplace_back("subject", std::move(subject));
-  made.attributes.emplace_back("time", to_rfc3339(now_ms));
-  made.attributes.emplace_back("datacontenttype", "application/json");
-  made.kind = data_kind::binary;
-  made.data = std::move(*text);
-  answer.events.push_back(std::move(made));
+  source_event event;
+  event.id = id;
+  event.source = github_event_source(rules);
+  event.type = github_event_type(name);
+  event.attributes = extensions_of(*payload);
+  if (auto subject = subject_of(name, *payload); !subject.empty())
+    event.attributes.emplace_back("subject", std::move(subject));
+  event.attributes.emplace_back("time", to_rfc3339(now_ms));
+  event.attributes.emplace_back("datacontenttype", "application/json");
+  event.kind = data_kind::binary;
+  event.data = std::move(*text);
+  answer.events.push_back(std::move(event));
   return answer;
 }
 

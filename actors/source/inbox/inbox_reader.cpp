@@ -14,7 +14,7 @@ namespace eventd::actors {
 namespace {
 
 /// Turns a trace in the headers into attributes, which every sink passes on.
-void keep_header_trace(const event_view& event, source_event& made) {
+void keep_header_trace(const event_view& event, source_event& outgoing) {
   if (event.find("traceparent"))
     return;
   auto headers = event.headers();
@@ -24,12 +24,12 @@ void keep_header_trace(const event_view& event, source_event& made) {
     });
     if (found == headers.end() || event.find(name))
       return;
-    made.attributes.emplace_back(name, found->value);
+    outgoing.attributes.emplace_back(name, found->value);
   }
 }
 
-/// Pulls a page, emits it, and pulls again. Its marks are what the driver wants
-/// to know at its next start, each with the servers that it is true of.
+/// Pulls a page, emits it, and pulls again. Its marks keep `inbox_plan::known`
+/// for the driver's next start. Each value names the servers it applies to.
 class inbox_reader final : public source_reader {
 public:
   inbox_reader(std::shared_ptr<const inbox_order> order, source_marks marks)
@@ -104,39 +104,40 @@ private:
   }
 
   emit_events emit() {
-    emit_events made;
-    made.parallelism = order_->are_independent ? inbox_->prefetch : 0;
+    emit_events portion;
+    portion.parallelism = order_->are_independent ? inbox_->prefetch : 0;
     size_t bytes = 0;
     auto end = std::min(page_.events.size(), emitted_ + emitted_events_max);
     for (; emitted_ < end; ++emitted_) {
       auto event = page_.events[emitted_];
       bytes += event.record().size();
-      if (bytes > emitted_bytes_max && !made.events.empty())
+      if (bytes > emitted_bytes_max && !portion.events.empty())
         break;
       if (event.data().size() <= limits::body_bytes_max) {
-        made.events.push_back(event_at(emitted_));
+        portion.events.push_back(event_at(emitted_));
         continue;
       }
-      settle(page_.messages[emitted_].ticket, false);
+      settle(page_.messages[emitted_].ticket, /*has_arrived=*/false);
       warn("the event '" + std::string{event.id()}
            + "' was skipped, because it has more than "
            + std::to_string(limits::body_bytes_max >> 20) + " MiB");
     }
-    return made;
+    return portion;
   }
 
   source_event event_at(size_t i) const {
     auto event = page_.events[i];
     const auto& message = page_.messages[i];
-    source_event made{std::string{event.id()}, std::string{event.source()}, {}};
-    made.original = page_.events.slice(i, i + 1);
-    keep_header_trace(event, made);
+    source_event outgoing{
+      std::string{event.id()}, std::string{event.source()}, {}};
+    outgoing.original = page_.events.slice(i, i + 1);
+    keep_header_trace(event, outgoing);
     if (order_->is_ordered)
-      made.stream = message.stream;
-    made.digest = message.digest;
-    made.ticket = message.ticket;
-    made.is_new = message.is_new;
-    return made;
+      outgoing.stream = message.stream;
+    outgoing.digest = message.digest;
+    outgoing.ticket = message.ticket;
+    outgoing.is_new = message.is_new;
+    return outgoing;
   }
 
   std::shared_ptr<const inbox_order> order_;
@@ -151,16 +152,16 @@ private:
 
 std::shared_ptr<const source_plan> plan_inbox(inbox_order order) {
   order.inbox.access.is_guarded = true;
-  auto made = std::make_shared<source_plan>();
-  made->attributes = order.attributes;
-  made->status = order.status;
-  made->delivery = order.delivery;
+  auto plan = std::make_shared<source_plan>();
+  plan->attributes = order.attributes;
+  plan->status = order.status;
+  plan->delivery = order.delivery;
   auto shared = std::make_shared<const inbox_order>(std::move(order));
   if (!shared->is_paused)
-    made->begin = [shared](const source_marks& marks, int64_t) {
+    plan->begin = [shared](const source_marks& marks, int64_t) {
       return one_reader(std::make_unique<inbox_reader>(shared, marks));
     };
-  return made;
+  return plan;
 }
 
 } // namespace eventd::actors

@@ -11,15 +11,15 @@
 #include "actors/kind/sink.hpp"
 #include "actors/source/plan.hpp"
 
-/// What KafkaSource and RabbitmqSource share. The engine remembers which
-/// messages were acknowledged.
+/// The common part of KafkaSource and RabbitmqSource. The engine remembers
+/// which messages were acknowledged.
 namespace eventd::actors {
 
 struct inbox_order {
   inbox_plan inbox;
-  /// A URL gets the events of each stream of the engine in their order.
+  /// A URL gets the events of each of the engine's streams in order.
   bool is_ordered = true;
-  /// `inbox_plan::prefetch` alone limits the events on their way to the sink.
+  /// Only `inbox_plan::prefetch` limits the events in flight to the sink.
   bool are_independent = false;
   bool is_paused = false;
   delivery_fields delivery;

@@ -86,22 +86,22 @@ constexpr shapes::spec_and_status
 } // namespace kafka_source_parts
 
 std::vector<std::string> read_source_topics(strict_reader& spec) {
-  std::vector<std::string> made;
-  // Knative also takes several names with commas as one element.
+  std::vector<std::string> topics;
+  // Knative also accepts several comma-separated names in one element.
   for (const auto& text : strings_in(spec.any("topics")))
     for (auto part : split_at(text, ", ")) {
-      if (part.empty() || std::ranges::find(made, part) != made.end())
+      if (part.empty() || std::ranges::find(topics, part) != topics.end())
         continue;
       if (!is_alnum_or(part, "._-", 249))
         spec.refuse("topics", "'" + std::string{part}
                                 + "' is not the name of a topic: use at most "
                                   "249 letters, digits, '.', '_' and '-'");
-      if (made.size() <= kafka_source_parts::topics_max)
-        made.emplace_back(part);
+      if (topics.size() <= kafka_source_parts::topics_max)
+        topics.emplace_back(part);
     }
-  if (made.empty() || made.size() > kafka_source_parts::topics_max)
+  if (topics.empty() || topics.size() > kafka_source_parts::topics_max)
     spec.refuse("topics", "must name 1 to 100 topics");
-  return made;
+  return topics;
 }
 
 void check_source_net(const json::object& document, strict_reader net) {
@@ -118,12 +118,12 @@ void check_source_net(const json::object& document, strict_reader net) {
     tls.refuse("must have both cert and key, or neither");
 }
 
-/// Reads all but the Secrets.
+/// Reads everything except the Secrets.
 result<inbox_order> read_kafka_source(const json::object& document) {
   std::optional<failure> problem;
-  inbox_order made;
-  auto& inbox = made.inbox;
-  auto spec = strict_reader{document, "", problem}.object("spec");
+  inbox_order order;
+  auto& inbox = order.inbox;
+  auto spec = strict_reader{document, /*path=*/"", problem}.object("spec");
   inbox.access.kind = engine_kind::kafka;
   if (auto servers = read_kafka_servers(spec.any("bootstrapServers")))
     inbox.access.servers = std::move(*servers);
@@ -139,28 +139,28 @@ result<inbox_order> read_kafka_source(const json::object& document) {
   inbox.from_earliest = spec.string("initialOffset") == "earliest";
   inbox.source = path_of_source(document, "kafkasources");
   check_source_net(document, spec.object("net"));
-  made.is_ordered = spec.string("ordering") != "unordered";
-  made.delivery = read_delivery(spec.object("delivery"),
-                                string_at(document, "metadata.namespace"));
+  order.is_ordered = spec.string("ordering") != "unordered";
+  order.delivery = read_delivery(spec.object("delivery"),
+                                 string_at(document, "metadata.namespace"));
   auto consumers = spec.integer("consumers").value_or(1);
-  made.is_paused = consumers == 0;
+  order.is_paused = consumers == 0;
   if (consumers < 0)
     spec.refuse("consumers", "cannot be negative");
   if (consumers > 1)
-    made.warnings.emplace_back("spec.consumers has no effect, because one "
-                               "consumer reads all partitions");
+    order.warnings.emplace_back("spec.consumers has no effect, because one "
+                                "consumer reads all partitions");
   const std::string label = "kafkasources.sources.knative.dev/key-type";
   if (const auto* x = object_at(document, "metadata.labels").if_contains(label);
       x && *x != "string")
-    made.warnings.push_back("the label " + label
-                            + " has no effect: a key is text, or else base64");
+    order.warnings.push_back("the label " + label
+                             + " has no effect: a key is text, or else base64");
   for (const auto& topic : inbox.names)
-    made.attributes.emplace_back("dev.knative.kafka.event",
-                                 inbox.source + '#' + topic);
-  made.status["consumerGroup"] = inbox.group;
+    order.attributes.emplace_back("dev.knative.kafka.event",
+                                  inbox.source + '#' + topic);
+  order.status["consumerGroup"] = inbox.group;
   if (problem)
     return *problem;
-  return made;
+  return order;
 }
 
 result<void> read_source_net(const json::object& document,
@@ -205,16 +205,17 @@ std::vector<std::string> warn_of_kafka_source(const json::object& document) {
   auto order = read_kafka_source(document);
   if (!order)
     return {};
-  auto made = std::move(order->warnings);
+  auto warnings = std::move(order->warnings);
   for (const auto* path : {"spec.net.sasl", "spec.net.tls"}) {
     const auto& part = object_at(document, path);
     if (!is_true_at(part, "enable")
         && std::ranges::any_of(part, [](const auto& x) {
              return x.value().is_object() && !x.value().get_object().empty();
            }))
-      made.push_back(std::string{path} + " has no effect: enable is not true");
+      warnings.push_back(std::string{path}
+                         + " has no effect: enable is not true");
   }
-  return made;
+  return warnings;
 }
 
 } // namespace

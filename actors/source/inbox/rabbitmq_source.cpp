@@ -60,12 +60,12 @@ std::string read_amqp_name(strict_reader& config, std::string_view key) {
   return name;
 }
 
-/// Reads all but the Secrets.
+/// Reads everything except the Secrets.
 result<inbox_order> read_rabbitmq_source(const json::object& document) {
   std::optional<failure> problem;
-  inbox_order made;
-  auto& inbox = made.inbox;
-  auto spec = strict_reader{document, "", problem}.object("spec");
+  inbox_order order;
+  auto& inbox = order.inbox;
+  auto spec = strict_reader{document, /*path=*/"", problem}.object("spec");
   auto cluster = spec.object("rabbitmqClusterReference");
   if (!cluster.has("name") && !cluster.object("connectionSecret").has("name"))
     cluster.refuse("must have a name or a connectionSecret");
@@ -86,16 +86,16 @@ result<inbox_order> read_rabbitmq_source(const json::object& document) {
   if (parallelism < 1 || parallelism > 1'000)
     config.refuse("parallelism", "must be 1 to 1000");
   if (parallelism > 16)
-    made.warnings.emplace_back(
+    order.warnings.emplace_back(
       "spec.rabbitmqResourcesConfig.parallelism has no "
       "effect above 16");
   inbox.prefetch = static_cast<uint16_t>(std::min<int64_t>(parallelism, 16));
-  made.delivery = read_delivery(spec.object("delivery"),
-                                string_at(document, "metadata.namespace"));
-  made.attributes.emplace_back("dev.knative.rabbitmq.event", inbox.source);
+  order.delivery = read_delivery(spec.object("delivery"),
+                                 string_at(document, "metadata.namespace"));
+  order.attributes.emplace_back("dev.knative.rabbitmq.event", inbox.source);
   if (problem)
     return *problem;
-  return made;
+  return order;
 }
 
 result<std::shared_ptr<const source_plan>>
@@ -114,7 +114,7 @@ plan_rabbitmq_source(const json::object& document, const source_context& in) {
   order.inbox.moves_messages
     = in.sink_is_queue
       && object_at(document, "spec.ceOverrides.extensions").empty();
-  // Where callers are checked, nobody may forge one with a server of their own.
+  // With authentication on, nobody may forge a user_id with their own server.
   order.inbox.trusts_user_id = in.tokens == nullptr;
   return plan_inbox(std::move(order));
 }
@@ -123,10 +123,10 @@ std::vector<std::string> warn_of_rabbitmq_source(const json::object& document) {
   auto order = read_rabbitmq_source(document);
   if (!order)
     return {};
-  auto made = std::move(order->warnings);
+  auto warnings = std::move(order->warnings);
   auto ignore = [&](const std::string& path, const char* why) {
     if (!string_at(document, path).empty())
-      made.push_back(path + " has no effect: " + why);
+      warnings.push_back(path + " has no effect: " + why);
   };
   for (const auto* key : {"exchangeName", "queueType"})
     if (!order->inbox.may_create)
@@ -135,7 +135,7 @@ std::vector<std::string> warn_of_rabbitmq_source(const json::object& document) {
   const std::string cluster = "spec.rabbitmqClusterReference";
   if (!string_at(document, cluster + ".connectionSecret.name").empty())
     ignore(cluster + ".name", "connectionSecret takes precedence");
-  return made;
+  return warnings;
 }
 
 } // namespace

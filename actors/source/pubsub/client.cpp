@@ -94,14 +94,14 @@ result<google_key> read_google_key(std::string_view text) {
     return bad_key("is not a JSON key file of Google Cloud");
   auto member
     = [&](const char* name) { return std::string{string_at(*document, name)}; };
-  google_key made{member("client_email"), member("private_key_id"),
-                  member("private_key"), member("token_uri")};
-  if (made.token_url.empty())
-    made.token_url = "https://oauth2.googleapis.com/token";
-  if (made.email.empty())
+  google_key key{member("client_email"), member("private_key_id"),
+                 member("private_key"), member("token_uri")};
+  if (key.token_url.empty())
+    key.token_url = "https://oauth2.googleapis.com/token";
+  if (key.email.empty())
     return bad_key("has no client_email");
-  EVENTD_TRY(sign_token(made, "{}"));
-  return made;
+  EVENTD_TRY(sign_token(key, "{}"));
+  return key;
 }
 
 result<std::string> sign_token(const google_key& key, std::string_view claims) {
@@ -128,16 +128,16 @@ std::string own_token(const google_key& key, std::string_view audience,
 }
 
 http_call ask_for_token(const google_key& key, int64_t now_ms) {
-  http_call made;
-  made.method = "POST";
-  made.url = key.token_url;
-  made.headers = {{"Content-Type", "application/x-www-form-urlencoded"}};
-  made.body
+  http_call request;
+  request.method = "POST";
+  request.url = key.token_url;
+  request.headers = {{"Content-Type", "application/x-www-form-urlencoded"}};
+  request.body
     = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer"
       "&assertion="
       + account_token(key, "scope", "https://www.googleapis.com/auth/pubsub",
                       key.token_url, now_ms);
-  return made;
+  return request;
 }
 
 bool pubsub_client::take_token(const json::object& answer, int64_t asked_ms) {
@@ -153,16 +153,16 @@ bool pubsub_client::take_token(const json::object& answer, int64_t asked_ms) {
 
 http_call pubsub_client::call(std::string method, const std::string& path,
                               std::string body) const {
-  http_call made;
-  made.method = std::move(method);
-  made.url = url_ + path;
-  made.headers = {{"Content-Type", "application/json"}};
+  http_call request;
+  request.method = std::move(method);
+  request.url = url_ + path;
+  request.headers = {{"Content-Type", "application/json"}};
   if (!token_.empty())
-    made.headers.emplace_back("Authorization", "Bearer " + token_);
-  made.body = std::move(body);
+    request.headers.emplace_back("Authorization", "Bearer " + token_);
+  request.body = std::move(body);
   // The answer can be larger than those of other calls.
-  made.is_stream = path.ends_with(":pull");
-  return made;
+  request.is_stream = path.ends_with(":pull");
+  return request;
 }
 
 } // namespace eventd::actors

@@ -43,8 +43,8 @@ http_call ask_for_token(const google_key& key, int64_t now_ms);
 std::string own_token(const google_key& key, std::string_view audience,
                       int64_t now_ms);
 
-/// Makes the calls to one server, and keeps the access token for them. Whoever
-/// has it sends the calls. Pure.
+/// Builds the calls to one server, and keeps the access token for them. Its
+/// owner sends the calls. Pure.
 class pubsub_client {
 public:
   /// @param url such as "https://pubsub.googleapis.com"

@@ -28,42 +28,42 @@ void held_messages::take(std::vector<pulled_message> all, size_t bytes) {
   given_back_ = 0;
   pulled_ms_.reset();
   is_late_ = false;
-  for (auto& x : all) {
-    if (!x.problem.empty())
-      refuse(x);
-    else if (sent_.comes_again(x))
-      to_acknowledge_.push_back(std::move(x.ack_id));
+  for (auto& message : all) {
+    if (!message.problem.empty())
+      refuse(message);
+    else if (sent_.comes_again(message))
+      to_acknowledge_.push_back(std::move(message.ack_id));
     else
-      waiting_.push_back(std::move(x));
+      waiting_.push_back(std::move(message));
   }
 }
 
-void held_messages::refuse(pulled_message& x) {
-  if (x.ack_id.empty())
+void held_messages::refuse(pulled_message& message) {
+  if (message.ack_id.empty())
     return;
-  auto goes_back = has_dead_letter_topic(x);
+  auto goes_back = has_dead_letter_topic(message);
   given_back_ += goes_back ? 1U : 0U;
   (goes_back ? to_give_back_ : to_acknowledge_)
-    .push_back(std::exchange(x.ack_id, {}));
+    .push_back(std::exchange(message.ack_id, {}));
 }
 
-/// The marks go with the events, before the sink has answered. After a restart,
-/// a refused message in them would be acknowledged, and be no dead letter.
-bool held_messages::is_marked_later(const pulled_message& x) const {
-  return !sink_is_log_ && has_dead_letter_topic(x);
+/// SOURCE gets the marks before the sink answers. If they named a refused
+/// message, a restarted reader would acknowledge it and never dead-letter it.
+bool held_messages::is_marked_later(const pulled_message& message) const {
+  return !sink_is_log_ && has_dead_letter_topic(message);
 }
 
 bool held_messages::settle(uint64_t ticket, bool has_arrived) {
-  auto& x = emitted_.at(ticket);
-  if (has_arrived && is_marked_later(x)) {
-    sent_.add(x);
+  auto& message = emitted_.at(ticket);
+  if (has_arrived && is_marked_later(message)) {
+    sent_.add(message);
     must_mark_ = true;
-    unmarked_.push_back({{.digest = x.event.digest}, true});
+    unmarked_.push_back({{.digest = message.event.digest}, true});
   }
-  if (has_arrived || !has_dead_letter_topic(x))
+  if (has_arrived || !has_dead_letter_topic(message))
     return true;
-  refuse(x);
-  sent_.remove(x.event.id);
+  refuse(message);
+  sent_.remove(message.event.id);
   must_mark_ = must_mark_ || sink_is_log_;
   return false;
 }
@@ -94,10 +94,10 @@ std::optional<pull_receipt> held_messages::receipt(int64_t now_ms) {
   if (waiting_.empty() || now_ms - extended_ms_ < deadline_ms_ / 4)
     return {};
   extended_ms_ = now_ms;
-  pull_receipt made{{}, deadline_ms_ / 1'000};
+  pull_receipt extension{{}, deadline_ms_ / 1'000};
   for (const auto& x : waiting_)
-    made.ack_ids.push_back(x.ack_id);
-  return made;
+    extension.ack_ids.push_back(x.ack_id);
+  return extension;
 }
 
 void held_messages::end_receipt(bool has_arrived) {
@@ -110,24 +110,25 @@ std::optional<emit_events> held_messages::emit(int64_t now_ms) {
     return emit_events{{}, sent_.marks()};
   if (waiting_.empty())
     return {};
-  emit_events made;
+  emit_events portion;
   size_t bytes = 0;
   sent_.forget_old(now_ms);
-  while (!waiting_.empty() && made.events.size() < emitted_events_max) {
+  while (!waiting_.empty() && portion.events.size() < emitted_events_max) {
     auto& next = waiting_.front();
     bytes += next.event.data.size();
-    if (bytes > emitted_bytes_max && !made.events.empty())
+    if (bytes > emitted_bytes_max && !portion.events.empty())
       break;
     if (!is_marked_later(next))
       sent_.add(next);
-    made.events.push_back(std::exchange(next.event, {next.event.id, {}, {}}));
-    made.events.back().ticket = emitted_.size();
-    next.event.digest = made.events.back().digest;
+    portion.events.push_back(
+      std::exchange(next.event, {next.event.id, {}, {}}));
+    portion.events.back().ticket = emitted_.size();
+    next.event.digest = portion.events.back().digest;
     emitted_.push_back(std::move(next));
     waiting_.pop_front();
   }
-  made.marks = sent_.marks();
-  return made;
+  portion.marks = sent_.marks();
+  return portion;
 }
 
 size_t held_messages::pull_size(int64_t now_ms) {

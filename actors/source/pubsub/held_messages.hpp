@@ -24,12 +24,12 @@ inline constexpr int64_t acknowledge_s = 60;
 /// A reader's answer to Pub/Sub about some messages.
 struct pull_receipt {
   std::vector<std::string> ack_ids;
-  /// None acknowledges them. 0 gives them back. More asks for that much time.
+  /// If unset, acknowledges them. 0 gives them back. More extends the deadline.
   std::optional<int64_t> deadline_s = {};
 };
 
-/// Follows the messages of each pull until Pub/Sub knows what has become of
-/// them, and chooses the size of the next pull. Pure.
+/// Tracks the messages of each pull until Pub/Sub knows their outcome, and
+/// chooses the size of the next pull. Pure.
 class held_messages {
 public:
   /// No dead letter policy allows more than 100 attempts. Well beyond that the
@@ -56,7 +56,7 @@ public:
   bool settle(uint64_t ticket, bool has_arrived);
   /// Lets the deadline of a message run out. Returns the marks without it.
   source_marks leave(uint64_t ticket);
-  /// Returns the messages that have arrived, but are not in the marks yet.
+  /// Returns the delivered messages that are not in the marks yet.
   const std::vector<inbox_receipt>& unmarked() const { return unmarked_; }
 
   /// Returns how many messages to pull now. Pub/Sub counts an attempt for each,
@@ -67,8 +67,8 @@ public:
   bool was_in_vain() const { return count_ > 0 && given_back_ == count_; }
 
 private:
-  bool is_marked_later(const pulled_message& x) const;
-  void refuse(pulled_message& x);
+  bool is_marked_later(const pulled_message& message) const;
+  void refuse(pulled_message& message);
 
   sent_messages sent_;
   bool sink_is_log_;

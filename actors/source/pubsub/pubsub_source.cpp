@@ -56,10 +56,10 @@ struct pubsub_spec {
 };
 
 /// Whether the API allows the name. Such a name cannot escape the URL's path.
-bool is_google_name(std::string_view x) {
-  auto first = x.empty() ? '\0' : ascii::lower(x[0]);
-  return x.size() >= 3 && x.size() <= 255 && first >= 'a' && first <= 'z'
-         && is_alnum_or(x, "-_.~+");
+bool is_google_name(std::string_view name) {
+  auto first = name.empty() ? '\0' : ascii::lower(name[0]);
+  return name.size() >= 3 && name.size() <= 255 && first >= 'a' && first <= 'z'
+         && is_alnum_or(name, "-_.~+");
 }
 
 std::string read_google_name(strict_reader& spec, std::string_view key) {
@@ -75,9 +75,9 @@ std::string read_google_name(strict_reader& spec, std::string_view key) {
 
 result<pubsub_spec> read_pubsub(const json::object& document) {
   std::optional<failure> problem;
-  pubsub_spec made;
-  auto& order = made.order;
-  auto spec = strict_reader{document, "", problem}.object("spec");
+  pubsub_spec parsed;
+  auto& order = parsed.order;
+  auto spec = strict_reader{document, /*path=*/"", problem}.object("spec");
   annotation_reader own{object_at(document, "metadata.annotations"), problem};
   auto project = read_google_name(spec, "googleCloudProject");
   auto topic = read_google_name(spec, "topic");
@@ -91,14 +91,14 @@ result<pubsub_spec> read_pubsub(const json::object& document) {
     own.refuse("pubsub-url", why);
   order.api = without_end_slashes(order.api);
   if (auto account = spec.object("gcpCredsSecret"); account.present())
-    made.account = read_secret_key(account);
+    parsed.account = read_secret_key(account);
   else if (!url)
     spec.refuse(
       "gcpCredsSecret",
       "is required: name the Secret that has the key of the service account");
   if (problem)
     return *problem;
-  return made;
+  return parsed;
 }
 
 result<std::shared_ptr<const source_plan>>
@@ -112,15 +112,15 @@ plan_pubsub(const json::object& document, const source_context& in) {
   }
   spec.order.sink_is_log = in.sink_is_log;
   auto order = std::make_shared<const pull_order>(std::move(spec.order));
-  auto made = std::make_shared<source_plan>();
-  made->begin = [order](const source_marks& marks, int64_t) {
+  auto plan = std::make_shared<source_plan>();
+  plan->begin = [order](const source_marks& marks, int64_t) {
     return one_reader(std::make_unique<pull_reader>(order, marks));
   };
-  made->farewell = [order](const source_marks&, int64_t now_ms) {
+  plan->farewell = [order](const source_marks&, int64_t now_ms) {
     return remove_subscription(*order, now_ms);
   };
-  made->attributes.emplace_back(pubsub_event_type, order->source);
-  return made;
+  plan->attributes.emplace_back(pubsub_event_type, order->source);
+  return plan;
 }
 
 /// The topic of a subscription cannot change.

@@ -22,13 +22,13 @@ constexpr int64_t pull_timeout_ms = 180'000;
 constexpr int64_t first_pull_pause_ms = 500;
 constexpr int64_t pull_pause_ms_max = 10'000;
 
-/// The least time for a pull whose messages were all given back.
+/// The pause between pulls, if all messages of the last one were given back.
 constexpr int64_t refused_pull_pause_ms = 100;
 
 /// A pull that fails after this long was waiting for messages, and was cut.
 constexpr int64_t cut_pull_ms = 1'000;
 
-/// The least time between two checks of the subscription.
+/// The minimum time between two checks of the subscription.
 constexpr int64_t inspect_pause_ms = 5'000;
 
 /// How much of an error's body the reader keeps.
@@ -52,7 +52,7 @@ source_step pull_reader::next(int64_t now_ms) {
     asked_ = question::token;
     return ask_for_token(*order_->key, now_ms);
   }
-  // The empty policy keeps a subscription that nobody pulls for a month.
+  // Without the empty policy, the subscription expires after an idle month.
   if (!has_subscription_)
     return ask(
       question::subscribe, "PUT", order_->subscription,
@@ -117,20 +117,20 @@ bool pull_reader::is_at_work() const {
 }
 
 http_call remove_subscription(const pull_order& order, int64_t now_ms) {
-  http_call made;
-  made.method = "DELETE";
-  made.url = order.api + "/v1/" + order.subscription;
+  http_call request;
+  request.method = "DELETE";
+  request.url = order.api + "/v1/" + order.subscription;
   if (order.key)
-    made.headers.emplace_back(
+    request.headers.emplace_back(
       "Authorization",
       "Bearer "
         + own_token(*order.key, "https://pubsub.googleapis.com/", now_ms));
-  return made;
+  return request;
 }
 
-http_call pull_reader::ask(question what, std::string method,
+http_call pull_reader::ask(question asked, std::string method,
                            const std::string& path, std::string body) {
-  asked_ = what;
+  asked_ = asked;
   return client_.call(std::move(method), path, std::move(body));
 }
 
@@ -150,14 +150,14 @@ source_step pull_reader::pull() {
   return call;
 }
 
-http_call pull_reader::tell(const pull_receipt& x) {
+http_call pull_reader::tell(const pull_receipt& receipt) {
   json::object body{
-    {"ackIds", json::array(x.ack_ids.begin(), x.ack_ids.end())}};
-  if (x.deadline_s)
-    body["ackDeadlineSeconds"] = *x.deadline_s;
+    {"ackIds", json::array(receipt.ack_ids.begin(), receipt.ack_ids.end())}};
+  if (receipt.deadline_s)
+    body["ackDeadlineSeconds"] = *receipt.deadline_s;
   return ask(question::receipt, "POST",
              order_->subscription
-               + (x.deadline_s ? ":modifyAckDeadline" : ":acknowledge"),
+               + (receipt.deadline_s ? ":modifyAckDeadline" : ":acknowledge"),
              json::serialize(body));
 }
 
@@ -195,19 +195,19 @@ void pull_reader::take_messages(const json_items& answer, size_t bytes) {
   std::vector<pulled_message> all;
   auto has_work = false;
   for (const auto& item : answer.items()) {
-    const auto& x = all.emplace_back(read_message(item, order_->source));
-    has_work = has_work || !x.ack_id.empty();
-    if (!x.problem.empty())
-      warn(x.problem);
-    else if (x.attempt > held_messages::attempts_max)
-      warn("the dead letter policy does not work, so the message " + x.event.id
-           + " is acknowledged even if the sink refuses it");
+    const auto& message = all.emplace_back(read_message(item, order_->source));
+    has_work = has_work || !message.ack_id.empty();
+    if (!message.problem.empty())
+      warn(message.problem);
+    else if (message.attempt > held_messages::attempts_max)
+      warn("the dead letter policy does not work, so the message "
+           + message.event.id + " is acknowledged even if the sink refuses it");
   }
   held_.take(std::move(all), bytes);
   if (has_work)
     pause_ms_ = 0;
   else
-    end_empty_pull(true);
+    end_empty_pull(/*is_drained=*/true);
 }
 
 /// Returns true if the pull was only cut while it waited. If Pub/Sub is down,
@@ -217,7 +217,7 @@ bool pull_reader::take_cut() {
     return false;
   has_more_ = false;
   must_inspect_ = true;
-  // A cut counts as the end of the messages only after Pub/Sub has answered.
+  // A cut means "drained" only once Pub/Sub has said that the topic is gone.
   end_empty_pull(is_orphan_);
   return true;
 }
@@ -252,7 +252,7 @@ void pull_reader::take_subscribed(const http_reply& reply) {
 void pull_reader::take_subscription(const http_reply& reply) {
   must_inspect_ = false;
   inspected_ms_ = now_ms_;
-  // An account with fewer rights than Pub/Sub Editor can still pull.
+  // An account with fewer permissions than Pub/Sub Editor can still pull.
   if (reply.status == 403) {
     if (!std::exchange(has_warned_, true))
       warn("the source cannot notice if its topic is deleted, because Pub/Sub "

@@ -30,8 +30,8 @@ http_call remove_subscription(const pull_order& order, int64_t now_ms);
 
 /// Creates the subscription if there is none, then pulls. The reader
 /// acknowledges a message when its event is stored. Otherwise the message comes
-/// again, with the same id. One that is refused or skipped is given back if the
-/// subscription has a dead letter policy, and acknowledged if not.
+/// again, with the same id. The reader gives back a refused or skipped message
+/// if the subscription has a dead letter policy, and acknowledges it if not.
 ///
 /// A subscription outlives its topic, and never gets a message of a new topic
 /// with the same name. Its pulls are just empty. So the reader checks the
@@ -63,10 +63,10 @@ private:
     receipt,
   };
 
-  http_call ask(question what, std::string method, const std::string& path,
+  http_call ask(question asked, std::string method, const std::string& path,
                 std::string body = {});
   source_step pull();
-  http_call tell(const pull_receipt& x);
+  http_call tell(const pull_receipt& receipt);
   void take_pull(http_reply& reply);
   void take_messages(const json_items& answer, size_t bytes);
   bool take_cut();
@@ -86,7 +86,7 @@ private:
   bool has_subscription_ = false;
   bool must_inspect_ = false;
   int64_t inspected_ms_ = 0; ///< When the reader last checked the subscription.
-  bool has_warned_ = false;  ///< The reader has warned that it may not check.
+  bool has_warned_ = false;  ///< It has warned that checks are forbidden.
   bool is_orphan_ = false;   ///< Its topic was deleted.
   bool is_drained_ = false;  ///< The subscription has no message left.
   int64_t redelivered_ms_ = 0; ///< When all dropped messages have come again.
@@ -97,7 +97,7 @@ private:
   bool has_more_ = false; ///< There are further pieces.
   size_t pull_size_ = 0;  ///< How many messages the last pull asked for.
   int64_t pulled_ms_ = 0; ///< When the last pull began.
-  int64_t pause_ms_ = 0;  ///< The least time between two pulls.
+  int64_t pause_ms_ = 0;  ///< The minimum time between two pulls.
 
   held_messages held_;
 };

@@ -15,7 +15,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// Returns the member, or null if it is missing, as Go writes an empty value.
+/// Returns the member. A missing one is null, like an empty value in Go's JSON.
 json::value or_null(const json::object& x, std::string_view name) {
   const auto* found = x.if_contains(name);
   return found ? *found : json::value{};
@@ -28,24 +28,24 @@ constexpr auto pulled_keys = std::to_array<std::string_view>(
 constexpr size_t message_word_bytes_max = 256;
 
 source_event event_of(const json::object& message, const std::string& source) {
-  source_event made;
-  made.id = string_at(message, "messageId");
-  made.source = source;
+  source_event event;
+  event.id = string_at(message, "messageId");
+  event.source = source;
   auto type = string_at(message, "attributes.ce-type");
-  made.type = is_printable_word(type, message_word_bytes_max)
-                ? type
-                : pubsub_event_type;
+  event.type = is_printable_word(type, message_word_bytes_max)
+                 ? type
+                 : pubsub_event_type;
   auto time = string_at(message, "publishTime");
   if (parse_rfc3339(time))
-    made.attributes.emplace_back("time", time);
-  made.attributes.emplace_back("datacontenttype", "application/json");
-  made.kind = data_kind::binary;
-  made.data = json::serialize(
-    json::object{{"ID", made.id},
+    event.attributes.emplace_back("time", time);
+  event.attributes.emplace_back("datacontenttype", "application/json");
+  event.kind = data_kind::binary;
+  event.data = json::serialize(
+    json::object{{"ID", event.id},
                  {"Data", or_null(message, "data")},
                  {"Attributes", or_null(message, "attributes")},
                  {"PublishTime", or_null(message, "publishTime")}});
-  return made;
+  return event;
 }
 
 } // namespace
@@ -61,22 +61,22 @@ json_items pull_answer_parser() {
 pulled_message read_message(const json_item& item, const std::string& source) {
   const auto& message = object_at(item.value, "message");
   std::string id{string_at(message, "messageId")};
-  pulled_message made;
-  made.ack_id = string_at(item.value, "ackId");
-  made.attempt = number_at(item.value, "deliveryAttempt");
+  pulled_message pulled;
+  pulled.ack_id = string_at(item.value, "ackId");
+  pulled.attempt = number_at(item.value, "deliveryAttempt");
   if (!is_printable_word(id, message_word_bytes_max)) {
-    made.problem
+    pulled.problem
       = "a message was skipped: "
         + (item.problem.empty() ? "it has no usable messageId" : item.problem);
   } else if (!item.problem.empty()) {
-    made.problem = "the message " + id + " was skipped: " + item.problem;
+    pulled.problem = "the message " + id + " was skipped: " + item.problem;
   } else {
-    made.event = event_of(message, source);
-    made.published_ms
+    pulled.event = event_of(message, source);
+    pulled.published_ms
       = parse_rfc3339(string_at(message, "publishTime")).value_or(0);
-    made.event.digest = pubsub_digest(id, made.published_ms);
+    pulled.event.digest = pubsub_digest(id, pulled.published_ms);
   }
-  return made;
+  return pulled;
 }
 
 } // namespace eventd::actors

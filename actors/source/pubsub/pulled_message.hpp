@@ -29,7 +29,7 @@ struct pulled_message {
   uint64_t attempt = 0;
 };
 
-/// Tells a message from one that has the same id in a later topic.
+/// Distinguishes a message from one with the same id in a recreated topic.
 uint64_t pubsub_digest(std::string_view id, int64_t published_ms);
 
 /// Returns a reader for the answer of `subscriptions.pull`.

@@ -15,9 +15,9 @@ namespace {
 
 /// The ids, with spaces between them.
 constexpr std::string_view messages_mark = "messages";
-/// When the newest was published.
+/// When the newest message was published.
 constexpr std::string_view published_mark = "published";
-/// How many ms before that each was published. An older eventd writes none.
+/// How many ms older each message is. An older eventd does not write this mark.
 constexpr std::string_view ages_mark = "ages";
 
 int64_t marked_ms(std::string_view text) {
@@ -36,30 +36,30 @@ sent_messages::sent_messages(const source_marks& marks) {
 
 source_marks sent_messages::marks() const {
   int64_t newest_ms = 0;
-  for (const auto& x : all_)
-    newest_ms = std::max(newest_ms, x.published_ms);
+  for (const auto& sent : all_)
+    newest_ms = std::max(newest_ms, sent.published_ms);
   std::string ids;
   std::string ages;
-  for (const auto& x : all_) {
+  for (const auto& sent : all_) {
     const auto* space = ids.empty() ? "" : " ";
-    ids.append(space).append(x.id);
-    ages.append(space).append(std::to_string(newest_ms - x.published_ms));
+    ids.append(space).append(sent.id);
+    ages.append(space).append(std::to_string(newest_ms - sent.published_ms));
   }
-  source_marks made;
-  made.emplace(messages_mark, std::move(ids));
+  source_marks values;
+  values.emplace(messages_mark, std::move(ids));
   if (newest_ms > 0) {
-    made.emplace(published_mark, std::to_string(newest_ms));
-    made.emplace(ages_mark, std::move(ages));
+    values.emplace(published_mark, std::to_string(newest_ms));
+    values.emplace(ages_mark, std::move(ages));
   }
-  return made;
+  return values;
 }
 
-bool sent_messages::comes_again(const pulled_message& x) {
-  auto found = std::ranges::find(all_, x.event.id, &message::id);
+bool sent_messages::comes_again(const pulled_message& pulled) {
+  auto found = std::ranges::find(all_, pulled.event.id, &message::id);
   if (found == all_.end())
     return false;
   // Ids are unique only within a topic, so a new topic can use them again.
-  if (found->published_ms > 0 && x.published_ms > found->published_ms) {
+  if (found->published_ms > 0 && pulled.published_ms > found->published_ms) {
     all_.erase(found);
     return false;
   }
@@ -67,10 +67,10 @@ bool sent_messages::comes_again(const pulled_message& x) {
   return true;
 }
 
-void sent_messages::add(const pulled_message& x) {
+void sent_messages::add(const pulled_message& pulled) {
   if (all_.size() >= count_max)
     all_.pop_front();
-  all_.push_back({x.event.id, x.published_ms, phase::acknowledging});
+  all_.push_back({pulled.event.id, pulled.published_ms, phase::acknowledging});
 }
 
 void sent_messages::remove(const std::string& id) {

@@ -20,7 +20,7 @@ class sent_messages {
 public:
   /// Beyond this, the oldest are forgotten, and may be sent twice.
   static constexpr size_t count_max = 500;
-  /// Pub/Sub repeats a message after a minute; this leaves it much more time.
+  /// Pub/Sub redelivers a message after a minute. This leaves a wide margin.
   static constexpr int64_t remembered_ms = 10 * 60'000;
 
   explicit sent_messages(const source_marks& marks);
@@ -30,12 +30,12 @@ public:
 
   /// Returns true if the event of this message is stored already. The next
   /// acknowledgement then covers it.
-  bool comes_again(const pulled_message& x);
+  bool comes_again(const pulled_message& pulled);
   /// Records a message whose event is being stored. The next acknowledgement
   /// covers it.
-  void add(const pulled_message& x);
+  void add(const pulled_message& pulled);
   void remove(const std::string& id);
-  /// @param is_certain it has arrived, and before the deadline
+  /// @param is_certain Pub/Sub got the acknowledgement before the deadline
   void end_acknowledgement(bool is_certain);
   /// Forgets the messages that Pub/Sub will not send again.
   void forget_old(int64_t now_ms);

@@ -25,7 +25,7 @@ namespace eventd::actors::webhooks {
 
 namespace {
 
-// Anybody can send a request, so these bound the work for a wrong one.
+// Anybody can send a request, so these limit the work for a forged one.
 constexpr size_t secrets_max = 4;
 constexpr size_t signature_items_max = 16;
 constexpr size_t public_key_signatures_max = 4;
@@ -83,7 +83,7 @@ result<void> check_token(const scheme& rules,
   auto header = first_header(request, rules.headers);
   if (header.empty())
     return lacks_header("MissingToken", rules.headers);
-  // Digests are compared, so that the time does not tell a secret's length.
+  // Compares digests, so that timing does not reveal a secret's length.
   for (const auto& token : tokens_in(header))
     for (const auto& known : secrets)
       if (are_equal(sha256_of(token), sha256_of(known.bytes)))
@@ -126,7 +126,7 @@ std::string from_hex(std::string_view digits) {
   return digits.empty() ? bytes : "";
 }
 
-/// Whether a signature in hex or in base64 has these bytes.
+/// Whether the signature, in hex or base64, decodes to these bytes.
 bool spells(std::string_view signature, std::string_view bytes) {
   return are_equal(signature.size() == 2 * bytes.size()
                      ? from_hex(signature)
@@ -245,7 +245,7 @@ result<void> check_signature(const scheme& rules,
                    "the signature in " + rules.headers.front()
                      + " is wrong: the sender has another secret, or a proxy "
                        "has changed the body");
-  // Only now, so that this reason always means that the secret is right.
+  // This comes last, so StaleTimestamp always means that the secret is right.
   return has_time ? check_age(timestamp, now_ms) : result<void>{};
 }
 
@@ -263,7 +263,7 @@ std::optional<secret> decoded_key(std::string_view line) {
 
 std::string mac_of(const scheme& rules, std::string_view key,
                    std::span<const std::string_view> parts) {
-  // Looking it up costs as much as a kilobyte of hashing.
+  // Fetched only once, because that costs as much as hashing a kilobyte.
   static auto* const hmac = EVP_MAC_fetch(nullptr, "HMAC", nullptr);
   std::unique_ptr<EVP_MAC_CTX, decltype(&EVP_MAC_CTX_free)> context{
     EVP_MAC_CTX_new(hmac), EVP_MAC_CTX_free};

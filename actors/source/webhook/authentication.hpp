@@ -36,7 +36,7 @@ std::string mac_of(const scheme& rules, std::string_view key,
 result<std::vector<secret>> read_secrets(const scheme& rules,
                                          std::string_view text);
 
-/// Succeeds if one of the secrets fits. It compares in constant time.
+/// Succeeds if one of the secrets matches. It compares in constant time.
 /// @errors `ec::forbidden`, with one of the reasons MissingToken, BadToken,
 ///   MissingSignature, BadSignature and StaleTimestamp. It quotes nothing of
 ///   the request

@@ -46,8 +46,8 @@ provider gitlab() {
     .subject = {.fields = {"project.path_with_namespace"}}};
 }
 
-/// Slack's documentation, "Verifying requests from Slack". Each list has the
-/// place in the Events API first, and then those in interactions and commands.
+/// Slack's documentation, "Verifying requests from Slack". Each list names the
+/// field of the Events API first, then those of interactions and commands.
 provider slack() {
   return {.name = "slack",
           .authentication

@@ -14,7 +14,7 @@ namespace eventd::actors::webhooks {
 
 using names = std::vector<std::string>;
 
-/// Where a request has a value. The first place that has one counts.
+/// Where to find a value in a request. The first place that has one wins.
 struct selector {
   names fields = {}; ///< Paths in JSON, such as "data.object.id", or in a form.
   names headers = {};
@@ -27,7 +27,7 @@ enum class proof : uint8_t { none, token, signature };
 /// How a sender authenticates its requests.
 struct scheme {
   proof kind = proof::none;
-  names headers = {}; ///< The first that a request has holds the proof.
+  names headers = {}; ///< The proof is in the first one that is present.
 
   // The rest is about signatures.
   /// The signed text, with `{id}`, `{timestamp}` and `{body}` for its parts.

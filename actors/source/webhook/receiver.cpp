@@ -24,7 +24,7 @@ hook_answer refused(int32_t status, std::string reason, std::string why) {
 
 hook_answer unauthorized(const scheme& rules, const failure& why) {
   auto answer = refused(401, why.reason, why.detail);
-  // Some senders show their password only when they are asked for it.
+  // Some senders send their password only after this challenge.
   if (rules.kind == proof::token
       && ascii::iequals(rules.headers.front(), "Authorization"))
     answer.headers = {{"WWW-Authenticate", "Basic realm=\"webhook\""}};

@@ -18,11 +18,11 @@ struct receiver {
   provider rules; ///< With the user's changes.
   std::vector<secret> secrets = {};
   std::string source = {}; ///< Of its events.
-  /// The user has said where the id is, so a request without one is a surprise.
+  /// The user has set `spec.id`, so a request without an id causes a warning.
   bool expects_id = false;
 
-  /// An authentic request is never refused for its content, because its sender
-  /// could only send the same again.
+  /// Never refuses an authenticated request for its content, because the sender
+  /// could only send the same request again.
   hook_answer answer(hook_request request, int64_t now_ms) const;
 };
 

@@ -28,7 +28,7 @@ std::string_view json_in(std::string_view body) {
   return body.starts_with('{') || body.starts_with('[') ? body : "";
 }
 
-/// A wrong escape stays as it is (WHATWG URL, "percent-decode").
+/// An invalid escape stays as it is (WHATWG URL, "percent-decode").
 std::string form_decoded(std::string_view text) {
   std::string out;
   for (size_t i = 0; i < text.size(); ++i) {
@@ -78,7 +78,7 @@ std::string scalar_text(simdjson::ondemand::value value) {
                                                              : "";
   if (type != json_type::number && type != json_type::boolean)
     return {};
-  // As it is written, so that a long id is not rounded.
+  // Takes the raw text, so that a long id is not rounded.
   text = value.raw_json_token();
   return std::string{text.substr(0, text.find_first_of(json_spaces))};
 }

@@ -28,11 +28,11 @@ public:
   request_values(const request_values&) = delete;
   ~request_values();
 
-  /// Returns any bytes, or an empty text if no place has a value.
+  /// Returns the value, which can be any bytes, or "" if no place has one.
   std::string find(const selector& places);
 
-  /// Returns a string, or a number or boolean as it is written. Anything else
-  /// is empty. In a form whose field `payload` has JSON, it looks there.
+  /// Returns a string, or the raw text of a number or boolean, or else "". If
+  /// the body is a form with JSON in its field `payload`, it reads that JSON.
   std::string field(std::string_view path);
 
 private:

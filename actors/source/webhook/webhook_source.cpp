@@ -159,7 +159,7 @@ void read_scheme(strict_reader& spec, provider& out) {
 
 result<webhook_spec> read_spec(const json::object& document) {
   std::optional<failure> problem;
-  auto spec = strict_reader{document, "", problem}.object("spec");
+  auto spec = strict_reader{document, /*path=*/"", problem}.object("spec");
   const auto* known = provider_named(spec.string("provider").value_or(""));
   if (known == nullptr)
     return invalid_field("spec.provider", "is required: name the sender");
@@ -202,16 +202,17 @@ result<std::shared_ptr<const source_plan>> plan(const json::object& document,
     wanted.secrets = std::move(*secrets);
   }
   wanted.source = path_of_source(document, "webhooksources");
-  auto made = std::make_shared<source_plan>();
-  made->status["url"] = without_end_slashes(in.public_url) + '/' + space
-                        + "/webhooksources/"
-                        + std::string{string_at(document, "metadata.name")};
-  made->delivery.policy.retry = 0; // The sender retries what a URL refuses.
-  made->receive = [wanted = std::move(wanted)](
-                    hook_request request, const source_marks&, int64_t now_ms) {
-    return wanted.answer(std::move(request), now_ms);
-  };
-  return made;
+  auto planned = std::make_shared<source_plan>();
+  planned->status["url"] = without_end_slashes(in.public_url) + '/' + space
+                           + "/webhooksources/"
+                           + std::string{string_at(document, "metadata.name")};
+  planned->delivery.policy.retry = 0; // The sender retries what a URL refuses.
+  planned->receive
+    = [wanted = std::move(wanted)](hook_request request, const source_marks&,
+                                   int64_t now_ms) {
+        return wanted.answer(std::move(request), now_ms);
+      };
+  return planned;
 }
 
 std::vector<std::string> warn(const json::object& document) {
