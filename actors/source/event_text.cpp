@@ -12,44 +12,44 @@ namespace eventd::actors {
 
 namespace {
 
-void write(std::string& out, const source_event& x,
+void write(std::string& out, const source_event& event,
            std::span<const std::pair<std::string, std::string>> overrides,
            std::string_view position) {
   std::vector<attribute_view> all;
   auto add = [&all](std::string_view name, std::string_view value) {
     all.push_back({name, value, attribute_type::string, {}});
   };
-  auto is_new = x.original.empty();
-  auto old = is_new ? event_view{} : x.original[0];
+  auto is_new = event.original.empty();
+  auto old = is_new ? event_view{} : event.original[0];
   if (is_new) {
-    all.reserve(4 + x.attributes.size() + overrides.size());
-    add("id", x.id);
-    add("source", x.source);
-    add("type", x.type);
+    all.reserve(4 + event.attributes.size() + overrides.size());
+    add("id", event.id);
+    add("source", event.source);
+    add("type", event.type);
   } else {
     all = old.attributes();
   }
-  for (const auto& [name, value] : x.attributes)
+  for (const auto& [name, value] : event.attributes)
     add(name, value);
   for (const auto& own : overrides) {
-    std::erase_if(all, [&](const auto& y) { return y.name == own.first; });
+    std::erase_if(all, [&](const auto& x) { return x.name == own.first; });
     add(own.first, own.second);
   }
   std::string memory;
   if (is_new)
-    add_digest(x.digest, all, memory);
+    add_digest(event.digest, all, memory);
   else
     for (const auto& header : old.headers())
       all.push_back(header);
-  for (const auto& [name, value] : x.headers)
+  for (const auto& [name, value] : event.headers)
     all.push_back({name, value, attribute_type::header, {}});
   if (!position.empty())
     all.push_back({position_header, position, attribute_type::header, {}});
   event_writer writer{out, is_new ? spec_version::v1_0 : old.version(),
-                      is_new ? x.kind : old.kind(), all.size()};
+                      is_new ? event.kind : old.kind(), all.size()};
   for (const auto& each : all)
     writer.attribute(each);
-  writer.data(is_new ? std::string_view{x.data} : old.data());
+  writer.data(is_new ? std::string_view{event.data} : old.data());
 }
 
 } // namespace
@@ -58,7 +58,7 @@ event_batch
 to_batch(std::span<const source_event> events,
          std::span<const std::pair<std::string, std::string>> overrides,
          std::string_view position) {
-  // About the size of the attributes. It only saves copies.
+  // An estimate, which only serves to avoid reallocations.
   constexpr size_t usual_attribute_bytes = 256;
   auto bytes = std::make_shared<std::string>();
   auto size = position.size();
@@ -69,9 +69,9 @@ to_batch(std::span<const source_event> events,
   for (size_t i = 0; i < events.size(); ++i)
     write(*bytes, events[i], overrides,
           i + 1 == events.size() ? position : std::string_view{});
-  auto made
-    = event_batch::reopen(bytes, 0, static_cast<uint32_t>(events.size()));
-  return made ? std::move(*made) : event_batch{};
+  auto batch = event_batch::reopen(bytes, /*position=*/0,
+                                   static_cast<uint32_t>(events.size()));
+  return batch ? std::move(*batch) : event_batch{};
 }
 
 std::optional<std::string_view> position_in(const event_view& event,
@@ -93,15 +93,15 @@ std::string to_text(const source_marks& marks) {
 }
 
 source_marks marks_of(std::string_view text) {
-  source_marks made;
+  source_marks marks;
   storage::byte_reader in{text};
   while (!in.at_end() && in.ok()) {
     auto name = std::string{in.string()};
     auto value = std::string{in.string()};
     if (in.ok())
-      made.insert_or_assign(std::move(name), std::move(value));
+      marks.insert_or_assign(std::move(name), std::move(value));
   }
-  return made;
+  return marks;
 }
 
 void update(source_marks& marks, const source_marks& changes) {

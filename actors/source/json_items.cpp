@@ -13,7 +13,7 @@ namespace {
 /// No key member has a longer name.
 constexpr size_t item_key_bytes_max = 32;
 
-/// If the key members of an item take more, the item cannot be identified.
+/// An item whose key members exceed this size cannot be identified.
 constexpr size_t item_outline_bytes_max = size_t{64} << 10;
 
 } // namespace
@@ -107,22 +107,22 @@ void json_items::keep(std::string_view text) {
 void json_items::end_item() {
   auto text = std::exchange(text_, {});
   auto outline = std::exchange(outline_, {});
-  json_item made;
+  json_item item;
   if (std::exchange(is_too_large_, false))
-    made.problem = "it is too large";
+    item.problem = "it is too large";
   else if (deepest_ - item_depth_ >= item_depth_max)
-    made.problem = "it is nested deeper than " + std::to_string(item_depth_max)
+    item.problem = "it is nested deeper than " + std::to_string(item_depth_max)
                    + " levels";
   else if (auto whole = parse_document(text))
-    made.value = std::move(*whole);
+    item.value = std::move(*whole);
   else
-    made.problem = "it is not valid JSON";
-  if (!made.problem.empty())
+    item.problem = "it is not valid JSON";
+  if (!item.problem.empty())
     if (auto known = parse_document(outline))
-      made.value = std::move(*known);
-  kept_bytes_ += sizeof made + (made.problem.empty() ? text : outline).size();
+      item.value = std::move(*known);
+  kept_bytes_ += sizeof item + (item.problem.empty() ? text : outline).size();
   if (!is_full())
-    items_.push_back(std::move(made));
+    items_.push_back(std::move(item));
 }
 
 } // namespace eventd::actors

@@ -48,7 +48,7 @@ public:
 
   /// Returns the key members of the document, with null in place of each item.
   /// @errors `ec::invalid_request`: it is not a complete JSON object, or even
-  ///   the key members of its items take too much room
+  ///   the key members of its items are too large
   result<json::object> frame() const;
 
   const std::vector<json_item>& items() const { return items_; }

@@ -14,7 +14,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// A longer reason is cut. The text of an unknown server gets less room.
+/// A longer reason is truncated. A body that is not JSON has the lower limit.
 constexpr size_t reason_bytes_max = 500;
 constexpr size_t unknown_reason_bytes_max = 200;
 

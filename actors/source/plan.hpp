@@ -38,18 +38,17 @@ struct source_event {
   std::vector<std::pair<std::string, std::string>> attributes = {};
   data_kind kind = data_kind::none;
   std::string data = {};
-  /// The event, if the origin has a CloudEvent already. It goes on unchanged,
-  /// plus `attributes`. Then `type`, `kind` and `data` have no effect.
+  /// The event, if the origin has a CloudEvent already. SOURCE only adds
+  /// `attributes` to it. Then `type`, `kind` and `data` have no effect.
   event_batch original = {};
   /// A URL gets the events of one stream one after another.
   std::optional<uint64_t> stream = {};
-  /// If not 0, it tells this occurrence from others to which the origin has
-  /// given the same id. It must be the same when the occurrence comes again.
+  /// If not 0, it distinguishes occurrences to which the origin has given the
+  /// same id. A redelivery must have the same digest.
   uint64_t digest = 0;
-  /// If set, SOURCE tells the reader what has become of the event: see
-  /// `settle`.
+  /// If set, SOURCE reports the event's outcome to the reader: see `settle`.
   std::optional<uint64_t> ticket = {};
-  bool is_new = false;      ///< The origin says that it has not sent it before.
+  bool is_new = false;      ///< The origin says that this is no redelivery.
   header_list headers = {}; ///< The trace context of a webhook.
 };
 
@@ -72,15 +71,15 @@ struct sleep_until {
   int64_t at_ms = 0;
 };
 
-/// Sends events to the sink. SOURCE calls `next` again when the sink has all,
-/// or when it has set the others aside.
+/// Sends events to the sink. SOURCE calls `next` again once each event has
+/// reached the sink or is parked.
 struct emit_events {
   std::vector<source_event> events; ///< At most `emitted_events_max`.
   /// The marks that change with these events. An empty value removes a mark.
   source_marks marks;
   /// If not 0, SOURCE calls `next` at once, and sends each event on its own.
-  /// The reader keeps to this many events that are not settled. The sink must
-  /// not be a log, and there must be no marks.
+  /// The reader must keep at most this many events unsettled. The sink must not
+  /// be a log, and there must be no marks.
   size_t parallelism = 0;
 };
 
@@ -120,7 +119,7 @@ public:
   /// @param now_ms ms since 1970
   virtual source_step next(int64_t now_ms) = 0;
 
-  /// Whether its events are made by the clock, which must then be right.
+  /// Whether the clock triggers its events. The clock must then be right.
   virtual bool is_timer() const { return false; }
 
   /// Gets the answer if the last step was a `host_request`.
@@ -131,10 +130,10 @@ public:
   /// failure, and later restarts the reader from its marks.
   virtual bool recover(const failure&, int64_t /*now_ms*/) { return false; }
 
-  /// Called as soon as the sink or its dead letter sink has an event with this
-  /// ticket, or SOURCE has stored it or given it up. Returns true if the reader
-  /// tells its origin only after the whole step. A source that stops before
-  /// that then recognises the event when it comes again.
+  /// Called once the event with this ticket is delivered, dead-lettered, stored
+  /// by SOURCE or given up. Returns true if the reader acknowledges it to the
+  /// origin only after the whole step. If the source stops before that, it then
+  /// recognises the redelivery.
   virtual bool settle(uint64_t /*ticket*/, bool /*has_arrived*/) {
     return true;
   }
@@ -143,15 +142,15 @@ public:
   /// SOURCE then drops it unsettled, unless it has begun to deliver it.
   virtual bool is_taken_back(uint64_t /*ticket*/) const { return false; }
 
-  /// Whether the reader can go on without settling an event, because its origin
-  /// then sends that one again. Otherwise SOURCE stores an event that is stuck.
+  /// Whether the reader can leave an event unsettled, because its origin will
+  /// redeliver it. Otherwise SOURCE stores an event that is stuck.
   virtual bool can_leave() const { return false; }
 
   /// Called instead of `settle`, if `can_leave`. The reader must take the event
   /// out of the marks that it has emitted with it.
   virtual void leave(uint64_t /*ticket*/, source_marks& /*emitted*/) {}
 
-  /// Returns the settled events of which the reader has failed to tell its
+  /// Returns the settled events that the reader could not acknowledge to its
   /// origin. When they come again, SOURCE settles them without a delivery.
   /// @param is_ending no further event will be settled
   virtual std::vector<inbox_receipt> take_unconfirmed(bool /*is_ending*/) {
@@ -201,17 +200,17 @@ struct hook_answer {
   source_marks marks = {};  ///< Stored with the events, as in `emit_events`.
   std::string warning = {}; ///< If not empty, as in `source_reader::warn`.
   std::string reason = {};  ///< The status counts refusals by this word.
-  header_list headers = {}; ///< Of the response.
+  header_list headers = {}; ///< Sent with the response.
 };
 
 // -- the whole source ---------------------------------------------------------
 
 using source_readers = std::vector<std::unique_ptr<source_reader>>;
 
-inline source_readers one_reader(std::unique_ptr<source_reader> x) {
-  source_readers made;
-  made.push_back(std::move(x));
-  return made;
+inline source_readers one_reader(std::unique_ptr<source_reader> reader) {
+  source_readers readers;
+  readers.push_back(std::move(reader));
+  return readers;
 }
 
 /// What a source does, according to its object. Threads share a plan, so its
@@ -246,9 +245,9 @@ struct kube_access {
   std::string token;
   std::string token_file; ///< See `http_call`.
   http_trust trust;
-  /// Returns all this as its files have it now. May be empty. Threads: any.
+  /// Reloads these settings from their files. May be empty. Threads: any.
   std::function<kube_access()> renew = {};
-  bool lacks_pod_token = false; ///< That is why a node in a Pod has no `url`.
+  bool lacks_pod_token = false; ///< Explains why a node in a Pod has no `url`.
 
   kube_access now() const { return renew ? renew() : *this; }
 };
@@ -266,8 +265,8 @@ public:
 
 /// What a kind can look up when it reads its object.
 struct source_context {
-  /// Returns an object of the same namespace, if it exists. eventd makes a new
-  /// plan when an object changes that the source has asked for.
+  /// Returns an object of the same namespace, if it exists. If an object that
+  /// the source has asked for changes, eventd makes a new plan.
   std::function<std::optional<json::object>(const reference&)> find;
   /// The sink, as an absolute URL to which a program on this machine can POST.
   std::string sink_url;
@@ -277,7 +276,7 @@ struct source_context {
   const local_tokens* tokens = nullptr; ///< Null if `own_url` needs no token.
   /// Whether eventd runs a subject of this SinkBinding. May be empty.
   std::function<bool(const json::object& binding)> runs_subject = {};
-  bool sink_is_log = false; ///< It takes many events at once.
+  bool sink_is_log = false; ///< The sink takes many events at once.
   bool sink_is_queue = false;
 };
 

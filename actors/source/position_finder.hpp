@@ -52,7 +52,7 @@ public:
       env_.ask(claim_.channel, atom::append_v, batch).then(then, failed);
   }
 
-  /// Leaves the claim on the current sink out of `release_claims`.
+  /// Makes `release_claims` skip the claim on the current sink.
   void keep_claim() { claim_.token = 0; }
 
   void release_claims() const {
@@ -74,7 +74,7 @@ private:
     return caf::actor_cast<source_sink_actor>(claim_.channel);
   }
 
-  /// Any replica would answer, but only the leader surely has the newest row.
+  /// Any replica would answer, but only the leader is sure to be up to date.
   void read_row(const replica_actor& shard, const std::string& row,
                 text_handler then) {
     auto failed = [this](const caf::error& why) { fail(from_caf(why).detail); };
@@ -102,7 +102,7 @@ private:
   /// Claims the channel, and gets the changes of the position that it holds.
   void open_sink(const std::string& name) {
     if (name.empty())
-      return succeed({});
+      return succeed(/*end=*/{});
     auto failed = [this, name](const caf::error& why) {
       cannot_open_sink(name, from_caf(why));
     };
@@ -211,7 +211,7 @@ private:
   source_reporter& reporter_;
   found_handler on_found_;
   text_handler on_failure_;
-  source_position found_; ///< So far.
+  source_position found_; ///< The result of the search so far.
   bool is_searching_ = false;
   bool has_read_twice_ = false;
   bool uses_claims_ = false;

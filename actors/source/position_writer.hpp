@@ -8,7 +8,7 @@
 namespace eventd::actors {
 
 /// Writes the position of a source to its home shard, and retries until that
-/// succeeds. Changes during a write share the next one.
+/// succeeds. Changes made during a write all go into the next write.
 class position_writer {
 public:
   position_writer(source_env& env, source_reporter& reporter,
@@ -61,8 +61,8 @@ private:
     cursor_commit row{next.is_whole ? uid : changes_row(uid),
                       storage::no_channel, std::move(next.text),
                       has_waiter() || env_.is_stopping()};
-    // An answer of `unit_t` is an empty message, which a typed request's
-    // continuation refuses in CAF 0.17; the untyped one takes it.
+    // An answer of `unit_t` is an empty message. In CAF 0.17, only the
+    // continuation of an untyped request accepts that.
     auto home = caf::actor_cast<caf::actor>(env_.wiring().home);
     env_.ask(home, atom::commit_v, std::move(row))
       .then(

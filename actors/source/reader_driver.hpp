@@ -50,7 +50,7 @@ public:
     slot.due_ms = env_.wake_in(0);
   }
 
-  /// A reader that events refer to stays, but only to settle them.
+  /// Closes the readers. One with unsettled events stays, only to settle them.
   void stop_reading() {
     for (auto& slot : slots_) {
       if (slot.reader.use_count() > 1)
@@ -131,14 +131,14 @@ private:
   struct reader_slot {
     std::shared_ptr<source_reader> reader; ///< Null once it is closed.
     size_t index = 0;
-    uint64_t serial = 0; ///< Changes to ignore a pending answer of HOST.
+    uint64_t serial = 0; ///< Changing it discards HOST's pending answer.
     int64_t started_ms = 0;
-    /// Never while the reader waits for HOST or the sink.
+    /// It is `never` while the reader waits for HOST or the sink.
     int64_t due_ms = source_env::never;
     int64_t sleeps_until_ms = 0; ///< By the wall clock, which can be set.
     bool must_restart = false;
     bool works = false;
-    size_t parallelism = 0; ///< The last that `emit_events` has had.
+    size_t parallelism = 0; ///< The last nonzero one of `emit_events`.
     uint32_t failures = 0;  ///< In a row.
     give_up problem = {};   ///< Its message is empty if there is none.
     std::string note = {};  ///< Its note and its obstacle, as last reported.
@@ -228,7 +228,7 @@ private:
   void close(reader_slot& slot) {
     if (!slot.reader)
       return;
-    redeliveries_.expect_unconfirmed(*slot.reader, true);
+    redeliveries_.expect_unconfirmed(*slot.reader, /*is_ending=*/true);
     slot.reader = nullptr;
     slot.due_ms = source_env::never;
     disconnect(slot);
@@ -254,12 +254,12 @@ private:
   }
 
   void restart(reader_slot& slot) {
-    // With a full outbox, it would only use up the origin's delivery attempts.
+    // With a full outbox, a restart only wastes the origin's delivery attempts.
     if (slot.parallelism > 0 && sender_.size() >= slot.parallelism) {
       slot.due_ms = env_.now_ms() + first_backoff_ms;
       return;
     }
-    redeliveries_.expect_unconfirmed(*slot.reader, true);
+    redeliveries_.expect_unconfirmed(*slot.reader, /*is_ending=*/true);
     slot.must_restart = false;
     slot.started_ms = env_.now_ms();
     if (auto fresh = make_readers(); slot.index < fresh.size()) {

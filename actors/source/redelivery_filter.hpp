@@ -7,11 +7,11 @@
 
 namespace eventd::actors {
 
-/// Recognises finished events that their origin sends again, because it has got
-/// no acknowledgement. The position stores their hashes. Pure.
+/// Recognises finished events that their origin redelivers because it got no
+/// acknowledgement. The position stores their hashes. Pure.
 class redelivery_filter {
 public:
-  /// If other messages come for so long, another consumer got the redelivery.
+  /// If only other events come this long, another consumer got the redelivery.
   static constexpr int64_t timeout_ms = 5 * 60'000LL;
 
   explicit redelivery_filter(source_position& position) : position_(position) {}
@@ -31,7 +31,7 @@ public:
   }
 
   /// Settles and removes the expected events, and returns their number.
-  /// Different messages can be alike in everything, so each hash counts once.
+  /// Two messages can be identical, so each stored hash drops only one event.
   size_t drop_from(source_payload& payload, int64_t now_ms) {
     expiry_ms_ = expiry_ms_.value_or(now_ms + timeout_ms);
     if (expiry_ms_ < now_ms)
@@ -43,7 +43,9 @@ public:
       // Versions up to 0.3.0 remembered only ids.
       auto has_arrived
         = position_.forget_one(hash) || position_.forget_one(hash_of_id(event));
-      if (!has_arrived && !position_.forget_one(hash_of_receipt(hash, false)))
+      if (!has_arrived
+          && !position_.forget_one(
+            hash_of_receipt(hash, /*has_arrived=*/false)))
         return false;
       payload.settle(hash, event.ticket, has_arrived);
       return true;

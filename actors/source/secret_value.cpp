@@ -8,14 +8,14 @@
 namespace eventd::actors {
 
 secret_key read_secret_key(strict_reader fields) {
-  secret_key made{fields.string("name").value_or(""),
-                  fields.string("key").value_or("")};
-  if (made.name.empty())
+  secret_key selector{fields.string("name").value_or(""),
+                      fields.string("key").value_or("")};
+  if (selector.name.empty())
     fields.refuse("name", "is required: give the name of the Secret");
-  if (made.key.empty())
+  if (selector.key.empty())
     fields.refuse("key",
                   "is required: give the key of the value in the Secret");
-  return made;
+  return selector;
 }
 
 result<std::string> secret_value(const source_context& in,

@@ -25,7 +25,7 @@ public:
            || (outbox_ && outbox_->sink_failures() >= source_failures_max);
   }
 
-  /// The sink will never take an event.
+  /// The sink has refused an event for good.
   void count_refusal(const std::string& why) {
     ++refusals_;
     problem_ = "the sink refused an event: " + why;

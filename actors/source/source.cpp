@@ -84,8 +84,8 @@ private:
     return promise;
   }
 
-  /// Whether this webhook can share the last append. No append takes more than
-  /// half of many webhooks, so that the others are checked during its sync.
+  /// Whether this webhook can share the last append. If many wait, an append
+  /// takes at most half, so that the others are checked during its sync.
   bool can_join(const hook_answer& answer) const {
     constexpr size_t few_hooks = 16;
     // While the source is busy, the first payload is being sent.
@@ -124,7 +124,7 @@ private:
   }
 
   void drop_redeliveries(source_payload& payload) {
-    redeliveries_.expect_unconfirmed(*payload.settler, false);
+    redeliveries_.expect_unconfirmed(*payload.settler, /*is_ending=*/false);
     if (!position_.remembers_any())
       return;
     reporter_.count_duplicates(redeliveries_.drop_from(payload, env_.now_ms()));
@@ -214,7 +214,7 @@ private:
     });
   }
 
-  /// Leaves the current webhooks to their senders, which wait only for seconds.
+  /// Tells the webhooks' senders to retry, because they wait only for seconds.
   void give_back(const failure& why) {
     const auto* reason = why == ec::no_space ? "SinkFull" : "Overloaded";
     for (auto& waiting : current().hooks)
@@ -230,7 +230,7 @@ private:
       if (answer) {
         stored(answer->duplicates);
         sink_.reset_refusals();
-        sent(false);
+        sent(/*must_write=*/false);
       } else if (is_refusal(answer.error().code)) {
         current().is_too_large = true;
         for (const auto& span : current().spans)
@@ -251,8 +251,8 @@ private:
     if (!payload.settler)
       return;
     for (const auto& event : payload.events)
-      payload.settle(hash_of_event(event), event.ticket, true);
-    // The origin now removes them. Only their producer knows if that is right.
+      payload.settle(hash_of_event(event), event.ticket, /*has_arrived=*/true);
+    // The origin deletes duplicates, and only their producer can judge them.
     reporter_.warn({duplicates, "the sink has dropped a message as a duplicate "
                                 "of an earlier one with the same id"});
   }
@@ -327,14 +327,14 @@ private:
       return;
     if (is_finishing_)
       return finish();
-    // A source that stops works only for webhooks.
+    // While it stops, a source delivers only the events of webhooks.
     if (!env_.is_stopping() || (is_delivering_ && !current().reader))
       sender_.send_due();
     if (!is_delivering_)
       return;
     if (!outbox->has_batch()) {
       is_delivering_ = false;
-      sent(false);
+      sent(/*must_write=*/false);
     } else if (env_.is_stopping()) {
       if (!sender_.has_open_attempts())
         finish();
@@ -347,9 +347,9 @@ private:
     }
   }
 
-  /// Tells the holder of an event that it is finished.
+  /// Reports a finished event to its owner: see `outgoing_event::holder`.
   void settle(const outgoing_event& event, bool has_arrived, int32_t status) {
-    // A webhook must not hear that a refused event is stored.
+    // A webhook's sender must not be told that a refused event is stored.
     if (!has_arrived && event.held_by == outgoing_event::holder::batch)
       for (auto& waiting : current().hooks) {
         if (current().is_too_large)
@@ -363,7 +363,8 @@ private:
       return current().settle(event.hash, event.ticket, has_arrived);
     case outgoing_event::holder::reader:
       event.settler->settle(*event.ticket, has_arrived);
-      return redeliveries_.expect_unconfirmed(*event.settler, false);
+      return redeliveries_.expect_unconfirmed(*event.settler,
+                                              /*is_ending=*/false);
     case outgoing_event::holder::position:
       position_.advance({{event.mark, ""}});
       return writer_.write_soon();
@@ -374,13 +375,13 @@ private:
   }
 
   /// Ends the current payload, although the sink lacks some of its events. One
-  /// write stores them together with the marks that pass them.
+  /// write stores those events and the marks that move past them.
   void park() {
     is_delivering_ = false;
     auto tickets = sender_.park(current().marks, position_);
     writer_.write_then([this, tickets] {
       for (auto ticket : tickets)
-        current().settler->settle(ticket, true);
+        current().settler->settle(ticket, /*has_arrived=*/true);
       close_payload();
       take_turn();
     });
@@ -389,7 +390,7 @@ private:
   // -- start and stop ---------------------------------------------------------
 
   /// Runs at the start, and after an append whose outcome is unknown. Readers
-  /// restart only if another SOURCE has come further in the meantime.
+  /// restart only if another SOURCE has advanced the position in the meantime.
   void continue_at(source_position found, const sink_place& sink) {
     EVENTD_ASSERT(is_busy_ && must_find_);
     auto is_further = found.step() > position_.step();
@@ -403,7 +404,7 @@ private:
     if (!payloads_.empty() && env_.sink_is_channel())
       current().batch = {};
     if (was_stored) {
-      stored(0);
+      stored(/*duplicates=*/0);
       close_payload();
     } else if (starts) {
       close_readers();
@@ -478,7 +479,7 @@ private:
   void write_progress() {
     position_.remember(current().done);
     if (const auto& reader = current().settler)
-      redeliveries_.expect_unconfirmed(*reader, true);
+      redeliveries_.expect_unconfirmed(*reader, /*is_ending=*/true);
     if (writer_.has_waiter())
       writer_.write_soon();
     else
@@ -633,7 +634,7 @@ private:
   /// The first is being sent. Each reader adds at most one, and webhooks are
   /// limited by `limits::hooks_waiting_max`.
   std::list<source_payload> payloads_;
-  bool has_position_ = false;  ///< It was found once, so readers may run.
+  bool has_position_ = false;  ///< A search has succeeded, so readers may run.
   bool must_find_ = true;      ///< Nothing may be sent before the next search.
   bool is_busy_ = false;       ///< See `take_turn`.
   bool is_delivering_ = false; ///< The current payload is the outbox's batch.

@@ -69,7 +69,7 @@ struct source_order {
   std::string kind; ///< "PingSource"
   std::shared_ptr<const source_plan> plan;
   std::string channel;  ///< The sink's name, if it is a log of eventd's own.
-  std::string sink_uri; ///< Absolute. It is used if the sink is no log.
+  std::string sink_uri; ///< Absolute. Used if the sink is not a log.
   /// The trusted certificates for that server, as in `delivery_request`.
   std::shared_ptr<const std::string> ca;
   std::vector<std::pair<std::string, std::string>> overrides;
@@ -97,7 +97,7 @@ struct source_wiring {
   std::shared_ptr<const shard_map> map = {}; ///< May be null in tests.
 };
 
-/// CAF makes an actor's state without arguments, and the parts need theirs.
+/// CAF passes no arguments to an actor's state, but `source_state` needs some.
 struct source_holder {
   static constexpr const char* name = "eventd.source";
   source_holder() = default;

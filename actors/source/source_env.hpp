@@ -48,7 +48,7 @@ public:
   int64_t now_ms() const { return clock_ms(self_); }
 
   /// Makes sure that a tick comes by this time. If an earlier tick is pending,
-  /// that one must ask again.
+  /// this does nothing, and that tick must call `wake_at` again.
   void wake_at(int64_t at_ms) {
     if (at_ms >= (ticks_.empty() ? never : *ticks_.begin()))
       return;

@@ -21,8 +21,8 @@ namespace {
 /// How much of an event's id the status shows.
 constexpr size_t shown_id_bytes_max = 200;
 
-/// The grace of a batch while the position remembers many events. It must end,
-/// because the source forgets them only when it reads them again.
+/// The grace period of a batch while the position remembers many events. It
+/// must end, because the source forgets them only when it reads them again.
 constexpr int64_t long_grace_ms = 30'000;
 
 size_t bytes_parked(const outgoing_event& event) {
@@ -77,7 +77,7 @@ source_outbox::source_outbox(std::string sink_uri, std::string dead_letter_uri,
   spec_.delivery = policy;
   spec_.ordering = delivery_ordering::by_key;
   spec_.max_in_flight = limits::source_deliveries_max;
-  window_ = delivery_window{spec_, cursor{}, 0};
+  window_ = delivery_window{spec_, cursor{}, /*now_ms=*/0};
 }
 
 void source_outbox::add(outgoing_event event, int64_t now_ms) {
@@ -132,7 +132,7 @@ delivery_step source_outbox::next(int64_t now_ms) {
     feed_window();
     auto step = window_.next(now_ms);
     if (step.what != delivery_step::kind::send) {
-      // All that it has got may wait behind other events of their streams.
+      // Every event in the window may be waiting behind others of its stream.
       if (auto plan = window_.wants_more(); plan && plan->from < end_)
         continue;
       return step;
@@ -153,7 +153,7 @@ source_outbox::on_outcome(const delivery_step& step,
   if (outcome.hints.is_unconfirmed && window_.spare(step, now_ms))
     return {};
   if (outcome.hints.is_broken)
-    window_.suspect(step, false);
+    window_.suspect(step, /*is_sure=*/false);
   if (window_.is_failure(step.leg, outcome) && !window_.postpones(outcome)) {
     ++failures_in_row_;
     last_status_ = outcome.status;
@@ -170,7 +170,7 @@ source_outbox::on_outcome(const delivery_step& step,
   watch_.on_outcome(step.leg);
   constexpr uint32_t no_jitter = 500;
   auto fate = window_.on_outcome(step, outcome, now_ms, no_jitter);
-  // Nobody could resume a source, so 410 refuses only this event.
+  // A stopped source could not be resumed, so 410 refuses only this event.
   if (window_.gone())
     window_.configure(spec_, now_ms);
   // A source does not store its counts of attempts.
@@ -211,12 +211,12 @@ void source_outbox::count_sink_failure(int64_t now_ms) {
   sink_failed_ms_ = now_ms;
 }
 
-// -- setting events aside -----------------------------------------------------
+// -- parking events -----------------------------------------------------------
 
 bool source_outbox::is_stuck(int64_t now_ms) const {
   const auto& sink = window_.health(delivery_leg::subscriber);
   auto is_late = now_ms >= grace_end_ms_;
-  // Only the first bad event gets the grace, or each would slow the source.
+  // Only the first bad event gets a grace period, to keep the source fast.
   if (batch_.empty() || sink.is_unreachable()
       || (!is_late && parked_bytes_ == 0))
     return false;
@@ -247,7 +247,8 @@ std::vector<uint64_t> source_outbox::park(source_marks& marks, uint64_t step) {
     auto& event = events_.at(offset).event;
     // A slice would keep its whole batch in memory.
     auto bytes = std::make_shared<const std::string>(event.record.records());
-    event.record = event_batch::reopen(bytes, 0, 1).value();
+    event.record
+      = event_batch::reopen(bytes, /*position=*/0, /*count=*/1).value();
     if (is_sent_again(event)) {
       event.held_by = outgoing_event::holder::origin;
       event.settler->leave(*event.ticket, marks);
@@ -273,7 +274,7 @@ std::vector<outgoing_event> stored_events(const source_marks& parked) {
     storage::byte_reader in{value};
     auto since_ms = static_cast<int64_t>(in.varint());
     auto bytes = std::make_shared<const std::string>(in.rest());
-    if (auto record = event_batch::open(bytes, 0, 1))
+    if (auto record = event_batch::open(bytes, /*position=*/0, /*count=*/1))
       events.push_back({.record = std::move(*record),
                         .since_ms = since_ms,
                         .held_by = outgoing_event::holder::position,

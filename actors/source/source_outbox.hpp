@@ -20,11 +20,11 @@ namespace eventd::limits {
 /// The most events that one source delivers to a URL at the same time.
 inline constexpr uint32_t source_deliveries_max = 16;
 
-/// Once a source has set this much aside, it waits for each batch. The last
-/// batch may exceed the limit, and the position must still have room for it.
+/// Once a source has parked this many bytes, it waits for each batch. The last
+/// batch may exceed the limit, and must still fit into the position.
 inline constexpr size_t parked_bytes_max = size_t{8} << 20;
 
-/// The most events that a source sets aside without storing them. Its position
+/// The most events that a source parks without storing them. Its position
 /// must be able to remember them all until their origin sends them again.
 inline constexpr size_t unstored_parked_events_max = 1'000;
 
@@ -53,11 +53,11 @@ struct outgoing_event {
 
 /// Holds the events that a source sends one by one, and feeds them to a
 /// `delivery_window`, as a log does for a subscription. If some events of a
-/// batch are stuck, the source sets them aside and reads on.
+/// batch are stuck, the source parks them and continues to read.
 /// Pure. Threads: one. Times: any steady clock, in ms.
 class source_outbox {
 public:
-  /// A short failure should cost no write, so a batch gets this much time.
+  /// A batch gets this long before parking, so a short failure costs no write.
   static constexpr int64_t grace_ms = 1'000;
 
   source_outbox(std::string sink_uri, std::string dead_letter_uri,
@@ -83,21 +83,21 @@ public:
   attempt_result on_outcome(const delivery_step& step,
                             const delivery_outcome& outcome, int64_t now_ms);
   /// The attempt could not be made, so it does not count. But if the event
-  /// keeps killing members of a group, this returns what to pass `on_outcome`.
+  /// keeps killing members of a group, this returns a failure for `on_outcome`.
   std::optional<delivery_outcome>
   on_obstacle(const delivery_step& step, const failure& why, int64_t now_ms);
 
-  // -- setting events aside
+  // -- parking events
 
   bool has_batch() const { return !batch_.empty(); }
   int64_t grace_end_ms() const { return grace_end_ms_; }
-  /// Whether newer events should pass the rest of the batch.
+  /// Whether newer events should overtake the rest of the batch.
   bool is_stuck(int64_t now_ms) const;
   /// Whether the limits allow `park`. @pre `has_batch()`
   /// @param remembered finished events that their origin will send again
   bool has_room(size_t remembered, int64_t now_ms) const;
   /// Ends the batch. The attempts of its events go on.
-  /// @param marks those of the batch; it adds the events that must be stored
+  /// @param marks the batch's marks; this adds the events that must be stored
   /// @param step the step of the position that will have these marks
   /// @returns the tickets to settle when the marks are durable
   std::vector<uint64_t> park(source_marks& marks, uint64_t step);
@@ -106,8 +106,8 @@ public:
 
   const delivery_window& window() const { return window_; }
   size_t size() const { return events_.size(); }
-  /// Returns how often in a row the sink has failed. Failures at the same time
-  /// count once, and those of an event that others have passed do not count.
+  /// Returns how often in a row the sink has failed. Simultaneous failures
+  /// count once. Failures of an event that others have overtaken do not count.
   uint32_t sink_failures() const { return sink_failures_; }
   /// Returns the backlog and the failures. @pre `size() > 0`
   subscription_status status(int64_t now_ms, int64_t wall_ms) const;

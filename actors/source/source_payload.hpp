@@ -57,7 +57,7 @@ struct source_payload {
   std::shared_ptr<source_reader> settler = {}; ///< Set if there are tickets.
   std::vector<waiting_hook> hooks = {};
   event_batch batch = {};          ///< The events as records.
-  uint64_t last_hash = 0;          ///< Tells it from other batches.
+  uint64_t last_hash = 0;          ///< Identifies the batch.
   bool is_too_large = false;       ///< An engine has refused it as one batch.
   std::vector<uint64_t> done = {}; ///< Hashes of the finished events.
   std::vector<span_ptr> spans = {};
@@ -87,7 +87,7 @@ struct source_payload {
     if (events.empty())
       return;
     last_hash = hash_of_event(events.back());
-    // No marks tell these webhooks from others that end with the same retry.
+    // Two batches of webhooks can have equal marks and end with the same retry.
     for (size_t i = 0; i + 1 < hooks.size(); ++i)
       last_hash = last_hash * 31 + hash_of_event(events[i]);
     std::string changes;
@@ -106,11 +106,12 @@ struct source_payload {
     for (size_t i = 0; i < batch.size(); ++i) {
       auto begin = records->size();
       records->append(batch.slice(i, i + 1).records());
-      if (auto span = begin_publish(channel, *records, begin, 1))
+      if (auto span = begin_publish(channel, *records, begin, /*count=*/1))
         spans.push_back(std::move(span));
     }
     if (!spans.empty())
-      batch = event_batch::reopen(records, 0, batch.size()).value();
+      batch
+        = event_batch::reopen(records, /*position=*/0, batch.size()).value();
   }
 
   void settle(uint64_t hash, std::optional<uint64_t> ticket, bool has_arrived) {

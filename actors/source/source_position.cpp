@@ -188,10 +188,10 @@ source_position::write source_position::next_write(bool allows_changes) {
     needs_whole_ = true;
   if (allows_changes && !needs_whole_ && is_large()
       && changes_bytes_ < whole_bytes_)
-    return {false, step_, changes({}, step_, 0)};
-  write made{true, step_, whole()};
-  whole_bytes_ = made.text.size();
-  return made;
+    return {false, step_, changes(/*all=*/{}, step_, /*batch=*/0)};
+  write next{true, step_, whole()};
+  whole_bytes_ = next.text.size();
+  return next;
 }
 
 void source_position::stored(uint64_t step) {

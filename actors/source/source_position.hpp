@@ -27,7 +27,7 @@ struct sink_place {
   bool is_claimed = false;
 };
 
-/// How far a source has come, and what of it is stored. Pure.
+/// A source's progress, and how much of that is durable. Pure.
 ///
 /// A position is stored in two forms: *whole*, and as the *changes* since a
 /// whole one. Changes are small, so they can go with each batch of events. Each
@@ -62,8 +62,7 @@ public:
   void move_to(sink_place sink, uint64_t generation);
 
   /// Returns the changes to store with events whose marks are `update`.
-  /// @param batch a hash that tells these events from others with the same
-  ///   marks
+  /// @param batch a hash that distinguishes batches with the same marks
   std::string changes_with(const source_marks& update, uint64_t batch = 0);
   /// Returns the `batch` of the newest changes that `catch_up` has applied.
   uint64_t last_batch() const { return last_batch_; }
@@ -87,8 +86,8 @@ public:
     uint64_t step = 0;
     std::string text;
   };
-  /// Returns what to store now. A large position is written whole only when its
-  /// changes have cost as many bytes.
+  /// Returns what to store now. A large position is written whole only once the
+  /// changes written since the last time add up to its size.
   write next_write(bool allows_changes);
   /// Records that the whole position of this step is durable.
   void stored(uint64_t step);
@@ -122,8 +121,8 @@ private:
   std::map<std::string, uint64_t, std::less<>> changed_;
 };
 
-/// Returns the name of the mark for an event that this step sets aside. Such
-/// names sort by age.
+/// Returns the name of the mark for an event that this step parks. Such names
+/// sort by age.
 std::string parked_mark(uint64_t step, uint16_t index);
 
 /// Returns the name of the cursor row for the changes of this source. The row

@@ -20,8 +20,8 @@ public:
   using event_handler = std::function<void(const outgoing_event&,
                                            bool has_arrived, int32_t status)>;
 
-  /// Calls `on_finished` after an event's last attempt, and then `on_answer`,
-  /// which also follows every other attempt.
+  /// Calls `on_answer` after every attempt. After an event's last attempt, it
+  /// calls `on_finished` first.
   source_sender(source_env& env, source_reporter& reporter, sink_health& sink,
                 event_handler on_finished, std::function<void()> on_answer)
     : env_(env), reporter_(reporter), sink_(sink),
@@ -97,7 +97,7 @@ public:
 
   result<void> may_park(const source_position& position) const {
     EVENTD_ASSERT(outbox_ && outbox_->has_batch());
-    // Its sender would hear of a success, and the sink may still refuse it.
+    // The sender would get a success for an event that the sink may yet refuse.
     if (order_.senders_retry)
       return failure{ec::overloaded, "a sender waits for the sink's answer"};
     if (!outbox_->has_room(position.remembered(), env_.now_ms()))
@@ -171,7 +171,7 @@ private:
           answered(outcome);
         },
         [this, own, step, span](const caf::error& error) {
-          if (span) // The event has not left.
+          if (span) // The event was not sent.
             span->discard();
           if (own.expired())
             return;

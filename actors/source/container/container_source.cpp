@@ -16,13 +16,13 @@ namespace {
 
 namespace container_parts {
 
-/// Released versions took any value for these fields.
+/// Released versions accepted any value for the ports and the probes.
 constexpr auto container_fields = [] {
-  auto made = pod_shapes::container_fields;
-  for (auto& x : made)
-    if (x.name == "ports" || x.name.ends_with("Probe"))
-      x.type = &schemas::any;
-  return made;
+  auto fields = pod_shapes::container_fields;
+  for (auto& field : fields)
+    if (field.name == "ports" || field.name.ends_with("Probe"))
+      field.type = &schemas::any;
+  return fields;
 }();
 constexpr schema container{value_type::object, container_fields};
 constexpr schema containers = pod_shapes::list_by("name", container);
@@ -92,9 +92,9 @@ result<void> admit_container(const json::object& given,
 }
 
 result<workload_spec> read_container_source(const json::object& source) {
-  auto made = EVENTD_TRY(read_template(
+  auto workload = EVENTD_TRY(read_template(
     source, has_template(source) ? "spec.template" : "", program_use::source));
-  auto& program = made.program;
+  auto& program = workload.program;
   // Only an absolute command can be a program.
   if (program.not_as_image && !program.image.empty()
       && (program.command.empty() || !program.command[0].starts_with('/')))
@@ -102,12 +102,12 @@ result<workload_spec> read_container_source(const json::object& source) {
   program.overrides = overrides_of(source);
   program.is_old = string_at(source, "apiVersion").ends_with("/v1alpha1");
   auto name = short_name_of(source);
-  made.pod_stem = short_name_of(source, 46) + "-deployment";
-  made.labels["sources.knative.dev/source"] = "container-source-controller";
-  made.labels["sources.knative.dev/containerSource"] = name;
+  workload.pod_stem = short_name_of(source, 46) + "-deployment";
+  workload.labels["sources.knative.dev/source"] = "container-source-controller";
+  workload.labels["sources.knative.dev/containerSource"] = name;
   if (program.is_old)
-    made.labels["eventing.knative.dev/source"] = name;
-  return made;
+    workload.labels["eventing.knative.dev/source"] = name;
+  return workload;
 }
 
 std::vector<std::string> warn_of_container(const json::object& source) {

@@ -48,12 +48,13 @@ constexpr size_t digest_digits = 16;
 constexpr int64_t upload_retry_ms = 1'000;
 
 /// Returns a mark such as "5120 1767323045678 131 0f3a5c7e9b1d2f40".
-std::string mark_text(const sent_file& x) {
-  return std::to_string(x.state.size) + ' ' + std::to_string(x.state.changed_ms)
-         + ' ' + std::to_string(x.state.inode) + ' ' + x.digest;
+std::string mark_text(const sent_file& sent) {
+  return std::to_string(sent.state.size) + ' '
+         + std::to_string(sent.state.changed_ms) + ' '
+         + std::to_string(sent.state.inode) + ' ' + sent.digest;
 }
 
-/// Returns none if the mode Lines has written the mark.
+/// Returns none if the mark was written in the mode Lines.
 std::optional<sent_file> sent_file_of(std::string_view mark) {
   auto words = split_at(mark, " ");
   if (words.size() != 4)
@@ -140,7 +141,7 @@ private:
     }
     for (const auto& [name, file] : old_sent) {
       if (listing.refused.contains(name))
-        sent_.emplace(name, file); // It may only be out of reach for now.
+        sent_.emplace(name, file); // It may become readable again.
       else
         made_.marks[to_url_part(name)] = "";
     }
@@ -198,27 +199,27 @@ private:
   }
 
   source_event event_of(const std::string& name, file_piece piece) {
-    source_event made;
+    source_event event;
     auto size = std::to_string(piece.size);
     auto time = to_rfc3339(piece.changed_ms);
-    made.id = short_digest({spec_->uid, name, size, time, piece.sha256});
-    made.source = spec_->source;
-    made.type = arrival_event_type;
-    made.attributes = {{"subject", shown_name(name)},
-                       {"time", time},
-                       {"filesize", size},
-                       {"sha256", std::move(piece.sha256)},
-                       {"dataref", file_url(spec_->directory + '/' + name)}};
+    event.id = short_digest({spec_->uid, name, size, time, piece.sha256});
+    event.source = spec_->source;
+    event.type = arrival_event_type;
+    event.attributes = {{"subject", shown_name(name)},
+                        {"time", time},
+                        {"filesize", size},
+                        {"sha256", std::move(piece.sha256)},
+                        {"dataref", file_url(spec_->directory + '/' + name)}};
     if (spec_->content && piece.size <= file_content_max) {
-      made.attributes.emplace_back("datacontenttype",
-                                   spec_->content_type.empty()
-                                     ? "application/octet-stream"
-                                     : spec_->content_type);
-      made.kind = data_kind::binary;
-      made.data = std::move(piece.bytes);
-      bytes_ += made.data.size();
+      event.attributes.emplace_back("datacontenttype",
+                                    spec_->content_type.empty()
+                                      ? "application/octet-stream"
+                                      : spec_->content_type);
+      event.kind = data_kind::binary;
+      event.data = std::move(piece.bytes);
+      bytes_ += event.data.size();
     }
-    return made;
+    return event;
   }
 
   std::shared_ptr<const file_spec> spec_;

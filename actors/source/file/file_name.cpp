@@ -29,10 +29,10 @@ namespace urls = boost::urls;
 constexpr std::string_view rotation_separators = ".-_~";
 
 /// True for ".1" and "-2026-01-02T03".
-bool is_rotation_number(std::string_view x) {
-  return x.find_first_of(rotation_separators) == 0
-         && x.find_first_not_of("0123456789.-_~:T") == x.npos
-         && x.find_first_of("0123456789") != x.npos;
+bool is_rotation_number(std::string_view suffix) {
+  return suffix.find_first_of(rotation_separators) == 0
+         && suffix.find_first_not_of("0123456789.-_~:T") == suffix.npos
+         && suffix.find_first_of("0123456789") != suffix.npos;
 }
 
 } // namespace
@@ -42,17 +42,17 @@ bool matches(const std::string& pattern, const std::string& name) {
 }
 
 std::vector<std::string> names_before_rotation(std::string_view name) {
-  std::vector<std::string> made;
+  std::vector<std::string> names;
   auto dot = std::min(name.rfind('.'), name.size());
   for (auto i = name.find_first_of(rotation_separators, 1); i != name.npos;
        i = name.find_first_of(rotation_separators, i + 1)) {
     std::string stem{name.substr(0, i)};
     if (i < dot && dot < name.size()
         && is_rotation_number(name.substr(i, dot - i)))
-      made.push_back(stem + std::string{name.substr(dot)});
-    made.push_back(std::move(stem));
+      names.push_back(stem + std::string{name.substr(dot)});
+    names.push_back(std::move(stem));
   }
-  return made;
+  return names;
 }
 
 bool is_numbered(std::string_view name, std::string_view log) {

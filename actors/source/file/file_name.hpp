@@ -16,14 +16,13 @@ namespace eventd::actors {
 /// matches only a pattern that does, too.
 bool matches(const std::string& pattern, const std::string& name);
 
-/// Returns the names that a log may have had before rotation gave this name to
-/// it, or to its copy. "app.log" is among the results for "app.log.1",
-/// "app.log-20260102", "app.log~" and "app.1.log". "job1.log" is not among
-/// those for "job10.log".
+/// Returns the possible original names of a log that was rotated or copied to
+/// `name`. "app.log" is among the results for "app.log.1", "app.log-20260102",
+/// "app.log~" and "app.1.log". "job1.log" is not among those for "job10.log".
 std::vector<std::string> names_before_rotation(std::string_view name);
 
-/// True if `name` is `log` with a number or a date after it or before its
-/// extension, as "app.log.1" and "app.1.log" are for "app.log".
+/// True if `name` is `log` plus a number or a date, at the end or before the
+/// extension. For "app.log", both "app.log.1" and "app.1.log" qualify.
 bool is_numbered(std::string_view name, std::string_view log);
 
 /// Returns "app.log.1" for "app.log.1.gz". Other names stay as they are.

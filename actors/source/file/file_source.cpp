@@ -81,20 +81,20 @@ std::string clean_directory(std::string path) {
   return is_bad ? "" : path;
 }
 
-void read_text_fields(strict_reader& spec, file_spec& made) {
-  made.content_type = spec.string("contentType").value_or("");
-  auto slash = made.content_type.find('/');
-  if (!made.content_type.empty()
-      && (slash == 0 || slash >= made.content_type.size() - 1))
+void read_text_fields(strict_reader& spec, file_spec& settings) {
+  settings.content_type = spec.string("contentType").value_or("");
+  auto slash = settings.content_type.find('/');
+  if (!settings.content_type.empty()
+      && (slash == 0 || slash >= settings.content_type.size() - 1))
     spec.refuse("contentType", "must be a media type, such as text/csv");
-  made.encoding = spec.string("encoding").value_or("");
-  if (made.encoding.empty())
+  settings.encoding = spec.string("encoding").value_or("");
+  if (settings.encoding.empty())
     return;
-  if (!made.lines)
+  if (!settings.lines)
     spec.refuse("encoding", "is only for mode Lines: mode Arrival does not "
                             "convert the content of a file");
-  else if (!form_of_encoding(made.encoding))
-    spec.refuse("encoding", "'" + made.encoding
+  else if (!form_of_encoding(settings.encoding))
+    spec.refuse("encoding", "'" + settings.encoding
                               + "' is not an encoding that eventd can read "
                                 "lines in; use one of iconv --list, and for "
                                 "UTF-16 say UTF-16LE or UTF-16BE");
@@ -103,34 +103,35 @@ void read_text_fields(strict_reader& spec, file_spec& made) {
 result<file_spec> read_file_spec(const json::object& document) {
   std::optional<failure> problem;
   auto spec = strict_reader{document, "", problem}.object("spec");
-  file_spec made;
-  made.uid = string_at(document, "metadata.uid");
-  made.source = "/apis/eventd.dev/v1/namespaces/"
-                + std::string{string_at(document, "metadata.namespace")}
-                + "/filesources/"
-                + std::string{string_at(document, "metadata.name")};
-  made.directory = clean_directory(spec.string("directory").value_or(""));
-  if (made.directory.empty())
+  file_spec settings;
+  settings.uid = string_at(document, "metadata.uid");
+  settings.source = "/apis/eventd.dev/v1/namespaces/"
+                    + std::string{string_at(document, "metadata.namespace")}
+                    + "/filesources/"
+                    + std::string{string_at(document, "metadata.name")};
+  settings.directory = clean_directory(spec.string("directory").value_or(""));
+  if (settings.directory.empty())
     spec.refuse("directory", "must be an absolute path without '..'");
-  made.pattern = spec.string("pattern").value_or(made.pattern);
-  if (made.pattern.empty() || made.pattern.find('/') != std::string::npos
-      || made.pattern.size() > file_parts::pattern_bytes_max)
+  settings.pattern = spec.string("pattern").value_or(settings.pattern);
+  if (settings.pattern.empty()
+      || settings.pattern.find('/') != std::string::npos
+      || settings.pattern.size() > file_parts::pattern_bytes_max)
     spec.refuse("pattern", "must match the name of a file, such as *.csv; the "
                            "directory has a field of its own");
-  made.lines = spec.string("mode").value_or("") == "Lines";
+  settings.lines = spec.string("mode").value_or("") == "Lines";
   const auto* content = spec.any("content");
-  made.content = content && content->is_bool() && content->get_bool();
-  if (made.content && made.lines)
+  settings.content = content && content->is_bool() && content->get_bool();
+  if (settings.content && settings.lines)
     spec.refuse("content", "is only for mode Arrival: the data of a line is "
                            "always its text");
   if (auto ms = parse_duration(spec.string("settle").value_or("")))
-    made.settle_ms = *ms;
-  if (made.settle_ms > file_parts::settle_max_ms)
+    settings.settle_ms = *ms;
+  if (settings.settle_ms > file_parts::settle_max_ms)
     spec.refuse("settle", "must be at most a day");
-  read_text_fields(spec, made);
+  read_text_fields(spec, settings);
   if (problem)
     return *problem;
-  return made;
+  return settings;
 }
 
 result<std::shared_ptr<const source_plan>>
@@ -140,14 +141,14 @@ plan_files(const json::object& document, const source_context&) {
     return failure{ec::invalid_resource, read.error().detail,
                    because{"InvalidSpec"}};
   auto spec = std::make_shared<const file_spec>(std::move(*read));
-  auto made = std::make_shared<source_plan>();
-  made->begin = [spec](const source_marks& marks, int64_t) {
+  auto plan = std::make_shared<source_plan>();
+  plan->begin = [spec](const source_marks& marks, int64_t) {
     return one_reader(spec->lines ? make_line_reader(spec, marks)
                                   : make_arrival_reader(spec, marks));
   };
-  made->attributes.emplace_back(
+  plan->attributes.emplace_back(
     spec->lines ? line_event_type : arrival_event_type, spec->source);
-  return made;
+  return plan;
 }
 
 } // namespace

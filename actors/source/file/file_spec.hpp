@@ -15,7 +15,7 @@ struct file_spec {
   std::string directory; ///< Absolute, without a slash at the end.
   std::string pattern = "*";
   bool lines = false;   ///< An event for each line, not for each file.
-  bool content = false; ///< The events of files have their content.
+  bool content = false; ///< Each event carries its file's content.
   int64_t settle_ms = 2'000;
   /// The encoding of lines, as iconv names it. If empty, `text_decoder`
   /// guesses.
@@ -23,8 +23,8 @@ struct file_spec {
   std::string content_type; ///< If empty, the default of the mode.
 };
 
-/// How often a reader lists its folder even if no change is reported, as
-/// happens on network file systems.
+/// How often a reader lists its folder without a change notification. Network
+/// file systems may not send any.
 inline constexpr int64_t folder_wait_ms = 5'000;
 
 /// The longest pause before a reader tries again to read a file.

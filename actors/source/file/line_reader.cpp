@@ -21,8 +21,8 @@ namespace eventd::actors {
 namespace {
 
 /// Up to the first size, each read checks that all bytes read so far are
-/// unchanged. Up to the second, it checks that only if there is reason for
-/// doubt.
+/// unchanged. Up to the second size, a read checks that only if the file has
+/// not been checked yet, or has not grown.
 constexpr uint64_t always_compared_bytes = uint64_t{64} << 10;
 constexpr uint64_t doubt_compared_bytes = uint64_t{64} << 20;
 
@@ -46,14 +46,14 @@ public:
     if (auto piece = std::exchange(answer_, {}))
       open(std::move(*piece), now_ms);
     if (piece_)
-      if (auto made = take_lines(); !made.events.empty())
-        return made;
+      if (auto step = take_lines(); !step.events.empty())
+        return step;
     if (log_)
       return read();
     for (auto& loss : logs_.forget_lost(now_ms))
       warn(std::move(loss));
     if (logs_.needs_listing())
-      return list(true, now_ms);
+      return list(/*is_urgent=*/true, now_ms);
     auto* due = logs_.next(now_ms);
     // A new log is stored before its lines are sent. Otherwise a restart would
     // not find it again, if it is rotated while the sink is down.
@@ -109,28 +109,28 @@ private:
   }
 
   /// Asks for the next piece of the log, and for checksums. They show whether
-  /// the file begins with what was read of it, or of the log that it may copy.
+  /// the file begins with the bytes already read from it or from its original.
   read_file read() {
     const auto& file = log_->file;
     const auto& at = trials_.empty() ? log_->at : trials_.back().at;
-    read_file made;
-    made.path
+    read_file request;
+    request.path
       = file.path.empty() ? spec_->directory + '/' + file.name : file.path;
-    made.device = file.device;
-    made.inode = file.inode;
+    request.device = file.device;
+    request.inode = file.inode;
     if (!trials_.empty() && !trials_.back().is_head_compared) {
-      made.prefixes = {trials_.back().original->at.head_bytes()};
-      return made;
+      request.prefixes = {trials_.back().original->at.head_bytes()};
+      return request;
     }
-    made.prefixes = {at.head_bytes()};
-    made.offset = at.offset - at.tail_bytes();
-    made.bytes_max = log_piece_bytes;
+    request.prefixes = {at.head_bytes()};
+    request.offset = at.offset - at.tail_bytes();
+    request.bytes_max = log_piece_bytes;
     auto has_doubt = !log_->is_checked || log_->version.first == at.offset;
     if (!trials_.empty() || !at.has_sums
         || at.offset
              <= (has_doubt ? doubt_compared_bytes : always_compared_bytes))
-      made.prefixes.push_back(at.offset);
-    return made;
+      request.prefixes.push_back(at.offset);
+    return request;
   }
 
   /// True if the file of this piece begins with the bytes that `at` describes.
@@ -154,14 +154,14 @@ private:
       log.version = now;
       log.grown_ms = now_ms;
       if (!trials_.empty() && trials_.back().needs_quiet)
-        return leave_file(0);
+        return leave_file(/*retry_ms=*/0);
     }
     if (!trials_.empty())
       return trials_.back().is_head_compared ? compare(std::move(piece))
                                              : compare_head(piece, now_ms);
     if (!fits(log.at, piece)) {
       logs_.start_over(log, now_ms);
-      return leave_file(0);
+      return leave_file(/*retry_ms=*/0);
     }
     if (log.at.offset == 0 && (!log.is_wanted || is_compressed(piece.bytes)))
       return skip();
@@ -181,7 +181,7 @@ private:
       skipped_.set(log_->file.name, "it is compressed, and is not read");
     log_->looked = log_->version;
     log_->is_done = true;
-    leave_file(0);
+    leave_file(/*retry_ms=*/0);
   }
 
   /// Begins the next trial. Unless the file waits, `log_` is read again.
@@ -193,8 +193,8 @@ private:
     } else if (trial.is_early) {
       auto* original = trial.original;
       leave_file(now_ms + copy_retry_ms);
-      // If the original was emptied, its copy need not wait, and stays in
-      // order.
+      // Read the original now. If it was emptied, its copy need not wait, and
+      // the lines stay in order.
       if (original->looked != original->version && now_ms >= original->retry_ms)
         log_ = original;
     }
@@ -208,8 +208,8 @@ private:
     if (trial.is_short ? !fits_short(at, piece) : !fits(at, piece))
       return;
     trials_.clear();
-    // A backup may be written again and again. It is only needed once its
-    // original is emptied.
+    // A backup may be written again and again. The reader needs it only once
+    // its original is emptied.
     if (auto& original = *trial.original;
         !log_->is_wanted && original.is_listed()
         && log_->version.first <= original.version.first) {
@@ -221,9 +221,9 @@ private:
     at.has_sums = false; // `begin` takes them from the piece.
     adopt(*trial.original, std::move(at));
     begin(std::move(piece));
-    // Its half line was sent as a whole line of the original.
+    // The copy's incomplete last line was already sent from the original.
     if (trial.is_short && has_rest())
-      move_on(piece_->bytes.size(), "");
+      move_on(piece_->bytes.size(), /*line=*/"");
   }
 
   bool fits_short(const log_position& at, const file_piece& piece) const {
@@ -242,7 +242,7 @@ private:
     log.is_older = log.file.name != original.file.name;
     original.is_copied = true;
     if (!original.is_listed())
-      original.is_done = true; // Its half line is in the copy.
+      original.is_done = true; // Its incomplete line is in the copy.
   }
 
   std::string stamp_of(std::string_view first) const {
@@ -272,17 +272,17 @@ private:
   /// @param used how many bytes of the piece lie before `at`
   text_piece text_of(const file_piece& piece, const log_position& at,
                      size_t used) const {
-    text_piece made;
-    made.bytes = piece.bytes;
-    made.at = used;
-    made.is_file_begin = at.offset == used;
-    made.has_rest = piece.hole_end >= piece.size;
-    made.mark = at.mark;
-    made.encoding = spec_->encoding;
-    made.is_json = is_json_type(spec_->content_type);
-    made.lines_max = emitted_events_max;
-    made.bytes_max = emitted_bytes_max;
-    return made;
+    text_piece text;
+    text.bytes = piece.bytes;
+    text.at = used;
+    text.is_file_begin = at.offset == used;
+    text.has_rest = piece.hole_end >= piece.size;
+    text.mark = at.mark;
+    text.encoding = spec_->encoding;
+    text.is_json = is_json_type(spec_->content_type);
+    text.lines_max = emitted_events_max;
+    text.bytes_max = emitted_bytes_max;
+    return text;
   }
 
   /// Returns the next events of the piece, or none if it has no more lines.
@@ -293,20 +293,20 @@ private:
     text.is_last = has_rest() && logs_.is_settled(log, read_ms_);
     auto found = split_lines(text);
     log.at.mark = found.mark;
-    emit_events made;
+    emit_events step;
     for (auto& line : found.lines) {
       move_on(line.end, line.data);
       copies_.remember(log.key, log.at.offset, log.at.whole);
-      made.events.push_back(event_of(std::move(line)));
+      step.events.push_back(event_of(std::move(line)));
     }
     // The stamp comes from the first line, not from a byte-order mark alone.
     if (log.at.offset > 0 || found.end > size_of(found.mark))
-      move_on(found.end, "");
-    if (made.events.empty())
+      move_on(found.end, /*line=*/"");
+    if (step.events.empty())
       finish(found.has_half, text.is_last);
     else
-      made.marks = take_marks();
-    return made;
+      step.marks = take_marks();
+    return step;
   }
 
   /// Moves the position to this index of the piece.
@@ -335,18 +335,19 @@ private:
 
   source_event event_of(text_line line) const {
     const auto& type = spec_->content_type;
-    source_event made;
-    made.id = log_->at.stamp + '-' + std::to_string(begin_ + line.begin);
-    made.source = spec_->source;
-    made.type = line_event_type;
-    made.attributes = {{"subject", subject_},
-                       {"datacontenttype", type.empty() ? "text/plain" : type}};
+    source_event event;
+    event.id = log_->at.stamp + '-' + std::to_string(begin_ + line.begin);
+    event.source = spec_->source;
+    event.type = line_event_type;
+    event.attributes
+      = {{"subject", subject_},
+         {"datacontenttype", type.empty() ? "text/plain" : type}};
     if (line.goes_on)
-      made.attributes.emplace_back("continued", "true");
-    made.kind
+      event.attributes.emplace_back("continued", "true");
+    event.kind
       = line.is_text && type.empty() ? data_kind::text : data_kind::binary;
-    made.data = std::move(line.data);
-    return made;
+    event.data = std::move(line.data);
+    return event;
   }
 
   /// Called when the piece has no more lines.
@@ -366,21 +367,21 @@ private:
                                   ? "its last line is not complete yet"
                                   : "");
     note_position();
-    leave_file(0);
+    leave_file(/*retry_ms=*/0);
   }
 
   std::shared_ptr<const file_spec> spec_;
   log_files logs_;
   log_copies copies_;
   problem_list problems_;
-  problem_list skipped_; ///< What the reader can read, but does not send.
+  problem_list skipped_; ///< Files with data that the reader does not send.
   size_t not_open_ = 0;
   uint64_t seen_ = 0;
   int64_t listed_ms_ = 0;
   std::optional<folder_listing> listing_;
   std::optional<file_piece> answer_;
 
-  // These describe what is being read.
+  // These describe the file that is being read.
   log_file* log_ = nullptr;        ///< Null between two files.
   std::vector<copy_trial> trials_; ///< For a new file. The last is next.
   std::optional<file_piece> piece_;

@@ -24,8 +24,8 @@ size_t width_of(line_form form) {
 }
 
 /// Returns the code unit that begins at `i`.
-uint16_t unit_at(std::string_view x, size_t i, line_form form) {
-  auto byte = [&](size_t at) { return static_cast<unsigned char>(x[at]); };
+uint16_t unit_at(std::string_view bytes, size_t i, line_form form) {
+  auto byte = [&](size_t at) { return static_cast<unsigned char>(bytes[at]); };
   if (form == line_form::one_byte)
     return byte(i);
   auto low = form == line_form::utf16_le ? i : i + 1;
@@ -33,34 +33,35 @@ uint16_t unit_at(std::string_view x, size_t i, line_form form) {
   return static_cast<uint16_t>(byte(low) | byte(high) << 8);
 }
 
-bool ends_with(std::string_view x, char c, line_form form) {
+bool ends_with(std::string_view bytes, char c, line_form form) {
   auto width = width_of(form);
-  return x.size() >= width && unit_at(x, x.size() - width, form) == c;
+  return bytes.size() >= width
+         && unit_at(bytes, bytes.size() - width, form) == c;
 }
 
-size_t find_line_feed(std::string_view x, line_form form) {
+size_t find_line_feed(std::string_view bytes, line_form form) {
   if (form == line_form::one_byte)
-    return x.find('\n');
+    return bytes.find('\n');
   auto place = form == line_form::utf16_le ? 0U : 1U;
-  for (auto i = x.find('\n'); i != x.npos; i = x.find('\n', i + 1))
-    if (i % 2 == place && i - place + 2 <= x.size()
-        && unit_at(x, i - place, form) == '\n')
+  for (auto i = bytes.find('\n'); i != bytes.npos; i = bytes.find('\n', i + 1))
+    if (i % 2 == place && i - place + 2 <= bytes.size()
+        && unit_at(bytes, i - place, form) == '\n')
       return i - place;
-  return x.npos;
+  return bytes.npos;
 }
 
 /// Returns where to cut a line that is too long. That is never inside a
 /// character, nor between CR and LF.
-size_t cut_of(std::string_view x, line_form form) {
+size_t cut_of(std::string_view bytes, line_form form) {
   auto at = line_bytes_max;
   if (form == line_form::one_byte) {
     auto least = at - 3;
-    while (at > least && (unit_at(x, at, form) & 0xc0) == 0x80)
+    while (at > least && (unit_at(bytes, at, form) & 0xc0) == 0x80)
       --at;
-  } else if ((unit_at(x, at, form) & 0xfc00) == 0xdc00) {
+  } else if ((unit_at(bytes, at, form) & 0xfc00) == 0xdc00) {
     at -= 2;
   }
-  return ends_with(x.substr(0, at), '\r', form) ? at - width_of(form) : at;
+  return ends_with(bytes.substr(0, at), '\r', form) ? at - width_of(form) : at;
 }
 
 } // namespace
@@ -73,8 +74,8 @@ text_mark text_mark_of(std::string_view begin) {
   return begin.starts_with("\xfe\xff") ? text_mark::utf16_be : text_mark::none;
 }
 
-size_t size_of(text_mark x) {
-  return std::array<size_t, 4>{0, 3, 2, 2}.at(static_cast<size_t>(x));
+size_t size_of(text_mark mark) {
+  return std::array<size_t, 4>{0, 3, 2, 2}.at(static_cast<size_t>(mark));
 }
 
 std::optional<found_line> find_line(std::string_view bytes, line_form form,
@@ -110,14 +111,14 @@ std::optional<line_form> form_of_encoding(const std::string& encoding) {
   if (is_refused(open))
     return {};
   std::string text = "\n";
-  std::array<char, 16> made{};
+  std::array<char, 16> encoded{};
   auto* in = text.data();
-  auto* out = made.data();
+  auto* out = encoded.data();
   auto in_left = text.size();
-  auto out_left = made.size();
+  auto out_left = encoded.size();
   ::iconv(open, &in, &in_left, &out, &out_left);
   ::iconv_close(open);
-  std::string_view feed{made.data(), made.size() - out_left};
+  std::string_view feed{encoded.data(), encoded.size() - out_left};
   if (feed == "\n")
     return line_form::one_byte;
   if (feed == std::string_view{"\n\0", 2})
@@ -127,13 +128,13 @@ std::optional<line_form> form_of_encoding(const std::string& encoding) {
   return {};
 }
 
-void text_decoder::closer::operator()(void* x) const {
-  ::iconv_close(x);
+void text_decoder::closer::operator()(void* handle) const {
+  ::iconv_close(handle);
 }
 
 text_decoder::converter text_decoder::open(const std::string& encoding) {
-  auto* made = ::iconv_open("UTF-8", encoding.c_str());
-  return converter{is_refused(made) ? nullptr : made};
+  auto* handle = ::iconv_open("UTF-8", encoding.c_str());
+  return converter{is_refused(handle) ? nullptr : handle};
 }
 
 std::optional<std::string> text_decoder::decode(std::string_view text,
@@ -148,19 +149,19 @@ std::optional<std::string> text_decoder::decode(std::string_view text,
   if (!converter)
     return {};
   std::string given{text};
-  std::string made(3 * text.size() + 16, '\0'); // '€' has three bytes.
+  std::string decoded(3 * text.size() + 16, '\0'); // '€' has three bytes.
   auto* in = given.data();
-  auto* out = made.data();
+  auto* out = decoded.data();
   auto in_left = given.size();
-  auto out_left = made.size();
+  auto out_left = decoded.size();
   ::iconv(converter, nullptr, nullptr, nullptr, nullptr);
   if (::iconv(converter, &in, &in_left, &out, &out_left)
       == static_cast<size_t>(-1))
     return {};
-  made.resize(made.size() - out_left);
-  if (!is_utf8(made))
+  decoded.resize(decoded.size() - out_left);
+  if (!is_utf8(decoded))
     return {};
-  return made;
+  return decoded;
 }
 
 bool is_json_type(std::string_view content_type) {
@@ -185,15 +186,15 @@ namespace {
 
 constexpr std::string_view json_spaces = " \t\r\n";
 
-/// A number at the end may still get more digits.
-bool is_complete_json(std::string_view x) {
-  auto last = x.find_last_not_of(json_spaces);
-  if (last == x.npos || (x[last] >= '0' && x[last] <= '9'))
+/// A number at the end is incomplete, because more digits may follow.
+bool is_complete_json(std::string_view text) {
+  auto last = text.find_last_not_of(json_spaces);
+  if (last == text.npos || (text[last] >= '0' && text[last] <= '9'))
     return false;
   boost::json::parse_options options;
   options.max_depth = 256;
   boost::system::error_code problem;
-  boost::json::parse(x, problem, {}, options);
+  boost::json::parse(text, problem, {}, options);
   return !problem;
 }
 
@@ -240,7 +241,7 @@ private:
     }
   }
 
-  /// Returns false if the piece has no more, or the batch is full.
+  /// Returns false if the piece has no more lines, or the batch is full.
   bool take_line() {
     auto width = width_of(form_);
     auto rest = bytes_.substr(made_.end);
@@ -252,7 +253,7 @@ private:
     auto line = find_line(rest, form_, piece_.is_last);
     auto hole = find_hole(rest.substr(0, line ? line->whole : rest.size()));
     if (hole != rest.npos)
-      line = find_line(rest.substr(0, hole), form_, true);
+      line = find_line(rest.substr(0, hole), form_, /*is_last=*/true);
     if (!line)
       return false;
     auto raw = rest.substr(0, line->text);
@@ -277,18 +278,18 @@ private:
   }
 
   /// Returns where the first hole begins, rounded up to a whole code unit.
-  size_t find_hole(std::string_view x) const {
+  size_t find_hole(std::string_view bytes) const {
     static constexpr std::array<char, hole_bytes_min> zeros{};
-    auto at = x.find(std::string_view{zeros.data(), zeros.size()});
-    return at == x.npos ? at : at + at % width_of(form_);
+    auto at = bytes.find(std::string_view{zeros.data(), zeros.size()});
+    return at == bytes.npos ? at : at + at % width_of(form_);
   }
 
   static bool is_blank(const std::optional<std::string>& text) {
     return text && text->find_first_not_of(json_spaces) == text->npos;
   }
 
-  /// If this is false, an empty line here is only the late end of the line
-  /// before it.
+  /// If this is false, a line feed here is no empty line. It only ends the
+  /// previous line, which was taken without it.
   bool is_line_begin() const {
     return (piece_.is_file_begin && made_.end == size_of(made_.mark))
            || ends_with(bytes_.substr(0, made_.end), '\n', form_);

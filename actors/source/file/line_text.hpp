@@ -27,7 +27,7 @@ enum class text_mark : uint8_t { none, utf8, utf16_le, utf16_be };
 
 text_mark text_mark_of(std::string_view begin);
 /// Returns how many bytes the mark has: 0, 3, 2 or 2.
-size_t size_of(text_mark x);
+size_t size_of(text_mark mark);
 
 struct found_line {
   size_t text = 0;      ///< Bytes of the line without its end.
@@ -57,7 +57,7 @@ public:
 
 private:
   struct closer {
-    void operator()(void* x) const;
+    void operator()(void* handle) const;
   };
   using converter = std::unique_ptr<void, closer>;
 
@@ -68,7 +68,7 @@ private:
 /// True for application/json, and for the other media types of JSON lines.
 bool is_json_type(std::string_view content_type);
 
-/// True if a file begins as those of gzip, bzip2, xz, zstd, lz4 or zip do.
+/// True if a file has the magic number of gzip, bzip2, xz, zstd, lz4 or zip.
 bool is_compressed(std::string_view begin);
 
 /// This many NUL bytes in a row are a hole, even in the middle of a line.
@@ -80,7 +80,7 @@ struct text_piece {
   size_t at = 0;              ///< The bytes before it were read earlier.
   bool is_file_begin = false; ///< `bytes` begins at offset 0 of the file.
   bool has_rest = false;      ///< Nothing but NUL bytes follows in the file.
-  bool is_last = false;       ///< Also, the file has not grown for long enough.
+  bool is_last = false;       ///< Also, the file has stopped growing.
   text_mark mark = text_mark::none; ///< The byte-order mark, if seen.
   std::string encoding = {};        ///< As for `text_decoder`.
   bool is_json = false;

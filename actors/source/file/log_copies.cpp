@@ -42,7 +42,7 @@ std::vector<copy_trial>
 log_copies::trials(const log_file& file,
                    const std::vector<log_file*>& originals,
                    int64_t now_ms) const {
-  std::vector<copy_trial> made;
+  std::vector<copy_trial> found;
   auto size = file.version.first;
   for (auto* log : originals) {
     if (!file.is_wanted && file.version.second < log->file.born_ms)
@@ -53,7 +53,7 @@ log_copies::trials(const log_file& file,
     trial.needs_quiet = may_wait && log->is_listed() && !trial.is_early;
     trial.is_short = !trial.is_early && size < log->at.offset;
     if (trial.is_short) {
-      // That assumption is safe only for a name like app.log.1.
+      // A shorter file counts as a copy only with a name like app.log.1.
       if (file.file.name == log->file.name
           || !file.file.name.starts_with(log->file.name))
         continue;
@@ -65,12 +65,12 @@ log_copies::trials(const log_file& file,
       trial.at.offset = end->offset;
       trial.at.whole = end->whole;
     }
-    made.push_back(std::move(trial));
+    found.push_back(std::move(trial));
   }
-  std::ranges::sort(made, {}, [](const copy_trial& x) {
+  std::ranges::sort(found, {}, [](const copy_trial& x) {
     return std::tuple{x.at.offset, x.is_early};
   });
-  return made;
+  return found;
 }
 
 } // namespace eventd::actors

@@ -10,7 +10,7 @@
 
 #include "actors/source/file/log_files.hpp"
 
-/// Decides with which logs a new file is compared, and how far. Pure.
+/// Decides which logs to compare a new file with, and up to which offset. Pure.
 namespace eventd::actors {
 
 /// The copy of a log that is still in use may be incomplete. It counts as
@@ -26,8 +26,8 @@ struct copy_trial {
   log_file* original = nullptr;
   /// The file is a copy if it begins with the bytes that this describes.
   log_position at;
-  /// The file is shorter than what was read of the log. `at` is then the end
-  /// of its last line, and has only `whole` to compare.
+  /// The file is shorter than the part of the log that was read. `at` is then
+  /// the end of the file's last line, and only its `whole` can be compared.
   bool is_short = false;
   /// It is too early to tell. The file waits if it begins as the log does.
   bool is_early = false;
@@ -36,7 +36,7 @@ struct copy_trial {
 };
 
 /// False if the file cannot be a copy of the log, as its first bytes show.
-/// @param head `content_sum` of as many bytes as the log's `head` has
+/// @param head `content_sum` of the file, over the log's `head_bytes`
 bool may_begin_as(const log_file& file, uint32_t head, const copy_trial& trial,
                   int64_t now_ms);
 

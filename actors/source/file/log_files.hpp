@@ -18,8 +18,8 @@
 /// Tracks which file of a folder is which log, and how far each was read. Pure.
 namespace eventd::actors {
 
-/// A log that has left the folder stays open until it has been quiet for this
-/// long, if HOST cannot tell whether a program still writes to it.
+/// HOST cannot always tell whether a program still writes to a log that has
+/// left the folder. Such a log stays open until it has been quiet this long.
 inline constexpr int64_t departed_quiet_ms = 60'000;
 
 /// How long the reader waits to see whether a new file is a copy. After that,
@@ -43,7 +43,7 @@ struct log_file : stored_log {
   bool is_done = false;  ///< Waiting longer would not yield another line.
 
   file_version version;               ///< The newest that is known.
-  std::optional<file_version> looked; ///< The last that was read to its end.
+  std::optional<file_version> looked; ///< The last version read to its end.
   int64_t found_ms = 0;
   int64_t grown_ms = 0; ///< When the reader saw `version` change.
   int64_t retry_ms = 0; ///< The reader does not read it before this time.
@@ -59,7 +59,7 @@ struct log_file : stored_log {
 
 /// All files of the folder, and the logs that have left it. A file is the same
 /// as before if it has the same inode and creation time. Its name only decides
-/// with which logs a new file is compared.
+/// which logs a new file is compared with.
 class log_files {
 public:
   log_files(std::shared_ptr<const file_spec> spec, const source_marks& marks);
@@ -79,16 +79,16 @@ public:
   /// Returns when to call `next` again even if no file has changed.
   int64_t next_ms(int64_t now_ms) const;
 
-  bool is_settled(const log_file& x, int64_t now_ms) const {
-    return now_ms - x.grown_ms >= spec_->settle_ms;
+  bool is_settled(const log_file& log, int64_t now_ms) const {
+    return now_ms - log.grown_ms >= spec_->settle_ms;
   }
 
-  /// Returns the logs of which a new file may be a copy. These are the logs
-  /// that rotation could have given its name, and those that it has replaced.
-  std::vector<log_file*> originals_of(const log_file& x);
+  /// Returns the logs that a new file may be a copy of: those that rotation
+  /// could have renamed to its name, and those that it has replaced.
+  std::vector<log_file*> originals_of(const log_file& candidate);
 
   /// Starts a new log in the same file, because its content was replaced.
-  void start_over(log_file& x, int64_t now_ms);
+  void start_over(log_file& log, int64_t now_ms);
 
   /// Forgets the lost logs, once no new file can be a copy of one. Pointers to
   /// them become invalid. Returns a warning for each log that may have lost
@@ -100,22 +100,22 @@ public:
   std::vector<finished_file> finished(int64_t now_ms);
 
   /// Updates the marks of a log whose record has changed.
-  void note(log_file& x);
+  void note(log_file& log);
   size_t changed_marks() const { return marks_.size(); }
   /// Returns the marks that have changed since the last call.
   source_marks take_marks() { return std::exchange(marks_, {}); }
 
 private:
-  log_file& add(log_file x);
+  log_file& add(log_file log);
   void add(const folder_entry& file, int64_t now_ms);
-  void place(log_file& x, const folder_entry& file, int64_t now_ms);
-  void lose(log_file& x);
-  void hide(log_file& x);
+  void place(log_file& log, const folder_entry& file, int64_t now_ms);
+  void lose(log_file& log);
+  void hide(log_file& log);
   void index();
   bool is_missed_rotation(const folder_entry& file) const;
   bool is_missed_archive(const folder_entry& file) const;
-  bool is_due(const log_file& x, int64_t now_ms) const;
-  int64_t release_ms(const log_file& x) const;
+  bool is_due(const log_file& log, int64_t now_ms) const;
+  int64_t release_ms(const log_file& log) const;
 
   /// A log as it was in the last listing.
   struct named_log {

@@ -55,46 +55,47 @@ void log_position::advance(std::string_view before, size_t count) {
   tail = storage::crc32c(before.substr(before.size() - tail_bytes()));
 }
 
-std::string short_mark_of(const stored_log& x) {
-  return std::to_string(x.at.offset) + ' ' + x.at.stamp + ' '
-         + std::to_string(x.at.tail) + ' ' + std::to_string(x.file.inode) + ' '
-         + std::to_string(static_cast<int>(x.at.mark));
+std::string short_mark_of(const stored_log& log) {
+  return std::to_string(log.at.offset) + ' ' + log.at.stamp + ' '
+         + std::to_string(log.at.tail) + ' ' + std::to_string(log.file.inode)
+         + ' ' + std::to_string(static_cast<int>(log.at.mark));
 }
 
-std::string long_mark_of(const stored_log& x) {
-  auto flags = (x.at.has_sums ? has_sums_flag : 0U)
-               | (x.is_lost ? is_lost_flag : 0U)
-               | (x.has_fitting_name ? has_fitting_name_flag : 0U);
-  return short_mark_of(x) + ' ' + std::to_string(x.at.head) + ' '
-         + std::to_string(x.at.whole) + ' ' + std::to_string(x.file.born_ms)
-         + ' ' + std::to_string(x.file.changed_ms) + ' ' + std::to_string(flags)
-         + ' ' + x.past + ' ' + to_url_part(x.file.name);
+std::string long_mark_of(const stored_log& log) {
+  auto flags = (log.at.has_sums ? has_sums_flag : 0U)
+               | (log.is_lost ? is_lost_flag : 0U)
+               | (log.has_fitting_name ? has_fitting_name_flag : 0U);
+  return short_mark_of(log) + ' ' + std::to_string(log.at.head) + ' '
+         + std::to_string(log.at.whole) + ' ' + std::to_string(log.file.born_ms)
+         + ' ' + std::to_string(log.file.changed_ms) + ' '
+         + std::to_string(flags) + ' ' + log.past + ' '
+         + to_url_part(log.file.name);
 }
 
 std::optional<stored_log> stored_log_of(std::string_view mark) {
-  stored_log made;
-  auto has_offset = read_number(mark, made.at.offset);
-  made.at.stamp = take_word(mark);
+  stored_log log;
+  auto has_offset = read_number(mark, log.at.offset);
+  log.at.stamp = take_word(mark);
   auto code = 0U;
-  if (!has_offset || !read_number(mark, made.at.tail)
-      || !read_number(mark, made.file.inode) || !read_number(mark, code)
+  if (!has_offset || !read_number(mark, log.at.tail)
+      || !read_number(mark, log.file.inode) || !read_number(mark, code)
       || code > 3)
     return {};
-  made.at.mark = static_cast<text_mark>(code);
-  made.at.has_sums = false;
+  log.at.mark = static_cast<text_mark>(code);
+  log.at.has_sums = false;
   if (mark.empty())
-    return made.at.offset > 0 ? std::optional{made} : std::nullopt;
+    return log.at.offset > 0 ? std::optional{log} : std::nullopt;
   auto flags = 0U;
-  if (!read_number(mark, made.at.head) || !read_number(mark, made.at.whole)
-      || !read_number(mark, made.file.born_ms)
-      || !read_number(mark, made.file.changed_ms) || !read_number(mark, flags))
+  if (!read_number(mark, log.at.head) || !read_number(mark, log.at.whole)
+      || !read_number(mark, log.file.born_ms)
+      || !read_number(mark, log.file.changed_ms) || !read_number(mark, flags))
     return {};
-  made.at.has_sums = (flags & has_sums_flag) != 0;
-  made.is_lost = (flags & is_lost_flag) != 0;
-  made.has_fitting_name = (flags & has_fitting_name_flag) != 0;
-  made.past = take_word(mark);
-  made.file.name = from_url_part(take_word(mark));
-  return made;
+  log.at.has_sums = (flags & has_sums_flag) != 0;
+  log.is_lost = (flags & is_lost_flag) != 0;
+  log.has_fitting_name = (flags & has_fitting_name_flag) != 0;
+  log.past = take_word(mark);
+  log.file.name = from_url_part(take_word(mark));
+  return log;
 }
 
 } // namespace eventd::actors

@@ -15,8 +15,8 @@
 /// How far a log was read, and how that is stored. Pure.
 namespace eventd::actors {
 
-/// Each read compares the first and the last bytes that were read of a log.
-/// That shows whether the file was emptied and has grown again.
+/// Each read checks the first and the last bytes of the part already read. That
+/// shows whether the file was emptied and has grown again.
 inline constexpr size_t log_head_bytes = 1'024;
 inline constexpr size_t log_tail_bytes = 256;
 
@@ -58,12 +58,12 @@ struct stored_log {
 /// Returns offset, stamp, tail, inode and byte-order mark, such as "5120
 /// 0f3a5c7e9b1d2f40 2899104311 131 0". Nodes of protocol version 3 store this
 /// under the name of the file.
-std::string short_mark_of(const stored_log& x);
+std::string short_mark_of(const stored_log& log);
 
 /// Returns the short mark, then head, whole, both times, flags, past and name.
-std::string long_mark_of(const stored_log& x);
+std::string long_mark_of(const stored_log& log);
 
-/// Reads either form. Returns none if the mode Arrival has written the mark.
+/// Reads either form. Returns none for a mark written in the mode Arrival.
 std::optional<stored_log> stored_log_of(std::string_view mark);
 
 } // namespace eventd::actors

@@ -20,7 +20,7 @@ namespace eventd::actors {
 namespace {
 
 constexpr int64_t day_s = 86'400;
-/// From one 29 February to the next there can be eight years, as from 2096.
+/// Two leap days can be eight years apart, as in 2096 and 2104.
 constexpr int search_days_max = 8 * 366;
 /// Zones change their clocks a few times a year.
 constexpr int search_periods_max = 64;
@@ -96,19 +96,19 @@ result<uint64_t> read_range(const cron_part& part, std::string_view text) {
                      "*/2, or a comma-separated list of these");
   if (*first > *last)
     return wrong(part, text, "begins after its end");
-  uint64_t made = 0;
+  uint64_t bits = 0;
   for (auto x = *first; x <= *last; x += std::min(*step, part.last + 1))
-    made |= uint64_t{1} << x;
-  return made;
+    bits |= uint64_t{1} << x;
+  return bits;
 }
 
 result<uint64_t> read_part(const cron_part& part, std::string_view text) {
-  uint64_t made = 0;
+  uint64_t bits = 0;
   for (auto element : split_at(text, ",")) {
     auto range = EVENTD_TRY(read_range(part, element));
-    made |= range;
+    bits |= range;
   }
-  return made;
+  return bits;
 }
 
 /// Whether a field allows every day. "*/2" does not.
@@ -137,25 +137,25 @@ std::string_view expression_of(std::string_view word) {
 }
 
 /// Whether any of the months has any of the days. February has no 30th.
-bool has_a_day(const cron_times& x) {
+bool has_a_day(const cron_times& times) {
   constexpr auto lengths
     = std::to_array<int>({0, 31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31});
-  auto first = std::countr_zero(x.days);
+  auto first = std::countr_zero(times.days);
   for (size_t month = 1; month < lengths.size(); ++month)
-    if ((x.months >> month & 1) != 0 && first <= lengths.at(month))
+    if ((times.months >> month & 1) != 0 && first <= lengths.at(month))
       return true;
-  return x.is_either_day;
+  return times.is_either_day;
 }
 
-bool is_due(const cron_times& x, int64_t day) {
+bool is_due(const cron_times& times, int64_t day) {
   auto date = std::chrono::sys_days{std::chrono::days{day}};
   std::chrono::year_month_day parts_of{date};
-  if ((x.months >> unsigned{parts_of.month()} & 1) == 0)
+  if ((times.months >> unsigned{parts_of.month()} & 1) == 0)
     return false;
-  auto is_day = (x.days >> unsigned{parts_of.day()} & 1) != 0;
+  auto is_day = (times.days >> unsigned{parts_of.day()} & 1) != 0;
   auto weekday = std::chrono::weekday{date}.c_encoding();
-  auto is_weekday = (x.weekdays >> weekday & 1) != 0;
-  return x.is_either_day ? is_day || is_weekday : is_day && is_weekday;
+  auto is_weekday = (times.weekdays >> weekday & 1) != 0;
+  return times.is_either_day ? is_day || is_weekday : is_day && is_weekday;
 }
 
 /// Returns the first number of the set from `from` on, or 64 if there is none.
@@ -165,15 +165,15 @@ int next_in(uint64_t set, int from) {
 
 /// Returns the first matching time of a day from `from_s` on. Both are seconds
 /// since midnight.
-std::optional<int64_t> next_in_day(const cron_times& x, int from_s) {
-  auto hour = next_in(x.hours, from_s / 3600);
+std::optional<int64_t> next_in_day(const cron_times& times, int from_s) {
+  auto hour = next_in(times.hours, from_s / 3600);
   auto rest = hour == from_s / 3600 ? from_s % 3600 : 0;
-  for (; hour < 24; hour = next_in(x.hours, hour + 1), rest = 0) {
-    auto minute = next_in(x.minutes, rest / 60);
-    auto second = next_in(x.seconds, minute == rest / 60 ? rest % 60 : 0);
+  for (; hour < 24; hour = next_in(times.hours, hour + 1), rest = 0) {
+    auto minute = next_in(times.minutes, rest / 60);
+    auto second = next_in(times.seconds, minute == rest / 60 ? rest % 60 : 0);
     if (second > 59) {
-      minute = next_in(x.minutes, minute + 1);
-      second = next_in(x.seconds, 0);
+      minute = next_in(times.minutes, minute + 1);
+      second = next_in(times.seconds, 0);
     }
     if (minute < 60)
       return hour * 3600 + minute * 60 + second;
@@ -183,12 +183,12 @@ std::optional<int64_t> next_in_day(const cron_times& x, int from_s) {
 
 /// Like `next_in_day`, but across days. Both times are seconds since 1970 on
 /// the clock of the zone.
-std::optional<int64_t> next_on_clock(const cron_times& x, int64_t from_s) {
+std::optional<int64_t> next_on_clock(const cron_times& times, int64_t from_s) {
   auto day = from_s / day_s - (from_s % day_s < 0 ? 1 : 0);
   auto second = static_cast<int>(from_s - day * day_s);
   for (int i = 0; i < search_days_max; ++i, ++day, second = 0)
-    if (is_due(x, day))
-      if (auto found = next_in_day(x, second))
+    if (is_due(times, day))
+      if (auto found = next_in_day(times, second))
         return day * day_s + *found;
   return {};
 }
@@ -220,17 +220,17 @@ result<cron_times> parse_cron(std::string_view text) {
     auto set = EVENTD_TRY(read_part(parts.at(i), words[i]));
     sets.at(i) = set;
   }
-  cron_times made{sets[0],
-                  sets[1],
-                  sets[2],
-                  sets[3],
-                  sets[4],
-                  sets[5],
-                  !is_open(words[3]) && !is_open(words[5])};
-  if (!has_a_day(made))
+  cron_times times{sets[0],
+                   sets[1],
+                   sets[2],
+                   sets[3],
+                   sets[4],
+                   sets[5],
+                   !is_open(words[3]) && !is_open(words[5])};
+  if (!has_a_day(times))
     return wrong("'" + std::string{text}
                  + "' never fires: none of its months has this day");
-  return made;
+  return times;
 }
 
 std::optional<int64_t> next_tick(const cron_times& times,

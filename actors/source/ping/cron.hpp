@@ -28,8 +28,8 @@ struct cron_times {
 };
 
 /// Reads five fields, six with the second first, or a word such as "@daily".
-/// @errors `ec::invalid_resource`: the detail names the part that is wrong, and
-///   what it can be. An expression that names no time at all is wrong, too.
+/// @errors `ec::invalid_resource`: the detail names the invalid field and its
+///   allowed values. An expression that never fires is invalid, too.
 result<cron_times> parse_cron(std::string_view text);
 
 /// Returns the first tick after `after_s`, in seconds since 1970, or none if

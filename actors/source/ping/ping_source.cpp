@@ -93,9 +93,9 @@ std::optional<std::string_view> take_zone(std::string_view& text) {
 /// Reads what both kinds have in common. Reports wrong fields through `spec`.
 tick_spec read_ticks(const json::object& document, strict_reader& spec,
                      std::string_view plural) {
-  tick_spec made;
-  made.uid = string_at(document, "metadata.uid");
-  made.event.source = path_of_source(document, plural);
+  tick_spec ticks;
+  ticks.uid = string_at(document, "metadata.uid");
+  ticks.event.source = path_of_source(document, plural);
   auto whole = spec.string("schedule").value_or("");
   auto zone = spec.string("timezone").value_or("");
   std::string_view text{whole};
@@ -107,15 +107,15 @@ tick_spec read_ticks(const json::object& document, strict_reader& spec,
   if (zone.empty())
     zone = "UTC";
   if (auto found = zone_clock::find(zone))
-    made.zone = *found;
+    ticks.zone = *found;
   else
     spec.refuse(own_zone ? "schedule" : "timezone", found.error().detail);
   if (auto times = parse_cron(text))
-    made.times = *times;
+    ticks.times = *times;
   else
     spec.refuse("schedule", times.error().detail);
-  made.schedule = "CRON_TZ=" + zone + ' ' + std::string{text};
-  return made;
+  ticks.schedule = "CRON_TZ=" + zone + ' ' + std::string{text};
+  return ticks;
 }
 
 void check_data_size(strict_reader& spec, std::string_view key,
@@ -154,29 +154,29 @@ void read_data(strict_reader& spec, source_event& event) {
 result<tick_spec> read_ping(const json::object& document) {
   std::optional<failure> problem;
   auto spec = strict_reader{document, "", problem}.object("spec");
-  auto made = read_ticks(document, spec, "pingsources");
-  made.event.type = "dev.knative.sources.ping";
-  read_data(spec, made.event);
+  auto ticks = read_ticks(document, spec, "pingsources");
+  ticks.event.type = "dev.knative.sources.ping";
+  read_data(spec, ticks.event);
   if (problem)
     return *problem;
-  return made;
+  return ticks;
 }
 
 result<tick_spec> read_cron_job(const json::object& document) {
   std::optional<failure> problem;
   auto spec = strict_reader{document, "", problem}.object("spec");
-  auto made = read_ticks(document, spec, "cronjobsources");
-  made.event.type = "dev.knative.cronjob.event";
+  auto ticks = read_ticks(document, spec, "cronjobsources");
+  ticks.event.type = "dev.knative.cronjob.event";
   auto data = spec.string("data").value_or("");
   check_data_size(spec, "data", data);
   if (!parse_document(data))
     data = json::serialize(json::object{{"body", data}});
-  made.event.attributes.emplace_back("datacontenttype", "application/json");
-  made.event.kind = data_kind::binary;
-  made.event.data = std::move(data);
+  ticks.event.attributes.emplace_back("datacontenttype", "application/json");
+  ticks.event.kind = data_kind::binary;
+  ticks.event.data = std::move(data);
   if (problem)
     return *problem;
-  return made;
+  return ticks;
 }
 
 template <auto Read>

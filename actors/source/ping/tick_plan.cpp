@@ -92,16 +92,16 @@ private:
 
 std::shared_ptr<const source_plan> make_tick_plan(tick_spec given) {
   auto spec = std::make_shared<const tick_spec>(std::move(given));
-  auto made = std::make_shared<source_plan>();
-  made->begin = [spec](const source_marks& marks, int64_t) {
+  auto plan = std::make_shared<source_plan>();
+  plan->begin = [spec](const source_marks& marks, int64_t) {
     std::optional<int64_t> done_s;
     if (mark_value(marks, schedule_mark) == spec->schedule)
       if (auto done_ms = parse_rfc3339(mark_value(marks, tick_mark)))
         done_s = *done_ms / 1'000;
     return one_reader(std::make_unique<tick_reader>(spec, done_s));
   };
-  made->attributes.emplace_back(spec->event.type, spec->event.source);
-  return made;
+  plan->attributes.emplace_back(spec->event.type, spec->event.source);
+  return plan;
 }
 
 } // namespace eventd::actors

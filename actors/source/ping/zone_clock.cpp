@@ -39,9 +39,9 @@ struct zone_rules {
 
 namespace {
 
-/// Returns nothing if the file is no zone. The library takes each file that it
-/// does not know for one, and aborts if it is none. A tzdata that is newer than
-/// the library has such files.
+/// Returns none if the file is not a zone. The library treats every unknown
+/// file as a zone, and aborts if it is not one. A tzdata that is newer than the
+/// library has such files.
 std::optional<std::string> last_line_of_zone(const std::string& name) {
   std::ifstream file{"/usr/share/zoneinfo/" + name, std::ios::binary};
   if (!file)
@@ -92,12 +92,12 @@ std::string hint_for(std::string_view name) {
   auto is_same = [](char x, char y) {
     return ascii::lower(x) == ascii::lower(y) || (x == '_' && y == ' ');
   };
-  for (const auto& x : readable_zones()) {
-    std::string_view whole{x.name()};
+  for (const auto& zone : readable_zones()) {
+    std::string_view whole{zone.name()};
     auto city = whole.substr(whole.rfind('/') + 1);
     if (std::ranges::equal(whole, name, is_same)
         || std::ranges::equal(city, name, is_same))
-      return "did you mean " + x.name() + '?';
+      return "did you mean " + zone.name() + '?';
   }
   return "use a name of the IANA database, such as Europe/Berlin or UTC";
 }
@@ -110,9 +110,9 @@ result<zone_clock> zone_clock::find(std::string_view name) {
   const auto& zones = readable_zones();
   if (auto found = std::ranges::find(zones, name, &zone_rules::name);
       found != zones.end()) {
-    zone_clock made;
-    made.rules_ = &*found;
-    return made;
+    zone_clock clock;
+    clock.rules_ = &*found;
+    return clock;
   }
   auto hint = zones.empty() ? "this machine knows only UTC; install tzdata"
                             : hint_for(name);
