@@ -26,7 +26,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// URLs that are kept parsed. Past it, only those with open deliveries stay.
+/// The most cached URLs. Past it, those without open deliveries are evicted.
 constexpr size_t known_channel_urls_max = 1'024;
 
 delivery_outcome refused_by_channel(const failure& why) {
@@ -46,26 +46,26 @@ public:
 
   const char* name() const override { return "eventd.channel_sender"; }
 
-  /// Runs on the thread of the sender. See `ask`.
+  /// Runs on the thread of the actor that sends the message. See `ask`.
   using caf::abstract_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr what,
+  void enqueue(caf::mailbox_element_ptr element,
                caf::execution_unit* host) override {
-    if (what->mid.is_response())
-      what = caf::make_mailbox_element(
+    if (element->mid.is_response())
+      element = caf::make_mailbox_element(
         nullptr, caf::make_message_id(), {},
-        uint64_t{what->mid.request_id().integer_value()},
-        what->move_content_to_message());
-    caf::event_based_actor::enqueue(std::move(what), host);
+        uint64_t{element->mid.request_id().integer_value()},
+        element->move_content_to_message());
+    caf::event_based_actor::enqueue(std::move(element), host);
   }
 
   caf::behavior make_behavior() override {
-    set_exit_handler([this](caf::exit_msg& x) {
+    set_exit_handler([this](caf::exit_msg& message) {
       while (!open_.empty())
         finish(open_.begin(), stopping());
       for (auto& [id, asked] : std::exchange(undecided_, {}))
         answer(asked.promise, stopping());
       routes_.clear();
-      quit(x.reason);
+      quit(message.reason);
     });
     send(wiring_.directory, atom::watch_v,
          caf::actor_cast<route_watcher_actor>(this));
@@ -113,7 +113,7 @@ private:
     std::string space = {}; ///< Of the Subscription.
     time_point asked = {};  ///< When it last sent a request.
     bool asks_directory = false;
-    caf::error no_room = {}; ///< Why it was refused as a plain append.
+    caf::error no_room = {}; ///< Why the plain append was refused.
   };
 
   /// A delivery that waits to hear whether its Broker is in this cluster.
@@ -147,14 +147,14 @@ private:
 
   /// A slow channel may take only a part of each limit, so that it does not
   /// hold up the others.
-  result<void> admit(const delivery_request& x, const target& to) const {
+  result<void> admit(const delivery_request& request, const target& to) const {
     if (is_stopped_)
       return stopping();
     if (open_.size() + undecided_.size() >= limits::deliveries_max)
       return failure{ec::overloaded, "too many deliveries are in progress"};
-    if (x.event.size() != 1)
+    if (request.event.size() != 1)
       return failure{ec::internal, "a delivery holds exactly one event"};
-    auto bytes = x.event[0].record().size();
+    auto bytes = request.event[0].record().size();
     auto is_busy = to.attempts > 0;
     auto most = held_.budget().bytes_max();
     if (is_busy
@@ -171,11 +171,12 @@ private:
   }
 
   /// Returns the outcome if the event must not go to the channel.
-  std::optional<result<delivery_outcome>> refusal_of(const delivery_request& x,
-                                                     const target& to) const {
-    if (auto ok = admit(x, to); !ok)
+  std::optional<result<delivery_outcome>>
+  refusal_of(const delivery_request& request, const target& to) const {
+    if (auto ok = admit(request, to); !ok)
       return result<delivery_outcome>{ok.error()};
-    if (auto why = header_value(x.headers, plain_result_note); !why.empty()) {
+    if (auto why = header_value(request.headers, plain_result_note);
+        !why.empty()) {
       delivery_outcome refused;
       refused.status = 422;
       refused.hints.reason = attempt_reason::transform;
@@ -187,141 +188,144 @@ private:
     if (path != "/" && !path.starts_with("/?"))
       return refused_by_channel(
         {ec::not_found, "a channel takes events at / only, not at " + path});
-    auto ok
-      = wiring_.check ? wiring_.check(x.namespace_name, key) : result<void>{};
+    auto ok = wiring_.check ? wiring_.check(request.namespace_name, key)
+                            : result<void>{};
     if (ok)
       return std::nullopt;
     if (is_retryable(ok.error()))
       return result<delivery_outcome>{ok.error()};
-    // It looks like a server that is away, so events wait until a role is
-    // bound. The status of the subscription adds "from URL" to these words.
+    // Report it like an unreachable server, so that events wait until a role is
+    // bound. The subscription's status adds "from URL" to this text.
     delivery_outcome unsent;
     unsent.error = ok.error().detail + "; so there is no answer";
     return unsent;
   }
 
-  void begin(delivery_request& x) {
+  void begin(delivery_request& request) {
     auto promise = make_response_promise();
-    auto& to = target_of(x.target);
+    auto& to = target_of(request.target);
     if (!to.channel) {
-      promise.delegate(http_, atom::deliver_v, std::move(x));
+      promise.delegate(http_, atom::deliver_v, std::move(request));
       return;
     }
     if (!to.channel->may_be_elsewhere || routes_.contains(to.channel->key))
-      return begin_here(x, promise, to);
-    if (auto ok = admit(x, to); !ok)
+      return begin_here(request, promise, to);
+    if (auto ok = admit(request, to); !ok)
       return answer(promise, ok.error());
-    undecided_[++last_id_] = {std::move(promise), std::move(x)};
+    undecided_[++last_id_] = {std::move(promise), std::move(request)};
     caf::actor_cast<caf::abstract_actor*>(wiring_.directory)
       ->eq_impl(caf::make_message_id(last_id_), ctrl(), context(),
                 atom::lookup_v, to.channel->key);
   }
 
-  void decide(undecided& x, const caf::message& found) {
+  void decide(undecided& delivery, const caf::message& found) {
     if (is_stopped_ || !found.match_elements<caf::error>()
         || from_caf(found.get_as<caf::error>(0)) != ec::not_found)
-      return begin_here(x.request, x.promise, target_of(x.request.target));
-    // The check of the own namespace fails only while the node does not know
-    // its channels. The Broker may then be among them.
-    const auto& own = x.request.namespace_name;
+      return begin_here(delivery.request, delivery.promise,
+                        target_of(delivery.request.target));
+    // The check of a namespace against itself fails only while the node does
+    // not know its channels. The Broker may then be one of them.
+    const auto& own = delivery.request.namespace_name;
     if (auto ok
         = wiring_.check ? wiring_.check(own, own + "/any") : result<void>{};
         !ok)
-      return answer(x.promise, ok.error());
-    x.promise.delegate(http_, atom::deliver_v, std::move(x.request));
+      return answer(delivery.promise, ok.error());
+    delivery.promise.delegate(http_, atom::deliver_v,
+                              std::move(delivery.request));
   }
 
-  void begin_here(delivery_request& x, caf::response_promise& promise,
+  void begin_here(delivery_request& request, caf::response_promise& promise,
                   target& to) {
-    if (auto refusal = refusal_of(x, to))
+    if (auto refusal = refusal_of(request, to))
       return answer(promise, std::move(*refusal));
-    auto event = event_to_store(x, to.channel->key);
+    auto event = event_to_store(request, to.channel->key);
     if (!event)
       return answer(promise, refused_by_channel(event.error()));
-    auto bytes = x.event[0].record().size();
+    auto bytes = request.event[0].record().size();
     ++to.attempts;
     to.bytes += bytes;
     held_.set(held_.bytes() + bytes);
     try_channel(open_.emplace_hint(
       open_.end(), ++last_id_,
       attempt{std::move(promise), &to, std::move(*event), bytes, clock().now(),
-              std::move(x.namespace_name)}));
+              std::move(request.namespace_name)}));
     tick_soon();
   }
 
   /// A channel that was just created may not be among the routes yet.
-  void try_channel(attempt_ref x) {
-    const auto& key = x->second.to->channel->key;
+  void try_channel(attempt_ref entry) {
+    const auto& key = entry->second.to->channel->key;
     if (auto found = routes_.find(key); found != routes_.end())
-      return append(x, found->second);
-    x->second.asks_directory = true;
-    ask(x, wiring_.directory, atom::lookup_v, key);
+      return append(entry, found->second);
+    entry->second.asks_directory = true;
+    ask(entry, wiring_.directory, atom::lookup_v, key);
   }
 
-  void append(attempt_ref x, const channel_actor& channel) {
-    x->second.asks_directory = false;
+  void append(attempt_ref entry, const channel_actor& channel) {
+    entry->second.asks_directory = false;
     // Older nodes know only the plain append, so that goes first.
-    if (x->second.no_room)
-      ask(x, channel, atom::deliver_v, x->second.space, x->second.event);
+    if (entry->second.no_room)
+      ask(entry, channel, atom::deliver_v, entry->second.space,
+          entry->second.event);
     else
-      ask(x, channel, atom::append_v, x->second.event);
+      ask(entry, channel, atom::append_v, entry->second.event);
   }
 
   /// CAF keeps the handlers of `request` in a vector, which is slow with
   /// thousands of them. So a request has the id of its attempt, and `enqueue`
   /// turns the response into an ordinary message with that id.
   template <class Handle, class... Ts>
-  void ask(attempt_ref x, const Handle& whom, const Ts&... xs) {
-    x->second.asked = clock().now();
+  void ask(attempt_ref entry, const Handle& whom, const Ts&... args) {
+    entry->second.asked = clock().now();
     caf::actor_cast<caf::abstract_actor*>(whom)->eq_impl(
-      caf::make_message_id(x->first), ctrl(), context(), xs...);
+      caf::make_message_id(entry->first), ctrl(), context(), args...);
   }
 
-  void on_answer(attempt_ref x, const caf::message& what) {
-    if (what.match_elements<channel_actor>())
-      return append(x, what.get_as<channel_actor>(0));
-    if (!what.match_elements<caf::error>()) {
+  void on_answer(attempt_ref entry, const caf::message& response) {
+    if (response.match_elements<channel_actor>())
+      return append(entry, response.get_as<channel_actor>(0));
+    if (!response.match_elements<caf::error>()) {
       delivery_outcome stored;
       stored.status = 202;
-      if (what.match_elements<append_result>()
-          && what.get_as<append_result>(0).duplicates > 0)
+      if (response.match_elements<append_result>()
+          && response.get_as<append_result>(0).duplicates > 0)
         stored.headers.emplace_back(duplicate_note, "1");
-      return finish(x, std::move(stored));
+      return finish(entry, std::move(stored));
     }
-    const auto& error = what.get_as<caf::error>(0);
+    const auto& error = response.get_as<caf::error>(0);
     auto why = from_caf(error.category() == caf::atom("exit")
                           ? caf::make_error(caf::sec::request_receiver_down)
                           : error);
-    auto earlier = std::exchange(x->second.no_room, caf::error{});
+    auto earlier = std::exchange(entry->second.no_room, caf::error{});
     if (!earlier && waits_for_room(why)) {
-      x->second.no_room = error;
-      return try_channel(x);
+      entry->second.no_room = error;
+      return try_channel(entry);
     }
     if (earlier && why == ec::peer_too_old)
       why = from_caf(earlier);
     // These do not count as attempts, so the event is never given up for them.
     if (why == ec::shutting_down || waits_for_room(why)
         || why.reason == awaits_engine)
-      return finish(x, why);
-    if (why == ec::not_found && x->second.asks_directory)
-      why = no_such_channel(x->second.to->channel->key);
+      return finish(entry, why);
+    if (why == ec::not_found && entry->second.asks_directory)
+      why = no_such_channel(entry->second.to->channel->key);
     auto max_wait = std::chrono::milliseconds(limits::owner_patience_ms);
     if ((!is_unavailable(why) && why != ec::actor_died)
-        || clock().now() >= x->second.began + max_wait)
-      return finish(x, refused_by_channel(why));
+        || clock().now() >= entry->second.began + max_wait)
+      return finish(entry, refused_by_channel(why));
     if (waiting_.empty())
       delayed_send(this, std::chrono::milliseconds(limits::owner_retry_ms),
                    atom::retry_v);
-    waiting_.push_back(x->first);
+    waiting_.push_back(entry->first);
   }
 
-  void finish(attempt_ref x, result<delivery_outcome> outcome) {
-    auto& ended = x->second;
+  void finish(attempt_ref entry, result<delivery_outcome> outcome) {
+    auto& ended = entry->second;
     answer(ended.promise, std::move(outcome));
     --ended.to->attempts;
     ended.to->bytes -= ended.bytes;
     held_.set(held_.bytes() - ended.bytes);
-    open_.erase(x);
+    open_.erase(entry);
     answer_stop();
   }
 

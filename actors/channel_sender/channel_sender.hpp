@@ -29,11 +29,11 @@ using channel_sender_actor = dispatcher_actor::extend<
 
 struct channel_sender_wiring {
   directory_actor directory;
-  /// Gets a delivery whose URL turns out not to lead to a channel here.
+  /// Takes the deliveries whose URL turns out not to be a channel here.
   dispatcher_actor http;
   std::vector<std::string> own_urls = {}; ///< As in `channel_target_of`.
-  /// Says whether a namespace may deliver to the channel with this key. It must
-  /// not block. Any thread may call it. If it is empty, all may.
+  /// Checks whether a namespace may deliver to the channel with this key. It
+  /// must not block. Any thread may call it. If empty, everything is allowed.
   std::function<result<void>(std::string_view, std::string_view)> check = {};
   memory_ptr memory = std::make_shared<node_memory>();
 };

@@ -24,19 +24,20 @@ namespace eventd::actors {
 
 namespace {
 
-/// Returns the headers that a reply was given, or else those of the publisher.
-/// The lineage and the cause are those from the subscription. The dead letter
-/// of a source has none, and keeps its own lineage.
+/// Returns the headers of a reply, or else those of the publisher. The lineage
+/// and the cause come from the subscription. A source supplies neither, so its
+/// dead letter keeps its own lineage.
 header_list headers_to_store(const delivery_request& request) {
   if (request.leg == delivery_leg::reply)
     return request.headers;
   header_list out;
-  for (const auto& x : request.event[0].headers())
-    if (x.name == lineage_header ? header_value(request.headers, x.name).empty()
-                                 : x.name != cause_header)
-      out.emplace_back(x.name, x.value);
+  for (const auto& header : request.event[0].headers())
+    if (header.name == lineage_header
+          ? header_value(request.headers, header.name).empty()
+          : header.name != cause_header)
+      out.emplace_back(header.name, header.value);
   out.insert(out.end(), request.headers.begin(), request.headers.end());
-  // It is about to lose the attribute that tells it from other dead letters.
+  // The attribute that sets it apart from other dead letters is replaced next.
   if (request.leg == delivery_leg::dead_letter
       && request.event[0].find("knativeerrordest"))
     add_cause(out, request.event[0]);
@@ -65,7 +66,7 @@ uint32_t hops_of(const event_view& event) {
   return hops;
 }
 
-/// Adds one to the rounds among the headers, and returns the sum.
+/// Increments the rounds header, and returns its new value.
 uint64_t count_round(header_list& headers) {
   for (auto& [name, value] : headers) {
     if (name != rounds_header)
@@ -143,7 +144,7 @@ result<event_batch> event_to_store(const delivery_request& request,
   for (const auto& x : attributes)
     writer.attribute(x);
   writer.data(event.data());
-  return event_batch::open(std::move(bytes), 0, 1);
+  return event_batch::open(std::move(bytes), /*position=*/0, /*count=*/1);
 }
 
 } // namespace eventd::actors

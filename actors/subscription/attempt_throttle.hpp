@@ -10,14 +10,14 @@
 
 namespace eventd::limits {
 
-/// Subscriptions read so much at a time while memory is short.
+/// The most bytes that a subscription reads at once while memory is short.
 inline constexpr uint64_t small_portion_bytes = uint64_t{32} << 10;
 
 } // namespace eventd::limits
 
 namespace eventd::actors {
 
-/// Memory is short from a full pool on, until less than half of it is used.
+/// Memory is short once the pool is full, until its use drops below half.
 inline bool is_pool_short(const byte_budget& pool, bool was_short) {
   return pool.used() >= pool.bytes_max() / (was_short ? 2 : 1);
 }

@@ -15,8 +15,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// Nobody says when an obstacle has gone. While it lasts, an attempt or a read
-/// meets it again within this time.
+/// Nothing reports that an obstacle is gone, so it expires after this time. If
+/// it is still there, an attempt or a read hits it again before then.
 constexpr int64_t obstacle_ms = 6'000;
 
 wait_reason reason_for(const failure& why, bool is_to_group) {
@@ -37,16 +37,16 @@ std::string with_detail(std::string text, std::string_view detail) {
   return detail.empty() ? text : text.append(": ").append(detail);
 }
 
-std::string name_of_oldest(const backlog_watch::facts& x) {
-  return x.event_id.empty()
-           ? "the event at offset " + std::to_string(x.offset.value)
-           : "the event '" + std::string{x.event_id} + "'";
+std::string name_of_oldest(const backlog_watch::facts& state) {
+  return state.event_id.empty()
+           ? "the event at offset " + std::to_string(state.offset.value)
+           : "the event '" + std::string{state.event_id} + "'";
 }
 
-std::string words_for(wait_block x, const std::string& event) {
-  if (x == wait_block::order)
+std::string words_for(wait_block block, const std::string& event) {
+  if (block == wait_block::order)
     return "; to keep their order, newer events wait for " + event;
-  if (x == wait_block::limit)
+  if (block == wait_block::limit)
     return "; no new event is tried, because "
            + std::to_string(limits::waiting_events_max)
            + " are waiting for a retry, beginning with " + event;
@@ -75,10 +75,11 @@ std::string words_for_line(delivery_leg leg, bool is_held,
 }
 
 std::string words_for_due(const tracked_event& event,
-                          const backlog_watch::facts& x) {
-  auto left_ms = event.due_ms - x.now_ms;
-  return left_ms > 0 ? " is postponed until " + format_time(x.wall_ms + left_ms)
-                     : " was postponed, and is due";
+                          const backlog_watch::facts& state) {
+  auto left_ms = event.due_ms - state.now_ms;
+  return left_ms > 0
+           ? " is postponed until " + format_time(state.wall_ms + left_ms)
+           : " was postponed, and is due";
 }
 
 /// Whether the event is postponed, and not overdue.
@@ -116,14 +117,14 @@ backlog_watch::obstacle_of(delivery_leg leg, int64_t now_ms) const {
 void backlog_watch::on_obstacle(delivery_leg leg, const failure& why,
                                 bool is_to_group, int64_t now_ms) {
   obstacle met{reason_for(why, is_to_group), why.detail, now_ms + obstacle_ms};
-  // A Service that crashes again and again is starting half of the time.
+  // A Service in a crash loop is starting half of the time.
   const auto* known = obstacle_of(leg, now_ms);
   if (!known || known->reason != wait_reason::service_down || met.stops_all())
     obstacles_[index_of(leg)] = std::move(met);
 }
 
 void backlog_watch::on_outcome(delivery_leg leg) {
-  // Members can answer, and still be too few.
+  // Members may answer even though there are too few of them.
   if (auto& x = obstacles_[index_of(leg)];
       x.reason != wait_reason::members_busy)
     x.until_ms = 0;
@@ -134,29 +135,29 @@ bool backlog_watch::is_stopped(int64_t now_ms) const {
   return x && x->stops_all();
 }
 
-void backlog_watch::find_reason(const facts& x, backlog& made) const {
-  const auto& window = x.window;
-  auto because = [&made](wait_reason reason, std::string text) {
-    made.reason = reason;
-    made.message = std::move(text);
+void backlog_watch::find_reason(const facts& state, backlog& report) const {
+  const auto& window = state.window;
+  auto because = [&report](wait_reason reason, std::string text) {
+    report.reason = reason;
+    report.message = std::move(text);
   };
-  if (x.spec.paused || window.gone())
+  if (state.spec.paused || window.gone())
     return because(
       wait_reason::paused,
-      x.spec.paused
+      state.spec.paused
         ? "delivery is paused"
         : "the subscriber has returned 410 Gone, so delivery is paused");
-  auto name = name_of_oldest(x);
-  std::string who = x.target;
-  if (x.is_damaged)
+  auto name = name_of_oldest(state);
+  std::string who = state.target;
+  if (state.is_damaged)
     return because(wait_reason::damaged, name + " is damaged");
-  const auto* event = window.find(x.offset);
+  const auto* event = window.find(state.offset);
   auto leg = event ? event->leg : delivery_leg::subscriber;
   auto attempts = event ? event->attempts : 0;
   const auto& target = window.health(leg);
-  const auto* met = obstacle_of(leg, x.now_ms);
+  const auto* met = obstacle_of(leg, state.now_ms);
   auto is_stopped = met && met->stops_all();
-  auto detail = is_stopped ? met->detail : error_of(event, x.last_error);
+  auto detail = is_stopped ? met->detail : error_of(event, state.last_error);
   auto fails = is_stopped || attempts > 0 || target.probing();
   if (fails && leg == delivery_leg::dead_letter)
     return because(
@@ -168,15 +169,15 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
     return because(
       wait_reason::reply_fails,
       with_detail("the reply to " + name + " is not accepted", detail));
-  // After an obstacle, a group gets a short pause of the same kind.
-  if (window.paused_until_ms(leg) > x.now_ms && !met)
+  // The short pause of a group after an obstacle is not a `Retry-After`.
+  if (window.paused_until_ms(leg) > state.now_ms && !met)
     return because(wait_reason::retry_after,
                    with_detail(who + " has asked for a pause", detail));
   if (fails && target.is_unreachable())
     return because(wait_reason::subscriber_down,
                    with_detail(who + " cannot be reached", detail));
-  if (is_on_schedule(event, x.now_ms))
-    return because(wait_reason::postponed, name + words_for_due(*event, x));
+  if (is_on_schedule(event, state.now_ms))
+    return because(wait_reason::postponed, name + words_for_due(*event, state));
   if (attempts > 0 && !event->is_postponed)
     return because(wait_reason::retrying,
                    with_detail(name + " has failed " + std::to_string(attempts)
@@ -186,52 +187,54 @@ void backlog_watch::find_reason(const facts& x, backlog& made) const {
     return because(met->reason, met->reason == wait_reason::members_busy
                                   ? "no member of the group is free"
                                   : met->detail);
-  auto is_paced = x.spec.rate > 0 && made.pending > window.in_flight()
+  auto is_paced = state.spec.rate > 0 && report.pending > window.in_flight()
                   && window.in_flight() < window.in_flight_limit();
   if (is_paced)
-    return because(wait_reason::rate_limit, words_for_rate(x.spec));
+    return because(wait_reason::rate_limit, words_for_rate(state.spec));
   because(wait_reason::in_line,
-          words_for_line(leg, made.pending > window.in_flight(), who));
+          words_for_line(leg, report.pending > window.in_flight(), who));
 }
 
-backlog backlog_watch::describe(const facts& x) const {
-  backlog made;
-  made.lost = lost_;
-  made.loss = loss_;
-  made.lost_ms = x.lost_ms;
-  made.counts_unwanted = lost_ > 0 && x.spec.filter != nullptr;
-  made.is_losing = x.lost_ms > 0 && x.wall_ms < x.lost_ms + recent_trouble_ms;
-  made.may_quote_events = has_private_errors_;
-  made.filter_fails
-    = filter_error_ms_ && x.now_ms < *filter_error_ms_ + recent_trouble_ms;
-  made.pending = x.window.pending(x.end);
-  if (made.pending == 0)
-    return made;
-  const auto& retrying = x.window.retrying();
-  made.retrying = retrying.size();
+backlog backlog_watch::describe(const facts& state) const {
+  backlog report;
+  report.lost = lost_;
+  report.loss = loss_;
+  report.lost_ms = state.lost_ms;
+  report.counts_unwanted = lost_ > 0 && state.spec.filter != nullptr;
+  report.is_losing
+    = state.lost_ms > 0 && state.wall_ms < state.lost_ms + recent_trouble_ms;
+  report.may_quote_events = has_private_errors_;
+  report.filter_fails
+    = filter_error_ms_ && state.now_ms < *filter_error_ms_ + recent_trouble_ms;
+  report.pending = state.window.pending(state.end);
+  if (report.pending == 0)
+    return report;
+  const auto& retrying = state.window.retrying();
+  report.retrying = retrying.size();
   for (auto offset = retrying.rbegin(); offset != retrying.rend(); ++offset) {
-    if (const auto* event = x.window.find(*offset); event->is_postponed)
-      ++made.postponed;
+    if (const auto* event = state.window.find(*offset); event->is_postponed)
+      ++report.postponed;
     else
-      made.retry_status = event->last_status;
+      report.retry_status = event->last_status;
   }
-  made.above_low = x.offset - x.window.low();
-  find_reason(x, made);
-  made.block = x.window.block(x.end);
-  made.message += words_for(made.block, name_of_oldest(x));
-  if (made.reason == wait_reason::in_line && x.window.is_throttled())
-    made.message += "; to save memory, the node sends fewer events at a time";
-  made.since_ms = oldest ? oldest->stored_ms : 0;
-  // A job may take long without anybody waiting.
-  auto is_at_work = made.reason == wait_reason::in_line
-                    && made.retrying == made.postponed
-                    && made.pending <= x.window.in_flight() + made.postponed
-                    && !obstacle_of(delivery_leg::subscriber, x.now_ms);
-  auto is_planned
-    = made.reason == wait_reason::postponed && made.block == wait_block::none;
-  made.is_late = made.since_ms > 0 && !is_at_work && !is_planned
-                 && x.wall_ms >= made.since_ms + late_event_ms;
-  return made;
+  report.above_low = state.offset - state.window.low();
+  find_reason(state, report);
+  report.block = state.window.block(state.end);
+  report.message += words_for(report.block, name_of_oldest(state));
+  if (report.reason == wait_reason::in_line && state.window.is_throttled())
+    report.message += "; to save memory, the node sends fewer events at a time";
+  report.since_ms = oldest ? oldest->stored_ms : 0;
+  // A long job is not late if no other event waits for it.
+  auto is_at_work
+    = report.reason == wait_reason::in_line
+      && report.retrying == report.postponed
+      && report.pending <= state.window.in_flight() + report.postponed
+      && !obstacle_of(delivery_leg::subscriber, state.now_ms);
+  auto is_planned = report.reason == wait_reason::postponed
+                    && report.block == wait_block::none;
+  report.is_late = report.since_ms > 0 && !is_at_work && !is_planned
+                   && state.wall_ms >= report.since_ms + late_event_ms;
+  return report;
 }
 
 std::optional<int64_t> backlog_watch::next_change_ms(const backlog& told,

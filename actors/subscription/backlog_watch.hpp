@@ -46,10 +46,10 @@ public:
     log_offset offset = window.low(); ///< Of the event to describe.
   };
 
-  /// An attempt could not be made, so that it does not count.
+  /// Call it if an attempt could not be made, and so does not count.
   void on_obstacle(delivery_leg leg, const failure& why, bool is_to_group,
                    int64_t now_ms);
-  /// An attempt was made.
+  /// Call it if an attempt was made.
   void on_outcome(delivery_leg leg);
   void on_filter_error(int64_t now_ms) { filter_error_ms_ = now_ms; }
   /// @param cause a literal
@@ -65,9 +65,9 @@ public:
   /// Whether nothing gets through to the subscriber for now.
   bool is_stopped(int64_t now_ms) const;
 
-  backlog describe(const facts& x) const;
+  backlog describe(const facts& state) const;
 
-  /// Returns when this description becomes wrong if nothing else happens.
+  /// Returns when `told` becomes outdated if nothing else happens.
   std::optional<int64_t> next_change_ms(const backlog& told, int64_t now_ms,
                                         int64_t wall_ms) const;
 
@@ -89,7 +89,7 @@ private:
   };
 
   const obstacle* obstacle_of(delivery_leg leg, int64_t now_ms) const;
-  void find_reason(const facts& x, backlog& made) const;
+  void find_reason(const facts& state, backlog& report) const;
 
   std::array<obstacle, 3> obstacles_; ///< By leg.
   std::optional<int64_t> filter_error_ms_;

@@ -15,10 +15,10 @@ namespace eventd::actors {
 
 namespace {
 
-/// How long one wait at the channel's end lasts. Then it asks again.
+/// How long the reader waits at the channel's end before it asks again.
 constexpr int64_t await_ms = 30'000;
 
-/// How often it asks for the end while it reads nothing, to update its status.
+/// How often an idle reader asks for the channel's end, to update the status.
 constexpr int64_t look_interval_ms = 1'000;
 
 } // namespace
@@ -188,14 +188,14 @@ void channel_reader::on_read(const read_result& read,
   expire_failures();
   if (has_trimmed)
     skip_removed(std::min(earliest_, from));
-  // It got no event, but there are more.
+  // The read returned no event, although the log has more.
   if (read.batches.empty() && read.next <= from && read.next < read.end)
     return read_backoff_.on_failure(host_.now_ms());
   read_backoff_.on_success();
   if (damage_.offset() == from)
     clear_damage();
   else if (damage_.offset() && *damage_.offset() < from)
-    damage_.put_off(host_.now_ms()); // That event's retry will tell.
+    damage_.put_off(host_.now_ms()); // Its retry will check it again.
   take_read(read, plan);
 }
 
@@ -211,8 +211,8 @@ void channel_reader::take_read(const read_result& read,
     watch_.on_filter_error(host_.now_ms());
 }
 
-/// It reads nothing until the job has ended, but deliveries go on.
-/// Then it goes on with the same events, which the log may have lost by then.
+/// The reader pauses until the job has ended, but deliveries go on. Then it
+/// continues with the same `read`, because the log may have lost those events.
 void channel_reader::run_filter(filter_job job, const read_result& read) {
   auto go_on = [this, read, from = job.from](filter_findings found) {
     filter_.learn(std::move(found));
@@ -251,7 +251,7 @@ void channel_reader::on_read_failed(const caf::error& why, log_offset from) {
   watch_.on_error(failed.detail.empty() ? std::string{name_of(failed.code)}
                                         : failed.detail);
   watch_.on_obstacle(delivery_leg::subscriber,
-                     {ec::internal, watch_.last_error()}, false,
+                     {ec::internal, watch_.last_error()}, /*is_to_group=*/false,
                      host_.now_ms());
   if (failed == ec::corrupt_record)
     damage_.note(log_offset{failed.offset.value_or(from.value)}, from,
@@ -278,7 +278,7 @@ void channel_reader::begin_epoch(incarnation epoch) {
   note_loss(lost, loss_by_new_start);
 }
 
-/// The offsets in the list and in the history mean nothing any more.
+/// Call it when the offsets in the list and the history are no longer valid.
 void channel_reader::forget_epoch() {
   failures_.forget_list();
   failures_.forget_troubles();
@@ -341,8 +341,8 @@ void channel_reader::on_fetch_failed(const delivery_step& step,
     on_read_failed(why, step.offset);
 }
 
-/// A cursor has no names, and an attempt to pass a reply on has another event.
-/// If the event cannot be read, it is listed by its offset alone.
+/// Reads a failed event's id, which neither a cursor nor an attempt to forward
+/// a reply has. If the read fails, the list shows only the offset.
 void channel_reader::read_name(log_offset offset, std::function<void()> then) {
   host_.ask_channel(atom::read_v, read_request{offset, 1, 1})
     .then(

@@ -20,7 +20,7 @@ public:
                  failure_tracker& failures, backlog_watch& watch,
                  report_schedule& reports);
 
-  /// The channel's, as last heard, or else that of the replay.
+  /// The last known end of the channel, or the end of the replay.
   log_offset end() const { return end_; }
   log_offset earliest() const { return earliest_; }
   const subscription_filter& filter() const { return filter_; }
@@ -37,7 +37,7 @@ public:
     end_ = spec_.replay ? spec_.replay->end : end;
   }
   void note_earliest(log_offset earliest);
-  /// Until a seek, because the cursor is damaged.
+  /// Stops reading until the next seek, because the cursor is damaged.
   void stop() { damage_.stop(); }
   /// Returns whether the node is short of memory, and tells the buffer.
   bool check_memory() {
@@ -53,15 +53,15 @@ public:
   /// Call it after the spec has changed.
   void configure(bool is_placed, bool was_paused);
   void seek(const channel_status& channel, log_offset offset);
-  /// The log has begun again. A replay ends, because its events are gone.
+  /// Handles a reset of the log. A replay ends, because its events are gone.
   void begin_epoch(incarnation epoch);
   void forget_epoch();
   void note_loss(uint64_t events, std::string_view cause);
   void skip_if_removed(log_offset offset);
 
   void read_on(int64_t now);
-  /// For an attempt whose event is not in the buffer.
-  /// @returns the event, or none if the window has got the step back
+  /// Takes the read for an attempt whose event was not in the buffer.
+  /// @returns the event, or none if it has handed the step back to the window
   event_batch on_fetched(const delivery_step& step, const read_result& read,
                          bool may_send);
   void on_fetch_failed(const delivery_step& step, const caf::error& why);
@@ -94,13 +94,13 @@ private:
   log_offset end_;
   log_offset earliest_;
   bool reading_ = false;
-  /// Grows when reading goes on elsewhere; older answers are not taken.
+  /// Grows when the read position jumps. Answers to older reads are ignored.
   uint64_t read_turn_ = 0;
   bool awaiting_ = false;
-  /// What that wait is for; null: any event.
+  /// The events that the open wait is for. Null means any event.
   std::shared_ptr<const event_interest> awaited_;
   uint64_t await_turn_ = 0;   ///< Grows when a wait is given up.
-  int64_t look_again_ms_ = 0; ///< For the end, when there is no need to read.
+  int64_t look_again_ms_ = 0; ///< When an idle reader next asks for the end.
   known_damage damage_;
   error_backoff read_backoff_;
 };

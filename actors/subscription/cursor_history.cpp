@@ -12,38 +12,39 @@ namespace eventd::actors {
 
 namespace {
 
-/// A span that begins here is a setting. Older versions take it for an empty
-/// span, and may drop it.
+/// A span that begins here or later encodes a setting. Older versions read it
+/// as an empty span, and may drop it.
 constexpr uint64_t setting_spans_from = uint64_t{1} << 48;
 
-/// Each has its kind and its mark as `first`, and its offset plus 1 as `end`.
-std::vector<cursor_history::span> settings_as_spans(const cursor_history& x) {
+/// `first` holds the kind and mark of a setting, and `end` its offset plus 1.
+std::vector<cursor_history::span>
+settings_as_spans(const cursor_history& history) {
   std::vector<cursor_history::span> spans;
   auto add = [&](uint64_t kind, cursor_history::setting value) {
     spans.push_back(
       {setting_spans_from | kind << 32U | value.mark, value.from + 1});
   };
-  if (x.subscriber.mark == 0)
+  if (history.subscriber.mark == 0)
     return spans;
-  add(0, x.subscriber);
-  add(1, x.sinks);
-  if (x.noted_from > 0)
-    add(2, {0, x.noted_from});
+  add(0, history.subscriber);
+  add(1, history.sinks);
+  if (history.noted_from > 0)
+    add(2, {0, history.noted_from});
   return spans;
 }
 
-void take_span(cursor_history& x, cursor_history::span span) {
+void take_span(cursor_history& history, cursor_history::span span) {
   auto kind = (span.first - setting_spans_from) >> 32U;
   cursor_history::setting value{static_cast<uint32_t>(span.first),
                                 span.end - 1};
   if (span.first < std::max(setting_spans_from, span.end))
-    x.spans.push_back(span);
+    history.spans.push_back(span);
   else if (kind == 0)
-    x.subscriber = value;
+    history.subscriber = value;
   else if (kind == 1)
-    x.sinks = value;
+    history.sinks = value;
   else if (kind == 2)
-    x.noted_from = value.from;
+    history.noted_from = value.from;
 }
 
 } // namespace
@@ -65,28 +66,28 @@ void cursor_history::note_targets(uint64_t subscriber_hash, uint64_t sinks_hash,
 void cursor_history::mark(uint64_t first, uint64_t end, event_state state) {
   if (first >= end)
     return;
-  std::vector<span> made;
-  auto add = [&made](const span& x) {
-    if (x.first >= x.end || x.state == event_state::delivered)
+  std::vector<span> merged;
+  auto add = [&merged](const span& part) {
+    if (part.first >= part.end || part.state == event_state::delivered)
       return;
-    if (!made.empty() && made.back().end == x.first
-        && made.back().state == x.state)
-      made.back().end = x.end;
+    if (!merged.empty() && merged.back().end == part.first
+        && merged.back().state == part.state)
+      merged.back().end = part.end;
     else
-      made.push_back(x);
+      merged.push_back(part);
   };
   for (const auto& x : spans)
     add({x.first, std::min(x.end, first), x.state});
   add({first, end, state});
   for (const auto& x : spans)
     add({std::max(x.first, end), x.end, x.state});
-  while (made.size() > history_spans_max) {
+  while (merged.size() > history_spans_max) {
     auto oldest
-      = made.begin() + (made[0].state == event_state::before_start ? 1 : 0);
+      = merged.begin() + (merged[0].state == event_state::before_start ? 1 : 0);
     *oldest = {oldest->first, (oldest + 1)->end, event_state::unknown};
-    made.erase(oldest + 1);
+    merged.erase(oldest + 1);
   }
-  spans = std::move(made);
+  spans = std::move(merged);
 }
 
 std::optional<event_state> cursor_history::state_at(uint64_t offset) const {
@@ -123,7 +124,7 @@ void cursor_history::add_lacking(uint64_t offset) {
 
 void cursor_history::on_seek(const cursor& from, uint64_t touched,
                              uint64_t to) {
-  // An event that was sought back to may have been delivered before.
+  // After an earlier seek backwards, an event may have been delivered already.
   auto skip = [this, to](uint64_t first, uint64_t end) {
     end = std::min(end, to);
     mark(first, std::min(end, reached), event_state::unknown);
@@ -143,74 +144,77 @@ void cursor_history::on_seek(const cursor& from, uint64_t touched,
     lacking = lacking_from = 0;
 }
 
-std::string encode(const cursor_history& x) {
+std::string encode(const cursor_history& history) {
   std::string out;
-  auto spans = settings_as_spans(x);
-  spans.insert(spans.begin(), x.spans.begin(), x.spans.end());
-  for (auto number : {x.filter_mark, x.filter_from, x.reached, x.listed,
-                      x.lacking, x.lacking_from, x.failures_in_row,
-                      x.replied_end, static_cast<uint64_t>(x.last_status),
-                      spans.size() + x.duplicates.size()})
+  auto spans = settings_as_spans(history);
+  spans.insert(spans.begin(), history.spans.begin(), history.spans.end());
+  for (auto number : {history.filter_mark, history.filter_from, history.reached,
+                      history.listed, history.lacking, history.lacking_from,
+                      history.failures_in_row, history.replied_end,
+                      static_cast<uint64_t>(history.last_status),
+                      spans.size() + history.duplicates.size()})
     storage::put_varint(out, number);
-  for (const auto& y : spans)
-    for (auto number : {y.first, y.end, static_cast<uint64_t>(y.state)})
+  for (const auto& span : spans)
+    for (auto number :
+         {span.first, span.end, static_cast<uint64_t>(span.state)})
       storage::put_varint(out, number);
   // Older versions read these as spans that end at 0, and so are empty.
   log_offset before;
-  for (const auto& [first, end] : x.duplicates) {
+  for (const auto& [first, end] : history.duplicates) {
     for (auto number : {first - before, uint64_t{0}, end - first})
       storage::put_varint(out, number);
     before = first;
   }
   // An older version ignores the fields at the end that it does not know.
-  auto has_more = !x.reasons.empty() || x.replay_end;
-  if (x.lost_ms > 0 || has_more)
-    storage::put_varint(out, static_cast<uint64_t>(x.lost_ms));
+  auto has_more = !history.reasons.empty() || history.replay_end;
+  if (history.lost_ms > 0 || has_more)
+    storage::put_varint(out, static_cast<uint64_t>(history.lost_ms));
   if (has_more)
-    storage::put_string(out, x.reasons);
-  if (x.replay_end)
-    for (auto number : {x.replay_end->value, x.delivered})
+    storage::put_string(out, history.reasons);
+  if (history.replay_end)
+    for (auto number : {history.replay_end->value, history.delivered})
       storage::put_varint(out, number);
-  if (x.replay_end && x.filter_errors > 0) {
-    storage::put_varint(out, x.filter_errors);
-    storage::put_string(out, x.filter_error);
+  if (history.replay_end && history.filter_errors > 0) {
+    storage::put_varint(out, history.filter_errors);
+    storage::put_string(out, history.filter_error);
   }
   return out;
 }
 
 std::optional<cursor_history> decode_history(std::string_view text) {
   storage::byte_reader in{text};
-  cursor_history x;
+  cursor_history history;
   for (auto* number :
-       {&x.filter_mark, &x.filter_from, &x.reached, &x.listed, &x.lacking,
-        &x.lacking_from, &x.failures_in_row, &x.replied_end})
+       {&history.filter_mark, &history.filter_from, &history.reached,
+        &history.listed, &history.lacking, &history.lacking_from,
+        &history.failures_in_row, &history.replied_end})
     *number = in.varint();
-  x.last_status = static_cast<int32_t>(in.varint());
+  history.last_status = static_cast<int32_t>(in.varint());
   log_offset duplicate;
   for (auto n = in.varint(); n > 0 && in.ok(); --n) {
     auto first = in.varint();
     if (auto end = in.varint(); end != 0) {
-      take_span(x, {first, end, static_cast<event_state>(in.varint())});
+      take_span(history, {first, end, static_cast<event_state>(in.varint())});
     } else {
       duplicate = duplicate + first;
-      x.duplicates.push_back({duplicate, duplicate + in.varint()});
+      history.duplicates.push_back({duplicate, duplicate + in.varint()});
     }
   }
   if (!in.rest().empty())
-    x.lost_ms = static_cast<int64_t>(in.varint());
+    history.lost_ms = static_cast<int64_t>(in.varint());
   if (!in.rest().empty())
-    x.reasons = in.string();
+    history.reasons = in.string();
   if (!in.rest().empty()) {
-    x.replay_end = log_offset{in.varint()};
-    x.delivered = in.varint();
+    history.replay_end = log_offset{in.varint()};
+    history.delivered = in.varint();
   }
   if (!in.rest().empty()) {
-    x.filter_errors = in.varint();
-    x.filter_error = in.string();
+    history.filter_errors = in.varint();
+    history.filter_error = in.string();
   }
   if (!in.ok())
     return {};
-  return x;
+  return history;
 }
 
 } // namespace eventd::actors

@@ -14,7 +14,7 @@
 
 namespace eventd::actors {
 
-/// The most spans in a history. Past it, the oldest become one that is unknown.
+/// The most spans in a history. Past it, the oldest merge into an unknown one.
 inline constexpr size_t history_spans_max = 16;
 
 /// The most ranges of duplicates in a history. Past it, the lowest is dropped.
@@ -30,20 +30,20 @@ struct cursor_history {
     event_state state = event_state::unknown;
   };
 
-  /// A setting, and since when it holds.
+  /// A setting, and the offset from which it applies.
   struct setting {
     uint32_t mark = 0; ///< A hash of its value. 0: it was never noted.
-    uint64_t from = 0; ///< Events below it may have met another value.
+    uint64_t from = 0; ///< Earlier events may have had another value.
   };
 
   std::vector<span> spans; ///< Ascending, and none overlaps another.
   uint64_t filter_mark = 0;
-  uint64_t filter_from = 0; ///< Events below it may have met another filter.
+  uint64_t filter_from = 0; ///< Earlier events may have had another filter.
   setting subscriber;
   setting sinks; ///< For replies and dead letters.
-  /// An older version has handled the events below it, and noted no settings.
+  /// An older version handled the events below it, and recorded no settings.
   uint64_t noted_from = 0;
-  uint64_t reached = 0; ///< How far it had got before any seek.
+  uint64_t reached = 0; ///< The furthest offset reached before a seek.
   uint64_t listed = 0;  ///< The size of the list of failed events.
   uint64_t lacking = 0; ///< Events that failed while the list was full.
   uint64_t lacking_from = 0;
@@ -56,15 +56,15 @@ struct cursor_history {
   uint64_t filter_errors = 0; ///< The same.
   std::string filter_error;
   std::string reasons; ///< See `failure_tracker::save_reasons`.
-  /// The events for which a channel has dropped a duplicate. Ascending, apart.
+  /// Events for which a channel has dropped a duplicate. Ascending, disjoint.
   std::vector<offset_range> duplicates;
 
-  /// Says what has become of these offsets. `delivered` needs no span.
+  /// Records the state of these offsets. `delivered` needs no span.
   void mark(uint64_t first, uint64_t end, event_state state);
 
   std::optional<event_state> state_at(uint64_t offset) const;
 
-  /// Takes hashes of where events go now.
+  /// Records the hashes of the current subscriber and sinks.
   /// @param touched as in `on_seek`
   void note_targets(uint64_t subscriber_hash, uint64_t sinks_hash,
                     uint64_t touched);
@@ -72,7 +72,7 @@ struct cursor_history {
   void add_duplicate(log_offset offset);
   bool has_duplicate(log_offset offset) const;
 
-  /// Counts a failed event for which the list has no room.
+  /// Counts a failed event that does not fit into the list.
   void add_lacking(uint64_t offset);
 
   /// @param from the cursor before the seek
@@ -81,7 +81,7 @@ struct cursor_history {
 };
 
 /// Never returns "".
-std::string encode(const cursor_history& x);
+std::string encode(const cursor_history& history);
 
 /// Returns none if the text is empty or malformed.
 std::optional<cursor_history> decode_history(std::string_view text);

@@ -27,13 +27,13 @@ public:
     : host_(host), spec_(spec), window_(window), history_(history),
       failures_(failures), watch_(watch), reports_(reports) {}
 
-  /// Whether the place in the channel is durable.
+  /// Whether the position in the channel is durable.
   bool is_ready() const { return ready_; }
   bool is_seeking() const { return seeking_.has_value(); }
   bool is_full() const {
     return pending_answers_.size() >= pending_answers_max;
   }
-  /// No attempt is made before.
+  /// The subscription makes no attempt before this time.
   int64_t rests_until_ms() const { return rests_until_ms_; }
 
   void begin(bool is_durable) {
@@ -66,7 +66,7 @@ public:
         x.version = window_.hurry();
   }
 
-  /// Takes the time since the cursor was stored off its waits.
+  /// Subtracts the time since the cursor was stored from its waits.
   void resume_waits(cursor& stored) {
     if (!host_.shard_clock().is_settled()
         || (stored.has_waits() && stored.written.log.value == 0))
@@ -99,12 +99,13 @@ public:
     if (spec_.replay)
       history_.replay_end = spec_.replay->end;
     here.history = encode(history_);
-    cursor_commit x{spec_.uid, whole_id(wiring_.info.id), encode(here), urgent};
-    commits_.on_sent(urgent, version, x.cursor.size(), now);
+    cursor_commit commit{spec_.uid, whole_id(wiring_.info.id), encode(here),
+                         urgent};
+    commits_.on_sent(urgent, version, commit.cursor.size(), now);
     if (failures_.has_changes())
-      store_failures(std::move(x), version);
+      store_failures(std::move(commit), version);
     else
-      store_cursor(x, version);
+      store_cursor(commit, version);
   }
 
   caf::result<caf::unit_t> rest() {
@@ -129,12 +130,12 @@ public:
   }
 
 private:
-  /// Changes of the list that wait to be stored. Past it: `ec::overloaded`.
+  /// The most unstored changes of the list. More fail with `ec::overloaded`.
   static constexpr size_t pending_answers_max = 256;
 
   static constexpr int64_t settle_poll_ms = 1'000;
 
-  /// A member waits to hear that its event is finished for good.
+  /// A member waits to hear that the end of its event is durable.
   struct receipt {
     log_offset offset;
     std::string group;
@@ -142,7 +143,7 @@ private:
     uint64_t version = 0; ///< Of the cursor; 0: its reply is still on its way.
   };
 
-  /// A seek whose place is not durable yet.
+  /// A seek whose position is not durable yet.
   struct pending_seek {
     seek_promise promise;
     log_offset offset;
@@ -156,9 +157,9 @@ private:
     uint64_t version = 0;
   };
 
-  /// The shard's clock jumps when it settles. Waits from before the start get
-  /// that time too, or each restart would lose it. Then the cursor is stored
-  /// again, because its time may be from before the jump, or missing.
+  /// The shard's clock jumps when it settles. This subtracts the jump from the
+  /// restored waits, or each restart would lose that time. Then it stores the
+  /// cursor again, whose time may be missing or from before the jump.
   void settle_waits(int64_t now) {
     if (!host_.shard_clock().is_settled()) {
       if (!window_.retrying().empty())
@@ -166,7 +167,7 @@ private:
       return;
     }
     auto stored = std::exchange(unsettled_, nullptr);
-    stored->advance_to(host_.shard_time(), true);
+    stored->advance_to(host_.shard_time(), /*is_wall_known=*/true);
     window_.shorten_waits(*stored, now);
     if (window_.waiting() > 0) {
       window_.touch();
@@ -177,13 +178,13 @@ private:
   /// In CAF 0.17, an answer of `unit_t` is an empty message. Only the
   /// continuation of an untyped request accepts that.
   template <class Commit>
-  auto ask_to_store(Commit&& x) {
+  auto ask_to_store(Commit&& commit) {
     return host_.ask(caf::actor_cast<caf::actor>(wiring_.replica),
-                     atom::commit_v, std::forward<Commit>(x));
+                     atom::commit_v, std::forward<Commit>(commit));
   }
 
-  /// They go first: a cursor must not pass an event that the list does not
-  /// have.
+  /// Stores the list before the cursor, because the cursor must not pass a
+  /// failed event that the list lacks.
   void store_failures(cursor_commit then, uint64_t version) {
     struct progress {
       size_t open = 0;
@@ -195,30 +196,31 @@ private:
       if (--all->open > 0)
         return;
       if (all->problem)
-        on_commit_failed(true, all->problem);
+        on_commit_failed(/*was_urgent=*/true, all->problem);
       else
         store_cursor(then, version);
     };
-    for (auto& x : changes)
-      ask_to_store(cursor_commit{storage::failure_row(spec_.uid, x.first),
-                                 whole_id(wiring_.info.id), std::move(x.second),
-                                 &x == &changes.back()})
+    for (auto& page : changes)
+      ask_to_store(cursor_commit{storage::failure_row(spec_.uid, page.first),
+                                 whole_id(wiring_.info.id),
+                                 std::move(page.second),
+                                 &page == &changes.back()})
         .then([ended] { ended(); },
-              [this, all, ended, number = x.first](const caf::error& why) {
+              [this, all, ended, number = page.first](const caf::error& why) {
                 failures_.put_back(number);
                 all->problem = why;
                 ended();
               });
   }
 
-  void store_cursor(const cursor_commit& x, uint64_t version) {
-    ask_to_store(x).then(
-      [this, urgent = x.urgent, version] {
+  void store_cursor(const cursor_commit& commit, uint64_t version) {
+    ask_to_store(commit).then(
+      [this, urgent = commit.urgent, version] {
         commits_.on_stored(urgent, version);
         on_committed(version);
         host_.pump();
       },
-      [this, urgent = x.urgent](const caf::error& why) {
+      [this, urgent = commit.urgent](const caf::error& why) {
         on_commit_failed(urgent, why);
       });
   }
@@ -232,19 +234,19 @@ private:
 
   void on_committed(uint64_t version) {
     window_.on_committed(version);
-    std::erase_if(receipts_, [&](const receipt& x) {
-      if (x.version == 0 || x.version > version)
+    std::erase_if(receipts_, [&](const receipt& owed) {
+      if (owed.version == 0 || owed.version > version)
         return false;
       host_
         .ask(wiring_.groups, atom::call_v,
-             group_request{x.group, group_verb::receipt{x.token}})
+             group_request{owed.group, group_verb::receipt{owed.token}})
         .then([](const group_answer&) {}, [](const caf::error&) {});
       return true;
     });
-    std::erase_if(pending_answers_, [version](pending_answer& x) {
-      if (x.version <= version)
-        x.promise.deliver(x.answer);
-      return x.version <= version;
+    std::erase_if(pending_answers_, [version](pending_answer& pending) {
+      if (pending.version <= version)
+        pending.promise.deliver(pending.answer);
+      return pending.version <= version;
     });
     ready_ = true;
     reports_.on_change();

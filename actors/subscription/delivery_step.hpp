@@ -28,7 +28,7 @@ struct delivery_step {
   log_offset offset{};
   delivery_leg leg = delivery_leg::subscriber; ///< Who gets the request.
   uint32_t attempt = 0;                        ///< On this leg, from 1.
-  uint64_t generation = 0; ///< Tells attempts from before a `reset`.
+  uint64_t generation = 0; ///< Identifies attempts from before a `reset`.
   int64_t until_ms = 0;
   bool is_next_in_line = false; ///< The events after it will follow soon.
 };
@@ -46,18 +46,18 @@ enum class event_fate : uint8_t {
 struct tracked_event {
   delivery_leg leg = delivery_leg::subscriber;
   bool in_flight = false;
-  bool was_lost = false;     ///< A member of a group was lost while it had it.
-  bool is_suspect = false;   ///< It may kill members, so each gets it alone.
+  bool was_lost = false;     ///< A group lost the member that had it.
+  bool is_suspect = false;   ///< Possible poison message: it is sent alone.
   bool is_abandoned = false; ///< It is done when its attempt has ended.
   bool is_queued = false;    ///< Counts towards `limits::queued_events_max`.
   bool is_parked = false;    ///< It waits for the member in `parked_for`.
   bool is_postponed = false; ///< A member has chosen `due_ms`.
   uint8_t spared = 0;    ///< How often `spare` has given it an attempt back.
-  uint32_t attempts = 0; ///< That failed, on this leg.
+  uint32_t attempts = 0; ///< Failed attempts on this leg.
   int64_t due_ms = 0;
   int32_t last_status = 0;
   uint64_t key = 0;
-  std::optional<uint64_t> parked_for; ///< The member, if it ever was.
+  std::optional<uint64_t> parked_for; ///< The member it was last parked for.
   uint64_t version = 0; ///< Of the change that must be durable; 0: none.
   event_batch reply;    ///< Reply leg; empty: the subscriber is asked again.
   header_list reply_headers;

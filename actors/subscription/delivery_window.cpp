@@ -18,20 +18,20 @@ namespace eventd::actors {
 
 namespace {
 
-/// FNV-1a: it stands in cursors, so it must be the same in every build.
+/// FNV-1a. Cursors store this hash, so it must be the same in every build.
 uint64_t hash_of(std::string_view text) {
-  uint64_t x = 0xcbf29ce484222325;
+  uint64_t hash = 0xcbf29ce484222325;
   for (auto c : text)
-    x = (x ^ static_cast<unsigned char>(c)) * 0x100000001b3;
-  return x;
+    hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
+  return hash;
 }
 
-/// This many events wait in the group for each member, so that it never waits
-/// for the next one. Parked events may fill twice as many places. Otherwise new
+/// The group queues this many events for each member, so that no member waits
+/// for its next one. Parked events may fill twice as many places. Otherwise new
 /// events would always take the free ones first.
 constexpr uint64_t member_backlog = 32;
 
-/// Without a limit, an event that always takes too long would come for ever.
+/// Without a limit, an event that always takes too long would never end.
 constexpr uint8_t spared_attempts_max = 3;
 
 tracked_event to_tracked(const waiting_event& stored, int64_t now_ms) {
@@ -94,14 +94,14 @@ void delivery_window::end_pauses(int64_t now_ms) {
 }
 
 void delivery_window::configure(subscription_spec spec, int64_t now_ms) {
-  // A change may have fixed the cause, so try again now. After a start, the
-  // first complete spec is no change.
+  // The change may have fixed the cause, so try again now. The first complete
+  // spec after a start does not count as a change.
   if (spec_.is_complete)
     end_pauses(now_ms);
   if (std::exchange(gone_, false))
     touch();
   if (spec.ordering != spec_.ordering) {
-    // Order begins anew from the cursor; what is on the wire may come twice.
+    // Restart from the cursor. Events in flight may be delivered twice.
     auto here = to_cursor(now_ms);
     auto before = std::move(*this);
     *this = delivery_window{std::move(spec), here, now_ms};
@@ -136,8 +136,8 @@ void delivery_window::reset(incarnation epoch, log_offset low) {
 std::optional<delivery_window::read_plan> delivery_window::wants_more() const {
   auto fresh = ahead_.fresh().size();
   auto may_probe = probes_.may_probe(health(delivery_leg::subscriber));
-  // Read on when less than two windows are left: the next are on their way
-  // while these are delivered. Probes need many events to choose from.
+  // Read on when less than two windows are left, so that reading overlaps with
+  // delivery. Probes need many events to choose from.
   auto enough = may_probe ? limits::waiting_events_max
                           : std::min<size_t>(size_t{2} * in_flight_max(),
                                              limits::read_ahead_events_max / 2);
@@ -221,7 +221,7 @@ void delivery_window::drop_untried() {
   for (const auto& [offset, event] : tracked())
     if (event.is_queued)
       queued.push_back(offset);
-  // The last one first, so that none becomes the next of its key.
+  // Remove the newest first, so that none becomes the next of its key.
   for (; !queued.empty(); queued.pop_back())
     finish(events_.at(queued.back()));
   ahead_.restore(here, tracked());
@@ -265,7 +265,7 @@ cursor delivery_window::to_cursor(int64_t now_ms) const {
       continue; // Not tried yet: it is read and tried again.
     if (here.waiting.size()
         == limits::waiting_events_max + limits::in_flight_max)
-      continue; // No cursor with more can be read. Its attempts begin anew.
+      continue; // A larger cursor is unreadable. The attempts restart.
     here.waiting.push_back(to_waiting(offset, event, now_ms));
   }
   add_done(done_from, end);
@@ -356,8 +356,8 @@ delivery_window::pick_due(delivery_leg leg, size_t queue, wake_timer& timer) {
 }
 
 std::optional<log_offset> delivery_window::pick_retry(wake_timer& timer) {
-  // Events that hang until their timeout get half of the window. That of a
-  // group grows instead, and they get half of each member.
+  // Retries may hang until their timeout, so they get only half of the window.
+  // A group's window grows instead, and they get half of each member.
   if (!leg_is_open(delivery_leg::subscriber)
       || (2 * events_.in_flight(event_table::retries) >= in_flight_limit()
           && !group_target_of(spec_.subscriber_uri)))
@@ -367,7 +367,7 @@ std::optional<log_offset> delivery_window::pick_retry(wake_timer& timer) {
 
 std::optional<log_offset> delivery_window::pick_new(wake_timer& timer) {
   if (leg_is_open(delivery_leg::subscriber)) {
-    // Thousands of failed events that are sent again must wait for probes, too.
+    // Redelivered failed events may be thousands, so they wait for probes, too.
     if (!is_slowed(delivery_leg::subscriber) || is_ordered())
       if (auto offset = events_.first_due(event_table::first_attempts, timer))
         return offset;
@@ -399,7 +399,7 @@ bool delivery_window::is_endless(delivery_leg leg) const {
          || (!spec_.delivery.retry && spec_.dead_letter_uri.empty());
 }
 
-/// Whether retries are slowed down. A user's schedule is kept, because it ends.
+/// Whether retries are slowed down. A user's finite schedule never is.
 bool delivery_window::is_slowed(delivery_leg leg) const {
   return health(leg).probing() && is_endless(leg);
 }
@@ -517,7 +517,7 @@ void delivery_window::judge_target(const delivery_step& sent, bool was_probe,
   target.on_failure(now_ms, outcome.hints.is_unreachable);
   if (was_probe && target.probing())
     target.on_failed_probe(now_ms);
-  // Nothing is held for one that is away: it is read again when needed.
+  // Buffer nothing for an unreachable subscriber. Read it again when needed.
   if (sent.leg == delivery_leg::subscriber && target.probing()
       && target.is_unreachable())
     ahead_.rewind();
@@ -555,12 +555,12 @@ event_fate delivery_window::on_failed(event_table::entry event,
   if (leg == delivery_leg::subscriber && asks_to_stop(outcome.status))
     gone_ = true;
   if (leg == delivery_leg::reply && spec_.reply_uri.empty()) {
-    ++totals_.delivered; // `reply` was taken away: replies are dropped.
+    ++totals_.delivered; // The spec lost `reply`, so drop the reply.
     finish(event);
     return event_fate::delivered;
   }
   auto has_sink = !spec_.dead_letter_uri.empty();
-  // Asked again, the subscriber would do its work twice for the same reply.
+  // A retry would make the subscriber repeat its work for the same reply.
   auto move = has_bad_reply(leg, outcome)
                 ? last_resort(has_sink)
                 : after_failure(spec_.delivery, has_sink,
@@ -578,7 +578,7 @@ event_fate delivery_window::on_failed(event_table::entry event,
     events_.schedule(event, now_ms + move.delay_ms, touch());
     return event_fate::goes_on;
   }
-  // A crash may forget this attempt: its number decides nothing.
+  // Attempts are unlimited, so it does no harm if a crash forgets this one.
   if (retried_.second != version_)
     retried_.first = version_;
   retried_.second = ++version_;
@@ -632,7 +632,7 @@ const tracked_event* delivery_window::find(log_offset offset) const {
   return event == tracked().end() ? nullptr : &event->second;
 }
 
-/// The subscriber did its work, and its reply cannot go anywhere.
+/// Whether the subscriber did its work, but its reply cannot be forwarded.
 bool delivery_window::has_bad_reply(delivery_leg leg,
                                     const delivery_outcome& outcome) const {
   return leg == delivery_leg::subscriber && !spec_.reply_uri.empty()

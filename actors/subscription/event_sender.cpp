@@ -25,14 +25,14 @@ namespace eventd::actors {
 
 namespace {
 
-/// What the dispatcher gets on top of the attempt's own timeout.
+/// How long to wait for the dispatcher beyond the attempt's own timeout.
 constexpr int64_t answer_grace_ms = 5'000;
 
-/// A group gives back several events at once; they go out again in their order.
+/// A group returns several events at once. This pause keeps their order.
 constexpr int64_t regroup_ms = 10;
 
-/// How long a group may keep a request for room, and the pause after an answer
-/// that has brought none.
+/// How long a group may hold a request for capacity, and the pause after an
+/// answer that grants none.
 constexpr int64_t room_wait_ms = 5'000;
 constexpr int64_t room_pause_ms = 20;
 
@@ -44,17 +44,16 @@ void end_span(const delivery_window& window, const open_attempt& sent,
     end_attempt(*sent.span, outcome, window.is_failure(sent.step.leg, outcome));
 }
 
-/// Who signs the certificate of the server that a leg leads to; null: that is
-/// not known.
+/// Returns the CA of the server that a leg leads to, or null if it is unknown.
 std::shared_ptr<const std::string> ca_for(const subscription_spec& spec,
                                           delivery_leg leg) {
   if (!spec.cas)
     return nullptr;
-  const auto& x = *spec.cas;
-  const auto* text = leg == delivery_leg::reply         ? &x.reply
-                     : leg == delivery_leg::dead_letter ? &x.dead_letter
-                                                        : &x.subscriber;
-  return {spec.cas, text}; // It lives as long as the spec's.
+  const auto& cas = *spec.cas;
+  const auto* text = leg == delivery_leg::reply         ? &cas.reply
+                     : leg == delivery_leg::dead_letter ? &cas.dead_letter
+                                                        : &cas.subscriber;
+  return {spec.cas, text}; // Shares ownership with `spec.cas`.
 }
 
 /// Empty if no reply to this request would be passed on.
@@ -62,9 +61,9 @@ header_list inherited_by_reply(const subscription_spec& spec,
                                const delivery_request& request) {
   if (request.leg != delivery_leg::subscriber || spec.reply_uri.empty())
     return {};
-  auto made = headers_for_reply(request.event[0]);
-  made.insert(made.end(), request.headers.begin(), request.headers.end());
-  return made;
+  auto headers = headers_for_reply(request.event[0]);
+  headers.insert(headers.end(), request.headers.begin(), request.headers.end());
+  return headers;
 }
 
 /// A GROUP tells its senders apart by this name.
@@ -76,8 +75,8 @@ std::string name_in_group(const subscription_spec& spec, std::string_view uri) {
   return name;
 }
 
-/// Describes a postponement in `outcome.error`. One that would outlast the
-/// event becomes an ordinary failure, so that the job is not lost in silence.
+/// Describes a postponement in `outcome.error`. If it would outlast the event,
+/// it becomes an ordinary failure, so that the job is not lost silently.
 void check_postponement(const subscription_spec& spec,
                         const delivery_step& step, log_time stored_at,
                         int64_t wall_ms, delivery_outcome& outcome) {
@@ -161,11 +160,11 @@ void event_sender::fetch(const delivery_step& step) {
 /// The lineage and the cause are only stored with an event in a channel. No
 /// subscriber sees them. A member of a group may be a channel, and so may the
 /// sink of a transform.
-bool event_sender::needs_lineage(const delivery_request& x) const {
-  return x.leg != delivery_leg::subscriber || !spec_.reply_uri.empty()
-         || std::holds_alternative<channel_destination>(x.to)
-         || std::holds_alternative<group_destination>(x.to)
-         || is_transform(x.to);
+bool event_sender::needs_lineage(const delivery_request& request) const {
+  return request.leg != delivery_leg::subscriber || !spec_.reply_uri.empty()
+         || std::holds_alternative<channel_destination>(request.to)
+         || std::holds_alternative<group_destination>(request.to)
+         || is_transform(request.to);
 }
 
 delivery_request event_sender::request_for(const delivery_step& step,
@@ -235,7 +234,7 @@ void event_sender::dispatch(const delivery_step& step, event_batch event) {
     attempt_bytes_ += last_bytes_;
   }
   if (request.target.empty()) {
-    // The leg's URL was taken away while the event was on it.
+    // The leg's URL was removed from the spec while the event was on that leg.
     delivery_outcome none;
     none.error = "the subscription has no URL for this any more";
     on_answer(id, none);
@@ -271,7 +270,7 @@ span_ptr event_sender::trace(const delivery_step& step,
 
 void event_sender::tell_group_about(const delivery_step& step,
                                     delivery_request& request) {
-  // A member gets only the event, and a reply has its trace beside that.
+  // A member gets only the event, so copy a reply's trace headers into it.
   if (step.leg == delivery_leg::reply)
     if (auto parent = header_value(request.headers, "traceparent");
         !parent.empty())
@@ -293,8 +292,8 @@ open_attempt event_sender::close(attempt_map::iterator attempt) {
   return sent;
 }
 
-/// A group lets events wait instead of refusing them, so it is asked for room.
-/// During a fetch, the target has not seen all attempts yet.
+/// A group queues events instead of refusing them, so the sender asks it for
+/// capacity. During a fetch, the target has not seen all attempts yet.
 bool event_sender::grows_with_time() const {
   return window_.is_throttled()
          && (window_.open_to_subscriber() == 0
@@ -332,11 +331,12 @@ void event_sender::ask_for_room(int64_t now) {
     return host_.wake_at(ask_again_ms_);
   auto has_own_window
     = spec_.max_in_flight != window_of_members && !is_throttled;
-  group_request x{std::string{to->group},
-                  group_verb::room{name_in_group(spec_, spec_.subscriber_uri),
-                                   room_wait_ms, has_own_window, is_throttled}};
+  group_request request{
+    std::string{to->group},
+    group_verb::room{name_in_group(spec_, spec_.subscriber_uri), room_wait_ms,
+                     has_own_window, is_throttled}};
   asks_for_room_ = true;
-  host_.ask(wiring_.groups, atom::call_v, std::move(x))
+  host_.ask(wiring_.groups, atom::call_v, std::move(request))
     .then(
       [this, is_throttled](const group_answer& answer) {
         asks_for_room_ = false;
@@ -349,7 +349,7 @@ void event_sender::ask_for_room(int64_t now) {
         host_.pump();
       },
       [this](const caf::error&) {
-        // The attempts tell of the same error, unless the node is an older one.
+        // The attempts report the same error, unless the node is an older one.
         asks_for_room_ = false;
         ask_again_ms_ = host_.now_ms() + put_back_ms;
         host_.pump();
@@ -359,11 +359,11 @@ void event_sender::ask_for_room(int64_t now) {
 void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   auto entry = attempts_.find(attempt_id);
   if (entry == attempts_.end())
-    return; // It was not waited for any more.
+    return; // The sender has stopped waiting for it.
   auto sent = close(entry);
   if (sent.span)
     end_span(window_, sent, outcome);
-  // An answer that a poller may never have got is no reason to give up.
+  // Do not give up an event that may never have reached its poller.
   if (outcome.hints.is_unconfirmed
       && window_.spare(sent.step, host_.now_ms())) {
     EVENTD_DEBUG("subscription {}: offset {} may not have reached its poller",
@@ -390,7 +390,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
     history_.add_duplicate(sent.step.offset);
   }
   if (outcome.hints.is_broken)
-    window_.suspect(sent.step, false);
+    window_.suspect(sent.step, /*is_sure=*/false);
   auto has_failed = window_.is_current(sent.step)
                     && window_.is_failure(sent.step.leg, outcome);
   if (has_failed && window_.postpones(outcome))
@@ -435,7 +435,7 @@ void event_sender::report_failure(const open_attempt& sent,
     warn_of_reply();
 }
 
-/// Said once: a subscriber mostly makes all its replies the same way.
+/// Warns only once, because a subscriber's replies usually share one fault.
 void event_sender::warn_of_reply() {
   if (std::exchange(warned_of_reply_, true) || !wiring_.warn)
     return;
@@ -466,7 +466,7 @@ void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
   // Otherwise the event is not to blame, so nothing is counted.
   if (why != ec::no_responders)
     watch_.on_error(lost.detail);
-  // These last until somebody acts, so the subscription must not look well.
+  // These last until somebody acts, so the status must show a failure.
   auto is_broken = lost.reason == workload_is_broken;
   if ((is_broken || waits_for_room(lost)) && window_.is_current(sent.step)) {
     ++history_.failures_in_row;
@@ -490,7 +490,7 @@ void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
   reports_.on_change();
 }
 
-/// Each try reads a large event again, so these tries spread out.
+/// Each try reads a large event again, so the pause grows and has jitter.
 int64_t event_sender::pause_after_refusal(const open_attempt& sent) {
   constexpr uint64_t spread_ms_max = 10'000;
   if (sent.event.empty()
@@ -522,7 +522,7 @@ void event_sender::give_up_waiting(int64_t now) {
   }
 }
 
-/// Ends the attempts of an event that has failed some.
+/// Stops retrying an event that has failed at least once.
 result<void> event_sender::give_up(log_offset offset) {
   const auto& event = *window_.find(offset);
   if (event.attempts == 0) // It is on its way to the dead letter sink.

@@ -34,8 +34,8 @@ public:
       host_.wake_at(attempts_.begin()->second.deadline_ms);
   }
   bool has_attempts() const { return !attempts_.empty(); }
-  /// Returns the bytes of the events in its attempts. It assumes that those
-  /// which are being read are as large as the last one.
+  /// Returns the bytes of the events in open attempts. It assumes that an event
+  /// which is still being read is as large as the last one.
   uint64_t memory() const { return attempt_bytes_ + fetches_ * last_bytes_; }
   result<void> give_up(log_offset offset);
   void on_new_spec() {
@@ -52,7 +52,7 @@ private:
   void fetch(const delivery_step& step);
   delivery_request request_for(const delivery_step& step,
                                event_batch event) const;
-  bool needs_lineage(const delivery_request& x) const;
+  bool needs_lineage(const delivery_request& request) const;
   void dispatch(const delivery_step& step, event_batch event);
   span_ptr trace(const delivery_step& step, delivery_request& request) const;
   void tell_group_about(const delivery_step& step, delivery_request& request);
@@ -87,7 +87,7 @@ private:
   uint64_t next_attempt_id_ = 0;
   uint64_t large_refusals_ = 0; ///< Since the last attempt that was made.
   bool asks_for_room_ = false;
-  int64_t ask_again_ms_ = 0; ///< For room, after an answer that brought none.
+  int64_t ask_again_ms_ = 0; ///< When to ask the group for capacity again.
 };
 
 } // namespace eventd::actors

@@ -46,11 +46,11 @@ void failure_list::write(size_t number, std::vector<failed_event> events) {
   size_ = size_ - to.offsets.size() + events.size();
   to.offsets.clear();
   first_.reset();
-  for (const auto& x : events) {
-    to.offsets.push_back(x.offset);
-    end_ = std::max(end_, x.offset + 1);
-    if (x.is_retrying)
-      retrying_[x.offset] = x.key;
+  for (const auto& event : events) {
+    to.offsets.push_back(event.offset);
+    end_ = std::max(end_, event.offset + 1);
+    if (event.is_retrying)
+      retrying_[event.offset] = event.key;
   }
   to.bytes = encode_failed_events(std::move(events));
   changed_.insert(number);
@@ -75,8 +75,10 @@ std::vector<failed_event> failure_list::list(uint64_t first, uint64_t end,
   return found;
 }
 
-bool failure_list::put(const failed_event& x) {
-  if (update(x.offset, x.offset + 1, [&x](failed_event& y) { y = x; }) > 0)
+bool failure_list::put(const failed_event& event) {
+  if (update(event.offset, event.offset + 1,
+             [&event](failed_event& y) { y = event; })
+      > 0)
     return true;
   if (size_ >= failed_events_max)
     return false;
@@ -87,7 +89,7 @@ bool failure_list::put(const failed_event& x) {
   if (number == pages_.size())
     pages_.emplace_back();
   auto events = events_of(number);
-  events.push_back(x);
+  events.push_back(event);
   write(number, std::move(events));
   return true;
 }
@@ -99,9 +101,9 @@ size_t failure_list::update(uint64_t first, uint64_t end,
     if (!pages_[i].has(first, end))
       continue;
     auto events = events_of(i);
-    for (auto& x : events) {
-      if (x.offset >= first && x.offset < end) {
-        edit(x);
+    for (auto& event : events) {
+      if (event.offset >= first && event.offset < end) {
+        edit(event);
         ++count;
       }
     }
@@ -116,10 +118,10 @@ std::vector<uint64_t> failure_list::remove(uint64_t first, uint64_t end) {
     if (!pages_[i].has(first, end))
       continue;
     auto events = events_of(i);
-    std::erase_if(events, [&](const failed_event& x) {
-      auto goes = x.offset >= first && x.offset < end;
+    std::erase_if(events, [&](const failed_event& event) {
+      auto goes = event.offset >= first && event.offset < end;
       if (goes)
-        removed.push_back(x.offset);
+        removed.push_back(event.offset);
       return goes;
     });
     write(i, std::move(events));
@@ -145,10 +147,10 @@ std::vector<failure_list::change> failure_list::take_changes() {
     pages_.pop_back();
     changed_.insert(pages_.size());
   }
-  std::vector<change> made;
+  std::vector<change> changes;
   for (auto i : std::exchange(changed_, {}))
-    made.emplace_back(i, i < pages_.size() ? pages_[i].bytes : "");
-  return made;
+    changes.emplace_back(i, i < pages_.size() ? pages_[i].bytes : "");
+  return changes;
 }
 
 } // namespace eventd::actors

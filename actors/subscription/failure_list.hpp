@@ -16,17 +16,17 @@
 
 namespace eventd::actors {
 
-/// The failed events that one subscription lists. Past it, they are only
-/// counted.
+/// The most failed events that one subscription lists. It only counts further
+/// ones.
 inline constexpr size_t failed_events_max = 10'000;
 
 /// The events that a subscription has given up or sent to its dead letter sink.
-/// They lie in pages, so that a change rewrites little. The pages stay encoded,
-/// because thousands of subscriptions may have a full list.
+/// The list is split into pages, so that a change rewrites little. Pages stay
+/// encoded, because thousands of subscriptions may have a full list.
 /// Threads: one. Blocking: never.
 class failure_list {
 public:
-  /// The number of a page, and its bytes. No bytes: remove its row.
+  /// The number of a page, and its bytes. Empty bytes remove its row.
   using change = std::pair<size_t, std::string>;
 
   /// Adds the next stored page. If it cannot be read, it counts as empty.
@@ -47,9 +47,9 @@ public:
                                  size_t limit) const;
 
   /// Adds an event, or replaces the one with its offset.
-  /// @pre `x.cause` has a run
+  /// @pre `event.cause` has a run
   /// @returns false if the list is full
-  bool put(const failed_event& x);
+  bool put(const failed_event& event);
 
   /// Lets `edit` change the events from `first` up to `end`, but not their
   /// offsets. Returns their number.
@@ -65,7 +65,7 @@ public:
   /// Returns the pages that must be stored, ascending.
   std::vector<change> take_changes();
 
-  /// Storing this page has failed, so it is a change again.
+  /// Marks a page as changed again, because storing it has failed.
   void put_back(size_t number) { changed_.insert(number); }
 
 private:
@@ -83,8 +83,8 @@ private:
   std::set<size_t> changed_;
   std::map<uint64_t, uint64_t> retrying_;
   size_t size_ = 0;
-  uint64_t end_ = 0; ///< No listed offset is so high.
-  /// Caches `first`, which is asked for at each wait for new events.
+  uint64_t end_ = 0; ///< All listed offsets are below it.
+  /// Caches `first`, which the reader calls at each wait for new events.
   mutable std::optional<uint64_t> first_;
 };
 

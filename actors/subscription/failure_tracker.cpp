@@ -15,7 +15,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// So many failed events are in the window at a time. The others follow them.
+/// The most failed events that are redelivered at once. The others wait.
 constexpr size_t resent_at_once = 256;
 
 /// Each commit writes the reasons again. Past these limits, an event has no
@@ -28,15 +28,16 @@ struct finding {
   std::string detail = {};
 };
 
-finding under_way(const tracked_event& x, bool has_failed) {
-  if (x.leg == delivery_leg::dead_letter)
+finding under_way(const tracked_event& event, bool has_failed) {
+  if (event.leg == delivery_leg::dead_letter)
     return {event_state::retrying,
-            x.attempts == 0 ? "it is on its way to the dead letter sink"
-                            : "the dead letter sink does not accept it yet"};
+            event.attempts == 0
+              ? "it is on its way to the dead letter sink"
+              : "the dead letter sink does not accept it yet"};
   auto state = has_failed ? event_state::retrying : event_state::waiting;
-  if (x.leg == delivery_leg::reply)
+  if (event.leg == delivery_leg::reply)
     return {state, "it was answered, and the reply is not passed on yet"};
-  return {state, x.in_flight ? "an attempt is under way" : ""};
+  return {state, event.in_flight ? "an attempt is under way" : ""};
 }
 
 finding passed(const cursor_history& history, uint64_t offset, bool matches) {
@@ -55,7 +56,7 @@ finding passed(const cursor_history& history, uint64_t offset, bool matches) {
   return {matches ? event_state::delivered : event_state::filtered};
 }
 
-/// Today's URLs are no answer to where an earlier event went.
+/// The current URLs do not show where an earlier event went.
 void note_changed_targets(const cursor_history& history, uint64_t offset,
                           finding& found, inquiry_answer& answer) {
   auto add = [&](std::string_view text) {
@@ -98,7 +99,7 @@ void failure_tracker::note_failure(const open_attempt& sent,
   auto& trouble = trouble_of(sent.step.offset, window_.at(sent.step));
   if (trouble.id.empty() && !sent.event.empty())
     name_event(trouble, sent.event[0]);
-  // The list is about why it went to the sink, and not about the sink.
+  // The list shows why the event went to the sink, not why the sink failed.
   if (sent.step.leg == delivery_leg::dead_letter && !ends_loop(outcome))
     return;
   add_failure(trouble, sent.url, outcome, wall_ms);
@@ -121,15 +122,15 @@ bool failure_tracker::note_fate(const open_attempt& sent, event_fate fate,
       history_.mark(offset, offset + 1, event_state::delivered);
     return false;
   }
-  auto& x = trouble.mapped();
-  x.cause.is_dead_letter = fate == event_fate::dead_lettered;
+  auto& failed = trouble.mapped();
+  failed.cause.is_dead_letter = fate == event_fate::dead_lettered;
   if (!sent.event.empty())
-    name_event(x, sent.event[0]);
-  // Events that retention has removed make room for those that can be sent.
+    name_event(failed, sent.event[0]);
+  // Free the places of events that retention has removed.
   if (size() >= failed_events_max)
     remove(0, earliest.value);
-  if (put(x))
-    return x.id.empty();
+  if (put(failed))
+    return failed.id.empty();
   history_.add_lacking(offset);
   return false;
 }
@@ -164,8 +165,8 @@ failure_tracker::error_of(log_offset offset) const {
   return trouble->second.cause.runs.back().error;
 }
 
-/// Each event has its offset, time, error and answer. An empty error stands for
-/// the error and answer of the event before.
+/// Writes the offset, time, error and answer of each event. An empty error
+/// means the same error and answer as the previous event.
 void failure_tracker::save_reasons() {
   auto& out = history_.reasons;
   out.clear();
@@ -177,12 +178,12 @@ void failure_tracker::save_reasons() {
     auto error = error_of(offset);
     if (!error)
       continue;
-    const auto& x = troubles_.at(offset);
-    decltype(before) texts{*error, x.cause.answer};
+    const auto& trouble = troubles_.at(offset);
+    decltype(before) texts{*error, trouble.cause.answer};
     if (std::exchange(before, texts) == texts)
       texts = {};
     storage::put_varint(out, offset.value);
-    storage::put_varint(out, static_cast<uint64_t>(x.at_ms));
+    storage::put_varint(out, static_cast<uint64_t>(trouble.at_ms));
     storage::put_string(out, texts.first);
     storage::put_string(out, texts.second);
   }
@@ -199,14 +200,14 @@ void failure_tracker::restore_reasons() {
     const auto* event = window_.find(offset);
     if (!in.ok() || !event || event->attempts == 0)
       continue;
-    auto& x = trouble_of(offset, *event);
-    x.at_ms = at_ms;
-    x.cause.runs.back().error = texts.first;
-    x.cause.answer = texts.second;
+    auto& trouble = trouble_of(offset, *event);
+    trouble.at_ms = at_ms;
+    trouble.cause.runs.back().error = texts.first;
+    trouble.cause.answer = texts.second;
   }
 }
 
-/// Without an event that fails, nothing would ever end the row of failures.
+/// Resets `failures_in_row` if no event is being retried. Nothing else would.
 void failure_tracker::forget_ended() {
   if (window_.retrying().empty())
     history_.failures_in_row = 0;
@@ -230,15 +231,15 @@ uint64_t failure_tracker::expire(log_offset earliest) {
 void failure_tracker::resend(int64_t now) {
   const auto& all = retrying();
   size_t count = 0;
-  for (auto x = all.lower_bound(resend_from_);
-       x != all.end() && count < resent_at_once; ++x) {
-    window_.reopen(log_offset{x->first}, x->second, now);
+  for (auto entry = all.lower_bound(resend_from_);
+       entry != all.end() && count < resent_at_once; ++entry) {
+    window_.reopen(log_offset{entry->first}, entry->second, now);
     // Those that fail again wait like any event, and do not hold up the rest.
-    const auto* tracked = window_.find(log_offset{x->first});
+    const auto* tracked = window_.find(log_offset{entry->first});
     if (!tracked || tracked->attempts == 0)
       ++count;
     else if (count == 0)
-      resend_from_ = x->first + 1;
+      resend_from_ = entry->first + 1;
   }
 }
 
@@ -252,103 +253,106 @@ void failure_tracker::stop_resending(uint64_t first, uint64_t end) {
 
 // -- inquiries ----------------------------------------------------------------
 
-inquiry_answer failure_tracker::trace(const inquiry_request& x,
+inquiry_answer failure_tracker::trace(const inquiry_request& request,
                                       const subscription_spec& spec,
                                       uint64_t filter_mark) const {
-  inquiry_answer made;
-  made.subscriber_uri = spec.subscriber_uri;
-  if (x.first < history_.replied_end)
-    made.reply_uri = spec.reply_uri;
-  made.dead_letter_uri = spec.dead_letter_uri;
-  if (x.epoch != window_.epoch().value || x.filter_mark != filter_mark) {
-    made.detail = "the channel or the filter is changing just now";
-    return made;
+  inquiry_answer answer;
+  answer.subscriber_uri = spec.subscriber_uri;
+  if (request.first < history_.replied_end)
+    answer.reply_uri = spec.reply_uri;
+  answer.dead_letter_uri = spec.dead_letter_uri;
+  if (request.epoch != window_.epoch().value
+      || request.filter_mark != filter_mark) {
+    answer.detail = "the channel or the filter is changing just now";
+    return answer;
   }
-  log_offset offset{x.first};
-  made.events = list(x.first, x.first + 1, 1);
+  log_offset offset{request.first};
+  answer.events = list(request.first, request.first + 1, 1);
   finding found;
   if (const auto* tracked = window_.find(offset)) {
     auto known = troubles_.find(offset);
     auto now = known != troubles_.end() ? known->second
                                         : failure_in_cursor(offset, *tracked);
     if (!now.cause.runs.empty())
-      made.events = {std::move(now)};
-    found = under_way(*tracked, !made.events.empty());
-  } else if (!made.events.empty() && made.events[0].is_retrying) {
+      answer.events = {std::move(now)};
+    found = under_way(*tracked, !answer.events.empty());
+  } else if (!answer.events.empty() && answer.events[0].is_retrying) {
     found = {event_state::retrying, "it is waiting to be redelivered"};
-  } else if (!made.events.empty()) {
-    found = {event_state::failed, made.events[0].cause.is_dead_letter
+  } else if (!answer.events.empty()) {
+    found = {event_state::failed, answer.events[0].cause.is_dead_letter
                                     ? "it went to the dead letter sink"
                                     : "it was given up"};
   } else if (window_.is_done(offset)) {
-    found = passed(history_, x.first, x.matches);
+    found = passed(history_, request.first, request.matches);
   } else {
-    found.state = x.matches ? event_state::waiting : event_state::filtered;
+    found.state
+      = request.matches ? event_state::waiting : event_state::filtered;
   }
   if (window_.is_done(offset) && !window_.find(offset))
-    note_changed_targets(history_, x.first, found, made);
-  if (found.detail.empty() && found.state != event_state::delivered && x.matches
-      && (spec.paused || window_.gone()))
+    note_changed_targets(history_, request.first, found, answer);
+  if (found.detail.empty() && found.state != event_state::delivered
+      && request.matches && (spec.paused || window_.gone()))
     found.detail = "delivery is paused";
-  made.is_duplicate = history_.has_duplicate(offset);
-  if (made.is_duplicate)
+  answer.is_duplicate = history_.has_duplicate(offset);
+  if (answer.is_duplicate)
     found.detail.append(found.detail.empty() ? "" : "; ") += duplicate_text;
-  made.state = found.state;
-  made.detail = std::move(found.detail);
-  return made;
+  answer.state = found.state;
+  answer.detail = std::move(found.detail);
+  return answer;
 }
 
-inquiry_answer failure_tracker::list_failures(const inquiry_request& x) const {
-  inquiry_answer made;
-  made.events
-    = list(x.first, x.end, std::min<uint64_t>(x.limit, inquiry_events_max));
-  made.total = size();
-  made.lacking = history_.lacking;
-  made.lacking_from = history_.lacking_from;
-  return made;
+inquiry_answer
+failure_tracker::list_failures(const inquiry_request& request) const {
+  inquiry_answer answer;
+  answer.events = list(request.first, request.end,
+                       std::min<uint64_t>(request.limit, inquiry_events_max));
+  answer.total = size();
+  answer.lacking = history_.lacking;
+  answer.lacking_from = history_.lacking_from;
+  return answer;
 }
 
-inquiry_answer failure_tracker::list_waiting(const inquiry_request& x,
+inquiry_answer failure_tracker::list_waiting(const inquiry_request& request,
                                              bool is_paused, int64_t now,
                                              int64_t wall_ms) {
-  inquiry_answer made;
-  auto limit = std::min<uint64_t>(x.limit, inquiry_events_max);
+  inquiry_answer answer;
+  auto limit = std::min<uint64_t>(request.limit, inquiry_events_max);
   for (const auto& [offset, event] : window_.tracked()) {
     if (!event.has_failed() || event.is_abandoned)
       continue;
-    ++made.total;
-    if (offset.value < x.first || offset.value >= x.end
-        || made.events.size() == limit)
+    ++answer.total;
+    if (offset.value < request.first || offset.value >= request.end
+        || answer.events.size() == limit)
       continue;
-    auto& item = made.events.emplace_back(trouble_of(offset, event));
+    auto& item = answer.events.emplace_back(trouble_of(offset, event));
     item.cause.is_dead_letter = event.leg == delivery_leg::dead_letter;
     if (!event.in_flight && !is_paused && !window_.gone())
       item.next_ms
         = wall_ms + std::max<int64_t>(window_.next_attempt_ms(event) - now, 0);
   }
-  return made;
+  return answer;
 }
 
-inquiry_answer failure_tracker::retry(const inquiry_request& x,
+inquiry_answer failure_tracker::retry(const inquiry_request& request,
                                       log_offset earliest) {
-  inquiry_answer made;
+  inquiry_answer answer;
   resend_from_ = 0;
-  update(x.first, x.end, [&](failed_event& y) {
-    if (x.verb == inquiry_verb::retry_period
-        && (y.at_ms < x.since_ms || y.at_ms > x.until_ms))
+  update(request.first, request.end, [&](failed_event& event) {
+    if (request.verb == inquiry_verb::retry_period
+        && (event.at_ms < request.since_ms || event.at_ms > request.until_ms))
       return;
-    y.is_retrying = y.offset >= earliest.value;
-    ++(y.is_retrying ? made.changed : made.removed);
+    event.is_retrying = event.offset >= earliest.value;
+    ++(event.is_retrying ? answer.changed : answer.removed);
   });
-  if (x.end - x.first == 1 && x.first < earliest.value)
-    made.removed = 1; // It may have left the list already.
-  return made;
+  if (request.end - request.first == 1 && request.first < earliest.value)
+    answer.removed = 1; // It may have left the list already.
+  return answer;
 }
 
-inquiry_answer failure_tracker::drop(const inquiry_request& x) {
-  inquiry_answer made;
+inquiry_answer failure_tracker::drop(const inquiry_request& request) {
+  inquiry_answer answer;
   auto resent = retrying();
-  for (auto offset : remove(x.first, x.end)) {
+  for (auto offset : remove(request.first, request.end)) {
     log_offset at{offset};
     if (resent.contains(offset))
       window_.abandon(at);
@@ -356,11 +360,11 @@ inquiry_answer failure_tracker::drop(const inquiry_request& x) {
       history_.mark(offset, offset + 1, event_state::failed);
     else if (resent.contains(offset)) // Its attempt may still succeed.
       history_.mark(offset, offset + 1, event_state::unknown);
-    ++made.changed;
+    ++answer.changed;
   }
-  if (x.first == 0 && x.end == UINT64_MAX)
+  if (request.first == 0 && request.end == UINT64_MAX)
     history_.lacking = history_.lacking_from = 0;
-  return made;
+  return answer;
 }
 
 } // namespace eventd::actors

@@ -15,9 +15,9 @@ struct open_attempt {
   delivery_step step;
   std::string url;
   int64_t began_us = 0;
-  /// The dispatcher keeps its own timeout; past this one it is not waited
-  /// for. CAF's request timeouts are not used on this path: 0.17 keeps each
-  /// of them until it is over, also after the answer.
+  /// The dispatcher has its own timeout. After this deadline, the sender stops
+  /// waiting for it. CAF's request timeouts are not used here, because 0.17
+  /// keeps each one until it expires, even after the answer.
   int64_t deadline_ms = 0;
   header_list inherited; ///< What a reply gets from the event.
   event_batch event;     ///< Empty on the reply leg.
@@ -47,18 +47,18 @@ public:
   bool note_replayed(log_offset offset);
 
   void name(log_offset offset, const event_view& event);
-  /// Returns why an event in the window has failed last.
+  /// Returns the last error of an event in the window.
   std::optional<std::string_view> error_of(log_offset offset) const;
-  /// Writes into the history why the oldest waiting events have failed last.
+  /// Writes the last errors of the oldest waiting events into the history.
   void save_reasons();
-  /// Reads that back, once the window and the history come from a cursor.
+  /// Reads them back. Call it after restoring the window and the history.
   void restore_reasons();
   void forget_ended();
   void forget_troubles() { troubles_.clear(); }
   void forget_list() { remove(0, UINT64_MAX); }
 
-  /// Removes the events that retention has removed from the list. Returns how
-  /// many of them no dead letter sink has.
+  /// Drops from the list the events that retention has removed. Returns how
+  /// many of them never reached a dead letter sink.
   uint64_t expire(log_offset earliest);
 
   void resend(int64_t now);
@@ -66,20 +66,21 @@ public:
   /// These events stay in the list, and are not sent again.
   void stop_resending(uint64_t first, uint64_t end);
 
-  inquiry_answer trace(const inquiry_request& x, const subscription_spec& spec,
+  inquiry_answer trace(const inquiry_request& request,
+                       const subscription_spec& spec,
                        uint64_t filter_mark) const;
-  inquiry_answer list_failures(const inquiry_request& x) const;
-  inquiry_answer list_waiting(const inquiry_request& x, bool is_paused,
+  inquiry_answer list_failures(const inquiry_request& request) const;
+  inquiry_answer list_waiting(const inquiry_request& request, bool is_paused,
                               int64_t now, int64_t wall_ms);
-  inquiry_answer retry(const inquiry_request& x, log_offset earliest);
-  inquiry_answer drop(const inquiry_request& x);
+  inquiry_answer retry(const inquiry_request& request, log_offset earliest);
+  inquiry_answer drop(const inquiry_request& request);
 
 private:
   delivery_window& window_;
   cursor_history& history_;
   /// Why the events in the window have failed so far.
   std::map<log_offset, failed_event> troubles_;
-  /// The events below it that are sent again are all in the window.
+  /// All events below it that need redelivery are in the window already.
   uint64_t resend_from_ = 0;
 };
 

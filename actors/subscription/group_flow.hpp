@@ -9,9 +9,9 @@
 
 namespace eventd::limits {
 
-/// Events that a subscription has read and not tried, because their key or
-/// their member is busy. Past it: the log is not read on. The lower limit holds
-/// while the oldest event does not stand still.
+/// The most events that a subscription has read but not tried, because their
+/// key or member is busy. At the limit it stops reading. The lower limit
+/// applies unless the oldest event is stuck.
 inline constexpr size_t queued_events_max = 20'000;
 inline constexpr size_t queued_events_usual_max = 1'000;
 
@@ -50,7 +50,7 @@ public:
       unpark(events, *before, 2);
   }
 
-  /// Two more parked events follow each one that its member has taken.
+  /// Unparks two more events for each parked one that its member has taken.
   void on_taken(event_table& events, event_table::entry event) {
     if (auto member = std::exchange(event->second.parked_for, {}))
       unpark(events, *member, 2);

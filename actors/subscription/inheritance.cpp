@@ -33,9 +33,9 @@ bool has_header(const header_list& headers, std::string_view start) {
 
 /// Returns the three bits of a subscription in `lineage::repliers`.
 uint64_t replier_bits(std::string_view uid) {
-  auto x = lineage_hash(0, {uid});
-  return uint64_t{1} << (x & 63) | uint64_t{1} << (x >> 6 & 63)
-         | uint64_t{1} << (x >> 12 & 63);
+  auto hash = lineage_hash(0, {uid});
+  return uint64_t{1} << (hash & 63) | uint64_t{1} << (hash >> 6 & 63)
+         | uint64_t{1} << (hash >> 12 & 63);
 }
 
 } // namespace
@@ -54,14 +54,14 @@ header_list::value_type lineage_after(const subscription_spec& spec,
                                       const event_view& event) {
   auto here = visit_mark(spec.namespace_name, whole_name(spec.channel),
                          event.find("knativeerrordest").has_value());
-  auto made = lineage_of(event);
-  if (made.path == 0) // This is its first subscription.
-    made.origin
+  auto way = lineage_of(event);
+  if (way.path == 0) // This is its first subscription.
+    way.origin
       = lineage_hash(here + channel.epoch.value + (channel.id.value >> 32U), {})
         + offset.value;
-  made.path = lineage_hash(made.path, {spec.uid});
-  made.visits.push_back(here);
-  return {std::string{lineage_header}, made.text()};
+  way.path = lineage_hash(way.path, {spec.uid});
+  way.visits.push_back(here);
+  return {std::string{lineage_header}, way.text()};
 }
 
 header_list headers_for_reply(const event_view& event) {
@@ -116,14 +116,14 @@ void reply_marker::mark(std::string_view subscription_uid,
     headers.emplace_back(name, value);
     if (name != lineage_header)
       continue;
-    auto made = lineage::parse(value);
+    auto way = lineage::parse(value);
     auto own = replier_bits(subscription_uid);
-    if ((made.repliers & own) == own && count_return(made.origin) > rounds_max)
-      made.replies = replies_max;
-    ++made.replies;
-    made.repliers |= own;
-    made.visits.clear();
-    headers.back().second = made.text();
+    if ((way.repliers & own) == own && count_return(way.origin) > rounds_max)
+      way.replies = replies_max;
+    ++way.replies;
+    way.repliers |= own;
+    way.visits.clear();
+    headers.back().second = way.text();
   }
 }
 

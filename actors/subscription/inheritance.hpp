@@ -29,28 +29,28 @@ header_list::value_type lineage_after(const subscription_spec& spec,
 /// its trace.
 header_list headers_for_reply(const event_view& event);
 
-/// Whether `reply` has all attributes by which a channel tells `cause` from
-/// other events. It then needs no `add_cause`, and keeps the dedup key that all
-/// versions of eventd give it.
+/// Whether `reply` equals `cause` in all attributes that a channel uses to
+/// detect duplicates. It then needs no `add_cause`, and keeps the dedup key
+/// that all versions of eventd give it.
 bool keeps_identity(const event_view& reply, const event_view& cause);
 
 /// Adds the dedup key of `cause` to the digest of the lineage in `headers`. So
 /// two events that get these headers are duplicates only if their causes are.
-/// No offset or epoch counts, because a restore changes those.
+/// It uses no offset or epoch, because a restore changes those.
 /// @param maker the uid of the transform, if any. The path does not have it.
 void add_cause(header_list& headers, const event_view& cause,
                std::string_view maker = {});
 
 /// Completes the headers of the replies of one subscription.
 ///
-/// A limit on the length of a chain does not end a loop in which two
-/// subscriptions answer each event, because their number doubles in each round.
-/// So this class counts how often the replies to one published event come back.
+/// If two subscriptions in a loop answer each event, the events double in each
+/// round, so a limit on the length of a chain does not end the loop. This class
+/// therefore counts how often the replies to one published event come back.
 class reply_marker {
 public:
   /// Adds the lineage to `outcome.headers`, and the trace unless the answer has
-  /// its own. After `rounds_max` returns, the lineage is one that channels
-  /// refuse.
+  /// its own. Once replies have come back more than `rounds_max` times, it
+  /// writes a lineage that channels refuse.
   /// @param inherited `lineage_after` and `headers_for_reply` of the event
   /// @pre `outcome.reply` holds one event
   void mark(std::string_view subscription_uid, const header_list& inherited,

@@ -14,7 +14,7 @@ class probe_picker {
 public:
   explicit probe_picker(delivery_ordering ordering) : ordering_(ordering) {}
 
-  /// Returns the probe whose answer it waits for.
+  /// Returns the probe that has not been answered yet.
   const std::optional<log_offset>& in_flight() const { return probe_; }
 
   bool may_probe(const leg_health& target) const {

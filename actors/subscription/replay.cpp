@@ -32,7 +32,8 @@ event_batch marked_as_replayed(const event_batch& event,
   for (const auto& x : attributes)
     writer.attribute(x);
   writer.data(original.data());
-  auto marked = event_batch::reopen(std::move(bytes), 0, 1);
+  auto marked
+    = event_batch::reopen(std::move(bytes), /*position=*/0, /*count=*/1);
   EVENTD_ASSERT(marked.has_value());
   marked->first_offset = event.first_offset;
   marked->stored_at = event.stored_at;

@@ -13,7 +13,7 @@ namespace eventd::actors {
 /// The extension that has the name of the replay in each of its deliveries.
 inline constexpr std::string_view replay_extension = "eventdreplay";
 
-/// Returns "a" for the SUBSCRIPTION "replays/a 3", and "" if it is no replay.
+/// Returns "a" for the SUBSCRIPTION "replays/a 3", and "" if not a replay.
 std::string_view replay_name_of(const subscription_spec& spec);
 
 /// Returns a copy of the one event, with `replay_extension`.
@@ -22,9 +22,9 @@ event_batch marked_as_replayed(const event_batch& event, std::string_view name);
 /// Returns the read as if the log ended at `end`.
 read_result up_to(read_result read, log_offset end);
 
-/// Returns the offset from which the log must keep its events for a stored
-/// cursor. It is 0 if the bytes are no cursor of this incarnation. A finished
-/// replay needs no event.
+/// Returns the first offset that the log must keep for a stored cursor. Returns
+/// 0 if the bytes are not a cursor of this epoch. A finished replay needs no
+/// event.
 log_offset first_needed_by(std::string_view bytes, incarnation epoch);
 
 } // namespace eventd::actors

@@ -13,13 +13,13 @@
 
 namespace eventd::actors {
 
-/// When a damaged event is looked at again: it may have been repaired.
+/// The delay before a damaged event is read again. It may have been repaired.
 inline constexpr int64_t damaged_ms = 30'000;
 
-/// When an attempt that could not be made is tried again.
+/// The delay before retrying an attempt that could not be made.
 inline constexpr int64_t put_back_ms = 500;
 
-/// Waits longer each time it is told of a failure: 0.1 s doubling to 5 s.
+/// An exponential backoff that doubles from 0.1 s to 5 s.
 struct error_backoff {
   int64_t not_before_ms = 0;
   uint32_t failures = 0;
@@ -50,8 +50,8 @@ public:
   bool has_sent(uint64_t urgent_version) const {
     return urgent_version <= std::max(durable_, urgent_sent_);
   }
-  /// An ordinary commit is up to two intervals old. A fast subscriber would get
-  /// many thousands of events again after a crash.
+  /// Whether to commit urgently. An ordinary commit is up to two intervals old,
+  /// so after a crash a fast subscriber would get many thousands of duplicates.
   bool is_far_behind(uint64_t version) const {
     return version >= durable_ + unstored_changes_max;
   }
@@ -104,16 +104,17 @@ public:
   void on_change() { has_changed_ = true; }
 
   /// Returns when to report, or to ask again. None: after the next change.
-  std::optional<int64_t> due_ms(condition x, int64_t now_ms) const {
+  std::optional<int64_t> due_ms(condition current, int64_t now_ms) const {
     if (!has_changed_ && now_ms < again_ms_.value_or(INT64_MAX))
       return again_ms_;
-    return x == reported_ ? reported_ms_ + interval_ms : now_ms;
+    return current == reported_ ? reported_ms_ + interval_ms : now_ms;
   }
 
-  /// @param again_ms when the report becomes wrong, even if nothing happens
-  void on_report(condition x, int64_t now_ms, std::optional<int64_t> again_ms) {
+  /// @param again_ms when the report becomes outdated, even if nothing happens
+  void on_report(condition current, int64_t now_ms,
+                 std::optional<int64_t> again_ms) {
     has_changed_ = false;
-    reported_ = x;
+    reported_ = current;
     reported_ms_ = now_ms;
     again_ms_ = again_ms;
   }
@@ -146,7 +147,7 @@ public:
     put_off(now_ms);
   }
 
-  /// Ends a read before the damage. Returns false if it must wait.
+  /// Shortens a read to end before the damage. Returns false if it must wait.
   bool admit(log_offset from, uint32_t& events_max, int64_t now_ms) const {
     if (!offset_ || from >= *offset_)
       return !offset_ || now_ms >= look_ms_;

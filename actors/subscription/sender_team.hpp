@@ -109,11 +109,11 @@ public:
   }
 
 private:
-  /// How late the timer of a live event may be before a replay takes its turn.
+  /// How late a live event's timer may fire before a replay takes its turn.
   static constexpr int64_t reservation_ms = 50;
 
-  /// Only a member that cannot start lets so many pile up. Further events then
-  /// stay in its list of failed events.
+  /// Only a member that cannot start fills its inbox. Further events then stay
+  /// in its list of failed events.
   static constexpr size_t inbox_events_max = 65'536;
 
   struct seat {

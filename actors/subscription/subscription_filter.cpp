@@ -21,7 +21,7 @@ namespace {
 /// limited because other actors wait for the thread.
 constexpr uint32_t scan_events_max = 4'096;
 
-/// Returns the start of a read: the events that fill so many bytes.
+/// Returns the first events of a read, up to the one that reaches `bytes_max`.
 read_result first_bytes_of(read_result read, uint64_t bytes_max) {
   uint64_t bytes = 0;
   for (auto batch = read.batches.begin(); batch != read.batches.end(); ++batch)
@@ -37,7 +37,7 @@ read_result first_bytes_of(read_result read, uint64_t bytes_max) {
   return read;
 }
 
-/// It passes the holes before, between and after the batches.
+/// Also moves the window past the holes before, between and after the batches.
 void take_every_event(log_offset from, const read_result& read,
                       delivery_window& window, event_buffer& buffer) {
   std::vector<uint64_t> keys;
@@ -66,7 +66,7 @@ bool subscription_filter::configure(
   filter_ = std::move(filter);
   paced_ = paced_filter{filter_ ? *filter_ : event_filter{}};
   interest_ = filter_ ? interest_of(*filter_) : nullptr;
-  lookup_ = filter_ ? lookup_of(*filter_, true) : nullptr;
+  lookup_ = filter_ ? lookup_of(*filter_, /*counts_errors=*/true) : nullptr;
   mark_ = mark_of(filter_.get());
   missed_ = 0;
   counted_end_ = {};
@@ -80,11 +80,11 @@ subscription_filter::request_for(const delivery_window::read_plan& plan,
           missed_ > 0 ? limits::entry_bytes_max : portion, interest_, lookup_};
 }
 
-void subscription_filter::add_figures(subscription_status& x) const {
-  x.filter_passed = passed_;
-  x.filter_rejected = rejected_;
-  x.filter_errors = errors_;
-  x.filter_error = last_error_;
+void subscription_filter::add_figures(subscription_status& status) const {
+  status.filter_passed = passed_;
+  status.filter_rejected = rejected_;
+  status.filter_errors = errors_;
+  status.filter_error = last_error_;
 }
 
 /// The index of the channel has rejected the events that it did not return.

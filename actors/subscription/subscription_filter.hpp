@@ -38,8 +38,8 @@ public:
 
   /// Gives the window and the buffer as many matching events as the plan asks
   /// for, and moves the window past the others.
-  /// @returns a job if it has stopped at an event that takes long. After
-  ///   `learn`, the next read gets past that event
+  /// @returns a job if it has stopped at an event that is slow to evaluate.
+  ///   After `learn`, the next read gets past that event
   std::optional<filter_job> take(const delivery_window::read_plan& plan,
                                  const read_result& read,
                                  delivery_window& window, event_buffer& buffer);
@@ -71,7 +71,7 @@ public:
   }
 
   /// Sets the fields of the status that are about the filter.
-  void add_figures(subscription_status& x) const;
+  void add_figures(subscription_status& status) const;
 
   /// Whether a gap in a read may be a hole in the log, and not a rejected
   /// event.

@@ -65,7 +65,7 @@ public:
   bool is_memory_short() {
     return is_memory_short_ = is_pool_short(memory_.budget(), is_memory_short_);
   }
-  /// Begins the next round. A part calls it when it has taken an answer.
+  /// Starts the next round. A part calls it after it has handled an answer.
   void pump() const { pump_(); }
 
   template <class Actor, class... Ts>
@@ -91,8 +91,8 @@ public:
   const storage::log_clock& shard_clock() const {
     return wiring_.stats->clocks[wiring_.info.shard.value];
   }
-  /// Has this node's wall time even before the shard's clock trusts that. A
-  /// wait that begins then must not count the jump that the clock still makes.
+  /// Uses this node's wall time even before the shard's clock trusts it. A wait
+  /// that begins before then must not count the clock's later jump.
   storage::channel_time shard_time() const {
     auto wall_ms = wiring_.wall_ms();
     return {shard_clock().now(wall_ms, now_ms()).log,
@@ -100,7 +100,7 @@ public:
   }
 
   void wake_at(int64_t at_ms) {
-    // CAF's timers cannot be taken back: one that fires earlier will do.
+    // CAF's timers cannot be cancelled, so reuse one that fires earlier.
     auto has_timer
       = [&] { return !ticks_.empty() && *ticks_.begin() <= at_ms; };
     if (has_timer()) // The usual case does not read the clock.
@@ -120,9 +120,8 @@ public:
   }
 
 private:
-  /// No timer is longer: a sleeping subscription looks around now and then, and
-  /// a timer that is out of date does not keep an ended actor's memory for
-  /// long.
+  /// The longest timer. An idle subscription wakes up now and then, and an
+  /// outdated timer does not keep an ended actor's memory for long.
   static constexpr int64_t timer_max_ms = 60'000;
 
   subscription_self_actor::pointer self_;

@@ -7,8 +7,8 @@
 
 namespace eventd::actors {
 
-/// Follows one channel for one subscriber. It finds its place in the channel,
-/// takes requests, and lets the parts carry out what `delivery_window` decides.
+/// Follows one channel for one subscriber. It finds its position, handles
+/// requests, and lets its parts carry out what `delivery_window` decides.
 class subscription_state {
 public:
   subscription_state(subscription_self_actor::pointer self,
@@ -42,9 +42,10 @@ private:
   caf::result<log_offset> seek(log_offset offset);
   void seek_in(const channel_status& channel, log_offset offset,
                cursor_keeper::seek_promise promise);
-  caf::result<inquiry_answer> inquire(const inquiry_request& x);
-  void answer_with_names(inquiry_promise promise, const inquiry_request& x);
-  result<inquiry_answer> change_failures(const inquiry_request& x);
+  caf::result<inquiry_answer> inquire(const inquiry_request& request);
+  void answer_with_names(inquiry_promise promise,
+                         const inquiry_request& request);
+  result<inquiry_answer> change_failures(const inquiry_request& request);
 
   subscription_host host_;
   const subscription_wiring& wiring_ = host_.wiring();
@@ -61,10 +62,10 @@ private:
   event_sender sender_{host_,  spec_,    window_, history_, failures_,
                        watch_, reports_, reader_, keeper_};
 
-  bool starting_ = false; ///< The cursor and the channel's end are asked for.
-  bool placed_ = false;   ///< `window_` stands at a place in the channel.
-  bool checks_seek_ = false; ///< Its offset may not be in the channel.
-  bool is_dating_ = false;   ///< The oldest event is read for its time.
+  bool starting_ = false; ///< It is loading the cursor and the channel's end.
+  bool placed_ = false;   ///< `window_` has a position in the channel.
+  bool checks_seek_ = false; ///< It is checking the offset of a seek.
+  bool is_dating_ = false;   ///< It is reading the oldest event's time.
   error_backoff start_backoff_;
 };
 

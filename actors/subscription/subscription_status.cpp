@@ -18,32 +18,33 @@ std::string_view subscription_state::paused_reason() const {
 }
 
 subscription_status subscription_state::status() const {
-  subscription_status x;
-  x.uid = spec_.uid;
-  x.namespace_name = spec_.namespace_name;
-  x.name = spec_.name;
-  x.channel = spec_.channel;
-  x.ready = keeper_.is_ready();
-  x.paused_reason = paused_reason();
-  x.paused = !x.paused_reason.empty();
-  x.low = window_.low();
-  x.end = reader_.end();
-  x.in_flight = window_.in_flight();
-  x.waiting = static_cast<uint32_t>(window_.waiting());
-  x.delivered = spec_.replay ? history_.delivered : window_.totals().delivered;
-  x.attempts_failed = window_.totals().attempts_failed;
-  x.dead_lettered = window_.totals().dead_lettered;
-  x.given_up = window_.given_up();
-  x.skipped = window_.skipped();
-  x.last_given_up = window_.last_given_up();
-  x.last_error = watch_.last_error();
-  reader_.filter().add_figures(x);
-  x.failed = failures_.size();
-  x.failed_lacking = history_.lacking;
-  x.failures_in_row = history_.failures_in_row;
-  x.last_status = history_.failures_in_row > 0 ? history_.last_status : 0;
+  subscription_status report;
+  report.uid = spec_.uid;
+  report.namespace_name = spec_.namespace_name;
+  report.name = spec_.name;
+  report.channel = spec_.channel;
+  report.ready = keeper_.is_ready();
+  report.paused_reason = paused_reason();
+  report.paused = !report.paused_reason.empty();
+  report.low = window_.low();
+  report.end = reader_.end();
+  report.in_flight = window_.in_flight();
+  report.waiting = static_cast<uint32_t>(window_.waiting());
+  report.delivered
+    = spec_.replay ? history_.delivered : window_.totals().delivered;
+  report.attempts_failed = window_.totals().attempts_failed;
+  report.dead_lettered = window_.totals().dead_lettered;
+  report.given_up = window_.given_up();
+  report.skipped = window_.skipped();
+  report.last_given_up = window_.last_given_up();
+  report.last_error = watch_.last_error();
+  reader_.filter().add_figures(report);
+  report.failed = failures_.size();
+  report.failed_lacking = history_.lacking;
+  report.failures_in_row = history_.failures_in_row;
+  report.last_status = history_.failures_in_row > 0 ? history_.last_status : 0;
   if (!placed_)
-    return x;
+    return report;
   auto oldest = oldest_to_report(window_, reader_.end(), host_.now_ms());
   backlog_watch::facts facts{
     window_,
@@ -55,11 +56,11 @@ subscription_status subscription_state::status() const {
     reader_.damage().offset() == oldest,
     failures_.error_of(oldest).value_or(watch_.last_error())};
   facts.offset = oldest;
-  x.oldest = watch_.describe(facts);
-  // They are with the group, but nobody works on them.
-  if (x.oldest.reason == wait_reason::no_members)
-    x.waiting += std::exchange(x.in_flight, 0);
-  return x;
+  report.oldest = watch_.describe(facts);
+  // The group holds these events, but no member works on them.
+  if (report.oldest.reason == wait_reason::no_members)
+    report.waiting += std::exchange(report.in_flight, 0);
+  return report;
 }
 
 void subscription_state::report_changes(int64_t now) {
@@ -72,12 +73,12 @@ void subscription_state::report_changes(int64_t now) {
   if (now < *due_ms)
     return host_.wake_at(*due_ms);
   date_oldest();
-  auto made = status();
-  auto again_ms = watch_.next_change_ms(made.oldest, now, wiring_.wall_ms());
+  auto report = status();
+  auto again_ms = watch_.next_change_ms(report.oldest, now, wiring_.wall_ms());
   reports_.on_report(condition, now, again_ms);
   if (again_ms)
     host_.wake_at(*again_ms);
-  host_.self()->send(wiring_.supervisor, atom::report_v, std::move(made));
+  host_.self()->send(wiring_.supervisor, atom::report_v, std::move(report));
 }
 
 /// Finds out when the oldest unfinished event was stored.
@@ -103,8 +104,8 @@ void subscription_state::date_oldest() {
   // A read that is under way may show that the filter wants none of them.
   auto is_unread
     = (reader_.is_reading() || !keeper_.is_ready()) && !window_.find(low);
-  // Until the answer is here, the time of the event before is the best guess.
-  // That is not so if it was passed over because it is postponed.
+  // Until the read returns, the previous event's time is the best guess, unless
+  // that event was skipped because it is postponed.
   if (!known || (!is_same && (is_unread || window_.find(known->offset))))
     known = {low, wiring_.wall_ms(), true};
   if (is_unread || reader_.damage().offset() == low
@@ -127,9 +128,9 @@ void subscription_state::date_oldest() {
 
 /// After a restart, the events must be read to learn their names.
 void subscription_state::answer_with_names(inquiry_promise promise,
-                                           const inquiry_request& x) {
-  auto list = [this, x] {
-    return failures_.list_waiting(x, spec_.paused, host_.now_ms(),
+                                           const inquiry_request& request) {
+  auto list = [this, request] {
+    return failures_.list_waiting(request, spec_.paused, host_.now_ms(),
                                   wiring_.wall_ms());
   };
   auto open = std::make_shared<size_t>(1);
@@ -146,43 +147,45 @@ void subscription_state::answer_with_names(inquiry_promise promise,
   ended();
 }
 
-/// An event that waits for another attempt is changed only if it is named
-/// alone.
+/// Changes an event that waits for a retry only if the request names no other
+/// event.
 result<inquiry_answer>
-subscription_state::change_failures(const inquiry_request& x) {
-  auto drops = x.verb == inquiry_verb::drop;
-  inquiry_answer made;
-  if (!x.is_only_waiting)
-    made = drops ? failures_.drop(x) : failures_.retry(x, reader_.earliest());
-  log_offset offset{x.first};
-  const auto* event = x.end - x.first == 1 ? window_.find(offset) : nullptr;
+subscription_state::change_failures(const inquiry_request& request) {
+  auto drops = request.verb == inquiry_verb::drop;
+  inquiry_answer answer;
+  if (!request.is_only_waiting)
+    answer = drops ? failures_.drop(request)
+                   : failures_.retry(request, reader_.earliest());
+  log_offset offset{request.first};
+  const auto* event
+    = request.end - request.first == 1 ? window_.find(offset) : nullptr;
   if (!event || !event->has_failed() || event->is_abandoned)
-    return made;
+    return answer;
   if (!drops)
     window_.try_now(offset);
   else
     EVENTD_TRY(sender_.give_up(offset));
-  made.changed = 1;
-  made.state = event_state::retrying;
-  return made;
+  answer.changed = 1;
+  answer.state = event_state::retrying;
+  return answer;
 }
 
 caf::result<inquiry_answer>
-subscription_state::inquire(const inquiry_request& x) {
+subscription_state::inquire(const inquiry_request& request) {
   if (!placed_ && reader_.damage().has_stopped())
     return to_caf(failure{ec::corrupt_record, watch_.last_error()});
   if (!placed_ || !spec_.is_complete)
     return to_caf(failure{ec::not_ready, "the subscription is still starting"});
-  if (x.verb == inquiry_verb::trace)
-    return failures_.trace(x, spec_, reader_.filter().mark());
-  if (x.verb == inquiry_verb::list)
-    return failures_.list_failures(x);
-  if (x.verb == inquiry_verb::list_waiting) {
+  if (request.verb == inquiry_verb::trace)
+    return failures_.trace(request, spec_, reader_.filter().mark());
+  if (request.verb == inquiry_verb::list)
+    return failures_.list_failures(request);
+  if (request.verb == inquiry_verb::list_waiting) {
     auto promise = host_.promise<inquiry_answer>();
-    answer_with_names(promise, x);
+    answer_with_names(promise, request);
     return promise;
   }
-  if (x.verb > inquiry_verb::retry_period)
+  if (request.verb > inquiry_verb::retry_period)
     return to_caf(failure{ec::invalid_request, "this needs a newer eventd"});
   if (keeper_.is_full())
     return to_caf(
@@ -190,9 +193,9 @@ subscription_state::inquire(const inquiry_request& x) {
   auto promise = host_.promise<inquiry_answer>();
   host_.ask_channel(atom::status_v)
     .then(
-      [this, promise, what = x](const channel_status& channel) mutable {
+      [this, promise, change = request](const channel_status& channel) mutable {
         reader_.note_earliest(channel.earliest);
-        auto done = change_failures(what);
+        auto done = change_failures(change);
         if (!done) {
           promise.deliver(to_caf(done.error()));
           return;
