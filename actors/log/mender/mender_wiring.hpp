@@ -22,11 +22,11 @@ struct mender_wiring {
   std::shared_ptr<local_actors> locals;  ///< Has this node's REPLICAs.
   caf::actor link;
   log_writer_actor log_writer;
-  /// All other nodes of the cluster, those that are away among them.
+  /// All other nodes of the cluster, including those that are away.
   std::function<std::vector<uint64_t>()> peers;
   std::shared_ptr<node_stats> stats;
   std::function<void(const std::string&)> note; ///< A line for the log.
-  std::shared_ptr<shard_map> map; ///< Is told which shards are damaged.
+  std::shared_ptr<shard_map> map; ///< The MENDER reports damaged shards here.
   std::shared_ptr<storage::disk_reserve> reserve = {}; ///< Null: never low.
 };
 

@@ -149,12 +149,13 @@ void schedule_repair::read_own() {
 }
 
 void schedule_repair::ask_peer() {
-  state_request what{.shard = shard_,
-                     .part = state_part::waiting,
-                     .applied_min = watched_from_,
-                     .from = page_key_,
-                     .bytes_max = limits::copy_chunk_bytes};
-  fetch_state(self_, wiring_.link, peers_.back(), state_pieces{std::move(what)},
+  state_request request{.shard = shard_,
+                        .part = state_part::waiting,
+                        .applied_min = watched_from_,
+                        .from = page_key_,
+                        .bytes_max = limits::copy_chunk_bytes};
+  fetch_state(self_, wiring_.link, peers_.back(),
+              state_pieces{std::move(request)},
               [this](const result<storage::copied_state>& page) {
                 auto taken = page ? take_page(*page) : page.error();
                 if (!taken)
@@ -175,7 +176,7 @@ void schedule_repair::next_peer(const std::string& why) {
           + ": " + why);
 }
 
-/// Makes the hashes from the events, so that their damage needs no other node.
+/// Computes the hashes from the events, so damaged hashes need no other node.
 result<void> schedule_repair::take_page(const storage::copied_state& copy) {
   auto page = EVENTD_TRY(page_or_state(shard_, page_key_, copy.bytes));
   auto prefix = state_key(storage::state_row::by_time, shard_);

@@ -18,9 +18,9 @@
 
 namespace eventd::actors {
 
-/// The part of the MENDER that repairs waiting events. All shards share their
-/// table files, so it rewrites one shard after the other: each page from this
-/// node if it is readable here, or else from another. It never gives up.
+/// The part of the MENDER that repairs delayed events. All shards share their
+/// table files, so it rewrites one shard after the other. It reads each page
+/// from this node if it can, or else from another. It never gives up.
 ///
 /// The REPLICA goes on applying entries meanwhile. A copy is used only if this
 /// node passes the copy's applied index while the rewrite watches. Then each
@@ -36,7 +36,7 @@ public:
 
   /// Notes damage in the shard, and starts a repair unless one is running.
   void start(shard_id shard);
-  /// The same, and answers at its end, or fails if it takes too long.
+  /// The same, but answers when the repair ends, or fails if it takes too long.
   caf::result<uint64_t> await(shard_id shard);
   /// Call it every few seconds.
   void check();

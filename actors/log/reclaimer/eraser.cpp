@@ -16,18 +16,18 @@ namespace {
 constexpr int64_t eraser_timeout_ms = 10'000;
 constexpr int64_t eraser_poll_ms = 100;
 
-/// A follower that still lacks entries after this time gets a copy later.
+/// A follower that still lacks entries after this time gets a snapshot later.
 constexpr int64_t follower_grace_ms = 2'000;
 
 /// The pause after a failed erasure doubles between these two.
 constexpr int64_t erasure_retry_ms_min = 10'000;
 constexpr int64_t erasure_retry_ms_max = 1'800'000;
 
-/// It looks at the wall clock this often, because that may jump.
+/// The eraser checks the wall clock this often, because that clock may jump.
 constexpr int64_t erasure_clock_ms = 10'000;
 
-/// The longest that an erasure which is due waits for another node, and at most
-/// this share of its interval.
+/// A due erasure waits for another node at most this long, and at most this
+/// share of its interval.
 constexpr int64_t erasure_delay_ms_max = 3'600'000;
 constexpr int64_t erasure_delay_divisor = 12;
 
@@ -78,10 +78,11 @@ void eraser_state::check_time() {
             [this] { check_time(); });
 }
 
-/// Whether another node needs the Raft logs, because it is away or copying.
+/// Whether another node needs the Raft logs: it is away or fetches a snapshot.
 bool eraser_state::would_force_copy() const {
   for (size_t i = 0; i < wiring_.shards.size(); ++i)
-    if (wiring_.stats->copies.is_pinned(shard_id{i}, clock_ms(self_), false))
+    if (wiring_.stats->copies.is_pinned(shard_id{i}, clock_ms(self_),
+                                        /*is_disk_full=*/false))
       return true;
   return wiring_.is_member_away();
 }
@@ -104,7 +105,7 @@ void eraser_state::start_erasure() {
 }
 
 /// Has the leader commit an empty entry. All removals so far come before it.
-/// It is needed on a single node too, because the entry at the start stays.
+/// A single node needs this too, because the entry at the Raft start stays.
 void eraser_state::ask_leader(shard_id shard) {
   auto take
     = [this, shard](raft_index x) { move_start(shard, x, clock_ms(self_)); };
@@ -176,7 +177,9 @@ void eraser_state::end_shard() {
       ->request(wiring_.reclaimer, caf::infinite, atom::erased_v,
                 began_wall_ms_)
       .then([this](bool) { finish({}); },
-            [this](const caf::error& why) { finish(from_caf(why), true); });
+            [this](const caf::error& why) {
+              finish(from_caf(why), /*is_lasting=*/true);
+            });
   };
   self_->request(wiring_.reclaimer, caf::infinite, atom::erase_v)
     .then(complete, fail);

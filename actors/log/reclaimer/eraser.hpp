@@ -60,7 +60,7 @@ private:
 
   pointer self_ = nullptr;
   eraser_wiring wiring_;
-  // Tickets count up from the time of the start, so a restart repeats none.
+  // Tickets count up from the start time, so none repeats after a restart.
   uint64_t first_ticket_ = 0;
   uint64_t asked_ = 0; ///< The newest ticket that was given out.
   uint64_t begun_ = 0;

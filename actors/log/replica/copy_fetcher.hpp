@@ -14,9 +14,9 @@
 
 namespace eventd::actors {
 
-/// A replica whose log begins too late copies what it lacks before it takes the
-/// snapshot that its leader offers; until then it stays a voter. It fetches
-/// entries, the resident state, the entries up to that, and the waiting events.
+/// Fetches what a lagging replica lacks before it installs the snapshot that
+/// its leader offers. The replica stays a voter meanwhile. It fetches entries,
+/// the resident state, the entries up to that state, and the delayed events.
 /// Only the resident state stays in memory until the end.
 class copy_fetcher {
 public:
@@ -46,7 +46,7 @@ public:
     continue_copy();
   }
 
-  /// Our own log has moved: what was copied beyond its end counts no more.
+  /// If our own log changes, the entries copied beyond its end become invalid.
   void forget_copy(storage::raft_driver::jobs& jobs) {
     // Until the new state is loaded, `state_` does not say how far the disk is.
     if ((copied_to_.value == 0 && !copy_) || is_installing())
@@ -55,7 +55,7 @@ public:
     if (!std::any_of(jobs.begin(), jobs.end(), has_records))
       return;
     finish();
-    // The state may be ahead of the log, and this says by how much.
+    // Keep `copied_to_` while the state is ahead of the log: it says how far.
     if (copied_to_.value == 0 || state_.applied() > driver_.last())
       return;
     copied_to_ = {};
@@ -67,16 +67,16 @@ public:
       return;
     if (const auto* ledger = host_.ledger(); ledger && ledger->has_diverged())
       return finish();
-    auto& x = *copy_;
-    x.catch_up(driver_.last(), copied_to_, state_.applied());
+    auto& copy = *copy_;
+    copy.catch_up(driver_.last(), copied_to_, state_.applied());
     if (keeps_own_state())
-      x.forget_state();
+      copy.forget_state();
     if (wiring_.map)
-      wiring_.map->set_copied(wiring_.shard, x.next());
-    auto needs_entries = x.next() <= x.end();
+      wiring_.map->set_copied(wiring_.shard, copy.next());
+    auto needs_entries = copy.next() <= copy.end();
     // The resident state may use the rest of the disk, because it frees space.
-    if ((needs_entries || x.next_page()) && lacks_room()) {
-      if (!std::exchange(x.is_held_up, true))
+    if ((needs_entries || copy.next_page()) && lacks_room()) {
+      if (!std::exchange(copy.is_held_up, true))
         note_copy("waiting for free disk space before copying more entries");
       return retry_copy();
     }
@@ -84,15 +84,15 @@ public:
       return retry_copy(turn_retry_ms);
     if (needs_entries)
       ask_entries();
-    else if (!x.has_state() && !keeps_own_state())
+    else if (!copy.has_state() && !keeps_own_state())
       ask_state(&copy_fetcher::take_state, state_part::resident);
-    else if (x.next_page())
+    else if (copy.next_page())
       ask_state(&copy_fetcher::take_page, state_part::waiting);
     else
       install();
   }
 
-  /// The state of the snapshot is loaded, or the copy is not needed any more.
+  /// Call it when the snapshot's state is loaded, or the copy is not needed.
   void finish() {
     copy_.reset();
     ++finished_;
@@ -102,8 +102,8 @@ public:
   }
 
   /// Returns how many of the first entries are on the disk already, in the log
-  /// or from a copy. A full follower takes them, because the shard may need its
-  /// ack.
+  /// or from a copy. A follower with a full disk accepts them, because the
+  /// shard may need its ack.
   ptrdiff_t count_held(const storage::raft_message& append) const {
     ptrdiff_t count = 0;
     uint64_t bytes = 0;
@@ -138,17 +138,17 @@ private:
 
   struct running_copy : log_copy {
     using log_copy::log_copy;
-    bool asking = false; ///< An answer or a write is on its way.
+    bool asking = false; ///< A request or a write is pending.
     int64_t asked_ms = 0;
     /// Our last committed entry, until it has been compared with the leader's.
     storage::log_position joint;
     bool installing = false;
-    bool is_held_up = false; ///< By a full disk; said once.
+    bool is_held_up = false; ///< By a full disk; logged once.
     std::string logged_problem;
   };
 
   /// An earlier copy may have brought the state past the offer. A new leader
-  /// may be unable to apply as much without this replica. But if the snapshot
+  /// may be unable to apply that far without this replica. But if the snapshot
   /// cuts off entries of our log, the state would lack them.
   bool keeps_own_state() const {
     auto offered = copy_->offer().index;
@@ -170,7 +170,7 @@ private:
     if (std::exchange(copy_->logged_problem, why.detail) != why.detail)
       host_.note("the snapshot transfer is blocked: " + why.detail);
     // The state may be ahead of what a new leader has applied, and that leader
-    // may need this replica to commit so much.
+    // may need this replica to commit that far.
     if (why == ec::conflict)
       copy_->forget_state();
     retry_copy();
@@ -212,24 +212,25 @@ private:
 
   void ask_state(void (copy_fetcher::*take)(const storage::copied_state&),
                  state_part part) {
-    state_request what{.shard = wiring_.shard,
-                       .part = part,
-                       .applied_min = std::max(copy_->end(), state_.applied()),
-                       .from = copy_->next_page().value_or(""),
-                       .bytes_max = window_.bytes(),
-                       .term_max = driver_.term()};
-    fetch_state(self_, wiring_.link, source(), state_pieces{std::move(what)},
+    state_request request{.shard = wiring_.shard,
+                          .part = part,
+                          .applied_min
+                          = std::max(copy_->end(), state_.applied()),
+                          .from = copy_->next_page().value_or(""),
+                          .bytes_max = window_.bytes(),
+                          .term_max = driver_.term()};
+    fetch_state(self_, wiring_.link, source(), state_pieces{std::move(request)},
                 await_answer<storage::copied_state>(take));
   }
 
-  /// Pages may use more of the reserve if they replace waiting events.
+  /// Pages may use more of the reserve if they replace delayed events.
   bool lacks_room() const {
     return host_.refuses_events(copy_->next() > copy_->end()
                                 && state_.scheduled_bytes() > 0);
   }
 
-  /// Counts a piece that has arrived, and returns whether the disk takes it.
-  /// Other shards may have used the room since it was asked for.
+  /// Counts a piece that has arrived, and returns whether it fits on the disk.
+  /// Other shards may have used up the free space since the request.
   bool admit(uint64_t bytes) {
     window_.on_arrival(bytes, host_.now_ms() - copy_->asked_ms);
     if (lacks_room())
@@ -238,7 +239,7 @@ private:
     return true;
   }
 
-  /// The next piece is asked for when this one is written.
+  /// Writes the piece, and then asks for the next one.
   void store_piece(storage::write_job job) {
     copy_->asking = true;
     job.is_awaited = true;
@@ -264,20 +265,20 @@ private:
   }
 
   void take_entries(log_chunk& part) {
-    auto& x = *copy_;
+    auto& copy = *copy_;
     if (!continues_log(part)) {
-      host_.diverge(x.offer().peer, driver_.last());
+      host_.diverge(copy.offer().peer, driver_.last());
       return finish();
     }
     uint64_t bytes = 0;
     for (const auto& record : part.records)
       bytes += record.size();
     auto job = host_.new_job(driver_.last());
-    if (!admit(bytes) || !x.take(part, job))
+    if (!admit(bytes) || !copy.take(part, job))
       return retry_copy();
-    if (x.next() > job.log_end + 1) {
+    if (copy.next() > job.log_end + 1) {
       // The state of an earlier snapshot may depend on all that was copied.
-      copied_to_ = std::max(copied_to_, x.next());
+      copied_to_ = std::max(copied_to_, copy.next());
       job.rows.push_back(storage::copied_row(wiring_.shard, copied_to_));
     }
     store_piece(std::move(job));
@@ -303,41 +304,41 @@ private:
   }
 
   void install() {
-    auto& x = *copy_;
+    auto& copy = *copy_;
     storage::raft_driver::jobs jobs;
     auto last = driver_.last();
-    auto wanted = driver_.install(x.offer(), host_.now_ms(), jobs);
+    auto wanted = driver_.install(copy.offer(), host_.now_ms(), jobs);
     if (!host_.check(wanted))
       return;
     if (!*wanted) {
       // A write is on its way, or another leader has something else to offer.
-      if (driver_.last() >= x.offer().index)
+      if (driver_.last() >= copy.offer().index)
         finish();
       else
         retry_copy();
       return install_(std::move(jobs), std::nullopt);
     }
-    auto what = "installing the snapshot at entry "
-                + std::to_string(x.offer().index.value);
-    if (x.has_state())
-      note_copy(what + ", with the state at entry "
-                + std::to_string(x.state_applied().value));
+    auto line = "installing the snapshot at entry "
+                + std::to_string(copy.offer().index.value);
+    if (copy.has_state())
+      note_copy(line + ", with the state at entry "
+                + std::to_string(copy.state_applied().value));
     else
-      host_.note(what + ", and keeping its own state");
+      host_.note(line + ", and keeping its own state");
     auto& job = jobs.back();
-    // The other node may have given back to its disk what stands at one of
-    // these places. Then our own entry was perhaps never committed.
+    // The other node may have reclaimed its entry at one of these indexes. Then
+    // our own entry there may never have been committed.
     for (auto index = log_.below() + 1; index <= last; ++index)
       job.rows.push_back({storage::row_change::kind::remove,
                           storage::log_family(wiring_.shard),
                           storage::log_key(index),
                           {}});
-    x.move_into(job);
+    copy.move_into(job);
     // What was copied beyond the snapshot stays, and is applied already.
-    copied_to_ = x.next();
+    copied_to_ = copy.next();
     job.rows.push_back(storage::copied_row(wiring_.shard, copied_to_));
-    x.installing = true;
-    install_(std::move(jobs), x.offer().index);
+    copy.installing = true;
+    install_(std::move(jobs), copy.offer().index);
   }
 
   replica_host& host_;

@@ -41,13 +41,13 @@ public:
     return state.cursor_of(uid);
   }
 
-  promise commit(cursor_commit x, bool is_ready) {
+  promise commit(cursor_commit update, bool is_ready) {
     auto stored = self_->make_response_promise<caf::unit_t>();
     promises_.push_back(stored);
-    auto uid = x.subscription_uid;
-    cursors_[uid]
-      = {std::move(x.subscription_uid), x.channel, std::move(x.cursor)};
-    if (x.urgent)
+    auto uid = update.subscription_uid;
+    cursors_[uid] = {std::move(update.subscription_uid), update.channel,
+                     std::move(update.cursor)};
+    if (update.urgent)
       flush(is_ready);
     arm_timer();
     return stored;

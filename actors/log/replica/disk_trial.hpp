@@ -9,10 +9,10 @@
 
 namespace eventd::actors {
 
-/// Finds out for a leader with a stalled disk whether the other nodes would do
-/// better. The leader proposes an empty entry, and times how long a majority
-/// without it needs to store it. If all disks are slow, a new leader would not
-/// help. It needs no message of its own, so it works with older nodes, too.
+/// Tells a leader with a stalled disk whether the other nodes would do better.
+/// The leader proposes an empty entry, and times how long a majority without it
+/// needs to store it. If all disks are slow, a new leader would not help. The
+/// trial needs no message of its own, so it works with older nodes, too.
 class disk_trial {
 public:
   /// The other disks must be this many times as fast.

@@ -14,7 +14,7 @@
 namespace eventd::actors {
 
 /// Owns the shard's state. It applies committed entries, writes their rows, and
-/// gives back the log that they make useless.
+/// reclaims the parts of the log that they make useless.
 class entry_applier {
 public:
   entry_applier(replica_host& host, storage::raft_driver& driver,
@@ -29,16 +29,16 @@ public:
 
   /// Takes the committed entries out of the log, and answers their proposers.
   /// @param wants_more for the answers, as in `proposed`
-  /// @returns whether the state has changed, and the actor goes on
+  /// @returns true if the state has changed and the actor has not failed
   bool apply_committed(entry_window& log, bool wants_more) {
     std::vector<storage::row_change> rows;
     if (log.below() < driver_.visible())
       rows.reserve(driver_.visible() - log.below() + 1);
     auto before = state_.applied();
     while (log.below() < driver_.visible()) {
-      auto x = log.pop();
+      auto entry = log.pop();
       if (state_.applied() < log.below())
-        apply(log, x, rows, wants_more);
+        apply(log, entry, rows, wants_more);
       if (host_.has_failed())
         return false;
     }
@@ -58,7 +58,7 @@ public:
       return {};
     return [this, written = held_.move_into(job)] {
       wiring_.tail->settle(shard_, written.upto);
-      // Only now no idx row leads to what these let go.
+      // Only now does no idx row point to the events that these rules release.
       for (const auto& change : written.rule_changes)
         change();
     };
@@ -96,16 +96,16 @@ public:
   void move_start_if_far(const raft_members& members) {
     auto start = driver_.start().index;
     auto is_full = host_.is_disk_full();
-    auto x = start_.next(start, std::min(state_.applied(), driver_.visible()),
-                         is_full,
-                         start_.has_garbage() && host_.room().is_disk_short());
-    if (x)
-      x->to = members.held_back(x->to, is_full);
-    if (!x || x->to <= start)
+    auto move = start_.next(
+      start, std::min(state_.applied(), driver_.visible()), is_full,
+      start_.has_garbage() && host_.room().is_disk_short());
+    if (move)
+      move->to = members.held_back(move->to, is_full);
+    if (!move || move->to <= start)
       return;
     if (stats_.copies.is_pinned(shard_, host_.now_ms(), is_full))
       return;
-    move_start(*x);
+    move_start(*move);
   }
 
   /// @pre the entry is applied, and above the start
@@ -116,7 +116,7 @@ public:
     if (!host_.check(driver_.move_start(move.to, host_.now_ms(), jobs)))
       return;
     start_.on_moved(move);
-    // Behind the write that makes the new start durable.
+    // The rules change only after the write that makes the new start durable.
     for (auto& job : jobs)
       host_.store(std::move(job), [this, move](uint64_t epoch) {
         storage::raft_driver::jobs more;
@@ -130,8 +130,7 @@ public:
   }
 
   /// Hides the events that a later state of the shard has hidden or deleted.
-  /// The entries that did so there lead to the same state when they arrive
-  /// here.
+  /// When the entries that did so arrive here, they lead to the same state.
   void trim_ahead(
     const std::unordered_map<channel_id, storage::channel_row>& later) {
     std::vector<storage::row_change> rows;
@@ -149,11 +148,11 @@ public:
     }
     if (rows.empty())
       return;
-    held_.count(0, false);
+    held_.count(/*bytes=*/0, /*has_events=*/false);
     hold(std::move(rows), state_.applied());
   }
 
-  /// Goes on with the state of a snapshot, which is at entry `below` or later.
+  /// Switches to the state of a snapshot, which is at entry `below` or later.
   void replace_state(storage::shard_state next, raft_index below) {
     drop_hidden(next, below);
     state_ = std::move(next);
@@ -166,15 +165,15 @@ public:
   }
 
 private:
-  void meter(const storage::channel_row& x) const {
-    meter(x, x.bytes_end - x.bytes_below + x.scheduled.bytes);
+  void meter(const storage::channel_row& row) const {
+    meter(row, row.bytes_end - row.bytes_below + row.scheduled.bytes);
   }
 
-  void meter(const storage::channel_row& x, uint64_t bytes) const {
-    if (storage::is_fingerprint_log(x.name))
-      stats_.storage.set_fingerprints(x.id, x.namespace_name, bytes);
+  void meter(const storage::channel_row& row, uint64_t bytes) const {
+    if (storage::is_fingerprint_log(row.name))
+      stats_.storage.set_fingerprints(row.id, row.namespace_name, bytes);
     else
-      stats_.storage.set(x.id, x.namespace_name, bytes);
+      stats_.storage.set(row.id, row.namespace_name, bytes);
   }
 
   void measure_channels() {
@@ -188,36 +187,37 @@ private:
       stats_.channel_ids_end = state_.channel_ids_end();
   }
 
-  void apply(entry_window& log, entry_window::entry& x,
+  void apply(entry_window& log, entry_window::entry& entry,
              std::vector<storage::row_change>& rows, bool wants_more) {
     auto index = log.below();
-    const auto& payload = *x.record.payload;
+    const auto& payload = *entry.record.payload;
     note_garbage(payload);
-    if (!host_.check(state_.apply(index, x.record.type, payload, rows)))
+    if (!host_.check(state_.apply(index, entry.record.type, payload, rows)))
       return;
-    auto is_command = x.record.type == storage::entry_type::command;
+    auto is_command = entry.record.type == storage::entry_type::command;
     auto has_events = is_command && storage::holds_events(payload);
     start_.on_entry(index, payload.size());
     held_.count(payload.size(), has_events);
     log_time stored_at;
     if (has_events)
-      stored_at = note_events(index, x.record, x.promise.has_value());
+      stored_at = note_events(index, entry.record, entry.promise.has_value());
     else if (is_command)
       note_command(index, payload);
     stats_.entries_committed.fetch_add(1, std::memory_order_relaxed);
-    if (x.promise) {
+    if (entry.promise) {
       stats_.commit_duration.record(
-        static_cast<uint64_t>(host_.now_us() - x.proposed_us));
-      log.answer(x, proposed{index, stored_at, wants_more});
+        static_cast<uint64_t>(host_.now_us() - entry.proposed_us));
+      log.answer(entry, proposed{index, stored_at, wants_more});
     }
   }
 
-  /// What this replica proposed was looked at when it came.
+  /// This replica has already validated the events that it proposed itself.
   /// @returns when the events were stored
   log_time note_events(raft_index index, const storage::log_record& record,
                        bool is_own) {
-    auto batch = is_own ? storage::reopen_events(record.payload, 0)
-                        : storage::open_events(record.payload, 0);
+    auto batch = is_own
+                   ? storage::reopen_events(record.payload, /*payload_begin=*/0)
+                   : storage::open_events(record.payload, /*payload_begin=*/0);
     auto header = storage::decode_events_header(*record.payload);
     if (!host_.check(batch))
       return header->stored_at;
@@ -252,11 +252,11 @@ private:
     } else if (auto* close = std::get_if<storage::close_channel>(&*command)) {
       if (auto* row = state_.channel(close->id)) {
         hidden = row->bytes_end - row->bytes_below + row->scheduled.bytes;
-        meter(*row, 0);
+        meter(*row, /*bytes=*/0);
       }
     }
-    // On a full disk any garbage starts a reclaim, which one cursor is not
-    // worth.
+    // On a full disk any garbage starts a reclaim, and one cursor is not worth
+    // that.
     start_.on_command(host_.is_disk_full() ? 0 : payload.size(), hidden);
   }
 
@@ -306,7 +306,7 @@ private:
                                  atom::write_rows_v);
   }
 
-  /// Where the old state has more than the new one: the entries' places go.
+  /// Removes the idx rows of the events that the new state no longer has.
   void drop_hidden(const storage::shard_state& next, raft_index below) {
     std::vector<storage::row_change> rows;
     auto drop = [&rows](channel_id id, log_offset end, channel_id end_id) {
@@ -318,14 +318,14 @@ private:
       wiring_.tail->drop(id);
       if (next.channel(id) != nullptr)
         continue;
-      meter(row, 0);
+      meter(row, /*bytes=*/0);
       drop(id, log_offset{0}, id + 1);
       wiring_.rules->close_channel(shard_, id);
     }
     for (const auto& [id, row] : next.channels())
       drop(id, row.start, id);
     if (!rows.empty()) {
-      held_.count(0, false);
+      held_.count(/*bytes=*/0, /*has_events=*/false);
       hold(std::move(rows), below);
     }
     write_held();

@@ -14,7 +14,7 @@
 namespace eventd::actors {
 
 /// The end of a replica's log, in memory: the entries that are not applied yet,
-/// and who waits for them. It also keeps the last applied ones for followers.
+/// and their promises. It also keeps the last applied ones for followers.
 class entry_window {
 public:
   struct entry {
@@ -26,43 +26,43 @@ public:
   entry_window(raft_index below, bool has_followers)
     : below_(below), has_followers_(has_followers) {}
 
-  /// The window begins after it. A snapshot may have applied more already.
+  /// The index before the window. A snapshot may have applied more already.
   raft_index below() const { return below_; }
   raft_index last() const { return below_ + entries_.size(); }
   size_t inflight_bytes() const { return inflight_bytes_; }
 
-  void push(entry&& x) {
-    if (x.promise)
-      inflight_bytes_ += x.record.payload->size();
-    entries_.push_back(std::move(x));
+  void push(entry&& added) {
+    if (added.promise)
+      inflight_bytes_ += added.record.payload->size();
+    entries_.push_back(std::move(added));
   }
 
   /// Takes out the first entry, which is at `below()` afterwards.
   entry pop() {
     EVENTD_ASSERT(!entries_.empty());
-    auto x = std::move(entries_.front());
+    auto first = std::move(entries_.front());
     entries_.pop_front();
     below_ = below_ + 1;
     if (!has_followers_)
-      return x;
-    recent_bytes_ += x.record.payload->size();
-    recent_.push_back(x.record);
+      return first;
+    recent_bytes_ += first.record.payload->size();
+    recent_.push_back(first.record);
     while (recent_bytes_ > limits::replica_recent_bytes_max
            || recent_.size() > limits::replica_recent_entries_max) {
       recent_bytes_ -= recent_.front().payload->size();
       recent_.pop_front();
     }
-    return x;
+    return first;
   }
 
-  /// @pre `x` has a promise
+  /// @pre `proposal` has a promise
   template <class T>
-  void answer(entry& x, T outcome) {
-    inflight_bytes_ -= x.record.payload->size();
-    x.promise->deliver(std::move(outcome));
+  void answer(entry& proposal, T outcome) {
+    inflight_bytes_ -= proposal.record.payload->size();
+    proposal.promise->deliver(std::move(outcome));
   }
 
-  /// Tells all who wait that the outcome is unknown. The entries stay.
+  /// Tells all proposers that the outcome is unknown. The entries stay.
   void abandon_all() {
     for (auto& x : entries_)
       abandon(x);
@@ -89,11 +89,12 @@ public:
   }
 
 private:
-  void abandon(entry& x) {
-    if (x.promise)
-      answer(x, to_caf(failure{ec::timeout, "another node leads the shard now; "
-                                            "the outcome is unknown"}));
-    x.promise.reset();
+  void abandon(entry& proposal) {
+    if (proposal.promise)
+      answer(proposal,
+             to_caf(failure{ec::timeout, "another node leads the shard now; "
+                                         "the outcome is unknown"}));
+    proposal.promise.reset();
   }
 
   raft_index below_;

@@ -14,9 +14,9 @@
 
 namespace eventd::actors {
 
-/// Rows of applied entries that are not written yet; the log can make them
-/// again. Those of commands go with the next write. Those of events wait
-/// longer, so that a publish does not wait for the rows of the one before.
+/// Unwritten rows of applied entries, which the log can rebuild. Rows of
+/// commands go with the next write. Rows of events wait longer, so that a
+/// publish does not wait for the rows of the previous one.
 class held_rows {
 public:
   /// How long rows are held, and for how many bytes of events at most. The tail
@@ -26,7 +26,7 @@ public:
 
   /// What may happen once the rows are written.
   struct release {
-    raft_index upto; ///< Applied entries whose rows these are.
+    raft_index upto; ///< The last entry that these rows belong to.
     std::vector<std::function<void()>> rule_changes; ///< For compaction.
   };
 
@@ -55,7 +55,7 @@ public:
     release_.upto = upto;
   }
 
-  /// Puts all rows into the job, before those that it has.
+  /// Moves all rows into the job, in front of the job's own rows.
   release move_into(storage::write_job& job) {
     // RocksDB inserts rows several times faster in the order of their keys. A
     // command may remove a range, so its rows keep their place.

@@ -15,22 +15,22 @@
 
 namespace eventd::actors {
 
-/// What a replica has fetched of the entries and the state that it needs to
-/// take its leader's snapshot. A value: no clock, no actor.
+/// The entries and the state that a replica has fetched so far to install its
+/// leader's snapshot. A value: no clock, no actor.
 class log_copy {
 public:
   log_copy(storage::raft_message offer, raft_index next)
     : offer_(std::move(offer)), next_(next) {}
 
   const storage::raft_message& offer() const { return offer_; }
-  /// The same copy, and a newer leader or a later end.
+  /// Continues the same copy with a newer leader or a later end.
   void renew(storage::raft_message offer) { offer_ = std::move(offer); }
   /// The first and the last entry that are still to be fetched.
   raft_index next() const { return next_; }
   raft_index end() const { return std::max(offer_.index, state_applied_); }
   bool has_state() const { return !state_.empty(); }
   raft_index state_applied() const { return state_applied_; }
-  /// Where the next page of waiting events begins, if the state needs one.
+  /// Where the next page of delayed events begins, if the state needs one.
   const std::optional<std::string>& next_page() const { return next_page_; }
 
   /// Whether the state lacks what a later offer needs. It is also stale if this
@@ -42,7 +42,7 @@ public:
 
   /// Call it before deciding what to fetch.
   void catch_up(raft_index last, raft_index copied_to, raft_index applied) {
-    // An earlier copy got so far, beyond the end of our log.
+    // An earlier copy has already fetched entries beyond the end of our log.
     if (next_ > last && next_ < copied_to)
       next_ = copied_to;
     if (is_stale(applied))
@@ -59,7 +59,7 @@ public:
                                           std::exchange(part.records[i], {}));
       if (!rows)
         return false;
-      // Our own tail stays untouched until all is there.
+      // Our own tail stays untouched until the copy is complete.
       auto& into = part.indexes[i] <= job.log_end ? held_ : job.rows;
       std::move(rows->begin(), rows->end(), std::back_inserter(into));
     }
@@ -71,7 +71,7 @@ public:
     return true;
   }
 
-  /// @param applied how far this replica is
+  /// @param applied the last entry that this replica has applied
   result<void> take_state(shard_id shard, const storage::copied_state& state,
                           raft_index applied) {
     auto rows = EVENTD_TRY(storage::rows_of_state(shard, state.bytes));

@@ -10,7 +10,7 @@
 
 namespace eventd::actors {
 
-/// Requests that are answered when the log has come to some entry.
+/// Requests that wait until the log reaches a certain entry.
 class open_requests {
 public:
   using index_promise = caf::typed_response_promise<raft_index>;
@@ -33,16 +33,16 @@ public:
   bool is_full() const { return awaited_.size() >= limits::link_calls_max; }
 
   void add_promotion(uint64_t server, index_promise promise) {
-    std::erase_if(promotions_, [server](auto& x) {
-      if (x.first == server)
-        x.second.deliver(to_caf(
+    std::erase_if(promotions_, [server](auto& promotion) {
+      if (promotion.first == server)
+        promotion.second.deliver(to_caf(
           failure{ec::timeout, "a newer request has replaced this one"}));
-      return x.first == server;
+      return promotion.first == server;
     });
     promotions_.emplace_back(server, std::move(promise));
   }
 
-  /// An entry has gone after `before`, ahead of what waits for room.
+  /// Call it when an entry after `before` has overtaken the queued proposals.
   void on_overtaken(raft_index before) {
     for (auto& x : places_)
       if (x.after > before)
@@ -52,12 +52,12 @@ public:
   void answer_places(entry_applier& applier, raft_term term,
                      proposal_queue& queue) {
     const auto& state = applier.state();
-    std::erase_if(places_, [&](place_request& x) {
-      if (state.applied() < x.after)
+    std::erase_if(places_, [&](place_request& request) {
+      if (state.applied() < request.after)
         return false;
       channel_place answer;
       answer.term = term;
-      if (auto* row = state.channel(x.channel)) {
+      if (auto* row = state.channel(request.channel)) {
         answer.known = true;
         answer.epoch = row->epoch;
         answer.start = row->start;
@@ -67,35 +67,36 @@ public:
         answer.stored_at = row->stored_at;
         // Without them, a search by time may start too early, but misses none.
         if (auto steps = storage::clock_steps::decode(
-              state.cursor_of(storage::clock_steps::row_of(x.channel))))
+              state.cursor_of(storage::clock_steps::row_of(request.channel))))
           answer.clock_steps = std::move(*steps);
         answer.removal = storage::removal_record::decode(
-          state.cursor_of(storage::removal_record::row_of(x.channel)));
+          state.cursor_of(storage::removal_record::row_of(request.channel)));
         const auto* blocks
-          = state.channel(storage::fingerprint_log_of(x.channel));
+          = state.channel(storage::fingerprint_log_of(request.channel));
         answer.has_fingerprint_log
           = blocks != nullptr && storage::is_fingerprint_log(blocks->name);
         answer.scheduled = row->scheduled;
         answer.shard_scheduled_bytes = state.scheduled_bytes();
-        if (x.is_for_schedule)
-          queue.expect_schedule(x.channel, row->scheduled.version);
+        if (request.is_for_schedule)
+          queue.expect_schedule(request.channel, row->scheduled.version);
         else
-          queue.expect(x.channel, row->end);
+          queue.expect(request.channel, row->end);
       }
-      if (x.is_for_schedule)
-        applier.when_written(
-          [promise = x.promise, answer]() mutable { promise.deliver(answer); });
+      if (request.is_for_schedule)
+        applier.when_written([promise = request.promise, answer]() mutable {
+          promise.deliver(answer);
+        });
       else
-        x.promise.deliver(answer);
+        request.promise.deliver(answer);
       return true;
     });
   }
 
   void answer_indexes(raft_index applied) {
-    auto answer = [applied](awaited_index& x) {
-      if (applied < x.at)
+    auto answer = [applied](awaited_index& request) {
+      if (applied < request.at)
         return false;
-      x.promise.deliver(x.at);
+      request.promise.deliver(request.at);
       return true;
     };
     std::erase_if(indexes_, answer);
@@ -104,25 +105,25 @@ public:
 
   void check_promotions(const raft_members& members,
                         const storage::raft_driver& driver) {
-    std::erase_if(promotions_, [&](auto& x) {
-      if (!members.is_up_to_date(x.first))
+    std::erase_if(promotions_, [&](auto& promotion) {
+      if (!members.is_up_to_date(promotion.first))
         return false;
-      x.second.deliver(driver.match_of(x.first));
+      promotion.second.deliver(driver.match_of(promotion.first));
       return true;
     });
   }
 
   void expire(int64_t now_ms) {
-    std::erase_if(awaited_, [now_ms](awaited_index& x) {
-      if (x.deadline_ms > now_ms)
+    std::erase_if(awaited_, [now_ms](awaited_index& request) {
+      if (request.deadline_ms > now_ms)
         return false;
-      x.promise.deliver(
+      request.promise.deliver(
         to_caf(failure{ec::not_ready, "this replica is behind the others"}));
       return true;
     });
   }
 
-  /// Refuses what only a leader can answer. `confirms` are not proposed yet.
+  /// Refuses the requests that need a leader. `confirms` are not proposed yet.
   void refuse_all(const caf::error& why, std::vector<index_promise> confirms) {
     for (auto& x : std::exchange(places_, {}))
       x.promise.deliver(why);
@@ -142,9 +143,9 @@ private:
   };
 
   std::vector<place_request> places_;
-  std::vector<awaited_index> indexes_; ///< Proposed; when applied.
-  std::vector<awaited_index> awaited_; ///< Of others; when applied.
-  /// By server that is being brought up to date.
+  std::vector<awaited_index> indexes_; ///< Proposed by this leader.
+  std::vector<awaited_index> awaited_; ///< Proposed by any leader.
+  /// The servers that are catching up, each with its promise.
   std::vector<std::pair<uint64_t, index_promise>> promotions_;
 };
 

@@ -16,7 +16,7 @@ namespace eventd::actors {
 /// Collects what the replicas of a shard say about their logs. A value.
 class peer_survey {
 public:
-  /// Takes a survey or its answer, also this replica's own.
+  /// Adds a survey or a survey answer, which may be this replica's own.
   void add(storage::raft_message said) {
     auto node = storage::node_of(said.peer);
     answers_[node] = std::move(said);
@@ -29,7 +29,7 @@ public:
     std::vector<uint64_t> missing; ///< The voters that have not answered.
     size_t reliable = 0;           ///< The voters that have forgotten nothing.
     bool has_leader = false;
-    /// Such a leader may still commit entries with acks that are forgotten.
+    /// The leader has not answered. It may still commit with forgotten acks.
     bool is_leader_missing = false;
 
     bool has_majority() const { return 2 * missing.size() < voters.size(); }

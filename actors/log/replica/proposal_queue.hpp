@@ -13,9 +13,9 @@
 
 namespace eventd::actors {
 
-/// Proposals that wait for room in flight. It admits the entries of a channel
-/// only without a gap, so that none passes one that was refused. It admits a
-/// change of waiting events only from a proposer who has seen the last one.
+/// Proposals that wait because too much is in flight. A channel's entries must
+/// have no gap, so that none overtakes one that was refused. The queue admits a
+/// change of delayed events only if its proposer has seen the last one.
 class proposal_queue {
 public:
   using answer = caf::typed_response_promise<proposed>;
@@ -26,10 +26,10 @@ public:
 
   /// The channel's next entry must begin here.
   void expect(channel_id id, log_offset first) { expected_[id] = first; }
-  /// Nothing of the channel passes until the next `expect`.
+  /// Refuses the channel's entries until the next `expect`.
   void block(channel_id id) { expected_.erase(id); }
 
-  /// One change of the channel's waiting events may pass, from this version on.
+  /// Admits one change of the channel's delayed events, based on this version.
   void expect_schedule(channel_id id, raft_index version) {
     schedules_[id] = version;
   }
@@ -53,9 +53,9 @@ public:
     return {};
   }
 
-  void push(shared_bytes x, const answer& promise) {
-    bytes_ += x.data->size();
-    queue_.emplace_back(std::move(x), promise);
+  void push(shared_bytes payload, const answer& promise) {
+    bytes_ += payload.data->size();
+    queue_.emplace_back(std::move(payload), promise);
   }
 
   /// Takes out as many as the log has room for.
@@ -79,12 +79,12 @@ public:
   }
 
   /// For an entry that was taken out, and that Raft has refused.
-  void refuse(entry_window::entry& x, const failure& why) {
-    if (storage::holds_events(*x.record.payload))
-      if (auto header = storage::decode_events_header(*x.record.payload))
+  void refuse(entry_window::entry& entry, const failure& why) {
+    if (storage::holds_events(*entry.record.payload))
+      if (auto header = storage::decode_events_header(*entry.record.payload))
         block(header->channel);
-    if (x.promise)
-      x.promise->deliver(to_caf(why));
+    if (entry.promise)
+      entry.promise->deliver(to_caf(why));
   }
 
   void refuse_all(const caf::error& why) {

@@ -16,38 +16,38 @@ public:
   raft_gate(int64_t started_ms, int64_t election_ms)
     : started_ms_(started_ms), election_ms_(election_ms) {}
 
-  /// Before it was started again it may have answered a leader, which now
-  /// relies on its not voting for another. Whoever was asked to take over may.
+  /// Before its restart, this replica may have promised a leader not to vote
+  /// for another. Only a candidate that was asked to take over is exempt.
   bool is_too_early(const storage::raft_message& vote, int64_t now_ms) const {
     return !vote.flag && now_ms < started_ms_ + election_ms_;
   }
 
-  /// A full follower takes entries up to the first with events, as if the
-  /// network had lost the rest: it knows its leader, and what frees space
-  /// passes as long as no events wait before it. The leader answers at once, so
-  /// it hears of it no more often than by heartbeats.
+  /// A follower with a full disk cuts off the first entry with events and all
+  /// after it, as if they were lost. So it still knows its leader, and
+  /// gets entries that free space unless events precede them. The leader
+  /// resends at once, so the follower limits its answers to the heartbeat rate.
   /// @param held how many of the first entries pass in any case
   /// @returns false: the message is dropped
-  bool cut_events(storage::raft_message& x, bool also_commands, int64_t now_ms,
-                  ptrdiff_t held = 0) {
+  bool cut_events(storage::raft_message& append, bool also_commands,
+                  int64_t now_ms, ptrdiff_t held = 0) {
     auto first
       = also_commands
-          ? x.records.begin() + held
-          : std::find_if(x.records.begin() + held, x.records.end(),
+          ? append.records.begin() + held
+          : std::find_if(append.records.begin() + held, append.records.end(),
                          [](const storage::log_record& record) {
                            return record.type == storage::entry_type::command
                                   && storage::needs_room(*record.payload);
                          });
-    if (first == x.records.end())
+    if (first == append.records.end())
       return true;
     if (now_ms < cut_again_ms_)
       return false;
     cut_again_ms_
       = now_ms + std::min(full_follower_answer_ms, election_ms_ / 4);
-    x.records.erase(first, x.records.end());
-    x.n_records = static_cast<uint32_t>(x.records.size());
-    // What a cut message does not hold it can not commit.
-    x.commit = std::min(x.commit, x.index + x.n_records);
+    append.records.erase(first, append.records.end());
+    append.n_records = static_cast<uint32_t>(append.records.size());
+    // The shortened message must not commit entries that it no longer holds.
+    append.commit = std::min(append.commit, append.index + append.n_records);
     return true;
   }
 
@@ -55,7 +55,7 @@ public:
   void end_backoff() { cut_again_ms_ = 0; }
 
 private:
-  /// A full follower answers messages with events no more often.
+  /// A full follower answers messages with events at most once in this time.
   static constexpr int64_t full_follower_answer_ms = 100;
 
   int64_t started_ms_;

@@ -35,34 +35,34 @@ public:
 
   bool is_alone() const { return servers().size() <= 1; }
 
-  /// The start stays below what a live voter still needs, within a bound.
+  /// Keeps the Raft start below what a live voter still needs, within a bound.
   raft_index held_back(raft_index target, bool is_disk_full) const {
     if (is_alone() || driver_.role() != storage::raft_role::leader)
       return target;
-    // A voter for which the full disk has no room gets a copy instead.
+    // On a full disk, a voter that lags too far gets a snapshot instead.
     auto distance
       = is_disk_full ? limits::shard_newest_entries : wiring_.start_distance;
-    for (const auto& x : servers()) {
-      if (x.id == wiring_.server)
+    for (const auto& server : servers()) {
+      if (server.id == wiring_.server)
         continue;
-      auto match = driver_.match_of(x.id);
+      auto match = driver_.match_of(server.id);
       if (match < target && target - match <= distance)
         target = match;
     }
     return target;
   }
 
-  /// Whether it lacks so little that it can vote without being in the way. It
-  /// must know that it belongs to the group, because else it votes for nobody.
+  /// Whether the server lags so little that it can vote without causing delays.
+  /// It must know that it belongs to the group, or else it votes for nobody.
   bool is_up_to_date(uint64_t server) const {
     auto match = driver_.match_of(server);
     return match.value != 0 && match >= driver_.configuration_index()
            && driver_.last() - match <= caught_up_lag_max;
   }
 
-  /// Not when it was asked to by another: it still votes, and stands for
-  /// election where nobody leads, because it may be the only one that has all
-  /// entries.
+  /// Whether the server may take over in a handover. If not, it still votes,
+  /// and stands for election when nobody leads, because it may be the only one
+  /// that has all entries.
   bool may_lead(uint64_t server, bool is_stalled_here) const {
     if (wiring_.outlet == nullptr)
       return true;
@@ -75,9 +75,9 @@ public:
            && wiring_.outlet->disk_delay_ms(node) < disk_health::stall_ms;
   }
 
-  /// Returns the fittest voter that may lead, or 0. Among equals, it is the one
-  /// with most of the log.
-  /// `unasked`: none that was asked before and is silent since.
+  /// Returns the healthiest voter that may lead, or 0. Among equals, it picks
+  /// the one with most of the log.
+  /// @param unasked if set, skips voters that were asked and have not answered
   uint64_t best_heir(const read_lease* unasked = nullptr) const {
     auto fitness = wiring_.map ? wiring_.map->fitness() : nullptr;
     auto cost = [&](uint64_t server) {
@@ -88,11 +88,12 @@ public:
                         lag};
     };
     uint64_t best = 0;
-    for (const auto& x : servers())
-      if (x.id != wiring_.server && is_voter(x) && may_lead(x.id, false)
-          && !(unasked && unasked->waits_for(x.id))
-          && (best == 0 || cost(x.id) < cost(best)))
-        best = x.id;
+    for (const auto& server : servers())
+      if (server.id != wiring_.server && is_voter(server)
+          && may_lead(server.id, /*is_stalled_here=*/false)
+          && !(unasked && unasked->waits_for(server.id))
+          && (best == 0 || cost(server.id) < cost(best)))
+        best = server.id;
     return best;
   }
 
@@ -108,7 +109,7 @@ public:
   }
 
   /// Returns the newest entry that a majority of the voters has without this
-  /// one. If fewer are connected, those decide. The rest may be well: a node
+  /// one. If fewer are connected, those decide. The rest may be healthy: a node
   /// that has restarted cannot connect until this one has stored its hello.
   raft_index stored_by_others() const {
     std::vector<raft_index> stored;

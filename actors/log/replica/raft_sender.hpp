@@ -15,8 +15,8 @@
 
 namespace eventd::actors {
 
-/// Sends the driver's messages to the other servers, and puts the entries in.
-/// It reads from the disk those that are not in memory any more.
+/// Fills in the entries of the driver's messages, and sends them to the other
+/// servers. It reads from the disk the entries that are no longer in memory.
 ///
 /// libraft does not know the sizes of entries, so its appends name all that a
 /// follower lacks. The sender passes them on as the follower's window allows.
@@ -27,19 +27,20 @@ public:
     : self_(self), wiring_(wiring), driver_(driver), log_(log) {}
 
   void send_messages() {
-    for (auto& x : driver_.take_messages()) {
-      if ((x.kind == raft_message_kind::append
-           || x.kind == raft_message_kind::install)
-          && driver_.leads_in(x.term))
-        keep_alive(x.peer);
-      if (x.kind == raft_message_kind::append && driver_.leads_in(x.term))
-        take_append(std::move(x));
-      else if (x.n_records == 0)
-        send(std::move(x));
+    for (auto& message : driver_.take_messages()) {
+      if ((message.kind == raft_message_kind::append
+           || message.kind == raft_message_kind::install)
+          && driver_.leads_in(message.term))
+        keep_alive(message.peer);
+      if (message.kind == raft_message_kind::append
+          && driver_.leads_in(message.term))
+        take_append(std::move(message));
+      else if (message.n_records == 0)
+        send(std::move(message));
     }
   }
 
-  /// Returns false if the message is lost, which Raft allows any network.
+  /// Returns false if the message is lost. Raft tolerates lost messages.
   bool send(storage::raft_message message) {
     using enum storage::raft_message_kind;
     auto kind = message.kind;
@@ -94,26 +95,26 @@ public:
     auto found = feeds_.find(server);
     if (found == feeds_.end())
       return;
-    auto& x = found->second;
+    auto& follower = found->second;
     auto match = driver_.match_of(server);
-    x.is_broken = x.is_broken || lacked > match;
-    auto before = x.unconfirmed_bytes;
-    for (; !x.parts.empty() && x.parts.front().last <= match;
-         x.parts.pop_front())
-      x.unconfirmed_bytes -= x.parts.front().bytes;
+    follower.is_broken = follower.is_broken || lacked > match;
+    auto before = follower.unconfirmed_bytes;
+    for (; !follower.parts.empty() && follower.parts.front().last <= match;
+         follower.parts.pop_front())
+      follower.unconfirmed_bytes -= follower.parts.front().bytes;
     if (stamp_us != 0) {
       auto round_trip_us = clock_us(*self_) - static_cast<int64_t>(stamp_us);
       // A late answer to entries may have waited for the disk, or behind
       // others.
       if (before == 0 || round_trip_us < far_round_trip_us)
-        x.is_near = round_trip_us < far_round_trip_us;
+        follower.is_near = round_trip_us < far_round_trip_us;
       // A window that is mostly unused says nothing about the link.
-      if (x.sent < x.end || before >= x.window.bytes() / 2)
-        x.window.on_arrival(before - x.unconfirmed_bytes,
-                            round_trip_us / 1'000);
+      if (follower.sent < follower.end || before >= follower.window.bytes() / 2)
+        follower.window.on_arrival(before - follower.unconfirmed_bytes,
+                                   round_trip_us / 1'000);
     }
-    x.sent = std::max(x.sent, match);
-    send_more(x);
+    follower.sent = std::max(follower.sent, match);
+    send_more(follower);
   }
 
   /// Whether a commit waits mostly for the network.
@@ -166,7 +167,7 @@ private:
   /// Several syncs of a good disk fit into this time.
   static constexpr int64_t far_round_trip_us = 1'500;
 
-  /// The entries for one follower since libraft has last gone back in the log.
+  /// The entries for one follower since libraft last went back in the log.
   struct feed {
     struct part {
       raft_index last;
@@ -179,14 +180,14 @@ private:
     raft_index end = {};
     std::deque<part> parts = {}; ///< Sent, and not yet confirmed.
     uint64_t unconfirmed_bytes = 0;
-    bool is_broken = true; ///< It begins again with the driver's next append.
+    bool is_broken = true; ///< The driver's next append restarts the feed.
     bool is_reading = false;
     bool is_near = false;
   };
 
-  bool can_continue(const feed& x) const {
-    return !x.is_broken && driver_.leads_in(x.append.term)
-           && x.sent >= driver_.start().index;
+  bool can_continue(const feed& follower) const {
+    return !follower.is_broken && driver_.leads_in(follower.append.term)
+           && follower.sent >= driver_.start().index;
   }
 
   /// Until a follower answers, libraft names the same entries with each
@@ -197,71 +198,74 @@ private:
       found
         = feeds_.emplace(append.peer, feed{send_window{wiring_.election_ms}})
             .first;
-    auto& x = found->second;
+    auto& follower = found->second;
     auto end = append.index + append.n_records;
-    if (!can_continue(x) || append.index > x.end || end < x.sent) {
-      x.window = send_window{wiring_.election_ms};
-      x.sent = append.index;
-      x.parts.clear();
-      x.unconfirmed_bytes = 0;
-      x.is_broken = false;
+    if (!can_continue(follower) || append.index > follower.end
+        || end < follower.sent) {
+      follower.window = send_window{wiring_.election_ms};
+      follower.sent = append.index;
+      follower.parts.clear();
+      follower.unconfirmed_bytes = 0;
+      follower.is_broken = false;
     }
-    x.append = std::move(append);
-    x.end = end;
-    auto before = x.sent;
-    send_more(x);
-    if (x.sent == before && can_continue(x))
-      send_entries(x, {});
+    follower.append = std::move(append);
+    follower.end = end;
+    auto before = follower.sent;
+    send_more(follower);
+    if (follower.sent == before && can_continue(follower))
+      send_entries(follower, {});
   }
 
   /// Commits wait for the followers that have all committed entries, so these
   /// get all that is proposed at once.
-  uint64_t room_of(const feed& x) const {
-    uint64_t bytes = driver_.match_of(x.append.peer) >= log_.below()
+  uint64_t room_of(const feed& follower) const {
+    uint64_t bytes = driver_.match_of(follower.append.peer) >= log_.below()
                        ? limits::shard_inflight_bytes_max
-                       : x.window.bytes();
-    return std::min<uint64_t>({bytes - std::min(bytes, x.unconfirmed_bytes),
-                               bytes / parts_per_window,
-                               limits::raft_message_bytes_max});
+                       : follower.window.bytes();
+    return std::min<uint64_t>(
+      {bytes - std::min(bytes, follower.unconfirmed_bytes),
+       bytes / parts_per_window, limits::raft_message_bytes_max});
   }
 
-  void send_more(feed& x) {
-    while (x.sent < x.end && can_continue(x)) {
-      auto room = room_of(x);
+  void send_more(feed& follower) {
+    while (follower.sent < follower.end && can_continue(follower)) {
+      auto room = room_of(follower);
       if (room == 0)
         return;
-      if (!log_.reaches_back_to(x.sent + 1))
-        return read_more(x, room);
+      if (!log_.reaches_back_to(follower.sent + 1))
+        return read_more(follower, room);
       std::vector<log_record> records;
-      for (auto i = x.sent + 1; i <= x.end && room > 0; ++i) {
+      for (auto i = follower.sent + 1; i <= follower.end && room > 0; ++i) {
         records.push_back(log_.at(i));
         room -= std::min(room, cost_of(records.back()));
       }
-      send_entries(x, std::move(records));
+      send_entries(follower, std::move(records));
     }
   }
 
-  void read_more(feed& x, uint64_t room) {
-    if (std::exchange(x.is_reading, true))
+  void read_more(feed& follower, uint64_t room) {
+    if (std::exchange(follower.is_reading, true))
       return;
-    auto take = [this, server = x.append.peer, term = x.append.term,
-                 after = x.sent](std::vector<log_record> records) {
-      auto found = feeds_.find(server);
-      if (found == feeds_.end() || found->second.append.term != term)
-        return;
-      auto& now = found->second;
-      now.is_reading = false;
-      // Damage that no other node can repair. libraft asks again.
-      now.is_broken = now.is_broken || records.empty();
-      if (now.sent == after && can_continue(now))
-        send_entries(now, std::move(records));
-      send_more(now);
-    };
-    auto last = std::min(
-      {x.end, log_.below(), x.sent + 1 + room / entry_overhead_bytes});
+    auto take
+      = [this, server = follower.append.peer, term = follower.append.term,
+         after = follower.sent](std::vector<log_record> records) {
+          auto found = feeds_.find(server);
+          if (found == feeds_.end() || found->second.append.term != term)
+            return;
+          auto& now = found->second;
+          now.is_reading = false;
+          // No records means damage that no node can repair. libraft asks
+          // again.
+          now.is_broken = now.is_broken || records.empty();
+          if (now.sent == after && can_continue(now))
+            send_entries(now, std::move(records));
+          send_more(now);
+        };
+    auto last = std::min({follower.end, log_.below(),
+                          follower.sent + 1 + room / entry_overhead_bytes});
     self_
       ->request(wiring_.reader, caf::infinite, atom::records_v, wiring_.shard,
-                x.sent + 1, last, room)
+                follower.sent + 1, last, room)
       .then([take](std::vector<log_record>& xs) { take(std::move(xs)); },
             [take](const caf::error&) { take({}); });
   }
@@ -271,27 +275,27 @@ private:
   }
 
   /// Without entries, it sends a heartbeat that shows whether any were lost.
-  void send_entries(feed& x, std::vector<log_record> records) {
-    auto append = x.append;
-    append.index = x.sent;
+  void send_entries(feed& follower, std::vector<log_record> records) {
+    auto append = follower.append;
+    append.index = follower.sent;
     append.index_term
-      = driver_.known_term(x.sent).value_or(driver_.start().term);
+      = driver_.known_term(follower.sent).value_or(driver_.start().term);
     append.n_records = static_cast<uint32_t>(records.size());
     uint64_t bytes = 0;
     for (const auto& record : records)
       bytes += cost_of(record);
-    x.sent = x.sent + records.size();
-    x.unconfirmed_bytes += bytes;
+    follower.sent = follower.sent + records.size();
+    follower.unconfirmed_bytes += bytes;
     if (bytes > 0)
-      x.parts.push_back({x.sent, bytes});
+      follower.parts.push_back({follower.sent, bytes});
     for (auto& part :
          storage::with_records(std::move(append), std::move(records),
                                limits::raft_message_bytes_max))
-      x.is_broken = x.is_broken || !send(std::move(part));
+      follower.is_broken = follower.is_broken || !send(std::move(part));
   }
 
   /// Heartbeats keep their order with the entries, so bulk data can delay them.
-  /// A follower whose answers are late also gets keepalives, which overtake it.
+  /// A follower that answers late also gets keepalives, which skip that queue.
   void keep_alive(uint64_t server) {
     auto& peer = peers_[server];
     auto now_ms = clock_us(*self_) / 1'000;
@@ -345,7 +349,7 @@ private:
     uint64_t stamp_us = 0;
     uint64_t keepalive_us = 0;
   } contact_;                  ///< The leader's newest append that was taken.
-  raft_term asked_to_lead_in_; ///< This replica was; 0: it was not.
+  raft_term asked_to_lead_in_; ///< When this replica was last asked; 0: never.
 };
 
 } // namespace eventd::actors

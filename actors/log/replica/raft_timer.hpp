@@ -19,7 +19,7 @@ constexpr int64_t heartbeat_time_ms(int64_t due_ms, int64_t interval_ms) {
 }
 
 /// Returns when a follower checks its election timeout, which a heartbeat has
-/// usually renewed by then. If not, the election begins at its random time.
+/// usually reset by then. Otherwise the election begins at its random time.
 constexpr int64_t election_check_ms(int64_t due_ms, int64_t interval_ms,
                                     int64_t now_ms) {
   auto shared_ms = due_ms - due_ms % interval_ms;

@@ -9,8 +9,8 @@
 
 namespace eventd::actors {
 
-/// What the parts of a replica need of the actor that they run in: its clock,
-/// its disk, and its end.
+/// Gives the parts of a replica access to their actor: its clock, its disk, and
+/// a way to stop it.
 class replica_host {
 public:
   replica_host(shard_actor::pointer self, replica_wiring wiring)
@@ -25,21 +25,21 @@ public:
   bool is_disk_full() const {
     return wiring_.reserve && wiring_.reserve->low();
   }
-  /// Whether this follower takes no events. Shard 0 may use more of the
-  /// reserve, because a node that lacks its objects serves no client. All may
+  /// Whether this follower refuses events. Shard 0 may use more of the reserve,
+  /// because a node that lacks its objects serves no client. So may any shard
   /// if the majority needs this node, because deletions wait behind the events.
-  /// @param frees_room the write replaces rows, so it may use as much
+  /// @param frees_room the write replaces rows, so it may use more, too
   bool refuses_events(bool frees_room = false) const {
     if (!wiring_.reserve || !wiring_.reserve->spent())
       return false;
     return wiring_.reserve->is_below(reclaim_room_bytes)
            || (wiring_.shard != shard_id{0} && !is_needed() && !frees_room);
   }
-  /// Whether there is space to write entries again that a copy has brought.
+  /// Whether there is space to rewrite entries that a copy has already stored.
   bool can_rewrite(uint64_t bytes) const {
     return !wiring_.reserve->is_below(vote_room_bytes + bytes);
   }
-  /// Whether it takes no entry at all, because the next write may fail.
+  /// Whether this follower refuses all entries, as the next write may fail.
   bool refuses_commands() const {
     return wiring_.reserve->is_below(vote_room_bytes) && wiring_.map
            && wiring_.map->fitness() && !is_needed();
@@ -68,14 +68,14 @@ public:
 
   /// Takes the whole node out of its cluster, so that its data stays as it is.
   void diverge(uint64_t leader, raft_index log_end) {
-    auto what = "the log of node " + std::to_string(storage::node_of(leader))
-                + " contradicts shard " + std::to_string(wiring_.shard.value)
-                + ": " + std::string{why_diverged};
+    auto message = "the log of node " + std::to_string(storage::node_of(leader))
+                   + " contradicts shard " + std::to_string(wiring_.shard.value)
+                   + ": " + std::string{why_diverged};
     if (ledger() == nullptr)
-      return fail({ec::raft_failed, what});
-    warn(what);
+      return fail({ec::raft_failed, message});
+    warn(message);
     ledger()->note_diverged();
-    store(new_job(log_end, true), [](uint64_t) {});
+    store(new_job(log_end, /*sync=*/true), [](uint64_t) {});
   }
 
   void fail(const failure& why) {
@@ -83,12 +83,12 @@ public:
     self_->quit(to_caf(why));
   }
 
-  /// Ends the actor if `x` is a failure.
+  /// Ends the actor if `outcome` is a failure.
   template <class T>
-  bool check(const result<T>& x) {
-    if (!x)
-      fail(x.error());
-    return static_cast<bool>(x);
+  bool check(const result<T>& outcome) {
+    if (!outcome)
+      fail(outcome.error());
+    return static_cast<bool>(outcome);
   }
   /// Calls `then` with the job's epoch once it is written, or ends the actor.
   template <class F>
@@ -107,7 +107,8 @@ public:
 private:
   /// The memtables and one step of the RECLAIMER need this much free disk.
   static constexpr uint64_t reclaim_room_bytes = uint64_t{80} << 20;
-  static_assert(reclaim_room_bytes + overdraft_for(work_kind::move, false).disk
+  static_assert(reclaim_room_bytes
+                    + overdraft_for(work_kind::move, /*has_grown=*/false).disk
                   < limits::disk_reserve_bytes,
                 "followers must take all that a leader admits");
   static constexpr uint64_t vote_room_bytes = uint64_t{16} << 20;

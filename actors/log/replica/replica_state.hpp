@@ -16,9 +16,9 @@
 
 namespace eventd::actors {
 
-/// Drives one Raft group: proposals in, jobs to the LOG WRITER, committed
-/// entries applied and answered. It connects the driver, the shard's state and
-/// the parts in this folder, and decides only about its own leadership.
+/// Drives one Raft group: it takes proposals, sends jobs to the LOG WRITER, and
+/// applies and answers committed entries. It connects the driver, the shard's
+/// state and the parts in this folder, and decides only about its leadership.
 class replica_state {
 public:
   replica_state(shard_actor::pointer self, replica_wiring wiring,
@@ -34,10 +34,10 @@ private:
   bool are_trims_paused() const;
   size_t inflight_entries_max() const;
   void pump();
-  /// What the driver refuses is answered to the promise, too.
-  result<void> submit(std::vector<entry> xs);
+  /// If the driver refuses the entries, their promises get the error, too.
+  result<void> submit(std::vector<entry> entries);
   result<void> submit(storage::entry_type type, std::string payload);
-  caf::result<caf::unit_t> commit_cursor(cursor_commit x);
+  caf::result<caf::unit_t> commit_cursor(cursor_commit commit);
   void propose_plain(storage::entry_type type, std::string payload,
                      std::vector<index_promise> whom);
   void advance();
@@ -52,7 +52,7 @@ private:
   caf::result<raft_index> change(const std::string& configuration);
   caf::result<raft_index> promote(uint64_t server);
   void tell_progress();
-  /// Of an applied entry; 0: it is below the log's start.
+  /// Returns the term of an applied entry, or 0 if it is below the Raft start.
   result<uint64_t> term_of(raft_index index) const;
   caf::result<caf::unit_t> stop();
   shard_status status() const;
@@ -73,9 +73,9 @@ private:
   void check_role();
   void step_down();
   void publish();
-  /// Raft's deadline may have come, or proposals wait.
+  /// Runs when Raft's deadline may have come, or when proposals wait.
   void tick();
-  /// Messages between this and another server may be lost.
+  /// Runs when messages between this and another server may have been lost.
   void probe();
   int64_t deadline_ms() const;
   void arm_timer();
@@ -122,11 +122,11 @@ private:
   raft_index barrier_; ///< Our own of this term; 0: does not lead.
   raft_term barrier_term_;
   bool ready_ = false; ///< The barrier is applied.
-  uint64_t heir_ = 0;  ///< Gets the lead once it has all; 0: nobody.
+  uint64_t heir_ = 0;  ///< The next leader, once it has caught up; 0: none.
   /// What a leader had committed at the start, or at the end of a stall.
   std::optional<raft_index> catch_up_to_;
 
-  raft_term logged_term_;      ///< The log has named the leader of this term.
+  raft_term logged_term_;      ///< The last term whose leader was logged.
   raft_index told_servers_at_; ///< What the shard map knows.
   std::vector<index_promise> confirms_; ///< For the next barrier.
   raft_index confirming_;               ///< The last such barrier.
@@ -136,7 +136,7 @@ private:
   int64_t probe_again_ms_ = 0; ///< No probe before.
   int64_t timer_ms_ = 0;       ///< When the armed timer fires; 0: none.
   int64_t heir_deadline_ms_ = 0;
-  int64_t passed_on_ms_ = 0; ///< Because an heir was silent.
+  int64_t passed_on_ms_ = 0; ///< When a silent successor was last replaced.
   /// When the disk was last about as fast as others.
   int64_t kept_up_ms_ = host_.now_ms();
 };

@@ -21,7 +21,7 @@ constexpr int64_t silent_peer_wait_ms = 5'000;
 /// An election without all peers skips terms. If it follows a rollback that
 /// nobody has noticed, its entries then differ from the lost ones by their
 /// term, and the absent peer can tell. The lost history may have skipped terms
-/// too, so the number is left to chance.
+/// too, so the number is random.
 uint64_t terms_to_skip(int64_t now_us) {
   return 100 + static_cast<uint64_t>(now_us) % 997;
 }
@@ -66,7 +66,7 @@ bool rollback_guard::admit(const storage::raft_packet& packet) {
          || voice() == raft_sender::voice::full;
 }
 
-/// The replica of another shard may have made the discovery.
+/// The replica of another shard may have noticed a rollback or a divergence.
 void rollback_guard::follow_ledger() {
   if (ledger_->has_diverged()) {
     phase_ = phase::diverged;
@@ -173,8 +173,8 @@ void rollback_guard::recover(const peer_survey::summary& said,
   if (!said.is_conclusive() || said.voters.empty())
     return;
   if (phase_ == phase::catching_up) {
-    floor_
-      = std::min(floor_, said.newest); // That log may have been lost since.
+    // The newest log may have been lost since the last survey.
+    floor_ = std::min(floor_, said.newest);
     return;
   }
   phase_ = phase::catching_up;

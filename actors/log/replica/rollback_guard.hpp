@@ -22,7 +22,7 @@ public:
   rollback_guard(replica_host& host, storage::raft_driver& driver,
                  raft_sender& sender);
 
-  /// Sees each packet first. Returns whether the driver may have it.
+  /// Call it first for each packet. Returns whether the driver may see it.
   bool admit(const storage::raft_packet& packet);
 
   /// Asks the others if that is due, and goes to the next phase if it can.

@@ -9,10 +9,10 @@
 
 namespace eventd::actors {
 
-/// Frees the disk of a follower that takes no events. The trims and deletions
-/// in its leader's log stand behind those events, so it never gets them.
-/// Instead, it asks for the leader's channels, and drops what the leader has
-/// dropped.
+/// Frees disk space on a follower that refuses events. The trims and deletions
+/// in its leader's log come after those events, so the follower never gets
+/// them. Instead, it asks for the leader's channels, and drops what the leader
+/// has dropped.
 class room_maker {
 public:
   room_maker(replica_host& host, entry_applier& applier, copy_fetcher& fetcher)
@@ -38,7 +38,7 @@ public:
   }
 
 private:
-  /// The pause between two states. It is longer after a large one.
+  /// The pause between two requests. It is longer after a large state.
   static constexpr int64_t interval_ms = 2'000;
   static constexpr int64_t state_bytes_per_ms = 1'000;
   /// A disk that is full again within this time gets no new line in the log.

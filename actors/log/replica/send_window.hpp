@@ -9,9 +9,9 @@
 
 namespace eventd::actors {
 
-/// How many bytes of one shard may be on their way to another node. Other
-/// shards and calls wait behind them, so the window grows only while round
-/// trips take little longer than the shortest one. A value.
+/// How many bytes of one shard may be in flight to another node. Other shards
+/// and calls wait behind them, so the window grows only while round trips take
+/// little longer than the shortest one. A value.
 class send_window {
 public:
   static constexpr uint64_t bytes_min = uint64_t{64} << 10;
@@ -21,7 +21,7 @@ public:
 
   uint64_t bytes() const { return bytes_; }
 
-  /// A whole window that arrives in time adds half. A late one halves it.
+  /// The window grows by half if all of it arrives in time, and halves if late.
   /// A late heartbeat, with 0 bytes, counts against the next bytes.
   void on_arrival(uint64_t bytes, int64_t round_trip_ms) {
     // With the smallest window, the delay is the link's own. It may have grown.

@@ -16,7 +16,7 @@ public:
   void add(const shard_watcher_actor& watcher,
            const storage::shard_state& state) {
     watchers_.push_back(watcher);
-    // Who hears that it leads knows what is stored.
+    // Resources go first, so a watcher knows them when it hears that it leads.
     tell_all_resources(state);
     self_->send(watcher, atom::lead_v, shard_, told_owner_.value_or(0));
   }
@@ -33,16 +33,16 @@ public:
   void tell_all_resources(const storage::shard_state& state) {
     if (shard_ != shard_id{0})
       return;
-    for (const auto& x : watchers_) {
-      self_->send(x, atom::reload_v);
+    for (const auto& watcher : watchers_) {
+      self_->send(watcher, atom::reload_v);
       for (const auto& [key, row] : state.resources())
-        self_->send(x, atom::changed_v, key, shared_bytes{row.document},
+        self_->send(watcher, atom::changed_v, key, shared_bytes{row.document},
                     row.index);
-      // What was removed since the last change counts, too: no key, only an
-      // index.
-      self_->send(x, atom::changed_v, std::string{}, shared_bytes{},
+      // Removals may have followed the last change. So send the applied index
+      // too, without a key.
+      self_->send(watcher, atom::changed_v, std::string{}, shared_bytes{},
                   state.applied());
-      self_->send(x, atom::reload_v);
+      self_->send(watcher, atom::reload_v);
     }
   }
 
@@ -62,7 +62,7 @@ public:
 
   bool are_coming_to_rest() const { return resting_ != 0; }
 
-  /// Asks all to rest, and calls `then` when they do or have run out of time.
+  /// Asks all watchers to pause, and calls `then` once they have or time out.
   template <class F>
   void rest(F then) {
     resting_ = watchers_.size();
@@ -70,18 +70,18 @@ public:
       if (--resting_ == 0)
         then();
     };
-    for (const auto& x : watchers_)
+    for (const auto& watcher : watchers_)
       self_
-        ->request(caf::actor_cast<caf::actor>(x), rest_timeout, atom::rest_v,
-                  shard_)
+        ->request(caf::actor_cast<caf::actor>(watcher), rest_timeout,
+                  atom::rest_v, shard_)
         .then(rested, [rested](const caf::error&) { rested(); });
     if (watchers_.empty())
       then();
   }
 
 private:
-  /// Longer than any subscription or group takes to come to rest, and so short
-  /// that they still rest when the heir takes over, even if a source is slow.
+  /// Longer than any subscription or group takes to pause. Short enough that
+  /// they still pause when the next leader starts, even if a source is slow.
   static constexpr std::chrono::milliseconds rest_timeout{700};
 
   shard_actor::pointer self_;

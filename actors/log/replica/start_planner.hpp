@@ -21,10 +21,10 @@ public:
     bool reclaims = false;
   };
 
-  /// @param distance entries between the start and what is applied, about
+  /// @param distance roughly how many applied entries stay above the start
   explicit start_planner(uint64_t distance) : distance_(distance) {}
 
-  /// Begins with a state of which so many bytes can be read.
+  /// Starts over with a state that has `live_bytes` of readable events.
   void restart(uint64_t live_bytes) {
     live_bytes_ = live_bytes;
     marks_.clear();
@@ -45,8 +45,8 @@ public:
   /// Whether `is_short` can make a difference to `next`.
   bool has_garbage() const { return garbage_bytes_ >= short_reclaim_bytes; }
 
-  /// Returns where the start should go, if it is far behind. Only what lies
-  /// below it can be given back, and on a full disk all of that counts.
+  /// Returns where the start should go, if it is far behind. A reclaim frees
+  /// only entries below the start, and on a full disk every byte counts.
   std::optional<move> next(raft_index start, raft_index applied, bool is_full,
                            bool is_short = false) {
     if (applied <= start)
@@ -68,22 +68,21 @@ public:
     return move{start};
   }
 
-  /// The start has moved, perhaps less far than `next` has said.
-  void on_moved(move x) {
-    if (x.reclaims)
+  /// Call it when the start has moved, perhaps less far than `next` proposed.
+  void on_moved(move done) {
+    if (done.reclaims)
       garbage_bytes_ = 0;
-    while (!marks_.empty() && marks_.front().index <= x.to)
+    while (!marks_.empty() && marks_.front().index <= done.to)
       pass_mark();
   }
 
 private:
-  /// Hidden bytes that make a reclaim worth its rewriting: this many, and this
-  /// share of what can still be read, so that rewriting stays a small multiple
-  /// of what is freed.
+  /// A reclaim needs at least this many hidden bytes, and at least this share
+  /// of the live bytes. So it rewrites only a small multiple of what it frees.
   static constexpr uint64_t reclaim_bytes_min = uint64_t{16} << 20;
   static constexpr uint64_t reclaim_live_divisor = 4;
 
-  /// While room is short, this many are enough.
+  /// While free space is low, this many hidden bytes are enough.
   static constexpr uint64_t short_reclaim_bytes = uint64_t{4} << 20;
 
   /// The Raft start moves in steps of this share of its distance, so that its
@@ -91,7 +90,7 @@ private:
   /// end itself, in steps of `limits::shard_newest_entries`.
   static constexpr uint64_t start_step_divisor = 8;
 
-  /// Bytes between two marks that find the index at a distance in bytes.
+  /// The bytes between two marks. Marks map a distance in bytes to an index.
   static constexpr uint64_t mark_bytes = uint64_t{8} << 20;
 
   struct mark {

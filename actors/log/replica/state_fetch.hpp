@@ -31,7 +31,7 @@ public:
   const state_request& next() const { return next_; }
 
   /// @returns whether this was the last piece
-  /// @errors `ec::conflict`: the state is too old, or another one than before;
+  /// @errors `ec::conflict`: the state is too old, or changed between pieces;
   ///   `ec::invalid_request`
   result<bool> add(state_chunk piece) {
     if (piece.applied < next_.applied_min)
@@ -68,7 +68,7 @@ using state_handler = std::function<void(result<storage::copied_state>)>;
 template <class Actor>
 void fetch_state(Actor* self, const caf::actor& link, uint64_t node,
                  state_pieces pieces, const state_handler& then) {
-  // An older node reads all its waiting events before it sends a piece.
+  // An older node reads all its delayed events before it sends a piece.
   constexpr std::chrono::seconds timeout{60};
   auto held = std::make_shared<state_pieces>(std::move(pieces));
   self

@@ -50,7 +50,7 @@ public:
 
 private:
   /// Whether a clock that is ahead has stamped an event since the stored time.
-  /// Only log time tells its age, so that must not jump.
+  /// Only log time tells the age of such an event, so log time must not jump.
   bool has_stamp_ahead() const {
     log_time latest{
       static_cast<uint64_t>(host_.wiring().wall_ms() + clock_skew_ms_max)};

@@ -15,8 +15,8 @@ namespace eventd::runtime {
 enum class answer_stage : uint8_t {
   planned, ///< Its size is an estimate.
   built,
-  /// It can no longer be refused. So it may exceed its caller's part, but not
-  /// by taking the last eighth of the budget.
+  /// The answer can no longer be refused. So it may exceed its caller's share,
+  /// but it may not use the last eighth of the budget.
   sending,
 };
 

@@ -21,23 +21,23 @@ bool has_word(std::string_view text, std::string_view word) {
 }
 
 /// "channels.messaging.knative.dev"
-std::string resource_name(const api_request& x) {
-  std::string name{x.resource};
-  if (!x.group.empty())
-    name.append(".").append(x.group);
+std::string resource_name(const api_request& request) {
+  std::string name{request.resource};
+  if (!request.group.empty())
+    name.append(".").append(request.group);
   return name;
 }
 
 /// Uses Kubernetes' wording where there is one, because scripts look for it.
-std::string message_of(const failure& what, const api_request& request) {
+std::string message_of(const failure& why, const api_request& request) {
   if (!request.name.empty() && request.kind != nullptr) {
     auto object = resource_name(request) + " \"" + std::string{request.name};
-    if (what == ec::not_found)
+    if (why == ec::not_found)
       return object + "\" not found";
-    if (what == ec::already_exists)
+    if (why == ec::already_exists)
       return object + "\" already exists";
   }
-  return what.detail.empty() ? std::string{name_of(what.code)} : what.detail;
+  return why.detail.empty() ? std::string{name_of(why.code)} : why.detail;
 }
 
 /// kubectl writes the field before the message.
@@ -49,7 +49,7 @@ std::string_view without_field(std::string_view message,
   return message;
 }
 
-void append_details(std::string& out, const failure& what, unsigned status,
+void append_details(std::string& out, const failure& why, unsigned status,
                     const api_request& request) {
   cloudevents::json_object_writer details{out};
   details.string_if_set("name", request.name);
@@ -59,13 +59,13 @@ void append_details(std::string& out, const failure& what, unsigned status,
     // resource.
     details.string("kind",
                    status == 422 ? request.kind->name : request.resource);
-  if (const auto& field = what.reason_or_field(); !field.empty()) {
+  if (const auto& field = why.reason_or_field(); !field.empty()) {
     details.name("causes");
     out += '[';
     cloudevents::json_object_writer cause{out};
     if (status == 422)
       cause.string("reason", "FieldValueInvalid");
-    cause.string("message", without_field(what.detail, field));
+    cause.string("message", without_field(why.detail, field));
     cause.string("field", field);
     cause.close();
     out += ']';
@@ -90,7 +90,7 @@ bool is_kubernetes_client(std::string_view user_agent, std::string_view accept,
          || accept == "application/json, */*;q=0.8" || asks_to_watch(query);
 }
 
-std::string status_json(const failure& what, unsigned status,
+std::string status_json(const failure& why, unsigned status,
                         const api_request& request) {
   std::string out;
   cloudevents::json_object_writer text{out};
@@ -98,10 +98,10 @@ std::string status_json(const failure& what, unsigned status,
   text.string("apiVersion", "v1");
   text.raw("metadata", "{}");
   text.string("status", "Failure");
-  text.string("message", message_of(what, request));
-  text.string("reason", status_reason(what.code, status));
+  text.string("message", message_of(why, request));
+  text.string("reason", status_reason(why.code, status));
   text.name("details");
-  append_details(out, what, status, request);
+  append_details(out, why, status, request);
   text.raw("code", std::to_string(status));
   text.close();
   return out;

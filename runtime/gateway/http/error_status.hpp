@@ -18,8 +18,8 @@ namespace eventd::runtime {
 ///
 /// 1. A client that accepts `application/problem+json` gets it.
 /// 2. Clients in Go (such as kubectl), Java and C# have "kubernetes" in their
-///    User-Agent. That of the Python client begins with "OpenAPI-Generator/".
-///    So does that of our own generated clients, so there the path decides.
+///    User-Agent. The Python client's begins with "OpenAPI-Generator/". Our
+///    own generated clients send that too, so for these the path decides.
 /// 3. Some types in `Accept` exist only in Kubernetes. The JavaScript client
 ///    accepts exactly "application/json, */*;q=0.8".
 /// 4. Its watches lack that header, but only Kubernetes has watches.
@@ -29,7 +29,7 @@ bool is_kubernetes_client(std::string_view user_agent, std::string_view accept,
 /// Returns an error as a `Status` of Kubernetes. It names the object of the
 /// request, and the field that is wrong.
 /// @param status the HTTP status
-std::string status_json(const failure& what, unsigned status,
+std::string status_json(const failure& why, unsigned status,
                         const api_request& request);
 
 } // namespace eventd::runtime

@@ -43,9 +43,9 @@ public:
     }
   }
 
-  /// Sends what is left, and ends the answer. @param trailer whole lines
+  /// Sends the rest, and ends the answer. @param trailer whole lines
   task<> end(std::string_view trailer = {}) {
-    // This is a comment, so that an EventSource just connects again.
+    // Send an SSE comment, so that an EventSource just reconnects.
     if (session_.shared().is_cut_off())
       text += ": " + session_.shared().why_cut_off() + "\n\n";
     if (!text.empty())

@@ -32,17 +32,18 @@ std::optional<read_format> format_of(std::string_view range) {
   return std::nullopt;
 }
 
-/// Thousandths of a quality value: "0.5" is 500; what is no number is 1000.
+/// Returns the quality in thousandths: 500 for "0.5", 1000 if it is no number.
 int quality(std::string_view parameters) {
   while (!parameters.empty()) {
-    auto x = trimmed(take_word(parameters, ';'));
-    if (x.size() < 3 || (x[0] != 'q' && x[0] != 'Q') || x[1] != '=')
+    auto param = trimmed(take_word(parameters, ';'));
+    if (param.size() < 3 || (param[0] != 'q' && param[0] != 'Q')
+        || param[1] != '=')
       continue;
-    int value = x[2] == '0' ? 0 : 1'000;
-    if (value == 1'000 || x.size() < 5 || x[3] != '.')
+    int value = param[2] == '0' ? 0 : 1'000;
+    if (value == 1'000 || param.size() < 5 || param[3] != '.')
       return value;
     int scale = 100;
-    for (auto c : x.substr(4)) {
+    for (auto c : param.substr(4)) {
       if (c < '0' || c > '9')
         break;
       value += (c - '0') * scale;
@@ -53,7 +54,7 @@ int quality(std::string_view parameters) {
   return 1'000;
 }
 
-/// Returns a text of the user's as the value of a header.
+/// Makes a user's text safe to send as the value of a header.
 std::string in_header(std::string text) {
   constexpr size_t bytes_max = 1'024;
   text.resize(std::min(text.size(), bytes_max));
@@ -63,8 +64,8 @@ std::string in_header(std::string text) {
 
 } // namespace
 
-std::string_view media_type(read_format x) {
-  switch (x) {
+std::string_view media_type(read_format format) {
+  switch (format) {
   case read_format::ndjson:
     return "application/x-ndjson";
   case read_format::sse:

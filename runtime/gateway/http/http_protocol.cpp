@@ -12,13 +12,14 @@
 
 namespace eventd::runtime {
 
-std::shared_ptr<client_connection> http_protocol::adopt(accepted_socket x) {
-  return std::make_shared<http_session>(*this, std::move(x));
+std::shared_ptr<client_connection>
+http_protocol::adopt(accepted_socket accepted) {
+  return std::make_shared<http_session>(*this, std::move(accepted));
 }
 
 std::string http_protocol::refusal(io_worker& worker, std::string_view heard,
                                    const failure& why) {
-  // An EventSource gives up for good on a 503; without an answer it comes back.
+  // An EventSource gives up for good on a 503. With no answer, it reconnects.
   if (heard.find(media_type(read_format::sse)) != heard.npos)
     return {};
   constexpr unsigned status = 503;
@@ -26,7 +27,7 @@ std::string http_protocol::refusal(io_worker& worker, std::string_view heard,
   begin_response(answer, status, renew_date(worker));
   add_header(answer, "Retry-After", uint64_t{retry_after_s(status)});
   add_header(answer, "Content-Type", problem_media_type);
-  end_response(answer, problem_json(why, status), false);
+  end_response(answer, problem_json(why, status), /*keep_alive=*/false);
   return answer;
 }
 

@@ -30,7 +30,7 @@ struct http_protocol final : wire_protocol {
   explicit http_protocol(const router& all, service_hosts hosts = {})
     : routes(all), services(std::move(hosts)) {}
 
-  std::shared_ptr<client_connection> adopt(accepted_socket x) override;
+  std::shared_ptr<client_connection> adopt(accepted_socket accepted) override;
   std::string refusal(io_worker& worker, std::string_view heard,
                       const failure& why) override;
   std::vector<std::string> urls_of(const tcp::endpoint& here,

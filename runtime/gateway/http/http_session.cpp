@@ -28,40 +28,40 @@ constexpr size_t output_bytes_kept = 1'024;
 
 /// Somebody who opens the URL of a channel in a browser wants to see its
 /// events.
-std::string wrong_method(std::string_view method, const routed& x) {
+std::string wrong_method(std::string_view method, const routed& route) {
   auto why = std::string{method} + " is not allowed here";
-  if (!x.row->takes_events || method != "GET")
+  if (!route.row->takes_events || method != "GET")
     return why;
-  const auto& to = x.request;
+  const auto& to = route.request;
   why += ", where events are published; read them at /v1/namespaces/";
   why.append(to.namespace_name).append("/").append(to.resource).append("/");
   return why.append(to.name).append("/events");
 }
 
-/// At the host of Knative's ingress, /namespace/name means a Broker. It keeps
-/// its usual meaning only if there is such a Channel, and no such Broker.
-task<> prefer_broker(bus& on, api_request& x) {
-  if (x.key.data() != x.path.data() + 1) // The path has another form.
-    co_return;
+/// At the host of Knative's ingress, /namespace/name means a Broker. It means a
+/// Channel only if such a Channel exists, and no such Broker.
+task<> prefer_broker(bus& on, api_request& request) {
+  if (request.key.data() != request.path.data() + 1)
+    co_return; // The path has another form.
   const auto& kind = actors::broker_kind;
-  auto key = actors::run_key(kind, x.namespace_name, x.name);
+  auto key = actors::run_key(kind, request.namespace_name, request.name);
   auto broker = co_await on.look_up(key);
   if (!broker && broker.error() == ec::not_found) {
-    auto channel = co_await on.look_up(x.key);
+    auto channel = co_await on.look_up(request.key);
     if (channel)
       co_return;
   }
-  x.kind = &kind;
-  x.group = kind.group;
-  x.resource = kind.plural;
-  x.text = std::make_unique<std::string>(std::move(key));
-  x.key = *x.text;
+  request.kind = &kind;
+  request.group = kind.group;
+  request.resource = kind.plural;
+  request.text = std::make_unique<std::string>(std::move(key));
+  request.key = *request.text;
 }
 
 } // namespace
 
-http_session::http_session(http_protocol& protocol, accepted_socket x)
-  : client_connection(std::move(x)), protocol_(protocol),
+http_session::http_session(http_protocol& protocol, accepted_socket accepted)
+  : client_connection(std::move(accepted)), protocol_(protocol),
     date_(renew_date(worker_)), pace_(bounds().body_bytes_per_s_min) {}
 
 http_session::~http_session() {
@@ -93,7 +93,7 @@ void http_session::pass_second() {
     return close();
   if (slow_from_s_ != 0 && now_s >= slow_from_s_ && holds_scarce_room()) {
     worker_.note_slow_client(caller_->address());
-    give_back_room(); // At once, so that no more clients go than needed.
+    give_back_room(); // At once, so that no more clients close than needed.
     close();
   }
 }
@@ -105,8 +105,8 @@ void http_session::drain() {
     close();
 }
 
-/// The bus ends streams and long polls. An idle connection stays, because it
-/// may be that of a probe or of the operator.
+/// The bus ends streams and long polls. An idle connection stays open, because
+/// it may belong to a probe or to the operator.
 void http_session::dismiss(const failure& why) {
   if (auto other = upgraded_.lock())
     return other->dismiss(why);
@@ -169,8 +169,8 @@ void http_session::give_back_room() {
     release_answer();
 }
 
-/// Returns room behind the unread bytes, at most one step. It frees the memory
-/// that a larger request has needed before.
+/// Returns free space after the unread bytes, at most one step. It also frees
+/// the memory that an earlier, larger request needed.
 net::mutable_buffer http_session::make_room() {
   auto held = end_ - begin_;
   auto size = input_.empty() ? input_bytes_min
@@ -292,7 +292,7 @@ void http_session::find_route() {
 }
 
 task<> http_session::serve() {
-  deadline_s_ = 0; // What a handler waits for has its own deadline.
+  deadline_s_ = 0; // A handler sets deadlines for its own waits.
   auto passed
     = framing_guard({request_.method(), request_.target(), request_.version(),
                      request_.fields(), header_bytes_, folded_},
@@ -357,20 +357,20 @@ task<> http_session::handle_caller() {
     if (auto ok = authorize(); !ok)
       return fail(ok.error());
   if (!routed_.is_allowed)
-    return fail({ec::method_not_allowed, wrong_method(method(), routed_)}, 0,
-                "Allow: " + std::string{row.methods} + "\r\n");
+    return fail({ec::method_not_allowed, wrong_method(method(), routed_)},
+                /*status=*/0, "Allow: " + std::string{row.methods} + "\r\n");
   if (shared().is_cut_off() && needs_cluster())
     return refuse_as_cut_off();
   return row.answer(*this);
 }
 
-/// Probes, metrics, backups, the console and /v1/cluster do not. Nor does a
-/// read that asks for this node's copy of the objects.
+/// Probes, metrics, backups, the console and /v1/cluster work without the
+/// cluster. So does a read that asks for this node's copy of the objects.
 bool http_session::needs_cluster() const {
   const auto& row = *routed_.row;
   if (row.subresource.empty()
       && (action_.verb == "get" || action_.verb == "list") && request().kind)
-    if (auto options = read_options_of(request(), {});
+    if (auto options = read_options_of(request(), /*accept=*/{});
         options && !options->fresh)
       return false;
   return row.kinds != route_kinds::none || row.needs_cluster || row.takes_events

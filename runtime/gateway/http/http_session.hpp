@@ -27,7 +27,7 @@ public:
   virtual void drain() = 0; ///< Closes politely, as the node stops.
   /// Closes because the node is cut off.
   virtual void dismiss(const failure& why) = 0;
-  /// Closes because the client's rights have ended.
+  /// Closes because the client has lost its permissions.
   virtual void lock_out(const failure& why) = 0;
   virtual void cut() = 0;
 };
@@ -38,7 +38,7 @@ public:
 class http_session final : public client_connection,
                            public std::enable_shared_from_this<http_session> {
 public:
-  http_session(http_protocol& protocol, accepted_socket x);
+  http_session(http_protocol& protocol, accepted_socket accepted);
   ~http_session() override;
 
   task<> run() override;
@@ -53,7 +53,7 @@ public:
   std::string_view method() const { return request_.method(); }
   std::string_view target() const { return framing_.target; }
   std::string_view host() const { return framing_.host; }
-  /// The same, but for a container the full name to which it has connected.
+  /// The same, but for a container it is the full name that it connected to.
   std::string_view target_host() const;
   const api_request& request() const { return routed_.request; }
   std::span<const cloudevents::field> fields() const {
@@ -113,8 +113,8 @@ public:
   /// @errors `ec::forbidden`
   result<void> check_target(std::string_view url);
 
-  /// Checks that the caller still has its identity and its rights. A POST that
-  /// has waited calls it before it hands anything out.
+  /// Checks that the caller still has its identity and its permissions. A POST
+  /// that has waited calls this before it hands anything out.
   result<void> check_caller_again();
 
   /// Call it before a change. The answer then waits for the audit log.
@@ -129,9 +129,9 @@ public:
   // None of these keeps an argument. So a handler can return their task, or
   // free a large text before it waits.
 
-  /// Takes memory for an answer, or for its next piece. Call it before you ask
-  /// for data that can be large. It waits while there is no room. The memory
-  /// returns after the next `write`, or at the end of the request.
+  /// Reserves memory for an answer, or for its next piece. Call it before you
+  /// ask for data that can be large. It waits while memory is short. The next
+  /// `write`, or the end of the request, releases the memory.
   /// @errors `ec::overloaded`, for `fail_as_node`
   task<result<void>> reserve_answer(size_t bytes = usual_answer_bytes);
 
@@ -140,10 +140,10 @@ public:
     return hold_answer(bytes, answer_stage::planned);
   }
 
-  /// Returns that memory at once. Call it before a wait that may be long.
+  /// Releases that memory at once. Call it before a wait that may be long.
   void release_answer() { hold_answer(0); }
 
-  /// Sets how much the handler keeps between its writes. That counts, too.
+  /// Sets how many bytes the handler keeps between writes. They count, too.
   void keep_for_answer(size_t bytes) { kept_bytes_ = bytes; }
 
   /// Counts an answer that has grown to this size. Returns false if memory is
@@ -193,8 +193,8 @@ public:
   void name_object(std::string name);
 
   /// Call it before a wait that may be long. If the client leaves during this
-  /// request, its place is free at once, and all later writes fail. It does
-  /// nothing after `when_client_leaves`.
+  /// request, its connection slot is freed at once, and all later writes fail.
+  /// It does nothing after `when_client_leaves`.
   void close_when_client_leaves();
 
   /// Closes in the middle of an answer, which the metrics then count as a 500.
@@ -206,7 +206,7 @@ public:
   /// Whether the client has closed the connection. It does not wait.
   bool has_client_left() { return socket_->has_ended(); }
 
-  /// The same, but it also notices an end behind requests that are not read.
+  /// The same, but it also notices a close that follows unread requests.
   bool has_client_hung_up();
 
   /// Calls `then` when the client closes the connection, or its half of it. An
@@ -292,7 +292,7 @@ private:
   size_t reserved_bytes_ = 0;             ///< Taken from the node's budget.
   std::unique_ptr<answer_charge> answer_; ///< Null while it holds nothing.
   size_t kept_bytes_ = 0;                 ///< See `keep_for_answer`.
-  /// From then on, the transfer that is under way is slow. 0: none.
+  /// When the current transfer starts to count as slow. 0: no transfer.
   uint64_t slow_from_s_ = 0;
   size_t header_bytes_ = 0;
   unsigned status_ = 0;
@@ -310,7 +310,7 @@ private:
   bool is_change_ = false;    ///< The audit log waits for its status.
   bool is_streaming_ = false;
   bool is_dry_run_ = false;
-  bool awaits_audit_ = false; ///< Its line may not be written yet.
+  bool awaits_audit_ = false; ///< The audit line may not be written yet.
 };
 
 } // namespace eventd::runtime

@@ -55,8 +55,8 @@ failure unknown_page(const std::string& origin) {
     "origin");
 }
 
-/// Whether the host is an IP address or "localhost". Nobody can make those lead
-/// to another machine. Any port will do, as it may be that of a tunnel or a
+/// Whether the host is an IP address or "localhost". Nobody can point those at
+/// another machine. Any port will do, because it may belong to a tunnel or a
 /// container.
 bool is_fixed_host(std::string_view host) {
   auto bracket = host.rfind(']');

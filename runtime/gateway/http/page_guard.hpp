@@ -25,7 +25,7 @@ std::vector<std::string> origins_of(const tcp::endpoint& here,
                                     bool is_tls = false);
 
 /// Whether a browser's request may be served. Pure.
-/// @param host that of the request; empty if it named none
+/// @param host the host of the request; empty if it named none
 /// @param own the origins of this node
 /// @param allowed the origins that the operator allows
 /// @errors `ec::invalid_request`, to be answered with 403; the detail names

@@ -48,16 +48,16 @@ struct pattern {
 };
 
 pattern read_pattern(std::string_view text) {
-  pattern made;
+  pattern parsed;
   while (!text.empty()) {
-    EVENTD_ASSERT(made.size < segments_max);
+    EVENTD_ASSERT(parsed.size < segments_max);
     auto word = text.substr(1, text.find('/', 1) - 1);
     const auto* found = std::ranges::find(placeholders, word, &segment::word);
-    made.segments[made.size++]
+    parsed.segments[parsed.size++]
       = found == placeholders.end() ? segment{word} : *found;
     text.remove_prefix(word.size() + 1);
   }
-  return made;
+  return parsed;
 }
 
 /// The segments of a path. A longer path is cut, but still matches no pattern.
@@ -68,32 +68,32 @@ struct path_segments {
 };
 
 path_segments split_path(std::string_view path) {
-  path_segments x;
+  path_segments split;
   path.remove_prefix(1);
   if (path.ends_with('/')) {
     path.remove_suffix(1);
-    x.ends_in_slash = true;
+    split.ends_in_slash = true;
   }
-  while (x.size < x.parts.size()) {
+  while (split.size < split.parts.size()) {
     auto slash = path.find('/');
-    x.parts[x.size++] = path.substr(0, slash);
+    split.parts[split.size++] = path.substr(0, slash);
     if (slash == path.npos)
       break;
     path.remove_prefix(slash + 1);
     // The core group has no name, and its paths have no place for one.
-    if (x.size == 1 && x.parts[0] == "api") {
-      x.parts[0] = "apis";
-      ++x.size;
+    if (split.size == 1 && split.parts[0] == "api") {
+      split.parts[0] = "apis";
+      ++split.size;
     }
   }
-  return x;
+  return split;
 }
 
-bool matches(const pattern& x, const path_segments& path) {
-  if (x.size != path.size)
+bool matches(const pattern& expected, const path_segments& path) {
+  if (expected.size != path.size)
     return false;
-  for (size_t i = 0; i < x.size; ++i) {
-    const auto& [word, field] = x.segments[i];
+  for (size_t i = 0; i < expected.size; ++i) {
+    const auto& [word, field] = expected.segments[i];
     if (field ? path.parts[i].empty() && field != &api_request::group
               : word != path.parts[i])
       return false;
@@ -104,23 +104,25 @@ bool matches(const pattern& x, const path_segments& path) {
   return true;
 }
 
-void clear_names(api_request& x) {
-  x.group = x.version = x.resource = x.namespace_name = x.name = x.item = {};
+void clear_names(api_request& request) {
+  request.group = request.version = request.resource = request.namespace_name
+    = request.name = request.item = {};
 }
 
 /// @pre they match
-void fill_in(const pattern& x, const path_segments& path, api_request& out) {
+void fill_in(const pattern& expected, const path_segments& path,
+             api_request& out) {
   clear_names(out);
-  for (size_t i = 0; i < x.size; ++i)
-    if (auto field = x.segments[i].field)
+  for (size_t i = 0; i < expected.size; ++i)
+    if (auto field = expected.segments[i].field)
       out.*field = path.parts[i];
 }
 
 // -- what a row is about ------------------------------------------------------
 
 /// Returns the role that these kinds share, if there is one.
-constexpr std::optional<actors::kind_role> role_of(route_kinds x) {
-  switch (x) {
+constexpr std::optional<actors::kind_role> role_of(route_kinds kinds) {
+  switch (kinds) {
   case route_kinds::logs:
     return actors::kind_role::log;
   case route_kinds::subscriptions:
@@ -146,26 +148,28 @@ const actors::resource_kind* find_role(actors::kind_role role,
 
 /// Returns the kind that the row and the path name, or null.
 const actors::resource_kind* find_kind_of(const http_route& row,
-                                          const api_request& x) {
+                                          const api_request& request) {
   if (auto role = role_of(row.kinds))
-    return find_role(*role, x.resource);
-  auto kind = actors::find_kind(x.group, x.version, x.resource);
+    return find_role(*role, request.resource);
+  auto kind
+    = actors::find_kind(request.group, request.version, request.resource);
   auto wants_namespace = row.kinds == route_kinds::namespaced;
   return kind && (*kind)->is_namespaced == wants_namespace ? *kind : nullptr;
 }
 
-/// Sets the key "namespace/name". It is a view of the target if that has it in
-/// one piece.
-void set_key(api_request& x) {
-  const auto* end = x.namespace_name.data() + x.namespace_name.size();
-  if (x.name.data() == end + 1) {
-    x.key
-      = {x.namespace_name.data(), x.namespace_name.size() + 1 + x.name.size()};
+/// Sets the key "namespace/name". The key is a view of the request's target if
+/// the target contains it in one piece.
+void set_key(api_request& request) {
+  const auto* end
+    = request.namespace_name.data() + request.namespace_name.size();
+  if (request.name.data() == end + 1) {
+    request.key = {request.namespace_name.data(),
+                   request.namespace_name.size() + 1 + request.name.size()};
     return;
   }
-  x.text = std::make_unique<std::string>(
-    actors::run_key(*x.kind, x.namespace_name, x.name));
-  x.key = *x.text;
+  request.text = std::make_unique<std::string>(
+    actors::run_key(*request.kind, request.namespace_name, request.name));
+  request.key = *request.text;
 }
 
 request_verb verb_of(std::string_view method, bool is_collection) {
@@ -182,29 +186,29 @@ request_verb verb_of(std::string_view method, bool is_collection) {
 
 /// Makes the row the request's route. Returns false if it is for other kinds.
 bool take(const http_route& row, std::string_view method, routed& out) {
-  auto& x = out.request;
+  auto& request = out.request;
   if (row.kinds == route_kinds::none) {
-    x.resource = row.resource;
-    x.group = x.resource.empty() ? "" : "eventd.dev";
+    request.resource = row.resource;
+    request.group = request.resource.empty() ? "" : "eventd.dev";
   } else {
     if (!row.resource.empty())
-      x.resource = row.resource;
-    x.kind = find_kind_of(row, x);
-    if (x.kind == nullptr)
+      request.resource = row.resource;
+    request.kind = find_kind_of(row, request);
+    if (request.kind == nullptr)
       return false;
-    x.group = x.kind->group;
-    x.resource = x.kind->plural;
+    request.group = request.kind->group;
+    request.resource = request.kind->plural;
   }
   if (role_of(row.kinds)) {
-    x.version = x.kind->version;
-    if (x.key.empty())
-      set_key(x);
+    request.version = request.kind->version;
+    if (request.key.empty())
+      set_key(request);
   }
-  x.subresource = row.subresource;
-  auto is_collection = x.kind != nullptr && x.name.empty();
-  x.verb = verb_of(method, is_collection);
-  if (x.verb == request_verb::list && asks_to_watch(x.query))
-    x.verb = request_verb::watch;
+  request.subresource = row.subresource;
+  auto is_collection = request.kind != nullptr && request.name.empty();
+  request.verb = verb_of(method, is_collection);
+  if (request.verb == request_verb::list && asks_to_watch(request.query))
+    request.verb = request_verb::watch;
   out.row = &row;
   out.is_allowed = row.allows(method);
   return true;
@@ -287,18 +291,18 @@ const http_route& router::fallback_for(std::string_view method) const {
 void router::route_by_host(std::string_view method, std::string_view host,
                            routed& out) const {
   auto key = actors::channel_of_host(host);
-  // A name with a space would be that of a partition.
+  // Only the name of a partition has a space.
   if (!key || !takes_events() || key->find(' ') != key->npos)
     return refuse(
       method == "GET" && out.request.path == "/" ? root_ : fallback_for(method),
       out);
-  auto& x = out.request;
-  x.text = std::make_unique<std::string>(std::move(*key));
-  x.key = *x.text;
-  auto log = actors::named_by(actors::kind_role::log, x.key);
-  x.resource = log.kind->plural;
-  x.namespace_name = log.namespace_name;
-  x.name = log.name;
+  auto& request = out.request;
+  request.text = std::make_unique<std::string>(std::move(*key));
+  request.key = *request.text;
+  auto log = actors::named_by(actors::kind_role::log, request.key);
+  request.resource = log.kind->plural;
+  request.namespace_name = log.namespace_name;
+  request.name = log.name;
   for (const auto& candidate : in_namespace_)
     if (candidate.row.takes_events && take(candidate.row, method, out))
       return;
@@ -307,40 +311,40 @@ void router::route_by_host(std::string_view method, std::string_view host,
 routed router::route_to(const actors::served_host& service,
                         std::string_view target) const {
   routed out{&service_, true, {}};
-  auto& x = out.request;
-  x.verb = request_verb::create;
-  x.group = service.group;
-  x.resource = service.resource();
-  x.subresource = "proxy";
-  x.path = take_word(target, '?');
-  x.query = target;
-  x.text = std::make_unique<std::string>(service.namespace_name + ' '
-                                         + service.name + ' ' + service.key);
-  x.key = *x.text;
-  x.namespace_name = take_word(x.key, ' ');
-  x.name = take_word(x.key, ' ');
+  auto& request = out.request;
+  request.verb = request_verb::create;
+  request.group = service.group;
+  request.resource = service.resource();
+  request.subresource = "proxy";
+  request.path = take_word(target, '?');
+  request.query = target;
+  request.text = std::make_unique<std::string>(
+    service.namespace_name + ' ' + service.name + ' ' + service.key);
+  request.key = *request.text;
+  request.namespace_name = take_word(request.key, ' ');
+  request.name = take_word(request.key, ' ');
   return out;
 }
 
 routed router::route(std::string_view method, std::string_view target,
                      std::string_view host, bool wants_websocket) const {
   routed out;
-  auto& x = out.request;
-  x.verb = verb_of(method, false);
-  x.path = take_word(target, '?');
-  x.query = target;
-  if (x.path == "/" || x.path == "*") {
+  auto& request = out.request;
+  request.verb = verb_of(method, /*is_collection=*/false);
+  request.path = take_word(target, '?');
+  request.query = target;
+  if (request.path == "/" || request.path == "*") {
     route_by_host(method, host, out);
     return out;
   }
-  auto path = split_path(x.path);
+  auto path = split_path(request.path);
   auto is_reserved = actors::is_reserved_namespace(path.parts[0]);
   auto is_object = path.parts[0] == "apis";
-  if (is_object && other_api_ && is_other_api(x.path)) {
+  if (is_object && other_api_ && is_other_api(request.path)) {
     refuse(*other_api_, out);
     return out;
   }
-  if (is_object && !decode(path, x)) {
+  if (is_object && !decode(path, request)) {
     refuse(no_object_, out);
     return out;
   }
@@ -351,7 +355,7 @@ routed router::route(std::string_view method, std::string_view target,
     if (lacks_name || (row.needs_websocket && !wants_websocket)
         || !matches(parts, path))
       continue;
-    fill_in(parts, path, x);
+    fill_in(parts, path, request);
     if (take(row, method, out))
       return out;
   }

@@ -31,11 +31,11 @@ enum class route_kinds : uint8_t {
   cluster_wide,  ///< All other kinds.
 };
 
-/// Who reaches the handler of a route, on a node that checks its callers.
+/// Who reaches the handler of a route, on a node that authenticates callers.
 enum class route_audience : uint8_t {
   allowed,            ///< Callers with a role that allows the request.
-  identified,         ///< Any known caller. The handler checks further rights.
-  identified_readers, ///< The same for GET, and else as `allowed`.
+  identified,         ///< Any known caller. The handler checks permissions.
+  identified_readers, ///< `identified` for GET, otherwise `allowed`.
   everybody,
 };
 
@@ -71,61 +71,61 @@ struct http_route {
   bool allows(std::string_view method) const;
 };
 
-constexpr http_route for_identified(http_route x) {
-  x.open_to = route_audience::identified;
-  return x;
+constexpr http_route for_identified(http_route row) {
+  row.open_to = route_audience::identified;
+  return row;
 }
 
-constexpr http_route for_identified_readers(http_route x) {
-  x.open_to = route_audience::identified_readers;
-  return x;
+constexpr http_route for_identified_readers(http_route row) {
+  row.open_to = route_audience::identified_readers;
+  return row;
 }
 
-constexpr http_route for_everybody(http_route x) {
-  x.open_to = route_audience::everybody;
-  return x;
+constexpr http_route for_everybody(http_route row) {
+  row.open_to = route_audience::everybody;
+  return row;
 }
 
-/// A node that is cut off refuses it, as it does all routes about a kind.
-constexpr http_route with_cluster(http_route x) {
-  x.needs_cluster = true;
-  return x;
+/// A node that is cut off refuses this route, like all routes about a kind.
+constexpr http_route with_cluster(http_route row) {
+  row.needs_cluster = true;
+  return row;
 }
 
 /// The listener for containers serves it, too. Its handler must check a token.
-constexpr http_route for_containers(http_route x) {
-  x.serves_containers = true;
-  return for_everybody(x);
+constexpr http_route for_containers(http_route row) {
+  row.serves_containers = true;
+  return for_everybody(row);
 }
 
 /// Answered even before the node serves.
-constexpr http_route from_the_start(http_route x) {
-  x.always = true;
-  return x;
+constexpr http_route from_the_start(http_route row) {
+  row.always = true;
+  return row;
 }
 
 /// A health check, which --probe-listen serves too.
-constexpr http_route for_probes(http_route x) {
-  x.serves_probes = true;
-  return for_everybody(x);
+constexpr http_route for_probes(http_route row) {
+  row.serves_probes = true;
+  return for_everybody(row);
 }
 
 /// Events are published here. Metrics count such requests by channel.
-constexpr http_route for_publishers(http_route x) {
-  x.takes_events = true;
-  return x;
+constexpr http_route for_publishers(http_route row) {
+  row.takes_events = true;
+  return row;
 }
 
 /// It can answer with server-sent events, so an EventSource may be asking.
-constexpr http_route for_streams(http_route x) {
-  x.has_event_stream = true;
-  return with_cluster(x);
+constexpr http_route for_streams(http_route row) {
+  row.has_event_stream = true;
+  return with_cluster(row);
 }
 
 /// It matches only a WebSocket handshake. A later row takes all other requests.
-constexpr http_route for_websockets(http_route x) {
-  x.needs_websocket = true;
-  return for_streams(x);
+constexpr http_route for_websockets(http_route row) {
+  row.needs_websocket = true;
+  return for_streams(row);
 }
 
 /// The handlers for requests that match no row.
@@ -135,7 +135,7 @@ struct fallback_handlers {
   http_handler no_channel = nullptr; ///< It looks like a publish.
   http_handler nothing = nullptr;    ///< All others.
   http_handler root = nullptr;       ///< GET of "/", if the host names nothing.
-  /// If set, it gets all below /api/ that does not begin with a version.
+  /// If set, it gets the paths below /api/ that do not begin with a version.
   const http_route* other_api = nullptr;
 };
 
@@ -152,7 +152,7 @@ struct routed {
 /// Threads: any.
 class router {
 public:
-  /// @param tables the first row that matches counts
+  /// @param tables the first row that matches wins
   /// @pre one of the rows is `for_publishers`
   router(const std::vector<std::span<const http_route>>& tables,
          const fallback_handlers& fallbacks);
@@ -169,8 +169,8 @@ public:
   routed route(std::string_view method, std::string_view target,
                std::string_view host, bool wants_websocket = false) const;
 
-  /// Describes a request for the host of a Service. Whatever its method and
-  /// path are, it creates `services/proxy`. Its key is that of the workload.
+  /// Describes a request for the host of a Service. Any method and path count
+  /// as `create` on `services/proxy`. The request gets the workload's key.
   routed route_to(const actors::served_host& service,
                   std::string_view target) const;
 

@@ -21,35 +21,41 @@ namespace eventd::runtime {
 
 /// Returns the request as roles see it: docs/reference/permissions.md.
 access::action http_session::action_of_request() {
-  const auto& x = routed_.request;
-  access::action made{word_of(x.verb), x.group,          x.resource,
-                      x.subresource,   x.namespace_name, x.name};
-  auto reads = x.verb == request_verb::get;
-  if (x.resource == "operations") {
-    made = {"create", x.group,          "groups",
-            "calls",  x.namespace_name, x.name.substr(0, x.name.rfind('.'))};
-  } else if (x.subresource == "members") {
+  const auto& asked = routed_.request;
+  access::action wanted{word_of(asked.verb),  asked.group,
+                        asked.resource,       asked.subresource,
+                        asked.namespace_name, asked.name};
+  auto reads = asked.verb == request_verb::get;
+  if (asked.resource == "operations") {
+    wanted = {"create",
+              asked.group,
+              "groups",
+              "calls",
+              asked.namespace_name,
+              asked.name.substr(0, asked.name.rfind('.'))};
+  } else if (asked.subresource == "members") {
     auto follows = is_event_source();
-    if (auto all = split_query(x.query))
+    if (auto all = split_query(asked.query))
       for (const auto& given : *all)
         follows |= given.name == "watch" && is_true(given.value);
-    made.verb = !reads ? "create" : follows ? "watch" : "get";
-  } else if (x.subresource == "seek" && !reads) {
-    made.verb = "create"; // Also to drop failed events.
-  } else if (x.subresource == "events") {
+    wanted.verb = !reads ? "create" : follows ? "watch" : "get";
+  } else if (asked.subresource == "seek" && !reads) {
+    wanted.verb = "create"; // Also to drop failed events.
+  } else if (asked.subresource == "events") {
     auto follows = reads && (wants_websocket() || is_event_source());
-    made = access::on_events(follows ? "watch" : made.verb, x.key);
-  } else if (x.verb == request_verb::list || x.verb == request_verb::watch) {
+    wanted = access::on_events(follows ? "watch" : wanted.verb, asked.key);
+  } else if (asked.verb == request_verb::list
+             || asked.verb == request_verb::watch) {
     // `kubectl get NAME -w` selects a name, which a role may be limited to.
-    if (auto options = read_options_of(x, {})) {
-      made.name = object_name_ = options->select.name();
-      made.verb = options->watch ? "watch" : "list";
+    if (auto options = read_options_of(asked, /*accept=*/{})) {
+      wanted.name = object_name_ = options->select.name();
+      wanted.verb = options->watch ? "watch" : "list";
     }
-  } else if (x.kind == &actors::namespace_kind) {
-    made.namespace_name = x.name;
+  } else if (asked.kind == &actors::namespace_kind) {
+    wanted.namespace_name = asked.name;
   }
-  made.path = x.path;
-  return made;
+  wanted.path = asked.path;
+  return wanted;
 }
 
 /// A proxy may use one connection for many clients, so a client is counted only
@@ -66,7 +72,7 @@ result<void> http_session::take_forwarded_for() {
   return admit_forwarded(client);
 }
 
-/// On any node, a container gets only to a few routes.
+/// On any node, a container can reach only a few routes.
 result<void> http_session::admit_container() {
   framing_.from_browser = false; // No web page gets here, or knows a K_SINK.
   if (!pod_ && routed_.row->serves_containers)
@@ -112,7 +118,7 @@ result<void> http_session::identify() {
 
 task<result<void>> http_session::log_in_with_password() {
   action_ = {.verb = "login", .path = request().path};
-  auto shown = access::read_credentials(fields(), {});
+  auto shown = access::read_credentials(fields(), /*query=*/{});
   if (!shown)
     shown = access::credentials{};
   if (!shown->as_user.empty() || !shown->as_groups.empty())
@@ -120,7 +126,7 @@ task<result<void>> http_session::log_in_with_password() {
   auto known = co_await log_in(shown->user.value_or(""),
                                std::string{shown->token()}, action_);
   if (known)
-    known = caller_->count(action_, 0);
+    known = caller_->count(action_, /*bytes=*/0);
   is_admitted_ = known.has_value();
   co_return known;
 }
@@ -148,7 +154,7 @@ task<bool> http_session::admit_page() {
     co_await fail(why, 403);
     co_return false;
   }
-  if (is_for_service()) // It answers preflights itself.
+  if (is_for_service()) // The Service answers preflights itself.
     co_return true;
   page_ = header("origin");
   if (!is_preflight(method(), fields()))
@@ -191,7 +197,7 @@ task<> http_session::handle_unidentified(failure why) {
 }
 
 result<void> http_session::authorize() {
-  EVENTD_TRY(caller_->count(action_, 0));
+  EVENTD_TRY(caller_->count(action_, /*bytes=*/0));
   is_admitted_ = true;
   auto audience = routed_.row->open_to;
   if (audience == route_audience::identified

@@ -43,25 +43,26 @@ task<> send_nothing() {
 
 } // namespace
 
-/// A query may have a token, and so may the path to a Service or to a call's
-/// progress.
+/// Logs no query, and no path to a Service or to a call's progress, because
+/// these may contain a token.
 void http_session::log_answer(const failure* why) const {
   auto level = why || status_ >= 400 ? verbosity::debug : verbosity::trace;
   if (!is_logged(level))
     return;
   constexpr size_t path_bytes_max = 400;
-  std::string what = "a request";
+  std::string label = "a request";
   if (routed_.row && is_for_service())
-    what.append(" to ").append(target_host().substr(0, path_bytes_max));
+    label.append(" to ").append(target_host().substr(0, path_bytes_max));
   else if (routed_.row && routed_.row->pattern.ends_with("/{item}/progress"))
-    what.assign(method()).append(" ").append(routed_.row->pattern);
+    label.assign(method()).append(" ").append(routed_.row->pattern);
   else if (routed_.row)
-    what.assign(method()).append(" ").append(request().path, 0, path_bytes_max);
+    label.assign(method()).append(" ").append(request().path, 0,
+                                              path_bytes_max);
   // An error can quote a body only if the handler has read that.
   auto has_document = routed_.row && !routed_.row->takes_events
                       && request().subresource != "events"
                       && framing_.kind != body_framing::none && body_done_;
-  log_at(level, "HTTP client {}: {}: {}{}", caller_->address(), what, status_,
+  log_at(level, "HTTP client {}: {}: {}{}", caller_->address(), label, status_,
          why ? ' ' + loggable(*why, has_document) : "");
 }
 
@@ -93,8 +94,8 @@ void http_session::skip_small_body() {
   body_done_ = true;
 }
 
-/// Sets what its answer counts in the node's budget. Returns false if there is
-/// no room for that.
+/// Sets how many bytes the answer takes of the node's budget. Returns false if
+/// they do not fit.
 bool http_session::hold_answer(size_t bytes, answer_stage stage) {
   bytes += kept_bytes_;
   if (bytes <= small_answer_bytes_max) {
@@ -195,7 +196,7 @@ std::string http_session::base_url() const {
 }
 
 task<> http_session::finish(std::string_view body) {
-  // Other methods may have had an effect, which an error would deny.
+  // Other methods may have changed something, so they must not fail now.
   if (body.size() > small_answer_bytes_max && status_ == 200
       && method() == "GET" && !hold_answer(body.size()))
     return fail_as_node(no_room_for_answer());
@@ -344,8 +345,8 @@ bool http_session::has_client_hung_up() {
   return socket_->has_hung_up() || has_client_left();
 }
 
-/// If the client has sent more, a wait on the socket would end at once. So from
-/// then on this is called each second.
+/// If the client has sent more data, a wait on the socket would end at once. So
+/// from then on, `pass_second` calls this.
 void http_session::check_client() {
   polls_client_ = !has_client_hung_up();
   if (!polls_client_)
@@ -361,7 +362,7 @@ void http_session::close_when_client_leaves() {
 void http_session::hand_over(std::weak_ptr<upgraded_connection> to) {
   upgraded_ = std::move(to);
   status_ = 101;
-  log_answer(nullptr);
+  log_answer(/*why=*/nullptr);
   ++protocol_.websockets;
   is_handed_over_ = true;
   keep_alive_ = false;
