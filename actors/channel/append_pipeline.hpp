@@ -24,16 +24,17 @@ public:
   log_offset next_offset() const { return next_; }
   log_offset proposed_end() const { return proposed_end_; }
   size_t waiting_bytes() const { return parked_.bytes() + placed_.bytes(); }
-  /// The bytes that a quota must expect. If the shard wants more, appends do
-  /// not wait here, but in flight.
+  /// The bytes that a quota check must allow for. If the shard wants more
+  /// entries, appends do not queue here, so the bytes in flight count too.
   size_t expected_bytes() const {
     return waiting_bytes() + (wants_more_ ? bytes_in_flight_ : 0);
   }
 
-  bool has_room_for(const pending_append& x) const {
+  bool has_room_for(const pending_append& pending) const {
     auto waiting = parked_.requests() + placed_.requests() + copies_.requests();
-    return waiting + x.requests() <= limits::channel_queue_requests_max
-           && waiting_bytes() + x.bytes() <= limits::channel_queue_bytes_max;
+    return waiting + pending.requests() <= limits::channel_queue_requests_max
+           && waiting_bytes() + pending.bytes()
+                <= limits::channel_queue_bytes_max;
   }
 
   /// @pre every append that had offsets is answered
@@ -44,17 +45,17 @@ public:
   }
 
   /// Takes an append that was placed at `next_offset()`.
-  void push(pending_append&& x) {
-    if (x.stored() == 0)
-      return copies_.push_back(std::move(x.reply));
-    next_ = next_ + x.stored();
-    EVENTD_ASSERT(x.reply.durable_at == next_);
-    placed_.push_back(std::move(x));
+  void push(pending_append&& pending) {
+    if (pending.stored() == 0)
+      return copies_.push_back(std::move(pending.reply));
+    next_ = next_ + pending.stored();
+    EVENTD_ASSERT(pending.reply.durable_at == next_);
+    placed_.push_back(std::move(pending));
   }
 
-  /// Each entry costs a sync, so a small entry behind a large one would only
-  /// delay the next. It needs as many requests as the last one, or many bytes.
-  /// But if the shard wants more, waiting would cost a whole round trip.
+  /// Each entry costs a sync, so a small one behind a large one only delays the
+  /// next. It waits for as many requests as the last one had, or many bytes.
+  /// But if the shard wants more entries, waiting would cost a round trip.
   bool should_propose() const {
     if (placed_.empty())
       return false;
@@ -68,18 +69,18 @@ public:
   }
 
   /// Returns the entry that begins at `proposed_end()`, with as many appends as
-  /// fit. A command ends it. `header` brings the channel and the times.
+  /// fit, up to the first with a command. `header` has the channel and times.
   std::string next_entry(storage::events_header header) {
     size_t bytes = storage::events_header_bytes;
     std::string_view command;
-    for (const auto& x : placed_) {
-      auto with_it = bytes + x.bytes();
+    for (const auto& pending : placed_) {
+      auto with_it = bytes + pending.bytes();
       if (header.count > 0 && with_it > limits::entry_bytes_max)
         break;
       bytes = with_it;
-      header.count += x.stored();
-      if (x.command) {
-        command = *x.command;
+      header.count += pending.stored();
+      if (pending.command) {
+        command = *pending.command;
         break;
       }
     }
@@ -92,13 +93,13 @@ public:
       entry.append(command);
     last_entry_requests_ = 0;
     while (proposed_end_ < header.first + header.count)
-      placed_.pop_front([&](pending_append& x) {
-        entry.append(x.records());
-        if (x.has_position)
+      placed_.pop_front([&](pending_append& pending) {
+        entry.append(pending.records());
+        if (pending.has_position)
           storage::flag_positions(entry);
-        last_entry_requests_ += x.requests();
-        proposed_end_ = x.reply.durable_at;
-        proposed_.push_back(std::move(x.reply));
+        last_entry_requests_ += pending.requests();
+        proposed_end_ = pending.reply.durable_at;
+        proposed_.push_back(std::move(pending.reply));
       });
     ++entries_in_flight_;
     bytes_in_flight_ += entry.size();
@@ -147,7 +148,7 @@ public:
   }
 
 private:
-  /// One channel leaves room in its shard for the others.
+  /// Keeps one channel from using all the in-flight entries of its shard.
   static constexpr size_t far_entries_max
     = limits::shard_inflight_entries_max / 4;
 
@@ -168,7 +169,7 @@ private:
   size_t entries_in_flight_ = 0;
   size_t bytes_in_flight_ = 0;
   size_t last_entry_requests_ = 0;
-  bool wants_more_ = false; ///< As in the last `proposed`.
+  bool wants_more_ = false; ///< From the shard's last answer.
 };
 
 } // namespace eventd::actors

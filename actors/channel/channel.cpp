@@ -35,7 +35,9 @@ public:
   channel_whole_actor::behavior_type make_behavior() {
     return {
       // CAF tries the handlers in order, and most messages are of this kind.
-      [this](atom::append, joined_append& what) { return append_joined(what); },
+      [this](atom::append, joined_append& joined) {
+        return append_joined(joined);
+      },
       [this](atom::append, event_batch& batch) {
         return append(batch, work_kind::publish);
       },
@@ -77,8 +79,8 @@ public:
       [this](atom::copy, bool is_accepted, event_batch& batch) {
         return append_if_read(batch, is_accepted);
       },
-      [this](atom::schedule, event_batch& events, schedule_request& what) {
-        return later_.pass_on(std::move(events), std::move(what));
+      [this](atom::schedule, event_batch& events, schedule_request& request) {
+        return later_.pass_on(std::move(events), std::move(request));
       },
       [this](atom::dedup, event_batch& events) { return find_copies(events); },
       [this](atom::append_due, event_batch& events, shared_bytes& command) {
@@ -90,7 +92,7 @@ public:
 private:
   using append_results = std::vector<append_result>;
 
-  // -- the way of an event ----------------------------------------------------
+  // -- the path of an event ---------------------------------------------------
 
   caf::result<append_result> append(event_batch& batch, work_kind kind) {
     if (batch.empty())
@@ -105,35 +107,35 @@ private:
     return append(batch, is_accepted ? work_kind::move : work_kind::publish);
   }
 
-  caf::result<append_results> append_joined(joined_append& what) {
+  caf::result<append_results> append_joined(joined_append& joined) {
     uint64_t events = 0;
-    for (auto size : what.sizes)
+    for (auto size : joined.sizes)
       events += size > 0 ? size : ~uint32_t{0};
-    if (what.sizes.empty() || events != what.events.size())
+    if (joined.sizes.empty() || events != joined.events.size())
       return to_caf(failure{
         ec::invalid_request,
         "the sizes of the requests do not add up to the number of events"});
-    pending_append x{std::move(what.events)};
-    x.sizes = std::move(what.sizes);
-    return accept<append_results>(std::move(x));
+    pending_append pending{std::move(joined.events)};
+    pending.sizes = std::move(joined.sizes);
+    return accept<append_results>(std::move(pending));
   }
 
   template <class Answer>
-  caf::result<Answer> accept(pending_append&& x,
+  caf::result<Answer> accept(pending_append&& pending,
                              work_kind kind = work_kind::publish) {
-    if (auto ok = admit(x, kind); !ok)
+    if (auto ok = admit(pending, kind); !ok)
       return to_caf(ok.error());
-    x.reply.bind<Answer>(host_.self());
-    if (parked_.empty() && can_place(x)) {
-      place(x);
+    pending.reply.bind<Answer>(host_.self());
+    if (parked_.empty() && can_place(pending)) {
+      place(pending);
     } else {
-      parked_.push_back(std::move(x));
+      parked_.push_back(std::move(pending));
       place_parked();
     }
     return caf::delegated<Answer>{};
   }
 
-  result<void> admit(const pending_append& x, work_kind kind) {
+  result<void> admit(const pending_append& pending, work_kind kind) {
     const auto& info = host_.info();
     auto name = [&] { return info.namespace_name + "/" + info.name; };
     if (host_.settings().is_read_only)
@@ -147,31 +149,33 @@ private:
         return failure{ec::overloaded, "the exchange " + name()
                                          + " is full of unrouted events"};
       // A channel that has reached its size only replaces its oldest events.
-      auto grows = !settings.keep_from
-                   && log_.bytes() + x.bytes() <= settings.retention_bytes;
+      auto grows
+        = !settings.keep_from
+          && log_.bytes() + pending.bytes() <= settings.retention_bytes;
       auto replaces
-        = !settings.keep_from && !grows && x.bytes() <= log_.bytes();
-      if ((is_full && grows) || !(replaces || log_.can_overdraw_for(x.bytes())))
+        = !settings.keep_from && !grows && pending.bytes() <= log_.bytes();
+      if ((is_full && grows)
+          || !(replaces || log_.can_overdraw_for(pending.bytes())))
         return failure{ec::overloaded, "the node has no memory left for "
                                          + name() + "; see --memory-bytes-max"};
     } else if (!host_.room().disks_have_room()
                || host_.stats().storage.has_limits()) {
-      EVENTD_TRY(find_room(x, kind));
+      EVENTD_TRY(find_room(pending, kind));
     } else {
       least_bytes_ = UINT64_MAX;
     }
-    if (!appends_.has_room_for(x))
+    if (!appends_.has_room_for(pending))
       return failure{ec::overloaded,
                      "channel " + name() + " has too many requests waiting"};
     return {};
   }
 
-  result<void> find_room(const pending_append& x, work_kind kind) {
+  result<void> find_room(const pending_append& pending, work_kind kind) {
     auto admit_with = [&](overdraft allowed) {
-      if (x.batch.empty())
+      if (pending.batch.empty())
         allowed.quota = UINT64_MAX;
-      return host_.room().admit(host_.info().namespace_name, allowed, x.bytes(),
-                                appends_.expected_bytes());
+      return host_.room().admit(host_.info().namespace_name, allowed,
+                                pending.bytes(), appends_.expected_bytes());
     };
     auto ok = admit_with({});
     auto bytes = log_.bytes() + appends_.waiting_bytes();
@@ -186,10 +190,10 @@ private:
     return ok;
   }
 
-  /// The claim of a source has no events, and so needs no dedup window.
-  bool can_place(pending_append& x) {
-    return is_ready_ && !later_.needs_check(x)
-           && (x.batch.empty() || dedup_.can_place(x));
+  /// A source's claim has no events, so it needs no dedup window.
+  bool can_place(pending_append& pending) {
+    return is_ready_ && !later_.needs_check(pending)
+           && (pending.batch.empty() || dedup_.can_place(pending));
   }
 
   void place_parked() {
@@ -197,20 +201,20 @@ private:
       if (later_.needs_check(parked_.front()) && dedup_.is_loaded())
         return later_.check_parked();
       if (can_place(parked_.front()))
-        parked_.pop_front([this](pending_append& x) { place(x); });
+        parked_.pop_front([this](pending_append& pending) { place(pending); });
       else if (!dedup_.prepare(appends_.next_offset()))
         return;
     }
   }
 
-  /// Gives the new events their offsets, and moves the append on.
-  void place(pending_append& x) {
-    dedup_.place(x, appends_.next_offset());
-    log_.count_duplicates(x.only_finds ? 0 : x.duplicates());
+  /// Gives the new events their offsets, and passes the append on.
+  void place(pending_append& pending) {
+    dedup_.place(pending, appends_.next_offset());
+    log_.count_duplicates(pending.only_finds ? 0 : pending.duplicates());
     if (log_.in_memory())
-      return store_in_memory(x);
-    auto has_new_events = x.stored() > 0;
-    appends_.push(std::move(x));
+      return store_in_memory(pending);
+    auto has_new_events = pending.stored() > 0;
+    appends_.push(std::move(pending));
     if (has_new_events)
       return propose();
     log_.report_soon();
@@ -259,7 +263,7 @@ private:
   void answer_durable() {
     appends_.answer_below(log_.end());
     if (parked_.empty() && is_settled())
-      dedup_.unload_if_due(0);
+      dedup_.unload_if_due(/*idle_ms=*/0);
   }
 
   /// Takes back all offsets from `first` on, and asks the shard where to
@@ -277,20 +281,21 @@ private:
   /// With a dedup window, a publisher may repeat an append whose outcome is
   /// unknown. Without one, only the publisher can decide that.
   caf::error retryable_if_safe(const caf::error& why) const {
-    auto x = from_caf(why);
-    if (!has_dedup_window() || (x != ec::timeout && x != ec::shutting_down))
+    auto problem = from_caf(why);
+    if (!has_dedup_window()
+        || (problem != ec::timeout && problem != ec::shutting_down))
       return why;
     return to_caf(
       failure{ec::not_leader, "the channel is moving to another node"});
   }
 
-  void store_in_memory(pending_append& x) {
-    if (x.stored() > 0) {
-      log_.append_in_memory(x.records(), x.stored());
+  void store_in_memory(pending_append& pending) {
+    if (pending.stored() > 0) {
+      log_.append_in_memory(pending.records(), pending.stored());
       appends_.continue_at(log_.end());
       trimmer_.trim_memory();
     }
-    x.reply.send();
+    pending.reply.send();
     followers_.wake_for_events();
     log_.report_soon();
   }
@@ -300,29 +305,29 @@ private:
   caf::result<append_results> find_copies(event_batch& events) {
     if (!has_dedup_window() && reads_.is_open())
       return append_results{};
-    pending_append x{std::move(events)};
-    x.sizes.assign(x.batch.size(), 1);
-    x.only_finds = true;
-    return accept_first<append_results>(std::move(x));
+    pending_append pending{std::move(events)};
+    pending.sizes.assign(pending.batch.size(), 1);
+    pending.only_finds = true;
+    return accept_first<append_results>(std::move(pending));
   }
 
   caf::result<append_result> append_due(event_batch& events,
                                         shared_bytes& command) {
-    pending_append x{std::move(events)};
+    pending_append pending{std::move(events)};
     if (!log_.in_memory())
-      if (auto ok = find_room(x, work_kind::due); !ok)
+      if (auto ok = find_room(pending, work_kind::due); !ok)
         return to_caf(ok.error());
-    x.command = std::move(command.data);
-    return accept_first<append_result>(std::move(x));
+    pending.command = std::move(command.data);
+    return accept_first<append_result>(std::move(pending));
   }
 
-  /// The SCHEDULE sends one request at a time, which must overtake the appends
-  /// that wait for the SCHEDULE.
+  /// The SCHEDULE sends one request at a time. That request must overtake the
+  /// appends that wait for the SCHEDULE.
   template <class Answer>
-  caf::result<Answer> accept_first(pending_append&& x) {
-    x.is_checked = true;
-    x.reply.bind<Answer>(host_.self());
-    parked_.push_front(std::move(x));
+  caf::result<Answer> accept_first(pending_append&& pending) {
+    pending.is_checked = true;
+    pending.reply.bind<Answer>(host_.self());
+    parked_.push_front(std::move(pending));
     place_parked();
     return caf::delegated<Answer>{};
   }
@@ -375,19 +380,19 @@ private:
     auto* claim = claims_.find(uid, token);
     if (!claim)
       return lost_claim();
-    pending_append x{std::move(batch)};
-    x.has_position = true;
-    x.looks_far_back
+    pending_append pending{std::move(batch)};
+    pending.has_position = true;
+    pending.looks_far_back
       = std::ranges::binary_search(host_.settings().retrying.uids, uid);
-    if (auto ok = admit(x, work_kind::publish); !ok)
+    if (auto ok = admit(pending, work_kind::publish); !ok)
       return to_caf(ok.error());
-    if (log_.in_memory() && !x.batch.empty()) {
-      auto field
-        = x.batch[x.batch.size() - 1].find_header(storage::position_header);
+    if (log_.in_memory() && !pending.batch.empty()) {
+      auto field = pending.batch[pending.batch.size() - 1].find_header(
+        storage::position_header);
       if (field && field->value.size() > uid.size())
         claim->position = field->value.substr(uid.size() + 1);
     }
-    return accept<append_result>(std::move(x));
+    return accept<append_result>(std::move(pending));
   }
 
   static caf::error lost_claim() {
@@ -545,7 +550,7 @@ private:
   bool is_ready_ = false; ///< The next offset is known.
   /// The smallest size of the log since its disk or quota has become full.
   uint64_t least_bytes_ = UINT64_MAX;
-  uint64_t overdraft_bytes_ = 0; ///< For the entries of the appends that wait.
+  uint64_t overdraft_bytes_ = 0; ///< Allowed to the waiting appends.
   int64_t housekeeping_due_ms_ = 0;
 };
 

@@ -22,17 +22,17 @@
 
 namespace eventd::actors {
 
-/// All that CHANNEL takes.
+/// All the messages that a CHANNEL accepts.
 using channel_whole_actor
   = channel_self_actor::extend_with<source_sink_actor, schedule_actor>::extend<
-    // From its QUEUE or EXCHANGE: retention may remove what is below this.
+    // From its QUEUE or EXCHANGE: retention may remove the events below this.
     caf::reacts_to<atom::retain, log_offset>,
-    // From its QUEUE: the mean size of an event if it should set old open
-    // messages aside, or else 0.
+    // From its QUEUE: the mean size of an event if the QUEUE should spill old
+    // open messages, or else 0.
     caf::replies_to<atom::retain>::with<uint64_t>,
     // An append of messages that come from a queue or an exchange.
     caf::replies_to<atom::pass_on, event_batch>::with<append_result>,
-    // An append of what a Subscription in this namespace delivers.
+    // An append of events that a Subscription in this namespace delivers.
     caf::replies_to<atom::deliver, std::string,
                     event_batch>::with<append_result>,
     // From an EXCHANGE that keeps no copies: an append only if the channel has
@@ -40,8 +40,8 @@ using channel_whole_actor
     caf::replies_to<atom::copy, bool, event_batch>::with<append_result>,
     // From its SCHEDULE: for each event, whether the dedup window has it.
     caf::replies_to<atom::dedup, event_batch>::with<std::vector<append_result>>,
-    // From its SCHEDULE: an append of events that were counted when they began
-    // to wait. The entry also gets the command.
+    // From its SCHEDULE: an append of due events, which were counted when they
+    // were scheduled. The command goes into the same entry.
     caf::replies_to<atom::append_due, event_batch,
                     shared_bytes>::with<append_result>>;
 
@@ -60,11 +60,11 @@ struct channel_wiring {
     = nullptr;
   /// Returns the first offset that the owner of a stored cursor still needs.
   log_offset (*first_needed)(std::string_view cursor, incarnation) = nullptr;
-  storage::index_ptr index = nullptr; ///< That of the READER; may be null.
+  storage::index_ptr index = nullptr; ///< The READER's index; may be null.
   member_versions members = {};
 };
 
-/// CAF makes an actor's state without arguments, and the parts need theirs.
+/// CAF constructs an actor's state without arguments, but the parts need some.
 struct channel_holder {
   static constexpr const char* name = "eventd.channel";
   channel_holder() = default;

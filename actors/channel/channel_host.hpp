@@ -16,11 +16,11 @@ namespace eventd::actors {
 template <class... Ts>
 using promise_of = caf::typed_response_promise<Ts...>;
 
-/// The actor as the parts of a channel see it: its settings, its neighbours,
-/// its clocks and its end.
+/// Gives the parts of a channel access to the actor: its settings, the actors
+/// that it talks to, its clocks, and a way to stop it.
 class channel_host {
 public:
-  /// The time between two rounds of housekeeping, while there are any.
+  /// The time between two rounds of housekeeping, unless the channel is idle.
   static constexpr int64_t tick_ms = 1'000;
 
   channel_host(channel_whole_actor::pointer self, channel_info info,
@@ -55,10 +55,12 @@ public:
 
   int64_t now_ms() const { return clock_ms(self_); }
   channel_time time() const { return clock().now(wiring_.wall_ms(), now_ms()); }
-  log_time log_time_at(int64_t ms) const { return clock().now(0, ms).log; }
+  log_time log_time_at(int64_t ms) const {
+    return clock().now(/*wall_ms=*/0, ms).log;
+  }
 
-  /// Makes sure that a tick comes within this time. Rounds it up, so that few
-  /// ticks are on their way however many are asked for.
+  /// Makes sure that a tick comes within this time. Rounds the time up, so that
+  /// many calls share one tick.
   void tick_in(int64_t wait_ms = tick_ms) {
     constexpr int64_t grain_ms = 100;
     auto now = now_ms();
@@ -85,7 +87,7 @@ private:
   channel_settings settings_;
   channel_wiring wiring_;
   std::function<void(const caf::error&)> stop_;
-  std::vector<int64_t> ticks_; ///< When they will come, the next one last.
+  std::vector<int64_t> ticks_; ///< When they are due, the earliest last.
 };
 
 } // namespace eventd::actors

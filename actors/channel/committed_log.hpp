@@ -54,7 +54,7 @@ public:
            && pool.used() > pool.bytes_max() / 4 * 3;
   }
 
-  /// Such batches may overdraw the pool, but only by its own size.
+  /// Oversized batches may overdraw the pool, up to twice its size in all.
   bool can_overdraw_for(uint64_t batch_bytes) const {
     const auto& pool = charge_.budget();
     return batch_bytes <= memory_bytes_min
@@ -93,7 +93,7 @@ public:
 
   void append_in_memory(std::string_view records, uint32_t count) {
     auto batch = event_batch::open(std::make_shared<const std::string>(records),
-                                   0, count);
+                                   /*position=*/0, count);
     EVENTD_ASSERT(memory_ && batch.has_value());
     auto now_ms = host_.now_ms();
     batch->stored_at = stamp(end_, now_ms);
@@ -101,7 +101,7 @@ public:
     commit(memory_->end());
   }
 
-  /// The caller sees to it that a report follows.
+  /// The caller must make sure that a report follows.
   void trim(log_offset start, uint64_t bytes_below, log_time removed_until) {
     host_.stats().events_trimmed += start - start_;
     start_ = start;
@@ -115,7 +115,7 @@ public:
     memory_->trim(keep, log_time{static_cast<uint64_t>(host_.now_ms())});
     charge_.set(memory_->bytes());
     if (memory_->start() != start_)
-      trim(memory_->start(), 0, memory_->removed_until());
+      trim(memory_->start(), /*bytes_below=*/0, memory_->removed_until());
   }
 
   // -- status -----------------------------------------------------------------
@@ -137,7 +137,7 @@ public:
   /// The wall time of the newest entry.
   log_time last_stored_at() const { return stamps_.last(); }
 
-  /// Reports include the dedup window, which this does not know.
+  /// Supplies the state of the dedup window for reports.
   std::function<dedup_report()> dedup_state = [] { return dedup_report{}; };
 
   bool knows_start_time() const { return start_time_.value != 0; }
@@ -178,35 +178,35 @@ public:
   // -- reads ------------------------------------------------------------------
 
   /// After a read from memory, `skip(offset)` says where the reader continues.
-  void read(read_request what, promise_of<read_result>& promise, auto skip) {
-    if (what.from < start_ || what.from > end_) {
-      promise.deliver(to_caf(out_of_range(what.from)));
+  void read(read_request request, promise_of<read_result>& promise, auto skip) {
+    if (request.from < start_ || request.from > end_) {
+      promise.deliver(to_caf(out_of_range(request.from)));
       return;
     }
-    read_result found{{}, what.from, start_, end_, host_.info().epoch};
-    if (what.from < end_) {
+    read_result found{{}, request.from, start_, end_, host_.info().epoch};
+    if (request.from < end_) {
       // The tail cache may be ahead of `end_`.
-      what.events_max = static_cast<uint32_t>(std::min<uint64_t>(
-        std::clamp<uint32_t>(what.events_max, 1, limits::read_events_max),
-        end_ - what.from));
-      what.bytes_max
-        = std::clamp<uint64_t>(what.bytes_max, 1, limits::read_bytes_max);
-      found.batches = read_memory(what);
+      request.events_max = static_cast<uint32_t>(std::min<uint64_t>(
+        std::clamp<uint32_t>(request.events_max, 1, limits::read_events_max),
+        end_ - request.from));
+      request.bytes_max
+        = std::clamp<uint64_t>(request.bytes_max, 1, limits::read_bytes_max);
+      found.batches = read_memory(request);
       if (found.batches.empty())
-        return read_disk(what, promise);
+        return read_disk(request, promise);
       found.next = skip(found.batches.back().end_offset());
     }
     promise.deliver(std::move(found));
   }
 
   /// Returns nothing if the first event is not in memory.
-  std::vector<event_batch> read_memory(const read_request& what) const {
+  std::vector<event_batch> read_memory(const read_request& request) const {
     std::vector<event_batch> found;
     if (memory_)
-      memory_->read(what.from, what.events_max, what.bytes_max, found);
+      memory_->read(request.from, request.events_max, request.bytes_max, found);
     else
-      host_.wiring().tail->read(host_.info().id, what.from, what.events_max,
-                                what.bytes_max, found);
+      host_.wiring().tail->read(host_.info().id, request.from,
+                                request.events_max, request.bytes_max, found);
     return found;
   }
 
@@ -251,10 +251,11 @@ private:
             "the offset is beyond the end of the channel", end_.value};
   }
 
-  void read_disk(const read_request& what, promise_of<read_result>& promise) {
+  void read_disk(const read_request& request,
+                 promise_of<read_result>& promise) {
     host_
       .ask(host_.reader(), atom::read_v,
-           stored_read_request{host_.info(), what, end_})
+           stored_read_request{host_.info(), request, end_})
       .then(
         [this, promise](read_result& found) mutable {
           found.earliest = start_;
@@ -272,8 +273,8 @@ private:
           promise.deliver(std::move(found));
         },
         [this, promise](const caf::error& why) mutable {
-          if (auto x = from_caf(why); x == ec::corrupt_record) {
-            corrupt_offset_ = x.offset;
+          if (auto problem = from_caf(why); problem == ec::corrupt_record) {
+            corrupt_offset_ = problem.offset;
             report();
           }
           promise.deliver(why);

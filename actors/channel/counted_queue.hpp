@@ -13,7 +13,7 @@
 namespace eventd::actors {
 
 /// A queue that sums up the `requests()` and `bytes()` of its items. An item
-/// has at least one request. Its numbers may change only while it is removed.
+/// has at least one request. Both counts may change only during its removal.
 template <class T>
 class counted_queue {
 public:
@@ -39,11 +39,11 @@ public:
 
   /// The same for each item that `matches`.
   void remove_if(auto matches, auto use) {
-    auto leaves = [&](T& x) {
-      if (!matches(x))
+    auto leaves = [&](T& item) {
+      if (!matches(item))
         return false;
-      subtract(x);
-      use(x);
+      subtract(item);
+      use(item);
       return true;
     };
     if (!empty())
@@ -52,7 +52,7 @@ public:
 
   void refuse_all(const auto& why) {
     while (!empty())
-      pop_front([&](T& x) { x.refuse(why); });
+      pop_front([&](T& item) { item.refuse(why); });
   }
 
   void free_if_empty() {
@@ -61,14 +61,14 @@ public:
   }
 
 private:
-  void add(const T& x) {
-    requests_ += x.requests();
-    bytes_ += x.bytes();
+  void add(const T& item) {
+    requests_ += item.requests();
+    bytes_ += item.bytes();
   }
 
-  void subtract(const T& x) {
-    requests_ -= x.requests();
-    bytes_ -= x.bytes();
+  void subtract(const T& item) {
+    requests_ -= item.requests();
+    bytes_ -= item.bytes();
     EVENTD_ASSERT(!empty() || bytes_ == 0);
   }
 

@@ -11,15 +11,15 @@ using storage::index_run;
 
 namespace {
 
-/// A window with less memory is never unloaded.
+/// A window that uses less memory than this is never unloaded.
 constexpr size_t small_window_bytes = size_t{16} << 10;
 
-/// After so long without a publish, a window is unloaded if loading it again
-/// reads little of the log.
+/// After this long without a publish, a window is unloaded if loading it again
+/// would read little of the log.
 constexpr int64_t window_idle_ms = 120'000;
 constexpr uint64_t idle_window_read_bytes_max = uint64_t{32} << 20;
 
-/// Near the limit, windows that are idle this long make room for others.
+/// Near the memory limit, a window is unloaded after this much idle time.
 constexpr int64_t crowded_window_idle_ms = 5'000;
 
 /// Sorts the ranges from the last to the first, and joins those that touch.
@@ -45,7 +45,7 @@ dedup_cache::dedup_cache(const channel_host& host, committed_log& log,
   log.dedup_state = [this] { return report(); };
 }
 
-// -- life ---------------------------------------------------------------------
+// -- lifecycle ----------------------------------------------------------------
 
 void dedup_cache::start() {
   is_started_ = true;
@@ -63,7 +63,7 @@ void dedup_cache::configure() {
     return;
   log_.report_soon();
   if (enabled() != (window_ms > 0))
-    reset({});
+    reset(/*unloaded=*/{});
   memory_.set_window(window_ms);
   // If the log lacks some events of the window, it has no older ones either.
   if (is_longer && unloaded_)
@@ -136,7 +136,7 @@ dedup_report dedup_cache::report() const {
   if (report.lost_until_ms != 0)
     report.lost_until_ms
       += host_.wiring().wall_ms() - host_.now_ms() - clock_base_ms_;
-  // Retention cuts a window only as long as nobody has set its length.
+  // Retention cuts a window only if nobody has set the window's length.
   if (keeper_.keeps() && report.cause == dedup_loss::retention)
     report.cause = dedup_loss::expiry;
   if (const auto& removed = keeper_.record();
@@ -153,24 +153,24 @@ log_time dedup_cache::from_wall(log_time wall) const {
 
 // -- appends ------------------------------------------------------------------
 
-/// Returns by how much the window for this append is shorter than the whole.
-int64_t dedup_cache::unused_ms(const pending_append& x) const {
-  return x.looks_far_back
+/// Returns how much of the window's oldest part does not count for this append.
+int64_t dedup_cache::unused_ms(const pending_append& pending) const {
+  return pending.looks_far_back
            ? 0
            : memory_.window_ms() - host_.settings().dedup_window_ms;
 }
 
-void dedup_cache::place(pending_append& x, log_offset first) {
-  EVENTD_ASSERT(is_loaded() || x.batch.empty());
+void dedup_cache::place(pending_append& pending, log_offset first) {
+  EVENTD_ASSERT(is_loaded() || pending.batch.empty());
   used_ms_ = host_.now_ms();
   auto now = time_at(used_ms_);
   auto& recent = memory_.recent();
-  x.place(first, recent, now, unused_ms(x));
-  if (x.batch.empty())
+  pending.place(first, recent, now, unused_ms(pending));
+  if (pending.batch.empty())
     return;
-  for (size_t i = 0; x.command && i < x.batch.size(); ++i)
-    if (auto at = recent.find(x.batch[i], now); at && *at >= first)
-      recent.add_unmarked(x.batch[i], *at, now);
+  for (size_t i = 0; pending.command && i < pending.batch.size(); ++i)
+    if (auto at = recent.find(pending.batch[i], now); at && *at >= first)
+      recent.add_unmarked(pending.batch[i], *at, now);
   if (!checked_.empty())
     checked_ = {};
   originals_.clear();
@@ -178,33 +178,33 @@ void dedup_cache::place(pending_append& x, log_offset first) {
 }
 
 /// Notes what must be read from disk before the append can be placed.
-/// @returns whether that is nothing
-bool dedup_cache::screen(pending_append& x) {
-  x.take_prints(memory_.recent());
-  x.older_copies.clear();
-  if ((memory_.older() || !other_secrets_.empty()) && !find_older(x))
+/// @returns true if nothing must be read
+bool dedup_cache::screen(pending_append& pending) {
+  pending.take_prints(memory_.recent());
+  pending.older_copies.clear();
+  if ((memory_.older() || !other_secrets_.empty()) && !find_older(pending))
     return false;
-  return log_.in_memory() || check_originals(x);
+  return log_.in_memory() || check_originals(pending);
 }
 
 /// Finds the copies that the recent part lacks under this node's secret. A hit
 /// of the filter counts only when it has been checked on disk.
-bool dedup_cache::find_older(pending_append& x) {
+bool dedup_cache::find_older(pending_append& pending) {
   auto* older = memory_.older();
   const auto& hasher = memory_.hasher();
-  for (size_t i = 0; older && i < x.prints.size(); ++i)
-    older->prefetch(hasher.filter_hash(x.prints[i]));
+  for (size_t i = 0; older && i < pending.prints.size(); ++i)
+    older->prefetch(hasher.filter_hash(pending.prints[i]));
   auto now = time_at(host_.now_ms());
-  auto asked_at = now + unused_ms(x);
-  x.older_copies.resize(x.prints.size());
+  auto asked_at = now + unused_ms(pending);
+  pending.older_copies.resize(pending.prints.size());
   std::vector<fingerprint> prints(1 + other_secrets_.size());
-  for (size_t i = 0; i < x.prints.size(); ++i) {
-    prints[0] = x.prints[i];
+  for (size_t i = 0; i < pending.prints.size(); ++i) {
+    prints[0] = pending.prints[i];
     auto known = unread_.size();
     for (size_t k = 1; k < prints.size(); ++k) {
-      prints[k] = fingerprint_of(x.batch[i], other_secrets_[k - 1]);
+      prints[k] = fingerprint_of(pending.batch[i], other_secrets_[k - 1]);
       if (auto at = memory_.recent().find(prints[k], asked_at))
-        x.older_copies[i] = at;
+        pending.older_copies[i] = at;
     }
     for (size_t k = 0; older && k < prints.size(); ++k)
       older->find(hasher.filter_hash(prints[k]), unread_);
@@ -217,7 +217,7 @@ bool dedup_cache::find_older(pending_append& x) {
       auto [hit, is_added] = checked_.try_emplace(print);
       is_new = is_new || is_added;
       if (hit->second && hit->second->seen + memory_.window_ms() > asked_at)
-        x.older_copies[i] = hit->second->at;
+        pending.older_copies[i] = hit->second->at;
     }
     if (!is_new)
       unread_.resize(known);
@@ -225,31 +225,33 @@ bool dedup_cache::find_older(pending_append& x) {
   return unread_.empty();
 }
 
-/// A publisher may delete its own copy after the answer, so an event is a
-/// duplicate only of one that can be read.
-bool dedup_cache::check_originals(pending_append& x) {
-  x.lost_copies.clear();
+/// A publisher may delete its own copy after the answer. So an event counts as
+/// a duplicate only if its original can still be read.
+bool dedup_cache::check_originals(pending_append& pending) {
+  pending.lost_copies.clear();
   const auto& recent = memory_.recent();
-  auto has_copies = !x.older_copies.empty() || recent.has_any(x.prints);
+  auto has_copies
+    = !pending.older_copies.empty() || recent.has_any(pending.prints);
   auto asked_at
-    = has_copies ? time_at(host_.now_ms()) + unused_ms(x) : log_time{};
-  for (size_t i = 0; has_copies && i < x.prints.size(); ++i) {
-    auto is_older = !x.older_copies.empty() && x.older_copies[i];
-    auto at = is_older ? x.older_copies[i] : recent.find(x.prints[i], asked_at);
+    = has_copies ? time_at(host_.now_ms()) + unused_ms(pending) : log_time{};
+  for (size_t i = 0; has_copies && i < pending.prints.size(); ++i) {
+    auto is_older = !pending.older_copies.empty() && pending.older_copies[i];
+    auto at = is_older ? pending.older_copies[i]
+                       : recent.find(pending.prints[i], asked_at);
     if (!at || *at >= log_.end())
       continue;
     auto known = originals_.find(*at);
     if (known == originals_.end() && *at >= log_.start()) {
-      originals_[*at] = {x.prints[i]};
+      originals_[*at] = {pending.prints[i]};
       unread_.push_back({*at, *at + 1});
     } else if (known != originals_.end() && !known->second.is_intact) {
-      x.lost_copies.push_back(*at);
+      pending.lost_copies.push_back(*at);
       if (is_older)
-        x.older_copies[i].reset();
+        pending.older_copies[i].reset();
     }
   }
-  if (!x.lost_copies.empty())
-    std::ranges::sort(x.lost_copies);
+  if (!pending.lost_copies.empty())
+    std::ranges::sort(pending.lost_copies);
   reads_originals_ = !unread_.empty();
   return unread_.empty();
 }
@@ -305,11 +307,11 @@ log_time dedup_cache::seen_at(const storage::index_row& row,
 void dedup_cache::load(log_offset needed_below) {
   if (!unloaded_ || std::exchange(is_reading_, true))
     return;
-  window_query what{
+  window_query query{
     host_.info(),          {log_.start(), log_.end()},
     log_.last_stored_at(), memory_.window_ms(),
     host_.time(),          memory_.events_max(log_.end() - *unloaded_)};
-  host_.ask(host_.reader(), atom::plan_dedup_v, what)
+  host_.ask(host_.reader(), atom::plan_dedup_v, query)
     .then(
       [this, needed_below, resets = resets_](const window_plan& plan) {
         resets == resets_ ? begin_load(plan, needed_below) : end_reading();
@@ -349,7 +351,7 @@ void dedup_cache::begin_load(const window_plan& plan, log_offset needed_below) {
   read_on_and_resume();
 }
 
-/// Notes that the load lacks events before this time, if it has skipped any.
+/// If the load has skipped events, notes that those before this time are lost.
 void dedup_cache::note_skipped(log_time until) {
   if (auto cause = std::exchange(skipped_, {}))
     memory_.note_loss(until, *cause);
@@ -447,7 +449,7 @@ void dedup_cache::take(const index_run& run, bool skips_damage) {
 }
 
 /// Damaged events leave no gap in the window, because they may be sent again.
-/// The record already tells of the gaps that it covers.
+/// The `removal_record` already reports the gaps that it covers.
 void dedup_cache::note_gap(storage::offset_range gap, bool is_damaged) {
   if (reads_originals_) {
     for (auto known = originals_.lower_bound(gap.first);
@@ -468,19 +470,19 @@ void dedup_cache::note_gap(storage::offset_range gap, bool is_damaged) {
       memory_.note_loss(*time, cause);
 }
 
-/// The READER has tried to repair it already.
+/// The READER has already tried to repair the damage.
 void dedup_cache::skip_damage(storage::offset_range range,
                               const caf::error& why) {
   auto problem = from_caf(why);
   if (problem == ec::io_error && reads_originals_) {
-    take({range.end}, true);
+    take({range.end}, /*skips_damage=*/true);
     return read_on_and_resume();
   }
   if (problem != ec::corrupt_record)
     return host_.stop(why); // Without its window it would store duplicates.
   if (problem.offset)
     log_.note_damage(*problem.offset);
-  ask_for_rows(range, true);
+  ask_for_rows(range, /*skips_damage=*/true);
 }
 
 void dedup_cache::end_reading() {

@@ -15,8 +15,8 @@
 
 namespace eventd::actors {
 
-/// Keeps the dedup window as a cache of what is on disk. It loads the window
-/// when it is needed, and unloads it when the memory is worth more. Before an
+/// Keeps the dedup window as a cache of the data on disk. It loads the window
+/// on demand, and unloads it if it is idle or memory is short. Before an
 /// event counts as a duplicate, it checks that the original can still be read
 /// (decision 32).
 class dedup_cache {
@@ -39,9 +39,9 @@ public:
   void start();
   void configure();
 
-  /// Whether all duplicates among these events are known. If not, `prepare`.
-  bool can_place(pending_append& x) {
-    return !is_reading_ && is_loaded() && (!enabled() || screen(x));
+  /// Whether all duplicates in this append are known. If not, call `prepare`.
+  bool can_place(pending_append& pending) {
+    return !is_reading_ && is_loaded() && (!enabled() || screen(pending));
   }
 
   /// Starts the load or the check that `can_place` waits for.
@@ -51,16 +51,16 @@ public:
 
   /// Gives the new events of an append the offsets from `first` on.
   /// @pre `can_place` has just returned true, or the append is empty
-  void place(pending_append& x, log_offset first);
+  void place(pending_append& pending, log_offset first);
 
   void forget_from(log_offset first) { memory_.recent().forget_from(first); }
   void expire();
 
-  /// Asks where the window begins. Then loads it if a publish waits, or if it
-  /// has events below `needed_below`.
+  /// Asks the READER where the window begins. Then loads the window if a
+  /// publish waits, or if the window has events below `needed_below`.
   void load(log_offset needed_below = {});
 
-  /// Makes it load the window again before the next append.
+  /// Forces a reload of the window before the next append.
   void outdate() { is_outdated_ = enabled(); }
 
   /// Unloads the window if it is idle, or if memory is short.
@@ -85,10 +85,10 @@ private:
   void reset(std::optional<log_offset> unloaded);
   void reload();
   void plan_for_status();
-  int64_t unused_ms(const pending_append& x) const;
-  bool screen(pending_append& x);
-  bool find_older(pending_append& x);
-  bool check_originals(pending_append& x);
+  int64_t unused_ms(const pending_append& pending) const;
+  bool screen(pending_append& pending);
+  bool find_older(pending_append& pending);
+  bool check_originals(pending_append& pending);
   void begin_load(const window_plan& plan, log_offset needed_below);
   /// @returns false if it has to wait for the READER
   bool read_on();
@@ -112,18 +112,18 @@ private:
   dedup_memory memory_{host_, log_};
   bool is_started_ = false;
   int64_t clock_base_ms_ = 0;
-  int64_t used_ms_ = 0;                ///< When it last placed an append.
-  std::optional<log_offset> unloaded_; ///< The window lacks all from here on.
+  int64_t used_ms_ = 0;                ///< When the last append was placed.
+  std::optional<log_offset> unloaded_; ///< Events from here on are not loaded.
   /// The window is loaded again before the next append.
   bool is_outdated_ = false;
   bool is_reading_ = false;
-  uint64_t resets_ = 0; ///< An answer from before a reset is not taken.
+  uint64_t resets_ = 0; ///< Answers from before a reset are ignored.
   /// The offsets that the load or check has yet to read, the next ones last.
   std::vector<storage::offset_range> unread_;
-  log_offset last_block_;  ///< Where it has last read in the fingerprint log.
-  log_offset recent_from_; ///< A load puts what is below into the older part.
-  std::optional<dedup_loss> skipped_; ///< Why a load lacks the rows before.
-  /// The hits of the next append, and the newest copy of each.
+  log_offset last_block_;  ///< The fingerprint log block last read.
+  log_offset recent_from_; ///< A load puts earlier events in the older part.
+  std::optional<dedup_loss> skipped_; ///< Why the load has skipped some rows.
+  /// The filter hits of the next append, and the newest stored copy of each.
   std::unordered_map<fingerprint, std::optional<dedup_window::stamp>,
                      fingerprint_hash>
     checked_;
@@ -134,7 +134,7 @@ private:
   };
   /// The stored events of which the next append has duplicates.
   std::map<log_offset, original> originals_;
-  bool reads_originals_ = false; ///< That is what `unread_` is for.
+  bool reads_originals_ = false; ///< `unread_` lists the `originals_`.
 
   /// Other nodes have hashed some of the removed events, with these secrets.
   std::vector<sip_words> other_secrets_;

@@ -19,14 +19,14 @@ constexpr uint64_t filter_page_mask = (uint64_t{1} << filter_page_bits) - 1;
 static_assert(dedup_filter::offsets_max / storage::run_page_rows
               < filter_page_mask);
 
-/// Slots after the last home, for those that the others push out.
+/// Extra slots after the last home slot, for values that collisions push out.
 constexpr size_t spare_slots = 4;
 
 size_t table_of(uint64_t hash) {
   return hash & ((1U << filter_table_bits) - 1);
 }
 
-/// It is never 0, so that a used slot is never empty.
+/// A tag is never 0, so that a used slot never looks empty.
 uint64_t tag_of(uint64_t hash) {
   return std::max<uint64_t>(1, hash >> filter_table_bits
                                  & ((1U << filter_tag_bits) - 1));
@@ -36,7 +36,7 @@ size_t home_slot(uint64_t tag, uint32_t homes) {
   return tag * homes >> filter_tag_bits;
 }
 
-/// These events fill the table to 70 %.
+/// Returns a size at which this many events fill the table to 70 %.
 uint32_t homes_for(size_t events) {
   return static_cast<uint32_t>(events * 10 / 7 + 4);
 }
@@ -50,7 +50,7 @@ std::array<uint16_t, 3> pack_slot(uint64_t value) {
           static_cast<uint16_t>(value >> 32U)};
 }
 
-/// Makes sure that an empty slot follows this one. A vector would double.
+/// Makes sure that an empty slot follows `used`, without doubling the vector.
 void keep_last_empty(std::vector<std::array<uint16_t, 3>>& slots, size_t used) {
   if (used + 1 < slots.size())
     return;
@@ -63,7 +63,7 @@ void keep_last_empty(std::vector<std::array<uint16_t, 3>>& slots, size_t used) {
 dedup_filter::dedup_filter(size_t events)
   : tables_(size_t{1} << filter_table_bits),
     bytes_(tables_.size() * sizeof(table)) {
-  // A table gets room for a quarter more. Few of them will need that.
+  // A table has space for a quarter more events. Few tables will need it.
   for (auto& each : tables_) {
     each.homes = homes_for(events / tables_.size() / 10 * 9);
     each.slots.resize(each.homes + spare_slots);
@@ -94,16 +94,16 @@ void dedup_filter::sort(table& own) {
     old.slots[live] = old.slots[i];
     live += value != 0 && page_in(value) ? 1 : 0;
   }
-  table made{{}, homes_for(live), static_cast<uint32_t>(live), true};
-  made.slots.resize(made.homes + spare_slots);
+  table rebuilt{{}, homes_for(live), static_cast<uint32_t>(live), true};
+  rebuilt.slots.resize(rebuilt.homes + spare_slots);
   for (size_t i = 0, next = 0; i < live; ++i, ++next) {
     auto tag = unpack_slot(old.slots[i]) >> filter_page_bits;
-    next = std::max(next, home_slot(tag, made.homes));
-    made.slots[next] = old.slots[i];
-    keep_last_empty(made.slots, next);
+    next = std::max(next, home_slot(tag, rebuilt.homes));
+    rebuilt.slots[next] = old.slots[i];
+    keep_last_empty(rebuilt.slots, next);
   }
-  bytes_ += (made.slots.size() - old.slots.size()) * sizeof(slot);
-  old = std::move(made);
+  bytes_ += (rebuilt.slots.size() - old.slots.size()) * sizeof(slot);
+  old = std::move(rebuilt);
 }
 
 void dedup_filter::insert(uint64_t hash, log_offset at) {

@@ -21,8 +21,8 @@ namespace eventd::actors {
 ///
 /// Twelve bits of the hash choose one of many small tables, so that growing
 /// never takes long. A slot has 28 more bits, and the number of the page. Each
-/// table keeps its slots in order, near the place that their bits point to.
-/// Until its first search it only appends, which makes loading much faster.
+/// table keeps its slots sorted, near the position that their bits point to.
+/// Until its first search, a table only appends, so loading is much faster.
 class dedup_filter {
 public:
   /// Page numbers wrap around, so the events must not span more offsets.
@@ -41,9 +41,9 @@ public:
   size_t size() const { return size_; }
   size_t bytes() const { return bytes_ + groups_.size() * sizeof(group); }
 
-  /// Adds a group of events, which later leave together.
+  /// Adds a group of events. `drop_oldest` later drops them together.
   /// @param newest the time of the last one
-  /// @pre they are not empty
+  /// @pre `events` is not empty
   void add(std::span<const entry> events, log_time newest);
 
   /// Starts to load the memory that `find` will need.
@@ -76,7 +76,7 @@ private:
   struct table {
     std::vector<slot> slots; ///< The last one is always empty.
     uint32_t homes = 0;      ///< The slots that a tag can point to.
-    uint32_t used = 0;       ///< It includes the slots of dropped events.
+    uint32_t used = 0;       ///< Includes the slots of dropped events.
     bool is_sorted = false;  ///< If not, the used slots are the first ones.
   };
 

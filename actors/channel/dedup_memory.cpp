@@ -48,7 +48,7 @@ void dedup_memory::leave_shares() {
 uint64_t dedup_memory::events_max(uint64_t wanted) {
   if (wanted <= recent_max())
     return recent_max();
-  // The others need some seconds to make room, so it may overdraw the pool.
+  // Other windows take seconds to free memory, so it may overdraw the pool.
   const auto& pool = charge_.budget();
   auto most = pool.bytes_max() / 2 * 3;
   auto bytes = std::min(allowance(), most - std::min(most, pool.used()));
@@ -105,7 +105,7 @@ void dedup_memory::expire(log_time now) {
   update_charge();
 }
 
-/// Whether no hit among these events could be checked, now or soon.
+/// Whether these events are gone, so that a filter hit could not be checked.
 bool dedup_memory::is_gone(storage::offset_range events) const {
   return events.end <= log_.start()
          && host_.settings().fingerprints_kept_ms() == 0;
@@ -146,7 +146,7 @@ void dedup_memory::drop_recent(dedup_loss cause) {
   recent_.take_oldest();
 }
 
-/// Forgets the events whose time is over, and those that do not fit.
+/// Forgets the events that have expired, and those that do not fit.
 void dedup_memory::limit(log_time now) {
   auto has_older = [this] { return older_ && !older_->empty(); };
   recent_.expire(now);
@@ -172,7 +172,7 @@ void dedup_memory::limit(log_time now) {
     older_->compact();
   else
     older_ = nullptr;
-  // In portions, because that lets the filter prefetch its slots.
+  // Demote events in batches, because that lets the filter prefetch its slots.
   next_size_check_
     = std::max(recent_.size(), recent_max()) + recent_max() / 64 + 1;
 }

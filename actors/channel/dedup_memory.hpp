@@ -13,7 +13,7 @@ namespace eventd::actors {
 /// The in-memory part of a dedup window: the fingerprints of the recent
 /// events, and a filter for the older ones. It keeps both within the channel's
 /// share of the node's memory, and knows which events it has had to forget.
-/// All times are of the window's own clock.
+/// All times are by the window's own clock.
 class dedup_memory {
 public:
   dedup_memory(const channel_host& host, committed_log& log)
@@ -33,14 +33,14 @@ public:
 
   /// A window is never cut below this many events.
   size_t recent_max() const;
-  /// Returns how many events fit into the channel's share now, if it wants
-  /// these.
+  /// Returns how many events fit into the channel's share of memory now, if the
+  /// window asks for `wanted` events.
   uint64_t events_max(uint64_t wanted);
   /// Claims a share for a window that is not loaded yet.
   void want(uint64_t events);
   /// Returns the first offset in the window, or else the end of the log.
   log_offset oldest() const;
-  /// Returns how far the lookup index goes on from this offset without a gap.
+  /// Returns how far the lookup index reaches from this offset without a gap.
   log_offset indexed_end(log_offset from) const;
 
   /// Forgets all events, and takes the length from the channel's settings.
@@ -59,7 +59,7 @@ public:
   void expire(log_time now);
 
   void note_loss(log_time until, dedup_loss cause);
-  /// Call it before a load that finds out again what is missing.
+  /// Call it before a reload, which finds the missing events again.
   void forget_losses() { losses_ = {}; }
   dedup_report report() const;
 

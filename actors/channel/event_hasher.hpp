@@ -31,7 +31,7 @@ public:
     return copy;
   }
 
-  /// Returns the hash of an attribute's value. That of no value is 0.
+  /// Returns the hash of an attribute's value, or 0 for an empty value.
   uint32_t short_hash(std::string_view value) const {
     return value.empty()
              ? 0
@@ -61,7 +61,7 @@ void each_fingerprint(const storage::index_row& row, auto visit) {
       visit(print);
 }
 
-/// Returns what the lookup index can select for a filter, or null.
+/// Returns the index lookup for a filter, or null if the index cannot help.
 /// @param counts_errors also selects the events on which the filter fails
 ///   because they have no subject
 std::shared_ptr<const event_lookup> lookup_of(const event_filter& filter,

@@ -42,20 +42,20 @@ std::shared_ptr<const event_interest> interest_of(const event_filter& filter) {
     return nullptr;
   std::ranges::sort(required, {}, &required_attribute::name);
   required.resize(std::min(required.size(), interest_names_max));
-  auto made = std::make_shared<event_interest>();
-  auto& keys = made->keys;
+  auto interest = std::make_shared<event_interest>();
+  auto& keys = interest->keys;
   keys.push_back(0);
   for (auto& [name, values] : required) {
     if (may_fail_without(filter, name) && !values.front().empty())
       values.emplace_back();
     if (keys.size() * values.size() > interest_keys_max)
       continue;
-    made->names.push_back(name);
+    interest->names.push_back(name);
     for (auto key : std::exchange(keys, {}))
       for (const auto& value : values)
         keys.push_back(with_attribute(key, name, value));
   }
-  return made->names.empty() ? nullptr : made;
+  return interest->names.empty() ? nullptr : interest;
 }
 
 void event_index::reset(log_offset end) {

@@ -43,7 +43,7 @@ struct sip_state {
 };
 
 /// Adds the path and the digest of an event that did not come from a publisher.
-/// A node of an older version writes only the round, and only in a Broker.
+/// An older node writes only the round, and only in a Broker.
 void add_lineage(std::string& key, const event_view& event) {
   auto round = event.find_header(rounds_header);
   auto way = event.find_header(lineage_header);
@@ -85,22 +85,23 @@ void write_dedup_key(std::string& key, const event_view& event) {
 [[gnu::flatten]] sip_words sip_hash(const sip_words& secret,
                                     std::string_view bytes) {
   static_assert(std::endian::native == std::endian::little);
-  sip_state x{secret[0] ^ 0x736f6d6570736575, secret[1] ^ 0x646f72616e646f83,
-              secret[0] ^ 0x6c7967656e657261, secret[1] ^ 0x7465646279746573};
+  sip_state state{
+    secret[0] ^ 0x736f6d6570736575, secret[1] ^ 0x646f72616e646f83,
+    secret[0] ^ 0x6c7967656e657261, secret[1] ^ 0x7465646279746573};
   auto length = uint64_t{bytes.size()};
   for (; bytes.size() >= 8; bytes.remove_prefix(8)) {
     uint64_t word = 0;
     std::memcpy(&word, bytes.data(), 8);
-    x.absorb(word);
+    state.absorb(word);
   }
   uint64_t last = 0;
   for (; !bytes.empty(); bytes.remove_suffix(1))
     last = last << 8U | static_cast<unsigned char>(bytes.back());
-  x.absorb(length << 56U | last);
-  x.v2 ^= 0xee;
-  auto first = x.finish();
-  x.v1 ^= 0xdd;
-  return {first, x.finish()};
+  state.absorb(length << 56U | last);
+  state.v2 ^= 0xee;
+  auto first = state.finish();
+  state.v1 ^= 0xdd;
+  return {first, state.finish()};
 }
 
 const sip_words& process_secret() {

@@ -12,15 +12,15 @@ namespace eventd::actors {
 
 namespace {
 
-/// Blocks expire in portions, so that their trims are few.
+/// Blocks expire in batches, so that they need few trims.
 constexpr int64_t block_trim_interval_ms = 30'000;
 
-/// On a tight disk, a fingerprint log gives up a quarter in each interval. One
-/// that is smaller than this, or than this part of all data, would free little.
+/// On a tight disk, a fingerprint log drops a quarter in each interval, unless
+/// it is below this size or this part of all data. That would free too little.
 constexpr uint64_t yielding_bytes_min = uint64_t{1} << 20;
 constexpr uint64_t yielding_part = 16;
 
-/// A long trim goes in rounds of so many blocks, so that it frees space early.
+/// A long trim goes in rounds of this many blocks, so it frees space early.
 constexpr int round_blocks_max = 4;
 
 /// After reads have failed for this long, a trim goes ahead without the
@@ -37,8 +37,8 @@ void fingerprint_keeper::start(const channel_place& place) {
 
 log_time fingerprint_keeper::unrecorded_until(log_time next) const {
   const auto& rules = host_.settings();
-  // The retention may have been raised since. Only for a default window is
-  // that not worth a warning.
+  // The retention may have been raised since the removal. That deserves a
+  // warning, unless the window is the default one.
   if (keeps() || rules.limits_size() || rules.retention_age_ms == 0)
     return next;
   auto expired_ms = host_.wiring().wall_ms() - rules.retention_age_ms;
@@ -57,7 +57,7 @@ void fingerprint_keeper::with_place(std::function<void()> then) {
   if (blocks_)
     return then();
   auto info = blocks_info();
-  auto fail = [this](const caf::error&) { finish(false); };
+  auto fail = [this](const caf::error&) { finish(/*is_done=*/false); };
   if (!exists_)
     return propose(storage::encode(
                      storage::open_channel{info.id, incarnation{info.id.value},
@@ -72,7 +72,7 @@ void fingerprint_keeper::with_place(std::function<void()> then) {
     .then(
       [this, then](const channel_place& at) {
         if (!at.known)
-          return finish(false); // The channel is being deleted.
+          return finish(/*is_done=*/false); // The channel is being deleted.
         blocks_ = {at.epoch,       at.start,     at.end,
                    at.bytes_below, at.bytes_end, at.stored_at};
         then();
@@ -90,8 +90,8 @@ void fingerprint_keeper::prepare_trim(const trim_plan& plan,
                              : log_.last_stored_at());
 }
 
-/// With older nodes in the cluster it records nothing, so each index keeps the
-/// fingerprints.
+/// While the cluster has older nodes, this records nothing. Each node's index
+/// then keeps the fingerprints.
 void fingerprint_keeper::record_up_to(log_offset end, log_time removed_until) {
   goal_ = end;
   goal_time_ = removed_until;
@@ -100,32 +100,32 @@ void fingerprint_keeper::record_up_to(log_offset end, log_time removed_until) {
   if (record_.end >= goal_
       || (keeps()
           && !host_.wiring().members.all_speak(feature::fingerprint_logs)))
-    return finish(true);
+    return finish(/*is_done=*/true);
   if (!keeps())
     return give_up(dedup_loss::expiry);
-  // If an older version has restored a fingerprint log, it has given the ids
-  // of such logs to channels.
+  // An older version that has restored a fingerprint log has given channels the
+  // ids that are meant for such logs.
   if (host_.stats().channel_ids_end >= storage::fingerprinted_ids_end)
     return give_up(dedup_loss::retention);
   if (exists_)
-    with_place([this] { make_block(false); });
+    with_place([this] { make_block(/*skips_damage=*/false); });
   else
-    make_block(false);
+    make_block(/*skips_damage=*/false);
 }
 
 void fingerprint_keeper::make_block(bool skips_damage) {
   if (host_.settings().may_be_stale)
-    return finish(false);
-  block_query what{.window = {host_.info(),
-                              {record_.end, goal_},
-                              log_.last_stored_at(),
-                              host_.settings().fingerprints_kept_ms(),
-                              host_.time()},
-                   .kept_end = record_.end,
-                   .secret = secret_,
-                   .blocks_end = blocks_ ? blocks_->end : log_offset{},
-                   .skips_damage = skips_damage};
-  host_.ask(host_.reader(), atom::read_v, std::move(what))
+    return finish(/*is_done=*/false);
+  block_query query{.window = {host_.info(),
+                               {record_.end, goal_},
+                               log_.last_stored_at(),
+                               host_.settings().fingerprints_kept_ms(),
+                               host_.time()},
+                    .kept_end = record_.end,
+                    .secret = secret_,
+                    .blocks_end = blocks_ ? blocks_->end : log_offset{},
+                    .skips_damage = skips_damage};
+  host_.ask(host_.reader(), atom::read_v, std::move(query))
     .then(
       [this](next_block& next) {
         failing_since_ms_.reset();
@@ -136,13 +136,13 @@ void fingerprint_keeper::make_block(bool skips_damage) {
       [this, skips_damage](const caf::error& why) {
         if (!skips_damage && from_caf(why) == ec::corrupt_record) {
           has_met_damage_ = true;
-          return make_block(true);
+          return make_block(/*skips_damage=*/true);
         }
         after_failed_read(from_caf(why));
       });
 }
 
-/// Retention must not stop for good at a sector that cannot be read.
+/// An unreadable sector must not stop retention forever.
 void fingerprint_keeper::after_failed_read(const failure& why) {
   EVENTD_DEBUG("channel {}/{}: cannot read events before a trim: {}",
                host_.info().namespace_name, host_.info().name, why.detail);
@@ -150,7 +150,7 @@ void fingerprint_keeper::after_failed_read(const failure& why) {
   failing_since_ms_ = failing_since_ms_.value_or(now_ms);
   if (now_ms - *failing_since_ms_
       < (why == ec::not_ready ? unready_ms_max : unreadable_ms_max))
-    return finish(false);
+    return finish(/*is_done=*/false);
   note_loss(goal_time_, dedup_loss::damage);
   advance_to(
     std::min(goal_, record_.end + storage::fingerprint_block::rows_max));
@@ -167,23 +167,24 @@ void fingerprint_keeper::store_block(const next_block& next) {
   last_block_bytes_ = entry.size();
   log.bytes_end += entry.size();
   log.stored_at = next.time.wall;
-  propose(std::move(entry), overdraft_for(work_kind::move, false).disk)
+  propose(std::move(entry),
+          overdraft_for(work_kind::move, /*has_grown=*/false).disk)
     .then(
       [this, log, next](const proposed&) {
         blocks_ = log;
         continue_after(next);
       },
       [this](const caf::error& why) {
-        secret_.reset(); // The block may be there all the same.
+        secret_.reset(); // The block may have been stored anyway.
         if (from_caf(why) == ec::no_space && goal_ > log_.start())
           return give_up(dedup_loss::disk);
-        finish(false);
+        finish(/*is_done=*/false);
       });
 }
 
 void fingerprint_keeper::continue_after(const next_block& next) {
   if (next.end <= record_.end)
-    return finish(false);
+    return finish(/*is_done=*/false);
   secret_ = next.secret;
   note_loss(std::min(next.expired_until, window_start()), dedup_loss::expiry);
   note_loss(next.unrecorded_until, dedup_loss::upgrade);
@@ -196,9 +197,9 @@ void fingerprint_keeper::advance_to(log_offset end) {
   is_partial_ = record_.end < goal_;
   if (is_partial_
       && (++round_blocks_ < round_blocks_max || record_.end <= log_.start()))
-    return make_block(false);
+    return make_block(/*skips_damage=*/false);
   store_record();
-  finish(true);
+  finish(/*is_done=*/true);
 }
 
 log_time fingerprint_keeper::window_start() const {
@@ -216,7 +217,7 @@ void fingerprint_keeper::give_up(dedup_loss cause) {
   is_partial_ = false;
   note_loss(goal_time_, cause);
   store_record();
-  finish(true);
+  finish(/*is_done=*/true);
 }
 
 /// If the shard refuses it, the next `tidy` stores it again.
@@ -246,13 +247,13 @@ void fingerprint_keeper::tidy(continuation then) {
     if (exists_)
       with_place([this] { cut_if_due(); });
     else
-      finish(true);
+      finish(/*is_done=*/true);
   };
   record_up_to(log_.start(), unrecorded_until(log_.start_time_bound()));
 }
 
-/// A burst of events may fill the quota only until their next trim. That is no
-/// reason to give up fingerprints, which never come back.
+/// A burst of events may fill the quota only until the next trim. That is no
+/// reason to drop fingerprints, because they cannot be restored.
 bool fingerprint_keeper::stays_over_quota(bool is_over, int64_t now_ms) {
   constexpr int64_t burst_ms = 3'000;
   constexpr int64_t calm_ms = 10'000;
@@ -268,7 +269,7 @@ bool fingerprint_keeper::stays_over_quota(bool is_over, int64_t now_ms) {
 
 void fingerprint_keeper::cut_if_due() {
   if (host_.settings().may_be_stale)
-    return finish(false);
+    return finish(/*is_done=*/false);
   const auto& meter = host_.stats().storage;
   const auto& reserve = host_.wiring().reserve;
   auto bytes = blocks_.value_or(block_log{}).bytes();
@@ -284,7 +285,7 @@ void fingerprint_keeper::cut_if_due() {
   }
   if (bytes > 0 && now_ms >= due_ms_)
     return cut(bytes, dedup_loss::expiry);
-  finish(true);
+  finish(/*is_done=*/true);
 }
 
 void fingerprint_keeper::cut(uint64_t bytes_max, dedup_loss cause) {
@@ -306,13 +307,13 @@ void fingerprint_keeper::cut(uint64_t bytes_max, dedup_loss cause) {
           plan = {log.end, log.bytes_end, {}, log.stored_at};
         finish_cut(plan, cause);
       },
-      [this](const caf::error&) { finish(false); });
+      [this](const caf::error&) { finish(/*is_done=*/false); });
 }
 
 void fingerprint_keeper::finish_cut(const trim_plan& plan, dedup_loss cause) {
   auto log = blocks_.value_or(block_log{});
   if (plan.start <= log.start)
-    return finish(true);
+    return finish(/*is_done=*/true);
   auto until
     = plan.removed_until.value != 0 ? plan.removed_until : log.stored_at;
   note_loss(cause == dedup_loss::expiry ? std::min(until, window_start())
@@ -322,8 +323,8 @@ void fingerprint_keeper::finish_cut(const trim_plan& plan, dedup_loss cause) {
   blocks_.reset();
   propose(storage::encode(storage::trim_channel{blocks_info().id, plan.start,
                                                 plan.bytes_below}))
-    .then([this](const proposed&) { finish(true); },
-          [this](const caf::error&) { finish(false); });
+    .then([this](const proposed&) { finish(/*is_done=*/true); },
+          [this](const caf::error&) { finish(/*is_done=*/false); });
 }
 
 } // namespace eventd::actors

@@ -28,19 +28,19 @@ public:
   /// Whether the dedup window is meant to outlast retention.
   bool keeps() const { return host_.settings().fingerprints_kept_ms() > 0; }
 
-  /// Returns until when events may be missing that were removed without a
-  /// record, given the time of the event after them.
+  /// Returns the time up to which events may have been removed without a
+  /// record. `next` is the time of the first event after them.
   log_time unrecorded_until(log_time next) const;
 
-  /// Keeps the fingerprints that the window needs of the events that `plan`
-  /// removes. The trim must be proposed from within `then`.
+  /// Saves the fingerprints that the window still needs before `plan` removes
+  /// their events. The caller must propose the trim from within `then`.
   void prepare_trim(const trim_plan& plan, continuation then);
 
-  /// Whether `prepare_trim` has come only as far as `record().end`.
+  /// Whether `prepare_trim` has stopped early, at `record().end`.
   bool is_partial() const { return is_partial_; }
 
-  /// Records what older versions have removed, and cuts the fingerprint log to
-  /// the window, the quota and the disk.
+  /// Records the events that older versions have removed. Then trims the
+  /// fingerprint log to fit the window, the quota and the disk.
   void tidy(continuation then);
 
   /// Whether it has left out damaged events since the last call.
@@ -66,7 +66,7 @@ private:
   void cut(uint64_t bytes_max, dedup_loss cause);
   void finish_cut(const trim_plan& plan, dedup_loss cause);
 
-  /// Asks where the fingerprint log stands, after opening it if need be.
+  /// Asks the shard for the fingerprint log's range. Creates the log if needed.
   void with_place(std::function<void()> then);
   auto propose(std::string payload, uint64_t overdraft_bytes = 0) const {
     return host_.ask(
@@ -77,7 +77,7 @@ private:
   channel_info blocks_info() const;
   void finish(bool is_done) { std::exchange(then_, nullptr)(is_done); }
 
-  /// Where the fingerprint log stands.
+  /// The range and size of the fingerprint log.
   struct block_log {
     incarnation epoch;
     log_offset start;
@@ -97,10 +97,10 @@ private:
   bool exists_ = false;   ///< The shard has the fingerprint log.
   std::optional<block_log> blocks_; ///< None: the shard must be asked.
   std::optional<storage::index_secret> secret_; ///< Of the last block.
-  log_offset goal_;         ///< The record is to reach this offset.
+  log_offset goal_;         ///< The record should reach this offset.
   log_time goal_time_;      ///< Of the event before it.
   int64_t due_ms_ = 0;      ///< When the oldest block may have expired.
-  int64_t disk_due_ms_ = 0; ///< When it may give way to the disk again.
+  int64_t disk_due_ms_ = 0; ///< The earliest next cut for a tight disk.
   // When the log has first and last exceeded its share of the quota.
   std::optional<int64_t> over_since_ms_;
   int64_t last_over_ms_ = 0;

@@ -11,8 +11,8 @@
 
 namespace eventd::actors {
 
-/// An event can be a duplicate of one that waits for later. So while any events
-/// wait, this shows each append to the channel's SCHEDULE first.
+/// An event can be a duplicate of a delayed event. So while the channel has
+/// delayed events, this gate lets the SCHEDULE check each append first.
 class later_gate {
 public:
   later_gate(const channel_host& host, counted_queue<pending_append>& parked,
@@ -34,21 +34,21 @@ public:
   }
 
   caf::result<schedule_answer> pass_on(event_batch events,
-                                       schedule_request what) {
+                                       schedule_request request) {
     if (!host_.wiring().spawn_schedule)
       return to_caf(failure{ec::not_found, "the channel is in an engine"});
-    if (what.verb == schedule_verb::publish) {
+    if (request.verb == schedule_verb::publish) {
       if (host_.settings().is_read_only)
         return to_caf(host_.refusal_of_writes());
       may_have_waiting_ = true;
       ++passed_publishes_;
     }
     return host_.self()->delegate(schedule(), atom::schedule_v,
-                                  std::move(events), std::move(what));
+                                  std::move(events), std::move(request));
   }
 
-  bool needs_check(const pending_append& x) const {
-    return may_have_waiting_ && !x.is_checked && !x.batch.empty();
+  bool needs_check(const pending_append& pending) const {
+    return may_have_waiting_ && !pending.is_checked && !pending.batch.empty();
   }
 
   /// Asks about the oldest parked appends that are not checked yet.
@@ -57,30 +57,30 @@ public:
       return;
     auto records = std::make_shared<std::string>();
     uint32_t count = 0;
-    for (const auto& x : parked_) {
+    for (const auto& pending : parked_) {
       if (records->size() >= limits::entry_bytes_max)
         break;
-      if (x.is_checked)
+      if (pending.is_checked)
         continue;
       ++checking_;
-      records->append(x.batch.records());
-      count += static_cast<uint32_t>(x.batch.size());
+      records->append(pending.batch.records());
+      count += static_cast<uint32_t>(pending.batch.size());
     }
     host_
       .ask(schedule(), atom::schedule_v,
-           event_batch::reopen(records, 0, count).value(),
+           event_batch::reopen(records, /*position=*/0, count).value(),
            schedule_request{schedule_verb::check})
       .then(
-        [this, passed = passed_publishes_](const schedule_answer& x) {
-          if (x.total == 0 && passed == passed_publishes_)
+        [this, passed = passed_publishes_](const schedule_answer& answer) {
+          if (answer.total == 0 && passed == passed_publishes_)
             may_have_waiting_ = false;
-          end_check(x.waits);
+          end_check(answer.waits);
         },
         [this](const caf::error& why) {
-          // Damage among the waiting events must not stop all others.
+          // A damaged delayed event must not block all other events.
           if (is_retryable(from_caf(why)))
             return host_.stop(why);
-          end_check({});
+          end_check(/*waits=*/{});
         });
   }
 
@@ -97,15 +97,16 @@ private:
 
   void end_check(const std::vector<bool>& waits) {
     auto next = waits.begin();
-    for (auto& x : parked_) {
+    for (auto& pending : parked_) {
       if (checking_ == 0)
         break;
-      if (std::exchange(x.is_checked, true))
+      if (std::exchange(pending.is_checked, true))
         continue;
       --checking_;
-      auto end = next + std::min<ptrdiff_t>(waits.end() - next, x.batch.size());
+      auto end
+        = next + std::min<ptrdiff_t>(waits.end() - next, pending.batch.size());
       if (std::find(next, end, true) != end)
-        x.waits.assign(next, end);
+        pending.waits.assign(next, end);
       next = end;
     }
     checking_ = 0;
@@ -118,7 +119,7 @@ private:
   schedule_actor schedule_; ///< Null until it is needed.
   bool may_have_waiting_ = false;
   uint64_t passed_publishes_ = 0;
-  size_t checking_ = 0; ///< The parked appends that the open check is about.
+  size_t checking_ = 0; ///< How many parked appends the open check covers.
 };
 
 } // namespace eventd::actors

@@ -13,11 +13,11 @@ namespace eventd::actors {
 
 namespace {
 
-/// The finalizer of SplitMix64: each bit of `x` affects all bits of the result.
-uint64_t spread_bits(uint64_t x) {
-  x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9;
-  x = (x ^ x >> 27) * 0x94d049bb133111eb;
-  return x ^ x >> 31;
+/// The finalizer of SplitMix64: each input bit affects all bits of the result.
+uint64_t spread_bits(uint64_t bits) {
+  bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
+  bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
+  return bits ^ bits >> 31;
 }
 
 } // namespace
@@ -25,10 +25,11 @@ uint64_t spread_bits(uint64_t x) {
 std::string lineage::text() const {
   std::string out;
   out.reserve(17 * (4 + visits.size()));
-  auto put = [&out](uint64_t x) {
+  auto put = [&out](uint64_t number) {
     std::array<char, 16> digits{};
     auto* begin = digits.data();
-    out.append(begin, std::to_chars(begin, begin + digits.size(), x, 16).ptr);
+    out.append(begin,
+               std::to_chars(begin, begin + digits.size(), number, 16).ptr);
     out += ' ';
   };
   put(path);
@@ -47,31 +48,31 @@ std::string lineage::text() const {
 lineage lineage::parse(std::string_view text) {
   auto take = [&text] {
     auto word = take_word(text);
-    uint64_t x = 0;
-    std::from_chars(word.data(), word.data() + word.size(), x, 16);
-    return x;
+    uint64_t number = 0;
+    std::from_chars(word.data(), word.data() + word.size(), number, 16);
+    return number;
   };
-  lineage made;
+  lineage parsed;
   auto first = take_word(text);
   const auto* end = first.data() + first.size();
-  const auto* dot = std::from_chars(first.data(), end, made.path, 16).ptr;
+  const auto* dot = std::from_chars(first.data(), end, parsed.path, 16).ptr;
   if (dot != end)
-    std::from_chars(dot + 1, end, made.digest, 16);
-  for (auto* x : {&made.origin, &made.repliers, &made.replies})
+    std::from_chars(dot + 1, end, parsed.digest, 16);
+  for (auto* x : {&parsed.origin, &parsed.repliers, &parsed.replies})
     *x = take();
   while (!text.empty())
-    made.visits.push_back(take());
-  return made;
+    parsed.visits.push_back(take());
+  return parsed;
 }
 
 void add_digest(uint64_t digest, std::vector<attribute_view>& headers,
                 std::string& memory) {
   if (digest == 0)
     return;
-  lineage made;
+  lineage mark;
   // Only an older node uses this origin; see `lineage_after`.
-  made.digest = made.origin = digest;
-  memory = made.text();
+  mark.digest = mark.origin = digest;
+  memory = mark.text();
   std::erase_if(headers,
                 [](const auto& x) { return x.name == lineage_header; });
   if (std::ranges::count(headers, hops_header, &attribute_view::name) == 0)
@@ -93,23 +94,23 @@ std::string event_cause::text() const {
 }
 
 event_cause event_cause::parse(std::string_view text) {
-  event_cause made;
-  made.offset = parse_number(take_word(text)).value_or(0);
-  made.stored_at_ms = parse_number(take_word(text)).value_or(0);
-  made.subscription = take_word(text, '#');
-  made.through = text;
-  return made;
+  event_cause cause;
+  cause.offset = parse_number(take_word(text)).value_or(0);
+  cause.stored_at_ms = parse_number(take_word(text)).value_or(0);
+  cause.subscription = take_word(text, '#');
+  cause.through = text;
+  return cause;
 }
 
 uint64_t lineage_hash(uint64_t seed,
                       std::initializer_list<std::string_view> texts) {
-  auto x = spread_bits(seed + 0x9e3779b97f4a7c15);
+  auto hash = spread_bits(seed + 0x9e3779b97f4a7c15);
   for (auto text : texts) {
     for (auto c : text) // FNV-1a
-      x = (x ^ static_cast<unsigned char>(c)) * 0x100000001b3;
-    x = spread_bits(x + text.size());
+      hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
+    hash = spread_bits(hash + text.size());
   }
-  return x;
+  return hash;
 }
 
 uint64_t visit_mark(std::string_view namespace_name, std::string_view channel,

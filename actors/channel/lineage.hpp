@@ -17,11 +17,11 @@
 namespace eventd::actors {
 
 /// Counts the channels that an event has entered since it was published, or
-/// since it was a reply. Each event with a lineage has it.
+/// sent as a reply. Every event with a lineage has this header.
 inline constexpr std::string_view hops_header = "eventd-hops";
 
-/// Counts how often eventd has put an event, or those that it is a reply to,
-/// into a Broker.
+/// Counts how often eventd has put an event into a Broker. The count includes
+/// the events that this one is a reply to.
 inline constexpr std::string_view rounds_header = "eventd-rounds";
 
 /// As in Knative, a Broker stores a published event and 254 replies in a row.
@@ -49,8 +49,8 @@ struct lineage {
   /// The `visit_mark` of each channel that the event was in since the last
   /// reply. `hops_header` bounds their number.
   std::vector<uint64_t> visits;
-  /// If not 0, it tells the message that the event was made of from others with
-  /// the same id.
+  /// If not 0, it distinguishes the message behind this event from other
+  /// messages with the same id.
   uint64_t digest = 0;
 
   /// Returns the fields in their order, in hexadecimal, joined by spaces. But a
@@ -70,8 +70,8 @@ void add_digest(uint64_t digest, std::vector<attribute_view>& headers,
 /// Returns the lineage of a stored event. It is empty for a published one.
 lineage lineage_of(const event_view& event);
 
-/// The event that a subscription has answered, passed on or sent to its dead
-/// letter sink, and so caused another one.
+/// The event that caused another one: a subscription has replied to it, passed
+/// it on, or sent it to its dead letter sink.
 struct event_cause {
   uint64_t offset = 0;
   uint64_t stored_at_ms = 0; ///< Tells it from events of other epochs.

@@ -19,22 +19,25 @@ public:
     : host_(host), log_(log) {}
 
   /// Skips unwanted events first, since retention may have removed them.
-  void read(const read_request& x, promise_of<read_result>& promise) {
-    auto is_indexed = keep_indexed(x.wanted.get());
+  void read(const read_request& request, promise_of<read_result>& promise) {
+    auto is_indexed = keep_indexed(request.wanted.get());
     auto skip = [&](log_offset at) {
-      return is_indexed ? index_.first(*x.wanted, at) : at;
+      return is_indexed ? index_.first(*request.wanted, at) : at;
     };
-    auto from = skip(x.from);
-    auto count
-      = is_indexed ? index_.span(*x.wanted, from, x.events_max) : x.events_max;
-    log_.read({from, count, x.bytes_max, nullptr, x.lookup, x.lookup_end},
+    auto from = skip(request.from);
+    auto count = is_indexed
+                   ? index_.span(*request.wanted, from, request.events_max)
+                   : request.events_max;
+    log_.read({from, count, request.bytes_max, nullptr, request.lookup,
+               request.lookup_end},
               promise, skip);
   }
 
-  void await(const await_request& x, promise_of<log_offset>& promise) {
-    auto is_indexed = keep_indexed(x.wanted.get());
-    auto next = is_indexed ? index_.first(*x.wanted, x.seen) : x.seen;
-    if (log_.end() > next || x.wait_ms <= 0 || is_lost(x.needed)) {
+  void await(const await_request& request, promise_of<log_offset>& promise) {
+    auto is_indexed = keep_indexed(request.wanted.get());
+    auto next
+      = is_indexed ? index_.first(*request.wanted, request.seen) : request.seen;
+    if (log_.end() > next || request.wait_ms <= 0 || is_lost(request.needed)) {
       promise.deliver(log_.end());
       return;
     }
@@ -43,10 +46,11 @@ public:
         to_caf(failure{ec::overloaded, "too many readers are waiting"}));
       return;
     }
-    auto wait = std::min(x.wait_ms, limits::wait_ms_max);
-    waiter reader{x.seen, host_.now_ms() + wait, promise, x.wanted, x.needed};
+    auto wait = std::min(request.wait_ms, limits::wait_ms_max);
+    waiter reader{request.seen, host_.now_ms() + wait, promise, request.wanted,
+                  request.needed};
     if (is_indexed) {
-      for (auto key : x.wanted->keys)
+      for (auto key : request.wanted->keys)
         sleepers_by_key_.emplace(key, next_sleeper_);
       sleepers_.emplace(next_sleeper_++, std::move(reader));
       return;
@@ -55,7 +59,7 @@ public:
     host_.tick_in(wait);
   }
 
-  /// Must follow each change of the log's end.
+  /// Call it after each change of the log's end.
   void wake_for_events() {
     index_new_events();
     wake_waiters([this](const waiter& x) { return x.seen < log_.end(); });
@@ -79,18 +83,19 @@ public:
     return latest_ms;
   }
 
-  /// Lets cursors follow the end although nothing matches: after a restart
-  /// there is no index, and each subscription reads all events beyond its
+  /// Lets cursors follow the end even if nothing matches. After a restart there
+  /// is no index, and each subscription has to read all events beyond its
   /// cursor.
   void do_housekeeping(int64_t now_ms) {
     constexpr uint64_t far_behind_events = 1'024;
     // One event a second must not move thousands of cursors.
     constexpr size_t wakes_max = 64;
     auto before = sleepers_.size();
-    wake_sleepers([&](const waiter& x) {
-      return x.deadline_ms <= now_ms || x.seen < log_.start()
-             || x.seen + far_behind_events < log_.end()
-             || (x.seen < log_.end() && before - sleepers_.size() < wakes_max);
+    wake_sleepers([&](const waiter& sleeper) {
+      return sleeper.deadline_ms <= now_ms || sleeper.seen < log_.start()
+             || sleeper.seen + far_behind_events < log_.end()
+             || (sleeper.seen < log_.end()
+                 && before - sleepers_.size() < wakes_max);
     });
     // All remaining sleepers have asked since then.
     index_.expire(now_ms - 2 * limits::wait_ms_max);
@@ -137,7 +142,7 @@ private:
         index_.add(batch, hits);
     }
     if (index_.end() != log_.end()) {
-      // The events have left memory already, so everybody has to look at them.
+      // The events have left memory already, so every reader must check them.
       index_.reset(log_.end());
       while (!sleepers_.empty())
         wake_sleeper(sleepers_.begin()->first);
@@ -150,11 +155,11 @@ private:
   }
 
   void wake_sleeper(uint64_t id) {
-    auto x = sleepers_.extract(id);
-    for (auto key : x.mapped().wanted->keys)
+    auto sleeper = sleepers_.extract(id);
+    for (auto key : sleeper.mapped().wanted->keys)
       sleepers_by_key_.erase({key, id});
     EVENTD_ASSERT(!sleepers_.empty() || sleepers_by_key_.empty());
-    x.mapped().promise.deliver(log_.end());
+    sleeper.mapped().promise.deliver(log_.end());
   }
 
   template <class F>
@@ -166,10 +171,10 @@ private:
 
   template <class F>
   void wake_waiters(F is_due) {
-    std::erase_if(waiters_, [&](waiter& x) {
-      if (!is_due(x))
+    std::erase_if(waiters_, [&](waiter& reader) {
+      if (!is_due(reader))
         return false;
-      x.promise.deliver(log_.end());
+      reader.promise.deliver(log_.end());
       return true;
     });
   }

@@ -32,10 +32,10 @@ public:
     return rules.copies == copy_policy::none && rules.subscriptions.empty();
   }
 
-  /// Whether copies would go if no open message stood before them, and the
-  /// disks have room to store that message once more.
+  /// Whether a trim would remove copies if no open message came before them,
+  /// and the disks have enough free space to spill that message.
   bool should_shrink() const {
-    // The rest is enough even if all queues do so at the same time.
+    // The rest of the reserve is enough even if all queues spill at once.
     constexpr overdraft allowed{limits::disk_reserve_bytes
                                 - (uint64_t{56} << 20)};
     const auto& rules = host_.settings();
@@ -46,7 +46,7 @@ public:
     auto is_large = rules.retention_bytes != 0
                     && log_.bytes() > rules.retention_bytes + tail_bytes;
     return (is_old || is_large || drops_copies())
-           && host_.room().admit({}, allowed, 0);
+           && host_.room().admit(/*space=*/{}, allowed, /*bytes=*/0);
   }
 
   uint64_t gain_per_event() const {
@@ -87,7 +87,7 @@ public:
       finish();
   }
 
-  /// Publishers could fill the rest of the room before the next trim is due.
+  /// Publishers could use up the free space before the next trim is due.
   void trim_disk_if_giving_way() {
     if (!is_busy_ && log_.bytes() > 2 * tail_bytes && gives_way())
       trim_disk();
@@ -104,10 +104,10 @@ private:
   static constexpr int64_t interval_ms_max = 30'000;
   static constexpr int64_t retry_ms = 5'000;
 
-  /// Copies that give way leave this much for readers who follow the log live.
+  /// A trim that drops copies keeps this much for readers at the log's end.
   static constexpr int64_t tail_ms = 1'000;
 
-  /// How long readers have for a batch that memory is too short to keep. They
+  /// How long readers have to read a batch that does not fit into memory. They
   /// may wait 15 s for memory themselves.
   static constexpr int64_t oversized_batch_ms = 20'000;
   static constexpr uint64_t tail_bytes = uint64_t{256} << 10;
@@ -120,7 +120,7 @@ private:
   }
 
   /// If only the age counts, nothing can go before the oldest event expires. An
-  /// idle channel then looks at its log seldom, in case the wall clock is set.
+  /// idle channel still checks now and then, in case the wall clock is set.
   void wait_for_oldest(const trim_plan& plan) {
     constexpr int64_t wait_ms_max = 120'000;
     auto left_ms
@@ -166,9 +166,9 @@ private:
   /// Also removes the copies that all Subscriptions have passed.
   void give_way(const trim_plan& by_retention) {
     auto asked = host_.settings().subscriptions;
-    auto choose = [this, by_retention, asked](const trim_plan& x) {
+    auto choose = [this, by_retention, asked](const trim_plan& plan) {
       auto holds = gives_way() && asked == host_.settings().subscriptions;
-      propose(holds && x.start > by_retention.start ? x : by_retention);
+      propose(holds && plan.start > by_retention.start ? plan : by_retention);
     };
     host_.ask(host_.shard(), atom::cursor_v, asked)
       .then(
@@ -185,7 +185,8 @@ private:
     for (const auto& cursor : cursors)
       needed
         = std::min(needed, host_.wiring().first_needed(cursor, info.epoch));
-    auto is_full = !host_.room().admit(info.namespace_name, {}, 0);
+    auto is_full
+      = !host_.room().admit(info.namespace_name, /*allowed=*/{}, /*bytes=*/0);
     return {.retention_age_ms = is_full ? 1 : tail_ms,
             .retention_bytes = tail_bytes,
             .keep_from = needed};
@@ -235,7 +236,7 @@ private:
         [this](const caf::error&) { retry_later(); });
   }
 
-  /// Ends each round with the fingerprint log.
+  /// Ends each round by tidying the fingerprint log.
   void finish() {
     is_busy_ = !host_.settings().may_be_stale;
     if (is_busy_)

@@ -51,11 +51,11 @@ public:
   std::shared_ptr<const std::string> command; ///< For its entry; may be null.
   std::vector<bool> waits;     ///< Which events the SCHEDULE has; empty: none.
   bool is_checked = false;     ///< The SCHEDULE has seen the events.
-  bool has_position = false;   ///< Of a source, in the last event.
+  bool has_position = false;   ///< The last event has a source's position.
   bool only_finds = false;     ///< It asks for duplicates, and stores nothing.
   bool looks_far_back = false; ///< It is from one of the `retrying_sources`.
   append_reply reply;
-  /// The fingerprints of the events, if somebody has needed them already.
+  /// The fingerprints of the events. Empty until they are first needed.
   std::vector<fingerprint> prints;
   /// For each event, its copy in the older part of the window. Empty: none.
   std::vector<std::optional<log_offset>> older_copies;

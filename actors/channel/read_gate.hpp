@@ -75,8 +75,8 @@ private:
     return host_.wiring().map->lead_term(host_.info().shard);
   }
 
-  /// If this node has lost the lead and won it again, others may have stored
-  /// more.
+  /// If this node has lost the leadership and won it again, another leader may
+  /// have stored more events.
   bool is_same_term() const {
     return !host_.wiring().map || (term_.value != 0 && lead_term() == term_);
   }
@@ -112,7 +112,7 @@ private:
 
   const channel_host& host_;
   bool is_open_ = false;
-  raft_term term_; ///< In which the channel has learnt its offsets.
+  raft_term term_; ///< The term in which the channel learnt its offsets.
   std::vector<early_read> early_;
   size_t confirming_ = 0; ///< Reads that wait for the shard.
 };

@@ -15,13 +15,13 @@ uint64_t source_claims::grant(const std::string& uid, uint64_t generation,
   // A source whose node has crashed cannot release its claim.
   if (claims_.size() > limits::resources_max)
     claims_.clear();
-  auto& x = claims_[uid];
-  if (x.generation > generation)
+  auto& current = claims_[uid];
+  if (current.generation > generation)
     return 0;
   last_token_
     = std::max(last_token_ + 1, static_cast<uint64_t>(wall_ms) * tokens_per_ms);
-  x.token = last_token_;
-  x.generation = generation;
+  current.token = last_token_;
+  current.generation = generation;
   return last_token_;
 }
 

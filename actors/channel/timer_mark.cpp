@@ -17,10 +17,10 @@ namespace {
 uint64_t timer_digest(const event_view& event, const delivery_time& when) {
   auto digest = sip_hash(
     {static_cast<uint64_t>(when.ms), when.is_delay ? 1U : 0U}, event.data())[0];
-  for (const auto& x : event.attributes())
-    if (x.name != "traceparent" && x.name != "tracestate"
-        && x.name != "datacontenttype")
-      digest += lineage_hash(0, {x.name, x.value});
+  for (const auto& attribute : event.attributes())
+    if (attribute.name != "traceparent" && attribute.name != "tracestate"
+        && attribute.name != "datacontenttype")
+      digest += lineage_hash(/*seed=*/0, {attribute.name, attribute.value});
   return digest | 1U;
 }
 
@@ -45,7 +45,8 @@ event_batch with_timer_marks(const event_batch& events,
       writer.attribute(x);
     writer.data(event.data());
   }
-  return event_batch::reopen(records, 0, static_cast<uint32_t>(events.size()))
+  return event_batch::reopen(records, /*position=*/0,
+                             static_cast<uint32_t>(events.size()))
     .value();
 }
 

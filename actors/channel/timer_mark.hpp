@@ -5,8 +5,8 @@
 
 #include "actors/base/protocol/schedule.hpp"
 
-/// A timer is an event for later whose lineage has a digest of its request. So
-/// every dedup window on its way tells it from other timers with the same id
+/// A timer is a delayed event whose lineage has a digest of its request. So
+/// every dedup window on its way can tell it from other timers with the same id
 /// (decision 42). Pure.
 namespace eventd::actors {
 

@@ -10,32 +10,32 @@
 
 namespace eventd::actors {
 
-/// Knows where a channel's waiting events begin, so that a SCHEDULE reads only
-/// when one is due, and never passes a removed row twice. A value.
+/// Knows where a channel's delayed events begin, so that a SCHEDULE reads only
+/// when one is due, and never scans a removed row twice. A value.
 ///
-/// No event is before `first`. Those from there up to `next` were refused by an
-/// engine, and are passed over for a while.
+/// No event is before `first`. An engine has refused the events from there up
+/// to `next`, so the SCHEDULE skips them for a while.
 class due_cursor {
 public:
   due_key first() const { return first_; }
   due_key next() const { return next_; }
   bool has_skipped() const { return first_ < next_; }
-  bool has_skipped(const due_key& x) const { return x < next_; }
+  bool has_skipped(const due_key& key) const { return key < next_; }
 
-  /// Returns the wall time from which a read at `next` is worth it.
+  /// Returns the wall time from which a read at `next` may find a due event.
   int64_t read_ms() const { return is_exact_ ? next_.due_ms : 0; }
 
-  /// Forgets all, because a change may or may not have happened.
+  /// Forgets everything, because the outcome of a change is unknown.
   void reset() { *this = {}; }
 
-  void on_totals(const schedule_totals& x) {
-    if (x.count == 0) {
+  void on_totals(const schedule_totals& totals) {
+    if (totals.count == 0) {
       first_ = next_ = none;
       is_exact_ = true;
       return;
     }
-    first_ = std::max(first_, x.floor);
-    next_ = std::max(next_, x.floor);
+    first_ = std::max(first_, totals.floor);
+    next_ = std::max(next_, totals.floor);
   }
 
   void on_added(const due_key& lowest) {
@@ -44,14 +44,15 @@ public:
     added_ = std::min(added_, lowest);
   }
 
-  void on_cancelled(const due_key& x) {
-    if (x.due_ms == first_.due_ms)
+  void on_cancelled(const due_key& key) {
+    if (key.due_ms == first_.due_ms)
       rewind();
   }
 
   /// A read at `next` has returned this page.
-  void on_read(const schedule_page& x) {
-    move_to(x.events.empty() ? x.next.value_or(none) : x.events.front().key);
+  void on_read(const schedule_page& page) {
+    move_to(page.events.empty() ? page.next.value_or(none)
+                                : page.events.front().key);
     added_ = none;
     is_exact_ = true;
   }
@@ -63,9 +64,9 @@ public:
       move_to(std::min(back.after(), added_));
   }
 
-  void on_refused(const due_key& x) {
-    if (next_ == x)
-      next_ = x.after();
+  void on_refused(const due_key& key) {
+    if (next_ == key)
+      next_ = key.after();
   }
 
   /// Goes back to the events that were skipped.
@@ -77,15 +78,15 @@ public:
 private:
   static constexpr due_key none{INT64_MAX, 0, 0};
 
-  void move_to(const due_key& x) {
-    if (!has_skipped() && x != none)
-      first_ = x;
-    next_ = x;
+  void move_to(const due_key& key) {
+    if (!has_skipped() && key != none)
+      first_ = key;
+    next_ = key;
   }
 
   due_key first_;
   due_key next_;
-  due_key added_ = none;  ///< The lowest that has come since the last read.
+  due_key added_ = none;  ///< The lowest key added since the last read.
   bool is_exact_ = false; ///< Otherwise the event at `next_` may be gone.
 };
 

@@ -9,7 +9,7 @@
 
 namespace eventd::actors {
 
-/// Remembers when the last events of a channel were cancelled. A value.
+/// Remembers the times of a channel's most recent cancels. A value.
 class recent_cancels {
 public:
   static constexpr size_t size_max = 1'000;
@@ -25,11 +25,12 @@ public:
   int64_t find(std::string_view source, std::string_view id,
                int64_t after_ms = 0) const {
     auto id_hash = hash(id);
-    for (const auto& x : cancels_) {
-      if (x.at_ms <= after_ms)
+    for (const auto& entry : cancels_) {
+      if (entry.at_ms <= after_ms)
         break;
-      if (x.id == id_hash && (source.empty() || x.source == hash(source)))
-        return x.at_ms;
+      if (entry.id == id_hash
+          && (source.empty() || entry.source == hash(source)))
+        return entry.at_ms;
     }
     return 0;
   }

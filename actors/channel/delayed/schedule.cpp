@@ -18,7 +18,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// A round reads so many whole events for finds and cancels, or for a list.
+/// The most whole events that one round reads for finds and cancels, or a list.
 constexpr size_t round_cancels_max = 64;
 constexpr uint64_t round_listed_max = 1'000;
 
@@ -28,7 +28,7 @@ constexpr uint64_t release_events_max = 4'096;
 /// The wall clock may jump, so it is read this often while an event waits.
 constexpr int64_t schedule_sleep_ms_max = 2'000;
 
-/// An event that is due for so long, and has not entered, is overdue.
+/// An event is overdue if it is still unpublished this long after its due time.
 constexpr int64_t overdue_ms = 5'000;
 
 constexpr int64_t release_retry_ms = 250;
@@ -50,9 +50,10 @@ caf::behavior schedule_impl::make_behavior() {
       wakes_.erase(wakes_.begin(), wakes_.upper_bound(clock_ms(this)));
       turn();
     },
-    [this](atom::configure, const channel_settings& x) {
-      is_repeatable_ = x.dedup_window_ms > 0;
-      in_engine_.set_window(x.topic ? x.topic->dedup_window_ms : 0);
+    [this](atom::configure, const channel_settings& settings) {
+      is_repeatable_ = settings.dedup_window_ms > 0;
+      in_engine_.set_window(settings.topic ? settings.topic->dedup_window_ms
+                                           : 0);
     },
   };
 }
@@ -68,24 +69,24 @@ void schedule_impl::on_exit() {
 }
 
 void schedule_impl::take(event_batch events, schedule_request request) {
-  queued x{{std::move(events), std::move(request)}, make_response_promise()};
-  auto bytes = x.job.events.records().size();
+  queued item{{std::move(events), std::move(request)}, make_response_promise()};
+  auto bytes = item.job.events.records().size();
   // The CHANNEL has one check open at a time, and publishes wait behind it.
-  if (x.job.request.verb != schedule_verb::check
+  if (item.job.request.verb != schedule_verb::check
       && (queue_.size() >= limits::channel_queue_requests_max
           || queue_bytes_ + bytes > limits::channel_queue_bytes_max)) {
-    x.promise.deliver(to_caf(failure{
+    item.promise.deliver(to_caf(failure{
       ec::overloaded, "too many requests about delayed events are waiting"}));
     return;
   }
   queue_bytes_ += bytes;
-  queue_.push_back(std::move(x));
+  queue_.push_back(std::move(item));
   turn();
 }
 
 // -- rounds -------------------------------------------------------------------
 
-/// A round in memory may end inside the call that begins it.
+/// With a store in memory, a round may end inside the call that begins it.
 void schedule_impl::turn() {
   if (getf(is_shutting_down_flag) || std::exchange(is_turning_, true))
     return;
@@ -126,41 +127,41 @@ void schedule_impl::end_round() {
 }
 
 void schedule_impl::sync() {
-  store_->sync([this](const result<channel_place>& x) {
-    if (!x) {
+  store_->sync([this](const result<channel_place>& place) {
+    if (!place) {
       queue_bytes_ = 0;
-      for (auto& y : std::exchange(queue_, {}))
-        y.promise.deliver(to_caf(x.error()));
+      for (auto& item : std::exchange(queue_, {}))
+        item.promise.deliver(to_caf(place.error()));
       entered_.reset();
-      return hold_back(x.error());
+      return hold_back(place.error());
     }
-    if (std::exchange(term_, x->term) != x->term) {
-      // Another node may have removed them, or added others.
+    if (std::exchange(term_, place->term) != place->term) {
+      // Another node may have removed events, or added others.
       cursor_.reset();
       entered_.reset();
     }
-    totals_ = x->scheduled;
+    totals_ = place->scheduled;
     cursor_.on_totals(totals_);
     is_synced_ = true;
     end_round();
   });
 }
 
-void schedule_impl::read(schedule_query what,
+void schedule_impl::read(schedule_query query,
                          std::function<void(schedule_page)> then) {
   if (totals_.count == 0)
     return then({});
-  what.total = totals_.count;
-  store_->read(std::move(what),
-               [this, then = std::move(then)](result<schedule_page> x) {
-                 x ? then(std::move(*x)) : fail_round(x.error());
+  query.total = totals_.count;
+  store_->read(std::move(query),
+               [this, then = std::move(then)](result<schedule_page> page) {
+                 page ? then(std::move(*page)) : fail_round(page.error());
                });
 }
 
-void schedule_impl::change(storage::command x,
+void schedule_impl::change(storage::command command,
                            std::function<void(raft_index)> then) {
   is_synced_ = false;
-  store_->change(std::move(x),
+  store_->change(std::move(command),
                  [this, then = std::move(then)](const result<raft_index>& at) {
                    if (at)
                      return then(*at);
@@ -170,14 +171,14 @@ void schedule_impl::change(storage::command x,
 }
 
 void schedule_impl::confirm_and_answer() {
-  store_->confirm([this](const result<raft_index>& x) {
-    is_synced_ = x.has_value();
-    x ? answer_round() : fail_round(x.error());
+  store_->confirm([this](const result<raft_index>& confirmed) {
+    is_synced_ = confirmed.has_value();
+    confirmed ? answer_round() : fail_round(confirmed.error());
   });
 }
 
 void schedule_impl::answer_round() {
-  // The CHANNEL stops checking when it hears that nothing is left.
+  // The CHANNEL stops checking when an answer says that no events are left.
   auto is_publish = [](const queued& x) {
     return x.job.request.verb == schedule_verb::publish;
   };
@@ -218,37 +219,37 @@ void schedule_impl::serve() {
   auto jobs_max = has_events                     ? SIZE_MAX
                   : verb == list || verb == send ? 1
                                                  : round_cancels_max;
-  schedule_query what{has_events ? schedule_query::kind::by_hash
-                                 : schedule_query::kind::by_id};
+  schedule_query query{has_events ? schedule_query::kind::by_hash
+                                  : schedule_query::kind::by_id};
   size_t bytes = 0;
-  std::erase_if(queue_, [&](queued& x) {
-    auto& [events, request, hashes, answer] = x.job;
+  std::erase_if(queue_, [&](queued& item) {
+    auto& [events, request, hashes, answer] = item.job;
     if (request.verb != verb || request.is_accepted != is_accepted
         || jobs_.size() >= jobs_max || bytes >= limits::entry_bytes_max)
       return false;
     queue_bytes_ -= events.records().size();
-    if (verb == publish && answer_at_once(x))
+    if (verb == publish && answer_at_once(item))
       return true;
     bytes += events.records().size();
     for (size_t i = 0; i < events.size(); ++i)
       hashes.push_back(hash_of(events[i]));
     if (answer.needs_marks)
       events = with_timer_marks(events, request.when);
-    what.with_sizes |= request.when.replaces;
+    query.with_sizes |= request.when.replaces;
     if (!has_events) {
       hashes = {hash_of(request.source, request.id)};
       answer.cancelled_ms = cancels_.find(request.source, request.id);
     }
-    what.hashes.insert(what.hashes.end(), hashes.begin(), hashes.end());
-    jobs_.push_back(std::move(x.job));
-    promises_.push_back(std::move(x.promise));
+    query.hashes.insert(query.hashes.end(), hashes.begin(), hashes.end());
+    jobs_.push_back(std::move(item.job));
+    promises_.push_back(std::move(item.promise));
     return true;
   });
   if (jobs_.empty())
     return end_round();
   if (verb == list)
     return this->list();
-  read(std::move(what), [this, verb](schedule_page found) {
+  read(std::move(query), [this, verb](schedule_page found) {
     if (verb == publish)
       this->publish(found);
     else if (verb == send)
@@ -262,47 +263,49 @@ void schedule_impl::serve() {
   });
 }
 
-/// Gives a publish its time. One for now needs to wait only behind events that
-/// are due, because it may have the same time as those.
-bool schedule_impl::answer_at_once(queued& x) {
+/// Sets the due time of a publish, and answers it if it need not wait. One that
+/// is due now waits only behind due events, since it may share their time.
+bool schedule_impl::answer_at_once(queued& item) {
   if (!knows_time(wiring_.map.get())) {
-    x.promise.deliver(
+    item.promise.deliver(
       to_caf(failure{ec::not_ready, std::string{why_time_is_unknown}}));
     return true;
   }
   auto now_ms = wiring_.wall_ms();
-  auto& [events, request, hashes, answer] = x.job;
+  auto& [events, request, hashes, answer] = item.job;
   auto due_ms = due_time(request.when, now_ms);
   if (!due_ms) {
-    x.promise.deliver(to_caf(due_ms.error()));
+    item.promise.deliver(to_caf(due_ms.error()));
     return true;
   }
   answer.due_ms = *due_ms;
   auto is_timer
     = *due_ms > now_ms || request.must_wait || request.when.replaces;
-  // An engine knows a timer only with its mark, also when a late repeat comes.
+  // An engine recognises a timer only by its mark. Late duplicates need it too.
   answer.needs_marks = request.may_mark && (is_timer || has_engine_);
   for (size_t i = 0; i < events.size() && request.seen_ms != 0; ++i)
     answer.cancelled_ms = std::max(
       answer.cancelled_ms,
       cancels_.find(events[i].source(), events[i].id(), request.seen_ms));
-  auto is_due = [now_ms](const auto& y) { return y.answer.due_ms <= now_ms; };
+  auto is_due
+    = [now_ms](const auto& job) { return job.answer.due_ms <= now_ms; };
   if (answer.cancelled_ms == 0
       && (is_timer || cursor_.next().due_ms <= now_ms
           || std::ranges::any_of(jobs_, is_due)))
     return false;
-  x.promise.deliver(answer);
+  item.promise.deliver(answer);
   return true;
 }
 
 void schedule_impl::publish(const schedule_page& waiting) {
-  auto go_on = [this, waiting](const result<std::vector<append_result>>& x) {
-    if (!x)
-      return fail_round(x.error());
-    add(sort_out(jobs_, waiting, *x, wiring_.wall_ms()),
-        jobs_.front().request.is_accepted ? work_kind::move
-                                          : work_kind::publish);
-  };
+  auto go_on
+    = [this, waiting](const result<std::vector<append_result>>& in_window) {
+        if (!in_window)
+          return fail_round(in_window.error());
+        add(sort_out(jobs_, waiting, *in_window, wiring_.wall_ms()),
+            jobs_.front().request.is_accepted ? work_kind::move
+                                              : work_kind::publish);
+      };
   if (has_engine_) {
     hold_behind_engine(waiting);
     return go_on(find_in_engine(batch_of(jobs_)));
@@ -311,8 +314,8 @@ void schedule_impl::publish(const schedule_page& waiting) {
                                       batch_of(jobs_));
 }
 
-/// The windows of an engine's partitions see a repeat only when it enters.
-/// Until then, it would stand in the way of the next timer with its id.
+/// An engine's partitions detect a duplicate only when it is published to them.
+/// Until then, the duplicate would block the next timer with its id.
 std::vector<append_result>
 schedule_impl::find_in_engine(const event_batch& events) {
   log_time now{static_cast<uint64_t>(wiring_.wall_ms())};
@@ -345,32 +348,32 @@ void schedule_impl::hold_behind_engine(const schedule_page& waiting) {
           job.hashes, [&sent](const auto& x) { return sent.contains(x); });
 }
 
-void schedule_impl::add(storage::schedule_events what, work_kind kind) {
-  if (what.events.empty())
+void schedule_impl::add(storage::schedule_events command, work_kind kind) {
+  if (command.events.empty())
     return confirm_and_answer();
   uint64_t bytes = 0;
   auto first_ms = INT64_MAX;
-  for (const auto& x : what.events) {
-    bytes += scheduled_bytes(x.record.size());
-    first_ms = std::min(first_ms, x.key.due_ms);
+  for (const auto& event : command.events) {
+    bytes += scheduled_bytes(event.record.size());
+    first_ms = std::min(first_ms, event.key.due_ms);
   }
-  for (const auto& x : what.replaced)
-    bytes -= std::min(bytes, x.bytes);
+  for (const auto& event : command.replaced)
+    bytes -= std::min(bytes, event.bytes);
   if (auto ok = store_->admit(bytes, kind); !ok) {
-    is_synced_ = false; // Other channels may make room.
+    is_synced_ = false; // Other channels may free some space.
     return fail_round(ok.error());
   }
-  for (const auto& x : what.replaced)
-    cursor_.on_cancelled(x.key);
-  what.id = id_;
-  what.version = totals_.version;
-  change(std::move(what), [this, first_ms](raft_index at) {
+  for (const auto& event : command.replaced)
+    cursor_.on_cancelled(event.key);
+  command.id = id_;
+  command.version = totals_.version;
+  change(std::move(command), [this, first_ms](raft_index at) {
     cursor_.on_added({first_ms, at.value, 0});
     answer_round();
   });
 }
 
-/// Replaces the event by itself, with the time now.
+/// Replaces the event with a copy that is due now.
 void schedule_impl::send_now(schedule_page found) {
   auto& job = jobs_.front();
   auto event = take_found(job, found);
@@ -388,22 +391,22 @@ void schedule_impl::send_now(schedule_page found) {
 
 /// Also serves `find` and `get`, which remove nothing.
 void schedule_impl::cancel(schedule_page found) {
-  removal made{id_, totals_.version, cursor_.first(), {}};
+  removal command{id_, totals_.version, cursor_.first(), {}};
   auto now_ms = wiring_.wall_ms();
   for (auto& job : jobs_) {
     job.answer.due_ms = now_ms;
-    auto x = take_found(job, found);
-    if (!x || job.request.verb != schedule_verb::cancel)
+    auto event = take_found(job, found);
+    if (!event || job.request.verb != schedule_verb::cancel)
       continue;
-    job.answer.is_too_late = may_be_in_engine(x->key);
+    job.answer.is_too_late = may_be_in_engine(event->key);
     if (!job.answer.is_too_late)
-      made.events.push_back(removal_item(*x));
+      command.events.push_back(removal_item(*event));
   }
-  if (made.events.empty())
+  if (command.events.empty())
     return confirm_and_answer();
-  for (const auto& x : made.events)
+  for (const auto& x : command.events)
     cursor_.on_cancelled(x.key);
-  change(std::move(made), [this](raft_index) {
+  change(std::move(command), [this](raft_index) {
     for (const auto& job : jobs_)
       if (!job.answer.events.empty() && !job.answer.is_too_late)
         cancels_.add(job.request.source, job.request.id, wiring_.wall_ms());
@@ -413,11 +416,11 @@ void schedule_impl::cancel(schedule_page found) {
 
 void schedule_impl::list() {
   const auto& request = jobs_.front().request;
-  schedule_query what;
-  what.from = std::max(request.from, cursor_.first());
-  what.events_max = std::clamp<uint64_t>(request.limit, 1, round_listed_max);
-  what.bytes_max = limits::entry_bytes_max;
-  read(std::move(what), [this](const schedule_page& page) {
+  schedule_query query;
+  query.from = std::max(request.from, cursor_.first());
+  query.events_max = std::clamp<uint64_t>(request.limit, 1, round_listed_max);
+  query.bytes_max = limits::entry_bytes_max;
+  read(std::move(query), [this](const schedule_page& page) {
     auto& answer = jobs_.front().answer;
     for (const auto& x : page.events)
       answer.events.push_back(listed(x));
@@ -454,14 +457,14 @@ bool schedule_impl::has_permit() {
 
 void schedule_impl::release() {
   is_releasing_ = true;
-  schedule_query what;
-  what.from = cursor_.next();
-  what.until_ms = wiring_.wall_ms();
-  what.events_max = lone_events_ > 0 ? 1 : release_events_max;
-  what.bytes_max = limits::entry_bytes_max;
+  schedule_query query;
+  query.from = cursor_.next();
+  query.until_ms = wiring_.wall_ms();
+  query.events_max = lone_events_ > 0 ? 1 : release_events_max;
+  query.bytes_max = limits::entry_bytes_max;
   if (!cursor_.has_skipped())
     rewind_ms_ = clock_ms(this) + skipped_retry_ms;
-  read(std::move(what), [this](const schedule_page& page) {
+  read(std::move(query), [this](const schedule_page& page) {
     if (page.events.empty() && !page.next && !cursor_.has_skipped())
       skip_problem_ = "their rows are missing on this node";
     cursor_.on_read(page);
@@ -483,14 +486,14 @@ void schedule_impl::release() {
 }
 
 schedule_impl::removal schedule_impl::removal_of(const schedule_page& page) {
-  removal made{id_, {}, {}, {}};
-  std::ranges::transform(page.events, std::back_inserter(made.events),
+  removal command{id_, {}, {}, {}};
+  std::ranges::transform(page.events, std::back_inserter(command.events),
                          removal_item);
-  return made;
+  return command;
 }
 
-/// One entry appends the events and removes their rows. But the CHANNEL makes
-/// none if it is in memory, or if all are duplicates.
+/// One entry appends the events and removes their rows. But the CHANNEL writes
+/// no entry if it is in memory, or if all events are duplicates.
 void schedule_impl::append_to_log(const schedule_page& page,
                                   event_batch events) {
   auto gone = removal_of(page);
@@ -499,16 +502,17 @@ void schedule_impl::append_to_log(const schedule_page& page,
   shared_bytes command{
     std::make_shared<const std::string>(storage::encode(gone))};
   is_synced_ = false;
-  auto go_on = [this, gone = std::move(gone)](const result<append_result>& x) {
-    if (!x) {
-      cursor_.reset();
-      return hold_back(x.error());
-    }
-    problem_.clear();
-    if (x->stored == 0 || wiring_.info.in_memory)
-      entered_ = gone;
-    end_round();
-  };
+  auto go_on
+    = [this, gone = std::move(gone)](const result<append_result>& appended) {
+        if (!appended) {
+          cursor_.reset();
+          return hold_back(appended.error());
+        }
+        problem_.clear();
+        if (appended->stored == 0 || wiring_.info.in_memory)
+          entered_ = gone;
+        end_round();
+      };
   ask_for<append_result>(*this, std::move(go_on), wiring_.log,
                          atom::append_due_v, std::move(events),
                          std::move(command));
@@ -521,7 +525,7 @@ void schedule_impl::append_to_engine(const schedule_page& page,
                events, term = term_](const result<append_result>& done) {
     is_at_engine_ = false;
     log_time now{static_cast<uint64_t>(wiring_.wall_ms())};
-    // The window of a duplicate has begun earlier.
+    // A duplicate's window began earlier, with its original.
     if (done && done->duplicates == 0)
       for (size_t i = 0; i < events.size(); ++i)
         in_engine_.add(events[i], log_offset{in_engine_.next_number()}, now);
@@ -535,11 +539,11 @@ void schedule_impl::append_to_engine(const schedule_page& page,
     ask_for<append_result>(*this, hear, *whole, atom::append_v, events);
   };
   tried_ms_ = std::max(tried_ms_, page.events.back().key.due_ms);
-  // A node that has lost the lead may not know of a cancel.
-  store_->confirm([this, send](const result<raft_index>& x) {
-    is_synced_ = is_at_engine_ = x.has_value();
-    if (!x)
-      return hold_back(x.error());
+  // A node that has lost the leadership may not know of a cancel.
+  store_->confirm([this, send](const result<raft_index>& confirmed) {
+    is_synced_ = is_at_engine_ = confirmed.has_value();
+    if (!confirmed)
+      return hold_back(confirmed.error());
     ask_for<channel_actor>(*this, send, wiring_.directory, atom::lookup_v,
                            wiring_.info.namespace_name + '/'
                              + std::string{whole_name(wiring_.info.name)});
@@ -597,17 +601,17 @@ std::string schedule_impl::why_overdue() const {
 }
 
 void schedule_impl::report() {
-  schedule_report made;
+  schedule_report status;
   if (totals_.count > 0) {
     if (!has_looked_ && problem_.empty() && cursor_.read_ms() == 0
         && knows_time(wiring_.map.get()))
       return;
-    made = {totals_.count, totals_.bytes,
-            std::max(cursor_.first(), totals_.floor).due_ms};
-    if (made.first_ms <= wiring_.wall_ms() - overdue_ms)
-      made.problem = why_overdue();
+    status = {totals_.count, totals_.bytes,
+              std::max(cursor_.first(), totals_.floor).due_ms};
+    if (status.first_ms <= wiring_.wall_ms() - overdue_ms)
+      status.problem = why_overdue();
   }
-  if (made == reported_ || !wiring_.supervisor)
+  if (status == reported_ || !wiring_.supervisor)
     return;
   auto now_ms = clock_ms(this);
   if (now_ms < report_ms_) {
@@ -617,8 +621,8 @@ void schedule_impl::report() {
     return;
   }
   report_ms_ = now_ms + schedule_report_ms;
-  send(wiring_.supervisor, atom::report_v, wiring_.info.id, made);
-  reported_ = std::move(made);
+  send(wiring_.supervisor, atom::report_v, wiring_.info.id, status);
+  reported_ = std::move(status);
 }
 
 void schedule_impl::sleep() {

@@ -16,8 +16,8 @@
 
 namespace eventd::actors {
 
-/// The SCHEDULE of a channel in an engine is called by this id, which neither a
-/// partition nor the BRIDGE has. Any other is called through its CHANNEL.
+/// This id addresses the SCHEDULE of a channel in an engine. No partition or
+/// BRIDGE has it. Any other SCHEDULE is reached through its CHANNEL.
 constexpr channel_id schedule_id(channel_id whole) {
   return partition_id(whole, partitions_max + 1);
 }
@@ -35,7 +35,7 @@ struct schedule_wiring {
   std::shared_ptr<const shard_map> map;           ///< Null: alone.
 };
 
-/// SCHEDULE keeps the events that wait for one channel, and appends each when
+/// SCHEDULE keeps the delayed events of one channel, and appends each when
 /// it is due. Besides `schedule_actor`, it takes `configure` with the channel's
 /// settings. Thread: scheduler. Blocking: never.
 schedule_actor spawn_schedule(caf::actor_system& system,

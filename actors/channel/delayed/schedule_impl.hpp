@@ -46,17 +46,17 @@ private:
   void end_round();
   void sync();
   void serve();
-  bool answer_at_once(queued& x);
+  bool answer_at_once(queued& item);
   void publish(const schedule_page& waiting);
   void hold_behind_engine(const schedule_page& waiting);
-  void add(storage::schedule_events what, work_kind kind);
+  void add(storage::schedule_events command, work_kind kind);
   void send_now(schedule_page found);
   std::vector<append_result> find_in_engine(const event_batch& events);
   bool may_be_in_engine(const due_key& key) const;
   void cancel(schedule_page found);
   void list();
-  void read(schedule_query what, std::function<void(schedule_page)> then);
-  void change(storage::command x, std::function<void(raft_index)> then);
+  void read(schedule_query query, std::function<void(schedule_page)> then);
+  void change(storage::command command, std::function<void(raft_index)> then);
   void confirm_and_answer();
   void answer_round();
   void fail_round(const failure& why);
@@ -102,16 +102,16 @@ private:
   std::vector<caf::response_promise> promises_; ///< One for each of them.
 
   permit_ptr permit_;              ///< For this release, or for the next.
-  bool is_at_engine_ = false;      ///< An append is on its way there.
-  std::optional<removal> entered_; ///< Their rows are still to be removed.
+  bool is_at_engine_ = false;      ///< An append to the engine is in flight.
+  std::optional<removal> entered_; ///< Published, but not removed yet.
   int64_t tried_ms_ = 0;     ///< The engine may have what was due by then.
-  size_t lone_events_ = 0;   ///< So many go alone, to find one that is refused.
+  size_t lone_events_ = 0;   ///< How many go singly, to find a refused one.
   std::string problem_;      ///< Why the last release has failed.
-  std::string skip_problem_; ///< Why an event is passed over.
+  std::string skip_problem_; ///< Why an event is skipped.
   // By the steady clock:
-  int64_t resume_ms_ = 0; ///< After a failure, only requests are served before.
+  int64_t resume_ms_ = 0; ///< After a failure, no release before this time.
   int64_t rewind_ms_ = 0; ///< When skipped events are tried again.
-  int64_t report_ms_ = 0; ///< The next report is not sent before.
+  int64_t report_ms_ = 0; ///< The earliest time for the next report.
   std::set<int64_t> wakes_;
 
   bool has_looked_ = false; ///< It knows when the first event is due.

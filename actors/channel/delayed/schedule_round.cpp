@@ -16,10 +16,10 @@ namespace eventd::actors {
 
 namespace {
 
-/// It is no secret: whoever may publish can make a duplicate anyway.
+/// The key need not be secret: any publisher can send a duplicate anyway.
 constexpr sip_words schedule_hash_key{};
 
-/// Builds the change of a round, in which each publish sees those before it.
+/// Builds the change for one round. Each publish sees the ones before it.
 class publish_round {
 public:
   explicit publish_round(const schedule_page& waiting) : waiting_(waiting) {
@@ -56,8 +56,8 @@ public:
 private:
   const schedule_page& waiting_;
   storage::schedule_events change_;
-  std::map<event_hash, size_t> old_;   ///< Places in `waiting_`.
-  std::map<event_hash, size_t> added_; ///< Places in `change_`.
+  std::map<event_hash, size_t> old_;   ///< Indices into `waiting_`.
+  std::map<event_hash, size_t> added_; ///< Indices into `change_`.
 };
 
 } // namespace
@@ -65,20 +65,20 @@ private:
 event_hash hash_of(std::string_view source, std::string_view id) {
   auto words
     = sip_hash(schedule_hash_key, std::string{source}.append(1, '\0') += id);
-  event_hash made{};
-  std::memcpy(made.data(), words.data(), id_hash_bytes);
-  return made;
+  event_hash hash{};
+  std::memcpy(hash.data(), words.data(), id_hash_bytes);
+  return hash;
 }
 
 event_hash hash_of(const event_view& event) {
-  auto made = hash_of(event.source(), event.id());
+  auto hash = hash_of(event.source(), event.id());
   if (event.find_header(hops_header)) {
     std::string key;
     write_dedup_key(key, event);
     auto word = sip_hash(schedule_hash_key, key)[0] | 1U;
-    std::memcpy(&made[id_hash_bytes], &word, made.size() - id_hash_bytes);
+    std::memcpy(&hash[id_hash_bytes], &word, hash.size() - id_hash_bytes);
   }
-  return made;
+  return hash;
 }
 
 result<int64_t> due_time(const delivery_time& when, int64_t now_ms) {
@@ -92,7 +92,7 @@ result<int64_t> due_time(const delivery_time& when, int64_t now_ms) {
                      + format_time(now_ms + limits::delay_ms_max) + " at most"};
   if (ahead_ms <= 0)
     return now_ms;
-  // A part of this millisecond is over already, and no event may be early.
+  // Part of this millisecond has already passed, and no event may be early.
   return now_ms + ahead_ms + (when.is_delay ? 1 : 0);
 }
 
@@ -147,46 +147,49 @@ bool mark_waiting(std::span<schedule_job> jobs, const schedule_page& waiting) {
 
 std::optional<scheduled_event> take_found(schedule_job& job,
                                           schedule_page& found) {
-  auto is_meant = [&job](const scheduled_event& y) {
-    return has_same_id(y.hash, job.hashes.front());
+  auto is_meant = [&job](const scheduled_event& other) {
+    return has_same_id(other.hash, job.hashes.front());
   };
-  auto x = std::ranges::find_if(found.events, is_meant);
-  if (x == found.events.end())
+  auto match = std::ranges::find_if(found.events, is_meant);
+  if (match == found.events.end())
     return {};
-  auto event = *x;
+  auto event = *match;
   job.answer.events = {listed(event)};
   if (job.request.verb == schedule_verb::get)
     if (auto whole = batch_of({&event, 1}))
       job.answer.events[0].whole = std::move(*whole);
-  job.answer.has_more = std::ranges::any_of(found.events, [&](const auto& y) {
-    return is_meant(y) && y.key != event.key;
-  });
+  job.answer.has_more
+    = std::ranges::any_of(found.events, [&](const auto& other) {
+        return is_meant(other) && other.key != event.key;
+      });
   // Only one cancel can succeed.
   if (job.request.verb == schedule_verb::cancel)
-    std::erase_if(found.events,
-                  [&event](const auto& y) { return y.key == event.key; });
+    std::erase_if(found.events, [&event](const auto& other) {
+      return other.key == event.key;
+    });
   return event;
 }
 
-listed_event listed(const scheduled_event& x) {
-  auto event = event_view::parse(std::string_view{x.record}.substr(
-    std::min(sizeof(uint32_t), x.record.size())));
+listed_event listed(const scheduled_event& scheduled) {
+  auto event = event_view::parse(std::string_view{scheduled.record}.substr(
+    std::min(sizeof(uint32_t), scheduled.record.size())));
   if (!event)
-    return {x.key, {}, {}, {}};
-  return {x.key, std::string{event->source()}, std::string{event->id()},
+    return {scheduled.key, {}, {}, {}};
+  return {scheduled.key, std::string{event->source()}, std::string{event->id()},
           std::string{event->type()},
           std::string{event->find("subject").value_or(attribute_view{}).value}};
 }
 
-storage::unschedule_events::item removal_item(const scheduled_event& x) {
-  return {x.key, x.hash, scheduled_bytes(x.record.size())};
+storage::unschedule_events::item removal_item(const scheduled_event& event) {
+  return {event.key, event.hash, scheduled_bytes(event.record.size())};
 }
 
 result<event_batch> batch_of(std::span<const scheduled_event> events) {
   auto records = std::make_shared<std::string>();
   for (const auto& x : events)
     records->append(x.record);
-  return event_batch::open(records, 0, static_cast<uint32_t>(events.size()));
+  return event_batch::open(records, /*position=*/0,
+                           static_cast<uint32_t>(events.size()));
 }
 
 event_batch batch_of(std::span<const schedule_job> jobs) {
@@ -194,11 +197,13 @@ event_batch batch_of(std::span<const schedule_job> jobs) {
     return jobs.front().events;
   auto records = std::make_shared<std::string>();
   size_t count = 0;
-  for (const auto& x : jobs) {
-    records->append(x.events.records());
-    count += x.events.size();
+  for (const auto& job : jobs) {
+    records->append(job.events.records());
+    count += job.events.size();
   }
-  return event_batch::reopen(records, 0, static_cast<uint32_t>(count)).value();
+  return event_batch::reopen(records, /*position=*/0,
+                             static_cast<uint32_t>(count))
+    .value();
 }
 
 } // namespace eventd::actors

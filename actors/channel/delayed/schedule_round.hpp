@@ -10,11 +10,11 @@
 #include "actors/base/protocol/messages.hpp"
 #include "storage/state/command.hpp"
 
-/// What a SCHEDULE decides about the requests that it serves together. Pure.
+/// A SCHEDULE's decisions about the requests that it serves together. Pure.
 namespace eventd::actors {
 
-/// Both are stored, so they are the same in every build. For a published event
-/// they are equal.
+/// These hashes are stored, so they must be the same in every build. For an
+/// event that comes from a publisher, both functions return the same hash.
 event_hash hash_of(const event_view& event);
 event_hash hash_of(std::string_view source, std::string_view id);
 
@@ -25,7 +25,7 @@ struct schedule_job {
   schedule_answer answer = {};
 };
 
-/// Returns the wall time at which a publish is due, but none before now.
+/// Returns the wall time at which a publish is due, but not before `now_ms`.
 /// @errors `ec::invalid_request` if it is too far ahead
 result<int64_t> due_time(const delivery_time& when, int64_t now_ms);
 
@@ -39,16 +39,16 @@ storage::schedule_events sort_out(std::span<schedule_job> jobs,
                                   std::span<const append_result> in_window,
                                   int64_t now_ms);
 
-/// Answers checks, and returns whether any of their events waits.
+/// Answers checks. Returns whether any of their events is already scheduled.
 bool mark_waiting(std::span<schedule_job> jobs, const schedule_page& waiting);
 
 /// Answers a request for one event. A cancel takes it out of `found`.
 std::optional<scheduled_event> take_found(schedule_job& job,
                                           schedule_page& found);
 
-listed_event listed(const scheduled_event& x);
+listed_event listed(const scheduled_event& scheduled);
 
-storage::unschedule_events::item removal_item(const scheduled_event& x);
+storage::unschedule_events::item removal_item(const scheduled_event& event);
 
 /// @errors `ec::corrupt_record`
 result<event_batch> batch_of(std::span<const scheduled_event> events);

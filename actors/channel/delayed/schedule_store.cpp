@@ -29,34 +29,34 @@ public:
     : self_(self), wiring_(wiring) {}
 
   void sync(handler<channel_place> then) override {
-    auto note = [this, then](result<channel_place> x) {
-      if (x && !x->known)
+    auto note = [this, then](result<channel_place> place) {
+      if (place && !place->known)
         return then(failure{ec::not_found, "the channel was deleted"});
-      if (x) {
-        term_ = x->term;
-        shard_bytes_ = x->shard_scheduled_bytes;
+      if (place) {
+        term_ = place->term;
+        shard_bytes_ = place->shard_scheduled_bytes;
       }
-      then(std::move(x));
+      then(std::move(place));
     };
     ask_for<channel_place>(self_, note, wiring_.shard, atom::admit_v,
                            whole_id(wiring_.info.id));
   }
 
-  void read(schedule_query what, handler<schedule_page> then) override {
-    what.shard = wiring_.info.shard;
-    what.channel = whole_id(wiring_.info.id);
+  void read(schedule_query query, handler<schedule_page> then) override {
+    query.shard = wiring_.info.shard;
+    query.channel = whole_id(wiring_.info.id);
     ask_for<schedule_page>(self_, std::move(then), wiring_.reader, atom::read_v,
-                           std::move(what));
+                           std::move(query));
   }
 
-  void change(storage::command x, handler<raft_index> then) override {
+  void change(storage::command command, handler<raft_index> then) override {
     auto note = [then](const result<proposed>& done) {
       then(done ? result<raft_index>{done->index} : done.error());
     };
-    ask_for<proposed>(
-      self_, note, wiring_.shard, atom::propose_v,
-      shared_bytes{std::make_shared<const std::string>(storage::encode(x)),
-                   allowed_.disk});
+    ask_for<proposed>(self_, note, wiring_.shard, atom::propose_v,
+                      shared_bytes{std::make_shared<const std::string>(
+                                     storage::encode(command)),
+                                   allowed_.disk});
   }
 
   void confirm(handler<raft_index> then) override {
@@ -66,11 +66,11 @@ public:
       = self_.clock().now().time_since_epoch() / std::chrono::microseconds{1};
     if (!map || now_us < map->lease_end_us(shard, term_))
       return then(raft_index{});
-    auto check = [this, shard, then](const result<raft_index>& x) {
-      if (x && wiring_.map->lead_term(shard) != term_)
+    auto check = [this, shard, then](const result<raft_index>& confirmed) {
+      if (confirmed && wiring_.map->lead_term(shard) != term_)
         return then(failure{ec::not_leader,
                             "another node has led the shard in the meantime"});
-      then(x);
+      then(confirmed);
     };
     ask_for<raft_index>(self_, check, wiring_.shard, atom::confirm_v);
   }
@@ -80,7 +80,7 @@ public:
       return schedule_is_full("in the channels of shard "
                                 + std::to_string(wiring_.info.shard.value),
                               limits::scheduled_bytes_max);
-    allowed_ = overdraft_for(kind, true);
+    allowed_ = overdraft_for(kind, /*has_grown=*/true);
     return room_gauge::of(wiring_).admit(wiring_.info.namespace_name, allowed_,
                                          bytes);
   }
@@ -98,30 +98,30 @@ public:
   explicit memory_store(byte_budget& pool) : charge_(pool) {}
 
   void sync(handler<channel_place> then) override {
-    channel_place made;
-    made.scheduled = totals_;
-    then(made);
+    channel_place place;
+    place.scheduled = totals_;
+    then(place);
   }
 
-  void read(schedule_query what, handler<schedule_page> then) override {
-    if (what.what == schedule_query::kind::page)
-      return then(page_of(what));
+  void read(schedule_query query, handler<schedule_page> then) override {
+    if (query.what == schedule_query::kind::page)
+      return then(page_of(query));
     schedule_page page;
-    for (const auto& hash : what.hashes) {
-      if (what.what == schedule_query::kind::by_id)
+    for (const auto& hash : query.hashes) {
+      if (query.what == schedule_query::kind::by_id)
         read_by_id(hash, page);
       else if (auto found = keys_.find(hash); found != keys_.end())
         page.events.push_back({found->second, hash});
     }
-    if (what.with_sizes)
+    if (query.with_sizes)
       for (const auto& x : page.events)
         page.sizes.push_back(scheduled_bytes(events_.at(x.key).record.size()));
     then(std::move(page));
   }
 
-  void change(storage::command x, handler<raft_index> then) override {
+  void change(storage::command command, handler<raft_index> then) override {
     ++index_;
-    if (auto* added = std::get_if<storage::schedule_events>(&x)) {
+    if (auto* added = std::get_if<storage::schedule_events>(&command)) {
       storage::apply_to(totals_, *added, index_);
       for (const auto& event : added->replaced)
         events_.erase(event.key);
@@ -129,7 +129,8 @@ public:
         auto key = keys_[event.hash] = event.key;
         events_[key] = std::move(event);
       }
-    } else if (const auto* gone = std::get_if<storage::unschedule_events>(&x)) {
+    } else if (const auto* gone
+               = std::get_if<storage::unschedule_events>(&command)) {
       storage::apply_to(totals_, *gone, index_);
       for (const auto& event : gone->events) {
         keys_.erase(event.hash);
@@ -146,7 +147,7 @@ public:
     if (totals_.bytes + bytes > limits::memory_channel_bytes_default)
       return schedule_is_full("for a channel in memory",
                               limits::memory_channel_bytes_default);
-    // Due events need the rest of the pool to get into their channels.
+    // Due events need the rest of the pool to be published to their channels.
     if (const auto& pool = charge_.budget();
         pool.left() < pool.bytes_max() / 4 + totals_.bytes)
       return failure{ec::no_space, "the node has no memory left for delayed "
@@ -164,11 +165,11 @@ private:
       out.events.push_back(events_.at(found->second));
   }
 
-  schedule_page page_of(const schedule_query& what) const {
+  schedule_page page_of(const schedule_query& query) const {
     schedule_page page;
-    for (auto i = events_.lower_bound(what.from);
+    for (auto i = events_.lower_bound(query.from);
          i != events_.end() && !page.next; ++i)
-      page.take(what, i->second);
+      page.take(query, i->second);
     return page;
   }
 

@@ -14,7 +14,7 @@
 namespace eventd::actors {
 
 /// Where a SCHEDULE keeps its events: in the rows of the shard, or in memory.
-/// It makes one call at a time. A handler may run inside the call.
+/// The SCHEDULE makes one call at a time. A handler may run inside the call.
 class schedule_store {
 public:
   template <class T>
@@ -22,15 +22,15 @@ public:
 
   virtual ~schedule_store() = default;
 
-  /// Learns the totals. Call it first, and after each change, also a failed
+  /// Fetches the totals. Call it first, and after each change, even a failed
   /// one.
   virtual void sync(handler<channel_place> then) = 0;
-  virtual void read(schedule_query what, handler<schedule_page> then) = 0;
+  virtual void read(schedule_query query, handler<schedule_page> then) = 0;
   /// @param then gets the index of the entry
-  virtual void change(storage::command x, handler<raft_index> then) = 0;
+  virtual void change(storage::command command, handler<raft_index> then) = 0;
   /// Makes sure that no other node has changed what was read since `sync`.
   virtual void confirm(handler<raft_index> then) = 0;
-  /// Checks that there is room for the events of the next change.
+  /// Checks that there is free space for the events of the next change.
   virtual result<void> admit(uint64_t bytes, work_kind kind) = 0;
 };
 
@@ -41,8 +41,8 @@ std::unique_ptr<schedule_store> make_store(caf::event_based_actor& self,
 /// Sends a request, and calls `then` with the `result`.
 template <class T, class Handle, class... Ts>
 void ask_for(caf::event_based_actor& self, schedule_store::handler<T> then,
-             const Handle& whom, Ts... xs) {
-  self.request(whom, caf::infinite, std::move(xs)...)
+             const Handle& whom, Ts... message) {
+  self.request(whom, caf::infinite, std::move(message)...)
     .then([then](T& x) { then(std::move(x)); },
           [then](const caf::error& why) { then(from_caf(why)); });
 }

@@ -22,8 +22,8 @@ namespace {
 constexpr uint32_t answered_rows_max = 8'192;
 constexpr uint64_t hashed_bytes_max = uint64_t{256} << 10;
 
-/// A block takes so much of the log, so that others wait briefly for the
-/// READER.
+/// The most bytes of events that are read for one block, so that others wait
+/// only briefly for the READER.
 constexpr uint64_t block_event_bytes_max = uint64_t{16} << 20;
 
 result<index_run> read_dedup_rows(const storage::run_file& file,
@@ -54,7 +54,7 @@ log_time drop_expired(index_run& run, const window_query& window) {
   if (needed == run.rows.begin())
     return {};
   auto until = std::prev(needed)->stored_at();
-  run.forget(run.first + (needed - run.rows.begin()), {});
+  run.forget(run.first + (needed - run.rows.begin()), /*start=*/{});
   return until;
 }
 
@@ -71,16 +71,16 @@ fingerprint_reader::fingerprint_reader(const storage::database& database,
 
 // -- rows ---------------------------------------------------------------------
 
-result<index_run> fingerprint_reader::read_rows(const rows_query& what) {
-  skips_damage_ = what.skips_damage;
-  near_block_ = what.near_block;
-  auto [from, end] = what.range;
+result<index_run> fingerprint_reader::read_rows(const rows_query& query) {
+  skips_damage_ = query.skips_damage;
+  near_block_ = query.near_block;
+  auto [from, end] = query.range;
   auto start = EVENTD_TRY(log_.start());
   if (from < start)
-    return what.reads_log ? index_run{std::min(end, start)}
-                          : read_removed({from, std::min(end, start)});
-  if (!what.reads_log) {
-    if (auto run = read_index(what.range, what.is_brief))
+    return query.reads_log ? index_run{std::min(end, start)}
+                           : read_removed({from, std::min(end, start)});
+  if (!query.reads_log) {
+    if (auto run = read_index(query.range, query.is_brief))
       return std::move(*run);
     if (auto next = index_.run_from(from); next && next->first > from)
       end = std::min(end, next->first);
@@ -160,13 +160,14 @@ index_run fingerprint_reader::read_unrecorded(storage::offset_range range) {
   auto next = index_.run_from(range.first);
   if (!next || std::max(range.first, next->first) >= range.end)
     return {range.end};
-  auto run = read_index({std::max(range.first, next->first), range.end}, false);
+  auto run = read_index({std::max(range.first, next->first), range.end},
+                        /*is_brief=*/false);
   return run ? std::move(*run) : index_run{std::min(range.end, next->end)};
 }
 
 // -- the fingerprint log ------------------------------------------------------
 
-/// It is opened last, so it has the blocks of all events that `log_` lacks.
+/// Opened after `log_`, so it has the blocks of all events that `log_` lacks.
 storage::channel_reader& fingerprint_reader::blocks() {
   if (!blocks_)
     blocks_.emplace(
@@ -189,7 +190,7 @@ result<storage::offset_range> fingerprint_reader::block_range() {
     return block_range_.emplace(
       storage::offset_range{*start, *last ? (*last)->end() : *start});
   auto why = last.error();
-  why.offset.reset(); // It is no offset of the channel.
+  why.offset.reset(); // The offset is not one of the channel's.
   if (why == ec::corrupt_store)
     why.code = ec::corrupt_record;
   if (why == ec::corrupt_record && skips_damage_)
@@ -202,13 +203,14 @@ auto fingerprint_reader::first_block(storage::offset_range among)
   auto all = EVENTD_TRY(block_range());
   for (auto at = among.first; at < std::min(among.end, all.end); ++at) {
     std::vector<event_batch> batches;
-    auto done = blocks().read(at, at + 1, 1, 1, batches);
+    auto done
+      = blocks().read(at, at + 1, /*events_max=*/1, /*bytes_max=*/1, batches);
     auto block
       = done ? fingerprint_block::open(batches.at(0)[0].data()) : done.error();
     if (block)
       return std::optional{stored_block{std::move(batches[0]), *block, at}};
     auto why = block.error();
-    why.offset.reset(); // It is no offset of the channel.
+    why.offset.reset(); // The offset is not one of the channel's.
     if (why != ec::offset_trimmed
         && !(why == ec::corrupt_record && skips_damage_))
       return why;
@@ -240,19 +242,19 @@ auto fingerprint_reader::find_block(log_offset from) -> maybe_block {
 
 /// All nodes continue with the secret of the last block, so a window seldom
 /// needs more than two.
-result<void> fingerprint_reader::find_last_block(block_query& what) {
-  what.secret = hasher_.secret();
+result<void> fingerprint_reader::find_last_block(block_query& query) {
+  query.secret = hasher_.secret();
   auto start = blocks().start();
-  if (what.blocks_end.value == 0 || (start && *start == what.blocks_end))
+  if (query.blocks_end.value == 0 || (start && *start == query.blocks_end))
     return {};
   if (auto place = blocks().last_place();
-      place && (!*place || (*place)->end() < what.blocks_end))
+      place && (!*place || (*place)->end() < query.blocks_end))
     return failure{ec::not_ready, "the last block is not on the disk yet"};
   auto last
-    = first_block({log_offset{what.blocks_end.value - 1}, what.blocks_end});
+    = first_block({log_offset{query.blocks_end.value - 1}, query.blocks_end});
   if (last && *last) {
-    what.secret = (*last)->block.secret();
-    what.kept_end = (*last)->block.range().end;
+    query.secret = (*last)->block.secret();
+    query.kept_end = (*last)->block.range().end;
   }
   return {};
 }
@@ -296,16 +298,16 @@ result<void> fingerprint_reader::take_over(storage::offset_range range,
   return {};
 }
 
-result<next_block> fingerprint_reader::make_block(block_query what) {
-  skips_damage_ = what.skips_damage;
-  EVENTD_TRY(what.secret ? result<void>{} : find_last_block(what));
-  const auto& window = what.window;
+result<next_block> fingerprint_reader::make_block(block_query query) {
+  skips_damage_ = query.skips_damage;
+  EVENTD_TRY(query.secret ? result<void>{} : find_last_block(query));
+  const auto& window = query.window;
   auto end = window.log.end;
-  auto from = std::clamp(what.kept_end, window.log.first, end);
+  auto from = std::clamp(query.kept_end, window.log.first, end);
   auto start = EVENTD_TRY(log_.start());
   next_block next;
   index_run run{.first = from,
-                .secret = what.secret.value_or(hasher_.secret())};
+                .secret = query.secret.value_or(hasher_.secret())};
   if (from < std::min(start, end)) {
     EVENTD_TRY(take_over({from, std::min(start, end)}, window, run, next));
   } else if (auto first = first_in_window(window); first > from) {
@@ -336,11 +338,11 @@ std::optional<channel_time> fingerprint_reader::time_at(log_offset at) {
 }
 
 /// Returns the start of the log if its rows are damaged.
-log_offset fingerprint_reader::first_in_window(const window_query& what) {
-  auto point
-    = log_.retain({.age_ms = static_cast<uint64_t>(what.window_ms)}, what.now);
-  return std::clamp(point ? point->start : log_offset{}, what.log.first,
-                    what.log.end);
+log_offset fingerprint_reader::first_in_window(const window_query& query) {
+  auto point = log_.retain({.age_ms = static_cast<uint64_t>(query.window_ms)},
+                           query.now);
+  return std::clamp(point ? point->start : log_offset{}, query.log.first,
+                    query.log.end);
 }
 
 log_offset fingerprint_reader::recorded_end() const {
@@ -365,7 +367,7 @@ log_time fingerprint_reader::time_before(log_offset at, log_time newest) {
   return row && *row ? std::min(newest, (*row)->stored_at) : newest;
 }
 
-/// Returns until when the index lacks events, or 0 if it lacks none.
+/// Returns the time up to which the index lacks events, or 0 if it has all.
 log_time fingerprint_reader::last_unrecorded_gap(storage::offset_range range,
                                                  log_time newest) {
   if (range.first < range.end)
@@ -375,7 +377,7 @@ log_time fingerprint_reader::last_unrecorded_gap(storage::offset_range range,
     auto run = index_.run_from(at);
     if (!run || run->first > at)
       gap_end = at = run ? std::min(run->first, range.end) : range.end;
-    else if (read_index({at, at + 1}, false))
+    else if (read_index({at, at + 1}, /*is_brief=*/false))
       at = run->end;
     else
       gap_end = at = std::min(run->end, range.end);
@@ -384,18 +386,18 @@ log_time fingerprint_reader::last_unrecorded_gap(storage::offset_range range,
 }
 
 /// Moves the plan back to the first block that may be in the window.
-void fingerprint_reader::plan_kept(const window_query& what,
+void fingerprint_reader::plan_kept(const window_query& query,
                                    window_plan& plan) {
   if (auto all = block_range(); all && all->size() == 0)
     return;
   auto point = blocks().retain(
-    {.age_ms = static_cast<uint64_t>(what.window_ms)}, what.now);
+    {.age_ms = static_cast<uint64_t>(query.window_ms)}, query.now);
   auto first = point ? first_block({point->start, point->start + 1})
                      : maybe_block{point.error()};
   if (!first) {
     // The load begins just before the readable blocks, and reports the damage.
     skips_damage_ = true;
-    first = find_block({});
+    first = find_block(/*from=*/{});
     if (first && *first)
       plan.first = std::min(plan.first, (*first)->block.range().first);
     plan.first.value -= plan.first.value > 0 ? 1 : 0;
@@ -404,29 +406,29 @@ void fingerprint_reader::plan_kept(const window_query& what,
   }
 }
 
-window_plan fingerprint_reader::plan_window(const window_query& what) {
-  auto whole = what;
+window_plan fingerprint_reader::plan_window(const window_query& query) {
+  auto whole = query;
   whole.log.first = {};
   auto first = first_in_window(whole);
   // The disk may lag behind the CHANNEL, even with the row of a new channel.
   // And a trim may have come since the request.
   auto stored = log_.start();
   auto start = stored && *stored != storage::no_offset
-                 ? std::min(*stored, what.log.end)
-                 : what.log.first;
+                 ? std::min(*stored, query.log.end)
+                 : query.log.first;
   window_plan plan{std::max(first, start)};
   if (plan.first == start && start.value > 0) {
     auto recorded = recorded_end();
     plan.unrecorded_until
-      = last_unrecorded_gap({recorded, plan.first}, what.last_stored_at);
+      = last_unrecorded_gap({recorded, plan.first}, query.last_stored_at);
     if (auto run = index_.run_from(recorded))
       plan.first = std::min(plan.first, std::max(recorded, run->first));
-    plan_kept(what, plan);
+    plan_kept(query, plan);
   }
-  if (what.log.end - plan.first > what.events_max) {
-    plan.first = log_offset{what.log.end.value - what.events_max};
+  if (query.log.end - plan.first > query.events_max) {
+    plan.first = log_offset{query.log.end.value - query.events_max};
     auto time = time_at(plan.first);
-    plan.cut_until = time ? time->wall : what.last_stored_at;
+    plan.cut_until = time ? time->wall : query.last_stored_at;
   }
   return plan;
 }

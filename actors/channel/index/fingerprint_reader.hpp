@@ -22,16 +22,16 @@ public:
                      storage::node_index* index, storage::entry_cache* cache,
                      const channel_info& channel);
 
-  window_plan plan_window(const window_query& what);
+  window_plan plan_window(const window_query& query);
 
   /// @errors `ec::corrupt_record`, with an offset if an event is damaged;
   ///   `ec::io_error`
-  result<storage::index_run> read_rows(const rows_query& what);
+  result<storage::index_run> read_rows(const rows_query& query);
 
-  /// It hashes the events themselves if the log has them, so that no fault of
-  /// the index is replicated.
+  /// Hashes the events themselves if the log still has them, so that an error
+  /// in the index is never replicated.
   /// @errors as `read_rows`; `ec::not_ready` if the last block is not written
-  result<next_block> make_block(block_query what);
+  result<next_block> make_block(block_query query);
 
 private:
   struct stored_block {
@@ -52,7 +52,7 @@ private:
   maybe_block first_block(storage::offset_range among);
   /// Returns the first block that has events from this offset on.
   maybe_block find_block(log_offset from);
-  result<void> find_last_block(block_query& what);
+  result<void> find_last_block(block_query& query);
   result<void> take_over(storage::offset_range range,
                          const window_query& window, storage::index_run& run,
                          next_block& next);
@@ -60,8 +60,8 @@ private:
   storage::channel_reader& blocks();
   result<storage::offset_range> block_range();
 
-  void plan_kept(const window_query& what, window_plan& plan);
-  log_offset first_in_window(const window_query& what);
+  void plan_kept(const window_query& query, window_plan& plan);
+  log_offset first_in_window(const window_query& query);
   std::optional<channel_time> time_at(log_offset at);
   log_offset recorded_end() const;
   void check_runs_below(log_offset start);

@@ -28,15 +28,15 @@ constexpr uint64_t damage_ticks = 600 * second_ticks;
 /// A buffer is written at once when it has this many rows.
 constexpr size_t buffer_rows_max = 32'768;
 /// If memory is short, a smaller buffer is dropped. Reading its events again
-/// costs less than a file for each few of them.
+/// costs less than writing many tiny files.
 constexpr size_t written_rows_min = 256;
 
 /// A merge needs at least this many runs, and makes at most this many rows.
 constexpr size_t merged_runs_min = 8;
 constexpr uint64_t merged_rows_max = 65'536;
 
-/// One step through the log reads this much, so that the feed does not overflow
-/// meanwhile. It holds one piece of it at a time.
+/// One step through the log reads only this much, so that the feed does not
+/// overflow meanwhile. The step holds one piece in memory at a time.
 constexpr uint64_t filled_bytes_max = uint64_t{4} << 20;
 constexpr uint64_t filled_piece_bytes = uint64_t{1} << 20;
 
@@ -109,7 +109,7 @@ void index_builder::take_feed() {
     add(entry.shard, entry.channel, std::move(entry.events));
   for (auto channel : fed.unrecorded)
     if (buffers_.contains(channel))
-      close(channel, true);
+      close(channel, /*is_kept=*/true);
 }
 
 void index_builder::add(shard_id shard, channel_id channel,
@@ -117,7 +117,7 @@ void index_builder::add(shard_id shard, channel_id channel,
   auto found = buffers_.find(channel);
   if (found != buffers_.end()
       && found->second.run.end() != events.first_offset) {
-    close(channel, true);
+    close(channel, /*is_kept=*/true);
     found = buffers_.end();
   }
   if (found == buffers_.end()) {
@@ -137,7 +137,7 @@ void index_builder::add(shard_id shard, channel_id channel,
   hasher_.add_rows(events, run);
   buffer_bytes_ += run_memory(run);
   if (run.rows.size() >= buffer_rows_max)
-    close(channel, true);
+    close(channel, /*is_kept=*/true);
   else if (run.rows.size() >= index_.tuning.run_events
            || run.event_bytes >= index_.tuning.run_bytes)
     due_.insert(channel);
@@ -164,7 +164,7 @@ index_run index_builder::take_buffer(channel_id channel) {
 void index_builder::stop() {
   take_feed();
   while (!buffers_.empty())
-    close(buffers_.begin()->first, false);
+    close(buffers_.begin()->first, /*is_kept=*/false);
 }
 
 /// Closes the largest buffers, until half of their memory is free.
@@ -234,7 +234,8 @@ void index_builder::merge_up_to(channel_id channel, log_offset end) {
   auto known = channels_.find(channel);
   if (count < merged_runs_min || known == channels_.end())
     return;
-  storage::channel_reader log{database_, known->second.shard, channel, {}};
+  storage::channel_reader log{database_, known->second.shard, channel,
+                              /*label=*/{}};
   storage::channel_index parts{&index_, log, channel};
   index_run merged{whole.first};
   merged.rows.reserve(whole.size());
@@ -250,11 +251,11 @@ void index_builder::merge_up_to(channel_id channel, log_offset end) {
     fail(done.error());
 }
 
-/// Removes the runs of which nothing is needed any more.
+/// Removes the runs that are no longer needed.
 void index_builder::prune(channel_id channel) {
   if (!channels_.contains(channel))
     return index_.files.remove(channel, {{}, log_offset{UINT64_MAX}});
-  auto first = index_.files.run_from(channel, {});
+  auto first = index_.files.run_from(channel, /*at=*/{});
   if (!first || first->end > start_of(channel))
     return;
   auto floor = floor_of(channel);
@@ -275,13 +276,13 @@ result<void> index_builder::erase() {
       if (run && !forget_removed(channel, *run))
         continue;
       if (!run || run->rows.empty()
-          || !index_.files.write(channel, *run, true)) {
+          || !index_.files.write(channel, *run, /*is_synced=*/true)) {
         index_.files.remove(channel, range);
         backlog_.try_emplace(channel, 0);
       }
     }
   }
-  auto damaged = EVENTD_TRY(index_.files.sweep(true));
+  auto damaged = EVENTD_TRY(index_.files.sweep(/*is_final=*/true));
   for (auto channel : damaged)
     backlog_.try_emplace(channel, 0);
   return {};
@@ -297,7 +298,7 @@ void index_builder::tick(disk_space space, bool has_older_nodes) {
     close_idle_buffers();
   }
   while (!due_.empty())
-    close(*due_.begin(), true);
+    close(*due_.begin(), /*is_kept=*/true);
   if (ticks_ % prune_ticks == 0)
     for (auto channel : index_.files.channels())
       prune(channel);
@@ -375,7 +376,7 @@ bool index_builder::fill_gap() {
   auto known = channels_.find(channel);
   if (known == channels_.end()
       || holds_fingerprints(database_, known->second.shard, channel)) {
-    set_backlog(channel, {});
+    set_backlog(channel, /*events=*/{});
     return true;
   }
   storage::channel_reader log{database_, known->second.shard, channel,

@@ -40,11 +40,11 @@ public:
   /// Writes the buffers that must not be lost.
   void stop();
 
-  /// Indexes a piece of what the feed has not brought, the newest first.
+  /// Indexes some of the events that the feed has missed, the newest first.
   /// @returns whether to call it again before the next tick
   bool fill_gap();
 
-  /// Rewrites all files that have hashes of removed events, but for the
+  /// Rewrites all files that have hashes of removed events. Keeps only the
   /// fingerprints that no `removal_record` covers yet.
   /// @errors `ec::io_error`
   result<void> erase();
@@ -84,7 +84,7 @@ private:
                     storage::offset_range gap);
   void fail(failure why);
   log_offset start_of(channel_id channel) const;
-  /// Returns the first offset of which it needs to keep anything.
+  /// Returns the first offset for which the index must keep anything.
   log_offset floor_of(channel_id channel) const;
   bool forget_removed(channel_id channel, storage::index_run& run) const;
   result<void> write(channel_id channel, const storage::index_run& run);
@@ -93,15 +93,15 @@ private:
   storage::node_index& index_;
   event_hasher hasher_;
   uint64_t ticks_ = 0;
-  uint64_t history_ = 0; ///< Of the files, when it last took the feed.
+  uint64_t history_ = 0; ///< The files' `history()` at the last `take_feed`.
   disk_space space_ = disk_space::plenty;
   bool has_older_nodes_ = false;
   std::unordered_map<channel_id, known_channel> channels_;
-  std::optional<uint64_t> rules_version_; ///< That `channels_` is of.
+  std::optional<uint64_t> rules_version_; ///< The version of `channels_`.
   std::unordered_map<channel_id, buffer> buffers_;
   size_t buffer_bytes_ = 0;
   std::set<channel_id> due_; ///< Their buffers are worth a file.
-  /// The channels that may have gaps, with the events in those as last seen.
+  /// The channels that may have gaps, with the last count of missing events.
   std::map<channel_id, uint64_t> backlog_;
   uint64_t backlog_events_ = 0;
   channel_id last_filled_;

@@ -11,8 +11,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// One read searches so many rows, so that others wait only briefly for the
-/// READER. These are 8 MiB of one column.
+/// One read searches at most this many rows, so that others wait only briefly
+/// for the READER. They make 8 MiB of one column.
 constexpr uint64_t searched_rows_max = uint64_t{1} << 21;
 
 /// Reading through this many bytes of unwanted events costs no more than
@@ -23,7 +23,7 @@ constexpr uint64_t skipped_bytes_min = uint64_t{8} << 10;
 std::vector<uint32_t> positions_of(const std::vector<uint32_t>& values,
                                    const std::vector<uint32_t>& hashes) {
   std::vector<uint32_t> found;
-  // Most searches have one hash and no hit, which vector instructions see fast.
+  // Most searches have one hash and no hit. A vectorised loop sees that fast.
   if (hashes.size() <= 4 && std::ranges::none_of(hashes, [&](uint32_t hash) {
         uint32_t hits = 0;
         for (auto value : values)
@@ -39,21 +39,22 @@ std::vector<uint32_t> positions_of(const std::vector<uint32_t>& values,
 
 } // namespace
 
-result<log_offset> index_reader::read(const read_request& what, log_offset end,
+result<log_offset> index_reader::read(const read_request& request,
+                                      log_offset end,
                                       std::vector<event_batch>& out,
                                       std::optional<raft_index> applied) {
-  if (what.lookup) {
+  if (request.lookup) {
     auto next
-      = read_selected(what, std::min(end, what.lookup_end), out, applied);
-    // The rows of removed events are blank, but the reader must hear of them.
+      = read_selected(request, std::min(end, request.lookup_end), out, applied);
+    // Removed events have blank rows, but the reader must learn of the trim.
     if (auto start = log_.start();
-        next > what.from && start && *start <= what.from)
+        next > request.from && start && *start <= request.from)
       return next;
     out.clear();
   }
-  EVENTD_TRY(
-    log_.read(what.from, end, what.events_max, what.bytes_max, out, applied));
-  return out.empty() ? what.from : out.back().end_offset();
+  EVENTD_TRY(log_.read(request.from, end, request.events_max, request.bytes_max,
+                       out, applied));
+  return out.empty() ? request.from : out.back().end_offset();
 }
 
 std::vector<index_reader::hashed_term>
@@ -96,11 +97,11 @@ index_reader::select(const storage::run_file& file, storage::offset_range part,
   return ranges;
 }
 
-log_offset index_reader::read_selected(read_request what, log_offset end,
+log_offset index_reader::read_selected(read_request request, log_offset end,
                                        std::vector<event_batch>& out,
                                        std::optional<raft_index> applied) {
-  auto terms = hash_terms(*what.lookup);
-  auto from = what.from;
+  auto terms = hash_terms(*request.lookup);
+  auto from = request.from;
   end = std::min(end, from + searched_rows_max);
   // The steps begin small, because the first rows may fill the answer.
   for (auto step = storage::run_page_rows; from < end;
@@ -118,17 +119,17 @@ log_offset index_reader::read_selected(read_request what, log_offset end,
     for (auto range : ranges) {
       // After a failure, the next read begins here, and reports it.
       std::vector<event_batch> batches;
-      if (what.events_max == 0 || what.bytes_max == 0
-          || !log_.read(range.first, range.end, what.events_max, what.bytes_max,
-                        batches, applied)
+      if (request.events_max == 0 || request.bytes_max == 0
+          || !log_.read(range.first, range.end, request.events_max,
+                        request.bytes_max, batches, applied)
           || batches.empty())
         return range.first;
       for (auto& batch : batches) {
         // A batch keeps its whole entry in memory.
         auto is_shared = !out.empty() && out.back().buffer() == batch.buffer();
-        what.bytes_max -= std::min<uint64_t>(
-          what.bytes_max, is_shared ? 0 : batch.buffer()->size());
-        what.events_max -= static_cast<uint32_t>(batch.size());
+        request.bytes_max -= std::min<uint64_t>(
+          request.bytes_max, is_shared ? 0 : batch.buffer()->size());
+        request.events_max -= static_cast<uint32_t>(batch.size());
         out.push_back(std::move(batch));
       }
       if (out.back().end_offset() < range.end)

@@ -18,9 +18,9 @@ public:
     : index_(index, log, channel), hasher_(index), log_(log) {}
 
   /// Reads like `channel_reader::read`, but may leave out the events that
-  /// `what.lookup` does not select.
+  /// `request.lookup` does not select.
   /// @returns the offset at which the next read begins
-  result<log_offset> read(const read_request& what, log_offset end,
+  result<log_offset> read(const read_request& request, log_offset end,
                           std::vector<event_batch>& out,
                           std::optional<raft_index> applied);
 
@@ -31,7 +31,7 @@ private:
   };
 
   /// Like `read`, but stops where the index ends or the log cannot be read.
-  log_offset read_selected(read_request what, log_offset end,
+  log_offset read_selected(read_request request, log_offset end,
                            std::vector<event_batch>& out,
                            std::optional<raft_index> applied);
   std::vector<hashed_term> hash_terms(const event_lookup& lookup) const;

@@ -15,8 +15,8 @@ namespace eventd::actors {
 /// supply those in this range (decision 61).
 class read_index {
 public:
-  /// After this time, a page comes from the leader. So a long read notices that
-  /// its channel is gone or trimmed, or that its node is cut off.
+  /// After this time, the next page comes from the leader. So a long read sees
+  /// that its channel is gone or trimmed, or that its node is cut off.
   static constexpr int64_t lifetime_ms = 1'000;
 
   /// Returns whether followers have the events of this channel.
@@ -32,11 +32,12 @@ public:
   log_offset earliest() const { return earliest_; }
 
   /// Returns the request for a READER, or none if only the leader can answer.
-  std::optional<stored_read_request> local_request(const read_request& what,
+  std::optional<stored_read_request> local_request(const read_request& request,
                                                    int64_t now_ms) const {
-    if (now_ms >= expires_ms_ || what.from < earliest_ || what.from >= end_)
+    if (now_ms >= expires_ms_ || request.from < earliest_
+        || request.from >= end_)
       return {};
-    return stored_read_request{channel_, what, end_, true};
+    return stored_read_request{channel_, request, end_, true};
   }
 
   /// Takes the leader's answer to a read.
