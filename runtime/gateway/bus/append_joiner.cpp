@@ -24,19 +24,19 @@ using actors::append_result, actors::atom::append_v;
 
 namespace {
 
-/// Channels that have a group at one time. With one more, all groups are sent,
-/// so that the search for a group stays short.
+/// The most channels that have a group at one time. One more causes all groups
+/// to be sent, so that the search for a group stays short.
 constexpr size_t joined_channels_max = 64;
 
-/// Small publishes of sessions get in while large bodies fill their room. They
-/// leave half of the rest to small HTTP requests.
+/// Small publishes of sessions are admitted even when large bodies have used up
+/// their share. They leave half of the remainder to small HTTP requests.
 size_t room_for_publish(const bus_shared& node, size_t bytes) {
   return bytes > limits::small_body_bytes_max
            ? node.large_bodies_bytes_max(bytes)
            : node.bodies.bytes_max() / 8 * 7;
 }
 
-/// Lets the answer to a publish end its span, if it has one.
+/// Wraps `done` so that it also ends the span of the publish, if there is one.
 void end_with_answer(actors::span_ptr span, publish_handler& done) {
   if (span)
     done = [span = std::move(span),
@@ -73,7 +73,7 @@ struct append_joiner::group {
   std::string key;
   size_t key_hash = std::hash<std::string_view>{}(key); ///< Compared first.
   /// Grows until the group is sent. Null for a request that goes alone: a large
-  /// one, or one for later.
+  /// one, or one with delayed events.
   std::shared_ptr<std::string> records;
   std::unique_ptr<later_options> when;
   uint32_t events = 0;
@@ -87,22 +87,22 @@ append_joiner::append_joiner(bus& on) : bus_(on) {}
 
 append_joiner::~append_joiner() = default;
 
-/// @param size of the request. `whole()` returns the events of a large one, and
-///   `into(records)` appends those of a small one and returns their number
+/// `whole()` returns the events of a request whose `size` is large.
+/// `into(records)` appends those of a small one, and returns their number.
 template <class Whole, class Into>
 void append_joiner::add(std::string_view key,
                         std::span<const cloudevents::field> fields, size_t size,
                         size_t bytes, publish_handler& done, Whole whole,
                         Into into, const later_options* when) {
   auto alone = [&] {
-    auto made = std::make_unique<group>(key);
-    made->add(std::move(done), bytes);
-    return made;
+    auto single = std::make_unique<group>(key);
+    single->add(std::move(done), bytes);
+    return single;
   };
-  auto answer_alone = [&](outcome x) {
-    if (!x)
-      trace_refusal(key, fields, x.error());
-    spawn(bus_.context(), answer_soon(alone(), std::move(x)));
+  auto answer_alone = [&](outcome stored) {
+    if (!stored)
+      trace_refusal(key, fields, stored.error());
+    spawn(bus_.context(), answer_soon(alone(), std::move(stored)));
   };
   auto& shared = bus_.shared();
   if (bytes > 0
@@ -181,15 +181,15 @@ append_joiner::group& append_joiner::group_of(std::string_view key) {
       is_posted_ = false;
       send_all();
     });
-  auto& made = *groups_.emplace_back(std::make_unique<group>(key));
-  made.records = std::make_shared<std::string>();
+  auto& added = *groups_.emplace_back(std::make_unique<group>(key));
+  added.records = std::make_shared<std::string>();
   // A large group is usually followed by another. Growing step by step would
   // copy all its events once more.
   if (last_group_bytes_ > limits::joined_body_bytes_max)
-    made.records->reserve(
+    added.records->reserve(
       std::min(2 * std::exchange(last_group_bytes_, 0),
                limits::joined_bytes_max + limits::joined_body_bytes_max));
-  return made;
+  return added;
 }
 
 /// No handler of a request runs inside this function.
@@ -201,62 +201,64 @@ void append_joiner::send_all() {
 }
 
 /// The usual case needs no coroutine: the channel is known, and answers.
-void append_joiner::send(group_ptr x) {
-  if (x->records) {
-    last_group_bytes_ = x->records->size();
-    auto events = event_batch::reopen(x->records, 0, x->events);
+void append_joiner::send(group_ptr batch) {
+  if (batch->records) {
+    last_group_bytes_ = batch->records->size();
+    auto events
+      = event_batch::reopen(batch->records, /*position=*/0, batch->events);
     EVENTD_ASSERT(events.has_value());
-    x->message.events = std::move(*events);
+    batch->message.events = std::move(*events);
   }
-  const auto* route = bus_.known(x->key);
+  const auto* route = bus_.known(batch->key);
   if (route)
-    x->counts = route->counts;
-  if (!route || !x->records)
-    return spawn(bus_.context(), send_patiently(std::move(x)));
-  auto message = x->message;
+    batch->counts = route->counts;
+  if (!route || !batch->records)
+    return spawn(bus_.context(), send_patiently(std::move(batch)));
+  auto message = batch->message;
   bus_.asks().ask_then(
-    [this, x = std::move(x)](outcome stored) mutable {
+    [this, batch = std::move(batch)](outcome stored) mutable {
       if (!stored && can_be_found_later(stored.error()))
-        return spawn(bus_.context(), send_patiently(std::move(x)));
-      answer(*x, std::move(stored));
+        return spawn(bus_.context(), send_patiently(std::move(batch)));
+      answer(*batch, std::move(stored));
     },
     route->channel, append_v, std::move(message));
 }
 
-task<> append_joiner::send_patiently(group_ptr x) {
+task<> append_joiner::send_patiently(group_ptr batch) {
   outcome stored = std::vector<append_result>{};
-  if (x->records) {
+  if (batch->records) {
     stored = co_await bus_.ask_channel<std::vector<append_result>>(
-      x->key, append_v, x->message);
+      batch->key, append_v, batch->message);
   } else {
-    const auto& events = x->message.events;
-    auto asking = x->when
-                    ? publish_later(bus_, x->key, events, *x->when)
-                    : bus_.ask_channel<append_result>(x->key, append_v, events);
+    const auto& events = batch->message.events;
+    auto asking
+      = batch->when
+          ? publish_later(bus_, batch->key, events, *batch->when)
+          : bus_.ask_channel<append_result>(batch->key, append_v, events);
     auto one = co_await std::move(asking);
     if (one)
       stored->push_back(std::move(*one));
     else
       stored = one.error();
   }
-  if (x->counts)
-    answer(*x, std::move(stored));
+  if (batch->counts)
+    answer(*batch, std::move(stored));
   else
-    co_await answer_soon(std::move(x), std::move(stored));
+    co_await answer_soon(std::move(batch), std::move(stored));
 }
 
-/// The metrics of a channel are looked up only here, at the end. Before the
-/// request is sent, that would let the next one overtake it.
-task<> append_joiner::answer_soon(group_ptr x, outcome stored) {
+/// Looks up the channel's metrics only here, at the end. A lookup before the
+/// request is sent would let the next request overtake it.
+task<> append_joiner::answer_soon(group_ptr batch, outcome stored) {
   co_await net::post(bus_.context(), use_task);
-  auto found = co_await bus_.look_up(x->key);
-  x->counts = found ? found->counts : nullptr;
-  answer(*x, std::move(stored));
+  auto found = co_await bus_.look_up(batch->key);
+  batch->counts = found ? found->counts : nullptr;
+  answer(*batch, std::move(stored));
 }
 
-void append_joiner::answer(group& x, outcome stored) {
-  if (x.bytes > 0)
-    bus_.shared().bodies.give_back(x.bytes);
+void append_joiner::answer(group& batch, outcome stored) {
+  if (batch.bytes > 0)
+    bus_.shared().bodies.give_back(batch.bytes);
   auto part = [&stored](size_t i) -> result<append_result> {
     if (!stored)
       return stored.error();
@@ -267,11 +269,11 @@ void append_joiner::answer(group& x, outcome stored) {
       return *refusal;
     return std::move((*stored)[i]);
   };
-  for (size_t i = 0; i < x.waiters.size(); ++i) {
+  for (size_t i = 0; i < batch.waiters.size(); ++i) {
     auto one = part(i);
-    if (x.counts)
-      x.counts->count(one ? 202 : http_status(one.error().code));
-    std::move(x.waiters[i])(std::move(one));
+    if (batch.counts)
+      batch.counts->count(one ? 202 : http_status(one.error().code));
+    std::move(batch.waiters[i])(std::move(one));
   }
 }
 

@@ -20,8 +20,8 @@ class bus;
 struct later_options;
 
 struct publish_options {
-  /// The bytes to take from `bus_shared::bodies` meanwhile. 0 if the caller has
-  /// done so.
+  /// The bytes to reserve in `bus_shared::bodies` until the publish ends. 0 if
+  /// the caller has reserved them.
   size_t charged_bytes = 0;
   const later_options* when = nullptr; ///< If set, the events are delayed.
   /// May vouch for the user_id of AMQP messages.
@@ -37,9 +37,9 @@ void trace_refusal(std::string_view channel,
                    std::span<const cloudevents::field> fields,
                    const failure& why);
 
-/// Joins what one turn of the I/O thread brings for a channel to one message,
-/// so that the hops to the channel and back cost once for all of it. Nothing
-/// waits for more to come: what came by the end of the turn goes.
+/// Joins the publishes to a channel from one turn of the I/O thread into one
+/// message, so that they share one round trip to the channel. It never waits
+/// for more publishes: it sends the message at the end of the turn.
 /// Threads: the I/O thread.
 class append_joiner {
 public:
@@ -63,10 +63,10 @@ private:
            Into into, const later_options* when = nullptr);
   group& group_of(std::string_view key);
   void send_all();
-  void send(group_ptr x);
-  task<> send_patiently(group_ptr x);
-  task<> answer_soon(group_ptr x, outcome stored);
-  void answer(group& x, outcome stored);
+  void send(group_ptr batch);
+  task<> send_patiently(group_ptr batch);
+  task<> answer_soon(group_ptr batch, outcome stored);
+  void answer(group& batch, outcome stored);
 
   bus& bus_;
   std::vector<group_ptr> groups_; ///< Of this turn, in the order of arrival.

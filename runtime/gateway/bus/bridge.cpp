@@ -14,7 +14,7 @@ namespace eventd::runtime {
 
 namespace {
 
-/// A request's id: [life, 32 bits][place in the table + 1, 24 bits].
+/// A request's id: [life, 32 bits][index in `slots_` + 1, 24 bits].
 constexpr unsigned place_bits = 24;
 constexpr uint64_t place_mask = (uint64_t{1} << place_bits) - 1;
 static_assert(limits::bridge_asks_max < place_mask);
@@ -49,8 +49,8 @@ void bridge::handle(caf::mailbox_element& what) {
   } else if (content.match_elements<actors::atom::unroute, std::string>()) {
     roles_.on_unroute(content.get_as<std::string>(1));
   }
-  // Anything else is a system message that means nothing to a bridge: its life
-  // is the gateway's, not another actor's.
+  // Anything else is a system message, which a bridge ignores. Its lifetime
+  // depends on the gateway, and not on another actor.
 }
 
 void bridge::handle_answer(caf::mailbox_element& what) {
@@ -58,7 +58,7 @@ void bridge::handle_answer(caf::mailbox_element& what) {
   auto index = static_cast<size_t>(id & place_mask) - 1;
   if (index >= slots_.size() || !slots_[index].who
       || slots_[index].life != static_cast<uint32_t>(id >> place_bits))
-    return; // Its asker gave up before.
+    return; // The caller has already given up.
   release(index)->complete(what.content());
 }
 
@@ -72,7 +72,7 @@ std::optional<caf::message_id> bridge::expect(std::unique_ptr<pending_ask> who,
                                               uint64_t timeout_s,
                                               bool is_wait) {
   auto fail_soon = [&](const failure& why) {
-    // A handler must not run inside its own initiation.
+    // A handler must not run inside the call that starts its request.
     net::post(executor(), [x = std::move(who), why] { x->fail(why); });
     return std::nullopt;
   };
@@ -122,7 +122,7 @@ void bridge::close() {
   for (size_t i = 0; i < slots_.size(); ++i)
     if (slots_[i].who)
       release(i)->fail(node_stops());
-  cleanup(caf::exit_reason::normal, nullptr);
+  cleanup(caf::exit_reason::normal, /*host=*/nullptr);
 }
 
 } // namespace eventd::runtime

@@ -19,19 +19,19 @@ using actors::group_answer, actors::group_request;
 
 namespace {
 
-/// The pause after a read that got no further, though the log goes on.
+/// The pause after a read that made no progress before the end of the log.
 constexpr int64_t stalled_read_pause_ms = 100;
 
 /// How long a follower waits for its own disk before it asks the leader.
 constexpr int64_t own_copy_timeout_ms = 100;
 
-/// A WORKLOAD keeps the deadline of each request itself. This one only ends the
-/// wait for an answer that was lost.
+/// A WORKLOAD enforces the deadline of each request itself. This timeout only
+/// ends the wait for an answer that was lost.
 constexpr uint64_t service_answer_timeout_s
   = actors::proxied_ms_max / 1'000 + 60;
 
 /// Repeats `attempt` while nobody is there to take the request.
-/// @param bytes what the request holds meanwhile
+/// @param bytes the memory that the request holds until it ends
 template <class T, class Attempt>
 task<result<T>>
 until_taken(bus& on, std::string target, size_t bytes, int64_t max_wait_ms,
@@ -102,7 +102,7 @@ void bus::on_deliver(actors::delivery_request&& request,
 task<> bus::compute(size_t steps, std::function<void()> work) {
   auto is_done = false;
   if (steps > actors::filter_turn_steps)
-    is_done = co_await run_on(*shared_.pool, steps, 0, work);
+    is_done = co_await run_on(*shared_.pool, steps, /*bytes=*/0, work);
   if (!is_done)
     work();
 }
@@ -141,7 +141,7 @@ task<result<channel_route>> bus::look_up(std::string_view channel) {
       co_return actors::no_such_channel(whole);
     co_return found.error();
   }
-  // It is not kept: the DIRECTORY withdraws only the routes that it announced.
+  // Do not cache it: the DIRECTORY withdraws only the routes that it announced.
   co_return channel_route{*found, shared_.publishes.of(whole)};
 }
 
@@ -189,16 +189,17 @@ task<result<found_log>> bus::find_log(std::string channel,
   }
   if (!status)
     co_return status.error();
-  found_log made{std::move(key), *status,
-                 actors::partition_in(status->info.name)};
+  found_log log{std::move(key), *status,
+                actors::partition_in(status->info.name)};
   const auto& map = shared_.wiring.map;
   if (map && !map->is_own(status->info.shard) && !shared_.wiring.readers.empty()
       && actors::read_index::is_replicated(status->info))
-    made.index = std::make_shared<actors::read_index>(*status, now_ms());
-  co_return made;
+    log.index = std::make_shared<actors::read_index>(*status, now_ms());
+  co_return log;
 }
 
-task<actors::read_result> bus::read_own_copy(actors::stored_read_request what) {
+task<actors::read_result>
+bus::read_own_copy(actors::stored_read_request request) {
   struct open_read {
     wakeup answered;
     std::optional<actors::read_result> page = {};
@@ -206,7 +207,7 @@ task<actors::read_result> bus::read_own_copy(actors::stored_read_request what) {
   };
   auto open = std::make_shared<open_read>(wakeup{context_});
   const auto& readers = shared_.wiring.readers;
-  const auto& reader = readers[what.channel.id.value % readers.size()];
+  const auto& reader = readers[request.channel.id.value % readers.size()];
   bridge_.ask_then(
     [this, open](result<actors::read_result> page) {
       if (open->is_overdue)
@@ -214,7 +215,7 @@ task<actors::read_result> bus::read_own_copy(actors::stored_read_request what) {
       open->page = page ? std::move(*page) : actors::read_result{};
       open->answered.notify();
     },
-    reader, actors::atom::read_v, std::move(what));
+    reader, actors::atom::read_v, std::move(request));
   co_await open->answered.wait_ms(own_copy_timeout_ms);
   if (open->page)
     co_return std::move(*open->page);
@@ -224,21 +225,21 @@ task<actors::read_result> bus::read_own_copy(actors::stored_read_request what) {
 }
 
 task<result<actors::read_result>>
-bus::read(std::string channel, actors::read_request what,
+bus::read(std::string channel, actors::read_request request,
           std::shared_ptr<actors::read_index> index) {
-  auto local = index ? index->local_request(what, now_ms()) : std::nullopt;
+  auto local = index ? index->local_request(request, now_ms()) : std::nullopt;
   if (local && overdue_reads_ == 0) {
     auto page = co_await read_own_copy(std::move(*local));
     page.earliest = index->earliest();
-    if (page.next > what.from)
+    if (page.next > request.from)
       co_return page;
   }
   auto found = co_await ask_channel<actors::read_result>(
-    std::move(channel), actors::atom::read_v, what);
+    std::move(channel), actors::atom::read_v, request);
   if (index)
     index->renew(found, now_ms());
-  // No wait for events would hold the reader up, so it would spin.
-  if (found && found->next <= what.from && what.from < found->end)
+  // A wait for events would return at once here, so the reader would spin.
+  if (found && found->next <= request.from && request.from < found->end)
     co_await sleep_ms(stalled_read_pause_ms);
   co_return found;
 }
@@ -267,9 +268,9 @@ task<result<log_offset>> bus::wait_for_events(std::string_view channel,
   auto route = EVENTD_CO_TRY(co_await look_up(channel));
   auto timeout_s
     = static_cast<uint64_t>(wait_ms) / 1'000 + limits::ask_timeout_s;
-  actors::await_request what{next, wait_ms};
+  actors::await_request request{next, wait_ms};
   co_return co_await bridge_.wait_for(timeout_s, route.channel,
-                                      actors::atom::await_v, what);
+                                      actors::atom::await_v, request);
 }
 
 // -- objects ------------------------------------------------------------------
@@ -277,18 +278,19 @@ task<result<log_offset>> bus::wait_for_events(std::string_view channel,
 actors::object_request creation_of(const actors::resource_kind& kind,
                                    std::string_view namespace_name,
                                    std::string manifest) {
-  actors::object_request made;
-  made.group = kind.group;
-  made.version = kind.version;
-  made.plural = kind.plural;
-  made.namespace_name = namespace_name;
-  made.body = std::move(manifest);
-  return made;
+  actors::object_request request;
+  request.group = kind.group;
+  request.version = kind.version;
+  request.plural = kind.plural;
+  request.namespace_name = namespace_name;
+  request.body = std::move(manifest);
+  return request;
 }
 
-task<result<actors::object_list>> bus::find_objects(actors::object_query what) {
+task<result<actors::object_list>>
+bus::find_objects(actors::object_query query) {
   return ask_owner<actors::object_list>(shared_.wiring.store,
-                                        actors::atom::find_v, std::move(what));
+                                        actors::atom::find_v, std::move(query));
 }
 
 task<result<actors::object_response>>
@@ -332,7 +334,7 @@ bus::send_event(actors::delivery_request request, int64_t max_wait_ms,
                 std::function<bool()> has_left) {
   const auto& router = shared_.wiring.router;
   router.route(request);
-  request.timeout_ms = router.timeout_ms_for({}, request.to);
+  request.timeout_ms = router.timeout_ms_for(/*policy=*/{}, request.to);
   auto timeout_s
     = static_cast<uint64_t>(request.timeout_ms) / 1'000 + limits::ask_timeout_s;
   auto attempt = [&] {

@@ -23,8 +23,8 @@
 
 namespace eventd::limits {
 
-/// Requests of one node that wait at groups. Past it, new members, watches and
-/// calls fail with `ec::overloaded`.
+/// The most requests of one node that wait at groups. Beyond that, new members,
+/// watches and calls fail with `ec::overloaded`.
 inline constexpr size_t group_asks_max = 16'384;
 
 /// How long a request waits for an instance of a Service, whose image may have
@@ -45,18 +45,18 @@ struct channel_route {
 
 /// A channel, or one partition of it, as a reader finds it.
 struct found_log {
-  std::string key; ///< What to ask for its events. It is never shown.
+  std::string key; ///< The key for reads. Users never see it.
   actors::channel_status status;
-  std::optional<uint32_t> partition; ///< None: no engine has the events.
+  std::optional<uint32_t> partition; ///< None if the log is not in an engine.
   /// Null unless another node leads, and this one has a copy.
   std::shared_ptr<actors::read_index> index = nullptr;
 };
 
-/// What any protocol can do with a node. Each I/O thread has one bus. It knows
-/// no sockets and checks no rights: both are the job of the protocol.
+/// The interface of a node for all protocols. Each I/O thread has one bus. It
+/// knows no sockets and checks no permissions: the protocol does both.
 ///
-/// A single request is a function of this class. What lasts longer is an object
-/// that is given the bus: `channel_follower`, `object_follower`,
+/// A single request is a function of this class. A longer activity is an object
+/// that uses the bus: `channel_follower`, `object_follower`,
 /// `session_member`, `member_watch` and `open_call`.
 ///
 /// Channels and groups are named "namespace/name". A view that is passed in
@@ -77,14 +77,15 @@ public:
   bus_shared& shared() { return shared_; }
   channel_feed& feed() { return feed_; }
 
-  /// For questions to an actor that have no function here.
+  /// Use it for requests to actors that have no function in this class.
   bridge& asks() { return bridge_; }
 
   /// Sends a request, and repeats it while the actor's shard has no leader.
   template <class T, class Handle, class... Ts>
-  task<result<T>> ask_owner(const Handle& to, Ts... xs) {
-    return find_owner<T>(
-      [this, to, ... xs = std::move(xs)] { return bridge_.ask(to, xs...); });
+  task<result<T>> ask_owner(const Handle& to, Ts... args) {
+    return find_owner<T>([this, to, ... args = std::move(args)] {
+      return bridge_.ask(to, args...);
+    });
   }
 
   /// Returns how often `pass_second` was called.
@@ -97,9 +98,9 @@ public:
   /// variables of the caller, but nothing that other requests change.
   task<> compute(size_t steps, std::function<void()> work);
 
-  /// Lets the filter learn the verdicts of the events from `from` on.
-  /// @returns false if too many events wait for that. Then drop them, and read
-  ///   them again after `actors::filter_retry_ms`
+  /// Evaluates the filter in the compute pool, for the events from `from` on.
+  /// @returns false if too many events wait there. Then drop the events, and
+  ///   read them again after `actors::filter_retry_ms`
   task<bool> run_filter(actors::paced_filter& filter,
                         const actors::read_result& read, log_offset from);
 
@@ -118,7 +119,7 @@ public:
   /// Ends the long waits that are open now, but no later ones.
   void end_waits(const failure& why);
 
-  /// From now on, all requests do. The context may then be destroyed.
+  /// Fails all requests from now on. The context may then be destroyed.
   void close();
 
   // -- channels ---------------------------------------------------------------
@@ -159,15 +160,15 @@ public:
 
   task<result<actors::channel_status>> status_of(std::string channel);
 
-  /// Finds the log that a reader means. One that names no partition gets the
-  /// channel's own key, so its reads fail as soon as there is a second one.
+  /// Finds the log to read. A reader that names no partition gets the channel's
+  /// own key, so its reads fail as soon as there is a second partition.
   /// @errors those of `ask_channel`; `actors::needs_partition`
   task<result<found_log>> find_log(std::string channel,
                                    std::optional<uint32_t> partition);
 
   /// With the `index` of `find_log`, it tries this node's copy first.
   task<result<actors::read_result>>
-  read(std::string channel, actors::read_request what,
+  read(std::string channel, actors::read_request request,
        std::shared_ptr<actors::read_index> index = nullptr);
 
   /// Returns the offset that a position means in a channel with this status. It
@@ -192,20 +193,20 @@ public:
   /// @errors what it answers; `ec::not_found`; `ec::not_leader` or
   ///   `ec::unreachable` if it was not found in time
   template <class T, class... Ts>
-  task<result<T>> ask_channel(std::string channel, Ts... xs) {
+  task<result<T>> ask_channel(std::string channel, Ts... args) {
     co_return co_await find_owner<T>([&]() -> task<result<T>> {
       auto route = co_await look_up(channel);
       if (!route) {
         failure why = route.error();
         co_return why;
       }
-      co_return co_await bridge_.ask(route->channel, xs...);
+      co_return co_await bridge_.ask(route->channel, args...);
     });
   }
 
   // -- objects ----------------------------------------------------------------
 
-  task<result<actors::object_list>> find_objects(actors::object_query what);
+  task<result<actors::object_list>> find_objects(actors::object_query query);
 
   task<result<actors::object_response>>
   change_object(actors::object_request change);
@@ -226,7 +227,7 @@ public:
   // -- workloads --------------------------------------------------------------
 
   /// Passes a request to an instance of the workload with this key. It waits up
-  /// to `limits::cold_start_ms_max` for one that has room.
+  /// to `limits::cold_start_ms_max` for an instance with free capacity.
   /// @param has_left once it returns true, the request is not tried again
   /// @errors what the WORKLOAD answers; `ec::overloaded`
   task<result<actors::proxied_answer>>
@@ -248,7 +249,7 @@ private:
   };
 
   /// Returns no events if the copy lacks them, fails, or takes too long.
-  task<actors::read_result> read_own_copy(actors::stored_read_request what);
+  task<actors::read_result> read_own_copy(actors::stored_read_request request);
 
   void on_deliver(actors::delivery_request&& request,
                   delivery_promise promise) override;

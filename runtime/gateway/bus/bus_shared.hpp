@@ -28,7 +28,7 @@
 
 namespace eventd::limits {
 
-/// A smaller request to a Service or sink counts as so much in its pool.
+/// A request to a Service or sink takes at least this much from its pool.
 inline constexpr size_t workload_request_bytes_min = size_t{8} << 10;
 
 } // namespace eventd::limits
@@ -81,9 +81,9 @@ struct bus_wiring {
   std::shared_ptr<const node_history> history;
   /// Returns why the node cannot serve, if it cannot.
   std::function<result<void>()> ready;
-  /// Returns what the start still waits for. A full disk does not hold it up.
+  /// Returns what startup still waits for. A full disk does not delay startup.
   std::function<result<void>()> started = [] { return result<void>{}; };
-  /// Whether it has confirmed changes of objects that it has not applied.
+  /// Whether the node has confirmed changes of objects, but not applied them.
   std::function<bool()> is_behind = [] { return false; };
   std::string version; ///< "0.1.0"
 };
@@ -97,14 +97,14 @@ struct bus_shared {
 
   byte_budget& budget(memory_pool which) const { return (*memory)[which]; }
 
-  /// Returns how much all bodies may hold once a large one of this size is in.
-  /// One that exceeds the pool gets in while the pool is nearly empty.
+  /// Returns the limit for all bodies when a large one of this size is added.
+  /// A body that exceeds the pool is admitted while the pool is nearly empty.
   size_t large_bodies_bytes_max(size_t bytes = 0) const {
     auto eighth = bodies.bytes_max() / 8;
     return std::max(6 * eighth, bytes + eighth);
   }
 
-  /// Whether clients must go to another node. This may end again.
+  /// Whether clients must go to another node. This may be temporary.
   bool is_cut_off() const {
     return serving && wiring.map
            && (wiring.map->is_cut_off()
@@ -124,7 +124,7 @@ struct bus_shared {
   const std::function<int64_t()> mono_us; ///< A clock that never goes back.
   const cloudevents::parse_limits event_bounds;
   bus_wiring wiring; ///< Set once, before `serving`.
-  /// What leads to this node: `--public-url`, and the address listened on.
+  /// The URLs of this node: `--public-url`, and the address that it listens on.
   std::vector<std::string> own_urls;
   publish_stats publishes;
   /// It has at least two threads, so that one long job holds up no other. Stop
@@ -141,7 +141,7 @@ struct bus_shared {
 
   // The stages in the life of a node, in their order. None is ever reset.
   std::atomic<bool> serving{false};
-  std::atomic<bool> stopping{false}; ///< It serves on, but its probes fail.
+  std::atomic<bool> stopping{false}; ///< It still serves, but its probes fail.
   std::atomic<bool> resting{false};  ///< It begins no more calls.
   std::atomic<bool> draining{false}; ///< It only finishes what has begun.
 };

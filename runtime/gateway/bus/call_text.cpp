@@ -36,24 +36,25 @@ const char* word_for(const auto& words, auto x) {
 }
 
 /// curl and fetch send JSON under other types unless they are told otherwise.
-bool holds_json(const actors::call_body& x) {
-  auto is_meant = x.bytes.starts_with('{') || x.bytes.starts_with('[');
+bool holds_json(const actors::call_body& body) {
+  auto is_meant = body.bytes.starts_with('{') || body.bytes.starts_with('[');
   if (auto type
-      = is_meant ? std::nullopt : cloudevents::parse_media_type(x.type))
+      = is_meant ? std::nullopt : cloudevents::parse_media_type(body.type))
     is_meant = is_json(*type);
-  return is_meant && cloudevents::is_json_text(x.bytes, limits::json_depth_max);
+  return is_meant
+         && cloudevents::is_json_text(body.bytes, limits::json_depth_max);
 }
 
 /// Returns the code and message of a member's failure, from its JSON if it has
 /// sent some.
-std::pair<std::string, std::string> error_of(const call_row& x) {
-  auto text = x.body.bytes.substr(0, limits::error_data_bytes_max);
-  if (x.state == row_state::gone)
+std::pair<std::string, std::string> error_of(const call_row& row) {
+  auto text = row.body.bytes.substr(0, limits::error_data_bytes_max);
+  if (row.state == row_state::gone)
     return {"gone", text.empty() ? "it left before it answered" : text};
-  auto code = std::to_string(x.status);
-  if (!holds_json(x.body))
+  auto code = std::to_string(row.status);
+  if (!holds_json(row.body))
     return {code, text};
-  cloudevents::json_fields in{x.body.bytes};
+  cloudevents::json_fields in{row.body.bytes};
   return {in.word("code").value_or(code),
           in.word("message").value_or(in.word("detail").value_or(text))};
 }
@@ -67,54 +68,54 @@ call_outcome problem_of(const failure& why) {
           true};
 }
 
-call_outcome handler_error_of(const call_row& x) {
-  auto [code, message] = error_of(x);
-  auto made = problem_of(
-    {ec::handler_error, "member " + x.member + " failed: " + message});
-  auto problem = std::exchange(made.body.bytes, {});
-  json_object_writer out{made.body.bytes};
-  out.string("member", made.member = x.member);
+call_outcome handler_error_of(const call_row& row) {
+  auto [code, message] = error_of(row);
+  auto outcome = problem_of(
+    {ec::handler_error, "member " + row.member + " failed: " + message});
+  auto problem = std::exchange(outcome.body.bytes, {});
+  json_object_writer out{outcome.body.bytes};
+  out.string("member", outcome.member = row.member);
   out.string("code", code);
   out.string("message", message);
-  if (x.status != 0)
-    out.number("memberStatus", x.status);
+  if (row.status != 0)
+    out.number("memberStatus", row.status);
   out.close_with(problem);
-  return made;
+  return outcome;
 }
 
-void write_row(json_object_writer& out, const call_row& x) {
-  out.string("member", x.member);
-  out.string("status", word_for(row_words, x.state));
-  out.number("ms", x.took_ms);
-  if (x.state == row_state::ok)
-    return write_body(out, "reply", x.body);
-  if (x.state == row_state::timeout)
+void write_row(json_object_writer& out, const call_row& row) {
+  out.string("member", row.member);
+  out.string("status", word_for(row_words, row.state));
+  out.number("ms", row.took_ms);
+  if (row.state == row_state::ok)
+    return write_body(out, "reply", row.body);
+  if (row.state == row_state::timeout)
     return;
-  auto [code, message] = error_of(x);
+  auto [code, message] = error_of(row);
   auto error = out.object("error");
   error.string("code", code);
   error.string("message", message);
   error.close();
 }
 
-call_outcome rows_of(const call_view& x) {
-  auto holds = x.state == call_state::succeeded;
-  call_outcome made{holds ? 200U : 502U, {"application/json", {}}};
-  json_object_writer out{made.body.bytes};
+call_outcome rows_of(const call_view& call) {
+  auto holds = call.state == call_state::succeeded;
+  call_outcome outcome{holds ? 200U : 502U, {"application/json", {}}};
+  json_object_writer out{outcome.body.bytes};
   out.string("outcome", holds ? "ok" : "failed");
-  out.number("rosterRevision", x.roster_revision);
-  if (x.kept != 0)
-    out.number("keptNumber", x.kept);
-  out.string("require", word_for(rule_words, x.rule));
+  out.number("rosterRevision", call.roster_revision);
+  if (call.kept != 0)
+    out.number("keptNumber", call.kept);
+  out.string("require", word_for(rule_words, call.rule));
   auto counts = out.object("counts");
   for (auto state :
        {row_state::ok, row_state::error, row_state::timeout, row_state::gone})
     counts.number(word_for(row_words, state),
-                  std::ranges::count(x.rows, state, &call_row::state));
+                  std::ranges::count(call.rows, state, &call_row::state));
   counts.close();
-  out.objects("results", x.rows, write_row);
+  out.objects("results", call.rows, write_row);
   out.close();
-  return made;
+  return outcome;
 }
 
 } // namespace
@@ -138,44 +139,45 @@ result<void> check_method(std::string_view name) {
                  "method"};
 }
 
-result<void> decode_json_body(actors::call_body& x) {
-  auto type = cloudevents::parse_media_type(x.type);
-  if (x.bytes.empty() || !type || !is_json(*type))
+result<void> decode_json_body(actors::call_body& body) {
+  auto type = cloudevents::parse_media_type(body.type);
+  if (body.bytes.empty() || !type || !is_json(*type))
     return {};
   std::string memory;
-  auto text = EVENTD_TRY(decoded(x.bytes, memory));
+  auto text = EVENTD_TRY(decoded(body.bytes, memory));
   cloudevents::json_reader in{text, limits::json_depth_max};
   if (cloudevents::json_value value; !in.read_value(value) || !in.at_end())
     return failure_at(text, in.position(), "the body is not valid JSON");
   if (!memory.empty())
-    x.type.resize(std::min(x.type.find(';'), x.type.size())); // Its charset.
-  x.bytes = std::string{text};
+    body.type.resize(
+      std::min(body.type.find(';'), body.type.size())); // Drops the charset.
+  body.bytes = std::string{text};
   return {};
 }
 
 void write_body(json_object_writer& out, std::string_view name,
-                const actors::call_body& x) {
-  if (x.bytes.empty())
+                const actors::call_body& body) {
+  if (body.bytes.empty())
     return;
-  if (holds_json(x))
-    return out.raw(name, x.bytes);
-  out.string("contentType", x.type);
-  if (actors::is_utf8(x.bytes) && x.bytes.find('\0') == std::string::npos)
-    out.string(name, x.bytes);
+  if (holds_json(body))
+    return out.raw(name, body.bytes);
+  out.string("contentType", body.type);
+  if (actors::is_utf8(body.bytes) && body.bytes.find('\0') == std::string::npos)
+    out.string(name, body.bytes);
   else
-    out.base64(std::string{name} + "Base64", x.bytes);
+    out.base64(std::string{name} + "Base64", body.bytes);
 }
 
-call_outcome outcome_of(call_view x) {
-  if (x.rows.empty())
+call_outcome outcome_of(call_view call) {
+  if (call.rows.empty())
     return problem_of({ec::outcome_unknown,
-                       x.state == call_state::cancelled
+                       call.state == call_state::cancelled
                          ? "the call was cancelled"
                          : "the node that ran the group was lost or has handed "
                            "it over; the call may have been carried out"});
-  if (x.rule != actors::call_rule::one)
-    return rows_of(x);
-  auto& row = x.rows.front();
+  if (call.rule != actors::call_rule::one)
+    return rows_of(call);
+  auto& row = call.rows.front();
   if (row.state == row_state::ok)
     return {200, std::move(row.body), std::move(row.member)};
   if (row.state == row_state::timeout)
@@ -189,22 +191,22 @@ call_outcome outcome_of(call_view x) {
   return handler_error_of(row);
 }
 
-std::string operation_id(std::string_view group, const call_view& x) {
-  return std::string{group.substr(group.find('/') + 1)} + '.' + x.id;
+std::string operation_id(std::string_view group, const call_view& call) {
+  return std::string{group.substr(group.find('/') + 1)} + '.' + call.id;
 }
 
-std::string operation_json(std::string_view group, const call_view& x) {
+std::string operation_json(std::string_view group, const call_view& call) {
   std::string text;
   json_object_writer out{text};
-  out.string("id", operation_id(group, x));
-  out.string("state", word_for(state_words, x.state));
-  out.number("revision", x.revision);
-  out.objects("progress", x.progress, [](auto& item, const call_row& row) {
+  out.string("id", operation_id(group, call));
+  out.string("state", word_for(state_words, call.state));
+  out.number("revision", call.revision);
+  out.objects("progress", call.progress, [](auto& item, const call_row& row) {
     item.string("member", row.member);
     write_body(item, "data", row.body);
   });
-  if (x.has_ended() && x.state != call_state::cancelled) {
-    auto outcome = outcome_of(x);
+  if (call.has_ended() && call.state != call_state::cancelled) {
+    auto outcome = outcome_of(call);
     out.string_if_set("member", outcome.member);
     out.number("status", outcome.status);
     write_body(out, "data", outcome.body);

@@ -24,13 +24,13 @@ result<void> check_method(std::string_view name);
 
 /// Turns a caller's JSON into UTF-8 without a byte-order mark.
 /// @errors `ec::invalid_request` if its type says JSON but its bytes are not
-result<void> decode_json_body(actors::call_body& x);
+result<void> decode_json_body(actors::call_body& body);
 
 /// Adds a body under `name`. JSON is added as it is. Other text becomes a
 /// string, and binary data goes under `name` + "Base64". Both get a
 /// `contentType`.
 void write_body(cloudevents::json_object_writer& out, std::string_view name,
-                const actors::call_body& x);
+                const actors::call_body& body);
 
 /// The answer that a caller gets.
 struct call_outcome {
@@ -41,11 +41,12 @@ struct call_outcome {
 };
 
 /// @pre the call has ended
-call_outcome outcome_of(actors::call_view x);
+call_outcome outcome_of(actors::call_view call);
 
 /// Returns the id of an operation. It includes the name of the group.
-std::string operation_id(std::string_view group, const actors::call_view& x);
+std::string operation_id(std::string_view group, const actors::call_view& call);
 
-std::string operation_json(std::string_view group, const actors::call_view& x);
+std::string operation_json(std::string_view group,
+                           const actors::call_view& call);
 
 } // namespace eventd::runtime

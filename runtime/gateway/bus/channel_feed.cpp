@@ -22,8 +22,7 @@ constexpr uint64_t page_bytes_max = uint64_t{64} << 10;
 /// connections.
 constexpr size_t readers_per_turn = 64;
 
-/// An event is kept in this many forms. More forms take turns in the last
-/// place.
+/// The most cached encodings of an event. A further one replaces the last.
 constexpr size_t encodings_max = 4;
 
 } // namespace
@@ -47,10 +46,11 @@ log_offset feed_page::offset(size_t i) const {
 }
 
 const std::string& feed_page::json(size_t i) {
-  auto& x = items_[i];
-  if (x.json.empty())
-    event_json{read_.batches[x.batch], partition_}.append_line(x.json, x.index);
-  return x.json;
+  auto& entry = items_[i];
+  if (entry.json.empty())
+    event_json{read_.batches[entry.batch], partition_}.append_line(entry.json,
+                                                                   entry.index);
+  return entry.json;
 }
 
 std::string& feed_page::encoded(size_t i, std::string_view form, int variant) {
@@ -97,17 +97,17 @@ task<> channel_feed::run(feed_place at) {
       page = end.error();
   }
   auto due = std::move(waiting_.extract(at).mapped());
-  // Those who stay go on together, so that they share the next read, too.
+  // The remaining readers continue together, so they share the next read, too.
   readers staying;
   auto has_large_event = page && (*page)->bytes() > 2 * page_bytes_max;
   for (size_t served = 1; !due.empty(); ++served) {
-    auto& x = due.front();
+    auto& waiter = due.front();
     due.pop_front();
-    if (page && x.take(**page)) {
-      staying.push_back(x);
+    if (page && waiter.take(**page)) {
+      staying.push_back(waiter);
     } else {
-      x.last = page;
-      x.wake->notify();
+      waiter.last = page;
+      waiter.wake->notify();
     }
     if (has_large_event || served % readers_per_turn == 0)
       co_await net::post(bus_.context(), use_task);
@@ -130,8 +130,8 @@ result<void> check_same_log(const result<actors::read_result>& page,
 }
 
 task<result<channel_feed::page_ptr>> channel_feed::read(const feed_place& at) {
-  actors::read_request what{at.next, page_events_max, page_bytes_max};
-  auto found = co_await bus_.read(at.channel, what, at.index);
+  actors::read_request request{at.next, page_events_max, page_bytes_max};
+  auto found = co_await bus_.read(at.channel, request, at.index);
   EVENTD_CO_TRY(check_same_log(found, at.epoch, at.partition));
   if (!found)
     co_return found.error();

@@ -20,7 +20,7 @@ namespace eventd::runtime {
 
 class bus;
 
-/// The next events of a channel. All readers at that place share them. Their
+/// The next events of a channel. All readers at that position share them. Their
 /// offsets may have holes.
 class feed_page {
 public:
@@ -32,13 +32,13 @@ public:
   event_view event(size_t i) const;
   log_offset offset(size_t i) const;
 
-  /// Returns where reading goes on, which is after any holes at the end.
+  /// Returns the next offset to read, which is after any holes at the end.
   log_offset next() const { return read_.next; }
 
   /// Returns event `i` as one line of JSON. It is written once for all readers.
   const std::string& json(size_t i);
 
-  /// Returns the place for event `i` in a form that a protocol names, such as a
+  /// Returns the cache for event `i` in a form that a protocol names, such as a
   /// whole frame. The first reader finds it empty, and fills it for the others.
   /// The reference is valid until the next call.
   std::string& encoded(size_t i, std::string_view form, int variant);
@@ -64,7 +64,7 @@ private:
 };
 
 /// Checks the answer to a read from an offset that was valid in `epoch`.
-/// @errors `ec::epoch_mismatch` if another incarnation has answered
+/// @errors `ec::epoch_mismatch` if the log now has another epoch
 result<void> check_same_log(const result<actors::read_result>& page,
                             incarnation epoch,
                             std::optional<uint32_t> partition);
@@ -75,7 +75,7 @@ struct feed_place {
   incarnation epoch;
   log_offset next;
   std::optional<uint32_t> partition = {};
-  /// As in `found_log`. Readers at one place use that of the first.
+  /// As in `found_log`. Readers at one position use the first reader's index.
   std::shared_ptr<actors::read_index> index = nullptr;
 
   friend bool operator<(const feed_place& x, const feed_place& y) {
@@ -84,7 +84,7 @@ struct feed_place {
   }
 };
 
-/// Reads events for the live readers of one bus. Readers at the same place
+/// Reads events for the live readers of one bus. Readers at the same position
 /// share one request. So ten thousand of them cost a CHANNEL, and the link to
 /// its node, as much as one. Threads: the I/O thread.
 class channel_feed {
@@ -95,8 +95,8 @@ public:
 
   /// Gives `take` one page after the other, from `at` on, as long as it returns
   /// true. The caller sleeps meanwhile. At the end of the log the feed waits
-  /// for new events. After `limits::heartbeat_ms` it gives an empty page. It
-  /// does so at once if it has found only holes.
+  /// for new events. It gives an empty page after `limits::heartbeat_ms`, or at
+  /// once if it has found only holes.
   /// @returns the page at which `take` has returned false, or null if somebody
   ///   else has notified `wake` first
   /// @errors those of a read; `ec::epoch_mismatch`; `ec::shutting_down`

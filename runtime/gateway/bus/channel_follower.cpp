@@ -118,9 +118,9 @@ task<result<void>> channel_follower::run_until_failure(downstream& to) {
 }
 
 task<result<void>> channel_follower::catch_up(downstream& to) {
-  actors::read_request what{at_.next, catch_up_events, catch_up_bytes,
-                            nullptr,  lookup_,         stop_};
-  auto read = co_await bus_.read(at_.channel, what, at_.index);
+  actors::read_request request{at_.next, catch_up_events, catch_up_bytes,
+                               nullptr,  lookup_,         stop_};
+  auto read = co_await bus_.read(at_.channel, request, at_.index);
   EVENTD_CO_TRY(check_same_log(read, at_.epoch, at_.partition));
   if (!read)
     co_return read.error();
@@ -157,7 +157,7 @@ task<> channel_follower::send_rest(downstream& to, feed_page& page) {
 }
 
 /// Each reader gets its own copy of an event, so readers take turns with a
-/// large one. They hold nothing while they wait.
+/// large one. They hold no memory while they wait.
 bool channel_follower::find_memory(downstream& to, const event_view& event) {
   auto bytes = event.record().size() / 3 * 4; // As base64.
   if (bytes <= limits::small_body_bytes_max || to.reserve_memory(bytes))
@@ -166,8 +166,8 @@ bool channel_follower::find_memory(downstream& to, const event_view& event) {
   return false;
 }
 
-/// Sends the events from `at_` on. Returns false if it lacks credit, room,
-/// memory or a verdict.
+/// Sends the events from `at_` on. Returns false if it lacks credit, space in
+/// the send buffer, memory or the filter's verdict.
 bool channel_follower::send(downstream& to, feed_page& page) {
   filter_.begin_turn();
   auto is_idle = page.next() <= at_.next;

@@ -22,7 +22,7 @@ public:
   /// Events were lost, and `gap` says why. The follower goes on unless this
   /// function calls `end`.
   std::function<void()> on_gap = [] {};
-  /// Before `place().next` are holes, or events that the filter has skipped.
+  /// The follower has skipped holes or filtered events before `place().next`.
   std::function<void()> on_skipped = [] {};
   /// No event has come for `limits::heartbeat_ms`.
   std::function<void()> on_idle = [] {};
@@ -32,16 +32,16 @@ public:
                    actors::event_filter filter = {},
                    std::optional<uint64_t> credit = {});
 
-  /// Finds where to begin. If that place is gone, or belongs to another epoch,
-  /// it begins at the earliest event, and `gap` says why.
+  /// Finds where to begin. If that position is gone, or belongs to another
+  /// epoch, it begins at the earliest event, and `gap` says why.
   /// @errors `ec::offset_out_of_range`, and those of `bus::find_log`
   task<result<void>> open(position from, std::optional<uint64_t> epoch,
                           std::optional<uint32_t> partition = {});
 
   /// Instead of `open`: takes over from a read that has got as far as `at`.
-  /// @param stop it ends before this offset
-  /// @param has_skipped the client does not know that it is at `at`
-  /// @param end that of the log
+  /// @param stop the follower ends before this offset
+  /// @param has_skipped the client does not know that the read has reached `at`
+  /// @param end the end of the log
   void take_over(feed_place at, log_offset stop, bool has_skipped,
                  log_offset end = {});
 
@@ -83,8 +83,8 @@ private:
   feed_place at_;
   log_offset stop_{~uint64_t{0}};
   std::shared_ptr<const actors::event_lookup> lookup_;
-  /// The end of the log, as far as it knows. Far below it, it uses the lookup
-  /// index instead of the feed that it shares with others.
+  /// The last known end of the log. A follower that is far behind it uses the
+  /// lookup index instead of the shared feed.
   log_offset known_end_;
   actors::paced_filter filter_;
   read_account account_;
@@ -92,7 +92,7 @@ private:
   wakeup wake_;
   std::string_view gap_;
   uint64_t told_s_ = 0;        ///< When `on_skipped` may be called again.
-  size_t awaited_bytes_ = 0;   ///< The memory that the next event lacks.
+  size_t awaited_bytes_ = 0;   ///< The memory that the next event needs.
   bool lacks_verdict_ = false; ///< The next event needs a `filter_job`.
   bool has_skipped_ = false;
   bool has_ended_ = false;

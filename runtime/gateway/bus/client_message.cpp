@@ -23,10 +23,10 @@ using cloudevents::json_fields;
 
 /// Returns the value, or reports its error for the field.
 template <class T>
-T checked(json_fields& in, std::string_view name, result<T> x) {
-  if (x)
-    return std::move(*x);
-  in.refuse(name, "is not valid: " + x.error().detail);
+T checked(json_fields& in, std::string_view name, result<T> parsed) {
+  if (parsed)
+    return std::move(*parsed);
+  in.refuse(name, "is not valid: " + parsed.error().detail);
   return {};
 }
 
@@ -63,17 +63,18 @@ actors::call_body data_in(json_fields& in) {
   return {};
 }
 
-void read_subscribe(json_fields& in, client_message& x) {
-  x.channel = log_in(in);
-  x.credit = in.number("credit");
-  x.query.from
+void read_subscribe(json_fields& in, client_message& message) {
+  message.channel = log_in(in);
+  message.credit = in.number("credit");
+  message.query.from
     = checked(in, "from", parse_position(in.word("from").value_or("latest")));
   if (auto text = in.text("filter")) {
-    x.query.filter = checked(in, "filter", actors::parse_typed_filter(*text));
-    x.query.filter_warning = warning_about_filter(*text);
+    message.query.filter
+      = checked(in, "filter", actors::parse_typed_filter(*text));
+    message.query.filter_warning = warning_about_filter(*text);
   }
   if (auto number = in.number("partition", 0, UINT32_MAX))
-    x.query.partition = static_cast<uint32_t>(*number);
+    message.query.partition = static_cast<uint32_t>(*number);
   auto last = in.word("recover");
   if (!last)
     return;
@@ -83,63 +84,63 @@ void read_subscribe(json_fields& in, client_message& x) {
   auto id = parse_event_id(*last);
   if (!id)
     return in.refuse("recover", "must be an epoch and an offset: \"3:120\"");
-  x.query.from = {position::kind::offset, id->next};
-  x.query.epoch = id->epoch;
+  message.query.from = {position::kind::offset, id->next};
+  message.query.epoch = id->epoch;
 }
 
-void read_credit(json_fields& in, client_message& x) {
+void read_credit(json_fields& in, client_message& message) {
   in.need("credit");
-  x.credit = in.number("credit");
+  message.credit = in.number("credit");
 }
 
-void read_delivery_time(json_fields& in, client_message& x) {
+void read_delivery_time(json_fields& in, client_message& message) {
   if (auto ms = in.number("delayMs"))
-    x.when = {static_cast<int64_t>(*ms), true};
+    message.when = {static_cast<int64_t>(*ms), true};
   auto at = in.any("deliverAt");
   if (!at)
     return;
-  if (x.when)
+  if (message.when)
     in.refuse("deliverAt", "cannot be given with delayMs");
   else if (at->raw.starts_with('"'))
-    x.when = checked(in, "deliverAt",
-                     parse_deliver_at(in.text("deliverAt").value_or("")));
+    message.when = checked(in, "deliverAt",
+                           parse_deliver_at(in.text("deliverAt").value_or("")));
   else
-    x.when = {static_cast<int64_t>(in.number("deliverAt").value_or(0))};
+    message.when = {static_cast<int64_t>(in.number("deliverAt").value_or(0))};
 }
 
-void read_publish(json_fields& in, client_message& x) {
-  x.channel = log_in(in);
+void read_publish(json_fields& in, client_message& message) {
+  message.channel = log_in(in);
   if (auto event = in.any("event"))
-    x.event = event->raw;
+    message.event = event->raw;
   else
     in.need("event");
-  read_delivery_time(in, x);
-  if (auto replaces = in.flag("replace"); x.when)
-    x.when->replaces = replaces;
+  read_delivery_time(in, message);
+  if (auto replaces = in.flag("replace"); message.when)
+    message.when->replaces = replaces;
   else if (replaces)
     in.refuse("replace", "needs deliverAt or delayMs; a delay of 0 means now");
 }
 
-void read_join(json_fields& in, client_message& x) {
-  x.request.group = name_in(in, "group");
-  auto& join = x.request.verb.emplace<actors::group_verb::join>();
+void read_join(json_fields& in, client_message& message) {
+  message.request.group = name_in(in, "group");
+  auto& join = message.request.verb.emplace<actors::group_verb::join>();
   auto id = member_in(in);
-  join.member
-    = read_member(in, x.request.group,
-                  id.empty() ? actors::new_token().substr(0, 16) : id, true);
+  join.member = read_member(in, message.request.group,
+                            id.empty() ? actors::new_token().substr(0, 16) : id,
+                            /*is_session=*/true);
   join.previous_lease = in.text("lease").value_or("");
 }
 
-void read_watch(json_fields& in, client_message& x) {
-  x.request.group = name_in(in, "group");
+void read_watch(json_fields& in, client_message& message) {
+  message.request.group = name_in(in, "group");
   auto since = in.number("since");
-  x.request.verb
+  message.request.verb
     = actors::group_verb::members{since.value_or(0), since.has_value()};
 }
 
-void read_call(json_fields& in, client_message& x) {
-  x.request.group = name_in(in, "group");
-  auto& call = x.request.verb.emplace<actors::group_verb::call>();
+void read_call(json_fields& in, client_message& message) {
+  message.request.group = name_in(in, "group");
+  auto& call = message.request.verb.emplace<actors::group_verb::call>();
   call.body = data_in(in);
   call.timeout_ms
     = in.number("timeoutMs", 1, call_ms_max).value_or(call_ms_default);
@@ -161,26 +162,26 @@ void read_call(json_fields& in, client_message& x) {
   call.keeps = in.flag("keep");
 }
 
-void read_progress(json_fields& in, client_message& x) {
-  auto& progress = x.request.verb.emplace<actors::group_verb::progress>();
+void read_progress(json_fields& in, client_message& message) {
+  auto& progress = message.request.verb.emplace<actors::group_verb::progress>();
   progress.token = needed_text(in, "call");
   progress.body = data_in(in);
 }
 
-void read_answer(json_fields& in, client_message& x) {
-  auto& answer = x.request.verb.emplace<actors::group_verb::answer>();
+void read_answer(json_fields& in, client_message& message) {
+  auto& answer = message.request.verb.emplace<actors::group_verb::answer>();
   answer.token = needed_text(in, "call");
   answer.body = data_in(in);
   answer.status = in.number("status", 200, 599).value_or(200);
 }
 
-void read_ack(json_fields& in, client_message& x) {
-  auto& ack = x.request.verb.emplace<actors::group_verb::answer>();
+void read_ack(json_fields& in, client_message& message) {
+  auto& ack = message.request.verb.emplace<actors::group_verb::answer>();
   ack.token = needed_text(in, "delivery");
   ack.status = in.number("status", 200, 599).value_or(200);
   ack.body.bytes = in.text("message").value_or("");
   ack.retry_after_ms = in.number("retryAfterMs").value_or(0);
-  ack.wants_receipt = x.tag.id.has_value();
+  ack.wants_receipt = message.tag.id.has_value();
   if (auto reply = in.any("reply"))
     ack.reply = checked(in, "reply",
                         cloudevents::parse_reply(cloudevents::json_mode_of("{"),
@@ -188,8 +189,8 @@ void read_ack(json_fields& in, client_message& x) {
                                                  {1, limits::json_depth_max}));
 }
 
-void read_drain(json_fields&, client_message& x) {
-  x.request.verb = actors::group_verb::drain{};
+void read_drain(json_fields&, client_message& message) {
+  message.request.verb = actors::group_verb::drain{};
 }
 
 struct op_row {
@@ -219,8 +220,8 @@ constexpr auto op_table = std::to_array<op_row>({
 
 client_message read_client_message(std::string_view text) {
   json_fields in{text};
-  client_message x;
-  x.tag = {in.number("sid"), in.number("id")};
+  client_message message;
+  message.tag = {in.number("sid"), in.number("id")};
   auto word = needed_text(in, "op");
   const auto* row = std::ranges::find(op_table, word, &op_row::word);
   if (row == op_table.end()) {
@@ -228,37 +229,38 @@ client_message read_client_message(std::string_view text) {
     for (const auto& other : op_table)
       known.append(known.empty() ? "" : ", ").append(other.word);
     in.refuse("op", "must be one of: " + known);
-  } else if (x.op = row->op; x.op != session_op::beat) {
-    in.need(x.op < session_op::publish ? "sid" : "id");
+  } else if (message.op = row->op; message.op != session_op::beat) {
+    in.need(message.op < session_op::publish ? "sid" : "id");
     if (row->read)
-      row->read(in, x);
-  } else if (x.tag.sid) {
-    x.op = session_op::member;
-    x.request.verb = actors::group_verb::renew{};
+      row->read(in, message);
+  } else if (message.tag.sid) {
+    message.op = session_op::member;
+    message.request.verb = actors::group_verb::renew{};
   }
-  x.op_name = row == op_table.end() ? "" : row->word;
+  message.op_name = row == op_table.end() ? "" : row->word;
   if (auto ok = in.done(); !ok)
-    x.problem = ok.error();
-  return x;
+    message.problem = ok.error();
+  return message;
 }
 
 result<actors::group_verb::any> read_posted_message(std::string_view text) {
   json_fields in{text};
-  client_message x;
-  x.tag = {in.number("sid"), in.number("id")};
+  client_message message;
+  message.tag = {in.number("sid"), in.number("id")};
   auto word = needed_text(in, "op");
   const auto* row = std::ranges::find(op_table, word, &op_row::word);
   if (word == "beat")
-    x.request.verb = actors::group_verb::renew{};
+    message.request.verb = actors::group_verb::renew{};
   else if (word == "leave")
-    x.request.verb = actors::group_verb::leave{{}, actors::leave_reason::left};
+    message.request.verb
+      = actors::group_verb::leave{{}, actors::leave_reason::left};
   else if (row != op_table.end() && row->op == session_op::member)
-    row->read(in, x);
+    row->read(in, message);
   else
     in.refuse("op",
               "must be one of: ack, answer, progress, beat, drain, leave");
   EVENTD_TRY(in.done());
-  return std::move(x.request.verb);
+  return std::move(message.request.verb);
 }
 
 } // namespace eventd::runtime

@@ -33,7 +33,7 @@ struct message_tag {
   std::optional<uint64_t> id = {};
 };
 
-/// One message of `eventd.v1`, checked: docs/reference/websocket.md.
+/// One validated message of `eventd.v1`. See docs/reference/websocket.md.
 struct client_message {
   session_op op = session_op::beat;
   std::string_view op_name; ///< For the log. Empty if it is unknown.
@@ -49,7 +49,7 @@ struct client_message {
   std::optional<actors::delivery_time> when;
 
   actors::group_request request;
-  /// As long as a stream keeps this, the right to it is checked regularly.
+  /// While a stream holds this, its permission is checked regularly.
   std::shared_ptr<const void> right;
 
   bool begins_stream() const {
@@ -60,7 +60,7 @@ struct client_message {
 /// Pure. @pre `text` is UTF-8
 client_message read_client_message(std::string_view text);
 
-/// Reads what a member that polls has posted: one message, which needs no sid.
+/// Reads the one message that a polling member has posted. It needs no sid.
 /// The verb does not name the member yet.
 /// @errors `ec::invalid_request`
 result<actors::group_verb::any> read_posted_message(std::string_view text);

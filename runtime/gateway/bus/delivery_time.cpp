@@ -30,7 +30,7 @@ failure bad_replace_header(const std::string& why) {
 
 result<actors::delivery_time> parse_deliver_at(std::string_view text) {
   auto ms = EVENTD_TRY(parse_time(text));
-  // An event is never early, so what `parse_time` has cut off rounds up.
+  // An event must never be early, so round up if `parse_time` has cut digits.
   auto fraction = text.substr(std::min(text.find('.'), text.size()));
   auto digits = fraction.substr(0, fraction.find_first_not_of("0123456789", 1));
   auto is_cut = digits.find_first_not_of('0', sizeof "123") != digits.npos;
@@ -39,7 +39,7 @@ result<actors::delivery_time> parse_deliver_at(std::string_view text) {
 
 result<std::optional<actors::delivery_time>>
 delivery_time_of(std::span<const cloudevents::field> fields) {
-  std::optional<actors::delivery_time> made;
+  std::optional<actors::delivery_time> due;
   std::optional<bool> replaces;
   for (const auto& [name, value] : fields) {
     if (name.empty() || ascii::lower(name.front()) != 'e')
@@ -54,7 +54,7 @@ delivery_time_of(std::span<const cloudevents::field> fields) {
     if (!is_delay && !ascii::iequals(name, "eventd-deliver-at"))
       continue;
     std::string shown = is_delay ? "Eventd-Delay" : "Eventd-Deliver-At";
-    if (made)
+    if (due)
       return failure{ec::invalid_request,
                      "give one header Eventd-Deliver-At or Eventd-Delay, but "
                      "not several",
@@ -63,14 +63,14 @@ delivery_time_of(std::span<const cloudevents::field> fields) {
     if (!when)
       return failure{ec::invalid_request,
                      "header " + shown + ": " + when.error().detail, shown};
-    made = *when;
+    due = *when;
   }
-  if (made)
-    made->replaces = replaces == true;
+  if (due)
+    due->replaces = replaces == true;
   else if (replaces == true)
     return bad_replace_header(
       "needs Eventd-Deliver-At or Eventd-Delay; a delay of 0 means now");
-  return made;
+  return due;
 }
 
 } // namespace eventd::runtime

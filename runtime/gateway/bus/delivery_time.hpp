@@ -9,16 +9,16 @@
 #include "actors/base/protocol/schedule.hpp"
 #include "runtime/base/cloudevents/cloudevents.hpp"
 
-/// Reads when a publisher wants its events to enter. Pure.
+/// Parses the time at which delayed events are to be published. Pure.
 namespace eventd::runtime {
 
 /// Returns what `Eventd-Deliver-At`, `Eventd-Delay` and `Eventd-Replace` ask
-/// for, or none if the request is for now.
+/// for, or none if the events are not delayed.
 /// @errors `ec::invalid_request`
 result<std::optional<actors::delivery_time>>
 delivery_time_of(std::span<const cloudevents::field> fields);
 
-/// Reads a time as `parse_time` does. One before 1970 is in the past like any.
+/// Reads a time as `parse_time` does. A time before 1970 just counts as past.
 result<actors::delivery_time> parse_deliver_at(std::string_view text);
 
 } // namespace eventd::runtime

@@ -7,9 +7,9 @@
 
 namespace eventd::runtime {
 
-/// The way to one client, as a follower or a group member sees it. A WebSocket
-/// is one, and so is a stream of server-sent events. The bus only asks whether
-/// it may go on. The protocol writes the events and jobs in its own format.
+/// The connection to one client, as a follower or a group member sees it: a
+/// WebSocket, or a stream of server-sent events. The bus only asks whether it
+/// may send more. The protocol writes the events and jobs in its own format.
 /// Threads: the I/O thread.
 class downstream {
 public:
@@ -20,7 +20,7 @@ public:
   /// Whether the client may be given more now.
   virtual bool has_room() const = 0;
 
-  /// Returns when it has room, or has closed.
+  /// Returns when the client can take more, or the connection has closed.
   virtual task<> wait_for_room() = 0;
 
   /// Takes memory for its next message. Returns false if the node has none.
@@ -32,12 +32,12 @@ public:
   /// Sends something harmless, which shows whether the client is still there.
   virtual void ping() = 0;
 
-  /// Says that nothing more follows for now. One that sends by itself
-  /// needs to do nothing.
+  /// Says that nothing more follows for now. An implementation that sends by
+  /// itself can ignore this.
   virtual void flush() {}
 
   bool was_left = false;       ///< The client has closed it on purpose.
-  bool was_locked_out = false; ///< The client's token or a right has ended.
+  bool was_locked_out = false; ///< The client's token or permission ended.
 };
 
 } // namespace eventd::runtime

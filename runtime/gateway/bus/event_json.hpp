@@ -29,8 +29,8 @@ inline void join_lines(std::string& out, size_t begin) {
 class event_json {
 public:
   /// @pre `events` outlives it
-  /// @param is_exact an event whose data a line changes gets `eventdspacing`,
-  ///   and one with a trace context `eventdtrace`
+  /// @param is_exact adds `eventdspacing` if writing an event as one line would
+  ///   change its data, and `eventdtrace` if it has a trace context
   event_json(const event_batch& events, std::optional<uint32_t> partition,
              bool is_exact = false)
     : events_(events), is_exact_(is_exact),
@@ -50,7 +50,7 @@ public:
     if (is_exact_)
       add_trace(event);
     auto before_amqp = extra_.size();
-    cloudevents::add_amqp_extension(extra_, event, true,
+    cloudevents::add_amqp_extension(extra_, event, /*is_json=*/true,
                                     (events_.stored_at.value << 20U) + offset);
     if (is_exact_ && extra_.size() == before_amqp)
       cloudevents::add_spacing_extension(extra_, event);

@@ -18,8 +18,8 @@ namespace {
 /// How far the clocks of two nodes may differ, so that a reply is still found.
 constexpr uint64_t clock_slack_ms = 10'000;
 
-/// How many events of a log in an engine, which has no index, are read to find
-/// those that one event has caused.
+/// A log in an engine has no index. A search for the events that one event has
+/// caused reads at most this many events of such a log.
 constexpr uint64_t effect_events_max = 2'000'000;
 
 /// A search by id goes back in steps that begin small, because most people look
@@ -35,7 +35,8 @@ using event_visitor = std::function<void(const event_batch&, size_t)>;
 found_event keep_found(const found_log& in, const event_batch& batch,
                        size_t i) {
   auto event = event_batch::reopen(
-    std::make_shared<const std::string>(batch.slice(i, i + 1).records()), 0, 1);
+    std::make_shared<const std::string>(batch.slice(i, i + 1).records()),
+    /*position=*/0, /*count=*/1);
   EVENTD_ASSERT(event.has_value());
   event->first_offset = batch.first_offset + i;
   event->stored_at = batch.stored_at;
@@ -43,9 +44,9 @@ found_event keep_found(const found_log& in, const event_batch& batch,
           in.status.info.epoch, std::move(*event)};
 }
 
-/// Shows `visit` the events from `from` up to `end` that are still there, or
-/// at least those that `lookup` selects.
-/// If it evaluates a costly `filter`, it runs on another thread.
+/// Calls `visit` for the events from `from` up to `end` that still exist, or at
+/// least for those that `lookup` selects.
+/// If `visit` evaluates a costly `filter`, it runs on another thread.
 task<result<void>> visit_events(const event_search& search, const found_log& in,
                                 log_offset from, log_offset end,
                                 const event_visitor& visit,
@@ -54,14 +55,14 @@ task<result<void>> visit_events(const event_search& search, const found_log& in,
   while (from < end) {
     if (search.is_over())
       co_return failure{ec::timeout, "the search has taken too long"};
-    actors::read_request what{from,
-                              static_cast<uint32_t>(std::min<uint64_t>(
-                                end - from, limits::read_events_max)),
-                              limits::read_bytes_max,
-                              nullptr,
-                              lookup,
-                              end};
-    auto read = co_await search.on.read(in.key, what, in.index);
+    actors::read_request request{from,
+                                 static_cast<uint32_t>(std::min<uint64_t>(
+                                   end - from, limits::read_events_max)),
+                                 limits::read_bytes_max,
+                                 nullptr,
+                                 lookup,
+                                 end};
+    auto read = co_await search.on.read(in.key, request, in.index);
     if (!read && read.error() == ec::offset_trimmed
         && read.error().offset > from.value) {
       from = log_offset{read.error().offset.value_or(0)};
@@ -140,10 +141,10 @@ event_search::by_id(std::string channel, std::string id, std::string source,
     for (auto& log : logs) {
       auto& end = log.status.end;
       log_offset from{end.value - std::min(step, end - log.status.earliest)};
-      event_visitor look = [&](const event_batch& x, size_t i) {
-        if (auto event = x[i];
+      event_visitor look = [&](const event_batch& batch, size_t i) {
+        if (auto event = batch[i];
             event.id() == id && (source.empty() || event.source() == source))
-          found = keep_found(log, x, i);
+          found = keep_found(log, batch, i);
       };
       auto ok = co_await visit_events(*this, log, from, end, look, lookup);
       if (found)
@@ -181,14 +182,14 @@ event_search::last_matching(const found_log& in, log_offset from,
     std::vector<log_offset> offsets;
     std::vector<log_offset> errors;
     std::string last_error;
-    event_visitor look = [&](const event_batch& x, size_t i) {
+    event_visitor look = [&](const event_batch& batch, size_t i) {
       auto [verdict, why]
-        = filter ? filter->explain(x[i])
+        = filter ? filter->explain(batch[i])
                  : std::pair{actors::filter_verdict::match, std::string{}};
       if (verdict == actors::filter_verdict::match) {
-        offsets.push_back(x.first_offset + i);
-      } else if (!why.empty() && !filter->rules_out(x[i])) {
-        errors.push_back(x.first_offset + i);
+        offsets.push_back(batch.first_offset + i);
+      } else if (!why.empty() && !filter->rules_out(batch[i])) {
+        errors.push_back(batch.first_offset + i);
         last_error
           = "offset " + std::to_string(errors.back().value) + ": " + why;
       }
@@ -210,11 +211,11 @@ event_search::last_matching(const found_log& in, log_offset from,
 task<caused_events> event_search::caused_by(std::string channel,
                                             const found_event& cause,
                                             size_t limit) const {
-  caused_events made;
+  caused_events effects;
   auto logs = co_await logs_to_search(on, channel, std::nullopt);
   if (!logs) {
-    made.doubt = logs.error().detail;
-    co_return made;
+    effects.doubt = logs.error().detail;
+    co_return effects;
   }
   auto since = cause.event.stored_at.value;
   auto start
@@ -226,32 +227,32 @@ task<caused_events> event_search::caused_by(std::string channel,
     if (!is_own)
       from = co_await on.find_offset(log.key, log.status, begin);
     if (!from) {
-      made.doubt = from.error().detail;
+      effects.doubt = from.error().detail;
       break;
     }
     auto end = search_end(log, *from);
     if (end < log.status.end)
-      made.doubt = "the search ends at offset " + std::to_string(end.value);
+      effects.doubt = "the search ends at offset " + std::to_string(end.value);
     if (!is_own && *from <= log.status.earliest && from->value > 0)
-      made.doubt = "retention has removed events of that time";
-    event_visitor look = [&](const event_batch& x, size_t i) {
-      auto header = x[i].find_header(actors::cause_header);
+      effects.doubt = "retention has removed events of that time";
+    event_visitor look = [&](const event_batch& batch, size_t i) {
+      auto header = batch[i].find_header(actors::cause_header);
       if (!header || !header->value.starts_with(start))
         return;
-      if (made.found.size() < limit)
-        made.found.push_back(keep_found(log, x, i));
+      if (effects.found.size() < limit)
+        effects.found.push_back(keep_found(log, batch, i));
       else
-        made.doubt = "the event has caused too many others";
+        effects.doubt = "the event has caused too many others";
     };
     auto ok
       = co_await visit_events(*this, log, *from, end, look,
                               actors::lookup_of(storage::column::cause, start));
     if (!ok) {
-      made.doubt = ok.error().detail;
+      effects.doubt = ok.error().detail;
       break;
     }
   }
-  co_return made;
+  co_return effects;
 }
 
 task<caused_events> event_search::copy_of(std::string channel,
@@ -268,12 +269,12 @@ task<caused_events> event_search::copy_of(std::string channel,
   auto from = co_await on.find_offset(log->key, log->status, begin);
   if (!from)
     co_return caused_events{{}, from.error().detail};
-  caused_events made;
+  caused_events copies;
   auto end = search_end(*log, *from);
   if (end < log->status.end)
-    made.doubt = "the search ends at offset " + std::to_string(end.value);
+    copies.doubt = "the search ends at offset " + std::to_string(end.value);
   if (*from <= log->status.earliest && from->value > 0)
-    made.doubt = "retention has removed events of that time";
+    copies.doubt = "retention has removed events of that time";
   if (!may_be_late) {
     position past{position::kind::time, since + clock_slack_ms};
     if (auto at = co_await on.find_offset(log->key, log->status, past))
@@ -282,20 +283,21 @@ task<caused_events> event_search::copy_of(std::string channel,
   auto wanted = original.event[0];
   auto lookup
     = actors::lookup_of(storage::column::id, std::string{wanted.id()});
-  event_visitor look = [&](const event_batch& x, size_t i) {
-    if (auto event = x[i]; made.found.empty() && event.id() == wanted.id()
-                           && event.source() == wanted.source() && fits(event))
-      made = {{keep_found(*log, x, i)}, ""};
+  event_visitor look = [&](const event_batch& batch, size_t i) {
+    if (auto event = batch[i]; copies.found.empty() && event.id() == wanted.id()
+                               && event.source() == wanted.source()
+                               && fits(event))
+      copies = {{keep_found(*log, batch, i)}, ""};
   };
   for (auto [at, step] = std::pair{*from, first_step_events};
-       at < end && made.found.empty();
+       at < end && copies.found.empty();
        at = at + step, step = std::min(2 * step, step_events_max)) {
     auto ok = co_await visit_events(*this, *log, at, std::min(at + step, end),
                                     look, lookup);
-    if (!ok && made.found.empty())
+    if (!ok && copies.found.empty())
       co_return caused_events{{}, ok.error().detail};
   }
-  co_return made;
+  co_return copies;
 }
 
 } // namespace eventd::runtime

@@ -24,7 +24,7 @@ struct found_event {
 
 struct caused_events {
   std::vector<found_event> found;
-  std::string doubt; ///< Why there may be more; empty: there are none.
+  std::string doubt; ///< Why there may be more. Empty if there are no more.
 };
 
 struct matching_events {
@@ -43,7 +43,7 @@ struct event_search {
   bus& on;
   /// Once it returns true, a search fails with `ec::timeout`.
   std::function<bool()> is_over;
-  /// If it is set, it hears how many offsets each read has searched.
+  /// If set, it is called with the number of offsets that each read searched.
   std::function<task<>(uint64_t)> on_searched = {};
 
   /// @errors `ec::not_found`; those of `bus::find_log` and `bus::read`
@@ -65,7 +65,7 @@ struct event_search {
                 const actors::event_filter* filter, uint64_t most) const;
 
   /// Returns at most `limit` events that subscriptions have put into the
-  /// channel because of `cause`. It reads on from the time when that was
+  /// channel because of `cause`. It searches from the time when `cause` was
   /// stored.
   task<caused_events> caused_by(std::string channel, const found_event& cause,
                                 size_t limit) const;
@@ -73,8 +73,8 @@ struct event_search {
   using copy_test = std::function<bool(const event_view&)>;
 
   /// Returns the first event with the source and id of `original` that `fits`.
-  /// It reads what was stored at about the same time, and if it `may_be_late`,
-  /// also what came after that.
+  /// It searches the events that were stored at about the same time. With
+  /// `may_be_late`, it also searches later ones.
   task<caused_events> copy_of(std::string channel, const found_event& original,
                               bool may_be_late, const copy_test& fits) const;
 };

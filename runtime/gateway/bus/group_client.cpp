@@ -17,45 +17,46 @@ namespace group_verb = actors::group_verb;
 
 namespace {
 
-/// Requests count from 1, and batches from here.
+/// The ids of requests start at 1, and those of batches start here.
 constexpr uint64_t first_group_batch_id = uint64_t{1} << 56;
 
-/// Checks whether a group does not run because it does not exist, and creates
-/// it if the request may do so.
-task<result<void>> look_for_group(bus& on, const group_request& x) {
+/// Checks whether a group that is not running exists at all. If it does not,
+/// creates it, provided that the request may do so.
+task<result<void>> look_for_group(bus& on, const group_request& request) {
   const auto& store = on.shared().wiring.store;
-  auto what = query_of_group(x.group);
-  auto found = co_await on.asks().ask(store, actors::atom::find_v, what);
+  auto query = query_of_group(request.group);
+  auto found = co_await on.asks().ask(store, actors::atom::find_v, query);
   if (!found || !found->objects.empty())
     co_return result<void>{};
-  const auto* call = std::get_if<group_verb::call>(&x.verb);
-  if (!x.is<group_verb::join>() && !(call && call->keeps))
-    co_return failure{ec::not_found, "there is no group " + x.group};
+  const auto* call = std::get_if<group_verb::call>(&request.verb);
+  if (!request.is<group_verb::join>() && !(call && call->keeps))
+    co_return failure{ec::not_found, "there is no group " + request.group};
   auto manifest = boost::json::serialize(
-    boost::json::object{{"apiVersion", what.kind->api_version()},
-                        {"kind", what.kind->name},
-                        {"metadata", {{"name", what.name}}}});
-  auto create = creation_of(*what.kind, what.namespace_name, manifest);
-  auto made = co_await on.asks().ask(store, actors::atom::change_v, create);
-  if (made || made.error() == ec::already_exists || is_retryable(made.error()))
+    boost::json::object{{"apiVersion", query.kind->api_version()},
+                        {"kind", query.kind->name},
+                        {"metadata", {{"name", query.name}}}});
+  auto create = creation_of(*query.kind, query.namespace_name, manifest);
+  auto created = co_await on.asks().ask(store, actors::atom::change_v, create);
+  if (created || created.error() == ec::already_exists
+      || is_retryable(created.error()))
     co_return result<void>{};
-  co_return made.error();
+  co_return created.error();
 }
 
 /// Returns the field that says how much time the request has left, or null.
-int64_t* time_left_ms(group_request& x) {
-  if (auto* call = std::get_if<group_verb::call>(&x.verb))
+int64_t* time_left_ms(group_request& request) {
+  if (auto* call = std::get_if<group_verb::call>(&request.verb))
     return &call->timeout_ms;
-  if (auto* follow = std::get_if<group_verb::follow>(&x.verb))
+  if (auto* follow = std::get_if<group_verb::follow>(&request.verb))
     return &follow->timeout_ms;
-  auto* miss = std::get_if<group_verb::miss>(&x.verb);
+  auto* miss = std::get_if<group_verb::miss>(&request.verb);
   return miss ? &miss->grace_ms : nullptr;
 }
 
-void tell_failure(const group_ask& x, const failure& why) {
+void tell_failure(const group_ask& asked, const failure& why) {
   result<group_answer> failed = why;
-  if (x.then)
-    x.then(failed);
+  if (asked.then)
+    asked.then(failed);
 }
 
 } // namespace
@@ -65,19 +66,19 @@ group_client::group_client(caf::actor_config& config, bus& on)
 
 // -- requests -----------------------------------------------------------------
 
-void group_client::ask(group_ask x) {
-  pending made{std::move(x), bus_.now_ms()};
-  made.waits = made.what.request->wait_ms() != 0;
-  send(std::move(made));
+void group_client::ask(group_ask request) {
+  pending entry{std::move(request), bus_.now_ms()};
+  entry.waits = entry.what.request->wait_ms() != 0;
+  send(std::move(entry));
 }
 
-task<result<group_answer>> group_client::answer_to(group_ask x) {
+task<result<group_answer>> group_client::answer_to(group_ask request) {
   return net::async_initiate<decltype(use_task), void(result<group_answer>)>(
     [this](auto handler, group_ask asked) {
       asked.then = copyable(std::move(handler));
       ask(std::move(asked));
     },
-    use_task, std::move(x));
+    use_task, std::move(request));
 }
 
 result<void> group_client::check_versions(std::string_view novelty) {
@@ -93,10 +94,10 @@ result<void> group_client::check_versions(std::string_view novelty) {
   return ok;
 }
 
-result<void> group_client::admit(const pending& x) {
-  if (is_closed_ || (x.waits && refuses_waits_))
+result<void> group_client::admit(const pending& entry) {
+  if (is_closed_ || (entry.waits && refuses_waits_))
     return node_stops();
-  const auto& request = *x.what.request;
+  const auto& request = *entry.what.request;
   EVENTD_TRY(check_versions(request.novelty()));
   const auto* join = std::get_if<group_verb::join>(&request.verb);
   auto is_new = request.is<group_verb::call>()
@@ -108,42 +109,43 @@ result<void> group_client::admit(const pending& x) {
   return {};
 }
 
-void group_client::send(pending&& x) {
-  if (auto ok = admit(x); !ok)
-    return net::post(executor(), [what = std::move(x.what), why = ok.error()] {
-      tell_failure(what, why);
-    });
-  if (x.waits)
+void group_client::send(pending&& entry) {
+  if (auto ok = admit(entry); !ok)
+    return net::post(executor(),
+                     [what = std::move(entry.what), why = ok.error()] {
+                       tell_failure(what, why);
+                     });
+  if (entry.waits)
     ++bus_.shared().group_asks;
   if (unsent_.empty())
     net::post(executor(), [this, alive = strong()] { flush(); });
-  const auto& request = x.what.request;
+  const auto& request = entry.what.request;
   if (unsent_.empty()
       || unsent_.back().entries.back().request->group != request->group) {
     unsent_.emplace_back();
     ++batch_id_;
   }
   unsent_.back().entries.push_back({++last_id_, request});
-  x.batch = batch_id_;
-  x.deadline_s = bus_.now_s() + limits::ask_timeout_s + 1;
-  pending_.try_emplace(last_id_, std::move(x));
+  entry.batch = batch_id_;
+  entry.deadline_s = bus_.now_s() + limits::ask_timeout_s + 1;
+  pending_.try_emplace(last_id_, std::move(entry));
 }
 
 void group_client::flush() {
   auto id = batch_id_ - unsent_.size();
-  for (auto& x : unsent_)
+  for (auto& batch : unsent_)
     caf::actor_cast<caf::abstract_actor*>(bus_.shared().wiring.groups)
-      ->eq_impl(caf::make_message_id(++id), strong(), nullptr,
-                actors::atom::call_v, std::move(x));
+      ->eq_impl(caf::make_message_id(++id), strong(), /*ctx=*/nullptr,
+                actors::atom::call_v, std::move(batch));
   unsent_.clear();
 }
 
 // -- answers ------------------------------------------------------------------
 
-void group_client::handle(caf::mailbox_element& what) {
-  auto& content = what.content();
-  auto id = what.mid.request_id().integer_value();
-  if (!what.mid.is_response()) {
+void group_client::handle(caf::mailbox_element& message) {
+  auto& content = message.content();
+  auto id = message.mid.request_id().integer_value();
+  if (!message.mid.is_response()) {
     if (content.match_elements<actors::group_answers>())
       take(content.get_mutable_as<actors::group_answers>(0));
   } else if (content.match_elements<group_answer>()) {
@@ -161,20 +163,20 @@ void group_client::take(actors::group_answers& all) {
     result<group_answer> empty{boost::system::in_place_value};
     finish(id, empty);
   }
-  for (auto& x : all.entries) {
-    if (x.is_push) {
-      auto found = pending_.find(x.id);
+  for (auto& entry : all.entries) {
+    if (entry.is_push) {
+      auto found = pending_.find(entry.id);
       if (found == pending_.end())
         continue;
       const auto& on_push = found->second.what.on_push;
-      if (on_push && on_push(*x.answer))
+      if (on_push && on_push(*entry.answer))
         continue;
     }
-    finish(x.id, x.answer);
+    finish(entry.id, entry.answer);
   }
 }
 
-/// A batch fails as a whole only if its GROUP has ended before it got there.
+/// A batch fails as a whole only if its GROUP ended before the batch arrived.
 void group_client::take_failure(uint64_t id, const failure& why) {
   if (id >= first_group_batch_id)
     return fail_where(why, [id](const pending& x) { return x.batch == id; });
@@ -185,35 +187,35 @@ void group_client::take_failure(uint64_t id, const failure& why) {
 void group_client::finish(uint64_t id, result<group_answer>& answer) {
   auto found = pending_.extract(id);
   if (!found)
-    return; // Its asker has given up before.
-  auto& x = found.mapped();
-  if (x.waits)
+    return; // The caller has already given up.
+  auto& entry = found.mapped();
+  if (entry.waits)
     --bus_.shared().group_asks;
   // The time is checked here, so that a group is asked once more even if it
   // took long to create.
   if (!answer && can_be_found_later(answer.error())
-      && bus_.now_ms() - x.began_ms < limits::owner_patience_ms)
-    spawn(bus_.context(), retry(std::move(x), answer.error()));
-  else if (x.what.then)
-    x.what.then(answer);
+      && bus_.now_ms() - entry.began_ms < limits::owner_patience_ms)
+    spawn(bus_.context(), retry(std::move(entry), answer.error()));
+  else if (entry.what.then)
+    entry.what.then(answer);
 }
 
-task<> group_client::retry(pending x, failure why) {
-  if (auto ok = co_await look_for_group(bus_, *x.what.request); !ok)
-    co_return tell_failure(x.what, ok.error());
+task<> group_client::retry(pending entry, failure why) {
+  if (auto ok = co_await look_for_group(bus_, *entry.what.request); !ok)
+    co_return tell_failure(entry.what, ok.error());
   // The pause grows, because thousands may wait for the same election.
-  co_await sleep_ms(backoff<int64_t>(5, 160, x.tries++));
-  auto request = *x.what.request;
-  auto waited_ms = bus_.now_ms() - x.began_ms;
-  auto is_over = x.what.is_given_up && *x.what.is_given_up;
+  co_await sleep_ms(backoff<int64_t>(5, 160, entry.tries++));
+  auto request = *entry.what.request;
+  auto waited_ms = bus_.now_ms() - entry.began_ms;
+  auto is_over = entry.what.is_given_up && *entry.what.is_given_up;
   if (auto* left_ms = time_left_ms(request); left_ms && *left_ms > 0) {
-    *left_ms -= waited_ms - std::exchange(x.deducted_ms, waited_ms);
+    *left_ms -= waited_ms - std::exchange(entry.deducted_ms, waited_ms);
     is_over = is_over || *left_ms <= 0;
   }
   if (is_over)
-    co_return tell_failure(x.what, why);
-  x.what.request = shared_request(std::move(request));
-  send(std::move(x));
+    co_return tell_failure(entry.what, why);
+  entry.what.request = shared_request(std::move(request));
+  send(std::move(entry));
 }
 
 // -- giving up ----------------------------------------------------------------
@@ -221,8 +223,8 @@ task<> group_client::retry(pending x, failure why) {
 void group_client::fail_where(
   const failure& why, const std::function<bool(const pending&)>& applies) {
   std::vector<uint64_t> ids;
-  for (const auto& [id, x] : pending_)
-    if (applies(x))
+  for (const auto& [id, entry] : pending_)
+    if (applies(entry))
       ids.push_back(id);
   std::ranges::sort(ids);
   for (auto id : ids)
@@ -249,7 +251,7 @@ void group_client::close() {
   close_inbox();
   flush();
   fail_where(node_stops(), [](const pending&) { return true; });
-  cleanup(caf::exit_reason::normal, nullptr);
+  cleanup(caf::exit_reason::normal, /*host=*/nullptr);
 }
 
 } // namespace eventd::runtime

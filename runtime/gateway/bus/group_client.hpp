@@ -32,10 +32,11 @@ inline actors::shared_group_request shared_request(actors::group_request&& x) {
 /// Lets a `std::function` hold the handler of a coroutine.
 template <class Handler>
 auto copyable(Handler handler) {
-  return [shared = std::make_shared<Handler>(std::move(handler))](auto& x) {
-    auto then = std::move(*shared);
-    std::move(then)(std::move(x));
-  };
+  return
+    [shared = std::make_shared<Handler>(std::move(handler))](auto& outcome) {
+      auto then = std::move(*shared);
+      std::move(then)(std::move(outcome));
+    };
 }
 
 /// Asks all GROUPs for one bus. The requests of one turn of the thread go to
@@ -48,10 +49,10 @@ public:
   const char* name() const override { return "eventd.group_client"; }
 
   /// Does the work of `bus::ask_group`. No handler runs inside the call.
-  void ask(group_ask x);
+  void ask(group_ask request);
 
   /// The same for a coroutine, which takes the place of `then`.
-  task<result<actors::group_answer>> answer_to(group_ask x);
+  task<result<actors::group_answer>> answer_to(group_ask request);
 
   // As in `bridge`:
   void sweep();
@@ -71,24 +72,24 @@ private:
     bool waits = false; ///< The GROUP may hold the answer back.
   };
 
-  result<void> admit(const pending& x);
+  result<void> admit(const pending& entry);
   result<void> check_versions(std::string_view novelty);
-  void send(pending&& x);
+  void send(pending&& entry);
   void flush();
-  void handle(caf::mailbox_element& what) override;
+  void handle(caf::mailbox_element& message) override;
   void take(actors::group_answers& all);
   void take_failure(uint64_t id, const failure& why);
   void finish(uint64_t id, result<actors::group_answer>& answer);
   void fail_where(const failure& why,
                   const std::function<bool(const pending&)>& applies);
-  task<> retry(pending x, failure why);
+  task<> retry(pending entry, failure why);
 
   bus& bus_;
   std::unordered_map<uint64_t, pending> pending_; ///< By id.
   std::vector<actors::group_batch> unsent_;       ///< Of this turn, in order.
   uint64_t batch_id_ = 0; ///< Of the last one in `unsent_`.
   uint64_t last_id_ = 0;
-  uint64_t versions_valid_s_ = 0; ///< Until then, they need no new check.
+  uint64_t versions_valid_s_ = 0; ///< When to check node versions again.
   bool refuses_waits_ = false;
   bool is_closed_ = false;
 };

@@ -15,12 +15,12 @@ namespace {
 
 constexpr int64_t history_interval_ms = limits::history_interval_s * 1'000;
 
-/// All nodes measure at the same time. In this time, their reports arrive.
+/// All nodes measure at the same moment. Their reports arrive within this time.
 constexpr int64_t peer_traffic_wait_ms = 2'500;
 
 constexpr uint64_t history_ask_timeout_s = 2;
 
-/// A queue without messages or traffic is asked only this seldom.
+/// A queue without messages or traffic is asked once in this many intervals.
 constexpr uint64_t idle_queue_intervals = 6;
 
 void add_traffic(namespace_traffic& sum, const namespace_traffic& part) {
@@ -64,8 +64,8 @@ public:
 
 private:
   template <class Handle, class... Ts>
-  auto ask(const Handle& whom, Ts... what) {
-    return on_.asks().ask_within(history_ask_timeout_s, whom, what...);
+  auto ask(const Handle& whom, Ts... args) {
+    return on_.asks().ask_within(history_ask_timeout_s, whom, args...);
   }
 
   task<bool> measure_logs() {
@@ -89,7 +89,7 @@ private:
         auto first = known.try_emplace(reader.uid, delivered).first->second;
         delivered -= std::min(delivered, replays_[reader.uid] = first);
       } else {
-        // One that is paused does not report that its log has grown.
+        // A paused subscription does not report that its log has grown.
         end
           = std::max(end, ends_[reader.namespace_name + '/' + reader.channel]);
       }

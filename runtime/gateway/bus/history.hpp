@@ -20,8 +20,8 @@ namespace eventd::limits {
 inline constexpr int64_t history_interval_s = 10;
 inline constexpr size_t history_samples_max = 360; ///< One hour.
 
-/// A node tells its peers the traffic of its busiest namespaces. The others
-/// count only in the sum of all.
+/// A node tells its peers the traffic of its busiest namespaces. The other
+/// namespaces count only in the total.
 inline constexpr size_t history_namespaces_max = 64;
 
 } // namespace eventd::limits

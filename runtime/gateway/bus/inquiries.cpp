@@ -17,9 +17,9 @@ task<result<actors::object_list>> find_subscription(bus& on, std::string key,
   actors::object_query query{named.kind, std::string{named.namespace_name},
                              std::string{named.name}};
   query.statistics = with_statistics;
-  for (const auto& x : actors::keys_of(role, named.namespace_name,
-                                       named.kind->run_name(named.name))) {
-    query.kind = actors::kind_of_key(x);
+  for (const auto& candidate : actors::keys_of(
+         role, named.namespace_name, named.kind->run_name(named.name))) {
+    query.kind = actors::kind_of_key(candidate);
     auto found = co_await on.find_objects(query);
     if (!found || !found->objects.empty())
       co_return found;
@@ -54,10 +54,10 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
 }
 
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
-                                             actors::inquiry_request what) {
+                                             actors::inquiry_request request) {
   auto actor = EVENTD_CO_TRY(co_await on.asks().ask(
     on.shared().wiring.catalog, actors::atom::lookup_v, key));
-  co_return co_await on.asks().ask(actor, actors::atom::inquire_v, what);
+  co_return co_await on.asks().ask(actor, actors::atom::inquire_v, request);
 }
 
 std::string url_view::operator()(std::string text) const {
@@ -68,18 +68,18 @@ std::string url_view::operator()(std::string text) const {
   return text;
 }
 
-void add_attempts(boost::json::object& out, const actors::failed_event& x,
+void add_attempts(boost::json::object& out, const actors::failed_event& event,
                   const url_view& shown) {
-  const auto& runs = x.cause.runs;
+  const auto& runs = event.cause.runs;
   if (runs.empty())
     return;
-  if (x.cause.attempts > 0)
-    out["attempts"] = x.cause.attempts;
+  if (event.cause.attempts > 0)
+    out["attempts"] = event.cause.attempts;
   out["status"] = runs.back().status;
   out["error"] = shown(runs.back().error);
-  out["answer"] = x.cause.answer;
-  if (x.at_ms > 0)
-    out["at"] = to_rfc3339(x.at_ms);
+  out["answer"] = event.cause.answer;
+  if (event.at_ms > 0)
+    out["at"] = to_rfc3339(event.at_ms);
   if (runs.size() == 1)
     return;
   auto& history = out["history"].emplace_array();

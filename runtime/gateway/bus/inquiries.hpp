@@ -11,7 +11,7 @@
 #include "actors/base/protocol/inquiry.hpp"
 #include "runtime/gateway/bus/bus.hpp"
 
-/// Questions to a SUBSCRIPTION, for seeks, failed events and traces.
+/// Requests to a SUBSCRIPTION, for seeks, failed events and traces.
 namespace eventd::runtime {
 
 /// One SUBSCRIPTION of a Subscription or Trigger.
@@ -34,7 +34,7 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
 
 /// Asks the SUBSCRIPTION with this key once. It does not wait for a leader.
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
-                                             actors::inquiry_request what);
+                                             actors::inquiry_request request);
 
 /// The path of a subscriber's URL may be a secret. So a caller sees it only if
 /// it may read the object that has the URL.
@@ -46,7 +46,7 @@ struct url_view {
 };
 
 /// Adds `attempts`, `status`, `error`, `answer`, `at` and `history`.
-void add_attempts(boost::json::object& out, const actors::failed_event& x,
+void add_attempts(boost::json::object& out, const actors::failed_event& event,
                   const url_view& shown);
 
 } // namespace eventd::runtime

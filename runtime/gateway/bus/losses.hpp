@@ -8,7 +8,7 @@
 
 #include "runtime/gateway/bus/bus.hpp"
 
-/// Tells of events that a request has dropped without changing an object.
+/// Reports events that a request has dropped without changing an object.
 namespace eventd::runtime {
 
 /// Records a Kubernetes Event. The request is done, so a failure is only

@@ -17,7 +17,7 @@ using cloudevents::json_fields, cloudevents::json_object_writer;
 
 namespace {
 
-/// Three beats of 2 s, so that one late beat does no harm.
+/// Three heartbeats of 2 s, so that one late heartbeat does no harm.
 constexpr uint64_t lease_ms_default = 6'000;
 constexpr uint64_t lease_ms_min = 1'000;
 constexpr uint64_t lease_ms_max = 3'600'000;
@@ -31,12 +31,12 @@ constexpr size_t member_part_bytes_max = size_t{4} << 10;
 /// Returns the text of a field that must be a small object. It is empty if the
 /// field is absent.
 std::string_view small_object(json_fields& in, std::string_view name) {
-  auto x = in.any(name);
-  if (!x)
+  auto field = in.any(name);
+  if (!field)
     return {};
-  if (x->kind == cloudevents::json_kind::object
-      && x->raw.size() <= member_part_bytes_max)
-    return x->raw;
+  if (field->kind == cloudevents::json_kind::object
+      && field->raw.size() <= member_part_bytes_max)
+    return field->raw;
   in.refuse(name, "must be an object of at most "
                     + std::to_string(member_part_bytes_max) + " bytes");
   return {};
@@ -76,31 +76,31 @@ result<actors::last_will> read_will(std::string_view text,
   return actors::last_will{channel, std::move(stored)};
 }
 
-void write_member(json_object_writer& out, const actors::group_member& x) {
-  out.string("id", x.id);
-  out.raw("meta", x.meta.empty() ? "{}" : x.meta);
-  out.string("since", to_rfc3339(x.since_ms));
-  out.number("leaseMs", x.lease_ms);
-  out.string_if_set("url", x.url);
+void write_member(json_object_writer& out, const actors::group_member& member) {
+  out.string("id", member.id);
+  out.raw("meta", member.meta.empty() ? "{}" : member.meta);
+  out.string("since", to_rfc3339(member.since_ms));
+  out.number("leaseMs", member.lease_ms);
+  out.string_if_set("url", member.url);
   // Enough to tell sessions apart, and too little to act as one.
-  if (x.has_connection())
-    out.string("session", x.lease.substr(0, 8));
-  if (x.polls)
+  if (member.has_connection())
+    out.string("session", member.lease.substr(0, 8));
+  if (member.polls)
     out.raw("poll", "true");
-  if (x.is_draining)
+  if (member.is_draining)
     out.raw("draining", "true");
-  if (x.kept != 0)
-    out.number("keptNumber", x.kept);
-  out.string_if_set("keptError", x.kept_error);
+  if (member.kept != 0)
+    out.number("keptNumber", member.kept);
+  out.string_if_set("keptError", member.kept_error);
 }
 
-std::string snapshot_json(const actors::group_answer& x) {
+std::string snapshot_json(const actors::group_answer& answer) {
   std::string text;
   json_object_writer out{text};
-  write_mark(out, x.mark);
-  if (x.kept_number != 0)
-    out.number("keptNumber", x.kept_number);
-  out.objects("members", x.members, write_member);
+  write_mark(out, answer.mark);
+  if (answer.kept_number != 0)
+    out.number("keptNumber", answer.kept_number);
+  out.objects("members", answer.members, write_member);
   out.close();
   return text;
 }
@@ -108,12 +108,12 @@ std::string snapshot_json(const actors::group_answer& x) {
 } // namespace
 
 result<std::string> full_name(std::string_view text) {
-  auto made
+  auto name
     = (text.find('/') == text.npos ? "default/" : "") + std::string{text};
-  std::string_view both{made};
+  std::string_view both{name};
   auto slash = both.find('/');
   if (is_label(both.substr(0, slash)) && is_subdomain(both.substr(slash + 1)))
-    return made;
+    return name;
   return failure{ec::invalid_request,
                  "'" + std::string{text.substr(0, 320)}
                    + "' must be namespace/name, in lower case letters, digits, "
@@ -134,67 +134,68 @@ result<void> check_member_id(std::string_view id) {
 
 actors::group_member read_member(json_fields& in, const std::string& group,
                                  std::string id, bool is_session) {
-  actors::group_member x;
-  x.id = std::move(id);
-  x.lease = actors::new_token();
-  x.polls = !is_session && in.flag("poll");
-  x.is_session = is_session || x.polls;
-  if (x.polls)
-    x.instance = in.text("instance").value_or("");
-  if (x.instance.size() > instance_bytes_max)
+  actors::group_member member;
+  member.id = std::move(id);
+  member.lease = actors::new_token();
+  member.polls = !is_session && in.flag("poll");
+  member.is_session = is_session || member.polls;
+  if (member.polls)
+    member.instance = in.text("instance").value_or("");
+  if (member.instance.size() > instance_bytes_max)
     in.refuse("instance", "must have at most "
                             + std::to_string(instance_bytes_max) + " bytes");
   if (auto url = is_session ? std::nullopt : in.text("url")) {
-    x.url = *url;
-    if (x.polls)
+    member.url = *url;
+    if (member.polls)
       in.refuse("url", "cannot be given to a member that polls");
-    else if (x.url.size() > member_part_bytes_max)
+    else if (member.url.size() > member_part_bytes_max)
       in.refuse("url", "is too long");
-    else if (auto problem = actors::problem_of_url(x.url); !problem.empty())
+    else if (auto problem = actors::problem_of_url(member.url);
+             !problem.empty())
       in.refuse("url", "cannot be called: " + problem);
   }
-  x.lease_ms = in.number("leaseMs", lease_ms_min, lease_ms_max)
-                 .value_or(lease_ms_default);
+  member.lease_ms = in.number("leaseMs", lease_ms_min, lease_ms_max)
+                      .value_or(lease_ms_default);
   if (is_session)
-    x.grace_ms = in.number("graceMs", 0, lease_ms_max).value_or(0);
-  x.meta = small_object(in, "meta");
+    member.grace_ms = in.number("graceMs", 0, lease_ms_max).value_or(0);
+  member.meta = small_object(in, "meta");
   auto room = [&](std::string_view name) {
     auto given = in.number(name, 0, limits::in_flight_max);
-    return x.is_session || !x.url.empty()
+    return member.is_session || !member.url.empty()
              ? given.value_or(member_credit_default)
              : 0;
   };
-  x.credit = room("credit");
-  x.calls = room("calls");
+  member.credit = room("credit");
+  member.calls = room("calls");
   if (auto text = small_object(in, "will"); !text.empty()) {
-    if (auto will = read_will(text, group, x.id))
-      x.will = std::move(*will);
+    if (auto will = read_will(text, group, member.id))
+      member.will = std::move(*will);
     else
       in.refuse("will", "is not valid: " + will.error().detail);
   }
-  return x;
+  return member;
 }
 
 std::string channel_of_will(const std::string& group,
-                            const actors::group_member& x) {
-  const auto& name = x.will.channel;
+                            const actors::group_member& member) {
+  const auto& name = member.will.channel;
   return name.empty() ? "" : group.substr(0, group.find('/') + 1) + name;
 }
 
-void write_mark(json_object_writer& out, const actors::group_mark& x) {
-  out.number("revision", x.revision);
-  if (x.holder.empty())
+void write_mark(json_object_writer& out, const actors::group_mark& mark) {
+  out.number("revision", mark.revision);
+  if (mark.holder.empty())
     return;
-  out.string("holder", x.holder);
-  out.number("fence", x.fence);
+  out.string("holder", mark.holder);
+  out.number("fence", mark.fence);
 }
 
-std::vector<presence_note> notes_of(const actors::group_answer& x) {
-  if (x.is_snapshot)
-    return {{"snapshot", x.mark.revision, snapshot_json(x)}};
+std::vector<presence_note> notes_of(const actors::group_answer& answer) {
+  if (answer.is_snapshot)
+    return {{"snapshot", answer.mark.revision, snapshot_json(answer)}};
   constexpr std::array words{"join", "update", "leave"};
   std::vector<presence_note> notes;
-  for (const auto& change : x.changes) {
+  for (const auto& change : answer.changes) {
     notes.push_back(
       {words.at(static_cast<size_t>(change.kind)), change.mark.revision, {}});
     json_object_writer out{notes.back().json};

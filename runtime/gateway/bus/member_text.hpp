@@ -27,9 +27,9 @@ actors::group_member read_member(cloudevents::json_fields& in,
                                  const std::string& group, std::string id,
                                  bool is_session);
 
-/// Adds `revision`, and `holder` and `fence` if there is a holder.
+/// Adds `revision`, and `holder` and `fence` if the group has a holder.
 void write_mark(cloudevents::json_object_writer& out,
-                const actors::group_mark& x);
+                const actors::group_mark& mark);
 
 /// One message to a watcher.
 struct presence_note {
@@ -40,11 +40,11 @@ struct presence_note {
 
 /// Turns an answer to `group_verb::members` into a snapshot or a list of
 /// changes.
-std::vector<presence_note> notes_of(const actors::group_answer& x);
+std::vector<presence_note> notes_of(const actors::group_answer& answer);
 
 /// Returns the key of the channel that gets the member's will. It is empty if
 /// the member has no will.
 std::string channel_of_will(const std::string& group,
-                            const actors::group_member& x);
+                            const actors::group_member& member);
 
 } // namespace eventd::runtime

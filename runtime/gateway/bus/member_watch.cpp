@@ -21,9 +21,9 @@ task<result<std::vector<presence_note>>> member_watch::next() {
   auto answer = co_await bus_.ask_group(std::move(request));
   if (!answer && answer.error() == ec::not_found) {
     answer.emplace().is_snapshot = !request_.has_after || request_.after != 0;
-    auto what = query_of_group(group_);
+    auto query = query_of_group(group_);
     if (!is_first && !answer->is_snapshot)
-      co_await wait_for_object(bus_, what);
+      co_await wait_for_object(bus_, query);
   }
   if (bus_.shared().draining)
     co_return node_stops();

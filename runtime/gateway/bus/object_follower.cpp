@@ -41,14 +41,14 @@ task<result<object_follower::changes>> object_follower::next(uint64_t wait_ms) {
   co_return std::move(found->changes);
 }
 
-task<> wait_for_object(bus& on, actors::object_query what) {
-  what.fresh = false;
+task<> wait_for_object(bus& on, actors::object_query query) {
+  query.fresh = false;
   // It asks only once, so that many waiters do not poll while there is no
   // leader.
   auto found = co_await on.asks().ask(on.shared().wiring.store,
-                                      actors::atom::find_v, what);
+                                      actors::atom::find_v, query);
   if (found && found->objects.empty()) {
-    object_follower follower{on, std::move(what), found->version};
+    object_follower follower{on, std::move(query), found->version};
     auto changes = co_await follower.next(actors::group_wait_ms_max);
     if (changes)
       co_return;

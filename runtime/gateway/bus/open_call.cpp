@@ -23,9 +23,9 @@ bool is_unknown(const failure& why) {
 } // namespace
 
 open_call::open_call(bus& on, actors::group_request&& request) : bus_(on) {
-  auto& x = std::get<group_verb::call>(request.verb);
-  x.id = actors::new_token();
-  x.wait_ms = x.is_operation ? 0 : actors::group_wait_ms_max;
+  auto& verb = std::get<group_verb::call>(request.verb);
+  verb.id = actors::new_token();
+  verb.wait_ms = verb.is_operation ? 0 : actors::group_wait_ms_max;
   request_ = shared_request(std::move(request));
 }
 
@@ -64,21 +64,21 @@ void open_call::take(result<group_answer>& answer) {
     lost.state = actors::call_state::unknown;
     return end(std::move(lost));
   }
-  for (const auto& x : answer->call.progress)
-    if (on_progress && x.revision > after_ && !is_cancelled_)
-      on_progress(x);
-  const auto& x = call();
-  if (answer->call.has_ended() || x.is_operation)
+  for (const auto& row : answer->call.progress)
+    if (on_progress && row.revision > after_ && !is_cancelled_)
+      on_progress(row);
+  const auto& verb = call();
+  if (answer->call.has_ended() || verb.is_operation)
     return end(std::move(answer->call));
   after_ = answer->call.revision;
-  group_verb::follow next{x.id, after_, x.wait_ms, x.timeout_ms};
+  group_verb::follow next{verb.id, after_, verb.wait_ms, verb.timeout_ms};
   bus_.groups().ask({shared_request({request_->group, std::move(next)}),
                      [this](auto& later) { take(later); }});
 }
 
-void open_call::end(result<call_view> x) {
+void open_call::end(result<call_view> outcome) {
   --bus_.shared().open_calls;
-  std::exchange(on_end_, {})(x);
+  std::exchange(on_end_, {})(outcome);
 }
 
 void open_call::cancel() {

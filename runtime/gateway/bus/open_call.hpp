@@ -16,7 +16,7 @@ class bus;
 class open_call {
 public:
   /// Gets the call when it has ended, and an operation as soon as it has begun.
-  /// An error says why no member has got the call. It may destroy this object.
+  /// An error says why no member got it. The handler may destroy this object.
   using end_handler = std::function<void(result<actors::call_view>&)>;
 
   std::function<void(const actors::call_row&)> on_progress;
@@ -38,7 +38,7 @@ private:
   const actors::group_verb::call& call() const;
   void take_first(result<actors::group_answer>& answer);
   void take(result<actors::group_answer>& answer);
-  void end(result<actors::call_view> x);
+  void end(result<actors::call_view> outcome);
 
   bus& bus_;
   actors::shared_group_request request_;

@@ -10,18 +10,17 @@
 #include "storage/model/error.hpp"
 #include "storage/model/limits.hpp"
 
-/// Asking whoever owns a channel or the resources now.
+/// Sends requests to the current owner of a channel or of the resources.
 namespace eventd::runtime {
 
-/// Whether nothing was done, or may be done twice, and another try can find the
-/// actor: its shard changes its leader, or it or its node is starting.
+/// Whether a retry may find the actor: its shard is changing leader, or it or
+/// its node is starting. The request did nothing, or may be done twice.
 inline bool can_be_found_later(const failure& x) {
   return is_unavailable(x) || x == ec::actor_died;
 }
 
 /// Repeats `attempt`, which makes a `task<result<T>>`, until it finds the owner
-/// or `limits::owner_patience_ms` have passed; then it answers what was said
-/// last.
+/// or `limits::owner_patience_ms` have passed. Returns the last answer.
 template <class T, class Attempt>
 task<result<T>> find_owner(Attempt attempt) {
   auto end = std::chrono::steady_clock::now()

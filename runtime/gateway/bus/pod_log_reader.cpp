@@ -23,46 +23,46 @@ failure invalid_log_option(const std::string& name, const std::string& why) {
   return {ec::invalid_resource, name + ": " + why, name};
 }
 
-result<uint64_t> log_number(const query_parameter& x, uint64_t least) {
-  auto is_negative = x.value.starts_with('-');
-  auto number = parse_number(x.value.substr(is_negative ? 1 : 0));
+result<uint64_t> log_number(const query_parameter& option, uint64_t least) {
+  auto is_negative = option.value.starts_with('-');
+  auto number = parse_number(option.value.substr(is_negative ? 1 : 0));
   if (!number)
     return failure{ec::invalid_request,
-                   "query parameter " + x.name + ": '" + x.value
+                   "query parameter " + option.name + ": '" + option.value
                      + "' is not a number",
-                   x.name};
+                   option.name};
   if (is_negative || *number < least)
-    return invalid_log_option(x.name, "Invalid value: " + x.value
-                                        + ": must be greater than "
-                                        + (least == 0 ? "or equal to 0" : "0"));
+    return invalid_log_option(
+      option.name, "Invalid value: " + option.value + ": must be greater than "
+                     + (least == 0 ? "or equal to 0" : "0"));
   return *number;
 }
 
-result<void> read_log_option(const query_parameter& x, int64_t now_ms,
+result<void> read_log_option(const query_parameter& option, int64_t now_ms,
                              log_query& out) {
-  if (x.name == "container")
-    out.container = x.value;
-  else if (x.name == "follow")
-    out.follows = is_true(x.value);
-  else if (x.name == "previous")
-    out.what.previous = is_true(x.value);
-  else if (x.name == "timestamps")
-    out.what.timestamps = is_true(x.value);
-  if (x.name == "sinceTime") {
-    auto time = parse_rfc3339(x.value);
+  if (option.name == "container")
+    out.container = option.value;
+  else if (option.name == "follow")
+    out.follows = is_true(option.value);
+  else if (option.name == "previous")
+    out.what.previous = is_true(option.value);
+  else if (option.name == "timestamps")
+    out.what.timestamps = is_true(option.value);
+  if (option.name == "sinceTime") {
+    auto time = parse_rfc3339(option.value);
     if (!time)
       return failure{ec::invalid_request,
-                     "query parameter sinceTime: '" + x.value
+                     "query parameter sinceTime: '" + option.value
                        + "' is not a time such as 2026-01-02T03:04:05Z",
-                     x.name};
+                     option.name};
     out.what.since_ms = static_cast<uint64_t>(std::max<int64_t>(*time, 0));
   }
-  auto is_tail = x.name == "tailLines";
-  if (!is_tail && x.name != "limitBytes" && x.name != "sinceSeconds")
+  auto is_tail = option.name == "tailLines";
+  if (!is_tail && option.name != "limitBytes" && option.name != "sinceSeconds")
     return {};
-  auto number = EVENTD_TRY(log_number(x, is_tail ? 0 : 1));
+  auto number = EVENTD_TRY(log_number(option, is_tail ? 0 : 1));
   auto now = static_cast<uint64_t>(now_ms);
-  if (x.name == "sinceSeconds")
+  if (option.name == "sinceSeconds")
     out.what.since_ms = now - std::min(number, now / 1'000) * 1'000;
   else
     (is_tail ? out.what.tail : out.bytes_max) = number;
@@ -72,18 +72,19 @@ result<void> read_log_option(const query_parameter& x, int64_t now_ms,
 
 /// Refuses a request for a process that the Pod does not have, in the words of
 /// Kubernetes.
-result<void> check_process(const boost::json::object& pod, const log_query& x) {
+result<void> check_process(const boost::json::object& pod,
+                           const log_query& query) {
   auto state = actors::state_of_pod(pod);
   std::string name{actors::string_at(actors::container_status_of(pod), "name")};
   auto named = "container \"" + name + "\" in pod \"" + state.name + '"';
   auto has_lived = state.last_exit.has_value();
   auto is_job_over = state.phase == actors::pod_phase::succeeded
                      || state.phase == actors::pod_phase::failed;
-  if (!x.container.empty() && x.container != name)
-    return failure{ec::invalid_request, "container " + x.container
+  if (!query.container.empty() && query.container != name)
+    return failure{ec::invalid_request, "container " + query.container
                                           + " is not valid for pod "
                                           + state.name};
-  if (x.what.previous && (!has_lived || is_job_over))
+  if (query.what.previous && (!has_lived || is_job_over))
     return failure{ec::invalid_request,
                    "previous terminated " + named + " not found"};
   if (state.phase == actors::pod_phase::waiting && !has_lived)
@@ -98,17 +99,18 @@ result<void> check_process(const boost::json::object& pod, const log_query& x) {
 
 result<log_query> parse_log_query(std::string_view query, int64_t now_ms) {
   auto all = EVENTD_TRY(split_query(query));
-  log_query made;
+  log_query parsed;
   int starts = 0;
-  for (const auto& x : all) {
-    EVENTD_TRY(read_log_option(x, now_ms, made));
-    starts += x.name == "sinceTime" || x.name == "sinceSeconds" ? 1 : 0;
+  for (const auto& option : all) {
+    EVENTD_TRY(read_log_option(option, now_ms, parsed));
+    starts
+      += option.name == "sinceTime" || option.name == "sinceSeconds" ? 1 : 0;
   }
   if (starts > 1)
     return invalid_log_option("sinceTime",
                               "Forbidden: at most one of `sinceTime` or "
                               "`sinceSeconds` may be specified");
-  return made;
+  return parsed;
 }
 
 task<result<std::string>> pod_log_reader::begin(std::string namespace_name,
@@ -117,8 +119,8 @@ task<result<std::string>> pod_log_reader::begin(std::string namespace_name,
   if (query_.follows && bus_.shared().group_asks >= limits::group_asks_max)
     co_return failure{ec::overloaded,
                       "too many requests are waiting for groups and logs"};
-  actors::object_query what{&actors::pod_kind, namespace_name, name};
-  auto found = EVENTD_CO_TRY(co_await bus_.find_objects(what));
+  actors::object_query pod_query{&actors::pod_kind, namespace_name, name};
+  auto found = EVENTD_CO_TRY(co_await bus_.find_objects(pod_query));
   if (found.objects.empty())
     co_return failure{ec::not_found,
                       "there is no Pod '" + namespace_name + '/' + name + "'"};
@@ -141,7 +143,7 @@ task<result<std::string>> pod_log_reader::begin(std::string namespace_name,
 task<result<std::string>> pod_log_reader::next() {
   ++bus_.shared().group_asks;
   auto answer = co_await ask();
-  // The process was replaced between two questions, and may have said more.
+  // The process was replaced between two requests, and may have written more.
   if (answer && answer->next == 0 && !std::exchange(query_.what.previous, true))
     answer = co_await ask();
   --bus_.shared().group_asks;
@@ -150,7 +152,7 @@ task<result<std::string>> pod_log_reader::next() {
   co_return take(std::move(*answer));
 }
 
-/// Repeats the question while the workload's shard has no leader.
+/// Repeats the request while the workload's shard has no leader.
 task<result<actors::log_answer>> pod_log_reader::ask() {
   // GCC 12 warns if the frame of a coroutine holds a lambda itself.
   std::function<task<result<actors::log_answer>>()> attempt = [this] {

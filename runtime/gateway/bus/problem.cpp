@@ -23,7 +23,7 @@ std::string problem_json(const failure& what, unsigned status) {
   if (what.partitions > 0) {
     out.number("partitions", what.partitions);
   } else if (what.offset) {
-    // A string: many readers take JSON numbers for doubles.
+    // It is a string, because many clients parse JSON numbers as doubles.
     auto at = std::to_string(*what.offset);
     out.string("offset", at);
     if (what.code == ec::offset_trimmed)

@@ -32,7 +32,7 @@ struct queue_ref {
 
 /// Each queue has its own copy of a message, with the same source and id.
 struct traced_queue : queue_ref {
-  bool matches = true; ///< Today's bindings would lead the event there.
+  bool matches = true; ///< The current bindings would route the event here.
 };
 
 struct queue_fate {

@@ -53,7 +53,7 @@ uint64_t removed_from_range(position from, log_offset first,
   return reaches_back && first <= earliest ? earliest.value : 0;
 }
 
-/// The epoch of such a channel is the time of its start.
+/// The epoch of a channel in memory is the time of its start.
 std::string memory_since(position from, const actors::channel_info& channel) {
   return channel.in_memory && from.what == position::kind::time
              && from.value < channel.epoch.value

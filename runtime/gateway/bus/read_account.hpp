@@ -30,7 +30,7 @@ struct read_account {
 
   bool operator==(const read_account&) const = default;
 
-  uint64_t removed = 0; ///< By retention, at most.
+  uint64_t removed = 0; ///< The most events that retention may have removed.
   uint64_t filter_errors = 0;
   std::string filter_error = {}; ///< "offset N: why; fix", of the first one.
   /// When a channel in memory last started, if the range begins before that.
@@ -57,7 +57,7 @@ struct search_progress {
   std::string json() const;
 
   uint64_t next = 0;         ///< All offsets below it are searched.
-  read_account account = {}; ///< Since the progress line before.
+  read_account account = {}; ///< Since the previous progress line.
 };
 
 } // namespace eventd::runtime

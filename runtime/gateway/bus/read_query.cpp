@@ -45,50 +45,51 @@ result<std::vector<query_parameter>> split_query(std::string_view query) {
 
 namespace {
 
-failure bad(const query_parameter& x, const std::string& what) {
+failure bad(const query_parameter& param, const std::string& what) {
   return {ec::invalid_request,
-          "parameter " + x.name + " must be " + what + ", not \"" + x.value
-            + "\"",
-          x.name};
+          "parameter " + param.name + " must be " + what + ", not \""
+            + param.value + "\"",
+          param.name};
 }
 
-result<void> take(const query_parameter& x, read_query& out) {
-  if (x.name == "from" || x.name == "to") {
-    auto at = parse_position(x.value);
+result<void> take(const query_parameter& param, read_query& out) {
+  if (param.name == "from" || param.name == "to") {
+    auto at = parse_position(param.value);
     if (!at)
       return failure{at.error().code,
-                     "parameter " + x.name + ": " + at.error().detail, x.name};
-    if (x.name == "from")
+                     "parameter " + param.name + ": " + at.error().detail,
+                     param.name};
+    if (param.name == "from")
       out.from = *at;
     else
       out.to = *at;
     return {};
   }
-  if (x.name == "filter") {
-    auto filter = EVENTD_TRY(actors::parse_typed_filter(x.value));
+  if (param.name == "filter") {
+    auto filter = EVENTD_TRY(actors::parse_typed_filter(param.value));
     out.filter = std::move(filter);
-    out.filter_warning = warning_about_filter(x.value);
+    out.filter_warning = warning_about_filter(param.value);
     return {};
   }
-  auto number = parse_number(x.value);
-  if (x.name == "limit") {
+  auto number = parse_number(param.value);
+  if (param.name == "limit") {
     if (!number || *number < 1 || *number > limits::read_events_max)
-      return bad(x, "a number from 1 to 10000");
+      return bad(param, "a number from 1 to 10000");
     out.limit = static_cast<uint32_t>(*number);
-  } else if (x.name == "wait") {
+  } else if (param.name == "wait") {
     if (!number || *number > uint64_t{limits::wait_ms_max} / 1'000)
-      return bad(x, "a number of seconds from 0 to 60");
+      return bad(param, "a number of seconds from 0 to 60");
     out.wait_ms = static_cast<int64_t>(*number) * 1'000;
-  } else if (x.name == "epoch") {
+  } else if (param.name == "epoch") {
     if (!number)
-      return bad(x, "a number");
+      return bad(param, "a number");
     out.epoch = number;
-  } else if (x.name == "partition") {
+  } else if (param.name == "partition") {
     if (!number || *number > UINT32_MAX)
-      return bad(x, "the number of a partition");
+      return bad(param, "the number of a partition");
     out.partition = static_cast<uint32_t>(*number);
   } else {
-    return unknown_parameter(x);
+    return unknown_parameter(param);
   }
   return {};
 }
@@ -103,14 +104,14 @@ std::string warning_about_filter(std::string_view typed) {
   return all;
 }
 
-failure unknown_parameter(const query_parameter& x) {
-  return {ec::invalid_request, "unknown parameter " + x.name, x.name};
+failure unknown_parameter(const query_parameter& param) {
+  return {ec::invalid_request, "unknown parameter " + param.name, param.name};
 }
 
-result<uint64_t> number_in(const query_parameter& x) {
-  auto number = parse_number(x.value);
+result<uint64_t> number_in(const query_parameter& param) {
+  auto number = parse_number(param.value);
   if (!number || *number == UINT64_MAX)
-    return bad(x, "a number");
+    return bad(param, "a number");
   return *number;
 }
 
@@ -157,18 +158,18 @@ result<position> parse_since(std::string_view text, int64_t now_ms) {
   return position{position::kind::time, static_cast<uint64_t>(*ms)};
 }
 
-std::string to_string(const position& x) {
-  switch (x.what) {
+std::string to_string(const position& at) {
+  switch (at.what) {
   case position::kind::earliest:
     return "earliest";
   case position::kind::latest:
     return "latest";
   case position::kind::offset:
-    return std::to_string(x.value);
+    return std::to_string(at.value);
   case position::kind::time:
     break;
   }
-  auto ms = static_cast<int64_t>(x.value);
+  auto ms = static_cast<int64_t>(at.value);
   return ms % 1'000 == 0 ? format_time(ms) : to_rfc3339(ms);
 }
 
@@ -209,10 +210,10 @@ result<read_query> parse_read_query(std::string_view query) {
 result<seek_query> parse_seek_query(std::string_view query) {
   auto parameters = EVENTD_TRY(split_query(query));
   read_query out;
-  for (const auto& x : parameters) {
-    if (x.name != "to" && x.name != "partition")
-      return unknown_parameter(x);
-    EVENTD_TRY(take(x, out));
+  for (const auto& param : parameters) {
+    if (param.name != "to" && param.name != "partition")
+      return unknown_parameter(param);
+    EVENTD_TRY(take(param, out));
   }
   if (!out.to)
     return failure{ec::invalid_request, "parameter to is missing", "to"};

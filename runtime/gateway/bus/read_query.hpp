@@ -23,12 +23,12 @@ struct query_parameter {
 /// @errors `ec::invalid_request`: a bad escape, or a name that is given twice
 result<std::vector<query_parameter>> split_query(std::string_view query);
 
-failure unknown_parameter(const query_parameter& x);
+failure unknown_parameter(const query_parameter& param);
 
 /// @errors `ec::invalid_request`
-result<uint64_t> number_in(const query_parameter& x);
+result<uint64_t> number_in(const query_parameter& param);
 
-/// A place in a channel's log, as a user names it.
+/// A position in a channel's log, as a user names it.
 struct position {
   enum class kind : uint8_t { earliest, latest, offset, time };
   kind what = kind::earliest;
@@ -48,15 +48,15 @@ result<position> parse_position(std::string_view text);
 /// @errors `ec::invalid_request`, also for a number without a unit
 result<position> parse_since(std::string_view text, int64_t now_ms);
 
-/// The same place as every version of eventd reads it: a time as RFC 3339.
-std::string to_string(const position& x);
+/// Returns a text that every version of eventd can parse. Times are RFC 3339.
+std::string to_string(const position& at);
 
-/// Why nothing can be read from `at` on. Somebody who typed a day or a second
-/// as digits learns how a time is written.
+/// Returns the error for an offset beyond the end of the log. If the offset may
+/// be a date or a Unix time, the error also says how to write a time.
 failure beyond_the_end(log_offset at, log_offset end);
 
-/// A read may end beyond the log. Refuses an end far beyond it that reads as a
-/// date, or as the time since 1970: it would select all events.
+/// A read may end beyond the log. But this refuses an end far beyond it that
+/// looks like a date or a Unix time, because that would select all events.
 result<void> check_end(log_offset to, log_offset end);
 
 /// The parameters of `GET …/channels/{name}/events`.
@@ -65,7 +65,7 @@ struct read_query {
   std::optional<position> to;    ///< Exclusive. None: to the end.
   std::optional<uint32_t> limit; ///< 1 to `limits::read_events_max`.
   int64_t wait_ms = 0;           ///< 0 to `limits::wait_ms_max`.
-  std::optional<uint64_t> epoch; ///< Incarnation that an offset belongs to.
+  std::optional<uint64_t> epoch; ///< The epoch that an offset belongs to.
   actors::event_filter filter = {};
   std::optional<uint32_t> partition = {};
   std::string filter_warning = {};
@@ -88,14 +88,14 @@ struct seek_query {
 /// @errors `ec::invalid_request`
 result<seek_query> parse_seek_query(std::string_view query);
 
-/// Where a reader goes on: behind the last event that it has.
+/// The position at which a reader resumes: after the last event that it has.
 struct event_id {
   uint64_t epoch = 0;
   uint64_t next = 0; ///< Offset of the first event that it lacks.
 };
 
 /// Parses the id of a server-sent event, as `Last-Event-ID` brings it back:
-/// "3:41" is epoch 3 with 42 as the next offset, and "3:-1" has the next 0.
+/// "3:41" is epoch 3 with 42 as the next offset. For "3:-1", the next is 0.
 std::optional<event_id> parse_event_id(std::string_view text);
 
 } // namespace eventd::runtime

@@ -19,26 +19,26 @@ namespace eventd::runtime {
 namespace {
 
 std::string delivery_message(const message_tag& tag,
-                             const actors::group_job& x) {
+                             const actors::group_job& job) {
   actors::delivery_request dead;
   dead.leg = actors::delivery_leg::dead_letter;
-  if (x.error.code != 0)
-    dead.error = x.error;
+  if (job.error.code != 0)
+    dead.error = job.error;
   std::string event;
-  cloudevents::append_json(event, x.event[0], extra_attributes_of(dead));
+  cloudevents::append_json(event, job.event[0], extra_attributes_of(dead));
   server_message out{"event", tag};
-  out.string("delivery", x.token)
-    .number("timeoutMs", std::max<int64_t>(x.timeout_ms, 0));
-  const auto& from = x.origin;
+  out.string("delivery", job.token)
+    .number("timeoutMs", std::max<int64_t>(job.timeout_ms, 0));
+  const auto& from = job.origin;
   if (std::string_view sender = from.subscription; !sender.empty())
     out.string("subscription", take_word(sender, '#'))
       .string("epoch", std::to_string(from.epoch.value))
       .number("offset", from.offset.value)
       .number("attempt", from.attempt)
-      .string("job", actors::job_name(from, x.event[0]));
+      .string("job", actors::job_name(from, job.event[0]));
   if (from.fence != 0)
     out.number("fence", from.fence);
-  auto trace = actors::trace_of(x.event[0]);
+  auto trace = actors::trace_of(job.event[0]);
   return out.string("traceparent", trace.parent)
     .string("tracestate", trace.state)
     .raw("event", event)
@@ -77,20 +77,20 @@ server_message& server_message::raw(std::string_view name,
   return *this;
 }
 
-server_message& server_message::partition(std::optional<uint32_t> x) {
-  return x ? number("partition", *x) : *this;
+server_message& server_message::partition(std::optional<uint32_t> index) {
+  return index ? number("partition", *index) : *this;
 }
 
-server_message& server_message::account(const read_account& x) {
-  if (x.removed > 0)
-    number("removed", x.removed);
-  if (x.filter_errors > 0)
-    number("filterErrors", x.filter_errors);
-  return string("filterError", x.filter_error);
+server_message& server_message::account(const read_account& omitted) {
+  if (omitted.removed > 0)
+    number("removed", omitted.removed);
+  if (omitted.filter_errors > 0)
+    number("filterErrors", omitted.filter_errors);
+  return string("filterError", omitted.filter_error);
 }
 
-server_message& server_message::data(const actors::call_body& x) {
-  write_body(out_, "data", x);
+server_message& server_message::data(const actors::call_body& body) {
+  write_body(out_, "data", body);
   return *this;
 }
 
@@ -120,42 +120,42 @@ std::string event_message(const message_tag& tag, const feed_place& at,
 }
 
 std::string published_message(const message_tag& tag,
-                              const actors::append_result& x) {
+                              const actors::append_result& appended) {
   server_message out{"published", tag};
-  if (x.has_offset && x.stored + x.duplicates > 0)
-    out.number("offset", x.first.value);
-  if (x.due_ms != 0)
-    out.number("deliverAt", static_cast<uint64_t>(x.due_ms));
-  if (x.replaced)
-    out.number("replaced", *x.replaced);
-  return out.partition(x.partition)
-    .number("count", x.stored)
-    .number("duplicates", x.duplicates)
+  if (appended.has_offset && appended.stored + appended.duplicates > 0)
+    out.number("offset", appended.first.value);
+  if (appended.due_ms != 0)
+    out.number("deliverAt", static_cast<uint64_t>(appended.due_ms));
+  if (appended.replaced)
+    out.number("replaced", *appended.replaced);
+  return out.partition(appended.partition)
+    .number("count", appended.stored)
+    .number("duplicates", appended.duplicates)
     .end();
 }
 
-std::string job_message(const message_tag& tag, const actors::group_job& x,
+std::string job_message(const message_tag& tag, const actors::group_job& job,
                         int64_t wall_ms) {
-  if (x.kind == actors::job_kind::event)
-    return delivery_message(tag, x);
-  if (x.kind == actors::job_kind::cancel)
-    return server_message{"cancel", tag}.string("call", x.token).end();
+  if (job.kind == actors::job_kind::event)
+    return delivery_message(tag, job);
+  if (job.kind == actors::job_kind::cancel)
+    return server_message{"cancel", tag}.string("call", job.token).end();
   server_message out{"call", tag};
-  out.string("call", x.token)
-    .number("timeoutMs", x.timeout_ms)
-    .number("deadline", wall_ms + x.timeout_ms);
-  out.string("method", x.body().method);
-  if (x.origin.fence != 0)
-    out.number("fence", x.origin.fence);
-  if (x.is_kept)
+  out.string("call", job.token)
+    .number("timeoutMs", job.timeout_ms)
+    .number("deadline", wall_ms + job.timeout_ms);
+  out.string("method", job.body().method);
+  if (job.origin.fence != 0)
+    out.number("fence", job.origin.fence);
+  if (job.is_kept)
     out.raw("kept", "true");
-  if (x.kept != 0)
-    out.number("keptNumber", x.kept);
-  return out.data(x.body()).end();
+  if (job.kept != 0)
+    out.number("keptNumber", job.kept);
+  return out.data(job.body()).end();
 }
 
-std::string result_message(const message_tag& tag, actors::call_view x) {
-  auto outcome = outcome_of(std::move(x));
+std::string result_message(const message_tag& tag, actors::call_view call) {
+  auto outcome = outcome_of(std::move(call));
   if (outcome.is_problem)
     return server_message{"error", tag}.end(outcome.body.bytes);
   return server_message{"result", tag}

@@ -27,11 +27,11 @@ public:
   /// @pre `name` needs no escapes
   server_message& number(std::string_view name, uint64_t value);
   server_message& raw(std::string_view name, std::string_view json);
-  /// Adds nothing for a channel that is in no engine.
-  server_message& partition(std::optional<uint32_t> x);
+  /// Adds nothing for a channel that is not in an engine.
+  server_message& partition(std::optional<uint32_t> index);
   /// Adds nothing if no event was left out.
-  server_message& account(const read_account& x);
-  server_message& data(const actors::call_body& x);
+  server_message& account(const read_account& omitted);
+  server_message& data(const actors::call_body& body);
 
   /// @param more a JSON object whose members are added, if it is not empty
   std::string end(std::string_view more = {});
@@ -49,13 +49,13 @@ std::string event_message(const message_tag& tag, const feed_place& at,
                           std::string_view json);
 
 std::string published_message(const message_tag& tag,
-                              const actors::append_result& x);
+                              const actors::append_result& appended);
 
 /// Returns an `event`, `call` or `cancel` for a member.
-std::string job_message(const message_tag& tag, const actors::group_job& x,
+std::string job_message(const message_tag& tag, const actors::group_job& job,
                         int64_t wall_ms);
 
 /// Returns a `result` or `error` for a caller. @pre the call has ended
-std::string result_message(const message_tag& tag, actors::call_view x);
+std::string result_message(const message_tag& tag, actors::call_view call);
 
 } // namespace eventd::runtime

@@ -15,7 +15,7 @@ namespace group_verb = actors::group_verb;
 namespace {
 
 /// If the `take` itself was slow, all pushes to it seem late by that time. So a
-/// member sends a new one if a push seems later than this.
+/// member sends a new `take` if a push seems later than this.
 constexpr int64_t push_travel_ms_max = 10;
 
 /// Returns the size of the messages for these jobs, if their data is base64.
@@ -29,12 +29,12 @@ size_t message_bytes_of(const std::vector<actors::group_job>& jobs) {
 } // namespace
 
 bool deduct_travel(std::vector<actors::group_job>& jobs, int64_t travel_ms) {
-  for (auto& x : jobs)
-    x.timeout_ms -= std::max<int64_t>(travel_ms, 0);
+  for (auto& job : jobs)
+    job.timeout_ms -= std::max<int64_t>(travel_ms, 0);
   return std::erase_if(jobs,
-                       [](const actors::group_job& x) {
-                         return x.kind == actors::job_kind::call
-                                && x.timeout_ms <= 0;
+                       [](const actors::group_job& job) {
+                         return job.kind == actors::job_kind::call
+                                && job.timeout_ms <= 0;
                        })
          > 0;
 }
@@ -55,8 +55,9 @@ void session_member::send_leave() {
 
 task<result<actors::group_mark>>
 session_member::join(std::string previous_lease) {
-  actors::group_request x{group_, group_verb::join{member_, previous_lease}};
-  auto answer = EVENTD_CO_TRY(co_await bus_.ask_group(std::move(x)));
+  actors::group_request joining{group_,
+                                group_verb::join{member_, previous_lease}};
+  auto answer = EVENTD_CO_TRY(co_await bus_.ask_group(std::move(joining)));
   is_member_ = true;
   renewed_ms_ = bus_.now_ms();
   if (!leaving_.empty())
@@ -120,22 +121,22 @@ task<> session_member::send_pings() {
 }
 
 /// Returns how long the `take` and this answer were on their way.
-int64_t session_member::travel_ms(const actors::group_answer& x) const {
-  return bus_.now_ms() - asked_ms_ - x.held_ms;
+int64_t session_member::travel_ms(const actors::group_answer& answer) const {
+  return bus_.now_ms() - asked_ms_ - answer.held_ms;
 }
 
-void session_member::pass_on(const actors::group_answer& x) {
+void session_member::pass_on(const actors::group_answer& answer) {
   // The leave may have failed while there was no leader.
   if (!leaving_.empty())
     send_leave();
-  take_.life = x.life;
-  take_.after = x.after;
-  take_.fence = x.mark.fence;
-  auto fence = x.mark.holder == member_.id ? x.mark.fence : 0;
+  take_.life = answer.life;
+  take_.after = answer.after;
+  take_.fence = answer.mark.fence;
+  auto fence = answer.mark.holder == member_.id ? answer.mark.fence : 0;
   if (std::exchange(role_, fence) != fence)
     on_role(fence);
   int64_t longest_ms = 0;
-  for (const auto& job : x.jobs) {
+  for (const auto& job : answer.jobs) {
     longest_ms = std::max(longest_ms, job.timeout_ms);
     if (leaving_.empty())
       on_job(job);
@@ -150,28 +151,28 @@ void session_member::pass_on(const actors::group_answer& x) {
 }
 
 /// Returns false, and does nothing, if the `take` should not stay open.
-bool session_member::take_push(actors::group_answer& x) {
-  auto late_ms = travel_ms(x);
+bool session_member::take_push(actors::group_answer& answer) {
+  auto late_ms = travel_ms(answer);
   auto may_have_expired = [late_ms](const actors::group_job& job) {
     return job.kind == actors::job_kind::call && job.timeout_ms <= late_ms;
   };
   if (!client_->is_open() || !client_->has_room()
       || take_.is_stopping != bus_.shared().resting
       || late_ms > push_travel_ms_max
-      || std::ranges::any_of(x.jobs, may_have_expired)
-      || !client_->reserve_memory(message_bytes_of(x.jobs)))
+      || std::ranges::any_of(answer.jobs, may_have_expired)
+      || !client_->reserve_memory(message_bytes_of(answer.jobs)))
     return false;
-  deduct_travel(x.jobs, late_ms);
-  pass_on(x);
+  deduct_travel(answer.jobs, late_ms);
+  pass_on(answer);
   return true;
 }
 
 task<std::string> session_member::take_jobs() {
-  // For when no new `take` follows soon.
-  auto stop_pushes = [this](group_verb::take x) {
-    x.wait_ms = 0;
-    x.is_stopping = bus_.shared().resting;
-    bus_.tell_group(request(std::move(x)));
+  // Call it when no new `take` follows soon.
+  auto stop_pushes = [this](group_verb::take verb) {
+    verb.wait_ms = 0;
+    verb.is_stopping = bus_.shared().resting;
+    bus_.tell_group(request(std::move(verb)));
   };
   bool asks_again = false;
   while (client_->is_open()) {
@@ -180,8 +181,8 @@ task<std::string> session_member::take_jobs() {
     asked_ms_ = bus_.now_ms();
     bool is_abandoned = false;
     group_ask asked{shared_request(request(take_))};
-    asked.on_push = [&](actors::group_answer& x) {
-      is_abandoned = !take_push(x);
+    asked.on_push = [&](actors::group_answer& push) {
+      is_abandoned = !take_push(push);
       asks_again = asks_again && is_abandoned;
       return !is_abandoned;
     };

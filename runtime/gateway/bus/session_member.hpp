@@ -60,9 +60,9 @@ private:
   void send_leave();
   task<> send_pings();
   task<std::string> take_jobs();
-  int64_t travel_ms(const actors::group_answer& x) const;
-  bool take_push(actors::group_answer& x);
-  void pass_on(const actors::group_answer& x);
+  int64_t travel_ms(const actors::group_answer& answer) const;
+  bool take_push(actors::group_answer& answer);
+  void pass_on(const actors::group_answer& answer);
 
   bus& bus_;
   const std::shared_ptr<downstream> client_;
@@ -70,8 +70,8 @@ private:
   const actors::group_member member_;
   wakeup pause_;
   std::string leaving_;           ///< The reason, once it wants to leave.
-  actors::group_verb::take take_; ///< Says what has arrived.
-  std::optional<uint64_t> role_;  ///< What `on_role` has got last.
+  actors::group_verb::take take_; ///< Tells the group what has arrived.
+  std::optional<uint64_t> role_;  ///< The last value passed to `on_role`.
   int64_t asked_ms_ = 0;          ///< When it has sent the last `take`.
   int64_t renewed_ms_ = 0;
   bool is_member_ = false;

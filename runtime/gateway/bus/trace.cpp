@@ -34,39 +34,40 @@ using actors::event_state;
 /// A trace may read whole logs, so a node works on few at a time.
 constexpr size_t traces_max = 8;
 
-/// The bounds of one trace. What lies beyond them is shown as unknown.
+/// The limits of one trace. It shows everything beyond them as unknown.
 constexpr int64_t trace_ms_max = 20'000;
 constexpr size_t traced_events_max = 200;
 constexpr size_t traced_fates_max = 20'000; ///< Of an event in a subscription.
 constexpr size_t trace_depth_max = 32;
 
-boost::json::object traced_event(const found_event& x) {
-  auto log = actors::named_by(actors::kind_role::log, x.log);
-  auto event = x.event[0];
-  boost::json::object made{{"namespace", log.namespace_name},
-                           {"resource", log.kind->plural},
-                           {"channel", log.name},
-                           {"offset", x.event.first_offset.value}};
-  if (x.partition)
-    made["partition"] = *x.partition;
-  made["storedAt"] = to_rfc3339(static_cast<int64_t>(x.event.stored_at.value));
-  made["id"] = event.id();
-  made["source"] = event.source();
-  made["type"] = event.type();
+boost::json::object traced_event(const found_event& found) {
+  auto log = actors::named_by(actors::kind_role::log, found.log);
+  auto event = found.event[0];
+  boost::json::object out{{"namespace", log.namespace_name},
+                          {"resource", log.kind->plural},
+                          {"channel", log.name},
+                          {"offset", found.event.first_offset.value}};
+  if (found.partition)
+    out["partition"] = *found.partition;
+  out["storedAt"]
+    = to_rfc3339(static_cast<int64_t>(found.event.stored_at.value));
+  out["id"] = event.id();
+  out["source"] = event.source();
+  out["type"] = event.type();
   if (auto subject = event.find("subject"))
-    made["subject"] = subject->value;
+    out["subject"] = subject->value;
   if (auto header = event.find_header(actors::cause_header)) {
     auto text = actors::readable(std::string{header->value});
     auto cause = actors::event_cause::parse(text);
     auto name = actors::whole_name(cause.subscription);
-    auto& shown = made["cause"].emplace_object();
+    auto& shown = out["cause"].emplace_object();
     shown["namespace"] = take_word(name, '/');
     shown["subscription"] = name;
     shown["offset"] = cause.offset;
     if (auto partition = actors::partition_in(cause.subscription))
       shown["partition"] = *partition;
   }
-  return made;
+  return out;
 }
 
 /// One trace. It goes through the tree depth first.
@@ -102,7 +103,7 @@ public:
     if (!found)
       co_return found.error() == ec::not_found && !waiting ? waiting.error()
                                                            : found.error();
-    co_return co_await node_of(*found, 0);
+    co_return co_await node_of(*found, /*depth=*/0);
   }
 
 private:
@@ -116,36 +117,36 @@ private:
   bool is_over() { return bus_.now_ms() >= deadline_ms_ || reader_.has_left(); }
 
   task<result<boost::json::object>> scheduled_node(std::string key,
-                                                   actors::listed_event x) {
+                                                   actors::listed_event event) {
     auto followers = EVENTD_CO_TRY(co_await followers_of(bus_, key));
-    auto made = scheduled_trace(key, x);
-    for (const auto& y : followers)
-      add_scheduled_fate(made, *y.object, x);
-    co_return made;
+    auto node = scheduled_trace(key, event);
+    for (const auto& follower : followers)
+      add_scheduled_fate(node, *follower.object, event);
+    co_return node;
   }
 
-  task<result<boost::json::object>> node_of(const found_event& x,
+  task<result<boost::json::object>> node_of(const found_event& found,
                                             size_t depth) {
     ++events_;
-    auto followers = EVENTD_CO_TRY(co_await followers_of(bus_, x.log));
-    EVENTD_CO_TRY(co_await add_replays(bus_, followers, x));
+    auto followers = EVENTD_CO_TRY(co_await followers_of(bus_, found.log));
+    EVENTD_CO_TRY(co_await add_replays(bus_, followers, found));
     fates_ += followers.size();
-    // First the states, because the searches may use up the time.
+    // Asks for the states first, because the searches may use up the time.
     for (auto& follower : followers)
       if (!is_over())
-        co_await ask(follower, x);
+        co_await ask(follower, found);
     result<std::vector<traced_queue>> queues;
     if (const auto& view = bus_.shared().wiring.queue_view)
-      queues = co_await view->queues_of(bus_, x);
+      queues = co_await view->queues_of(bus_, found);
     if (!queues)
       co_return queues.error();
-    // Not even their names are shown: who knows that of a reply queue can
-    // publish to it.
+    // Hides even the names of queues that the client may not read. Anyone who
+    // knows the name of a reply queue can publish to it.
     auto hidden = std::erase_if(*queues, [this](const traced_queue& y) {
       return !reader_.may_read(y.log_key);
     });
     fates_ += queues->size();
-    origin from{x, depth};
+    origin from{found, depth};
     boost::json::array all;
     for (const auto& follower : followers) {
       auto fate = co_await fate_in(follower, from);
@@ -155,23 +156,23 @@ private:
       auto fate = co_await fate_in(queue, from);
       all.push_back(std::move(fate));
     }
-    boost::json::object made;
-    made["event"] = traced_event(x);
-    made["subscriptions"] = std::move(all);
+    boost::json::object node;
+    node["event"] = traced_event(found);
+    node["subscriptions"] = std::move(all);
     if (hidden > 0)
-      made["hiddenQueues"] = hidden;
-    co_return made;
+      node["hiddenQueues"] = hidden;
+    co_return node;
   }
 
-  task<> ask(traced_follower& x, const found_event& at) {
-    x.key = x.spec.namespace_name + '/' + x.spec.name;
+  task<> ask(traced_follower& follower, const found_event& at) {
+    follower.key = follower.spec.namespace_name + '/' + follower.spec.name;
     if (at.partition)
-      x.key = actors::partition_name(x.key, *at.partition);
-    const auto* filter = x.spec.filter.get();
-    actors::inquiry_request what{actors::inquiry_verb::trace,
-                                 at.event.first_offset.value};
-    what.epoch = at.epoch.value;
-    what.filter_mark = actors::mark_of(filter);
+      follower.key = actors::partition_name(follower.key, *at.partition);
+    const auto* filter = follower.spec.filter.get();
+    actors::inquiry_request request{actors::inquiry_verb::trace,
+                                    at.event.first_offset.value};
+    request.epoch = at.epoch.value;
+    request.filter_mark = actors::mark_of(filter);
     std::pair outcome{actors::filter_verdict::match, std::string{}};
     if (filter) {
       auto steps = actors::filter_job{*filter, {at.event}, {}}.steps();
@@ -179,67 +180,69 @@ private:
         = [&] { outcome = filter->explain(at.event[0]); };
       co_await bus_.compute(steps, work);
     }
-    what.matches = outcome.first == actors::filter_verdict::match;
-    auto attempt = [&] { return inquire(bus_, x.key, what); };
+    request.matches = outcome.first == actors::filter_verdict::match;
+    auto attempt = [&] { return inquire(bus_, follower.key, request); };
     auto question = waits_for_owners_
                       ? find_owner<actors::inquiry_answer>(attempt)
                       : attempt();
-    x.answer = co_await std::move(question);
-    if (!x.answer && can_be_found_later(x.answer.error()))
+    follower.answer = co_await std::move(question);
+    if (!follower.answer && can_be_found_later(follower.answer.error()))
       waits_for_owners_ = false;
-    if (x.answer && x.answer->state == event_state::filtered
+    if (follower.answer && follower.answer->state == event_state::filtered
         && !outcome.second.empty())
-      x.answer->detail = "the filter has failed: " + outcome.second;
+      follower.answer->detail = "the filter has failed: " + outcome.second;
   }
 
-  task<boost::json::object> fate_in(const traced_follower& x, origin& from) {
-    const auto& answer = x.answer;
-    boost::json::object made;
-    made["name"] = x.object->name();
-    made["kind"] = x.object->kind->name;
-    if (x.spec.replay)
-      made["through"] = x.spec.replay->through;
-    made["state"] = word_of(answer ? answer->state : event_state::unknown);
+  task<boost::json::object> fate_in(const traced_follower& follower,
+                                    origin& from) {
+    const auto& answer = follower.answer;
+    boost::json::object out;
+    out["name"] = follower.object->name();
+    out["kind"] = follower.object->kind->name;
+    if (follower.spec.replay)
+      out["through"] = follower.spec.replay->through;
+    out["state"] = word_of(answer ? answer->state : event_state::unknown);
     if (!answer) {
-      made["detail"] = answer.error().detail;
-      co_return made;
+      out["detail"] = answer.error().detail;
+      co_return out;
     }
     if (!answer->detail.empty())
-      made["detail"] = answer->detail;
-    url_view shown{reader_.may_get(*x.object)};
+      out["detail"] = answer->detail;
+    url_view shown{reader_.may_get(*follower.object)};
     if (!answer->subscriber_uri.empty())
-      made["subscriber"] = shown(answer->subscriber_uri);
+      out["subscriber"] = shown(answer->subscriber_uri);
     if (!answer->events.empty())
-      add_attempts(made, answer->events[0], shown);
+      add_attempts(out, answer->events[0], shown);
     boost::json::array transforms;
-    auto way = way_of(x.spec.namespace_name, *answer, transforms);
+    auto way = way_of(follower.spec.namespace_name, *answer, transforms);
     if (!transforms.empty() && answer->state != event_state::filtered)
-      made["transforms"] = std::move(transforms);
+      out["transforms"] = std::move(transforms);
     boost::json::array next;
     auto is_duplicate = answer->is_duplicate;
     if (is_duplicate)
-      made["duplicate"] = true;
+      out["duplicate"] = true;
     if (!way.log.empty())
-      if (auto ok = co_await follow(x.key, way.via, way.log, from, next);
+      if (auto ok = co_await follow(follower.key, way.via, way.log, from, next);
           !ok && !(is_duplicate && ok.error() == ec::not_found))
         next.push_back(unknown_step(way.via, way.log, ok.error().detail));
     if (!next.empty())
-      made["next"] = std::move(next);
-    co_return made;
+      out["next"] = std::move(next);
+    co_return out;
   }
 
-  task<boost::json::object> fate_in(const traced_queue& x, const origin& from) {
+  task<boost::json::object> fate_in(const traced_queue& queue,
+                                    const origin& from) {
     auto fate = co_await bus_.shared().wiring.queue_view->fate_in(
-      search_, x, from.at, reader_.may_read);
-    boost::json::object made;
-    made["name"] = x.name;
-    if (!x.amqp_name.empty())
-      made["amqpName"] = x.amqp_name;
-    made["kind"] = "Queue";
-    made["state"] = fate.state;
-    made["detail"] = fate.detail;
+      search_, queue, from.at, reader_.may_read);
+    boost::json::object out;
+    out["name"] = queue.name;
+    if (!queue.amqp_name.empty())
+      out["amqpName"] = queue.amqp_name;
+    out["kind"] = "Queue";
+    out["state"] = fate.state;
+    out["detail"] = fate.detail;
     if (fate.offset)
-      made["offset"] = *fate.offset;
+      out["offset"] = *fate.offset;
     boost::json::array steps;
     auto doubt = fate.dead_letter.doubt;
     for (const auto& letter : fate.dead_letter.found)
@@ -248,8 +251,8 @@ private:
     if (!doubt.empty())
       steps.push_back(unknown_step("dead-letter", fate.dead_letter_log, doubt));
     if (!steps.empty())
-      made["next"] = std::move(steps);
-    co_return made;
+      out["next"] = std::move(steps);
+    co_return out;
   }
 
   static boost::json::object unknown_step(std::string_view via,
@@ -269,12 +272,12 @@ private:
                   boost::json::array& transforms) {
     auto log_behind = [&](std::string url) {
       const auto& router = bus_.shared().wiring.router;
-      for (const auto& x : router.way_through(router.resolve(space, url))) {
-        if (x.is_transform)
-          transforms.emplace_back(x.namespace_name + '/' + x.name);
-        if (x.namespace_name != space) // Its sink is not the reader's business.
+      for (const auto& hop : router.way_through(router.resolve(space, url))) {
+        if (hop.is_transform)
+          transforms.emplace_back(hop.namespace_name + '/' + hop.name);
+        if (hop.namespace_name != space) // The client must not see its sink.
           break;
-        url = x.sink;
+        url = hop.sink;
       }
       return log_at(url);
     };
@@ -301,15 +304,15 @@ private:
       from.caused.emplace(log, std::move(found));
     }
     const auto& caused = from.caused.at(log);
-    for (const auto& x : caused.found) {
-      auto event = x.event[0];
+    for (const auto& effect : caused.found) {
+      auto event = effect.event[0];
       auto header = event.find_header(actors::cause_header);
       if (!header
           || actors::event_cause::parse(header->value).subscription
                != subscription
           || (via == "dead-letter" && !event.find("knativeerrordest")))
         continue;
-      EVENTD_CO_TRY(co_await add_step(x, via, from, steps));
+      EVENTD_CO_TRY(co_await add_step(effect, via, from, steps));
     }
     if (steps.empty() && !caused.doubt.empty())
       co_return failure{ec::not_found, caused.doubt};
@@ -320,14 +323,14 @@ private:
     co_return result<void>{};
   }
 
-  task<result<void>> add_step(const found_event& x, std::string_view via,
+  task<result<void>> add_step(const found_event& found, std::string_view via,
                               const origin& from, boost::json::array& steps) {
     if (events_ >= traced_events_max || from.depth >= trace_depth_max
         || fates_ >= traced_fates_max || is_over())
       co_return failure{
         ec::overloaded,
         "the trace ends here, because it is too large or too slow"};
-    auto node = EVENTD_CO_TRY(co_await node_of(x, from.depth + 1));
+    auto node = EVENTD_CO_TRY(co_await node_of(found, from.depth + 1));
     node["via"] = via;
     steps.push_back(std::move(node));
     co_return result<void>{};
@@ -346,7 +349,7 @@ private:
   const int64_t deadline_ms_;
   const event_search search_;
   const bool has_room_;
-  bool waits_for_owners_ = true; ///< Until one wait was in vain.
+  bool waits_for_owners_ = true; ///< False after one wait has failed.
   size_t events_ = 0;
   size_t fates_ = 0;
 };
@@ -356,9 +359,9 @@ private:
 task<result<std::string>> trace_event(bus& on, std::string channel,
                                       trace_query query, trace_reader reader) {
   tracer one{on, std::move(reader)};
-  auto made
+  auto tree
     = EVENTD_CO_TRY(co_await one.run(std::move(channel), std::move(query)));
-  co_return boost::json::serialize(made);
+  co_return boost::json::serialize(tree);
 }
 
 } // namespace eventd::runtime

@@ -46,17 +46,17 @@ followers_of(bus& on, const std::string& log) {
       continue;
     actors::object_query query{kind, std::string{named.namespace_name}, ""};
     auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
-    for (const auto& x : found.objects) {
-      if (x->document().find(quoted) == std::string::npos)
+    for (const auto& object : found.objects) {
+      if (object->document().find(quoted) == std::string::npos)
         continue;
-      // The other clients of this thread need not wait for thousands.
+      // Yields, so that thousands of objects do not hold up other clients.
       co_await net::post(co_await net::this_coro::executor, use_task);
-      auto document = actors::parse_document(x->document());
+      auto document = actors::parse_document(object->document());
       if (!document)
         continue;
       if (auto manifest = kind->read_subscription(*document);
           manifest && manifest->spec.channel == channel)
-        all.push_back({x, std::move(manifest->spec)});
+        all.push_back({object, std::move(manifest->spec)});
     }
   }
   co_return all;
@@ -67,10 +67,10 @@ task<result<void>> add_replays(bus& on, std::vector<traced_follower>& all,
   actors::object_query query{&actors::replay_kind,
                              at.log.substr(0, at.log.find('/')), ""};
   auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
-  for (const auto& x : found.objects) {
+  for (const auto& replay : found.objects) {
     co_await net::post(co_await net::this_coro::executor, use_task);
-    if (auto spec = replay_with(at, *x, all))
-      all.push_back({x, std::move(*spec)});
+    if (auto spec = replay_with(at, *replay, all))
+      all.push_back({replay, std::move(*spec)});
   }
   co_return result<void>{};
 }
