@@ -44,7 +44,9 @@ std::set<std::string> folders_below(const tree& files, const std::string& top) {
 }
 
 bool is_named(const folder_rows& rows, const std::string& folder) {
-  if (rows.contains(folder))
+  auto inner = rows.lower_bound(folder + '/');
+  if (rows.contains(folder)
+      || (inner != rows.end() && inner->first.starts_with(folder + '/')))
     return true;
   auto parent = rows.find(folder_of(folder));
   return parent != rows.end()

@@ -54,8 +54,8 @@ findings check_listed(const tree& files);
 findings check_tests(const tree& files);
 
 /// Rule "table": the README of a top folder other than `tests` has a row for
-/// each of its folders, and for no other. A folder of the next level that has
-/// C++ needs a row too, or its name in the row of its parent.
+/// each of its folders or their subfolders, and for no other. A subfolder that
+/// has C++ needs a row, or its name in the row of its parent.
 findings check_tables(const tree& files);
 
 /// Rule "link": relative links of Markdown files lead to a file or folder.

@@ -248,7 +248,7 @@ using directory_actor = caf::typed_actor<
   // SUPERVISOR tells it about routes.
   ::extend_with<route_watcher_actor>;
 
-/// STORE: all objects of the cluster, as this node knows them.
+/// The part of CONTROLLER that has all objects, as this node knows them.
 using store_actor = caf::typed_actor<
   // Carries out a change, wherever shard 0 is led; it is durable when it is
   // answered. Fails: not_found, already_exists, conflict, invalid_resource,
@@ -263,7 +263,7 @@ using store_actor = caf::typed_actor<
   caf::replies_to<atom::watch, object_query, uint64_t,
                   uint64_t>::with<object_changes>>;
 
-/// What nodes of main 5d0f273 ask the leader of shard 0.
+/// What nodes of version 0.1 ask the leader of shard 0.
 using resources_actor = caf::typed_actor<
   // Carries out one call of the resource API; a change is durable when it is
   // answered. Fails: not_found, already_exists, conflict, invalid_resource,
@@ -316,13 +316,13 @@ using source_watcher_actor = caf::typed_actor<
 using workload_watcher_actor
   = caf::typed_actor<caf::reacts_to<atom::report, workload_report>>;
 
-/// CONTROLLER: knows all objects, answers for them as STORE, runs those whose
+/// CONTROLLER: knows all objects, answers requests about them, runs those whose
 /// shard this node leads, and changes them while it leads shard 0.
 using controller_actor = store_actor::extend_with<shard_watcher_actor>::
-  // Calls of nodes that run main 5d0f273.
+  // Calls of nodes of version 0.1.
   extend_with<resources_actor>::
     extend_with<source_watcher_actor, workload_watcher_actor>::extend<
-      // A change from the STORE of another node. Fails as that, or: not_leader.
+      // A change from another node. Fails as in `store_actor`, or: not_leader.
       caf::replies_to<atom::change, forwarded_change>::with<object_response>,
       // The SUBSCRIPTION "namespace/name", wherever it runs. Fails: not_found
       // if there is no such object; not_ready while it starts; unreachable if

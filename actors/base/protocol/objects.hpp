@@ -13,7 +13,7 @@
 #include "actors/base/protocol/messages.hpp"
 #include "storage/model/error.hpp"
 
-/// Requests to the STORE. Each node answers reads and watches itself. Changes
+/// Requests about objects. Each node answers reads and watches itself. Changes
 /// go to the leader of shard 0, so they can cross the network.
 namespace eventd::actors {
 
@@ -81,7 +81,7 @@ struct object_response {
     = default;
 };
 
-/// A change that a STORE has passed to the leader. It is not passed on again.
+/// A change that a node has passed to the leader. It is not passed on again.
 struct forwarded_change {
   object_request request;
 };

@@ -52,7 +52,7 @@ public:
   void reload();
   caf::result<caf::unit_t> rest(shard_id shard);
 
-  // -- as STORE
+  // -- about objects
   caf::result<object_response> change(object_request request);
   caf::result<object_response> change_for_other(object_request request);
   caf::result<object_list> find(const object_query& what);

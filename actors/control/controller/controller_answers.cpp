@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What CONTROLLER answers: as STORE, and for the whole cluster.
+// What CONTROLLER answers: about objects, and for the whole cluster.
 
 #include <memory>
 #include <set>

@@ -37,7 +37,7 @@ constexpr std::string_view member_settings
 /// The Go client has ten workers by default, and drops events if all are busy.
 constexpr uint32_t events_per_socket = 10;
 
-/// After its connection has closed, a wait at the STORE lasts at most this
+/// After its connection has closed, a wait at the CONTROLLER lasts at most this
 /// long.
 constexpr uint64_t change_wait_ms = 10'000;
 

@@ -25,7 +25,7 @@ task<result<access::token_key>> await_signing_key(http_session& session);
 task<result<actors::object_request>> parse_change(http_session& session,
                                                   std::string_view body);
 
-/// Asks the STORE for the change, if the caller's rights allow its result.
+/// Asks the CONTROLLER for the change, if the caller's rights allow its result.
 task<result<actors::object_response>>
 change_if_allowed(http_session& session, actors::object_request change);
 

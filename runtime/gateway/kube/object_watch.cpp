@@ -15,7 +15,7 @@
 #include "runtime/gateway/kube_api/shown.hpp"
 
 /// Watches. A slow client holds up nobody. It costs the changes of one answer
-/// from the STORE, which all clients share, and one piece of text.
+/// from the CONTROLLER, which all clients share, and one piece of text.
 namespace eventd::runtime {
 
 namespace {

@@ -17,7 +17,7 @@
 
 namespace eventd::tests {
 
-/// The state of the fake STORE, which tests read and change. It stores
+/// The state of the fake CONTROLLER, which tests read and change. It stores
 /// documents unchanged and checks nothing.
 struct fake_objects {
   std::mutex mutex;
@@ -36,7 +36,7 @@ struct fake_objects {
            const std::string& name, const std::string& more = {});
 };
 
-/// The STORE, with one more message for tests.
+/// The CONTROLLER, with one more message for tests.
 using fake_store_actor = actors::store_actor::extend<
   // Answers all who wait, with the changes that there are.
   caf::reacts_to<actors::atom::tick>>;

@@ -15,7 +15,8 @@ namespace eventd::tests {
 
 namespace {
 
-/// The second node has a STORE, which answers with the name that it was sent.
+/// The second node has a CONTROLLER, which answers with the name that it was
+/// sent.
 struct store_world : link_world {
   store_world() {
     made.push_back(system.spawn(

@@ -61,8 +61,9 @@ struct fake_downstream final : runtime::downstream {
   runtime::wakeup changed;
 };
 
-/// A bus with the fake channel "prod/orders", a fake STORE and a fake GROUP.
-/// The test's own thread runs the I/O context, so the test knows its turns.
+/// A bus with the fake channel "prod/orders", a fake CONTROLLER and a fake
+/// GROUP. The test's own thread runs the I/O context, so the test knows its
+/// turns.
 struct bus_fixture {
   bus_fixture();
   ~bus_fixture();

@@ -35,7 +35,7 @@ struct watch_fixture : gateway_fixture {
     wake();
   }
 
-  /// Answers all watches that wait at the STORE.
+  /// Answers all watches that wait at the CONTROLLER.
   void wake() { caf::anon_send(object_store, actors::atom::tick_v); }
 
   /// Reads one event: its type, and the name or version of its object.
