@@ -83,4 +83,33 @@ std::vector<object_ptr> with_dependents(const object_table& table,
   return found;
 }
 
+bool lacks_owner_or_channel(const object_table& table,
+                            const resource_kind& kind,
+                            const json::object& document) {
+  if (!kind.needs_owner_and_channel)
+    return false;
+  auto manifest = kind.read_subscription(document);
+  return !has_other_owner(table, document, "")
+         || (manifest && !table.find_live(manifest->channel));
+}
+
+result<edit> without_owner(const stored_document& current,
+                           std::string_view uid) {
+  if (!current.document)
+    return edit{};
+  edit planned{edit_action::put, *current.document, false, {}};
+  auto& meta = planned.document["metadata"].get_object();
+  auto* list = meta.if_contains("ownerReferences");
+  if (!list || !list->is_array())
+    return edit{edit_action::none, *current.document, false, {}};
+  auto& owners = list->get_array();
+  for (auto i = owners.begin(); i != owners.end();)
+    i = i->is_object() && string_at(i->get_object(), "uid") == uid
+          ? owners.erase(i)
+          : i + 1;
+  if (owners.empty())
+    meta.erase("ownerReferences");
+  return planned;
+}
+
 } // namespace eventd::actors

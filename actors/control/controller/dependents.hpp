@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/objects/store/edit.hpp"
 #include "actors/objects/store/object_table.hpp"
 
 /// Which objects go with their owner or their namespace. Pure.
@@ -29,5 +30,14 @@ dependents_of(const object_table& table, const table_row& row,
 /// Returns these objects, their dependents, and so on.
 std::vector<object_ptr> with_dependents(const object_table& table,
                                         std::vector<std::string> keys);
+
+/// A Replay goes with its Subscription, and with the events of its channel.
+bool lacks_owner_or_channel(const object_table& table,
+                            const resource_kind& kind,
+                            const json::object& document);
+
+/// Returns the object without one of its owners.
+result<edit> without_owner(const stored_document& current,
+                           std::string_view uid);
 
 } // namespace eventd::actors

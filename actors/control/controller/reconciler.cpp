@@ -4,30 +4,23 @@
 #include "actors/control/controller/reconciler.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <span>
 #include <string>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
+#include <fmt/format.h>
 
-#include "actors/base/errors/error.hpp"
 #include "actors/base/object/metadata.hpp"
-#include "actors/base/text/debug_log.hpp"
+#include "actors/control/controller/change_log.hpp"
 #include "actors/control/controller/dependents.hpp"
-#include "actors/control/controller/flow_state.hpp"
+#include "actors/control/controller/engine_notes.hpp"
+#include "actors/control/controller/member_features.hpp"
 #include "actors/control/controller/quotas.hpp"
 #include "actors/control/controller/type_discovery.hpp"
 #include "actors/kind/core/core.hpp"
-#include "actors/kind/flows/branch_numbers.hpp"
-#include "actors/kind/flows/flow.hpp"
-#include "actors/kind/queues/queues.hpp"
-#include "actors/kind/service_address.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/kind/warnings.hpp"
-#include "actors/kind/workloads/pod.hpp"
-#include "actors/kind/workloads/revision.hpp"
-#include "actors/kind/workloads/workloads.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "actors/objects/store/edit_defaults.hpp"
 #include "storage/model/ascii.hpp"
@@ -39,45 +32,10 @@ namespace eventd::actors {
 
 namespace {
 
-/// Tells whoever has written a log what they would otherwise have to look up.
-void warn_of_engine(object_response& made) {
-  auto document = parse_document(made.body);
-  if (!document)
-    return;
-  const auto& status = object_at(*document, "status");
-  if (const auto& x = stored_condition(status, engine_settings); !x.empty())
-    made.warnings.emplace_back(string_at(x, "message"));
-  if (string_at(stored_condition(status, engine_ready), "status") == "Unknown")
-    made.warnings.emplace_back("it is not ready, because its engine has not "
-                               "answered yet; see its conditions");
-}
-
-/// How long to wait for one answer of another node.
-constexpr std::chrono::milliseconds confirm_timeout{3'000};
-
 /// Whether the same step may succeed later. The status shows other problems.
 bool is_temporary(const failure& x) {
   return is_unavailable(x) || x == ec::timeout || x == ec::unreachable
          || x == ec::actor_died || x == ec::shutting_down || x == ec::no_space;
-}
-
-failure unconfirmed_by(uint64_t node, const std::string& why) {
-  return {ec::unreachable,
-          "node " + std::to_string(node) + " has not confirmed it: " + why};
-}
-
-/// Asks the CONTROLLER of a node about a change.
-template <class T, class... Ts>
-term_task<T> ask_controller(const controller_core& core, uint64_t node,
-                            Ts... xs) {
-  return from_callback<T>([&](auto then) {
-    auto fail = [then, node](const caf::error& why) {
-      then(unconfirmed_by(node, from_caf(why).detail));
-    };
-    core.ask(
-      node, call_target::controller, confirm_timeout,
-      [then](T answer) { then(answer); }, fail, xs...);
-  });
 }
 
 computed_status status_by_references(const object_table& table,
@@ -101,80 +59,9 @@ constexpr size_t removals_max = 64;
 /// dependents lose.
 constexpr std::string_view cause_of_dependents = "its owner no longer needs it";
 
-/// So many rows of bindings are removed at a time, and share their syncs.
-constexpr size_t row_removals_max = 512;
-
-/// Whether the request is meant only for the version that its author has read.
-bool names_a_version(const object_request& request) {
-  auto body = parse_document(request.body);
-  return !request.version_wanted.empty()
-         || (body && !string_at(*body, "metadata.resourceVersion").empty());
-}
-
-/// A Replay goes with its Subscription, and with the events of its channel.
-bool lacks_owner_or_channel(const object_table& table,
-                            const resource_kind& kind,
-                            const json::object& document) {
-  if (!kind.needs_owner_and_channel)
-    return false;
-  auto manifest = kind.read_subscription(document);
-  return !has_other_owner(table, document, "")
-         || (manifest && !table.find_live(manifest->channel));
-}
-
 /// Whether an object is marked for deletion, and no finalizer holds it back.
 bool is_due_for_removal(const table_row* row) {
   return row && row->deleting && !row->is_held;
-}
-
-/// Returns the object without one of its owners.
-result<edit> without_owner(const stored_document& current,
-                           std::string_view uid) {
-  if (!current.document)
-    return edit{};
-  edit made{edit_action::put, *current.document, false, {}};
-  auto& meta = made.document["metadata"].get_object();
-  auto* list = meta.if_contains("ownerReferences");
-  if (!list || !list->is_array())
-    return edit{edit_action::none, *current.document, false, {}};
-  auto& owners = list->get_array();
-  for (auto i = owners.begin(); i != owners.end();)
-    i = i->is_object() && string_at(i->get_object(), "uid") == uid
-          ? owners.erase(i)
-          : i + 1;
-  if (owners.empty())
-    meta.erase("ownerReferences");
-  return made;
-}
-
-std::string_view verb_for_log(const object_request& request) {
-  if (binding_verb_of(request))
-    return "change a binding of";
-  return request.verb == object_verb::create    ? "create"
-         : request.verb == object_verb::replace ? "replace"
-         : request.verb == object_verb::patch   ? "patch"
-                                                : "delete";
-}
-
-void log_object_change(std::string_view verb, std::string_view key,
-                       const result<void>& done) {
-  EVENTD_DEBUG("{} {}: {}", verb, key,
-               done ? "stored" : loggable(done.error(), true));
-}
-
-void log_ready_change(const stored_object* before, const stored_object& now) {
-  if (!is_logged(verbosity::debug))
-    return;
-  auto ready_of = [](const stored_object* object) {
-    auto document = parse_document(object ? object->document() : "{}");
-    auto ready
-      = document ? ready_in(object_at(*document, "status")) : json::object{};
-    auto reason = string_at(ready, "reason");
-    return fmt::format("{}{}{}", string_at(ready, "status"),
-                       reason.empty() ? "" : ": ", reason);
-  };
-  if (auto ready = ready_of(&now); ready != ready_of(before))
-    EVENTD_DEBUG("{}: Ready is {}", now.key, ready);
 }
 
 } // namespace
@@ -225,8 +112,8 @@ void reconciler::change(object_request request, answer then) {
   tasks_.add(run(std::move(change), std::move(then)));
 }
 
-void reconciler::change(const std::string& key, planner plan,
-                        next_step on_stored, answer then) {
+void reconciler::change(const std::string& key, edit_planner plan,
+                        std::function<void()> on_stored, answer then) {
   pending_change change{key, kind_of_key(key), std::move(plan)};
   change.on_stored = std::move(on_stored);
   change.scope.emplace();
@@ -264,11 +151,21 @@ term_task<> reconciler::run(pending_change change, answer then) {
   co_return done;
 }
 
-/// Changes an object on behalf of its owner.
 term_task<> reconciler::run_part(pending_change part) {
   EVENTD_ASSERT(part.plan && !part.scope);
   return ignore_not_found(from_callback<object_response>(
     [&](answer then) { tasks_.add(run(std::move(part), std::move(then))); }));
+}
+
+term_task<> reconciler::edit_binding(pending_change& change) {
+  auto next = EVENTD_CO_TRY(co_await bindings_.change_binding(change));
+  if (next == binding_step::answer)
+    co_return {};
+  if (next == binding_step::edit_object)
+    co_return co_await edit_object(change);
+  if (change.is_stored)
+    log_object_change(change.verb, change.key, {});
+  co_return co_await take_effect(change);
 }
 
 /// Plans the change, stores it, and waits until it is in effect.
@@ -289,7 +186,9 @@ term_task<> reconciler::edit_object(pending_change& change) {
     current = {&*document, row->object->version};
   }
 
-  auto planned = plan_as_shown(change, current);
+  auto planned = bindings_.plan_as_shown(
+    change, current,
+    [&](const stored_document& shown) { return plan_edit(change, shown); });
   if (!planned)
     co_return co_await refuse(change, planned.error());
   EVENTD_CO_TRY(check_edit(change, *planned, current));
@@ -334,20 +233,18 @@ term_task<> reconciler::store(pending_change& change, edit planned) {
   EVENTD_ASSERT(!change.request.dry_run && !change.is_stored);
   const auto& kind = *change.kind;
   auto& document = planned.document;
-  note_author(change, document);
+  workloads_.note_author(change, document);
+  note_topic_author(core_.table, change, document);
   if (planned.created)
     EVENTD_CO_TRY(prepare_new(kind, document));
-  EVENTD_CO_TRY(fit_members(kind, document));
+  EVENTD_CO_TRY(workloads_.check_members(kind, document));
+  EVENTD_CO_TRY(fit_members(core_.wiring.members, kind, document));
   auto before = object_at(document, "status");
-  // `kn` sees by the old observedGeneration that something has changed.
-  auto seen = number_at(before, "observedGeneration");
-  auto lags = kind.role == kind_role::workload && seen > 0
-              && seen < generation_of(document) && !is_deleting(document)
-              && own_url(document, core_.wiring.services).empty();
+  auto old_generation = workloads_.old_generation(kind, document);
   if (change.request.subresource != "status") {
     auto status = status_now(kind, document);
-    if (lags)
-      status["observedGeneration"] = seen;
+    if (old_generation)
+      status["observedGeneration"] = *old_generation;
     if (!status.empty())
       document["status"] = std::move(status);
   }
@@ -366,10 +263,8 @@ term_task<> reconciler::store(pending_change& change, edit planned) {
   log_object_change(change.verb, change.key, written);
   record_readiness(change.key, before, object_at(document, "status"));
   note_stored(change);
-  change.keeps_answer = lags;
-  if (!change.spare_rows.empty())
-    rewrite_soon(change.key);
-  co_return co_await remove_rows(std::move(change.spare_rows));
+  change.keeps_answer = old_generation.has_value();
+  co_return co_await bindings_.remove_spare_rows(change);
 }
 
 /// If the object is gone, the answer keeps its last stored form.
@@ -378,7 +273,7 @@ void reconciler::note_stored(pending_change& change) const {
   change.response.gone = !row || row->implied;
   if (change.response.gone || change.is_binding)
     return;
-  change.response.body = queues_.shown(row->object)->document();
+  change.response.body = bindings_.shown(row->object)->document();
   change.response.version = row->object->version;
 }
 
@@ -394,7 +289,7 @@ void reconciler::finish_response(pending_change& change) {
                     && !change.is_binding;
   if (is_written && kind.read_log)
     warn_of_engine(response);
-  if (is_written && !request.dry_run && has_revisions(kind))
+  if (is_written && !request.dry_run)
     workloads_.warn(kind, response);
   if (&kind == &resource_quota_kind && request.verb != object_verb::remove)
     if (auto quota = parse_document(response.body))
@@ -431,30 +326,24 @@ void reconciler::unlock(const std::string& key) {
 /// Validates a request, and fills in `change` from it.
 result<void> reconciler::read_request(object_request request,
                                       pending_change& change) {
-  auto kind = find_kind(request.group, request.version, request.plural);
-  if (!kind)
-    return kind.error();
-  EVENTD_TRY(core_.wiring.members.all_speak((*kind)->since));
-  change.kind = *kind;
+  const auto* kind
+    = EVENTD_TRY(find_kind(request.group, request.version, request.plural));
+  EVENTD_TRY(core_.wiring.members.all_speak(kind->since));
+  change.kind = kind;
   auto may_create = !request.subresource.empty()
                     && request.subresource == change.kind->create_subresource;
   if (may_create)
     request.subresource.clear();
   change.uid = core_.wiring.new_uid();
-  auto wanted = EVENTD_TRY(prepare(**kind, std::move(request), change.uid));
+  auto wanted = EVENTD_TRY(prepare(*kind, std::move(request), change.uid));
   change.key = change.kind->key(wanted.namespace_name, wanted.name);
   if (change.kind->is_derived && !may_create
       && wanted.verb != object_verb::remove) {
-    if (wanted.subresource.empty()
-        || wanted.subresource != change.kind->node_subresource)
-      return is_not_written(**kind);
     // It has no scope, because no node acts on it.
-    change.plan = [this, kind = *kind,
-                   body = wanted.body](const stored_document& current) {
-      return plan_derived(core_.table, *kind, parse_document(body), current);
-    };
+    change.plan
+      = EVENTD_TRY(workloads_.planner_of_derived(*change.kind, wanted));
   } else {
-    change.is_binding = binding_verb_of(wanted).has_value();
+    change.is_binding = binding_editor::is_binding(wanted);
     // Each node routes by the bindings, and no actor depends on them.
     change.scope.emplace().everywhere = change.is_binding;
   }
@@ -472,9 +361,8 @@ result<edit> reconciler::plan_edit(const pending_change& change,
     = defaults.parse_yaml && core_.wiring.members.all_speak(feature::engines);
   auto planned = plan(*change.kind, change.request, current, change.uid,
                       core_.now(), fills ? &defaults : nullptr);
-  if (planned && planned->action == edit_action::put && current.document
-      && change.kind == &parallel_kind)
-    carry_branch_numbers(*current.document, planned->document);
+  if (planned)
+    flow_builder::keep_parts(*change.kind, current, *planned);
   return planned;
 }
 
@@ -486,41 +374,6 @@ result<void> reconciler::check_edit(const pending_change& change,
   EVENTD_TRY(workloads_.check(*change.kind, planned, current));
   return planned.created ? check_quotas(core_, change.key, creating)
                          : result<void>{};
-}
-
-/// An object may adopt a topic only while an administrator has named it, and is
-/// started only while the author of its template may run programs.
-void reconciler::note_author(const pending_change& change,
-                             json::object& document) const {
-  if (has_revisions(*change.kind)) {
-    auto stored = document_in(core_.table.find(change.key));
-    note_template(*change.kind, document, stored ? &*stored : nullptr,
-                  !core_.wiring.members.all_speak(feature::workloads)
-                    ? template_author::node_too_old
-                  : change.request.may_run_programs
-                    ? template_author::allowed
-                    : template_author::lacks_right,
-                  core_.histories());
-  }
-  if (!change.kind->read_log && !change.kind->read_flow)
-    return;
-  auto names_in = [](const json::object& x) {
-    return json::array{
-      annotation_of(x, "kafka.eventing.knative.dev/external.topic"),
-      object_at(x, "spec.stream"), object_at(x, "spec.channelTemplate")};
-  };
-  auto old = document_in(core_.table.find(change.key));
-  if (old && names_in(*old) == names_in(document))
-    return;
-  // The stored topic may be one that somebody else has named before.
-  auto is_pending = find_path(document, "status.eventd.topic")
-                    && !is_true_at(document, "status.eventd.opened");
-  auto has_engine = change.kind->read_flow
-                      ? has_engine_template(document)
-                      : !old || !find_path(document, "status.eventd.id")
-                          || find_path(document, "status.eventd.engine");
-  set_by_administrator(document, change.request.is_by_administrator
-                                   && has_engine && !is_pending);
 }
 
 /// Checks that a new object may be created, and lets its runner fill it in.
@@ -538,53 +391,6 @@ result<void> reconciler::prepare_new(const resource_kind& kind,
                                      "gone"};
   auto* its_runner = core_.runner_of(kind);
   return its_runner ? its_runner->prepare(kind, document) : result<void>{};
-}
-
-/// Refuses or removes the fields that an older member would lose.
-result<void> reconciler::fit_members(const resource_kind& kind,
-                                     json::object& document) const {
-  if (kind.splits_traffic)
-    EVENTD_TRY(workloads_.check_traffic(document));
-  if (object_at(document, "status.eventd").contains(branch_numbers_key))
-    return core_.wiring.members.all_speak(feature::safe_edits,
-                                          "branches that move in their list");
-  if (kind.has_log() && has_newer_retention_form(document))
-    return core_.wiring.members.all_speak(
-      feature::safe_edits, "protections, or durations other than ISO 8601");
-  for (auto key : {"eventd.dev/headers-secret", "eventd.dev/delivery-profile"})
-    if (object_at(document, "metadata.annotations").contains(key))
-      return core_.wiring.members.all_speak(feature::webhooks, key);
-  if (&kind == &queue_kind
-      && find_path(document, "spec.arguments.x-max-priority"))
-    return core_.wiring.members.all_speak(feature::amqp_management,
-                                          "x-max-priority");
-  if (!annotation_of(document, copies_key).empty())
-    return core_.wiring.members.all_speak(feature::overdraft, copies_key);
-  if (annotation_of(document, exchange_key("type")) == delayed_exchange_type)
-    return core_.wiring.members.all_speak(feature::delayed_events,
-                                          "delayed exchanges");
-  if (!annotation_of(document, exchange_key("type")).empty())
-    return core_.wiring.members.all_speak(queue_kind.since, "exchanges");
-  if (auto form = newer_form_in(document); !form.empty())
-    return core_.wiring.members.all_speak(feature::engines, form);
-  if (annotation_of(document, "eventd.dev/start").starts_with("group:")
-      || !annotation_of(document, "eventd.dev/partitions").empty())
-    return core_.wiring.members.all_speak(feature::engines, "engines");
-  if (object_at(document, "metadata.annotations").contains("eventd.dev/mode"))
-    return core_.wiring.members.all_speak(feature::groups, "groups");
-  for (auto key : {"eventd.dev/token-secret", "eventd.dev/signing-secret"})
-    if (object_at(document, "metadata.annotations").contains(key))
-      return core_.wiring.members.all_speak(feature::groups, key);
-  if (object_at(document, "metadata.annotations").contains("eventd.dev/filter"))
-    return core_.wiring.members.all_speak(feature::filters, "filters");
-  auto all
-    = core_.wiring.members.all_speak(feature::objects, "finalizers and owners");
-  if (all)
-    return {};
-  if (!is_old_protocol_safe(document))
-    return all;
-  document["metadata"].get_object().erase("managedFields");
-  return {};
 }
 
 // -- the events that a change drops -------------------------------------------
@@ -694,13 +500,13 @@ term_task<> reconciler::take_effect(pending_change& change) {
 /// Reconciles the stored object, and asks the nodes to confirm it.
 term_task<> reconciler::try_effect(pending_change& change) {
   if (change.is_binding)
-    co_return co_await confirm(change);
+    co_return co_await confirmer_.confirm(change);
   co_await reconcile(change.key);
   if (!change.scope)
     co_return {};
   if (auto why = work_[change.key].problem; why && is_temporary(*why))
     co_return *why;
-  if (removes_a_part(change.key))
+  if (flows_.removes_a_part(change.key))
     co_return failure{ec::timeout, "a part is being removed"};
   if (auto* its_runner = core_.runner_of(*change.kind);
       its_runner && its_runner->is_waiting(change.key)
@@ -709,108 +515,7 @@ term_task<> reconciler::try_effect(pending_change& change) {
   if (change.on_stored)
     change.on_stored();
   change.scope->add(core_, change.key, change.is_new);
-  co_return co_await confirm(change);
-}
-
-/// A flow does not wait for the removal of its spare parts, but its answer
-/// does.
-bool reconciler::removes_a_part(const std::string& key) const {
-  const auto* row = core_.table.find_live(key);
-  if (!row || !row->object->kind || !row->object->kind->read_flow)
-    return false;
-  return std::ranges::any_of(core_.table.owned_by(uid_in(*row->object)),
-                             [this](const std::string& part) {
-                               return !core_.table.find_live(part)
-                                      && work_.contains(part);
-                             });
-}
-
-term_task<> reconciler::confirm(const pending_change& change) {
-  EVENTD_ASSERT(change.scope.has_value());
-  task_group answers;
-  for (auto shard : change.scope->shards)
-    answers.add(confirm_shard(change, shard));
-  if (change.scope->everywhere)
-    for (auto node : core_.reachable()) {
-      // This node routes by a binding as soon as it has applied it.
-      if (!change.is_binding || node != core_.wiring.map->self())
-        answers.add(reach(node, std::nullopt));
-      for (auto other : core_.wiring.members.away())
-        answers.add(check_is_down(other, node));
-    }
-  co_return co_await answers.join();
-}
-
-term_task<> reconciler::confirm_shard(const pending_change& change,
-                                      shard_id shard) {
-  const auto* its_runner = core_.runner_of(*change.kind);
-  auto uids = its_runner ? its_runner->awaited_uids(change.key, shard)
-                         : std::vector<std::string>{};
-  uids.resize(std::max<size_t>(uids.size(), 1));
-  auto node = core_.wiring.map->owner(shard);
-  result<void> fenced;
-  if (!change.is_new || change.kind->configures_others)
-    fenced = co_await fence(shard);
-  if (node == 0 || node != core_.wiring.map->owner(shard))
-    co_return failure{ec::not_leader, "the leader of shard "
-                                        + std::to_string(shard.value)
-                                        + " cannot be reached"};
-  if (!fenced)
-    co_return fenced;
-  task_group answers;
-  for (const auto& uid : uids)
-    answers.add(reach(node, uid));
-  co_return co_await answers.join();
-}
-
-/// Makes later leaders of a shard wait for this version: see `objects_cursor`.
-term_task<> reconciler::fence(shard_id shard) {
-  auto version = core_.table.version();
-  if (shard == shard_id{0} || fences_[shard] >= version
-      || shard.value >= core_.replicas.size()
-      || !core_.wiring.members.all_speak(feature::sources))
-    co_return {};
-  cursor_commit commit{objects_cursor, storage::no_channel,
-                       std::to_string(version), true};
-  auto done = co_await core_.request(core_.replicas[shard.value],
-                                     confirm_timeout, atom::commit_v, commit);
-  if (done)
-    fences_[shard] = version;
-  co_return done;
-}
-
-/// Waits until a node acts on all objects as they are stored now.
-/// @param uid the subscription to wait for; may be empty. Without a value, it
-///   waits for the node's rights instead of its runners
-term_task<> reconciler::reach(uint64_t node, std::optional<std::string> uid) {
-  auto ask = [&](auto... message) {
-    return ask_controller<raft_index>(core_, node, message...);
-  };
-  if (!core_.speaks(node, feature::filters))
-    co_return {}; // There is no message to ask it with.
-  if (!core_.speaks(node, feature::effects))
-    co_return without_value(co_await ask(atom::confirm_v));
-  // A follower learns of a commit with the next entry. This request makes one,
-  // so that it need not wait for the next heartbeat.
-  if (node != core_.wiring.map->self())
-    core_.self->request(core_.wiring.shards[0], caf::infinite, atom::confirm_v)
-      .then([](raft_index) {}, [](const caf::error&) {});
-  raft_index version{core_.table.version()};
-  if (uid)
-    co_return without_value(co_await ask(atom::await_v, version, *uid));
-  co_return without_value(co_await ask(atom::await_v, version));
-}
-
-/// A node that nobody can reach serves no callers, so it need not confirm. If
-/// `witness` can reach it, it is still working with its old objects.
-term_task<> reconciler::check_is_down(uint64_t node, uint64_t witness) {
-  if (!core_.speaks(witness, feature::effects))
-    co_return {};
-  auto is_connected
-    = co_await ask_controller<bool>(core_, witness, atom::probe_v, node);
-  if (is_connected.has_value() && *is_connected)
-    co_return unconfirmed_by(node, "it runs, but the link to it is down");
-  co_return without_value(is_connected);
+  co_return co_await confirmer_.confirm(change);
 }
 
 // -- when ---------------------------------------------------------------------
@@ -822,9 +527,7 @@ void reconciler::begin() {
         && (row->deleting || row->not_ready || (row->log && !row->log->opened)
             || concerns_workloads(*kind) || kind->refers_to))
       dirty_.insert(row->object->key);
-    if (auto x = queues_.target_at(row->object->key);
-        x && queues_.rows().are_newer_than(*x))
-      rewrite_soon(row->object->key);
+    bindings_.resume(row->object->key);
   }
   pump();
 }
@@ -892,14 +595,12 @@ void reconciler::tick() {
     poll();
   for (const auto& resume : std::exchange(unconfirmed_, {}))
     resume({});
-  if (slow && !after_upgrade_.empty()
-      && core_.wiring.members.all_speak(feature::revisions))
-    retry_.merge(std::exchange(after_upgrade_, {}));
-  if (slow)
+  if (slow) {
+    workloads_.retry_after_upgrade();
     for (const auto& key : std::exchange(retry_, {}))
       mark(key);
-  if (!sweeping_)
-    tasks_.add(sweep_rows());
+  }
+  tasks_.add(bindings_.sweep_rows());
   if (ticks % (60 * ticks_a_second) == 0 && knows_time(core_.wiring.map.get()))
     for (const auto& key : events_.outdated(core_.table, core_.now()))
       tasks_.add(core_.propose(shard_id{0}, storage::remove_resource{key}));
@@ -921,6 +622,15 @@ void reconciler::fail(const std::string& key, const failure& why) {
   if (problem.detail.empty())
     problem.detail = name_of(why.code);
   retry_.insert(key);
+}
+
+void reconciler::rewrite_now(const std::string& key) {
+  rewrites_[key] = ticks;
+  mark(key);
+}
+
+void reconciler::rewrite_soon(const std::string& key) {
+  rewrites_.try_emplace(key, ticks + ticks_a_second);
 }
 
 // -- reconciling --------------------------------------------------------------
@@ -955,10 +665,10 @@ term_task<> reconciler::reconcile(const std::string& key) {
       || lacks_owner_or_channel(core_.table, kind, *document)
       || is_stray(core_.table, kind, *document))
     tasks_.add(remove_for(key, {key})); // It begins once `key` is unlocked.
-  if (kind.read_flow)
-    co_return co_await build_flow(key, *document);
-  if (kind_of_revisions(kind))
-    co_return co_await derive_objects(key, *document);
+  if (flow_builder::builds(kind))
+    co_return co_await flows_.build(key, *document);
+  if (workload_writer::has_derived_objects(kind))
+    co_return co_await workloads_.derive_objects(key, *document);
   co_return co_await advance(key, *document);
 }
 
@@ -1002,8 +712,8 @@ json::object reconciler::status_now(const resource_kind& kind,
       return std::move(*made);
   if (&kind == &resource_quota_kind)
     return quota_status(core_, document);
-  if (kind.read_flow)
-    return flow_status(frame, core_.table, document, problem);
+  if (flow_builder::builds(kind))
+    return flows_.status(frame, document, problem);
   if (kind.refers_to)
     return status_of(
       frame, status_by_references(core_.table, kind.refers_to(document)), {});
@@ -1016,7 +726,6 @@ json::object reconciler::status_now(const resource_kind& kind,
   return status_of(frame, kind.judge(document, core_.wiring.services), address);
 }
 
-/// Writes the status if it differs from the stored one.
 term_task<> reconciler::update_status(const std::string& key) {
   const auto* row = core_.table.find(key);
   auto document = document_in(row);
@@ -1028,9 +737,7 @@ term_task<> reconciler::update_status(const std::string& key) {
   auto is_due = rewrite != rewrites_.end() && rewrite->second <= ticks;
   if (is_due)
     rewrites_.erase(rewrite);
-  auto repeats = is_due
-                 && (!kind.repeats_writes
-                     || own_url(*document, core_.wiring.services).empty());
+  auto repeats = is_due && workloads_.needs_rewrite(kind, *document);
   if (status.empty() || (object_at(*document, "status") == status && !repeats))
     co_return {};
   // The object is starting, so its status is about to change again.
@@ -1041,199 +748,6 @@ term_task<> reconciler::update_status(const std::string& key) {
   (*document)["status"] = std::move(status);
   if (auto ok = co_await write(key, *document); !ok)
     retry_.insert(key);
-  co_return {};
-}
-
-// -- bindings -----------------------------------------------------------------
-
-term_task<> reconciler::edit_binding(pending_change& change) {
-  auto to = queues_.target_at(change.key);
-  if (!to)
-    co_return {}; // As if it had gone just after the change.
-  auto writes = EVENTD_CO_TRY(queues_.rows().plan(
-    *to, change.request,
-    core_.wiring.members.all_speak(feature::binding_rows).has_value()));
-  if (writes.patch) {
-    change.request = std::move(*writes.patch);
-    change.spare_rows = std::move(writes.spare_rows);
-    co_return co_await edit_object(change);
-  }
-  if (writes.new_row.empty() && writes.spare_rows.empty())
-    co_return co_await take_effect(change);
-  // Its status may name the missing exchange of a row that now goes.
-  auto was_visible
-    = queues_.rows().are_shown(*to) || core_.table.find(change.key)->not_ready;
-  result<void> done;
-  if (writes.new_row.empty())
-    done = co_await remove_rows(std::move(writes.spare_rows));
-  else
-    done = co_await core_.propose(
-      shard_id{0},
-      storage::put_resource{writes.new_row, change.request.body, 0});
-  // Without rows, only a new version makes an older list conflict.
-  if (queues_.rows().count_of(*to) == 0)
-    rewrite_now(change.key);
-  else if (was_visible || queues_.rows().are_shown(*to))
-    rewrite_soon(change.key);
-  if (!done)
-    co_return done;
-  change.is_stored = true;
-  log_object_change(change.verb, change.key, done);
-  co_return co_await take_effect(change);
-}
-
-/// Users edit a queue or exchange as they see it: with its rows in the list of
-/// bindings.
-result<edit> reconciler::plan_as_shown(pending_change& change,
-                                       const stored_document& current) {
-  if (!current.document || change.is_binding
-      || change.request.verb == object_verb::remove)
-    return plan_edit(change, current);
-  auto& rows = queues_.rows();
-  auto target = queues_.target_at(change.key);
-  if (!target || !rows.are_shown(*target)) {
-    auto planned = plan_edit(change, current);
-    // A Channel that becomes an exchange again has the same uid.
-    if (planned
-        && rows.has_orphans(string_at(*current.document, "metadata.uid"))
-        && !annotation_of(planned->document, exchange_key("type")).empty())
-      return failure{ec::overloaded,
-                     "its old bindings are being removed; try again"};
-    if (auto hidden = target ? rows.count_of(*target) : 0;
-        planned && hidden > 0)
-      planned->warnings.push_back(
-        "clients have made " + std::to_string(hidden)
-        + " more bindings, which are too many to show; they stay");
-    return planned;
-  }
-  auto shown = parse_document(queues_.shown(target->object)->document());
-  auto planned
-    = shown ? plan_edit(change, {&*shown, current.version}) : shown.error();
-  if (!planned || planned->action != edit_action::put || change.request.dry_run)
-    return planned;
-  auto is_queue = target->queue.has_value();
-  if (rows.are_newer_than(*target) && names_a_version(change.request)
-      && binding_list_in(*shown, is_queue)
-           != binding_list_in(planned->document, is_queue)) {
-    rewrite_now(change.key);
-    return failure{ec::conflict, "the bindings of '" + change.request.name
-                                   + "' have just changed; read it again"};
-  }
-  change.spare_rows = rows.take_out(*target, planned->document);
-  return planned;
-}
-
-/// It stops after a batch with a failure.
-term_task<> reconciler::remove_rows(std::vector<std::string> keys) {
-  while (!keys.empty()) {
-    task_group batch;
-    for (size_t i = 0; i < row_removals_max && !keys.empty(); ++i) {
-      batch.add(
-        core_.propose(shard_id{0}, storage::remove_resource{keys.back()}));
-      keys.pop_back();
-    }
-    EVENTD_CO_TRY(co_await batch.join());
-  }
-  co_return {};
-}
-
-void reconciler::rewrite_now(const std::string& key) {
-  rewrites_[key] = ticks;
-  mark(key);
-}
-
-void reconciler::rewrite_soon(const std::string& key) {
-  rewrites_.try_emplace(key, ticks + ticks_a_second);
-}
-
-/// After a failure, the next tick tries again.
-term_task<> reconciler::sweep_rows() {
-  sweeping_ = true;
-  result<void> done;
-  while (done && !core_.table.is_reloading()) {
-    auto keys = queues_.rows().orphans(row_removals_max);
-    if (keys.empty())
-      break;
-    done = co_await remove_rows(std::move(keys));
-  }
-  sweeping_ = false;
-  co_return done;
-}
-
-// -- flows --------------------------------------------------------------------
-
-/// Writes the Channels first, and then the Subscriptions. Spare parts go last,
-/// when nothing sends to them any more.
-term_task<> reconciler::build_flow(const std::string& key,
-                                   const json::object& flow) {
-  const auto& kind = *core_.table.find(key)->object->kind;
-  auto done = co_await write_parts(kind, flow, true);
-  // No Subscription may read or fill somebody else's Channel.
-  auto is_lacking = [&](const flow_part& x) {
-    return x.kind->read_log
-           && state_of_part(core_.table, flow, x).phase != part_phase::done;
-  };
-  if (done && std::ranges::none_of(kind.read_flow(flow), is_lacking)) {
-    done = co_await write_parts(kind, flow, false);
-    if (done)
-      tasks_.add(remove_for(key, spare_parts(core_.table, kind, flow)));
-  }
-  if (!done)
-    fail(key, done.error());
-  co_return co_await update_status(key);
-}
-
-/// Writes the Channels that are out of date, or else the Subscriptions.
-term_task<> reconciler::write_parts(const resource_kind& kind,
-                                    const json::object& flow, bool of_logs) {
-  auto space = string_at(flow, "metadata.namespace");
-  task_group writes;
-  for (auto& part : kind.read_flow(flow)) {
-    if ((part.kind->read_log != nullptr) != of_logs
-        || state_of_part(core_.table, flow, part).phase != part_phase::due)
-      continue;
-    // An older leader would try to remove it, and the flow would not be ready.
-    if (!core_.wiring.members.all_speak(feature::engines))
-      part.spec.erase("channelTemplate");
-    pending_change change{part.kind->key(space, part.name), part.kind};
-    change.request.is_by_administrator = is_true_at(flow, by_administrator);
-    change.plan = [this, &flow, part](const stored_document& now) {
-      return plan_part(flow, part, now, core_.wiring.new_uid(), core_.now());
-    };
-    writes.add(run_part(std::move(change)));
-  }
-  co_return co_await writes.join();
-}
-
-// -- workloads ----------------------------------------------------------------
-
-/// They are written before the status names them, and removed after it has
-/// stopped to do so.
-term_task<> reconciler::derive_objects(const std::string& key,
-                                       const json::object& workload) {
-  if (!core_.wiring.members.all_speak(feature::revisions)) {
-    after_upgrade_.insert(key);
-    co_return co_await update_status(key);
-  }
-  auto changes = workloads_.changes_for(*kind_of_key(key), workload);
-  task_group writes;
-  for (auto& due : changes.due) {
-    const auto* kind = kind_of_key(due.first);
-    auto& document = due.second;
-    ensure_object(document["metadata"]).emplace("uid", core_.wiring.new_uid());
-    auto plan = [this, kind,
-                 document = std::move(document)](const stored_document& now) {
-      return plan_derived(core_.table, *kind, document, now);
-    };
-    writes.add(run_part({due.first, kind, std::move(plan)}));
-  }
-  auto done = co_await writes.join();
-  if (!done && done.error() == ec::timeout)
-    retry_.insert(key); // It is no reason to change the status.
-  else if (!done)
-    fail(key, done.error());
-  co_await update_status(key);
-  tasks_.add(remove_for(key, std::move(changes.spare)));
   co_return {};
 }
 

@@ -14,12 +14,12 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/control/controller/effect_scope.hpp"
+#include "actors/control/controller/binding_editor.hpp"
+#include "actors/control/controller/change_confirmer.hpp"
 #include "actors/control/controller/event_recorder.hpp"
-#include "actors/control/controller/loss_count.hpp"
-#include "actors/control/controller/workload_follower.hpp"
-#include "actors/control/runner/queue_runner.hpp"
-#include "actors/objects/store/edit.hpp"
+#include "actors/control/controller/flow_builder.hpp"
+#include "actors/control/controller/pending_change.hpp"
+#include "actors/control/controller/workload_writer.hpp"
 
 namespace eventd::actors {
 
@@ -28,12 +28,11 @@ namespace eventd::actors {
 /// one has begun.
 ///
 /// `run` takes a change from start to answer. It locks the object, which
-/// `edit_object` then plans, stores and brings into effect.
-class reconciler : public reconciler_base {
+/// `edit_object` then plans, stores and brings into effect. The details of
+/// bindings, flows and workloads are in the parts at the end of the class.
+class reconciler : public reconciler_steps {
 public:
   using answer = std::function<void(result<object_response>)>;
-  using next_step = std::function<void()>;
-  using planner = std::function<result<edit>(const stored_document&)>;
 
   /// @param ids_end all channel ids below it are used up
   reconciler(controller_core& core, queue_runner& queues, uint64_t ids_end);
@@ -54,8 +53,8 @@ public:
 
   /// The same for a change that eventd plans itself. It calls `on_stored` each
   /// time before it asks the nodes to confirm the change.
-  void change(const std::string& key, planner plan, next_step on_stored,
-              answer then);
+  void change(const std::string& key, edit_planner plan,
+              std::function<void()> on_stored, answer then);
 
   /// An object has changed: the conditions of others may depend on it.
   void changed(const stored_object& x, const table_row& before);
@@ -64,27 +63,6 @@ public:
   void tick();
 
 private:
-  struct pending_change {
-    std::string key;
-    const resource_kind* kind = nullptr;
-    planner plan = {}; ///< If empty, `request` says what to change.
-    object_request request = {};
-    std::string_view verb = "write"; ///< For the log.
-    std::string uid = {};
-    object_response response = {};
-    next_step on_stored = {}; ///< May be empty.
-    /// Empty for a part of another change, which waits for all its parts.
-    std::optional<effect_scope> scope = {};
-    bool is_new = false;       ///< It creates the object, or has tried to.
-    bool is_stored = false;    ///< Its write has succeeded.
-    bool keeps_answer = false; ///< It shows the object as it was first stored.
-    bool is_binding = false;   ///< A client's bind or unbind.
-    uint64_t end_tick = 0;     ///< From this tick on, a failure is answered.
-    /// The rows of bindings to remove once the object is written.
-    std::vector<std::string> spare_rows = {};
-    std::vector<loss_notice> losses = {};
-  };
-
   /// The work in progress on one object. It is removed when there is none.
   struct work {
     bool busy = false;               ///< A task has locked the object.
@@ -97,7 +75,7 @@ private:
 
   // -- changes
   term_task<> run(pending_change change, answer then);
-  term_task<> run_part(pending_change part);
+  term_task<> edit_binding(pending_change& change);
   term_task<> edit_object(pending_change& change);
   term_task<> store(pending_change& change, edit planned);
   void note_stored(pending_change& change) const;
@@ -110,10 +88,7 @@ private:
                          const stored_document& current) const;
   result<void> check_edit(const pending_change& change, const edit& planned,
                           const stored_document& current) const;
-  void note_author(const pending_change& change, json::object& document) const;
   result<void> prepare_new(const resource_kind& kind, json::object& document);
-  result<void> fit_members(const resource_kind& kind,
-                           json::object& document) const;
 
   // -- the events that a change drops
   term_task<> guard_events(pending_change& change, const json::object* current,
@@ -125,41 +100,32 @@ private:
   term_task<> refuse(pending_change& change, failure why);
   term_task<> take_effect(pending_change& change);
   term_task<> try_effect(pending_change& change);
-  bool removes_a_part(const std::string& key) const;
-  term_task<> confirm(const pending_change& change);
-  term_task<> confirm_shard(const pending_change& change, shard_id shard);
-  term_task<> fence(shard_id shard);
-  term_task<> reach(uint64_t node, std::optional<std::string> uid);
-  term_task<> check_is_down(uint64_t node, uint64_t witness);
 
   // -- reconciling: these schedule their own retries, and always succeed
   term_task<> reconcile_marked(std::string key);
   term_task<> reconcile(const std::string& key);
   term_task<> advance(const std::string& key, const json::object& document);
-  term_task<> update_status(const std::string& key);
-  void fail(const std::string& key, const failure& why);
-
-  // -- bindings
-  term_task<> edit_binding(pending_change& change);
-  result<edit> plan_as_shown(pending_change& change,
-                             const stored_document& current);
-  term_task<> remove_rows(std::vector<std::string> keys);
-  void rewrite_now(const std::string& key);
-  void rewrite_soon(const std::string& key);
-  term_task<> sweep_rows();
-
-  // -- flows and workloads
-  term_task<> build_flow(const std::string& key, const json::object& flow);
-  term_task<> write_parts(const resource_kind& kind, const json::object& flow,
-                          bool of_logs);
-  term_task<> derive_objects(const std::string& key,
-                             const json::object& workload);
 
   // -- removing
   term_task<> tear_down(const std::string& key);
   term_task<> remove_all(std::vector<std::string> keys);
   term_task<> remove_for(std::string key, std::vector<std::string> keys);
   term_task<> orphan(const std::string& owner_key, std::string uid);
+
+  // -- for the parts
+  term_task<> run_part(pending_change part) override;
+  term_task<> update_status(const std::string& key) override;
+  void remove_spare(const std::string& owner_key,
+                    std::vector<std::string> keys) override {
+    tasks_.add(remove_for(owner_key, std::move(keys)));
+  }
+  void retry(const std::string& key) override { retry_.insert(key); }
+  void fail(const std::string& key, const failure& why) override;
+  void rewrite_now(const std::string& key) override;
+  void rewrite_soon(const std::string& key) override;
+  bool has_work(const std::string& key) const override {
+    return work_.contains(key);
+  }
 
   // -- for the runners
   void mark(const std::string& key) override;
@@ -182,21 +148,19 @@ private:
   std::list<answer> unanswered_; ///< For `end`; the oldest comes first.
   std::set<std::string> dirty_;  ///< To be reconciled soon.
   std::set<std::string> retry_;  ///< To be reconciled at the next second.
-  /// To be reconciled once no node is older.
-  std::set<std::string> after_upgrade_;
   /// Objects, and the tick at which each is written once more. See
   /// `repeats_writes`. Watchers of a queue or exchange learn of its rows in
   /// this way.
   std::map<std::string, uint64_t> rewrites_;
   event_recorder events_;
-  workload_follower workloads_{core_};
+  change_confirmer confirmer_{core_};
+  binding_editor bindings_{core_, *this, queues_};
+  flow_builder flows_{core_, *this};
+  workload_writer workloads_{core_, *this};
   size_t reconciling_ = 0;       ///< At most `limits::reconciles_inflight_max`.
   bool pumping_ = false;         ///< `pump` is on the stack already.
-  bool sweeping_ = false;        ///< Rows without an object are being removed.
   std::vector<uint64_t> owners_; ///< The leaders at the last poll.
   std::vector<done_handler> unconfirmed_; ///< Resumed at the next tick.
-  /// The version of the objects that was last written to each shard.
-  std::map<shard_id, uint64_t> fences_;
   task_group tasks_; ///< Owns all coroutines, so it is destroyed first.
 };
 

@@ -299,6 +299,8 @@ workload_follower::check_traffic(const json::object& service) const {
 
 void workload_follower::warn(const resource_kind& kind,
                              object_response& made) const {
+  if (!has_revisions(kind))
+    return;
   auto document = parse_document(made.body);
   if (!document)
     return;

@@ -1,0 +1,46 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "actors/control/controller/pending_change.hpp"
+
+namespace eventd::actors {
+
+/// The part of the reconciler that makes the Channels and Subscriptions of
+/// flows.
+class flow_builder {
+public:
+  flow_builder(controller_core& core, reconciler_steps& steps)
+    : core_(core), steps_(steps) {}
+
+  static bool builds(const resource_kind& kind) { return kind.read_flow; }
+
+  /// Lets the branches of an edited Parallel keep their parts.
+  static void keep_parts(const resource_kind& kind,
+                         const stored_document& current, edit& planned);
+
+  /// Writes the Channels first, and then the Subscriptions. Spare parts go
+  /// last, when nothing sends to them any more.
+  term_task<> build(const std::string& key, const json::object& flow);
+
+  /// A flow does not wait for the removal of its spare parts, but the answer to
+  /// its change does.
+  bool removes_a_part(const std::string& key) const;
+
+  /// @param problem why a part could not be written, or empty
+  json::object status(const status_frame& frame, const json::object& flow,
+                      const std::string& problem) const;
+
+private:
+  term_task<> write_parts(const resource_kind& kind, const json::object& flow,
+                          bool of_logs);
+
+  controller_core& core_;
+  reconciler_steps& steps_;
+};
+
+} // namespace eventd::actors
