@@ -66,7 +66,8 @@ std::string read_google_name(strict_reader& spec, std::string_view key) {
   auto name = spec.string(key).value_or("");
   // A project can have a domain as its prefix: "example.com:shop".
   auto end = key == "topic" ? name.npos : name.find(':');
-  if (!is_google_name(name.substr(end == name.npos ? 0 : end + 1)))
+  if (!is_google_name(name.substr(end == name.npos ? 0 : end + 1))
+      || (end != name.npos && !is_alnum_or(name.substr(0, end), "-.")))
     spec.refuse(key, "'" + name + "' must be an ID, such as "
                        + (key == "topic" ? "orders" : "my-project-1234")
                        + ", and not a path");

@@ -48,6 +48,8 @@ TEST_CASE("a GcpPubSubSource names a topic and an account",
     {spec(account
           + R"("googleCloudProject":"shop","topic":"projects/a/topics/b",)"),
      "spec.topic"},
+    {spec(account + R"("googleCloudProject":"a/../b?:shop","topic":"orders",)"),
+     "spec.googleCloudProject"},
     {spec(account + R"("googleCloudProject":"a/b","topic":"orders",)"),
      "spec.googleCloudProject"},
   };
