@@ -46,11 +46,16 @@ async function permit(at, patterns, more) {
   has(await patch(at, at.namespace, { spec: { permissions, ...more } }), { status: 200 });
 }
 
-/** Returns the code with which a plain port refuses a login, or 200. */
-async function tryLogin(t, port, name, password, preface = '') {
+async function sendLogin(t, port, name, password, preface = '') {
   const wire = new Wire(t, port);
   await wire.send(preface, greeting).next('ConnectionStart');
   wire.send(method(0, 'ConnectionStartOk', { clientProperties: {}, response: bytes(`\0${name}\0${password}`) }));
+  return wire;
+}
+
+/** Returns the code with which a plain port refuses a login, or 200. */
+async function tryLogin(...words) {
+  const wire = await sendLogin(...words);
   const answer = await wire.next({ op: /Tune|Close/ });
   wire.socket.destroy();
   return answer.replyCode ?? 200;
@@ -220,7 +225,7 @@ test('at a plain port alone', async (t) => {
 
   await t.test('in a flood of guesses, the right password is no quicker', async () => {
     const waits = await Promise.all(range(150).map(async (i) => {
-      tryLogin(t, port, 'shop', `flood ${i}`).catch(() => {});
+      sendLogin(t, port, 'shop', `flood ${i}`).catch(() => {});
       const start = performance.now();
       has(await tryLogin(t, port, 'shop', 'secret'), 200);
       return performance.now() - start;

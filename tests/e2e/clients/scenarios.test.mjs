@@ -352,15 +352,14 @@ async function runScenario(t, clients, start, script) {
   }).finally(leave)));
 }
 
-test('all clients', alsoInSoak, async (t) => {
+// The scenarios mostly wait for leases and timeouts, so two run at a time.
+test('all clients', { concurrency: 2, ...alsoInSoak }, async (t) => {
   const clients = buildDrivers(newFolder(t));
   await Promise.allSettled(clients.map(([, program]) => program));
   const libraries = clients.filter(([name]) => name !== 'eventctl');
   const only = new RegExp(process.env.TEST_SCENARIOS ?? '');
-  for (const [table, some] of [[scenarios, libraries], [jobScenarios, clients]]) {
-    for (const [claim, start, script, options = notInSoak] of table.filter(([x]) => only.test(x))) {
-      await t.test(claim, { concurrency: true, ...options },
-        (own) => runScenario(own, some, start, script));
-    }
-  }
+  await Promise.all([[scenarios, libraries], [jobScenarios, clients]].flatMap(([table, some]) => table
+    .filter(([claim]) => only.test(claim))
+    .map(([claim, start, script, options = notInSoak]) => t.test(claim, { concurrency: true, ...options },
+      (own) => runScenario(own, some, start, script)))));
 });
