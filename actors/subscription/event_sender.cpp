@@ -19,7 +19,6 @@
 #include "actors/subscription/replay.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "storage/model/limits.hpp"
-#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -255,16 +254,18 @@ void event_sender::dispatch(const delivery_step& step, event_batch event) {
 
 span_ptr event_sender::trace(const delivery_step& step,
                              delivery_request& request) const {
-  auto span = EVENTD_TRY(begin_attempt(
+  auto span = begin_attempt(
     spec_.namespace_name + '/' + std::string{whole_name(spec_.channel)},
     request,
-    spec_.replay ? attempt_origin::replay : attempt_origin::subscription));
-  span.set("messaging.destination.subscription.name",
-           spec_.replay ? spec_.replay->through : whole_name(spec_.name));
+    spec_.replay ? attempt_origin::replay : attempt_origin::subscription);
+  if (!span)
+    return span;
+  span->set("messaging.destination.subscription.name",
+            spec_.replay ? spec_.replay->through : whole_name(spec_.name));
   if (auto to = group_target_of(request.target))
-    span.set("messaging.consumer.group.name", to->group);
-  span.set("eventd.offset", step.offset.value);
-  span.set("eventd.attempt", step.attempt);
+    span->set("messaging.consumer.group.name", to->group);
+  span->set("eventd.offset", step.offset.value);
+  span->set("eventd.attempt", step.attempt);
   return span;
 }
 

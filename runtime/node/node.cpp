@@ -444,7 +444,8 @@ void node::serve() {
   wiring.version = EVENTD_VERSION;
   gateway_->serve(std::move(wiring));
   auto& worker = gateway_->first_worker();
-  spawn(worker.context(), record_history(worker.bus(), history_, queues_->wall_ms));
+  spawn(worker.context(),
+        record_history(worker.bus(), history_, queues_->wall_ms));
 }
 
 std::string node::local_url() const {

@@ -107,8 +107,8 @@ bool allowed(const layer_map& layers, std::string_view source,
   return found;
 }
 
-/// Returns the folder in `parent` that holds the file, or "." if `parent` itself
-/// does.
+/// Returns the folder in `parent` that holds the file, or "." if `parent`
+/// itself does.
 std::string child_of(std::string_view parent, std::string_view path) {
   path.remove_prefix(parent.size() + 1);
   auto slash = path.find('/');

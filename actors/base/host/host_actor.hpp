@@ -18,7 +18,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::host_answer)
 namespace eventd::actors {
 
 /// HOST calls servers, reads files and runs programs for sources, because
-/// actors must not block. runtime/node/host implements it, and tests have fakes.
+/// actors must not block. runtime/node/host implements it, and tests have
+/// fakes.
 using host_actor = caf::typed_actor<
   // Carries out the request of a reader, whose name is unique on this node.
   // Fails: unreachable, timeout, not_found, invalid_request, overloaded,

@@ -11,7 +11,6 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/objects/store/edit.hpp"
 #include "storage/model/limits.hpp"
-#include "storage/model/try.hpp"
 
 namespace eventd::actors {
 
@@ -205,13 +204,15 @@ policy_choice queue_runner::choose(std::string_view space,
 
 target_ptr queue_runner::read_with_policies(const object_ptr& x,
                                             const target_ptr& before) const {
-  auto plain = EVENTD_TRY(read_target(x, before));
-  auto type = plain.policy_type();
+  auto plain = read_target(x, before);
+  if (!plain)
+    return plain;
+  auto type = plain->policy_type();
   auto stays
-    = before && before->uid == plain.uid && before->policy_type() == type;
+    = before && before->uid == plain->uid && before->policy_type() == type;
   return with_policies(
-    plain, stays ? before->policies
-                 : choose(x->namespace_name(), plain.spec().name, type));
+    *plain, stays ? before->policies
+                  : choose(x->namespace_name(), plain->spec().name, type));
 }
 
 void queue_runner::choose_again(const std::string& key) {

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 #include <openssl/sha.h>
 
+#include "actors/base/object/canonical_json.hpp"
 #include "actors/base/object/metadata.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"

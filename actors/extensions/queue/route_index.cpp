@@ -10,6 +10,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/object/canonical_json.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::actors {
@@ -71,24 +72,6 @@ std::vector<std::string> paths_of_headers(const json::object& wanted) {
 }
 
 } // namespace
-
-std::string canonical_json(const json::value& x) {
-  if (x.is_primitive())
-    return json::serialize(x);
-  std::vector<std::string> parts;
-  if (x.is_array()) {
-    for (const auto& item : x.get_array())
-      parts.push_back(canonical_json(item));
-  } else {
-    for (const auto& [name, value] : x.get_object())
-      parts.push_back(json::serialize(name) + ':' + canonical_json(value));
-    std::ranges::sort(parts);
-  }
-  std::string text;
-  for (const auto& part : parts)
-    text.append(text.empty() ? "" : ",").append(part);
-  return x.is_array() ? '[' + text + ']' : '{' + text + '}';
-}
 
 /// One search for the words of a key, or of some headers.
 class route_index::search {

@@ -25,9 +25,6 @@ namespace eventd::actors {
 
 struct route_destination; // actors/extensions/queue/topology.hpp
 
-/// Returns JSON with sorted keys, so that equal values have equal texts.
-std::string canonical_json(const json::value& x);
-
 /// Finds the bindings of one exchange that match a message.
 ///
 /// Each binding has a path of words: those of its topic pattern, or the headers

@@ -8,6 +8,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/object/canonical_json.hpp"
 #include "actors/extensions/queue/field_table.hpp"
 #include "actors/extensions/queue/message.hpp"
 #include "storage/model/assert.hpp"

@@ -32,8 +32,8 @@ constexpr auto columns = std::to_array<column>({
   age_column,
 });
 
-/// The settings of Knative's own programs. actors/objects/store/edit_defaults.hpp reads
-/// the two that are not here.
+/// The settings of Knative's own programs.
+/// actors/objects/store/edit_defaults.hpp reads the two that are not here.
 constexpr auto of_knative = std::to_array<std::string_view>(
   {"config-autoscaler", "config-br-default-channel", "config-defaults",
    "config-deployment", "config-domain", "config-features", "config-gc",

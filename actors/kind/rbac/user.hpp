@@ -23,7 +23,8 @@ namespace eventd::actors {
 
 extern const resource_kind user_kind;
 
-/// The size of a decoded `password_hash`: see runtime/gateway/access/password.hpp.
+/// The size of a decoded `password_hash`: see
+/// runtime/gateway/access/password.hpp.
 inline constexpr size_t password_hash_bytes = 53;
 
 /// Patterns for the names of queues and exchanges.

@@ -1,7 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// The kinds that show the revisions of a workload. actors/extensions/rollout writes them.
+// The kinds that show the revisions of a workload. actors/extensions/rollout
+// writes them.
 
 #include <array>
 

@@ -7,6 +7,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/object/canonical_json.hpp"
 #include "actors/base/object/metadata.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/retention.hpp"

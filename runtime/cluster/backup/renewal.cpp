@@ -23,6 +23,7 @@
 #include "storage/model/calendar.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
+#include "storage/rocks/data_features.hpp"
 #include "storage/state/lone_shard.hpp"
 #include "storage/state/removal_record.hpp"
 #include "storage/state/source_rows.hpp"

@@ -210,14 +210,16 @@ void consumers::close_replies() {
 }
 
 task<consumers::receiver_ptr> consumers::cancel(std::string_view tag) {
-  auto x = EVENTD_CO_TRY(find(tag));
+  auto x = find(tag);
+  if (!x)
+    co_return x;
   // What is on its way still arrives, as it does from RabbitMQ.
-  x.is_consumer = false;
-  x.ask_for_receipt();
-  co_await client_.wait_until([&] { return !x.awaits_receipt(); });
-  x.tag.clear();
-  if (x.open == 0)
-    remove(x);
+  x->is_consumer = false;
+  x->ask_for_receipt();
+  co_await client_.wait_until([&] { return !x->awaits_receipt(); });
+  x->tag.clear();
+  if (x->open == 0)
+    remove(*x);
   co_return x;
 }
 

@@ -96,7 +96,7 @@ task<outcome<>> handshake::log_in(login given) {
 
 task<outcome<>> handshake::start(const method& x) {
   auto given = decode_login(x.type, x.secret);
-  auto done = EVENTD_CO_TRY(given ? co_await log_in(*given) : given.error());
+  EVENTD_CO_TRY(given ? co_await log_in(*given) : given.error());
   auto properties = actors::table_to_json(x.table);
   auto can = actors::object_at(properties, "capabilities");
   client_.hears_cancel = can["consumer_cancel_notify"] == true;
@@ -109,7 +109,7 @@ task<outcome<>> handshake::start(const method& x) {
   client_.send(0, connection_tune, limits::amqp_channels_max,
                limits::amqp_frame_bytes_max, proposed_heartbeat_s);
   next_ = connection_tune_ok;
-  co_return done;
+  co_return outcome<>{};
 }
 
 /// Zero means that the client has no limit of its own.

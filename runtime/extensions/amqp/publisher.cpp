@@ -42,12 +42,14 @@ actors::span_ptr trace_publish(std::string_view channel,
                                std::string_view exchange, std::string_view key,
                                engine::message_events& events) {
   auto are_same = events.for_exchange.buffer() == events.for_queue.buffer();
-  auto span = EVENTD_TRY(actors::begin_publish(channel, events.for_queue));
-  span.set("messaging.rabbitmq.destination.routing_key", key);
-  span.set("eventd.exchange", exchange);
+  auto span = actors::begin_publish(channel, events.for_queue);
+  if (!span)
+    return span;
+  span->set("messaging.rabbitmq.destination.routing_key", key);
+  span->set("eventd.exchange", exchange);
   events.for_exchange
     = are_same ? events.for_queue
-               : actors::with_trace(events.for_exchange, span.context());
+               : actors::with_trace(events.for_exchange, span->context());
   return span;
 }
 

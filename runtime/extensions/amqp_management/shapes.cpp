@@ -5,6 +5,7 @@
 
 #include <bit>
 
+#include "actors/base/object/canonical_json.hpp"
 #include "actors/base/object/metadata.hpp"
 #include "actors/extensions/queue/field_table.hpp"
 #include "actors/extensions/queue/message.hpp"

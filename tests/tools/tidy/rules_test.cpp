@@ -123,12 +123,13 @@ TEST_CASE("the core includes an extension only if a line names it",
              {"actors/extensions/queue/q.hpp", ""},
              {"runtime/extensions/amqp/a.hpp", both},
              {"runtime/gateway/g.hpp", both}};
-  CHECK(places(check_layers(files, "actors:\n"
-                                   "runtime: actors\n"
-                                   "runtime/gateway: actors/extensions/queue\n"))
-        == "layer actors/control/c.hpp:1\n"
-           "layer actors/control/c.hpp:2\n"
-           "layer runtime/gateway/g.hpp:2\n");
+  CHECK(
+    places(check_layers(files, "actors:\n"
+                               "runtime: actors\n"
+                               "runtime/gateway: actors/extensions/queue\n"))
+    == "layer actors/control/c.hpp:1\n"
+       "layer actors/control/c.hpp:2\n"
+       "layer runtime/gateway/g.hpp:2\n");
 }
 
 TEST_CASE("a README names each folder, and no other", "[tools][tidy]") {
