@@ -78,13 +78,17 @@ bool is_source_ready(const eventd_node& node, size_t number) {
 TEST_CASE("1 000 sources share the threads and files of a node, and little "
           "memory",
           "[system][source]") {
-  // Runs of one build differ by a tenth, from 22 000 to 25 000.
-  constexpr uint64_t bytes_a_source_max = 26'500;
+  // Runs of one build differ, from 22 200 to 23 200.
+  constexpr uint64_t bytes_a_source_max = 24'600;
   eventd_node node;
   node.create_channel("test/crowd");
   auto& running = node.running();
   auto threads = running.threads();
   auto files = running.files_open();
+  // The first sources also fill the node's caches and the allocator's.
+  auto warm_up = manifests_of(crowd, 200);
+  REQUIRE(eventctl(node, {"apply", "-f", "-"}, warm_up).code == 0);
+  REQUIRE(eventually([&] { return is_source_ready(node, crowd + 199); }));
   auto memory = running.data_bytes();
   with_crowd(node, "apply");
   for (size_t i = 0; i < crowd; ++i)
@@ -96,6 +100,7 @@ TEST_CASE("1 000 sources share the threads and files of a node, and little "
   INFO("grown by " << grown / crowd << " bytes a source");
   CHECK((is_sanitized || grown < crowd * bytes_a_source_max));
   with_crowd(node, "delete");
+  REQUIRE(eventctl(node, {"delete", "-f", "-"}, warm_up).code == 0);
   CHECK(eventually([&] {
     return json::parse(node.get(crowd_path).body).at("items") == json::array{};
   }));
