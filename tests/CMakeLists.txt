@@ -181,7 +181,8 @@ endif()
 # test that measures time. The others mostly wait, and run side by side.
 set(environment FIXTURES_REQUIRED trials ENVIRONMENT EVENTD_TRIALS_FILE=${trials})
 eventd_discover(test_system 240 "[alone]~[soak]" RUN_SERIAL TRUE ${environment})
-eventd_discover(test_system 240 "~[alone]~[soak]" ${environment})
+eventd_discover(test_system 240 "~[alone]~[soak]" ${environment}
+  PROCESSORS ${eventd_slots_waiting})
 eventd_discover_soak(test_system "[alone]" RUN_SERIAL TRUE ${environment})
 eventd_discover_soak(test_system "~[alone]" ${environment})
 add_test(NAME trials_begin COMMAND ${CMAKE_COMMAND} -E rm -f ${trials})
@@ -230,7 +231,8 @@ function(eventd_client_test name)
   set(programs EVENTD_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   set_tests_properties(${name} soak/${name} PROPERTIES
     COST 100 ENVIRONMENT ${programs})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 900)
+  set_tests_properties(${name} PROPERTIES
+    TIMEOUT 900 PROCESSORS ${eventd_slots_usual})
   set_tests_properties(soak/${name} PROPERTIES
     LABELS soak ENVIRONMENT "${programs};TEST_SOAK=1"
     SKIP_REGULAR_EXPRESSION " pass 0[^a-z]+fail 0[^a-z]+cancelled 0")
@@ -250,6 +252,13 @@ foreach(file IN LISTS e2e_tests)
     set_tests_properties(soak/${name} PROPERTIES LABELS soak-long)
   endif()
 endforeach()
+# These use more than half of a core.
+set_tests_properties(e2e/access/routes e2e/amqp/access e2e/amqp/backlog_move
+  e2e/amqp/compare e2e/amqp/inspect e2e/amqp/moved e2e/clients/install
+  e2e/clients/scenarios e2e/console/subjects e2e/docs/site e2e/groups/drain
+  e2e/node/small_memory e2e/objects/safe_edits e2e/workloads/containers
+  e2e/workloads/templates e2e/workloads/transform_program
+  PROPERTIES PROCESSORS ${eventd_slots_busy})
 # These measure time, or run several clusters at once.
 set_tests_properties(soak/e2e/sources/position soak/e2e/groups/failover
   soak/e2e/releases/upgrade soak/e2e/node/balancer soak/e2e/engines/failover

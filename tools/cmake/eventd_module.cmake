@@ -118,6 +118,16 @@ function(eventd_module)
   endif()
 endfunction()
 
+# How many of the five slots of a core a test takes in tools/test.
+set(eventd_slots_busy 3)
+if(EVENTD_SANITIZE)
+  set(eventd_slots_usual 3)
+  set(eventd_slots_waiting 3)
+else()
+  set(eventd_slots_usual 2)
+  set(eventd_slots_waiting 1)
+endif()
+
 # What `tools/test --quick`, `tools/test --unit` and `tools/soak` build.
 add_custom_target(quick_tests)
 add_custom_target(unit_tests)
@@ -146,10 +156,12 @@ function(eventd_test)
   endif()
   if(T_QUICK)
     add_dependencies(quick_tests ${T_NAME})
-    eventd_discover(${T_NAME} 120 "~[slow]${usual}" LABELS unit-quick)
+    eventd_discover(${T_NAME} 120 "~[slow]${usual}" LABELS unit-quick
+      PROCESSORS ${eventd_slots_busy})
     string(PREPEND usual "[slow]")
   endif()
-  eventd_discover(${T_NAME} 120 "${usual}" LABELS unit)
+  eventd_discover(${T_NAME} 120 "${usual}" LABELS unit
+    PROCESSORS ${eventd_slots_busy})
 endfunction()
 
 # Tells CTest the tests of a program that match `spec`. `timeout` is in seconds;
