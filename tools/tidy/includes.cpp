@@ -146,6 +146,10 @@ bool lacks_rank(const layer_map& layers, std::string_view path) {
 /// Compares two files in the deepest folder that holds both.
 std::string offence_of_order(const layer_map& layers, std::string_view source,
                              const std::string& included) {
+  if (auto own_line = layers.find(source);
+      own_line != layers.end()
+      && std::ranges::count(own_line->second, included) > 0)
+    return {};
   auto parent = folder_of(source);
   while (!parent.empty() && !included.starts_with(std::string{parent} + '/'))
     parent = folder_of(parent);

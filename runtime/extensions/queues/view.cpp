@@ -26,6 +26,10 @@ public:
     return found;
   }
 
+  bool is_local(const queue_ref& queue) const override {
+    return hub_->node_of(*queue.target) == hub_->node();
+  }
+
   task<result<actors::queue_report>>
   report_of(bus& on, const queue_ref& queue,
             uint64_t timeout_s) const override {

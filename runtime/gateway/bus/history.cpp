@@ -103,8 +103,8 @@ private:
     auto known = std::exchange(queues_, {});
     const auto& view = *wiring_.queue_view;
     for (size_t i = 0; const auto& queue : view.local_queues()) {
-      if (on_.shared().draining)
-        break;
+      if (!view.is_local(queue) || on_.shared().draining)
+        continue;
       auto last = known.find(queue.uid);
       auto own = last == known.end() ? queue_counters{} : last->second;
       auto end = ends_[queue.log_key];

@@ -53,6 +53,8 @@ public:
 
   /// Returns the queues that run on this node.
   virtual std::vector<queue_ref> local_queues() const = 0;
+  /// A queue may move to another node while the caller waits for something.
+  virtual bool is_local(const queue_ref& queue) const = 0;
 
   virtual task<result<actors::queue_report>>
   report_of(bus& on, const queue_ref& queue, uint64_t timeout_s) const = 0;

@@ -17,7 +17,7 @@ task<> handle_discovery(http_session& session);
 task<> handle_definitions(http_session& session);
 
 /// Takes the requests below /api and /apis that match no row. It answers the
-/// reviews, which api/reviews.hpp lists, and refuses the rest.
+/// reviews, which kube_api/reviews.hpp lists, and refuses the rest.
 task<> handle_no_object(http_session& session);
 
 /// `/apis/{group}/{version}` also stands for `/api/{version}`.

@@ -53,6 +53,8 @@ task<bool> ask_queues(bus& on, metrics_input& out) {
   if (!view)
     co_return true;
   for (const auto& queue : view->local_queues()) {
+    if (!view->is_local(queue))
+      continue;
     auto report = co_await view->report_of(on, queue, scrape_timeout_s);
     if (report)
       out.queues.push_back({*report, queue.namespace_name + '/' + queue.name});

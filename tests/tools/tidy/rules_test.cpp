@@ -112,6 +112,14 @@ TEST_CASE("the folders of each level have an order", "[tools][tidy]") {
            "layer actors/log/replica/deep/d.hpp:0\n"
            "layer actors/log/writer/w.hpp:1\n"
            "layer actors/log/writer/w.hpp:3\n");
+  std::string one_exception = "actors/*: log\n"
+                              "actors/log/*: writer . replica\n"
+                              "actors/log/replica/*: deep\n"
+                              "actors:\n"
+                              "actors/log/writer/w.hpp: actors/log/own.hpp\n";
+  CHECK(places(check_layers(files, one_exception))
+        == "layer actors/log/own.hpp:3\n"
+           "layer actors/log/writer/w.hpp:3\n");
 }
 
 TEST_CASE("the core includes an extension only if a line names it",
