@@ -3,6 +3,8 @@
 
 // Names and bindings, which queues and exchanges both have.
 
+#include <boost/json/serialize.hpp>
+
 #include "actors/base/object/metadata.hpp"
 #include "actors/base/text/utf8.hpp"
 #include "actors/kind/queues/queues.hpp"
