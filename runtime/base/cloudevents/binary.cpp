@@ -36,8 +36,8 @@ failure no_event(std::string_view body) {
   return attribute_failure(
     "specversion",
     problem
-      + "; a sender that does not speak CloudEvents needs a "
-        "WebhookSource: see 'eventctl create webhooksource --help'");
+      + "; to publish a plain body to a channel, add ?type=TYPE to the URL. "
+        "For signed webhooks, see 'eventctl create webhooksource --help'");
 }
 
 result<spec_version> binary_version(const envelope& in, arena& memory) {

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 
+#include "actors/objects/registry/registry.hpp"
+#include "runtime/base/cloudevents/json_writer.hpp"
 #include "runtime/gateway/bus/delivery_time.hpp"
 #include "runtime/gateway/bus/later.hpp"
 #include "runtime/gateway/http/event_text.hpp"
 #include "runtime/gateway/http/http_session.hpp"
+#include "runtime/gateway/rest/plain_event.hpp"
 #include "runtime/gateway/rest/routes.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
@@ -19,8 +22,25 @@ namespace eventd::runtime {
 
 namespace {
 
-task<> answer_stored(http_session& session,
-                     const actors::append_result& stored) {
+/// The sender of a plain body may not know its id, and curl hides headers.
+task<> finish_plain(http_session& session, std::string& head,
+                    const plain_event& event,
+                    const actors::append_result& stored) {
+  add_header(head, "Eventd-Id", event.encoded_id());
+  add_header(head, "Content-Type", "application/json");
+  std::string text;
+  cloudevents::json_object_writer answer{text};
+  answer.string("id", event.id());
+  answer.string("source", event.source());
+  if (stored.has_offset && stored.stored + stored.duplicates > 0)
+    answer.number("offset", stored.first.value);
+  answer.raw("duplicate", stored.duplicates > 0 ? "true" : "false");
+  answer.close();
+  return session.finish(text + '\n');
+}
+
+task<> answer_stored(http_session& session, const actors::append_result& stored,
+                     const plain_event* plain) {
   auto& out = session.begin(202);
   if (stored.has_offset && stored.stored + stored.duplicates > 0)
     add_header(out, "Eventd-Offset", stored.first.value);
@@ -33,7 +53,19 @@ task<> answer_stored(http_session& session,
     add_header(out, "Eventd-Deliver-At", to_rfc3339(stored.due_ms));
   if (stored.replaced)
     add_header(out, "Eventd-Replaced", uint64_t{*stored.replaced});
-  return session.finish({});
+  return plain ? finish_plain(session, out, *plain, stored)
+               : session.finish({});
+}
+
+failure with_advice_to_create(failure why, std::string_view key) {
+  auto log = actors::named_by(actors::kind_role::log, key);
+  if (why == ec::not_found && (!log.kind || log.kind->name == "Broker"))
+    why.detail += log.kind ? "; create it with 'eventctl create broker "
+                               + std::string{log.namespace_name} + '/'
+                               + std::string{log.name} + '\''
+                           : "; create it with 'eventctl create channel "
+                               + std::string{key} + '\'';
+  return why;
 }
 
 /// Returns the route of the channel, or answers the request with an error.
@@ -41,7 +73,8 @@ task<result<channel_route>> require_channel(http_session& session) {
   auto found = co_await find_owner<channel_route>(
     [&] { return session.bus().look_up(session.request().key); });
   if (!found)
-    co_await session.fail(found.error());
+    co_await session.fail(
+      with_advice_to_create(found.error(), session.request().key));
   co_return found;
 }
 
@@ -53,16 +86,16 @@ void count_refusal(http_session& session, const failure& why) {
 }
 
 task<result<actors::append_result>>
-store_for_later(http_session& session, std::string_view body,
-                actors::delivery_time when) {
+store_for_later(http_session& session,
+                std::span<const cloudevents::field> fields,
+                std::string_view body, actors::delivery_time when) {
   auto key = session.request().key;
   if (when.replaces)
     EVENTD_CO_TRY(session.caller()->check(access::on_events("delete", key)));
   later_options later{when,
                       [&session] { return session.has_client_hung_up(); }};
   co_return co_await session.bus().publish(
-    key, session.fields(), body,
-    {.when = &later, .sender = session.caller().get()});
+    key, fields, body, {.when = &later, .sender = session.caller().get()});
 }
 
 /// The copy of an event may be as large as an AMQP message can be.
@@ -73,10 +106,11 @@ size_t publish_bytes_max(http_session& session) {
            : bounds.body_bytes_max;
 }
 
-/// A publish ignores its query. But it refuses a delay there, because the event
-/// would otherwise be delivered at once.
-result<void> check_publish_query(std::string_view query) {
-  while (!query.empty()) {
+/// Returns null for a CloudEvent, which ignores its query. But a delay there is
+/// refused, because the event would otherwise be delivered at once.
+result<std::unique_ptr<plain_event>> read_publish_query(http_session& session) {
+  const auto& request = session.request();
+  for (auto query = request.query; !query.empty();) {
     auto parameter = take_word(query, '&');
     auto name = ascii::lower(take_word(parameter, '='));
     std::erase_if(name, [](char c) { return c == '-' || c == '_'; });
@@ -87,7 +121,7 @@ result<void> check_publish_query(std::string_view query) {
                      "or Eventd-Deliver-At",
                      name};
   }
-  return {};
+  return plain_event::read(request.key, request.query, session.fields());
 }
 
 task<> store_events(http_session& session) {
@@ -108,19 +142,24 @@ task<> store_events(http_session& session) {
   else
     body = co_await session.read_body(publish_bytes_max(session));
   auto when = delivery_time_of(session.fields());
-  if (!session.request().query.empty())
-    if (auto ok = check_publish_query(session.request().query); !ok)
-      when = ok.error();
+  std::unique_ptr<plain_event> plain;
+  if (!session.request().query.empty()) {
+    if (auto read = read_publish_query(session))
+      plain = std::move(*read);
+    else
+      when = read.error();
+  }
   if (body && !when) {
     co_await session.fail(when.error());
     count_refusal(session, when.error());
   } else if (body) {
-    auto storing = *when ? store_for_later(session, *body, **when)
-                         : on.publish(key, session.fields(), *body,
+    auto fields = plain ? plain->fields() : session.fields();
+    auto storing = *when ? store_for_later(session, fields, *body, **when)
+                         : on.publish(key, fields, *body,
                                       {.sender = session.caller().get()});
     auto stored = co_await std::move(storing);
     if (stored)
-      co_await answer_stored(session, *stored);
+      co_await answer_stored(session, *stored, plain.get());
     else
       co_await session.fail(stored.error());
   } else {
