@@ -201,6 +201,23 @@ bool needs_stalled_disk(const std::vector<node_view>& nodes) {
               <= std::ranges::count_if(nodes, &node_view::member);
 }
 
+std::string why_no_majority(const std::vector<node_view>& nodes) {
+  auto members = std::ranges::count_if(nodes, &node_view::member);
+  std::string missing;
+  auto connected = members;
+  for (const auto& each : nodes)
+    if (each.member && !each.connected) {
+      missing += (missing.empty() ? "" : ", ") + std::to_string(each.node);
+      --connected;
+    }
+  if (missing.empty() || 2 * connected > members)
+    return {};
+  auto is_one = members - connected == 1;
+  return "there is no majority, because only " + std::to_string(connected)
+         + " of " + std::to_string(members) + " nodes can be reached: start "
+         + (is_one ? "node " : "nodes ") + missing + ", or check the network";
+}
+
 bool is_cordoned(uint64_t node, const std::vector<raft_server>& servers) {
   return std::ranges::any_of(servers, [node](const raft_server& x) {
     return is_of(x, node) && x.address.ends_with(cordon_mark);

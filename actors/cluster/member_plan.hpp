@@ -82,6 +82,10 @@ bool is_quickly_elected(uint64_t node, const std::vector<node_view>& nodes);
 /// Whether each majority of the connected members has a stalled disk.
 bool needs_stalled_disk(const std::vector<node_view>& nodes);
 
+/// Names the missing nodes if too few members are connected for a majority.
+/// Returns an empty text otherwise.
+std::string why_no_majority(const std::vector<node_view>& nodes);
+
 /// Whether the operator keeps leads off the node. The servers of shard 0 say
 /// so: the mark outlives a restart and a new disk, and ends with the
 /// membership.

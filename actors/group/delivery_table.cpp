@@ -4,6 +4,7 @@
 #include "actors/group/delivery_table.hpp"
 
 #include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 
@@ -21,7 +22,7 @@ result<delivery_outcome> outcome_of(job_update update, bool has_takers) {
     return group_is_empty();
   if (update.what == job_update::kind::gone || update.member.empty())
     return failure{ec::no_responders, "no member of the group took the event"};
-  x.body.resize(std::min(x.body.size(), limits::error_data_bytes_max));
+  x.body = start_and_end(x.body, limits::error_data_bytes_max);
   if (update.what == job_update::kind::timeout)
     x.error = "member " + update.member + " gave no answer within the timeout";
   return std::move(x);

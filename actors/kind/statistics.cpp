@@ -33,7 +33,7 @@ std::string delivery_in_a_word(const subscription_status& x) {
     return "Retrying: " + answer_in_a_word(oldest.retry_status);
   // A node of an older version reports no failures in a row.
   if (x.attempts_failed > 0 && x.delivered == 0 && x.failed == 0
-      && oldest.lost_ms == 0 && oldest.postponed == 0)
+      && oldest.lost_ms == 0 && oldest.postponed == 0 && x.low < x.end)
     return "Failing";
   if (oldest.is_losing)
     return "Losing events";
@@ -133,6 +133,8 @@ void explain_pause(json::object& status) {
 void add_figures(json::object& status, const channel_status& report) {
   auto& own = ensure_object(status["eventd"]);
   own.emplace("engine", report.info.in_memory ? "memory" : "eventd");
+  own["durability"] = report.info.in_memory ? "memory" : "fsync";
+  own["storedEvents"] = report.end - report.earliest;
   own["earliestOffset"] = report.earliest.value;
   if (report.earliest_ms != 0)
     own["earliestTime"] = to_rfc3339(static_cast<int64_t>(report.earliest_ms));
@@ -220,8 +222,10 @@ void add_figures(json::object& status, std::span<const channel_status> all) {
     add_figures(one, x);
     auto& own = one["eventd"].get_object();
     own.erase("engine");
-    if (x.info.id != whole_id(x.info.id))
-      own.erase("bytes"); // Only the engine knows.
+    if (x.info.id != whole_id(x.info.id)) { // Only the engine knows these.
+      own.erase("bytes");
+      own.erase("durability");
+    }
     add_partition(ensure_object(status["eventd"]), std::move(own), x.info.name);
   }
 }

@@ -20,6 +20,9 @@ namespace {
 /// A failed event names so many different failures. Past it, the oldest goes.
 constexpr size_t attempt_runs_max = 4;
 
+/// A failed event keeps so much of the last answer.
+constexpr size_t answer_bytes_max = 512;
+
 /// Begins the data of a dead letter if it does not quote an answer.
 constexpr std::string_view own_words = "dispatch error: ";
 
@@ -46,8 +49,7 @@ error_extensions make_error_extensions(std::string url,
     data = std::string{own_words}
            + "the reply is not a valid event: " + outcome.reply_error;
   }
-  x.data
-    = to_base64(std::string_view{data}.substr(0, limits::error_data_bytes_max));
+  x.data = to_base64(start_and_end(data, limits::error_data_bytes_max));
   return x;
 }
 
@@ -97,7 +99,7 @@ void add_failure(failed_event& x, std::string_view url,
   if (runs.size() > attempt_runs_max)
     runs.erase(runs.begin());
   ++x.cause.attempts;
-  x.cause.answer = start_of(outcome.body);
+  x.cause.answer = readable(start_and_end(outcome.body, answer_bytes_max));
   x.at_ms = wall_ms;
 }
 
@@ -143,9 +145,7 @@ std::string describe(std::string_view url, const delivery_outcome& outcome) {
     text = outcome.error;
   else if (outcome.hints.reason != attempt_reason::other)
     text += ": " + outcome.error;
-  if (text.size() > limits::given_up_reason_bytes_max)
-    text.resize(limits::given_up_reason_bytes_max);
-  return text;
+  return start_and_end(text, limits::given_up_reason_bytes_max);
 }
 
 bool has_private_error(const delivery_outcome& outcome) {

@@ -690,6 +690,15 @@ void delivery_window::try_now(log_offset offset) {
   }
 }
 
+void delivery_window::try_all_now(std::span<const log_offset> offsets,
+                                  int64_t now_ms) {
+  for (auto offset : offsets)
+    if (auto event = events_.at(offset); !event->second.in_flight)
+      events_.make_due(event);
+  health_.fill(leg_health{in_flight_max()});
+  end_pauses(now_ms);
+}
+
 event_fate delivery_window::give_up(log_offset offset,
                                     const delivery_outcome& last,
                                     int64_t now_ms) {

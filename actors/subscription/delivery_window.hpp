@@ -160,6 +160,13 @@ public:
   /// slowdown and a pause.
   void try_now(log_offset offset);
 
+  /// Ends the waits of these tracked events, and each slowdown and pause,
+  /// because the user says that the targets work again.
+  void try_all_now(std::span<const log_offset> offsets, int64_t now_ms);
+
+  /// Takes back the count of an event that had been given up before.
+  void uncount_given_up() { --given_up_; }
+
   /// Does what follows an event's last attempt, which has ended like this.
   /// @pre it is tracked, and not on the wire
   event_fate give_up(log_offset offset, const delivery_outcome& last,
@@ -238,6 +245,8 @@ public:
   /// Returns the first event that was never tracked.
   log_offset frontier() const { return ahead_.frontier(); }
   uint32_t in_flight() const { return events_.in_flight() + orphans_; }
+  /// Returns the open attempts that began before the last `reset`.
+  uint32_t orphans() const { return orphans_; }
   size_t waiting() const { return events_.waiting(); }
   bool probing() const { return health(delivery_leg::subscriber).probing(); }
   const tracked_map& tracked() const { return events_.all(); }

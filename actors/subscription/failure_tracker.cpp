@@ -47,7 +47,7 @@ finding passed(const cursor_history& history, uint64_t offset, bool matches) {
   if (state == event_state::skipped)
     return {*state, "a seek moved past it before a delivery was confirmed"};
   if (state == event_state::failed)
-    return {*state, "it was dropped from the list of failed events, or the "
+    return {*state, "it has failed, and was forgotten, or the "
                     "list was full"};
   if (state)
     return {event_state::unknown, "no record of this part of the log is left"};
@@ -122,6 +122,10 @@ bool failure_tracker::note_fate(const open_attempt& sent, event_fate fate,
       history_.mark(offset, offset + 1, event_state::delivered);
     return false;
   }
+  // An event that is sent again and fails again is still only one event.
+  if (fate == event_fate::given_up && retrying().contains(offset)
+      && !list(offset, offset + 1, 1).front().cause.is_dead_letter)
+    window_.uncount_given_up();
   auto& failed = trouble.mapped();
   failed.cause.is_dead_letter = fate == event_fate::dead_lettered;
   if (!sent.event.empty())
@@ -221,8 +225,11 @@ uint64_t failure_tracker::expire(log_offset earliest) {
       ++lost;
   }
   window_.count_skipped(lost);
-  if (!remove(0, earliest.value).empty())
-    window_.touch();
+  if (remove(0, earliest.value).empty())
+    return lost;
+  window_.touch();
+  if (size() == 0)
+    forget_ended();
   return lost;
 }
 
@@ -281,7 +288,7 @@ inquiry_answer failure_tracker::trace(const inquiry_request& request,
   } else if (!answer.events.empty()) {
     found = {event_state::failed, answer.events[0].cause.is_dead_letter
                                     ? "it went to the dead letter sink"
-                                    : "it was given up"};
+                                    : "it gets no more attempts"};
   } else if (window_.is_done(offset)) {
     found = passed(history_, request.first, request.matches);
   } else {
@@ -349,6 +356,24 @@ inquiry_answer failure_tracker::retry(const inquiry_request& request,
   return answer;
 }
 
+inquiry_answer failure_tracker::retry_waiting(const inquiry_request& request,
+                                              int64_t now) {
+  std::vector<log_offset> chosen;
+  for (auto offset : window_.retrying()) {
+    const auto& event = *window_.find(offset);
+    auto at_ms = trouble_of(offset, event).at_ms;
+    if (!event.is_abandoned && at_ms >= request.since_ms
+        && at_ms <= request.until_ms)
+      chosen.push_back(offset);
+  }
+  if (!chosen.empty())
+    window_.try_all_now(chosen, now);
+  inquiry_answer answer;
+  answer.changed = chosen.size();
+  answer.state = event_state::retrying;
+  return answer;
+}
+
 inquiry_answer failure_tracker::drop(const inquiry_request& request) {
   inquiry_answer answer;
   auto resent = retrying();
@@ -364,6 +389,8 @@ inquiry_answer failure_tracker::drop(const inquiry_request& request) {
   }
   if (request.first == 0 && request.end == UINT64_MAX)
     history_.lacking = history_.lacking_from = 0;
+  if (size() == 0)
+    forget_ended();
   return answer;
 }
 

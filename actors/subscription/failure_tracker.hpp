@@ -73,6 +73,7 @@ public:
   inquiry_answer list_waiting(const inquiry_request& request, bool is_paused,
                               int64_t now, int64_t wall_ms);
   inquiry_answer retry(const inquiry_request& request, log_offset earliest);
+  inquiry_answer retry_waiting(const inquiry_request& request, int64_t now);
   inquiry_answer drop(const inquiry_request& request);
 
 private:

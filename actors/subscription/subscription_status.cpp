@@ -57,6 +57,7 @@ subscription_status subscription_state::status() const {
     failures_.error_of(oldest).value_or(watch_.last_error())};
   facts.offset = oldest;
   report.oldest = watch_.describe(facts);
+  report.oldest.open_before_seek = window_.orphans();
   // The group holds these events, but no member works on them.
   if (report.oldest.reason == wait_reason::no_members)
     report.waiting += std::exchange(report.in_flight, 0);
@@ -147,11 +148,13 @@ void subscription_state::answer_with_names(inquiry_promise promise,
   ended();
 }
 
-/// Changes an event that waits for a retry only if the request names no other
-/// event.
+/// The verbs `retry` and `drop` change an event that is being retried only if
+/// the request names no other event.
 result<inquiry_answer>
 subscription_state::change_failures(const inquiry_request& request) {
   auto drops = request.verb == inquiry_verb::drop;
+  if (request.verb == inquiry_verb::retry_waiting)
+    return failures_.retry_waiting(request, host_.now_ms());
   inquiry_answer answer;
   if (!request.is_only_waiting)
     answer = drops ? failures_.drop(request)
@@ -159,7 +162,8 @@ subscription_state::change_failures(const inquiry_request& request) {
   log_offset offset{request.first};
   const auto* event
     = request.end - request.first == 1 ? window_.find(offset) : nullptr;
-  if (!event || !event->has_failed() || event->is_abandoned)
+  if (!event || !event->has_failed() || event->is_abandoned
+      || request.is_only_failed)
     return answer;
   if (!drops)
     window_.try_now(offset);
@@ -185,7 +189,7 @@ subscription_state::inquire(const inquiry_request& request) {
     answer_with_names(promise, request);
     return promise;
   }
-  if (request.verb > inquiry_verb::retry_period)
+  if (request.verb > inquiry_verb::retry_waiting)
     return to_caf(failure{ec::invalid_request, "this needs a newer eventd"});
   if (keeper_.is_full())
     return to_caf(
@@ -200,6 +204,9 @@ subscription_state::inquire(const inquiry_request& request) {
           promise.deliver(to_caf(done.error()));
           return;
         }
+        if (change.verb != inquiry_verb::drop && !paused_reason().empty())
+          done->detail = "delivery is paused, so nothing is sent until you "
+                         "resume it";
         keeper_.answer_when_durable(promise, *done);
         reports_.on_change();
         pump();

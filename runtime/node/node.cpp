@@ -376,11 +376,15 @@ result<void> node::has_leaders() const {
     return failure{ec::not_ready,
                    "this node's disk was rolled back; it catches up once the "
                    "other nodes are running"};
+  auto leaderless = [this](const std::string& what) {
+    auto why = cluster_ ? actors::why_no_majority(cluster_->nodes()) : "";
+    return failure{ec::not_ready, why.empty() ? what : what + "; " + why};
+  };
   if (auto shard = map_->unserved())
-    return failure{ec::not_ready, "shard " + std::to_string(shard->value)
-                                    + " has no leader that serves"};
+    return leaderless("shard " + std::to_string(shard->value)
+                      + " has no leader that serves");
   if (map_->is_cut_off())
-    return failure{ec::not_ready, "this node cannot reach the leaders"};
+    return leaderless("this node cannot reach the leaders");
   if (map_->is_catching_up())
     return failure{
       ec::not_ready,

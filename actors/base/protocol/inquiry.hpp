@@ -47,7 +47,7 @@ struct failure_cause {
   std::string type;
   uint32_t attempts = 0;         ///< 0: it is not known any more.
   std::vector<attempt_run> runs; ///< The newest few, oldest first.
-  std::string answer;            ///< The start of the last one.
+  std::string answer;            ///< The start and end of the last one.
   bool is_dead_letter = false;
 
   bool operator==(const failure_cause&) const = default;
@@ -64,7 +64,7 @@ struct failed_event {
   int64_t next_ms = 0; ///< Wall time of the next attempt, if that is planned.
 };
 
-/// Nodes before protocol version 5 refuse the last two.
+/// A node refuses a verb that is newer than it is.
 enum class inquiry_verb : uint8_t {
   list,
   retry,
@@ -72,6 +72,7 @@ enum class inquiry_verb : uint8_t {
   trace,
   list_waiting, ///< The events that wait for another attempt.
   retry_period,
+  retry_waiting, ///< Makes the next attempts of those events now.
 };
 
 struct inquiry_request {
@@ -81,7 +82,9 @@ struct inquiry_request {
   uint64_t limit = 0; ///< Only for a list.
   /// A retry or drop leaves the list of failed events alone.
   bool is_only_waiting = false;
-  // For `retry_period`: the wall times between which the last attempt failed.
+  /// A retry or drop leaves an event alone that is still being retried.
+  bool is_only_failed = false;
+  // For the last two verbs: the wall times of the last failed attempt.
   int64_t since_ms = 0;
   int64_t until_ms = 0;
 
@@ -103,8 +106,8 @@ struct inquiry_answer {
 
   /// In a trace. It is `retrying` after a change of an event that was waiting.
   event_state state = event_state::unknown;
+  std::string detail; ///< In a trace, or why a retry does not begin yet.
   // Only in a trace.
-  std::string detail;
   std::string subscriber_uri;
   std::string reply_uri; ///< Empty if the event surely had no reply.
   std::string dead_letter_uri;
@@ -142,6 +145,7 @@ void each_field(auto& f, inquiry_request& x) {
   f("end", x.end);
   f("limit", x.limit);
   f("waiting", x.is_only_waiting);
+  f("failed", x.is_only_failed);
   f("since", x.since_ms);
   f("until", x.until_ms);
   f("epoch", x.epoch);

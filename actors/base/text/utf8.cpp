@@ -69,6 +69,21 @@ std::string readable(std::string text) {
   return text;
 }
 
+std::string start_and_end(std::string_view text, size_t bytes_max) {
+  if (text.size() <= bytes_max)
+    return std::string{text};
+  constexpr std::string_view gap = " [...] ";
+  auto is_inside = [text](size_t at) { return (text[at] & 0xc0) == 0x80; };
+  auto head_end = bytes_max / 2;
+  auto tail_begin = text.size() - (bytes_max - head_end - gap.size());
+  for (int step = 0; step < 3; ++step) {
+    head_end -= is_inside(head_end) ? 1 : 0;
+    tail_begin += is_inside(tail_begin) ? 1 : 0;
+  }
+  return std::string{text.substr(0, head_end)}.append(gap).append(
+    text.substr(tail_begin));
+}
+
 std::string attribute_text(std::string_view text) {
   constexpr size_t attribute_bytes_max = 1'024;
   if (text.size() <= attribute_bytes_max

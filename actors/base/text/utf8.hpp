@@ -21,6 +21,12 @@ bool is_clean_string(std::string_view x);
 /// UTF-8, all its bytes above ASCII become question marks.
 std::string readable(std::string text);
 
+/// Cuts the middle out of a text that has more than `bytes_max`, and marks the
+/// gap. An error says what failed at its start, and a traceback at its end. It
+/// splits no character of UTF-8.
+/// @pre `bytes_max` is at least 32
+std::string start_and_end(std::string_view text, size_t bytes_max);
+
 /// Makes text from outside fit for an attribute. It becomes `readable` and
 /// clean, and is cut after 1 KiB, because attributes are delivered as headers.
 std::string attribute_text(std::string_view text);

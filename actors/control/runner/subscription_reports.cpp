@@ -62,8 +62,9 @@ subscription_reports::take(const subscription_status& now) {
              now.paused && now.paused_reason != "Requested",
              now.paused ? "Paused" : "Resumed");
   if (!is_first && now.given_up > x.given_up)
-    made.add("gave up " + std::to_string(now.given_up - x.given_up)
-               + " event(s), see eventctl failed: " + now.last_error,
+    made.add(std::to_string(now.given_up - x.given_up)
+               + " event(s) failed, see eventctl failed list: "
+               + now.last_error,
              true, "EventsLost");
   if (now.dead_lettered > x.dead_lettered)
     made.add(std::to_string(now.dead_lettered - x.dead_lettered)

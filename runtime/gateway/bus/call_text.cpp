@@ -48,7 +48,8 @@ bool holds_json(const actors::call_body& body) {
 /// Returns the code and message of a member's failure, from its JSON if it has
 /// sent some.
 std::pair<std::string, std::string> error_of(const call_row& row) {
-  auto text = row.body.bytes.substr(0, limits::error_data_bytes_max);
+  auto text
+    = actors::start_and_end(row.body.bytes, limits::error_data_bytes_max);
   if (row.state == row_state::gone)
     return {"gone", text.empty() ? "it left before it answered" : text};
   auto code = std::to_string(row.status);

@@ -9,6 +9,7 @@
 #include "actors/base/protocol/delivery_notes.hpp"
 #include "actors/base/protocol/group_hints.hpp"
 #include "actors/base/protocol/workloads.hpp"
+#include "actors/base/text/utf8.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/inheritance.hpp"
 #include "runtime/base/cloudevents/amqp_extension.hpp"
@@ -236,7 +237,7 @@ delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
     out.retry_after_ms
       = parse_retry_after(find_field(fields, "retry-after"), now_ms);
   const auto& body = answer.content.body();
-  out.body = body.substr(0, limits::error_data_bytes_max);
+  out.body = actors::start_and_end(body, limits::error_data_bytes_max);
   if (answer.status / 100 == 2) {
     if (auto reply = reply_in(answer))
       out.reply = std::move(*reply);

@@ -34,6 +34,7 @@ struct failed_query {
   std::optional<int64_t> since_ms;
   std::optional<int64_t> until_ms;
   bool is_about_waiting = false;
+  bool is_about_failed = false; ///< Without a state, an offset can mean both.
 };
 
 /// The part of a request that goes to one partition.
@@ -47,10 +48,12 @@ result<void> take_failed_parameter(const query_parameter& given,
                                    inquiry_verb verb, int64_t now_ms,
                                    failed_query& query) {
   if (given.name == "state") {
-    query.is_about_waiting = given.value == "waiting";
-    if (!query.is_about_waiting && given.value != "failed")
+    query.is_about_waiting
+      = given.value == "retrying" || given.value == "waiting";
+    query.is_about_failed = given.value == "failed";
+    if (!query.is_about_waiting && !query.is_about_failed)
       return failure{ec::invalid_request,
-                     "parameter state must be waiting or failed", given.name};
+                     "parameter state must be retrying or failed", given.name};
     return {};
   }
   if (verb == inquiry_verb::retry
@@ -83,9 +86,9 @@ result<failed_query> parse_failed_query(std::string_view query,
   failed_query parsed;
   for (const auto& given : parameters)
     EVENTD_TRY(take_failed_parameter(given, verb, now_ms, parsed));
-  if (parsed.is_about_waiting && verb != inquiry_verb::list && !parsed.offset)
+  if (parsed.is_about_waiting && verb == inquiry_verb::drop && !parsed.offset)
     return failure{ec::invalid_request,
-                   "name the waiting event with the parameter offset",
+                   "name the event to give up with the parameter offset",
                    "offset"};
   if (parsed.offset && (parsed.since_ms || parsed.until_ms))
     return failure{ec::invalid_request, "give an offset or times, but not both",
@@ -131,7 +134,9 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
   auto chosen = query.partition.value_or(0);
   if (verb == inquiry_verb::list && query.is_about_waiting)
     verb = inquiry_verb::list_waiting;
-  if (query.since_ms || query.until_ms)
+  else if (query.is_about_waiting && !query.offset)
+    verb = inquiry_verb::retry_waiting;
+  else if (query.since_ms || query.until_ms)
     verb = inquiry_verb::retry_period;
   std::vector<failed_step> steps;
   for (uint32_t i = 0; i < count; ++i) {
@@ -139,7 +144,8 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
       continue;
     failed_step step{key, actors::partition_in((*parts)[i].log), {verb}};
     step.what.is_only_waiting = query.is_about_waiting;
-    if (verb == inquiry_verb::retry_period) {
+    step.what.is_only_failed = query.is_about_failed;
+    if (verb >= inquiry_verb::retry_period) {
       step.what.since_ms = query.since_ms.value_or(0);
       step.what.until_ms = query.until_ms.value_or(INT64_MAX);
     }
@@ -177,6 +183,7 @@ boost::json::object failed_item(const actors::failed_event& event,
   item["type"] = event.cause.type;
   add_attempts(item, event, shown);
   auto waits = step.what.verb == inquiry_verb::list_waiting;
+  item["state"] = waits || event.is_retrying ? "retrying" : "failed";
   item["outcome"] = waits                        ? "waiting"
                     : event.cause.is_dead_letter ? "dead-lettered"
                                                  : "given-up";
@@ -232,12 +239,22 @@ task<result<boost::json::object>> list_failed(http_session& session,
   co_return rest;
 }
 
+failure not_changed(const actors::inquiry_request& what, bool is_removed) {
+  auto which = "the event at offset " + std::to_string(what.first);
+  if (what.is_only_waiting)
+    return {ec::not_found, which + " is not being retried"};
+  if (is_removed)
+    return {ec::offset_trimmed,
+            which + " was removed by retention, and cannot be sent again"};
+  return {ec::not_found,
+          which + " is not among the failed ones"
+            + (what.is_only_failed ? "" : ", nor is it being retried")};
+}
+
 task<result<std::string>> change_failed(http_session& session,
                                         std::vector<failed_step> steps,
                                         std::optional<uint64_t> offset) {
-  uint64_t changed = 0;
-  uint64_t removed = 0;
-  auto was_waiting = false;
+  actors::inquiry_answer all;
   for (const auto& step : steps) {
     auto done = co_await take_step(session.bus(), step);
     if (!done) {
@@ -247,39 +264,36 @@ task<result<std::string>> change_failed(http_session& session,
                       + std::to_string(step.partition.value_or(0));
       co_return why;
     }
-    changed += done->changed;
-    removed += done->removed;
-    was_waiting = done->state == actors::event_state::retrying;
+    done->changed += all.changed;
+    done->removed += all.removed;
+    all = std::move(*done);
   }
-  if (offset && changed == 0) {
-    auto which = "the event at offset " + std::to_string(*offset);
-    if (steps.front().what.is_only_waiting)
-      co_return failure{ec::not_found, which + " is not being retried"};
-    if (removed == 0)
-      co_return failure{
-        ec::not_found,
-        which + " is not among the failed ones, nor is it being retried"};
-    co_return failure{
-      ec::offset_trimmed,
-      which + " was removed by retention, and cannot be sent again"};
-  }
+  if (offset && all.changed == 0)
+    co_return not_changed(steps.front().what, all.removed > 0);
   auto drops = steps.front().what.verb == inquiry_verb::drop;
   boost::json::object answer;
-  if (was_waiting) {
+  if (all.state == actors::event_state::retrying) {
     answer["state"] = "waiting";
-    spdlog::info("subscription {}: the event at offset {} is {} on request",
-                 session.request().key, offset.value_or(0),
+    spdlog::info("subscription {}: {} {} on request", session.request().key,
+                 offset ? fmt::format("the event at offset {} is", *offset)
+                        : fmt::format("{} retrying events are", all.changed),
                  drops ? "given up" : "tried now");
   } else {
     spdlog::info("subscription {}: {} failed events {}", session.request().key,
-                 changed, drops ? "were dropped" : "are sent again");
+                 all.changed, drops ? "were dropped" : "are sent again");
   }
-  answer[drops ? "dropped" : "retried"] = changed;
+  answer[drops ? "dropped" : "retried"] = all.changed;
   if (!drops)
-    answer["removed"] = removed;
-  if (removed > 0)
-    answer["detail"] = "retention has removed " + std::to_string(removed)
+    answer["removed"] = all.removed;
+  if (all.removed > 0)
+    answer["detail"] = "retention has removed " + std::to_string(all.removed)
                        + " of the events, so they cannot be sent again";
+  if (all.changed > 0 && !all.detail.empty())
+    answer["warning"] = all.detail;
+  else if (drops && offset && !steps.front().what.is_only_waiting
+           && !steps.front().what.is_only_failed)
+    answer["warning"] = "without the parameter state, this gives up a retrying "
+                        "event, and forgets it when it is repeated";
   co_return boost::json::serialize(answer);
 }
 

@@ -6,6 +6,7 @@
 
 #include "actors/base/protocol/partition.hpp"
 #include "actors/objects/registry/registry.hpp"
+#include "runtime/base/net/wakeup.hpp"
 #include "runtime/gateway/bus/inquiries.hpp"
 #include "runtime/gateway/bus/losses.hpp"
 #include "runtime/gateway/bus/read_account.hpp"
@@ -18,6 +19,64 @@
 namespace eventd::runtime {
 
 namespace {
+
+/// A pause or seek waits this long for older deliveries. With several nodes,
+/// our tools go to the next one after 5 s.
+constexpr int64_t open_deliveries_wait_ms = 3'000;
+
+enum class cut_by : uint8_t { pause, seek };
+
+/// Counts the deliveries that began before the pause or seek, and have not
+/// ended. Returns none while it is not known.
+task<std::optional<uint64_t>>
+count_open_deliveries(bus& on, const std::vector<subscription_part>& parts,
+                      cut_by cut) {
+  uint64_t open = 0;
+  for (const auto& part : parts) {
+    auto status = co_await on.asks().ask(part.actor, actors::atom::status_v);
+    // The pause may not have reached the actor yet.
+    if (!status
+        || (cut == cut_by::pause && !status->paused
+            && status->low < status->end))
+      co_return std::nullopt;
+    open += cut == cut_by::pause ? status->in_flight
+                                 : status->oldest.open_before_seek;
+  }
+  co_return open;
+}
+
+/// Waits a short while until no older delivery is open, and returns the last
+/// count.
+task<std::optional<uint64_t>> await_open_deliveries(bus& on, std::string key,
+                                                    cut_by cut) {
+  auto end_ms = on.now_ms() + open_deliveries_wait_ms;
+  for (int64_t pause_ms = 2;; pause_ms = std::min<int64_t>(2 * pause_ms, 100)) {
+    auto parts = co_await find_parts(on, key);
+    if (!parts) // It does not run, so it sends nothing.
+      co_return 0;
+    auto open = co_await count_open_deliveries(on, *parts, cut);
+    if (open == 0 || on.now_ms() >= end_ms)
+      co_return open;
+    co_await sleep_ms(pause_ms);
+  }
+}
+
+task<> answer_with_open(http_session& session, std::string_view text,
+                        std::optional<uint64_t> open) {
+  auto& head = session.begin(200);
+  if (open)
+    add_header(head, "Eventd-Open-Deliveries", *open);
+  if (open != 0)
+    add_header(head, "Warning",
+               fmt::format(R"(299 - "{} still open, and may yet arrive; )"
+                           R"(repeat a pause until this warning ends")",
+                           !open        ? "older deliveries may be"
+                           : *open == 1 ? "1 older delivery is"
+                                        : std::to_string(*open)
+                                            + " older deliveries are"));
+  add_header(head, "Content-Type", "application/json");
+  return session.finish(text);
+}
 
 /// Sets or removes the annotation `paused`.
 task<> set_paused(http_session& session, bool paused) {
@@ -35,13 +94,20 @@ task<> set_paused(http_session& session, bool paused) {
     co_return co_await session.fail(changed.error());
   spdlog::info("subscription {} {}", request.key,
                paused ? "paused" : "resumed");
+  std::optional<uint64_t> open;
+  if (paused)
+    open = co_await await_open_deliveries(
+      session.bus(), std::string{request.key}, cut_by::pause);
   auto found = co_await find_subscription(
     session.bus(), std::string{request.key}, /*with_statistics=*/true);
   if (!found)
     co_return co_await session.fail(found.error());
   auto text = boost::json::serialize(
     shown(*found->objects[0], session.base_url(), found->statistics.get()));
-  co_await session.answer_json(text);
+  if (paused)
+    co_await answer_with_open(session, text, open);
+  else
+    co_await session.answer_json(text);
 }
 
 /// One SUBSCRIPTION that a seek moves.
@@ -172,8 +238,9 @@ task<> handle_seek(http_session& session) {
           /*with_statistics=*/false))
       co_await record_loss(session.bus(), found->objects[0], "EventsSkipped",
                            skips);
-  auto text = seek_answer(*moved);
-  co_await session.answer_json(text);
+  auto open = co_await await_open_deliveries(
+    session.bus(), std::string{session.request().key}, cut_by::seek);
+  co_await answer_with_open(session, seek_answer(*moved), open);
 }
 
 } // namespace eventd::runtime

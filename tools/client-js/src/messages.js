@@ -36,7 +36,8 @@ export function failureOf(error) {
   return {
     status: /^[45]\d\d$/.test(status) ? Number(status) : 500,
     // eventd stores no more than this, and refuses half of a surrogate pair.
-    message: String(error?.message ?? error).slice(0, 1024)
+    message: String(error?.message ?? error)
+      .replace(/^(.{512}).{8,}(.{505})$/s, '$1 [...] $2')
       .replace(/\p{Cs}/gu, '?'),
   };
 }

@@ -155,7 +155,12 @@ def failed(context: _context.Context, error: BaseException) -> Message:
         log.error("the handler of %s has failed", what, exc_info=error)
         code = (error.code if isinstance(error, HandlerError)
                 else type(error).__name__)
-        return failure_for(item, code, str(error) or code, 500)
+        text = str(error) or code
+        # A call has a field for the code. A KeyError alone would read "'gbp'".
+        if "event" in item and text != code \
+                and not isinstance(error, HandlerError):
+            text = f"{code}: {text}"
+        return failure_for(item, code, text, 500)
     message = failure_for(item, str(error.code), str(error.message),
                           error.status)
     if "event" in item and error.retry_after is not None:

@@ -24,7 +24,9 @@ Entry = tuple[Message, bytes]
 
 def failure_for(job: Message, code: str, text: str, status: int) -> Message:
     """Returns the message that fails the event or call that `job` names."""
-    text = text[:1024].encode(errors="replace").decode()
+    if len(text) > 1024:
+        text = f"{text[:512]} [...] {text[-505:]}"
+    text = text.encode(errors="replace").decode()
     if "delivery" in job:
         return {"op": "ack", "delivery": job["delivery"], "status": status,
                 "message": text}
