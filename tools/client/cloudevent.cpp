@@ -82,6 +82,8 @@ std::string json_of(const event_fields& x) {
   event.string("type", x.type);
   event.string_if_set("subject", x.subject);
   event.string_if_set("datacontenttype", type);
+  for (const auto& [name, value] : x.extensions)
+    event.string(name, value);
   if (type_is_json && data_is_json)
     event.raw("data", data);
   else if (!type_is_json && data_is_text && !data.empty())

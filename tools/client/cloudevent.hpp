@@ -9,6 +9,8 @@
 
 #include "storage/model/error.hpp"
 #include "tools/client/http_client.hpp"
+#include <utility>
+#include <vector>
 
 /// Events as a tool makes and sends them. Pure; any thread; never blocks.
 namespace eventd::tools {
@@ -21,6 +23,7 @@ struct event_fields {
   std::string subject = {};      ///< Empty: none.
   std::string content_type = {}; ///< Empty: guessed from the data.
   std::string data = {};         ///< Bytes; empty: no data.
+  std::vector<std::pair<std::string, std::string>> extensions = {};
 };
 
 /// The media type of `data`: JSON, text or bytes; empty if there is no data.

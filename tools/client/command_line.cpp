@@ -20,6 +20,7 @@
 
 #include "actors/base/object/duration.hpp"
 #include "runtime/base/config/config.hpp"
+#include "runtime/base/config/help.hpp"
 #include "runtime/base/net/system_trust.hpp"
 #include "runtime/base/text/unicode.hpp"
 #include "storage/model/ascii.hpp"
@@ -38,9 +39,56 @@ extern "C" void request_stop(int signal) {
   std::signal(signal, SIG_DFL);
 }
 
+/// Returns the innermost command that the line names, and its whole name.
+std::pair<const CLI::App*, std::string> last_command(const CLI::App& app) {
+  std::pair last{&app, app.get_name()};
+  while (!last.first->get_subcommands().empty()) {
+    last.first = last.first->get_subcommands().back();
+    last.second += ' ' + last.first->get_name();
+  }
+  return last;
+}
+
+const CLI::App* subcommand_called(const CLI::App& app,
+                                  const std::string& word) {
+  for (const auto* part : app.get_subcommands({}))
+    if (part->check_name(word))
+      return part;
+  return nullptr;
+}
+
+std::string no_command(const CLI::App& app, const std::string& word) {
+  std::string known;
+  for (const auto* part : app.get_subcommands({}))
+    known += (known.empty() ? "" : ", ") + part->get_name();
+  return "'" + word + "' is not a command"
+         + (known.empty() ? "" : "; there are " + known);
+}
+
+/// Other tools put the noun first, as in "channel create". Returns the advice
+/// if the line does that, or else an empty text.
+/// @param words the command line
+std::string advice_on_order(const CLI::App& app, const std::string& unknown,
+                            const std::vector<std::string>& words) {
+  auto chosen = app.get_subcommands();
+  if (chosen.empty())
+    return {};
+  auto known = std::ranges::find_if(
+    words, [&](const auto& word) { return chosen[0]->check_name(word); });
+  auto is_noun = std::ranges::find(words, unknown) < known;
+  auto is_verb = subcommand_called(app, unknown) != nullptr
+                 && chosen[0]->get_require_subcommand_min() > 0
+                 && chosen[0]->get_subcommands().empty();
+  if (known == words.end() || (!is_noun && !is_verb))
+    return {};
+  return "the verb comes first: write '" + app.get_name() + ' '
+         + (is_noun ? *known + ' ' + unknown : unknown + ' ' + *known) + "'";
+}
+
 /// CLI11 reports an unknown command as a missing one, and writes unknown words
 /// in reverse.
-std::string explain(const CLI::App& app, const CLI::ParseError& wrong) {
+std::string explain(const CLI::App& app, const CLI::ParseError& wrong,
+                    const std::vector<std::string>& words) {
   auto unknown = app.remaining(true);
   if (unknown.empty())
     return wrong.what();
@@ -48,15 +96,12 @@ std::string explain(const CLI::App& app, const CLI::ParseError& wrong) {
     if (word == "--token" || word.starts_with("--token="))
       return "other users can see a command line: use --token-file FILE "
              "instead of --token";
-  auto last = &app;
-  while (!last->get_subcommands().empty())
-    last = last->get_subcommands().back();
-  if (last->get_require_subcommand_min() > 0
-      && !unknown.front().starts_with('-')) {
-    std::string known;
-    for (auto x : last->get_subcommands([](auto) { return true; }))
-      known += (known.empty() ? "" : ", ") + x->get_name();
-    return "'" + unknown.front() + "' is not a command; there are " + known;
+  if (const auto& word = unknown.front(); !word.starts_with('-')) {
+    if (auto advice = advice_on_order(app, word, words); !advice.empty())
+      return advice;
+    if (const auto* last = last_command(app).first;
+        last->get_require_subcommand_min() > 0)
+      return no_command(*last, word);
   }
   if (wrong.get_exit_code() != static_cast<int>(CLI::ExitCodes::ExtrasError))
     return wrong.what();
@@ -145,6 +190,7 @@ option command::add_option(const std::string& name, variable value,
                            const std::string& about) const {
   auto add = [&](auto* x) { return parser_->add_option(name, *x, about); };
   auto* added = std::visit(add, value);
+  in_section(added);
   auto is_text = std::holds_alternative<std::string*>(value)
                  || std::holds_alternative<std::vector<std::string>*>(value);
   if (is_text)
@@ -161,12 +207,12 @@ option command::add_option(const std::string& name, variable value,
 
 option command::add_flag(const std::string& name, bool& value,
                          const std::string& about) const {
-  return option{parser_->add_flag(name, value, about)};
+  return in_section(parser_->add_flag(name, value, about));
 }
 
 option command::add_flag(const std::string& name, std::string& value,
                          const std::string& about) const {
-  return option{parser_->add_flag(name, value, about)};
+  return in_section(parser_->add_flag(name, value, about));
 }
 
 command command::add_choice(const std::string& name,
@@ -176,7 +222,33 @@ command command::add_choice(const std::string& name,
 
 command command::add_subcommand(const std::string& name,
                                 const std::string& about) const {
-  return {parser_->add_subcommand(name, about), chosen_};
+  auto* added = parser_->add_subcommand(name, about);
+  return {added->group(section_.empty() ? "Subcommands" : section_), chosen_};
+}
+
+command command::section(std::string title) const {
+  auto same = *this;
+  same.section_ = std::move(title);
+  return same;
+}
+
+option command::in_section(CLI::Option* added) const {
+  return option{section_.empty() ? added : added->group(section_)};
+}
+
+result<std::string>
+command::help_of(const std::vector<std::string>& words) const {
+  const auto* found = parser_;
+  auto name = found->get_name();
+  for (const auto& word : words) {
+    const auto* part = subcommand_called(*found, word);
+    if (part == nullptr)
+      return failure{ec::invalid_config, no_command(*found, word)};
+    found = part;
+    name += ' ' + part->get_name();
+  }
+  return found->get_formatter()->make_help(found, name,
+                                           CLI::AppFormatMode::Normal);
 }
 
 void command::require_subcommand() const {
@@ -218,6 +290,7 @@ int run_program(const std::string& name, const std::string& about, int argc,
                 const std::function<void(command)>& define) {
   runtime::find_system_authorities();
   CLI::App app{about, name};
+  runtime::use_help_layout(app);
   app.set_version_flag("--version", name + ' ' + runtime::version_number(),
                        "Print the version and exit");
   action chosen;
@@ -229,8 +302,12 @@ int run_program(const std::string& name, const std::string& about, int argc,
   } catch (const CLI::Success& asked) {
     return app.exit(asked);
   } catch (const CLI::ParseError& wrong) {
-    std::cerr << app.get_name() << ": " << explain(app, wrong) << "\nSee '"
-              << app.get_name() << " --help'.\n";
+    if (argc == 1)
+      std::cerr << app.help();
+    else
+      std::cerr << name << ": "
+                << printable(explain(app, wrong, {argv + 1, argv + argc}))
+                << "\nSee '" << last_command(app).second << " --help'.\n";
     return static_cast<int>(exit_code::usage);
   }
   if (!chosen) {

@@ -74,6 +74,11 @@ public:
   option add_flag(const std::string& name, std::string& value,
                   const std::string& about) const;
 
+  /// Returns the same command. The help lists the options and subcommands that
+  /// are added through it under this title. That of subcommands must end in
+  /// "commands", because the shell completion looks for that.
+  command section(std::string title) const;
+
   /// Adds a group of options, of which exactly one must be given.
   command add_choice(const std::string& name, const std::string& about) const;
 
@@ -96,9 +101,16 @@ public:
   /// Whether the command line has this option.
   bool has(const std::string& name) const;
 
+  /// Returns the help of the subcommand that these words name.
+  /// @errors `ec::invalid_config`: there is none
+  result<std::string> help_of(const std::vector<std::string>& words) const;
+
 private:
+  option in_section(CLI::Option* added) const;
+
   CLI::App* parser_;
   action* chosen_;
+  std::string section_ = {};
 };
 
 /// Ends the parsing with a usage error. Only for `command::when_parsed`.

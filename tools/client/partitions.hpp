@@ -37,6 +37,14 @@ struct partition_span {
     return is_from_earliest ? "earliest" : std::to_string(first);
   }
 
+  /// Returns the range with its start in this partition.
+  event_range start_of(event_range range, size_t partition) const {
+    range.partition = static_cast<int64_t>(partition);
+    range.from = from();
+    range.epoch = epoch;
+    return range;
+  }
+
   uint64_t size() const { return end > first ? end - first : 0; }
 
   friend bool operator==(const partition_span&, const partition_span&)

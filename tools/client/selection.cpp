@@ -74,6 +74,23 @@ result<std::string> filter_sql(const std::string& text) {
   return pair->sql();
 }
 
+result<std::optional<uint64_t>> find_last(uint64_t first, uint64_t end,
+                                          uint64_t count,
+                                          const offsets_between& read) {
+  // The offsets of one step are kept in memory.
+  constexpr uint64_t step_max = 1 << 20;
+  for (auto step = count; first < end; end -= step, step *= 4) {
+    step = std::min({step, step_max, end - first});
+    // "earliest" stays valid while retention removes events.
+    auto from = end - step > first ? std::optional{end - step} : std::nullopt;
+    auto offsets = EVENTD_TRY(read(from, end));
+    if (offsets.size() >= count)
+      return std::optional{offsets[offsets.size() - count]};
+    count -= offsets.size();
+  }
+  return std::optional<uint64_t>{};
+}
+
 result<void> check_exact(const std::string& key, const std::string& value,
                          const std::string& sql_flag) {
   if (value.find('*') == value.npos)

@@ -7,6 +7,9 @@
 #include <string_view>
 
 #include "storage/model/error.hpp"
+#include <functional>
+#include <optional>
+#include <vector>
 
 /// Reads the flags that select events. Pure; any thread.
 namespace eventd::tools {
@@ -34,6 +37,18 @@ result<std::string> parse_ago(const std::string& flag, std::string_view text,
 
 /// Reads --to as `parse_place` does. For a duration, its error names --until.
 result<std::string> parse_end(std::string_view text);
+
+/// Returns the offsets of the matching events in a part of a range.
+/// Its first argument is none for the first part of the whole range.
+using offsets_between = std::function<result<std::vector<uint64_t>>(
+  std::optional<uint64_t> first, uint64_t end)>;
+
+/// Finds the first of the last `count` matches for --last. It searches
+/// backwards, so the rest of a long log costs nothing. Returns none if there
+/// are fewer.
+result<std::optional<uint64_t>> find_last(uint64_t first, uint64_t end,
+                                          uint64_t count,
+                                          const offsets_between& read);
 
 /// Refuses a VALUE with a star, which KEY=VALUE would compare as it is.
 /// @param sql_flag the flag that takes SQL, for the advice

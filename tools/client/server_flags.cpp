@@ -111,7 +111,8 @@ bool keeps_secrets(const url& x) {
 
 } // namespace
 
-void add_server_flags(command to, server_flags& out) {
+void add_server_flags(command program, server_flags& out) {
+  auto to = program.section("Server");
   // An unset shell variable must not silently select another identity.
   constexpr auto unnamed = "needs the name of a file";
   to.add_option("--server", &out.url,

@@ -20,7 +20,7 @@ struct server_flags {
 };
 
 /// Adds --server, --kubeconfig, --token-file and --ca.
-void add_server_flags(command to, server_flags& out);
+void add_server_flags(command program, server_flags& out);
 
 struct chosen_server {
   url address = {};      ///< Includes the credentials for this server.

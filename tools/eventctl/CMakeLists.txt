@@ -1,5 +1,16 @@
+set(completion ${CMAKE_SOURCE_DIR}/tools/debian/completion)
+add_custom_command(OUTPUT bash_completion.cpp DEPENDS ${completion}
+  COMMAND ${CMAKE_COMMAND} -DINPUT=${completion} -DOUTPUT=bash_completion.cpp
+    -DHEADER=tools/eventctl/completion.hpp -DFUNCTION=eventd::eventctl::bash_completion
+    -P ${CMAKE_SOURCE_DIR}/tools/cmake/embed_text.cmake)
+add_library(eventd_completion_files STATIC bash_completion.cpp)
+target_link_libraries(eventd_completion_files PRIVATE eventd_rules)
+
+find_library(CSV_LIBRARY csv REQUIRED)
+
 eventd_module(NAME eventctl_tool
   PUBLIC eventd::client eventd::runtime yaml-cpp
+  PRIVATE eventd_completion_files ${CSV_LIBRARY}
   PRECOMPILED)
 
 add_executable(eventctl main.cpp)

@@ -30,13 +30,14 @@ using tools::exit_code;
 struct apply_options {
   file_options files;
   std::string validate = "strict";
+  std::string dry_run = "none";
 };
 
-/// As the API writes it: "Strict".
-std::string validation_of(const apply_options& x) {
-  auto out = x.validate;
-  out.front() = ascii::upper(out.front());
-  return out;
+std::string apply_query(const apply_options& x) {
+  auto validation = x.validate; // The API writes "Strict".
+  validation.front() = ascii::upper(validation.front());
+  return "?fieldValidation=" + validation
+         + (x.dry_run == "none" ? "" : "&dryRun=All");
 }
 
 struct applied {
@@ -47,7 +48,7 @@ struct applied {
 /// Sends one document; answers what became of it.
 result<applied> apply_one(tools::http_client& server, discovery& kinds,
                           const manifest& x, const std::string& ns,
-                          const std::string& validation) {
+                          const std::string& query) {
   auto kind = kinds.find_manifest(x.api_version, x.kind);
   if (!kind)
     return kind.error();
@@ -60,7 +61,7 @@ result<applied> apply_one(tools::http_client& server, discovery& kinds,
   auto body = with_record(x.body.as_object());
   auto answer
     = server.call({.method = "PATCH",
-                   .target = path + "?fieldValidation=" + validation,
+                   .target = path + query,
                    .headers = {{"Content-Type", "application/apply-patch+yaml"},
                                {"Accept", "application/json"}},
                    .body = boost::json::serialize(body),
@@ -90,10 +91,11 @@ exit_code apply_all(const globals& shared, const apply_options& x) {
   tally outcome;
   for (auto& each : *manifests) {
     auto done
-      = apply_one(*server, kinds, each, shared.scope.ns(), validation_of(x));
+      = apply_one(*server, kinds, each, shared.scope.ns(), apply_query(x));
     if (done) {
       outcome.succeeded();
-      std::cout << each.qualified() << ' ' << word_of(done->what) << std::endl;
+      std::cout << each.qualified() << ' ' << word_of(done->what)
+                << (x.dry_run == "none" ? "" : " (dry run)") << std::endl;
       for (auto& warning : done->warnings)
         std::cerr << "warning: " << each.qualified() << ": " << warning << '\n';
       continue;
@@ -126,6 +128,10 @@ void add_apply(tools::command app, const globals& shared) {
                 "them with a warning, ignore drops them silently")
     .one_of({"strict", "warn", "ignore"})
     .show_default();
+  command
+    .add_flag("--dry-run{server}", x->dry_run,
+              "Let the server check the manifests and warn, but change nothing")
+    .one_of({"server", "none"});
   command.runs([&shared, x] { return apply_all(shared, *x); });
 }
 

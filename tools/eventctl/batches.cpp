@@ -28,8 +28,8 @@ constexpr std::string_view between = " \t\r\n,[]\x1e";
 
 } // namespace
 
-result<std::vector<event_group>> groups_of(std::string_view text) {
-  std::vector<event_group> out;
+result<std::vector<file_record>> records_of(std::string_view text) {
+  std::vector<file_record> out;
   size_t line = 1;
   for (size_t at = 0;;) {
     auto begin = std::min(text.find_first_not_of(between, at), text.size());
@@ -47,17 +47,25 @@ result<std::vector<event_group>> groups_of(std::string_view text) {
       auto where = runtime::failure_at(text, begin + in.position(), problem);
       return failure{ec::invalid_event, where.detail};
     }
-    if (out.empty() || out.back().lines.size() == events_max
-        || out.back().bytes + event.raw.size() > bytes_max)
-      out.emplace_back();
-    auto& group = out.back();
-    group.events.push_back(event.raw);
-    group.bytes += event.raw.size() + 1;
-    group.lines.push_back(line);
+    out.push_back({event.raw, line});
     line += static_cast<size_t>(
       std::count(event.raw.begin(), event.raw.end(), '\n'));
     at = begin + event.raw.size();
   }
+}
+
+std::vector<event_group> groups_of(std::span<const file_record> events) {
+  std::vector<event_group> out;
+  for (auto [json, line] : events) {
+    if (out.empty() || out.back().lines.size() == events_max
+        || out.back().bytes + json.size() > bytes_max)
+      out.emplace_back();
+    auto& group = out.back();
+    group.events.push_back(json);
+    group.bytes += json.size() + 1;
+    group.lines.push_back(line);
+  }
+  return out;
 }
 
 result<tools::http_request> request_for(const event_group& x,

@@ -11,6 +11,7 @@
 #include "storage/model/error.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/repeat_marker.hpp"
+#include <span>
 
 namespace eventd::eventctl {
 
@@ -21,12 +22,21 @@ struct event_group {
   std::vector<size_t> lines; ///< Where each begins, from 1.
 };
 
-/// Cuts a text of events into groups that a server takes by default. Events
-/// stand one a line, or as other tools leave them: over several lines, with
-/// commas between, in an array, with the marks of the server that they were
-/// read from. The groups point into the text. Pure; any thread.
+/// One JSON object of a file.
+struct file_record {
+  std::string_view json;
+  size_t line = 0; ///< Where it begins, from 1.
+};
+
+/// Finds the objects in a text. They stand one a line, or as other tools leave
+/// them: over several lines, with commas between, in an array, with the marks
+/// of the server that they were read from. They point into the text. Pure; any
+/// thread.
 /// @errors `ec::invalid_event`, with the line: not a JSON object
-result<std::vector<event_group>> groups_of(std::string_view text);
+result<std::vector<file_record>> records_of(std::string_view text);
+
+/// Cuts events into groups that a server takes by default. Pure; any thread.
+std::vector<event_group> groups_of(std::span<const file_record> events);
 
 /// Turns the server's refusal of a group, which counts events, into one of the
 /// file, which has lines: "event [2] of the batch: no id" is "line 7: no id".

@@ -38,6 +38,26 @@ auto parse_node(const std::string& text) {
   return runtime::parse_node_id(text.substr(text.starts_with("node/") ? 5 : 0));
 }
 
+/// Describes a node that runs alone, and so has refused the route of a cluster.
+result<json::value> lone_node(tools::http_client& server,
+                              const failure& refusal) {
+  auto version = fetch(server, "/version");
+  if (!version || text_at(*version, {"eventd"}).empty())
+    return refusal;
+  json::object node{{"id", 1},
+                    {"address", server.address().authority},
+                    {"self", true},
+                    {"version", text_at(*version, {"eventd"})}};
+  // The node's warnings follow the first semicolon of its refusal.
+  if (auto more = refusal.detail.find("; "); more != std::string::npos)
+    node["warnings"].emplace_array().emplace_back(
+      refusal.detail.substr(more + 2));
+  json::object view{{"standalone", true}};
+  view["nodes"].emplace_array().push_back(std::move(node));
+  view["shards"].emplace_array();
+  return json::value(std::move(view));
+}
+
 exit_code show(const globals& shared) {
   auto format = format_of(shared);
   if (format == output_format::name)
@@ -46,6 +66,8 @@ exit_code show(const globals& shared) {
   if (!server)
     return tools::report(server.error());
   auto answer = fetch(*server, cluster_path);
+  if (!answer && answer.error() == ec::not_found)
+    answer = lone_node(*server, answer.error());
   if (!answer)
     return tools::report(answer.error());
   auto& found = *answer;
@@ -58,7 +80,10 @@ exit_code show(const globals& shared) {
     break;
   default:
     std::cout << to_text(node_rows(found), colors_of(shared)) << '\n'
-              << to_text(shard_rows(found), colors_of(shared));
+              << (find_at(found, {"standalone"})
+                    ? "This node runs alone, so it has the only copy of the "
+                      "data.\n"
+                    : to_text(shard_rows(found), colors_of(shared)));
   }
   std::cout.flush();
   for (const auto& node : array_at(found, {"nodes"}))
@@ -86,8 +111,9 @@ struct endings {
 };
 
 /// Sends one change and waits until it is done.
-exit_code change(const globals& shared, const tools::http_request& request,
-                 const std::string& id, const endings& ends) {
+exit_code change_cluster(const globals& shared,
+                         const tools::http_request& request,
+                         const std::string& id, const endings& ends) {
   tools::client_options how;
   how.answer_timeout = change_timeout;
   auto server = client_of(shared, how);
@@ -116,12 +142,12 @@ exit_code add(const globals& shared, const std::string& text) {
   json::object body;
   body["id"] = *node;
   body["address"] = address->text();
-  return change(shared,
-                {"POST",
-                 nodes_path,
-                 {{"Content-Type", "application/json"}},
-                 json::serialize(body)},
-                std::to_string(*node), {"added", "added", "added"});
+  return change_cluster(shared,
+                        {"POST",
+                         nodes_path,
+                         {{"Content-Type", "application/json"}},
+                         json::serialize(body)},
+                        std::to_string(*node), {"added", "added", "added"});
 }
 
 /// Whether the person means it. Without anybody to ask: no.
@@ -143,8 +169,9 @@ exit_code remove(const globals& shared, const std::string& text, bool yes) {
     std::cerr << "\nnothing was changed; --yes removes without asking\n";
     return exit_code::usage;
   }
-  return change(shared, {"DELETE", std::string{nodes_path} + '/' + id, {}, {}},
-                id, {"removed", "removed", "removed"});
+  return change_cluster(shared,
+                        {"DELETE", std::string{nodes_path} + '/' + id, {}, {}},
+                        id, {"removed", "removed", "removed"});
 }
 
 exit_code replace(const globals& shared, const std::string& text) {
@@ -152,7 +179,7 @@ exit_code replace(const globals& shared, const std::string& text) {
   if (!node)
     return tools::report(node.error());
   auto id = std::to_string(*node);
-  return change(
+  return change_cluster(
     shared, {"POST", std::string{nodes_path} + '/' + id + "/replace", {}, {}},
     id,
     {"replaced", "is in its place: there is nothing to replace",
@@ -165,11 +192,12 @@ exit_code cordon(const globals& shared, const std::string& text, bool is_on) {
     return tools::report(node.error());
   auto id = std::to_string(*node);
   std::string done = is_on ? "cordoned" : "uncordoned";
-  return change(shared,
-                {.method = is_on ? "POST" : "DELETE",
-                 .target = std::string{nodes_path} + '/' + id + "/cordon",
-                 .is_repeatable = true},
-                id, {done, "already " + done, done});
+  return change_cluster(
+    shared,
+    {.method = is_on ? "POST" : "DELETE",
+     .target = std::string{nodes_path} + '/' + id + "/cordon",
+     .is_repeatable = true},
+    id, {done, "already " + done, done});
 }
 
 struct stop_question {

@@ -9,11 +9,11 @@ namespace {
 
 constexpr auto footer = R"(Examples:
   eventctl create channel orders
-  eventctl apply -f channel.yaml
-  eventctl get channels -A
-  eventctl publish orders --data '{"n":1}'
-  eventctl watch shop/orders
-  eventctl call default/agents --all --data @rules.json
+  eventctl publish orders --type order.placed --data '{"apples": 3}'
+  eventctl create subscription billing --channel orders --sink http://HOST/
+  eventctl get subscriptions
+  eventctl failed list billing
+  eventctl help publish
 
 Exit codes: 0 done, 1 error, 2 usage, 3 not found, 4 refused, 5 unreachable,
 6 some of it failed, 7 the called member failed, 8 the outcome is unknown.)";
@@ -40,28 +40,20 @@ void add_commands(tools::command app, globals& shared) {
     .one_of({"table", "json", "yaml", "wide", "name"});
   app.add_flag("--no-color", shared.no_color,
                "Do not use colours, as with NO_COLOR");
-  add_apply(app, shared);
-  add_create(app, shared);
-  add_get(app, shared);
-  add_describe(app, shared);
-  add_remove(app, shared);
-  add_publish(app, shared);
-  add_read(app, shared);
-  add_watch(app, shared);
-  add_members(app, shared);
-  add_call(app, shared);
-  add_work(app, shared);
-  add_drain(app, shared);
-  add_subscription(app, shared);
-  add_failed(app, shared);
-  add_scheduled(app, shared);
-  add_queue_commands(app, shared);
-  add_trace(app, shared);
-  add_cluster(app, shared);
-  add_backup(app, shared);
-  add_reclaim(app, shared);
-  add_log_level(app, shared);
-  add_kubeconfig(app, shared);
+  using adder = void (*)(tools::command, const globals&);
+  auto add = [&](const char* title, std::initializer_list<adder> commands) {
+    for (auto add_one : commands)
+      add_one(app.section(title), shared);
+  };
+  add("Object commands", {add_create, add_update, add_apply, add_get,
+                          add_describe, add_remove, add_logs});
+  add("Event commands", {add_publish, add_read, add_watch, add_scheduled});
+  add("Delivery commands", {add_failed, add_trace, add_subscription});
+  add("Group commands", {add_members, add_call, add_work, add_drain});
+  add("Queue commands", {add_queue_commands});
+  add("Administration commands",
+      {add_cluster, add_backup, add_reclaim, add_log_level, add_kubeconfig});
+  add("Other commands", {add_about});
 }
 
 } // namespace eventd::eventctl

@@ -17,7 +17,15 @@ void add_apply(tools::command app, const globals& shared);
 /// Adds `create`, which makes the usual objects and tokens from flags.
 void add_create(tools::command app, const globals& shared);
 void add_create_user(tools::command create, const globals& shared);
-void add_create_webhook_source(tools::command create, const globals& shared);
+
+/// Adds `update`, which changes only what the flags of `create` name.
+void add_update(tools::command app, const globals& shared);
+
+/// Adds `logs`, which prints the output of a Pod.
+void add_logs(tools::command app, const globals& shared);
+
+/// Adds `help`, `version` and `completion`.
+void add_about(tools::command app, const globals& shared);
 
 /// Adds `get`: lists resources, or shows one.
 void add_get(tools::command app, const globals& shared);
@@ -52,7 +60,7 @@ void add_drain(tools::command app, const globals& shared);
 /// Adds `subscription pause|resume|seek`.
 void add_subscription(tools::command app, const globals& shared);
 
-/// Adds `failed list|retry|drop`.
+/// Adds `failed list|retry|give-up|forget|drop`.
 void add_failed(tools::command app, const globals& shared);
 
 /// Adds `scheduled list|cancel`.

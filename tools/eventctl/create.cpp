@@ -10,6 +10,7 @@
 #include "tools/eventctl/references.hpp"
 #include "tools/eventctl/shorthand.hpp"
 #include "tools/eventctl/table.hpp"
+#include <algorithm>
 
 namespace eventd::eventctl {
 
@@ -22,13 +23,6 @@ constexpr auto eventing_api = "eventing.knative.dev/v1";
 
 field_value duration_field(const std::string& text) {
   return as_field(iso_duration(text));
-}
-
-field_value count_field(const std::string& text) {
-  if (auto count = parse_number(text))
-    return json::value(*count);
-  return failure{ec::invalid_config,
-                 "'" + text + "' is not a number from 0 up"};
 }
 
 field_value size_field(const std::string& text) {
@@ -88,25 +82,7 @@ void add_delivery_flags(creation& x) {
 }
 
 void add_log_flags(creation& x) {
-  x.flags.add("--retention-age,--retention", setting("retention-age"),
-              "How long to keep events, such as 12h or forever; default: 7d",
-              [](const std::string& text) {
-                return ascii::iequals(text, "forever")
-                         ? field_value{json::value("forever")}
-                         : duration_field(text);
-              });
-  x.flags.add("--retention-bytes", setting("retention-bytes"),
-              "How much data to keep, such as 10Gi", size_field);
-  x.flags.add("--retention-events", setting("retention-events"),
-              "How many events to keep");
-  x.flags.add(
-    "--dedup-window", setting("dedup-window"),
-    "Dedup window: how long to drop duplicates, by source and id; default: 2m",
-    duration_field);
-  x.flags
-    .add("--protect", setting("protect"),
-         "true refuses to delete it, or to shorten its retention")
-    .one_of({"true", "false"});
+  add_retention_flags(x, "7d");
   x.flags
     .add("--durability", setting("durability"),
          "memory loses the events when the node stops; default: fsync")
@@ -121,18 +97,40 @@ void add_broker_flags(creation& x) {
   add_log_flags(x);
 }
 
+/// The parts of a filter must all match, so an update replaces them together.
+void erase_filter(const creation& x, json::object& stored) {
+  auto is_unset = std::ranges::any_of(x.unset, [](const std::string& flag) {
+    return flag.find("filter") != flag.npos;
+  });
+  if (is_unset || x.command.has("--filter") || x.command.has("--filter-sql"))
+    for (const auto& field : std::vector<manifest_flags::path>{
+           {"spec", "filter"}, {"spec", "filters"}, setting("filter")})
+      erase_field(stored, field);
+}
+
+void add_filter_flags(creation& x) {
+  x.flags.add_list(
+    "--filter", {"spec", "filter"},
+    "Deliver only events that match KEY=VALUE, or CloudEvents SQL such as "
+    "'data.total > 100'; may be repeated",
+    [](const std::string& text, json::value& all) {
+      (all.is_array() ? all.get_array() : all.emplace_array())
+        .emplace_back(text);
+      return result<void>{};
+    });
+  x.flags.add("--filter-sql", setting("filter"), "The same, for SQL only");
+  x.prepare = [&x](json::object& stored) { erase_filter(x, stored); };
+}
+
 void add_follower_flags(creation& x) {
-  x.flags
-    .add("-s,--sink", {"spec", "subscriber"},
-         "Subscriber: a URL, channel:NAME, broker:NAME, group:NAME, "
-         "queue:NAME, sequence:NAME, parallel:NAME, service:NAME, ksvc:NAME "
-         "for a Knative Service, or the NAME of one that exists",
-         sink_reader(x))
-    .required();
-  x.flags.add_pairs("--filter", {"spec", "filter", "attributes"},
-                    "deliver only events with this attribute");
-  x.flags.add("--filter-sql", setting("filter"),
-              "Deliver only events that match this CloudEvents SQL");
+  x.require_to_create(
+    x.flags.add("-s,--sink", {"spec", "subscriber"},
+                "Subscriber: a URL, channel:NAME, broker:NAME, group:NAME, "
+                "queue:NAME, sequence:NAME, parallel:NAME, service:NAME, "
+                "ksvc:NAME for a Knative Service, or the NAME of one that "
+                "exists",
+                sink_reader(x)));
+  add_filter_flags(x);
   x.flags.add("--start", setting("start"),
               "First event: latest (default), earliest, OFFSET or a time such "
               "as 2026-01-31T12:00:00Z");
@@ -140,11 +138,17 @@ void add_follower_flags(creation& x) {
     .add("--ordering", setting("ordering"),
          "Delivery ordering; default: unordered")
     .one_of({"unordered", "ordered", "by-key"});
+  x.flags.add("--max-in-flight", setting("max-in-flight"),
+              "Concurrent requests; default: 32");
+  x.flags.add("--rate", setting("rate"),
+              "Requests a second; default: no limit");
   x.flags
     .add("--delivery-profile", setting("delivery-profile"),
          "webhook sends application/json, and retries each failure for three "
          "days")
     .one_of({"webhook"});
+  x.flags.add("--token-secret", setting("token-secret"),
+              "Secret with a bearer token for each request");
   x.flags.add("--signing-secret", setting("signing-secret"),
               "Secret with keys that sign each request");
   x.flags.add("--headers-secret", setting("headers-secret"),
@@ -154,17 +158,18 @@ void add_follower_flags(creation& x) {
 }
 
 void add_subscription_flags(creation& x) {
-  x.flags
-    .add("--channel", {"spec", "channel"},
-         "Channel to subscribe to, in the same namespace: NAME, or imc:NAME",
-         [&x](const std::string& text) {
-           return as_field(log_beside(x, "channel", text));
-         })
-    .required();
+  x.require_to_create(x.flags.add(
+    "--channel", {"spec", "channel"},
+    "Channel to subscribe to, in the same namespace: NAME, or imc:NAME",
+    [&x](const std::string& text) {
+      return as_field(log_beside(x, "channel", text));
+    }));
   add_follower_flags(x);
   x.flags.add("--sink-reply", {"spec", "reply"},
               "Sink for the subscriber's replies", sink_reader(x));
-  x.finish = move_filter_to_sql;
+  x.finish = [](json::object& manifest) {
+    return place_filters(manifest, /*is_trigger=*/false);
+  };
   x.command.alias("sub");
 }
 
@@ -173,9 +178,10 @@ void add_trigger_flags(creation& x) {
               "Broker to subscribe to, in the same namespace; default: default",
               [&x](const std::string& text) { return broker_field(x, text); });
   add_follower_flags(x);
-  x.finish = [](json::object& manifest) {
-    manifest["spec"].as_object().emplace("broker", "default");
-    return result<void>{};
+  x.finish = [&x](json::object& manifest) {
+    if (!x.is_update)
+      manifest["spec"].as_object().emplace("broker", "default");
+    return place_filters(manifest, /*is_trigger=*/true);
   };
 }
 
@@ -209,7 +215,77 @@ void add_token(tools::command parent, const globals& shared) {
   };
 }
 
+std::vector<creatable> creatable_kinds() {
+  return {
+    {messaging_api, "Channel", "a Channel, which stores events in order",
+     "  eventctl create channel orders -n shop\n"
+     "  eventctl create channel shop/clicks --retention-age 12h "
+     "--retention-bytes 10Gi",
+     "  eventctl update channel orders --retention-age 30d --protect true",
+     add_log_flags},
+    {messaging_api, "Subscription",
+     "a Subscription, which delivers the events of a Channel",
+     "  eventctl create subscription billing --channel orders \\\n"
+     "    --sink http://127.0.0.1:9101/\n"
+     "  eventctl create subscription jobs --channel orders --start "
+     "earliest \\\n    --sink group:workers --retry 5 --sink-dead-letter "
+     "channel:dead",
+     "  eventctl update subscription billing --sink http://127.0.0.1:9102/\n"
+     "  eventctl update subscription billing --rate 50 --unset filter",
+     add_subscription_flags},
+    {eventing_api, "Broker",
+     "a Broker, whose Triggers select events by their attributes",
+     "  eventctl create broker default --retention-age 30d",
+     "  eventctl update broker default --retention-age forever",
+     add_broker_flags},
+    {eventing_api, "Trigger",
+     "a Trigger, which delivers matching events of a Broker",
+     "  eventctl create trigger paid --filter type=order.paid \\\n"
+     "    --sink http://127.0.0.1:9101/\n"
+     "  eventctl create trigger large --broker shop --sink channel:large "
+     "\\\n    --filter 'data.total > 100'",
+     "  eventctl update trigger paid --filter type=order.settled",
+     add_trigger_flags},
+    webhook_source_kind(),
+    queue_kind(),
+    secret_kind(),
+    {"v1", "ServiceAccount", "an identity for an application",
+     "  eventctl create serviceaccount shop",
+     "  eventctl update serviceaccount shop --label team=sales",
+     [](creation&) {}}};
+}
+
 } // namespace
+
+field_value count_field(const std::string& text) {
+  if (auto count = parse_number(text))
+    return json::value(*count);
+  return failure{ec::invalid_config,
+                 "'" + text + "' is not a number from 0 up"};
+}
+
+void add_retention_flags(creation& x, const std::string& default_age) {
+  x.flags.add("--retention-age,--retention", setting("retention-age"),
+              "How long to keep events, such as 12h or forever; default: "
+                + default_age,
+              [](const std::string& text) {
+                return ascii::iequals(text, "forever")
+                         ? field_value{json::value("forever")}
+                         : duration_field(text);
+              });
+  x.flags.add("--retention-bytes", setting("retention-bytes"),
+              "How much data to keep, such as 10Gi", size_field);
+  x.flags.add("--retention-events", setting("retention-events"),
+              "How many events to keep");
+  x.flags.add(
+    "--dedup-window", setting("dedup-window"),
+    "Dedup window: how long to drop duplicates, by source and id; default: 2m",
+    duration_field);
+  x.flags
+    .add("--protect", setting("protect"),
+         "true refuses to delete it, or to shorten its retention")
+    .one_of({"true", "false"});
+}
 
 void add_create(tools::command app, const globals& shared) {
   auto parent
@@ -218,39 +294,25 @@ void add_create(tools::command app, const globals& shared) {
   parent.footer(
     "Examples:\n  eventctl create channel orders\n"
     "  eventctl create subscription billing --channel orders --sink "
-    "http://127.0.0.1:9101/\n"
+    "http://HOST/\n"
     "  eventctl create broker default --dry-run >broker.yaml");
-  add_kind(parent, shared, messaging_api, "Channel",
-           "Create a Channel, which stores events in order",
-           "  eventctl create channel orders -n shop\n"
-           "  eventctl create channel shop/clicks --retention-age 12h "
-           "--retention-bytes 10Gi",
-           add_log_flags);
-  add_kind(parent, shared, messaging_api, "Subscription",
-           "Deliver the events of a Channel to a sink",
-           "  eventctl create subscription billing --channel orders "
-           "--sink http://127.0.0.1:9101/\n"
-           "  eventctl create subscription jobs --channel orders --start "
-           "earliest \\\n    --sink group:workers --retry 5 --sink-dead-letter "
-           "channel:dead",
-           add_subscription_flags);
-  add_kind(parent, shared, eventing_api, "Broker",
-           "Create a Broker, whose Triggers select events by their attributes",
-           "  eventctl create broker default --retention-age 30d",
-           add_broker_flags);
-  add_kind(parent, shared, eventing_api, "Trigger",
-           "Deliver matching events of a Broker to a sink",
-           "  eventctl create trigger paid --filter type=order.paid "
-           "--sink http://127.0.0.1:9101/\n"
-           "  eventctl create trigger large --broker shop --sink channel:large "
-           "\\\n    --filter-sql 'data.total > 100'",
-           add_trigger_flags);
-  add_kind(parent, shared, "v1", "ServiceAccount",
-           "Create an identity for an application",
-           "  eventctl create serviceaccount shop", [](creation&) {});
-  add_create_webhook_source(parent, shared);
+  for (const auto& kind : creatable_kinds())
+    add_kind(parent, shared, kind, /*is_update=*/false);
   add_token(parent, shared);
   add_create_user(parent, shared);
+}
+
+void add_update(tools::command app, const globals& shared) {
+  auto parent = app.add_subcommand(
+    "update", "Change some settings of an object, and keep all others");
+  parent.require_subcommand();
+  parent.footer("Examples:\n"
+                "  eventctl update channel orders --retention-age 30d\n"
+                "  eventctl update subscription billing --retry 5\n\n"
+                "For other kinds, edit the output of 'eventctl get KIND NAME "
+                "--export -o yaml',\nand pass it to 'eventctl apply -f'.");
+  for (const auto& kind : creatable_kinds())
+    add_kind(parent, shared, kind, /*is_update=*/true);
 }
 
 } // namespace eventd::eventctl

@@ -49,7 +49,7 @@ field_value secret_from_file(creation& x, const std::string& path) {
   return secret_selector(name, webhook_secret_key);
 }
 
-/// Whether an earlier source of this name has left the Secret behind.
+/// Whether the Secret belongs to this source, or to an earlier one of its name.
 bool is_left_by(const json::value& secret, const std::string& source) {
   boost::system::error_code missing;
   const auto* owner
@@ -69,13 +69,17 @@ result<void> store_secret(creation& x, const json::value& source) {
                  {"uid", text_at(source, {"metadata", "uid"})}});
   auto all = "/api/v1/namespaces/" + x.ns + "/secrets";
   auto own = all + '/' + text_at(secret, {"metadata", "name"});
-  if (auto old = fetch(*x.server, own); old && is_left_by(*old, name))
+  auto old = fetch(*x.server, own);
+  auto replaces = old && is_left_by(*old, name);
+  // The Secret of an earlier source may be deleted at any moment.
+  if (replaces && !x.is_update)
     if (auto gone = x.server->call({.method = "DELETE", .target = own});
         !gone && gone.error() != ec::not_found)
       return gone.error();
+  auto is_put = replaces && x.is_update;
   auto stored
-    = x.server->call({.method = "POST",
-                      .target = all,
+    = x.server->call({.method = is_put ? "PUT" : "POST",
+                      .target = is_put ? own : all,
                       .headers = {{"Content-Type", "application/json"}},
                       .body = json::serialize(secret)});
   if (stored)
@@ -126,8 +130,8 @@ result<std::string> complete_source(creation& x, const json::value& source) {
   auto path = x.what.path(x.ns) + '/' + name;
   if (auto ok = x.companion ? store_secret(x, source) : result<void>{}; !ok) {
     auto why = ok.error();
-    if (!x.server->call({.method = "DELETE", .target = path}))
-      why.detail += "; the WebhookSource exists without its Secret";
+    if (x.is_update || !x.server->call({.method = "DELETE", .target = path}))
+      why.detail += "; the WebhookSource exists without this Secret";
     return why;
   }
   auto url = text_at(await_source(x, path), {"status", "url"});
@@ -147,13 +151,13 @@ void add_place_flags(creation& x, const std::string& attribute) {
 
 void add_webhook_flags(creation& x) {
   auto& flags = x.flags;
-  flags
-    .add("--provider", {"spec", "provider"},
-         "Webhook provider. hmac and token are for other senders; 'none' "
-         "turns authentication off")
-    .one_of({"stripe", "shopify", "gitlab", "slack", "standard", "hmac",
-             "token", "none"})
-    .required();
+  x.require_to_create(
+    flags
+      .add("--provider", {"spec", "provider"},
+           "Webhook provider. hmac and token are for other senders; 'none' "
+           "turns authentication off")
+      .one_of({"stripe", "shopify", "gitlab", "slack", "standard", "hmac",
+               "token", "none"}));
   flags.add(
     "--secret-file", {"spec", "secretToken"},
     "File with the signing secret or token, or - for stdin. It is stored as "
@@ -164,19 +168,28 @@ void add_webhook_flags(creation& x) {
          "An existing Secret: NAME/KEY, or NAME with the key 'secret'",
          existing_secret)
     .excludes("--secret-file");
-  flags
-    .add("-s,--sink", {"spec", "sink"},
-         "Where the events go: channel:NAME, broker:NAME, or the NAME of one "
-         "that exists",
-         sink_reader(x))
-    .required();
+  x.require_to_create(flags.add(
+    "-s,--sink", {"spec", "sink"},
+    "Where the events go: channel:NAME, broker:NAME, or the NAME of one "
+    "that exists",
+    sink_reader(x)));
   flags.add("--signature-header,--token-header", {"spec", "header"},
             "For hmac and token; default: X-Signature or Authorization");
   for (const auto* attribute : {"id", "type", "subject"})
     add_place_flags(x, attribute);
   flags.add("--type", {"spec", "type", "value"},
             "Default event type, if that field or header is missing");
-  x.finish = [](json::object& manifest) -> result<void> {
+  x.prepare = [&x](json::object& stored) {
+    // The new place of an attribute replaces the old one.
+    for (const std::string name : {"id", "type", "subject"})
+      if (x.command.has("--" + name + "-field")
+          || x.command.has("--" + name + "-header"))
+        for (const auto* place : {"field", "header"})
+          erase_field(stored, manifest_flags::path{"spec", name, place});
+  };
+  x.finish = [&x](json::object& manifest) -> result<void> {
+    if (x.is_update)
+      return {};
     const auto& spec = manifest["spec"].as_object();
     if (spec.contains("secretToken") || spec.at("provider") == "none")
       return {};
@@ -189,15 +202,17 @@ void add_webhook_flags(creation& x) {
 
 } // namespace
 
-void add_create_webhook_source(tools::command create, const globals& shared) {
-  add_kind(create, shared, "eventd.dev/v1", "WebhookSource",
-           "Receive webhooks from Stripe, Slack or any other sender",
-           "  eventctl create webhooksource payments --provider stripe \\\n"
-           "    --secret-file key.txt --sink orders\n"
-           "  eventctl create webhooksource alerts --provider token \\\n"
-           "    --secret-file token.txt --type-field status --sink "
-           "broker:default",
-           add_webhook_flags);
+creatable webhook_source_kind() {
+  return {"eventd.dev/v1",
+          "WebhookSource",
+          "a URL for webhooks from Stripe, Slack or any other sender",
+          "  eventctl create webhooksource payments --provider stripe \\\n"
+          "    --secret-file key.txt --sink orders\n"
+          "  eventctl create webhooksource alerts --provider token \\\n"
+          "    --secret-file token.txt --type-field status --sink "
+          "broker:default",
+          "  eventctl update webhooksource payments --secret-file new-key.txt",
+          add_webhook_flags};
 }
 
 } // namespace eventd::eventctl

@@ -26,11 +26,17 @@ namespace json = boost::json;
 using tools::exit_code;
 
 result<json::object> manifest_of(const globals& shared, creation& x) {
-  EVENTD_TRY(shared.scope.check_exact());
+  auto is_generic = x.what.name == "Secret" && x.words.front() == "generic";
+  if (x.words.size() > (is_generic ? 2 : 1))
+    return failure{ec::invalid_config,
+                   "give one NAME; '" + x.words.back() + "' is not expected"};
+  x.name = x.words.back();
+  if (!x.is_update)
+    EVENTD_TRY(shared.scope.check_exact());
   auto names
     = EVENTD_TRY(tools::parse_name(x.name, shared.scope, {{x.what.plural}}));
   const auto& own = names.front();
-  if (!own.amqp_name.empty())
+  if (!own.amqp_name.empty() && !x.is_update && x.what.name != "Queue")
     return failure{ec::invalid_config,
                    "'" + x.name
                      + "' is not a name: write NAME or NAMESPACE/NAME with "
@@ -38,34 +44,32 @@ result<json::object> manifest_of(const globals& shared, creation& x) {
   x.ns = own.ns;
   json::object out{{"apiVersion", x.what.api_version}, {"kind", x.what.name}};
   out["metadata"] = json::object{{"name", own.name}, {"namespace", own.ns}};
+  if (!own.amqp_name.empty() && !x.is_update)
+    out["spec"] = json::object{{"name", own.amqp_name}};
   auto done = x.flags.fill(out);
-  if (done)
-    done = check_filter(out);
   if (done && x.finish)
     done = x.finish(out);
   return done ? result<json::object>{std::move(out)} : done.error();
 }
 
-result<json::value> post_object(creation& x, const json::value& manifest) {
-  auto is_token = x.what.name == "TokenRequest";
-  auto path = x.what.path(text_at(manifest, {"metadata", "namespace"}));
-  if (is_token)
-    path += '/' + text_at(manifest, {"metadata", "name"}) + "/token";
+/// Sends the object, prints the server's warnings, and returns its answer.
+result<tools::http_answer> send_object(creation& x, const char* method,
+                                       const std::string& path,
+                                       const json::object& object) {
   auto is_dry = x.dry_run == "server";
   auto answer = x.server->call(
-    {.method = "POST",
+    {.method = method,
      .target = path + (is_dry ? "?dryRun=All" : ""),
      .headers = {{"Content-Type", "application/json"}},
-     .body = json::serialize(is_token ? manifest.as_object()
-                                      : with_record(manifest.as_object())),
-     .is_repeatable = is_token || is_dry});
+     .body = json::serialize(object),
+     .is_repeatable = is_dry || x.is_update || x.what.name == "TokenRequest"});
   if (!answer) {
     auto why = answer.error();
     if (auto flag = x.flags.flag_of(why.field); !flag.empty())
       why.field = flag;
     if (why == ec::already_exists)
-      why.detail += "; to create or update it, pipe the output of --dry-run "
-                    "into 'eventctl apply -f -' with the same server flags";
+      why.detail += "; to change it, use 'eventctl update " + x.what.singular
+                    + "' with the same flags";
     return why;
   }
   auto warnings = warnings_in(answer->headers);
@@ -73,42 +77,84 @@ result<json::value> post_object(creation& x, const json::value& manifest) {
   for (const auto& text : warnings)
     if (!text.empty())
       std::cerr << "warning: " << tools::printable(text) << '\n';
-  return parse_answer(answer->body);
+  return answer;
 }
 
-exit_code create_object(const globals& shared, creation& x) {
-  if (x.dry_run != "client") {
-    auto server = client_of(shared);
-    if (!server)
-      return tools::report(server.error());
-    x.server.emplace(std::move(*server));
-  }
-  auto manifest = manifest_of(shared, x);
-  if (!manifest)
-    return tools::report(manifest.error());
-  auto made = x.dry_run == "client" ? field_value{json::value(*manifest)}
-                                    : post_object(x, *manifest);
-  if (!made)
-    return tools::report(made.error());
-  auto is_dry = x.dry_run != "none";
-  auto more = x.follow_up && !is_dry ? x.follow_up(*made) : std::string{};
-  if (!more)
-    return tools::report(more.error());
-  if (is_dry && x.companion && shared.output != "name")
-    made = json::value{{"apiVersion", "v1"},
-                       {"kind", "List"},
-                       {"items", json::array{*x.companion, *made}}};
-  if (shared.output == "json")
-    std::cout << to_pretty_json(*made);
-  else if (shared.output == "yaml" || (is_dry && shared.output != "name"))
-    std::cout << to_yaml(*made);
-  else if (x.what.name == "TokenRequest")
-    std::cout << text_at(*made, {"status", "token"}) << '\n';
+struct stored_change {
+  json::value object;
+  change what = change::created;
+};
+
+result<stored_change> post_object(creation& x, const json::object& filled) {
+  json::object manifest;
+  x.flags.update(manifest, filled); // That drops each KEY-.
+  if (x.dry_run == "client")
+    return stored_change{json::value(std::move(manifest))};
+  auto path = x.what.path(x.ns);
+  if (x.what.name == "TokenRequest")
+    path += '/' + text_at(manifest, {"metadata", "name"}) + "/token";
   else
-    std::cout << x.what.qualified() << '/'
-              << text_at(*made, {"metadata", "name"})
-              << (shared.output == "name" ? "\n" : " created\n" + *more);
-  return exit_code::ok;
+    manifest = with_record(std::move(manifest));
+  auto answer = EVENTD_TRY(send_object(x, "POST", path, manifest));
+  return stored_change{EVENTD_TRY(parse_answer(answer.body))};
+}
+
+/// Writes the object back only if nobody has changed it since it was read.
+result<stored_change> put_object(creation& x, const json::object& filled) {
+  constexpr int attempts_max = 10;
+  auto path = x.what.path(x.ns) + '/' + text_at(filled, {"metadata", "name"});
+  for (int attempt = 1;; ++attempt) {
+    auto before = EVENTD_TRY(fetch(*x.server, path));
+    if (!before.is_object())
+      return failure{ec::internal, "the server's answer is not an object"};
+    auto object = before.get_object();
+    object.stable_erase("status");
+    for (const auto& flag : x.unset)
+      EVENTD_TRY(x.flags.unset(flag, object));
+    if (x.prepare)
+      x.prepare(object);
+    x.flags.update(object, filled);
+    auto answer = send_object(x, "PUT", path, object);
+    if (answer)
+      return stored_change{
+        EVENTD_TRY(parse_answer(answer->body)),
+        change_of(json::serialize(before), answer->status, answer->body)};
+    if (answer.error() != ec::conflict || attempt == attempts_max)
+      return answer.error();
+  }
+}
+
+result<void> store_object(const globals& shared, creation& x) {
+  if (x.dry_run != "client")
+    x.server.emplace(EVENTD_TRY(client_of(shared)));
+  auto filled = EVENTD_TRY(manifest_of(shared, x));
+  if (x.is_update && !x.flags.has_any() && x.unset.empty())
+    return failure{ec::invalid_config,
+                   "name a setting to change; 'eventctl update "
+                     + x.what.singular + " --help' lists them"};
+  auto [object, what]
+    = EVENTD_TRY(x.is_update ? put_object(x, filled) : post_object(x, filled));
+  auto is_dry = x.dry_run != "none";
+  auto more = x.follow_up && !is_dry ? EVENTD_TRY(x.follow_up(object)) : "";
+  auto name = x.what.qualified() + '/' + text_at(object, {"metadata", "name"});
+  auto prints_manifest = is_dry && !x.is_update && shared.output != "name";
+  if (prints_manifest && x.companion)
+    object = json::value{{"apiVersion", "v1"},
+                         {"kind", "List"},
+                         {"items", json::array{*x.companion, object}}};
+  if (shared.output == "json")
+    std::cout << to_pretty_json(object);
+  else if (shared.output == "yaml" || prints_manifest)
+    std::cout << to_yaml(object);
+  else if (x.what.name == "TokenRequest")
+    std::cout << text_at(object, {"status", "token"}) << '\n';
+  else if (shared.output == "name")
+    std::cout << name << '\n';
+  else
+    std::cout << name << ' '
+              << word_of(x.companion && x.is_update ? change::configured : what)
+              << (is_dry ? " (dry run)\n" : "\n") << more;
+  return {};
 }
 
 } // namespace
@@ -124,27 +170,44 @@ std::shared_ptr<creation> add_creation(tools::command command,
                                        const std::string& examples) {
   auto x = std::make_shared<creation>(command, std::move(what));
   command.footer("Examples:\n" + examples);
-  command.add_option("NAME", &x->name, "[NAMESPACE/]NAME").required();
-  command.runs([&shared, x] { return create_object(shared, *x); });
+  command.add_option("NAME", &x->words, "[NAMESPACE/]NAME").required();
+  command.runs([&shared, x] {
+    auto done = store_object(shared, *x);
+    return done ? exit_code::ok : tools::report(done.error());
+  });
   return x;
 }
 
 void add_kind(tools::command parent, const globals& shared,
-              const char* api_version, const std::string& name,
-              const std::string& about, const std::string& examples,
-              void (*add_flags)(creation&)) {
-  auto word = ascii::lower(name);
-  auto x = add_creation(parent.add_subcommand(word, about), shared,
-                        {api_version, name, word + 's', word}, examples);
-  add_flags(*x);
-  x->flags.add_pairs("-l,--label", {"metadata", "labels"}, "a label");
+              const creatable& what, bool is_update) {
+  auto word = ascii::lower(what.name);
+  auto x = add_creation(
+    parent.add_subcommand(word, is_update ? "Change a " + what.name
+                                          : "Create " + what.about),
+    shared, {what.api_version, what.name, word + 's', word},
+    is_update ? what.update_examples : what.create_examples);
+  x->is_update = is_update;
+  what.add_flags(*x);
+  std::string removal = is_update ? "; KEY- removes it" : "";
+  x->flags.add_pairs("-l,--label", {"metadata", "labels"}, "a label" + removal);
   x->flags.add_pairs("--annotation", {"metadata", "annotations"},
-                     "an annotation, such as eventd.dev/rate=10");
+                     "an annotation" + removal);
+  if (!is_update) {
+    x->command
+      .add_flag("--dry-run{client}", x->dry_run,
+                "Print the manifest, and create nothing. With "
+                "--dry-run=server, the server checks it")
+      .one_of({"client", "server", "none"});
+    return;
+  }
   x->command
-    .add_flag("--dry-run{client}", x->dry_run,
-              "Print the manifest, and create nothing. With --dry-run=server, "
-              "the server checks it")
-    .one_of({"client", "server", "none"});
+    .add_option("--unset", &x->unset,
+                "Remove the setting of this flag, such as --unset timeout")
+    .one_at_a_time();
+  x->command
+    .add_flag("--dry-run{server}", x->dry_run,
+              "Let the server check the change and warn, but change nothing")
+    .one_of({"server", "none"});
 }
 
 } // namespace eventd::eventctl

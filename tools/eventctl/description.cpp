@@ -147,6 +147,19 @@ std::string owners_of(const json::value& object) {
   return out;
 }
 
+std::string storage_in_words(const json::value& object,
+                             const std::string& storage) {
+  if (storage == "memory")
+    return "in memory only; the events are lost when their node stops";
+  if (storage != "disk")
+    return "in the engine " + storage;
+  auto is_misnamed = text_at(object, {"kind"}) == "InMemoryChannel"
+                     || text_at(object, {"spec", "channelTemplate", "kind"})
+                          == "InMemoryChannel";
+  return std::string{"on disk, synced before each answer"}
+         + (is_misnamed ? " (InMemoryChannel is only Knative's name)" : "");
+}
+
 } // namespace
 
 std::string description_of(const json::value& object, const json::value& events,
@@ -166,6 +179,14 @@ std::string description_of(const json::value& object, const json::value& events,
   add("Age:", age_of(object, now_ms));
   add("Deleted since:",
       age_since(text_at(object, {"metadata", "deletionTimestamp"}), now_ms));
+  if (auto log = log_facts_of(object); !log.storage.empty()) {
+    add("Storage:", storage_in_words(object, log.storage));
+    add("Retention:", log.retention);
+    add("Stored:", log.events.empty()
+                     ? ""
+                     : log.events + " event(s)" + (log.size.empty() ? "" : ", ")
+                         + log.size);
+  }
   auto out = to_text(facts, false);
   if (auto x = find_at(object, {"metadata", "labels"}))
     add_section(out, "Labels", *x);

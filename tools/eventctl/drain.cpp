@@ -34,6 +34,8 @@ in flight. Exit codes: 0 it has left, 6 it is still draining at the timeout.)";
 bool is_no_member(tools::http_client& server, const tools::object_ref& group,
                   const drain_options& x) {
   auto list = server.call({.target = group.path() + "/members"});
+  if (list && elements_at(list->body, "members").empty())
+    warn_of_unknown_group(server, group);
   return list
          && std::ranges::none_of(
            elements_at(list->body, "members"),

@@ -6,14 +6,15 @@
 #include <iostream>
 #include <memory>
 
-#include "runtime/base/net/clock.hpp"
-#include "storage/model/calendar.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/partitions.hpp"
+#include "tools/client/problem.hpp"
+#include "tools/eventctl/failed_list.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/yaml_text.hpp"
+#include <array>
 
 namespace eventd::eventctl {
 
@@ -22,295 +23,320 @@ namespace {
 namespace json = boost::json;
 using tools::exit_code;
 
-struct failed_options {
-  std::vector<std::string> words;
-  std::optional<int64_t> offset;
-  std::optional<int64_t> partition;
-  bool is_about_waiting = false;
-  std::string since;
-  std::string until;
-
-  std::string state() const { return is_about_waiting ? "waiting" : ""; }
-  std::string query() const {
-    return tools::query_of(
-      {{"offset", offset ? std::to_string(*offset) : ""},
-       {"state", state()},
-       {"since", since},
-       {"until", until},
-       {"partition", partition ? std::to_string(*partition) : ""}});
-  }
+/// One subcommand of `failed`, once it has found its object.
+struct failed_run {
+  const globals& shared;
+  tools::http_client server;
+  list_owner owner;
+  const failed_options& options;
+  bool forces = false;
 };
 
-/// The Subscription, Trigger or Replay whose list is meant.
-struct list_owner {
-  tools::object_ref object;
-  json::value start = {}; ///< Of its list; null if the caller may not read it.
-
-  std::string text() const { return object.singular() + ' ' + object.text(); }
-  std::string path() const { return object.path() + "/failed"; }
-};
-
-result<std::vector<tools::object_ref>>
-parse_owner(const globals& shared, const std::vector<std::string>& words) {
-  tools::name_kinds kinds{{"subscriptions", "triggers"}, {"replays"}};
-  if (words.size() == 2)
-    kinds = {{tools::plural_of(words.front(), kinds)}};
-  if (words.size() > 2 || kinds.implied.front().empty())
-    return failure{
-      ec::invalid_config,
-      "write [subscription|trigger|replay] [NAMESPACE/]NAME, as in "
-      "shop/billing or trigger shop/paid"};
-  return tools::parse_name(words.back(), shared.scope.lenient(), kinds);
-}
-
-result<list_owner> find_list_owner(const globals& shared,
-                                   tools::http_client& server,
-                                   const failed_options& x) {
-  auto candidates = EVENTD_TRY(parse_owner(shared, x.words));
-  auto query = tools::query_of(
-    {{"limit", "1"},
-     {"partition", x.partition ? std::to_string(*x.partition) : ""}});
-  result<json::value> start = json::value{};
-  auto found
-    = tools::first_found(candidates, [&](const tools::object_ref& each) {
-        start = fetch(server, list_owner{each}.path() + query);
-        return start ? result<void>{} : start.error();
-      });
-  if (found)
-    return list_owner{*found, *start};
-  // Somebody who may not read the events may still retry or drop them.
-  if (found.error() == ec::forbidden)
-    return list_owner{tools::likeliest(candidates)};
-  if (found.error() != ec::not_found || x.words.size() == 2
-      || candidates.back().has_kind)
-    return found.error();
-  return failure{ec::not_found, "there is no Subscription or Trigger "
-                                  + candidates.front().text()};
+std::string counted_events(const std::string& count, const char* state) {
+  return count + ' ' + state + (count == "1" ? " event" : " events");
 }
 
 /// An event fails only after its last attempt, so the list can be empty while a
 /// subscriber refuses everything.
-void mention_waiting(tools::http_client& server, const list_owner& owner) {
-  auto list = fetch(server, owner.path() + "?state=waiting&limit=1");
+void mention_retrying(failed_run& run, const char* how) {
+  auto list = fetch(run.server, run.owner.path() + "?state=waiting&limit=1");
   if (list && !array_at(*list, {"items"}).empty())
-    std::cerr << "note: events are waiting for a retry; see why with 'eventctl "
-                 "failed list "
-              << owner.text() << " --waiting -o wide'\n";
+    std::cerr << "note: it also has "
+              << counted_events(text_at(*list, {"total"}), "retrying") << "; "
+              << how << ' ' << run.owner.text() << " --retrying'\n";
 }
 
-/// Tells of the events that failed while the list was full, if there are any.
-bool warn_of_lacking(const json::value& list) {
-  const auto& all = array_at(list, {"lacking"});
-  for (const auto& x : all) {
-    auto partition = text_at(x, {"partition"});
-    std::cerr << "warning: the list was full, and lacks "
-              << text_at(x, {"count"}) << " failed events from offset "
-              << text_at(x, {"from"}) << " on"
-              << (partition.empty() ? "" : " in partition " + partition)
-              << "; a seek to that offset delivers all later events again\n";
-  }
-  return !all.empty();
+failure not_listed(const failed_run& run) {
+  return {ec::not_found,
+          run.owner.text() + " does not list " + run.options.event_text()
+            + (run.options.is_about_waiting ? " as retrying"
+                                            : " as failed or retrying")
+            + "; 'eventctl trace' shows what has become of an event"};
 }
 
-result<json::value> fetch_failed(tools::http_client& server,
-                                 const list_owner& owner,
-                                 const failed_options& x) {
-  json::array items;
-  for (auto query = x.query();;) {
-    auto page = EVENTD_TRY(fetch(server, owner.path() + query));
-    if (!page.is_object())
-      return failure{ec::internal, "the server's answer is not an object"};
-    for (const auto& item : array_at(page, {"items"}))
-      // Later pages go on into the next partitions.
-      if (!x.partition
-          || parse_number(text_at(item, {"partition"})).value_or(0)
-               == static_cast<uint64_t>(*x.partition))
-        items.push_back(item);
-    auto from = text_at(page, {"next", "from"});
-    auto next
-      = tools::query_of({{"from", from},
-                         {"state", x.state()},
-                         {"partition", text_at(page, {"next", "partition"})}});
-    if (from.empty() || next == query) {
-      page.get_object()["items"] = std::move(items);
-      return page;
-    }
-    query = next;
-  }
-}
-
-std::string next_attempt_of(const json::value& item) {
-  auto at = parse_rfc3339(text_at(item, {"nextAt"}));
-  auto left_ms = at.value_or(0) - runtime::wall_ms();
-  return !at ? "-" : left_ms < 1'000 ? "now" : "in " + short_age(left_ms);
-}
-
-std::string failed_table(const json::array& items, bool is_wide, bool wait) {
-  auto has_partitions = find_at(items.front(), {"partition"}) != nullptr;
-  std::vector<table_row> rows{{"OFFSET", "ID", "TYPE", "AGE", "ATTEMPTS",
-                               wait ? "NEXT" : "OUTCOME", "ERROR"}};
-  if (has_partitions)
-    rows.front().insert(rows.front().begin(), "PARTITION");
-  if (is_wide)
-    rows.front().insert(rows.front().end(), {"SOURCE", "ANSWER"});
-  for (const auto& x : items) {
-    auto at = parse_rfc3339(text_at(x, {"at"}));
-    auto is_retrying = text_at(x, {"retrying"}) == "true";
-    table_row row{text_at(x, {"offset"}),
-                  text_at(x, {"id"}),
-                  text_at(x, {"type"}),
-                  at ? short_age(runtime::wall_ms() - *at) : "<unknown>",
-                  text_at(x, {"attempts"}),
-                  wait          ? next_attempt_of(x)
-                  : is_retrying ? "retrying"
-                                : text_at(x, {"outcome"}),
-                  text_at(x, {"error"})};
-    if (has_partitions)
-      row.insert(row.begin(), text_at(x, {"partition"}));
-    if (is_wide)
-      row.insert(row.end(), {text_at(x, {"source"}), text_at(x, {"answer"})});
-    rows.push_back(std::move(row));
-  }
-  return to_text(rows, false);
-}
-
-exit_code list_failed(const globals& shared, tools::http_client& server,
-                      const list_owner& owner, const failed_options& x) {
-  auto list = fetch_failed(server, owner, x);
-  if (!list)
-    return tools::report(list.error());
-  const auto& items = array_at(*list, {"items"});
-  if (items.empty() && x.offset)
-    return tools::report(
-      {ec::not_found, owner.text() + " does not list offset "
-                        + std::to_string(*x.offset)
-                        + (x.is_about_waiting ? " as waiting" : " as failed")});
-  auto format = format_of(shared);
-  if (!is_table(format))
-    std::cout << (format == output_format::yaml ? to_yaml(*list)
-                                                : to_pretty_json(*list));
-  else if (items.empty())
-    std::cerr << owner.text()
-              << (x.is_about_waiting ? " has no events waiting for a retry\n"
-                                     : " lists no failed events\n");
+/// Prints the server's answer if -o asks for it, and otherwise the sentence.
+void print_outcome(const failed_run& run, const json::value& answer,
+                   const std::string& sentence) {
+  if (run.shared.output == "json")
+    std::cout << to_pretty_json(answer);
+  else if (run.shared.output == "yaml")
+    std::cout << to_yaml(answer);
   else
-    std::cout << failed_table(items, format == output_format::wide,
-                              x.is_about_waiting);
-  if (items.empty() && !x.is_about_waiting)
-    mention_waiting(server, owner);
-  warn_of_lacking(*list);
+    std::cout << run.owner.text() << ' ' << tools::printable(sentence) << '\n';
+  std::cout.flush();
+}
+
+result<json::value> request_change(failed_run& run, const failed_options& which,
+                                   std::string_view state, bool is_retry) {
+  auto number = [](auto given) { return given ? std::to_string(*given) : ""; };
+  auto answer = EVENTD_TRY(run.server.call(
+    {.method = is_retry ? "POST" : "DELETE",
+     .target = run.owner.path() + (is_retry ? "/retry" : "")
+               + tools::query_of({{"offset", number(which.offset)},
+                                  {"state", state},
+                                  {"since", which.since},
+                                  {"until", which.until},
+                                  {"partition", number(which.partition)}})}));
+  return parse_answer(answer.body);
+}
+
+/// Returns the options with the offset of the event that --id names.
+result<failed_options> by_offset(failed_run& run) {
+  auto which = run.options;
+  if (which.id.empty())
+    return which;
+  auto list = EVENTD_TRY(fetch_failed(run.server, run.owner, which));
+  const auto& items = array_at(list, {"items"});
+  if (items.empty())
+    return not_listed(run);
+  if (items.size() > 1)
+    return failure{ec::invalid_config,
+                   "several events have this id; give the --offset that "
+                   "'eventctl failed list --id' shows"};
+  which.offset = parse_number(text_at(items[0], {"offset"}));
+  which.partition = parse_number(text_at(items[0], {"partition"}));
+  return which;
+}
+
+result<exit_code> list_failed(failed_run& run) {
+  auto list = EVENTD_TRY(fetch_failed(run.server, run.owner, run.options));
+  const auto& items = array_at(list, {"items"});
+  if (items.empty() && run.options.names_event())
+    return not_listed(run);
+  auto format = format_of(run.shared);
+  if (!is_table(format))
+    std::cout << (format == output_format::yaml ? to_yaml(list)
+                                                : to_pretty_json(list));
+  else if (items.empty())
+    std::cerr << run.owner.text() << " lists no "
+              << (run.options.is_about_waiting ? "retrying" : "failed")
+              << " events\n";
+  else
+    std::cout << failed_table(items, format == output_format::wide);
+  std::cout.flush();
+  if (!run.options.is_about_waiting && !run.options.names_event())
+    mention_retrying(run, "see why with 'eventctl failed list");
+  warn_of_lacking(list);
   return exit_code::ok;
 }
 
-/// Retries or drops events.
-exit_code change_failed(const globals& shared, tools::http_client& server,
-                        const list_owner& owner, const failed_options& x,
-                        bool is_retry) {
-  auto answer = server.call(
-    {.method = is_retry ? "POST" : "DELETE",
-     .target = owner.path() + (is_retry ? "/retry" : "") + x.query()});
-  auto said = answer ? parse_answer(answer->body) : answer.error();
-  if (!said) {
-    auto why = said.error();
-    if (why.partitions > 1)
-      why.detail += ", with --partition";
-    return tools::report(why);
-  }
-  auto count = text_at(*said, {is_retry ? "retried" : "dropped"});
-  if (shared.output == "json")
-    std::cout << to_pretty_json(*said);
-  else if (shared.output == "yaml")
-    std::cout << to_yaml(*said);
-  else if (text_at(*said, {"state"}) == "waiting")
-    std::cout << owner.text() << (is_retry ? " tries" : " has given up")
-              << " the event at offset " << x.offset.value_or(0)
-              << (is_retry ? " now\n" : "\n");
-  else
-    std::cout << owner.text() << (is_retry ? " sends " : " has dropped ")
-              << count << (count == "1" ? " failed event" : " failed events")
-              << (is_retry ? " again\n" : "\n");
-  auto removed = parse_number(text_at(*said, {"removed"})).value_or(0);
+result<exit_code> retry_failed(failed_run& run) {
+  auto which = EVENTD_TRY(by_offset(run));
+  auto is_all_failed = !which.offset && !which.is_about_waiting;
+  // Afterwards, the events that fail again would count too.
+  if (is_all_failed)
+    mention_retrying(run, "send those now with 'eventctl failed retry");
+  auto answer = EVENTD_TRY(request_change(
+    run, which, which.is_about_waiting ? "waiting" : "", /*is_retry=*/true));
+  auto count = text_at(answer, {"retried"});
+  std::string sentence = "sends " + counted_events(count, "failed") + " again";
+  if (text_at(answer, {"state"}) == "waiting")
+    sentence = which.offset
+                 ? "tries the event at " + which.event_text() + " now"
+                 : "tries " + counted_events(count, "retrying") + " now";
+  print_outcome(run, answer, sentence);
+  if (auto warning = text_at(answer, {"warning"}); !warning.empty())
+    std::cerr << "warning: " << tools::printable(warning) << '\n';
+  auto is_incomplete = is_all_failed && warn_of_lacking(run.owner.start);
+  auto removed = parse_number(text_at(answer, {"removed"})).value_or(0);
   if (removed == 0)
-    return exit_code::ok;
+    return is_incomplete ? exit_code::partial : exit_code::ok;
   std::cerr << "error: retention has removed " << removed
             << " of the failed events, so they cannot be sent again; "
-               "'eventctl failed drop' takes them off the list\n";
+               "'eventctl failed forget' takes them off the list\n";
   return count == "0" ? exit_code::not_found : exit_code::partial;
 }
 
-exit_code run_failed(const globals& shared, const std::string& verb,
-                     const failed_options& x) {
+/// Returns the item for the event, or null. It also returns null if the caller
+/// may change the list without reading it.
+result<json::value> item_of(failed_run& run, failed_options which,
+                            bool is_retrying) {
+  if (run.owner.start.is_null())
+    return json::value{};
+  which.is_about_waiting = is_retrying;
+  auto list = EVENTD_TRY(fetch_failed(run.server, run.owner, which));
+  const auto& items = array_at(list, {"items"});
+  return items.empty() ? json::value{} : items.front();
+}
+
+result<exit_code> give_up_event(failed_run& run) {
+  auto which = EVENTD_TRY(by_offset(run));
+  auto event = "the event at " + which.event_text();
+  auto was_done = [&](const std::string& more) {
+    print_outcome(run, json::object{{"dropped", 0}},
+                  "had already given up " + event + more);
+    return exit_code::ok;
+  };
+  auto item = EVENTD_TRY(item_of(run, which, /*is_retrying=*/true));
+  if (text_at(item, {"deadLetter"}) == "true" && !run.forces)
+    return was_done("; it waits for the dead letter sink, unless you add "
+                    "--force");
+  auto answer = request_change(run, which, "waiting", /*is_retry=*/false);
+  if (answer) {
+    print_outcome(run, *answer, "has given up " + event);
+    return exit_code::ok;
+  }
+  if (answer.error() != ec::not_found || run.owner.start.is_null())
+    return answer.error();
+  if (EVENTD_TRY(item_of(run, which, /*is_retrying=*/false)).is_null())
+    return not_listed(run);
+  return was_done("");
+}
+
+result<exit_code> forget_failed(failed_run& run) {
+  auto nothing = [&] {
+    print_outcome(run, json::object{{"dropped", 0}},
+                  "does not list " + run.options.event_text()
+                    + " as failed, so there is nothing to forget");
+    return exit_code::ok;
+  };
+  auto which = by_offset(run);
+  if (!which)
+    return which.error() == ec::not_found ? result<exit_code>{nothing()}
+                                          : which.error();
+  if (which->offset
+      && is_waiting(EVENTD_TRY(item_of(run, *which, /*is_retrying=*/false))))
+    return failure{
+      ec::conflict,
+      "the event at " + which->event_text()
+        + " is still retrying; use 'eventctl failed give-up' first"};
+  auto answer = request_change(run, *which, "failed", /*is_retry=*/false);
+  if (!answer)
+    return answer.error() == ec::not_found && !run.owner.start.is_null()
+               && which->offset
+             ? result<exit_code>{nothing()}
+             : answer.error();
+  print_outcome(run, *answer,
+                "has forgotten "
+                  + counted_events(text_at(*answer, {"dropped"}), "failed"));
+  return exit_code::ok;
+}
+
+result<exit_code> drop_failed(failed_run& run) {
+  const auto& which = run.options;
+  if (which.offset && !which.is_about_waiting)
+    std::cerr << "warning: 'drop' gives up a retrying event, and forgets it "
+                 "when you repeat the command; use 'give-up' or 'forget'\n";
+  auto answer = EVENTD_TRY(request_change(
+    run, which, which.is_about_waiting ? "waiting" : "", /*is_retry=*/false));
+  print_outcome(run, answer,
+                text_at(answer, {"state"}) == "waiting"
+                  ? "has given up the event at " + which.event_text()
+                  : "has dropped "
+                      + counted_events(text_at(answer, {"dropped"}), "failed"));
+  return exit_code::ok;
+}
+
+struct failed_verb {
+  const char* name;
+  const char* about;
+  const char* examples;
+  result<exit_code> (*run)(failed_run&);
+};
+
+result<exit_code> run_failed(const globals& shared, const failed_verb& verb,
+                             const failed_options& options, bool forces) {
   if (shared.output == "name")
-    return tools::report({ec::invalid_config, "-o name works only with get"});
-  auto server = client_of(shared);
-  if (!server)
-    return tools::report(server.error());
-  auto owner = find_list_owner(shared, *server, x);
-  if (!owner)
-    return tools::report(owner.error());
-  if (verb == "list")
-    return list_failed(shared, *server, *owner, x);
-  auto code = change_failed(shared, *server, *owner, x, verb == "retry");
-  auto is_incomplete
-    = verb == "retry" && !x.offset && warn_of_lacking(owner->start);
-  return is_incomplete && code == exit_code::ok ? exit_code::partial : code;
+    return failure{ec::invalid_config, "-o name works only with get"};
+  if (verb.run == give_up_event && !options.names_event())
+    return failure{ec::invalid_config, "name the event with --offset or --id"};
+  auto server = EVENTD_TRY(client_of(shared));
+  auto owner = EVENTD_TRY(find_list_owner(shared, server, options));
+  failed_run run{shared, std::move(server), std::move(owner), options, forces};
+  return verb.run(run);
+}
+
+void add_time_flags(tools::command command, failed_options& options) {
+  command
+    .add_option("--since", &options.since,
+                "Only events whose last attempt was at this time or later; 1h "
+                "is an hour ago")
+    .not_empty()
+    .excludes("--id");
+  command
+    .add_option("--until", &options.until,
+                "Only events whose last attempt was at this time or earlier")
+    .not_empty()
+    .excludes("--id");
 }
 
 void add_failed_verb(tools::command parent, const globals& shared,
-                     const std::string& verb, const std::string& about) {
-  auto x = std::make_shared<failed_options>();
-  auto command = parent.add_subcommand(verb, about);
+                     const failed_verb& verb) {
+  auto options = std::make_shared<failed_options>();
+  auto forces = std::make_shared<bool>(false);
+  auto command = parent.add_subcommand(verb.name, verb.about);
+  command.footer(std::string{"Examples:\n"} + verb.examples);
   command
-    .add_option("NAME", &x->words,
+    .add_option("NAME", &options->words,
                 "[NAMESPACE/]NAME of a Subscription, or else of a Trigger; "
                 "also trigger/NAME and replay/NAME")
     .required();
   command
-    .add_option("--offset", &x->offset,
-                "Only this event, which may also be one that is being "
-                "retried; default: all failed ones")
+    .add_option("--offset", &options->offset, "Only the event at this offset")
     .between(0, INT64_MAX);
-  command.add_flag("--waiting", x->is_about_waiting,
-                   "Only events that are waiting for a retry");
-  if (verb == "retry") {
-    command
-      .add_option(
-        "--since", &x->since,
-        "Only events that failed at this time or later; 1h is an hour ago")
-      .not_empty();
-    command
-      .add_option(
-        "--until", &x->until,
-        "Only events that failed at this time or earlier; 1h is an hour ago")
-      .not_empty();
-  }
+  if (verb.run != drop_failed)
+    command.add_option("--id", &options->id, "Only the event with this id")
+      .not_empty()
+      .excludes("--offset");
+  if (verb.run == give_up_event)
+    command.add_flag("--force", *forces,
+                     "Also stop sending it to a dead letter sink that fails");
+  else if (verb.run != forget_failed)
+    command.add_flag("--waiting,--retrying", options->is_about_waiting,
+                     "The retrying events, instead of the failed ones");
+  if (verb.run == list_failed || verb.run == retry_failed)
+    add_time_flags(command, *options);
   tools::add_partition_flag(
-    command, x->partition,
+    command, options->partition,
     "Only in this partition; --offset needs it if there are several");
-  command.runs([&shared, verb, x] { return run_failed(shared, verb, *x); });
+  command.runs([&shared, verb, options, forces] {
+    auto code = run_failed(shared, verb, *options, *forces);
+    if (code)
+      return *code;
+    auto why = code.error();
+    if (why.partitions > 1)
+      why.detail += ", with --partition";
+    return tools::report(why);
+  });
 }
+
+constexpr auto failed_verbs = std::to_array<failed_verb>({
+  {"list", "List the failed events, or the retrying ones",
+   "  eventctl failed list billing -o wide\n"
+   "  eventctl failed list trigger/paid --retrying",
+   list_failed},
+  {"retry", "Send events now, to this subscriber only",
+   "  eventctl failed retry billing               # all failed events\n"
+   "  eventctl failed retry billing --retrying    # all retrying events\n"
+   "  eventctl failed retry billing --id 4711\n\n"
+   "It exits with 6 if it cannot send all failed events again, because\n"
+   "retention has removed some or the list lacks some, and with 3 if\n"
+   "retention has removed all.",
+   retry_failed},
+  {"give-up", "Stop retrying an event, so that it becomes a failed one",
+   "  eventctl failed give-up billing --offset 7", give_up_event},
+  {"forget", "Take failed events off the list; they stay in their channel",
+   "  eventctl failed forget billing --offset 7\n"
+   "  eventctl failed forget billing    # all failed events",
+   forget_failed},
+  {"drop", "The older command that does both give-up and forget",
+   "  eventctl failed drop billing", drop_failed},
+});
 
 } // namespace
 
 void add_failed(tools::command app, const globals& shared) {
   auto parent = app.add_subcommand(
-    "failed", "List, retry or drop the events that could not be delivered");
+    "failed", "List, retry or forget the events that were not delivered");
   parent.require_subcommand();
-  parent.footer(
-    "Examples:\n  eventctl failed list shop/billing -o wide\n"
-    "  eventctl failed list shop/billing --waiting\n"
-    "  eventctl failed retry shop/billing --offset 7\n"
-    "  eventctl failed drop trigger paid -n shop\n\n"
-    "retry exits with 6 if it cannot send all failed events again, because\n"
-    "retention has removed some or the list lacks some, and with 3 if "
-    "retention\nhas removed all.");
-  add_failed_verb(parent, shared, "list",
-                  "List the events that were given up or dead-lettered");
-  add_failed_verb(parent, shared, "retry",
-                  "Redeliver failed events, to this subscriber only");
-  add_failed_verb(parent, shared, "drop",
-                  "Take events off the list, or give up one that is being "
-                  "retried; they stay in their channel");
+  parent.footer("Examples:\n  eventctl failed list billing -o wide\n"
+                "  eventctl failed retry billing\n"
+                "  eventctl failed retry billing --retrying\n\n"
+                "An event is retrying while it has attempts left. After that "
+                "it is failed,\n"
+                "and goes to the dead letter sink if there is one.");
+  for (const auto& verb : failed_verbs)
+    add_failed_verb(parent, shared, verb);
 }
 
 } // namespace eventd::eventctl

@@ -18,6 +18,7 @@
 #include "tools/eventctl/tally.hpp"
 #include "tools/eventctl/watch.hpp"
 #include "tools/eventctl/yaml_text.hpp"
+#include <unistd.h>
 
 namespace eventd::eventctl {
 
@@ -65,7 +66,8 @@ listings_of(discovery& kinds, const globals& shared, const get_options& x) {
 
 row_style style_of(const globals& shared, const listing& x, bool with_kind) {
   return {x.ns.empty() && x.kind.is_namespaced, with_kind,
-          format_of(shared) == output_format::wide, shared.output.empty()};
+          format_of(shared) == output_format::wide,
+          shared.output.empty() || isatty(STDOUT_FILENO) != 0};
 }
 
 /// The objects of all answers as one value.
@@ -185,6 +187,9 @@ exit_code show(const globals& shared, const get_options& x) {
   }
   if (!all.empty())
     print(shared, x, std::move(all));
+  if (listings->size() == 1 && listings->front().kind.name == "Event")
+    std::cerr << "note: these Events are notices about objects; for the events "
+                 "of a channel, use 'eventctl read CHANNEL'\n";
   return outcome.code();
 }
 

@@ -7,6 +7,7 @@
 
 #include "runtime/gateway/bus/member_text.hpp"
 #include "tools/client/command_line.hpp"
+#include <iostream>
 
 namespace eventd::eventctl {
 
@@ -23,6 +24,16 @@ result<tools::object_ref> group_named(const globals& x,
   auto server = client_of(x);
   return server ? tools::find_group(*server, text, x.scope.lenient())
                 : server.error();
+}
+
+void warn_of_unknown_group(tools::http_client& server,
+                           const tools::object_ref& group) {
+  auto found = server.call({.target = "/apis/eventd.dev/v1/namespaces/"
+                                      + group.ns + "/groups/" + group.name});
+  if (!found && found.error() == ec::not_found)
+    std::cerr << "warning: " << group.text()
+              << " has no members and no Group object; check its name and "
+                 "namespace\n";
 }
 
 result<std::string> member_path(const tools::object_ref& group,

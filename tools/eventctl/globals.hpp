@@ -40,6 +40,11 @@ result<tools::http_client> client_of(const globals& x,
 result<tools::object_ref> group_named(const globals& x,
                                       const std::string& text);
 
+/// A group exists only while it has members or a Group object, so a typo looks
+/// like an empty group. Call this for an empty one; it warns if it has neither.
+void warn_of_unknown_group(tools::http_client& server,
+                           const tools::object_ref& group);
+
 /// Returns the path of a member in the HTTP API.
 /// @errors `ec::invalid_config`; for a wrong id it names `flag`
 result<std::string> member_path(const tools::object_ref& group,

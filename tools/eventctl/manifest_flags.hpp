@@ -11,6 +11,7 @@
 #include <boost/json/object.hpp>
 
 #include "tools/client/command_line.hpp"
+#include <span>
 
 namespace eventd::eventctl {
 
@@ -23,20 +24,39 @@ public:
   /// Turns what the user typed into the value of the field.
   using reader = std::function<result<boost::json::value>(const std::string&)>;
 
+  /// Adds one of several values that the user typed to the field.
+  using collector
+    = std::function<result<void>(const std::string&, boost::json::value&)>;
+
   explicit manifest_flags(tools::command to) : command_(to) {}
 
   /// Adds a flag with one value. Without `read`, the field is that text.
   tools::option add(const std::string& names, path field,
                     const std::string& about, reader read = {});
 
-  /// Adds a flag that may be repeated. Each KEY=VALUE becomes a member of the
-  /// field.
+  /// Adds a flag that may be repeated.
+  void add_list(const std::string& names, path field, const std::string& about,
+                collector collect);
+
+  /// The same for KEY=VALUE, which becomes a member of the field. KEY- sets
+  /// the member to null.
   void add_pairs(const std::string& names, path field,
                  const std::string& about);
 
   /// Sets the fields of the flags that were given.
   /// @errors `ec::invalid_config`, whose `field` is the flag
   result<void> fill(boost::json::object& manifest) const;
+
+  bool has_any() const;
+
+  /// Changes a stored object by what `fill` has set. A flag with one value
+  /// replaces its field, and a repeated flag adds to it.
+  void update(boost::json::object& stored,
+              const boost::json::object& filled) const;
+
+  /// Removes the field of a flag, which may be named without its dashes.
+  /// @errors `ec::invalid_config`
+  result<void> unset(std::string_view name, boost::json::object& stored) const;
 
   /// Returns the flag that sets a field which the server has refused, such as
   /// "spec.subscriber.uri", or an empty text.
@@ -46,9 +66,11 @@ private:
   struct flag {
     std::string name;
     path field;
+    std::string all_names;
     reader read = {};
+    collector collect = {};
     std::string value = {};
-    std::vector<std::string> pairs = {};
+    std::vector<std::string> values = {};
   };
 
   flag& add_flag(const std::string& names, path field);
@@ -57,5 +79,8 @@ private:
   tools::command command_;
   std::list<flag> flags_; ///< The parser points into them.
 };
+
+/// Removes a field, and the objects that are empty without it, except `spec`.
+void erase_field(boost::json::object& from, std::span<const std::string> field);
 
 } // namespace eventd::eventctl

@@ -72,9 +72,10 @@ std::string members_table(std::string_view snapshot) {
   return to_text(rows, false);
 }
 
-result<void> show_members(tools::http_client& server, const std::string& path,
+result<void> show_members(tools::http_client& server,
+                          const tools::object_ref& group,
                           output_format format) {
-  auto answer = EVENTD_TRY(server.call({.target = path}));
+  auto answer = EVENTD_TRY(server.call({.target = group.path() + "/members"}));
   if (raw_at(answer.body, "members").empty())
     return failure{ec::internal,
                    "the server's answer is not a list of members"};
@@ -84,6 +85,8 @@ result<void> show_members(tools::http_client& server, const std::string& path,
     std::cerr << "The group has no members.\n";
   else
     std::cout << members_table(answer.body);
+  if (elements_at(answer.body, "members").empty())
+    warn_of_unknown_group(server, group);
   return {};
 }
 
@@ -151,7 +154,7 @@ tools::exit_code run_members(const globals& shared, const members_options& x) {
     return tools::report(server.error());
   auto path = group->path() + "/members";
   auto done = x.watch ? watch_members(std::move(*server), path, format)
-                      : show_members(*server, path, format);
+                      : show_members(*server, *group, format);
   return done ? tools::exit_code::ok : tools::report(done.error());
 }
 

@@ -3,43 +3,45 @@
 
 #include "tools/eventctl/commands.hpp"
 
-#include <algorithm>
 #include <iostream>
 #include <memory>
 
 #include "runtime/base/cloudevents/media_type.hpp"
 #include "runtime/base/net/clock.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/address.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
-#include "tools/eventctl/batches.hpp"
 #include "tools/eventctl/data_flag.hpp"
+#include "tools/eventctl/publisher.hpp"
 #include "tools/eventctl/shorthand.hpp"
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 namespace eventd::eventctl {
 
 namespace {
 
 using tools::exit_code;
-using receivers = std::vector<tools::object_ref>;
 
 struct publish_options {
   std::string channel;
-  tools::event_fields event;
+  event_recipe recipe;
+  std::vector<std::string> extensions;
+  std::vector<std::string> extension_fields;
   std::string data;
   std::string ndjson;
+  std::string csv;
+  std::string delimiter;
   bool structured = false;
   std::string at;
   std::string delay;
   bool replace = false;
-};
 
-/// What --at or --delay asks for.
-struct time_wish {
-  tools::header_list headers;
-  bool is_later = false;
+  const std::string& file() const { return csv.empty() ? ndjson : csv; }
 };
 
 result<time_wish> time_wish_of(const publish_options& x) {
@@ -65,246 +67,208 @@ result<time_wish> time_wish_of(const publish_options& x) {
   return time_wish{{{"Eventd-Deliver-At", tools::printable(x.at)}}, is_later};
 }
 
-uint64_t duplicates_in(const tools::http_answer& answer) {
-  return parse_number(answer.header("Eventd-Duplicates")).value_or(0);
-}
-
-void print_duplicates(uint64_t count) {
-  if (count > 0)
-    std::cerr << count << " stored before, and dropped as duplicates\n";
-}
-
-/// Prints the offset of each event that was stored now. A sink tells none, and
-/// an event that waits has none yet.
-void print_offsets(const tools::http_answer& answer) {
-  auto first = parse_number(answer.header("Eventd-Offset"));
-  auto count = parse_number(answer.header("Eventd-Count")).value_or(1);
-  if (auto at = answer.header("Eventd-Deliver-At"); !first && !at.empty())
-    std::cerr << (count == 0 ? "already " : "") << "scheduled for "
-              << tools::printable(at)
-              << (count == 0 ? "; to move an event, add --replace\n" : "\n");
-  if (auto replaced = parse_number(answer.header("Eventd-Replaced")))
-    std::cerr << *replaced << " replaced\n";
-  if (!first)
-    return;
-  if (count == 0 && !answer.header("Eventd-Deliver-At").empty())
-    std::cerr << "no timer was set, because the same one has just fired; "
-                 "change its data, or give --at\n";
-  // The only event of a request was stored before: that copy's offset.
-  if (count == 0 && duplicates_in(answer) == 1)
-    count = 1;
-  // In an engine, the others may be in other partitions, or behind the events
-  // of another writer.
-  if (auto partition = parse_number(answer.header("Eventd-Partition"))) {
-    if (count > 1)
-      std::cerr << count << " stored; only the first offset is known, ";
-    std::cerr << "in partition " << *partition << '\n';
-    count = std::min<uint64_t>(count, 1);
-  }
-  for (uint64_t i = 0; i < count; ++i)
-    std::cout << *first + i << '\n';
-  std::cout.flush();
-}
-
-/// Sends to the first candidate that exists, and forgets the others. A
-/// publisher may lack the right to look for it beforehand.
-result<tools::http_answer> send_events(tools::http_client& server,
-                                       receivers& to, tools::http_request what,
-                                       const time_wish& when) {
-  what.headers.insert(what.headers.end(), when.headers.begin(),
-                      when.headers.end());
-  result<tools::http_answer> answer = tools::http_answer{};
-  auto found = tools::first_found(to, [&](const tools::object_ref& x) {
-    what.target = x.channel().publish_path();
-    // A channel drops an event that it has just stored. A sink does not.
-    what.is_repeatable = !x.plural.ends_with("sinks");
-    answer = server.call(what);
-    return answer ? result<void>{} : answer.error();
-  });
-  if (!found)
-    return found.error();
-  if (found->path() != to.front().path())
-    std::cerr << "published to " << found->singular() << ' ' << found->text()
-              << '\n';
-  to = {*found};
-  return answer;
-}
-
-/// An older eventd ignores the time.
-bool was_sent_early(const tools::http_answer& answer, const time_wish& when) {
-  if (!when.is_later || !answer.header("Eventd-Deliver-At").empty())
-    return false;
-  std::cerr << "error: the node is too old to keep events for later; it has "
-               "stored them, and delivers them now\n";
-  return true;
-}
-
-exit_code publish_one(tools::http_client& server, receivers& to,
-                      const publish_options& x, const time_wish& when) {
-  auto event = x.event;
-  auto data = data_of(x.data, event.content_type);
-  if (!data)
-    return tools::report(data.error());
-  event.data = std::move(*data);
+result<tools::event_fields> single_event(const publish_options& x) {
+  auto event = x.recipe.common;
+  if (event.type.empty())
+    event.type = "dev.eventd.message";
+  if (event.source.empty())
+    event.source = default_source;
+  event.data = EVENTD_TRY(data_of(x.data, event.content_type));
   if (event.id.empty())
     event.id = tools::random_id();
-  auto text = tools::json_of(event);
-  auto request
-    = x.structured
-        ? result<tools::http_request>{tools::structured_request({}, text)}
-        : tools::binary_request({}, text);
-  if (!request)
-    return tools::report(request.error());
-  auto answer = send_events(server, to, std::move(*request), when);
-  if (!answer)
-    return tools::report(answer.error());
-  print_duplicates(duplicates_in(*answer));
-  print_offsets(*answer);
-  // Only with its id can the user cancel it.
-  if (!when.headers.empty() && answer->header("Eventd-Offset").empty())
-    std::cout << event.id << '\n';
-  return was_sent_early(*answer, when) ? exit_code::error : exit_code::ok;
+  return event;
 }
 
-exit_code publish_lines(tools::http_client& server, receivers& to,
-                        const std::string& file, const time_wish& when) {
-  auto name = tools::shown_path(file);
-  auto text = tools::read_text(file);
-  if (!text)
-    return tools::report(text.error());
-  auto groups = groups_of(*text);
-  if (!groups)
-    return tools::report(
-      {groups.error().code, name + ": " + groups.error().detail});
-  bool some = false;
-  uint64_t duplicates = 0;
-  auto repeats = std::make_unique<tools::repeat_marker>();
-  for (auto& group : *groups) {
-    auto send = [&] {
-      auto request = request_for(group, repeats.get());
-      return request ? send_events(server, to, std::move(*request), when)
-                     : request.error();
-    };
-    auto answer = send();
-    if (!answer && repeats && tools::refuses_copy_mark(answer.error())) {
-      std::cerr
-        << "warning: " << tools::one_line(in_file(answer.error(), group))
-        << "; the server may be older than 0.13. From here on, copies lose "
-           "their line breaks, and events with the same id are dropped\n";
-      repeats = nullptr;
-      answer = send();
-    }
-    if (!answer) {
-      print_duplicates(duplicates);
-      auto why = in_file(answer.error(), group);
-      // An engine may have stored a part of the batch before it went away.
-      std::cerr << "error: " << name << ": " << tools::one_line(why)
-                << (is_retryable(why) || why == ec::outcome_unknown
-                      ? "; nothing was confirmed"
-                      : "; nothing was stored")
-                << " from line " << group.lines.front() << " on\n";
-      return some ? exit_code::partial : tools::exit_code_of(answer.error());
-    }
-    some = true;
-    duplicates += duplicates_in(*answer);
-    print_offsets(*answer);
-    if (was_sent_early(*answer, when))
-      return exit_code::error;
-  }
-  print_duplicates(duplicates);
-  return exit_code::ok;
-}
-
-exit_code publish(const globals& shared, const publish_options& x) {
-  auto to = tools::parse_name(x.channel, shared.scope.lenient(),
-                              {tools::log_kinds.implied,
-                               {"brokers", "sequences", "parallels", "jobsinks",
-                                "kafkasinks", "rabbitmqsinks"}});
-  if (!to)
-    return tools::report(to.error());
-  if (x.ndjson.empty()
-      && runtime::cloudevents::names_mode(x.event.content_type))
-    return tools::report(
-      {ec::invalid_config,
-       "--data is the data of a new event, not a whole event: send a file of "
-       "events with --ndjson FILE, - for stdin"});
-  auto when = time_wish_of(x);
-  if (!when)
-    return tools::report(when.error());
-  if (x.replace && x.event.id.empty() && x.ndjson.empty())
-    return tools::report(
-      {ec::invalid_config, "--replace needs the --id of the event that waits"});
-  if (x.replace)
-    when->headers.emplace_back("Eventd-Replace", "true");
-  auto server = client_of(shared);
-  if (!server)
-    return tools::report(server.error());
-  return x.ndjson.empty() ? publish_one(*server, *to, x, *when)
-                          : publish_lines(*server, *to, x.ndjson, *when);
-}
-
-/// The events of a file bring all of this along.
-void warn_of_unused(tools::command command) {
-  for (auto flag : {"--type", "--source", "--id", "--subject", "--data",
-                    "--content-type", "--structured"})
+/// Each of these would silently do nothing, or the wrong thing.
+result<void> check_publish_flags(tools::command command,
+                                 const publish_options& x) {
+  auto misuse = [](std::string why) {
+    return failure{ec::invalid_config, std::move(why)};
+  };
+  if (!x.csv.empty() && !command.has("--type") && !command.has("--type-field"))
+    return misuse("--csv needs the --type of the events, or --type-field");
+  if (x.delimiter.size() > 1 && x.delimiter != "tab" && x.delimiter != "\\t")
+    return misuse("--delimiter is one character, such as ';', or the word tab");
+  if (!x.file().empty())
+    return {};
+  for (const std::string flag :
+       {"--id-field", "--type-field", "--subject-field", "--extension-field"})
     if (command.has(flag))
-      std::cerr << "warning: " << flag
-                << " is not used: the events of --ndjson have their own\n";
+      return misuse(flag + " needs --ndjson FILE or --csv FILE");
+  if (runtime::cloudevents::names_mode(x.recipe.common.content_type))
+    return misuse("--data is the data of a new event, not a whole event: send "
+                  "a file of events with --ndjson FILE, - for stdin");
+  if (x.replace && x.recipe.common.id.empty())
+    return misuse("--replace needs the --id of the event that waits");
+  return {};
+}
+
+/// A shell loop needs its input left alone, so this only looks at it.
+void warn_of_ignored_input() {
+  struct stat input = {};
+  int waiting = 0;
+  if (fstat(STDIN_FILENO, &input) == 0
+      && (S_ISFIFO(input.st_mode)
+          || (S_ISREG(input.st_mode) && input.st_size > 0)
+          || (S_ISSOCK(input.st_mode)
+              && ioctl(STDIN_FILENO, FIONREAD, &waiting) == 0 && waiting > 0)))
+    std::cerr << "warning: standard input is not read, so the event has no "
+                 "data; to read it, add --data - for one event, or --ndjson - "
+                 "for one on each line\n";
+}
+
+result<void> load_file(tools::command command, const publish_options& x,
+                       file_import& file) {
+  file_import::options from{x.file(), !x.csv.empty(), {}, x.recipe};
+  if (!x.delimiter.empty())
+    from.delimiter = x.delimiter.size() == 1 ? x.delimiter.front() : '\t';
+  EVENTD_TRY(file.load(from));
+  if (file.events().empty())
+    std::cerr << "warning: " << tools::shown_path(x.file())
+              << " has no events\n";
+  if (file.plain_count() > 0)
+    for (const std::string flag : {"--id", "--data", "--content-type"})
+      if (command.has(flag))
+        return failure{ec::invalid_config,
+                       flag
+                         + " is for one event; each record of a file is the "
+                           "data of its own, and --id-field names its id"};
+  if (file.plain_count() == file.events().size())
+    return {};
+  for (auto flag :
+       {"--type", "--source", "--id", "--subject", "--data", "--content-type",
+        "--structured", "--extension", "--id-field", "--type-field",
+        "--subject-field", "--extension-field"})
+    if (command.has(flag))
+      std::cerr << "warning: " << flag << " is not used"
+                << (file.plain_count() > 0 ? " for lines with specversion" : "")
+                << ": the events of --ndjson have their own\n";
+  return {};
+}
+
+result<exit_code> publish(const globals& shared, tools::command command,
+                          publish_options x) {
+  auto to = EVENTD_TRY(
+    tools::parse_name(x.channel, shared.scope.lenient(),
+                      {tools::log_kinds.implied,
+                       {"brokers", "sequences", "parallels", "jobsinks",
+                        "kafkasinks", "rabbitmqsinks"}}));
+  EVENTD_TRY(check_publish_flags(command, x));
+  x.recipe.common.extensions
+    = EVENTD_TRY(parse_extensions(x.extensions, "--extension"));
+  x.recipe.extension_fields
+    = EVENTD_TRY(parse_extensions(x.extension_fields, "--extension-field"));
+  auto when = EVENTD_TRY(time_wish_of(x));
+  if (x.replace)
+    when.headers.emplace_back("Eventd-Replace", "true");
+  auto server = EVENTD_TRY(client_of(shared));
+  if (x.file().empty()) {
+    if (!command.has("--data"))
+      warn_of_ignored_input();
+    return publish_one(server, to, EVENTD_TRY(single_event(x)), x.structured,
+                       when);
+  }
+  file_import file;
+  EVENTD_TRY(load_file(command, x, file));
+  return publish_lines(server, to, file, tools::shown_path(x.file()), when);
+}
+
+void add_attribute_flags(tools::command flags, publish_options& x) {
+  auto& event = x.recipe.common;
+  flags
+    .add_option("--type", &event.type,
+                "What happened; default for one event: dev.eventd.message")
+    .not_empty();
+  flags
+    .add_option("--source", &event.source,
+                "Where it happened; default: /eventctl, or with --id-field "
+                "/eventctl/TYPE")
+    .not_empty();
+  flags.add_option("--id", &event.id,
+                   "Unique within its source; default: random");
+  flags.add_option("--subject", &event.subject, "What it is about");
+  flags
+    .add_option("--extension", &x.extensions,
+                "NAME=VALUE: another attribute, such as partitionkey=7; may be "
+                "repeated")
+    .one_at_a_time();
+  flags.add_option("--data", &x.data, "TEXT, @FILE, or - for stdin");
+  flags.add_option("--content-type", &event.content_type,
+                   "Media type of the data; default: guessed from the data");
+  flags.add_flag("--structured", x.structured,
+                 "Send the event as one JSON object");
+}
+
+void add_file_flags(tools::command flags, publish_options& x) {
+  flags
+    .add_option("--ndjson", &x.ndjson,
+                "File with JSON objects, or - for stdin. Each becomes the data "
+                "of an event, unless it is a CloudEvent already")
+    .not_empty();
+  flags
+    .add_option("--csv", &x.csv,
+                "File whose first row names the columns, or - for stdin. Each "
+                "other row becomes a JSON object of strings")
+    .not_empty()
+    .excludes("--ndjson");
+  flags
+    .add_option("--delimiter", &x.delimiter,
+                "What separates the columns; default: the comma, semicolon or "
+                "tab of the first row")
+    .not_empty()
+    .needs("--csv");
+  auto add_field = [flags](const std::string& name, std::string& field,
+                           const std::string& more) {
+    flags
+      .add_option("--" + name + "-field", &field,
+                  "Take the " + name + " from this field or column" + more)
+      .not_empty()
+      .excludes("--" + name);
+  };
+  add_field("id", x.recipe.id_field,
+            ", such as order.id. A second import then stores nothing twice");
+  add_field("type", x.recipe.type_field, "");
+  add_field("subject", x.recipe.subject_field, "");
+  flags
+    .add_option("--extension-field", &x.extension_fields,
+                "NAME=FIELD: take another attribute from this field or column")
+    .one_at_a_time();
+}
+
+void add_delay_flags(tools::command flags, publish_options& x) {
+  flags
+    .add_option("--at", &x.at,
+                "The events wait until this time, which needs a zone")
+    .not_empty("needs a value");
+  flags
+    .add_option("--delay", &x.delay,
+                "The events wait so long, such as 90s, 10m or 3d")
+    .not_empty("needs a value")
+    .excludes("--at");
+  flags.add_flag("--replace", x.replace,
+                 "Replace the event that waits with this source and id");
 }
 
 } // namespace
 
 void add_publish(tools::command app, const globals& shared) {
   auto x = std::make_shared<publish_options>();
-  x->event.type = "dev.eventd.message";
-  x->event.source = "/eventctl";
   auto command = app.add_subcommand(
     "publish", "Send events to a channel, and print their offsets");
   command.footer(
     "Examples:\n"
-    "  eventctl publish default/orders --type order.placed --data '{\"n\":1}'\n"
-    "  eventctl publish default/orders --data @photo.jpg "
-    "--content-type image/jpeg\n"
-    "  eventctl publish default/orders --id remind-7 --delay 3d\n"
-    "  eventctl publish default/orders --ndjson events.ndjson");
+    "  eventctl publish orders --type order.placed --data '{\"apples\": 3}'\n"
+    "  eventctl publish orders --type order.placed --ndjson export.ndjson\n"
+    "  eventctl publish orders --type order.placed --csv a.csv --id-field No\n"
+    "  eventctl publish photos --data @cat.jpg --content-type image/jpeg\n"
+    "  eventctl publish reminders --id remind-7 --delay 3d");
   command.add_option("CHANNEL", &x->channel, tools::log_name_help).required();
-  command
-    .add_option("--type", &x->event.type, "Type of the event: what happened")
-    .show_default();
-  command
-    .add_option("--source", &x->event.source,
-                "Source of the event: where it happened")
-    .show_default();
-  command.add_option(
-    "--id", &x->event.id,
-    "Id of the event, unique within its source; default: random");
-  command.add_option("--subject", &x->event.subject,
-                     "Subject of the event: what it is about");
-  command.add_option("--data", &x->data, "TEXT, @FILE, or - for stdin");
-  command.add_option("--content-type", &x->event.content_type,
-                     "Media type of the data; default: guessed from the data");
-  command.add_flag("--structured", x->structured,
-                   "Send the event as one JSON object");
-  command
-    .add_option("--ndjson", &x->ndjson,
-                "Send the events in this file, which are JSON objects, "
-                "in batches; - for stdin")
-    .not_empty();
-  command
-    .add_option("--at", &x->at,
-                "The events wait until this time, which needs a zone")
-    .not_empty("needs a value");
-  command
-    .add_option("--delay", &x->delay,
-                "The events wait so long, such as 90s, 10m or 3d")
-    .not_empty("needs a value")
-    .excludes("--at");
-  command.add_flag("--replace", x->replace,
-                   "Replace the event that waits with this source and id");
+  add_attribute_flags(command.section("The event"), *x);
+  add_file_flags(command.section("Many events from a file"), *x);
+  add_delay_flags(command.section("Delay"), *x);
   command.runs([&shared, command, x] {
-    if (!x->ndjson.empty())
-      warn_of_unused(command);
-    return publish(shared, *x);
+    auto code = publish(shared, command, *x);
+    return code ? *code : tools::report(code.error());
   });
 }
 

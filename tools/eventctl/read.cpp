@@ -4,28 +4,23 @@
 #include "tools/eventctl/commands.hpp"
 
 #include <algorithm>
-#include <atomic>
-#include <cerrno>
 #include <chrono>
-#include <cstdio>
-#include <cstring>
 #include <iostream>
 #include <memory>
-#include <thread>
 #include <utility>
 #include <vector>
 
-#include "actors/base/protocol/partition.hpp"
 #include "runtime/base/net/clock.hpp"
 #include "runtime/gateway/bus/read_account.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
+#include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/event_stream.hpp"
+#include "tools/client/event_text.hpp"
 #include "tools/client/partitions.hpp"
 #include "tools/client/problem.hpp"
-#include "tools/client/retry.hpp"
 #include "tools/client/selection.hpp"
-#include "tools/eventctl/follow.hpp"
+#include "tools/eventctl/event_output.hpp"
 
 namespace eventd::eventctl {
 
@@ -38,17 +33,15 @@ struct read_options {
   tools::event_range range;
   std::string since;
   std::string until;
+  std::optional<int64_t> last;
   bool follow = false;
 };
-
-void say_omissions(const runtime::read_account& account) {
-  for (const auto& omission : account.omissions())
-    std::cerr << "note: " + tools::printable(omission) + '\n';
-}
 
 /// Prints the events of reads, and at last what these have left out.
 class event_printer {
 public:
+  explicit event_printer(event_output& output) : output_(output) {}
+
   /// Prints the answer that was opened, and returns the number of its events.
   result<int64_t> print(tools::event_stream& stream,
                         const tools::stream_position& begun) {
@@ -59,18 +52,16 @@ public:
         return lines.error();
       if (lines->empty())
         return events;
+      std::vector<std::string_view> page;
       while (!lines->empty()) {
         auto line = take_word(*lines, '\n');
-        if (auto progress = runtime::search_progress::parse(line)) {
+        if (auto progress = runtime::search_progress::parse(line))
           note(*progress);
-        } else {
-          std::fwrite(line.data(), 1, line.size() + 1, stdout);
-          ++events;
-        }
+        else
+          page.push_back(line);
       }
-      if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
-        return failure{ec::io_error,
-                       std::string{"stdout: "} + std::strerror(errno)};
+      EVENTD_TRY(output_.print(page));
+      events += std::ssize(page);
     }
   }
 
@@ -89,19 +80,11 @@ private:
               << std::max(end_, progress.next) << '\n';
   }
 
+  event_output& output_;
   uint64_t end_ = 0;
   std::chrono::steady_clock::time_point shown_at_
     = std::chrono::steady_clock::now();
 };
-
-/// Returns the range with its start in one partition.
-tools::event_range in_partition(tools::event_range range, size_t partition,
-                                const tools::partition_span& span) {
-  range.partition = static_cast<int64_t>(partition);
-  range.from = span.from();
-  range.epoch = span.epoch;
-  return range;
-}
 
 /// Prints one partition after the other, up to where each ends now.
 result<void> print_partitions(tools::event_stream& stream,
@@ -117,7 +100,7 @@ result<void> print_partitions(tools::event_stream& stream,
   if (!spans)
     return spans.error();
   for (size_t i = 0; i < spans->size() && range.limit != 0; ++i) {
-    auto one = in_partition(range, i, (*spans)[i]);
+    auto one = (*spans)[i].start_of(range, i);
     one.to = std::to_string((*spans)[i].end);
     auto begun = stream.open(channel, one);
     auto events = begun ? printer.print(stream, *begun) : begun.error();
@@ -133,8 +116,9 @@ result<void> print_partitions(tools::event_stream& stream,
 
 result<void> print_range(tools::event_stream& stream,
                          const tools::channel_name& channel,
-                         const tools::event_range& range) {
-  event_printer printer;
+                         const tools::event_range& range,
+                         event_output& output) {
+  event_printer printer{output};
   result<void> done;
   if (auto begun = stream.open(channel, range)) {
     printer.account = begun->account;
@@ -150,108 +134,44 @@ result<void> print_range(tools::event_stream& stream,
   return done;
 }
 
-/// Prints events as they come, also after a restart of the server. It asks for
-/// server-sent events, because only those tell how far a filter has skipped.
-/// It moves `range` on.
-result<void> follow_one(tools::event_stream& stream,
-                        const tools::channel_name& channel,
-                        tools::event_range& range,
-                        const std::atomic<bool>* stop = nullptr) {
-  auto open = [&]() -> result<void> {
-    auto begun = stream.open(channel, range, "text/event-stream");
-    if (!begun)
-      return begun.error();
-    // Without an epoch it is all partitions in one stream, which would end when
-    // more are added.
-    if (!range.partition && begun->epoch.empty()) {
-      tools::http_client other{stream.client().address(), {}};
-      if (auto count = tools::count_partitions(other, channel); count > 0)
-        return actors::needs_partition(count);
-    }
-    say_omissions(begun->account);
-    // The connection may break before the first id arrives.
-    if (range.from == "latest" && begun->end) {
-      range.from = std::to_string(*begun->end);
-      range.epoch = begun->epoch;
-    }
-    return {};
+/// Narrows the range to its last `count` matches.
+result<void> keep_last(tools::event_stream& stream,
+                       const tools::channel_name& channel,
+                       tools::event_range& range, uint64_t count) {
+  auto offset_at = [&](const std::string& place) -> result<uint64_t> {
+    auto empty = range;
+    empty.from = place;
+    empty.to = "earliest";
+    empty.wait_s = {};
+    EVENTD_TRY(
+      stream.client().call({.target = channel.events_path() + empty.query()}));
+    return parse_number(stream.client().final_field("Eventd-Next-Offset"))
+      .value_or(0);
   };
-  auto print = [&range](const sent_event& x) {
-    if (auto id = runtime::parse_event_id(x.id)) {
-      range.from = std::to_string(id->next);
-      range.epoch = std::to_string(id->epoch);
-    }
-    if (auto progress = runtime::search_progress::parse(x.data))
-      say_omissions(progress->account);
-    else if (!x.data.empty())
-      std::cout << x.data << '\n';
+  auto first = EVENTD_TRY(offset_at(range.from));
+  auto end = EVENTD_TRY(offset_at("latest"));
+  if (auto to = parse_number(range.to))
+    end = std::min(end, *to);
+  else if (!range.to.empty())
+    end = EVENTD_TRY(offset_at(range.to));
+  auto read = [&](std::optional<uint64_t> from,
+                  uint64_t to) -> result<std::vector<uint64_t>> {
+    auto part = range;
+    part.from = from ? std::to_string(*from) : range.from;
+    part.to = std::to_string(to);
+    part.limit = part.wait_s = {};
+    EVENTD_TRY(stream.open(channel, part));
+    std::vector<uint64_t> offsets;
+    for (std::string_view lines; !(lines = EVENTD_TRY(stream.next())).empty();)
+      for (std::string event; !lines.empty(); event.clear())
+        if (auto marks = tools::append_unmarked(event, take_word(lines, '\n'));
+            marks && marks->offset)
+          offsets.push_back(*marks->offset);
+    return offsets;
   };
-  auto done = follow_stream(stream, {open, print, stop, stop != nullptr});
-  if (done || range.epoch.empty() || !is_retryable(done.error()))
-    return done;
-  auto words = done.error().detail + "; go on with --from "
-               + tools::start_text({range.epoch, range.from});
-  if (range.partition)
-    words += " --partition " + std::to_string(*range.partition);
-  return failure{done.error().code, words};
-}
-
-/// Follows each partition on a thread of its own, also those that are added
-/// later. The first failure ends them all.
-result<void> follow_partitions(tools::http_client& server,
-                               const tools::channel_name& channel,
-                               std::vector<tools::event_range> ranges,
-                               uint32_t partitions) {
-  constexpr std::chrono::milliseconds tick{100};
-  constexpr uint64_t ticks_between_counts = 50;
-  std::atomic<bool> stop = false;
-  result<void> outcome; // Written by the thread that sets `stop`.
-  auto follow = [&](tools::event_range range) {
-    tools::event_stream stream{
-      tools::http_client{server.address(), {.stop = &stop}}, true};
-    auto done = follow_one(stream, channel, range, &stop);
-    if (!stop.exchange(true))
-      outcome = done;
-  };
-  std::vector<std::thread> threads;
-  for (uint64_t ticks = 1; !stop && tools::pause_for(tick); ++ticks) {
-    if (ticks % ticks_between_counts == 0)
-      partitions = tools::count_partitions(server, channel);
-    while (ranges.size() < partitions)
-      ranges.push_back(in_partition(ranges.front(), ranges.size(),
-                                    {.is_from_earliest = true}));
-    while (threads.size() < ranges.size())
-      threads.emplace_back(follow, ranges[threads.size()]);
-  }
-  stop = true;
-  for (auto& x : threads)
-    x.join();
-  return outcome;
-}
-
-result<void> follow_all(tools::event_stream& stream,
-                        const tools::channel_name& channel,
-                        tools::event_range range) {
-  auto done = follow_one(stream, channel, range);
-  auto partitions = done || range.partition ? 0 : done.error().partitions;
-  if (partitions == 0)
-    return done;
-  std::vector<tools::event_range> ranges;
-  if (range.epoch.empty()) {
-    auto spans = tools::find_spans(stream.client(), channel, range, partitions);
-    if (!spans)
-      return spans.error();
-    for (const auto& x : *spans) {
-      say_omissions({x.is_from_earliest ? 0 : x.removed});
-      ranges.push_back(in_partition(range, ranges.size(), x));
-    }
-  } else {
-    // The channel had one partition when we began.
-    range.partition = 0;
-    ranges.push_back(range);
-  }
-  return follow_partitions(stream.client(), channel, std::move(ranges),
-                           partitions);
+  if (auto from = EVENTD_TRY(tools::find_last(first, end, count, read)))
+    range.from = std::to_string(*from);
+  return {};
 }
 
 /// The range with its places as every server reads them.
@@ -301,8 +221,23 @@ exit_code read(const globals& shared, const read_options& x) {
     return tools::report(channel.error());
   tools::catch_interrupts();
   tools::event_stream stream{std::move(*server), true};
-  auto done = x.follow ? follow_all(stream, *channel, std::move(*range))
-                       : print_range(stream, *channel, *range);
+  if (x.last) {
+    if (auto found = keep_last(stream, *channel, *range, *x.last); !found) {
+      auto why = found.error();
+      if (why.partitions > 1)
+        why.detail += ", with --partition";
+      return tools::report(why);
+    }
+    if (!x.follow)
+      range->limit = x.last;
+  }
+  if (shared.output == "name")
+    std::cerr << "warning: -o name works only with get, so this is JSON\n";
+  // Unlike other commands, it prints JSON on a terminal too.
+  event_output output{shared.output.empty() ? output_format::json
+                                            : format_of(shared)};
+  auto done = x.follow ? follow_events(stream, *channel, *range, output)
+                       : print_range(stream, *channel, *range, output);
   return done ? exit_code::ok : tools::report(done.error());
 }
 
@@ -340,6 +275,7 @@ void add_read(tools::command app, const globals& shared) {
   auto command = app.add_subcommand(
     "read", "Print the events of a channel, one JSON object per line");
   command.footer("Examples:\n"
+                 "  eventctl read orders --last 10 -o table\n"
                  "  eventctl read orders --since 1h --filter type=order.paid\n"
                  "  eventctl read default/orders --from 100 --limit 10\n"
                  "  eventctl read default/orders --from latest --follow");
@@ -353,6 +289,10 @@ void add_read(tools::command app, const globals& shared) {
     .excludes("--to");
   command.add_option("--limit", &x->range.limit,
                      "Print at most this many events");
+  command
+    .add_option("--last", &x->last, "Print only the last N matching events")
+    .between(1, INT64_MAX)
+    .excludes("--limit");
   command
     .add_option("--wait", &x->range.wait_s,
                 "Seconds to wait for new events at the end of the channel")

@@ -66,6 +66,8 @@ std::vector<table_row> rows_of(const std::string& kind,
   // These come last, because scripts count the older columns.
   if (subscription)
     head.insert(head.end(), {"FAILED", "DELIVERY", "PENDING", "OLDEST"});
+  if (channel)
+    head.insert(head.end(), {"STORAGE", "RETENTION", "EVENTS", "SIZE"});
   for (auto& x : items) {
     auto& row = rows.emplace_back();
     if (with_namespace)
@@ -83,6 +85,10 @@ std::vector<table_row> rows_of(const std::string& kind,
                              text_at(x, {"status", "eventd", "delivery"}),
                              text_at(x, {"status", "eventd", "pending"}),
                              age_of_oldest(x, now_ms)});
+    if (channel) {
+      auto log = log_facts_of(x);
+      row.insert(row.end(), {log.storage, log.retention, log.events, log.size});
+    }
   }
   return rows;
 }

@@ -17,9 +17,9 @@
 namespace eventd::eventctl {
 
 /// Returns the header and rows for plain objects. "Channel" has NAME URL AGE
-/// READY REASON, "Subscription" has NAME AGE LAG READY REASON FAILED DELIVERY
-/// PENDING OLDEST, and other kinds have NAME AGE READY REASON. `with_namespace`
-/// puts NAMESPACE first.
+/// READY REASON STORAGE RETENTION EVENTS SIZE, "Subscription" has NAME AGE LAG
+/// READY REASON FAILED DELIVERY PENDING OLDEST, and other kinds have NAME AGE
+/// READY REASON. `with_namespace` puts NAMESPACE first.
 std::vector<table_row> rows_of(const std::string& kind,
                                const std::vector<boost::json::value>& items,
                                bool with_namespace, int64_t now_ms);

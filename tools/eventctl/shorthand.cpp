@@ -3,6 +3,7 @@
 
 #include "tools/eventctl/shorthand.hpp"
 
+#include "actors/base/object/document.hpp"
 #include "actors/base/object/duration.hpp"
 #include "storage/model/try.hpp"
 #include "tools/client/selection.hpp"
@@ -27,41 +28,59 @@ parse_pair(const std::string& text) {
   return std::pair{text.substr(0, equals), text.substr(equals + 1)};
 }
 
-result<void> move_filter_to_sql(boost::json::object& manifest) {
-  auto& spec = manifest["spec"].as_object();
-  if (!spec.contains("filter"))
+std::optional<std::string> removed_key(const std::string& text) {
+  if (text.size() < 2 || !text.ends_with('-') || text.find('=') != text.npos)
     return {};
-  std::string sql;
-  for (const auto& x : spec["filter"].at("attributes").as_object()) {
-    std::string name{x.key()};
-    auto value = text_of(x.value());
-    if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789")
-          != name.npos
-        || value.find('\\') != value.npos)
-      return failure{ec::invalid_config,
-                     "needs the name of an attribute, and a value without a "
-                     "backslash; use --filter-sql for more",
-                     "--filter"};
-    sql += (sql.empty() ? "" : " AND ") + name + " = '";
-    for (auto c : value)
-      sql.append(c == '\'' ? 2 : 1, c);
-    sql += '\'';
-  }
-  spec.stable_erase("filter");
-  auto& filter = manifest["metadata"]
-                   .as_object()
-                   .emplace("annotations", boost::json::object{})
-                   .first->value()
-                   .as_object()["eventd.dev/filter"];
-  filter = filter.is_null() ? sql : sql + " AND (" + text_of(filter) + ')';
-  return {};
+  return text.substr(0, text.size() - 1);
 }
 
-result<void> check_filter(const boost::json::value& manifest) {
-  if (const auto* all = find_at(manifest, {"spec", "filter", "attributes"}))
-    for (const auto& x : all->as_object())
-      EVENTD_TRY(tools::check_exact(std::string{x.key()}, text_of(x.value()),
-                                    "--filter-sql"));
+std::string sql_string(std::string_view text) {
+  std::string quoted = "'";
+  for (auto c : text)
+    quoted.append(c == '\'' ? 2 : 1, c);
+  return quoted + '\'';
+}
+
+result<void> place_filters(boost::json::object& manifest, bool is_trigger) {
+  const auto typed = array_at(manifest, {"spec", "filter"});
+  if (typed.empty())
+    return {};
+  auto& spec = manifest["spec"].as_object();
+  spec.stable_erase("filter");
+  auto refuse = [](const std::string& why) {
+    return failure{ec::invalid_config, why, "--filter"};
+  };
+  boost::json::object attributes;
+  std::vector<std::string> conditions;
+  for (const auto& each : typed) {
+    auto text = text_of(each);
+    auto name_end
+      = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789");
+    if (name_end == 0 || name_end == text.npos || text[name_end] != '=') {
+      conditions.push_back('(' + EVENTD_TRY(tools::filter_sql(text)) + ')');
+      continue;
+    }
+    auto [name, value] = EVENTD_TRY(parse_pair(text));
+    EVENTD_TRY(tools::check_exact(name, value, "--filter"));
+    if (!attributes.emplace(name, value).second)
+      return refuse(name + " is set twice");
+    if (!is_trigger && value.find('\\') != value.npos)
+      return refuse("a value with a backslash needs --filter-sql");
+    if (!is_trigger)
+      conditions.push_back(name + " = " + sql_string(value));
+  }
+  if (is_trigger && !attributes.empty())
+    spec["filter"].emplace_object()["attributes"] = std::move(attributes);
+  if (conditions.empty())
+    return {};
+  auto& filter = actors::ensure_object(
+    manifest["metadata"].as_object()["annotations"])["eventd.dev/filter"];
+  if (!filter.is_null())
+    conditions.push_back('(' + text_of(filter) + ')');
+  std::string sql;
+  for (const auto& condition : conditions)
+    sql += (sql.empty() ? "" : " AND ") + condition;
+  filter = sql;
   return {};
 }
 

@@ -9,6 +9,7 @@
 #include <boost/json/value.hpp>
 
 #include "storage/model/error.hpp"
+#include <optional>
 
 /// Reads the short forms that `eventctl create` takes in place of the fields of
 /// a manifest. Every failure is `ec::invalid_config`. Pure; any thread.
@@ -21,10 +22,16 @@ result<std::string> iso_duration(const std::string& text);
 /// Takes KEY=VALUE apart at the first "=".
 result<std::pair<std::string, std::string>> parse_pair(const std::string& text);
 
-/// Only a Trigger has `spec.filter`, so a Subscription gets it as SQL.
-result<void> move_filter_to_sql(boost::json::object& manifest);
+/// Returns KEY for "KEY-", with which kubectl removes an entry.
+std::optional<std::string> removed_key(const std::string& text);
 
-/// Refuses wildcards in `spec.filter`, where they would match nothing.
-result<void> check_filter(const boost::json::value& manifest);
+/// Returns a string literal of CloudEvents SQL.
+/// @pre the text has no backslash
+std::string sql_string(std::string_view text);
+
+/// Moves the values of --filter, which `spec.filter` has as a list, to their
+/// place. Only a Trigger has a field for attributes; all else becomes SQL.
+/// It refuses wildcards, which would match nothing.
+result<void> place_filters(boost::json::object& manifest, bool is_trigger);
 
 } // namespace eventd::eventctl

@@ -6,9 +6,13 @@
 #include <iostream>
 #include <memory>
 
+#include "runtime/base/net/clock.hpp"
 #include "runtime/gateway/bus/read_account.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/partitions.hpp"
+#include "tools/client/problem.hpp"
+#include "tools/client/selection.hpp"
+#include "tools/eventctl/change.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -53,7 +57,7 @@ exit_code act(const globals& shared, const follower_kind& kind,
   if (!server)
     return tools::report(server.error());
   runtime::read_account account;
-  std::string skip;
+  std::vector<std::string> warnings;
   auto x = tools::first_found(*candidates, [&](const tools::object_ref& each) {
     // A second seek would deliver events again, or skip new ones.
     auto answer = server->call({.method = "POST",
@@ -61,9 +65,10 @@ exit_code act(const globals& shared, const follower_kind& kind,
                                 .is_repeatable = verb != "seek"});
     if (!answer)
       return result<void>{answer.error()};
+    warnings = warnings_in(answer->headers);
     if (auto moved = parse_answer(answer->body)) {
       account.removed = parse_number(text_at(*moved, {"removed"})).value_or(0);
-      skip = note_on_skip(*moved);
+      warnings.push_back(note_on_skip(*moved));
     }
     return result<void>{};
   });
@@ -76,8 +81,9 @@ exit_code act(const globals& shared, const follower_kind& kind,
   std::cout << x->singular() << '.'
             << (x->plural == "replays" ? "eventd.dev" : kind.group) << '/'
             << x->name << ' ' << done << std::endl;
-  if (!skip.empty())
-    std::cerr << "warning: " << skip << '\n';
+  for (const auto& warning : warnings)
+    if (!warning.empty())
+      std::cerr << "warning: " << tools::printable(warning) << '\n';
   for (const auto& omission : account.omissions())
     std::cerr << "note: " << omission << '\n';
   return exit_code::ok;
@@ -113,17 +119,27 @@ tools::command add_follower(tools::command app, const globals& shared,
   auto seek
     = parent.add_subcommand("seek", "Continue the delivery from another event");
   seek.add_option("NAME", name.get(), "[NAMESPACE/]NAME").required();
+  seek.add_option("--to", to.get(),
+                  "OFFSET, earliest, latest or a time such as "
+                  "2026-01-31T12:00:00Z");
+  auto since = std::make_shared<std::string>();
   seek
-    .add_option("--to", to.get(),
-                "OFFSET, earliest, latest or a time such as "
-                "2026-01-31T12:00:00Z")
-    .required();
+    .add_option("--since", since.get(),
+                "Go back this long, such as 1h, or to this time")
+    .not_empty()
+    .excludes("--to");
+  seek.when_parsed([seek] {
+    if (!seek.has("--to") && !seek.has("--since"))
+      tools::refuse_usage("--to is required, or --since");
+  });
   auto partition = std::make_shared<std::optional<int64_t>>();
   tools::add_partition_flag(
     seek, *partition,
     "Move only in this partition; an OFFSET needs it if there are several");
-  seek.runs([&shared, kind, name, to, partition] {
-    auto place = tools::parse_place("--to", *to);
+  seek.runs([&shared, kind, name, to, since, partition] {
+    auto place = since->empty()
+                   ? tools::parse_place("--to", *to)
+                   : tools::parse_ago("--since", *since, runtime::wall_ms());
     if (!place)
       return tools::report(place.error());
     auto number = *partition ? std::to_string(**partition) : "";

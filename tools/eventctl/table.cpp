@@ -7,7 +7,9 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/base/object/duration.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/words.hpp"
 #include "tools/client/problem.hpp"
 
 namespace eventd::eventctl {
@@ -106,6 +108,49 @@ std::string short_age(int64_t ms) {
   if (s < 48 * 3'600)
     return std::to_string(s / 3'600) + "h";
   return std::to_string(s / 86'400) + "d";
+}
+
+std::string short_size(uint64_t bytes) {
+  if (bytes < 1'024)
+    return std::to_string(bytes) + 'B';
+  auto unit = std::string_view{"KMGTPE"}.begin();
+  for (; bytes >= 1'024 * 1'024; bytes /= 1'024)
+    ++unit;
+  auto tenths = (bytes * 10 + 512) / 1'024;
+  return std::to_string(tenths / 10)
+         + (tenths % 10 == 0 ? "" : '.' + std::to_string(tenths % 10)) + *unit
+         + 'i';
+}
+
+/// Returns a duration of ISO 8601 exactly, in the form that flags take.
+static std::string typed_duration(const std::string& iso) {
+  constexpr std::pair<int64_t, const char*> units[]
+    = {{86'400'000, "d"}, {3'600'000, "h"}, {60'000, "m"}, {1'000, "s"}};
+  if (auto ms = actors::parse_duration(iso))
+    for (auto [size, name] : units)
+      if (*ms % size == 0)
+        return std::to_string(*ms / size) + name;
+  return iso;
+}
+
+log_facts log_facts_of(const boost::json::value& resource) {
+  auto field = [&resource](const char* name) {
+    return text_at(resource, {"status", "eventd", name});
+  };
+  log_facts facts{field("engine") == "eventd" ? "disk" : field("engine"),
+                  typed_duration(field("retentionAge")),
+                  field("storedEvents"),
+                  {}};
+  auto add_limit = [&facts](const std::string& limit) {
+    facts.retention += (facts.retention.empty() ? "" : ",") + limit;
+  };
+  if (auto bytes = parse_number(field("retentionBytes")))
+    add_limit(short_size(*bytes));
+  if (auto events = field("retentionEvents"); !events.empty())
+    add_limit(events + "events");
+  if (auto bytes = parse_number(field("bytes")))
+    facts.size = short_size(*bytes);
+  return facts;
 }
 
 std::string age_of(const json::value& resource, int64_t now_ms) {

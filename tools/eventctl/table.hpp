@@ -46,6 +46,19 @@ std::string amqp_name_of(const boost::json::value& resource);
 /// 90 s as "90s", 3 h as "3h", as kubectl shows ages.
 std::string short_age(int64_t ms);
 
+/// 1536 as "1.5Ki", as flags take a size.
+std::string short_size(uint64_t bytes);
+
+/// What matters about the log of a Channel or Broker. Unknown parts are empty.
+struct log_facts {
+  std::string storage;   ///< "disk", "memory", or the name of an engine.
+  std::string retention; ///< "30d", or with other limits "30d,10Gi,500events".
+  std::string events;
+  std::string size;
+};
+
+log_facts log_facts_of(const boost::json::value& resource);
+
 /// Age since metadata.creationTimestamp, or "<unknown>".
 std::string age_of(const boost::json::value& resource, int64_t now_ms);
 

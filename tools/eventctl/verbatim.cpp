@@ -19,23 +19,27 @@ namespace ce = runtime::cloudevents;
 /// The depth of the user's JSON, plus the levels that the server adds.
 constexpr size_t answer_depth_max = limits::json_depth_max + 8;
 
+std::string unescaped(std::string_view raw) {
+  if (raw.starts_with('"'))
+    if (auto text = parse_answer(raw))
+      return text_of(*text);
+  return std::string{raw};
+}
+
 } // namespace
 
 std::string_view raw_at(std::string_view object, std::string_view name) {
   ce::json_reader in{object, answer_depth_max};
   if (in.open_object())
     for (ce::json_member x; in.next_member(x);)
-      if (x.name.inside() == name)
+      if (x.name.escaped ? unescaped(x.name.raw) == name
+                         : x.name.inside() == name)
         return x.value.raw;
   return {};
 }
 
 std::string string_at(std::string_view object, std::string_view name) {
-  auto raw = raw_at(object, name);
-  if (raw.starts_with('"'))
-    if (auto text = parse_answer(raw))
-      return text_of(*text);
-  return std::string{raw};
+  return unescaped(raw_at(object, name));
 }
 
 std::string cell_at(std::string_view object, std::string_view name) {

@@ -21,13 +21,12 @@ namespace {
 constexpr int64_t parallel_max = 200;
 
 constexpr auto examples = R"(Examples:
-  replay --channel orders --since 1h --filter "type = 'order.paid'" \
-         --through billing
-  replay --through billing --list
-  replay --channel orders --last 100 --sink http://127.0.0.1:9000/ --dry-run
-  replay --channel shop/orders --output orders.ndjson --resume orders.token
-  replay --channel orders --from 100 --to 200 --into copy
-  replay --data-dir ./eventd-data --channel orders --output -
+  replay orders
+  replay orders --since 1h --filter type=order.paid --through billing
+  replay orders --last 100 --sink http://127.0.0.1:9000/ --dry-run
+  replay shop/orders --output orders.ndjson --resume orders.token
+  replay orders --from 100 --to 200 --into copy
+  replay orders --data-dir ./eventd-data
 
 Exit codes: 0 all was delivered, 1 error, 2 usage, 3 not found, 4 refused,
 5 unreachable, 6 interrupted, some events were not delivered, or with --strict
@@ -40,12 +39,15 @@ void add_text(tools::command app, const char* name, std::string& value,
 }
 
 void add_selection_flags(tools::command app, raw_options& raw) {
+  add_text(app, "CHANNEL", raw.channel,
+           "Channel, Queue or Broker to read: [NAMESPACE/][KIND/]NAME; "
+           "optional with --through");
+  app.add_option("--channel", &raw.channel, "The same as CHANNEL")
+    .not_empty()
+    .excludes("CHANNEL");
   add_text(app, "--data-dir", raw.data_dir,
            "Read the data directory of a stopped node, instead of asking a "
            "server");
-  add_text(app, "--channel", raw.channel,
-           "Channel, Queue or Broker to read: [NAMESPACE/][KIND/]NAME; "
-           "optional with --through");
   add_text(app, "--since", raw.since,
            "Start this long ago, such as 1h, or at this time");
   add_text(app, "--from", raw.from,
@@ -73,9 +75,12 @@ void add_target_flags(tools::command app, raw_options& raw) {
   app.add_option("--into", &raw.into,
                  "Publish to this channel of the same server");
   app.add_option("--output", &raw.output,
-                 "Write NDJSON to this file, - for stdout");
+                 "Write NDJSON to this file; default: - for stdout");
   app.add_flag("--dry-run", raw.is_dry_run,
                "Count the events, and send or write nothing");
+}
+
+void add_sending_flags(tools::command app, raw_options& raw) {
   app.add_flag("--strict", raw.is_strict,
                "Exit with 6 if retention has removed events of the range, or "
                "the filter has failed on some");
@@ -99,13 +104,23 @@ void add_target_flags(tools::command app, raw_options& raw) {
   app.add_option("--resume", &raw.resume,
                  "Checkpoint file, kept until all events are delivered. If it "
                  "exists, resume from it");
+}
+
+void add_through_flags(tools::command app, raw_options& raw) {
   app.add_flag("--detach", raw.detaches,
-               "With --through: print the replay's name, and do not wait");
-  app.add_flag("--list", raw.lists, "With --through: list its replays");
+               "Print the replay's name, and do not wait");
+  app.add_flag("--list", raw.lists, "List the replays");
   add_text(app, "--follow", raw.follow,
-           "With --through: show the progress of this replay until it ends");
-  add_text(app, "--cancel", raw.cancel,
-           "With --through: stop and remove this replay");
+           "Show the progress of this replay until it ends");
+  add_text(app, "--cancel", raw.cancel, "Stop and remove this replay");
+}
+
+/// In eventctl and kubectl, --output takes a format.
+void warn_of_format_as_file(const std::string& file) {
+  for (const auto* format : {"json", "ndjson", "yaml", "table", "wide", "csv"})
+    if (file == format)
+      say("warning: --output takes a file, so this writes the file './" + file
+          + "'; leave it out to print the events");
 }
 
 } // namespace
@@ -115,14 +130,21 @@ void add_replay(tools::command app) {
   app.footer(examples);
   tools::add_server_flags(app, raw->server);
   tools::add_namespace_flag(app, raw->scope);
-  add_selection_flags(app, *raw);
-  add_target_flags(app, *raw);
-  app.runs([raw] {
+  add_selection_flags(app.section("Which events"), *raw);
+  add_target_flags(app.section("Where to"), *raw);
+  add_sending_flags(app.section("How"), *raw);
+  add_through_flags(app.section("With --through"), *raw);
+  app.runs([app, raw] {
+    // An empty value stays an error, because a shell variable may be unset.
+    if (!app.has("--through") && !app.has("--sink") && !app.has("--into")
+        && !app.has("--output") && !raw->is_dry_run)
+      raw->output = "-";
     auto checked = check(*raw, runtime::wall_ms());
     if (!checked)
       return tools::report(checked.error());
     if (!checked->filter_warning.empty())
       say("warning: " + checked->filter_warning);
+    warn_of_format_as_file(raw->output);
     tools::catch_interrupts();
     return raw->through.empty() ? run(*checked) : run_through(*checked);
   });

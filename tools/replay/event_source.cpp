@@ -8,6 +8,7 @@
 #include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
+#include "tools/client/selection.hpp"
 #include "tools/replay/progress.hpp"
 
 namespace eventd::replay {
@@ -15,38 +16,32 @@ namespace eventd::replay {
 namespace {
 
 /// Returns the `from` of the last `count` events in the span of the range.
-result<std::string> find_last(event_source& source,
-                              const tools::event_range& range, source_span span,
-                              uint64_t count) {
-  // The offsets of one step are kept in memory.
-  constexpr uint64_t step_max = 1 << 20;
+result<std::string> from_of_last(event_source& source,
+                                 const tools::event_range& range,
+                                 const source_span& span, uint64_t count) {
   progress_display display;
-  for (auto step = count; span.first < span.end; step *= 4) {
-    step = std::min({step, step_max, span.end - span.first});
+  auto read = [&](std::optional<uint64_t> first,
+                  uint64_t end) -> result<std::vector<uint64_t>> {
     auto part = range;
-    part.to = std::to_string(span.end);
-    span.end -= step;
-    // "earliest" stays valid while retention removes events.
-    if (span.end > span.first)
-      part.from = std::to_string(span.end);
+    part.from = first ? std::to_string(*first) : range.from;
+    part.to = std::to_string(end);
     EVENTD_TRY(source.open(part));
     std::vector<uint64_t> offsets;
-    auto note = [&](const stored_event& x) {
-      offsets.push_back(x.offset);
+    auto note = [&](const stored_event& event) {
+      offsets.push_back(event.offset);
       return result<void>{};
     };
     auto show = [&](const runtime::search_progress&) {
       if (display.is_due())
         display.show("searching backwards, at offset "
-                     + std::to_string(span.end));
+                     + std::to_string(first.value_or(span.first)));
       return result<void>{};
     };
     EVENTD_TRY(for_each_event(source, {note, show}));
-    if (offsets.size() >= count)
-      return std::to_string(offsets[offsets.size() - count]);
-    count -= offsets.size();
-  }
-  return range.from;
+    return offsets;
+  };
+  auto found = EVENTD_TRY(tools::find_last(span.first, span.end, count, read));
+  return found ? std::to_string(*found) : range.from;
 }
 
 } // namespace
@@ -89,7 +84,7 @@ result<source_span> open_selection(event_source& source,
     return span;
   range.epoch = span.epoch;
   range.to = std::to_string(span.end);
-  auto from = EVENTD_TRY(find_last(source, range, span, *last));
+  auto from = EVENTD_TRY(from_of_last(source, range, span, *last));
   range.from = from;
   return source.open(range);
 }

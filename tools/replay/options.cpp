@@ -59,7 +59,7 @@ result<void> check_through_flags(const raw_options& x) {
 result<void> check_local_flags(const raw_options& x) {
   auto is_offline = !x.data_dir.empty();
   return first_misuse({
-    {!given(x.channel), "--channel is required"},
+    {!given(x.channel), "name the channel, as in 'replay orders'"},
     {given(x.output) && given(x.headers, x.parallel),
      "--header and --parallel are for requests, and --output makes none"},
     {given(x.output) && x.output == x.resume,

@@ -18,6 +18,7 @@
 
 #include "actors/base/text/quantity.hpp"
 #include "runtime/base/config/directories.hpp"
+#include "runtime/base/config/help.hpp"
 #include "runtime/base/config/listen_config.hpp"
 #include "runtime/base/config/options.hpp"
 #include "runtime/base/config/resources.hpp"
@@ -252,9 +253,45 @@ void add_actions(CLI::App& app, command_line& x) {
       [](const std::string& y) { return y.empty() ? "needs a version" : ""; })
     ->excludes("--restore", "--salvage");
   app.add_flag("--version", x.version, "Print versions and exit");
-  app.footer("Every option is also an environment variable, EVENTD_DATA_DIR "
-             "for --data-dir,\nand a key of the YAML file, data-dir. A flag "
-             "beats the environment, which beats\nthe file.");
+  app.footer(R"(Examples:
+  eventd                             # for this machine only, on port 8080
+  eventd --data-dir /var/lib/eventd --listen 0.0.0.0:8080 --tls
+  eventd --node-id 1 --cluster-listen 127.0.0.1:7001 \
+         --peers 1=127.0.0.1:7001,2=127.0.0.2:7001,3=127.0.0.3:7001
+
+Every option is also an environment variable, such as EVENTD_LISTEN for
+--listen, and a key of the YAML file, such as listen. A flag beats the
+environment, which beats the file.)");
+}
+
+/// Puts each option into the first group that has a part of its name.
+void group_options(CLI::App& app) {
+  static const std::vector<std::pair<std::string, std::string_view>> groups{
+    {"Basics", "--help --config --listen --data-dir --log- --public-url "
+               "--memory- --version"},
+    {"Security", "--insecure --tls --client-ca --token- --oidc- --audit- "
+                 "--allow-target --allow-origin"},
+    {"Cluster",
+     "--node-id --cluster- --peers --election- --heartbeat- --raft-"},
+    {"Storage and recovery",
+     "--shards --compression --reclaim- --restore --salvage --prepare-"},
+    {"RabbitMQ clients", "--amqp-"},
+    {"Engines", "--kafka- --nats- --pubsub-"},
+    {"Sources and Services", "--service --program- --file- --kubeconfig "
+                             "--container- --allow-image --transform- --domain "
+                             "--sink-"},
+    {"Network", "-listen -proxy --shutdown-"},
+    {"Limits", "--"}};
+  std::vector<std::string> titles;
+  for (const auto& [title, parts] : groups) {
+    for (auto* option : app.get_options())
+      for (auto rest = parts; !rest.empty();)
+        if (option->get_name().find(take_word(rest)) != std::string::npos
+            && std::ranges::count(titles, option->get_group()) == 0)
+          option->group(title);
+    titles.push_back(title);
+  }
+  use_help_layout(app, std::move(titles));
 }
 
 result<command_line> check_actions(command_line x) {
@@ -304,6 +341,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   cluster_flags cluster;
   add_cluster_options(app, cluster);
   add_actions(app, x);
+  group_options(app);
   try {
     app.parse(argc, const_cast<char**>(argv));
     take_ignored_variables(app);

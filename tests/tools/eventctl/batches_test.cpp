@@ -3,10 +3,15 @@
 
 #include "tools/eventctl/batches.hpp"
 
+#include "storage/model/try.hpp"
 #include <catch2/catch_test_macros.hpp>
 
 using namespace eventd;
 using namespace eventd::eventctl;
+
+static result<std::vector<event_group>> groups_in(std::string_view text) {
+  return groups_of(EVENTD_TRY(records_of(text)));
+}
 
 TEST_CASE("events are found as each tool writes them", "[eventctl][batches]") {
   for (const char* text : {
@@ -21,20 +26,20 @@ TEST_CASE("events are found as each tool writes them", "[eventctl][batches]") {
          "{\"b\":[2],\"eventdoffset\":\"8\"}{\"c\":\"}\"}", // eventctl read
        }) {
     INFO(text);
-    auto x = groups_of(text);
+    auto x = groups_in(text);
     REQUIRE(x.has_value());
     REQUIRE(x->size() == 1);
     tools::repeat_marker repeats;
     CHECK(request_for(x->front(), &repeats).value().body
           == "[{\"a\":1},{\"b\":[2]},{\"c\":\"}\"}]");
   }
-  CHECK(groups_of("")->empty());
-  CHECK(groups_of(" \n\n[]")->empty());
+  CHECK(groups_in("")->empty());
+  CHECK(groups_in(" \n\n[]")->empty());
 }
 
 TEST_CASE("each event knows its line, and a wrong one is refused by it",
           "[eventctl][batches]") {
-  auto x = groups_of("\n{\"a\":1}\n\n{\"b\":\n2}\n{\"c\":3}");
+  auto x = groups_in("\n{\"a\":1}\n\n{\"b\":\n2}\n{\"c\":3}");
   REQUIRE(x.has_value());
   CHECK(x->front().lines == std::vector<size_t>{2, 4, 6});
   struct row {
@@ -52,7 +57,7 @@ TEST_CASE("each event knows its line, and a wrong one is refused by it",
          {"{}\n{\"a\" 1}\n", "line 2, column 6: "},
        }) {
     INFO(text);
-    auto refused = groups_of(text);
+    auto refused = groups_in(text);
     REQUIRE_FALSE(refused.has_value());
     CHECK(refused.error() == ec::invalid_event);
     INFO(refused.error().detail);
@@ -65,11 +70,11 @@ TEST_CASE("a group ends at its bound of events and of bytes",
   std::string many;
   for (int i = 0; i < 501; ++i)
     many += "{}\n";
-  auto x = groups_of(many);
+  auto x = groups_in(many);
   REQUIRE(x->size() == 2);
   CHECK((*x)[1].lines == std::vector<size_t>{501});
   auto large = "{\"a\":\"" + std::string(600'000, 'x') + "\"}";
-  CHECK(groups_of(large + "\n" + large)->size() == 2);
+  CHECK(groups_in(large + "\n" + large)->size() == 2);
 }
 
 TEST_CASE("a refusal of the server's names the line, not the place in a batch",

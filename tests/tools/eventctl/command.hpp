@@ -44,8 +44,7 @@ struct command_outcome {
 
   /// Whether the parser has refused the command line, so that nothing has run.
   bool is_misuse() const {
-    return code == tools::exit_code::usage
-           && err.ends_with("See 'eventctl --help'.\n");
+    return code == tools::exit_code::usage && err.ends_with(" --help'.\n");
   }
 };
 

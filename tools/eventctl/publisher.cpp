@@ -1,0 +1,162 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/eventctl/publisher.hpp"
+
+#include <algorithm>
+#include <iostream>
+#include <memory>
+
+#include "storage/model/words.hpp"
+#include "tools/client/command_line.hpp"
+#include "tools/client/problem.hpp"
+
+namespace eventd::eventctl {
+
+using tools::exit_code;
+
+namespace {
+
+uint64_t duplicates_in(const tools::http_answer& answer) {
+  return parse_number(answer.header("Eventd-Duplicates")).value_or(0);
+}
+
+void print_duplicates(uint64_t count) {
+  if (count > 0)
+    std::cerr << count << " stored before, and dropped as duplicates\n";
+}
+
+/// Prints the offset of each event that was stored now. A sink tells none, and
+/// an event that waits has none yet.
+void print_offsets(const tools::http_answer& answer) {
+  auto first = parse_number(answer.header("Eventd-Offset"));
+  auto count = parse_number(answer.header("Eventd-Count")).value_or(1);
+  if (auto at = answer.header("Eventd-Deliver-At"); !first && !at.empty())
+    std::cerr << (count == 0 ? "already " : "") << "scheduled for "
+              << tools::printable(at)
+              << (count == 0 ? "; to move an event, add --replace\n" : "\n");
+  if (auto replaced = parse_number(answer.header("Eventd-Replaced")))
+    std::cerr << *replaced << " replaced\n";
+  if (!first)
+    return;
+  if (count == 0 && !answer.header("Eventd-Deliver-At").empty())
+    std::cerr << "no timer was set, because the same one has just fired; "
+                 "change its data, or give --at\n";
+  // The only event of a request was stored before: that copy's offset.
+  if (count == 0 && duplicates_in(answer) == 1)
+    count = 1;
+  // In an engine, the others may be in other partitions, or behind the events
+  // of another writer.
+  if (auto partition = parse_number(answer.header("Eventd-Partition"))) {
+    if (count > 1)
+      std::cerr << count << " stored; only the first offset is known, ";
+    std::cerr << "in partition " << *partition << '\n';
+    count = std::min<uint64_t>(count, 1);
+  }
+  for (uint64_t i = 0; i < count; ++i)
+    std::cout << *first + i << '\n';
+  std::cout.flush();
+}
+
+/// Sends to the first candidate that exists, and forgets the others. A
+/// publisher may lack the right to look for it beforehand.
+result<tools::http_answer> send_events(tools::http_client& server,
+                                       receivers& to, tools::http_request what,
+                                       const time_wish& when) {
+  what.headers.insert(what.headers.end(), when.headers.begin(),
+                      when.headers.end());
+  result<tools::http_answer> answer = tools::http_answer{};
+  auto found = tools::first_found(to, [&](const tools::object_ref& x) {
+    what.target = x.channel().publish_path();
+    // A channel drops an event that it has just stored. A sink does not.
+    what.is_repeatable = !x.plural.ends_with("sinks");
+    answer = server.call(what);
+    return answer ? result<void>{} : answer.error();
+  });
+  if (!found)
+    return found.error();
+  if (found->path() != to.front().path())
+    std::cerr << "published to " << found->singular() << ' ' << found->text()
+              << '\n';
+  to = {*found};
+  return answer;
+}
+
+/// An older eventd ignores the time.
+bool was_sent_early(const tools::http_answer& answer, const time_wish& when) {
+  if (!when.is_later || !answer.header("Eventd-Deliver-At").empty())
+    return false;
+  std::cerr << "error: the node is too old to keep events for later; it has "
+               "stored them, and delivers them now\n";
+  return true;
+}
+
+} // namespace
+
+exit_code publish_one(tools::http_client& server, receivers& to,
+                      const tools::event_fields& event, bool is_structured,
+                      const time_wish& when) {
+  auto text = tools::json_of(event);
+  auto request
+    = is_structured
+        ? result<tools::http_request>{tools::structured_request({}, text)}
+        : tools::binary_request({}, text);
+  if (!request)
+    return tools::report(request.error());
+  auto answer = send_events(server, to, std::move(*request), when);
+  if (!answer)
+    return tools::report(answer.error());
+  print_duplicates(duplicates_in(*answer));
+  print_offsets(*answer);
+  // Only with its id can the user cancel it.
+  if (!when.headers.empty() && answer->header("Eventd-Offset").empty())
+    std::cout << event.id << '\n';
+  return was_sent_early(*answer, when) ? exit_code::error : exit_code::ok;
+}
+
+exit_code publish_lines(tools::http_client& server, receivers& to,
+                        file_import& file, const std::string& name,
+                        const time_wish& when) {
+  // The new times of --replace must arrive, although the ids are known.
+  auto replaces = std::ranges::count(when.headers, "Eventd-Replace",
+                                     &tools::header_list::value_type::first);
+  auto duplicates = replaces > 0 ? 0 : file.skip_stored(server, to);
+  bool some = false;
+  auto repeats = std::make_unique<tools::repeat_marker>();
+  for (auto& group : groups_of(file.events())) {
+    auto send = [&] {
+      auto request = request_for(group, repeats.get());
+      return request ? send_events(server, to, std::move(*request), when)
+                     : request.error();
+    };
+    auto answer = send();
+    if (!answer && repeats && tools::refuses_copy_mark(answer.error())) {
+      std::cerr
+        << "warning: " << tools::one_line(in_file(answer.error(), group))
+        << "; the server may be older than 0.13. From here on, copies lose "
+           "their line breaks, and events with the same id are dropped\n";
+      repeats = nullptr;
+      answer = send();
+    }
+    if (!answer) {
+      print_duplicates(duplicates);
+      auto why = in_file(answer.error(), group);
+      // An engine may have stored a part of the batch before it went away.
+      std::cerr << "error: " << name << ": " << tools::one_line(why)
+                << (is_retryable(why) || why == ec::outcome_unknown
+                      ? "; nothing was confirmed"
+                      : "; nothing was stored")
+                << " from line " << group.lines.front() << " on\n";
+      return some ? exit_code::partial : tools::exit_code_of(answer.error());
+    }
+    some = true;
+    duplicates += duplicates_in(*answer);
+    print_offsets(*answer);
+    if (was_sent_early(*answer, when))
+      return exit_code::error;
+  }
+  print_duplicates(duplicates);
+  return exit_code::ok;
+}
+
+} // namespace eventd::eventctl
