@@ -28,25 +28,19 @@ bool fits_a_lookup(const std::string& text) {
   return text.size() < 500 && text.find('\\') == std::string::npos;
 }
 
-/// Whether the channel may have events of an earlier import.
-/// @errors also if only a scan could find them
-result<bool> needs_lookups(tools::http_client& server,
+/// In an engine, each lookup would read the whole topic.
+result<void> check_lookups(tools::http_client& server,
                            const tools::object_ref& log) {
   const auto* group = log.plural == "brokers"    ? "eventing.knative.dev"
                       : log.plural == "channels" ? "messaging.knative.dev"
                                                  : "eventd.dev";
   auto object = fetch(server, std::string{"/apis/"} + group + "/v1/namespaces/"
                                 + log.ns + '/' + log.plural + '/' + log.name);
-  if (!object) // The caller may still be allowed to read its events.
-    return true;
-  auto status = [&](const char* name) {
-    return text_at(*object, {"status", "eventd", name});
-  };
-  if (status("storedEvents") == "0")
-    return false;
-  if (status("engine") != "eventd" && status("engine") != "memory")
-    return failure{ec::invalid_request, "an engine has no index"};
-  return true;
+  // A caller who may not read the object may still read its events.
+  auto engine = object ? text_at(*object, {"status", "eventd", "engine"}) : "";
+  if (!engine.empty() && engine != "eventd" && engine != "memory")
+    return failure{ec::invalid_request, "a channel in an engine has no index"};
+  return {};
 }
 
 } // namespace
@@ -139,9 +133,8 @@ file_import::skip_stored(tools::http_client& server,
     return 0;
   auto done = tools::first_found(
     candidates, [&](const tools::object_ref& log) -> result<void> {
-      return EVENTD_TRY(needs_lookups(server, log))
-               ? mark_stored(server, log.channel())
-               : result<void>{};
+      EVENTD_TRY(check_lookups(server, log));
+      return mark_stored(server, log.channel());
     });
   // If the channel is missing, the publish says so.
   if (!done && done.error() != ec::not_found)

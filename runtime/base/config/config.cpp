@@ -254,7 +254,7 @@ void add_actions(CLI::App& app, command_line& x) {
     ->excludes("--restore", "--salvage");
   app.add_flag("--version", x.version, "Print versions and exit");
   app.footer(R"(Examples:
-  eventd                             # for this machine only, on port 8080
+  eventd # for this machine only, on port 8080
   eventd --data-dir /var/lib/eventd --listen 0.0.0.0:8080 --tls
   eventd --node-id 1 --cluster-listen 127.0.0.1:7001 \
          --peers 1=127.0.0.1:7001,2=127.0.0.2:7001,3=127.0.0.3:7001

@@ -15,6 +15,7 @@
 #include "storage/model/calendar.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
+#include <fmt/format.h>
 
 /// POST and OPTIONS on a channel. The hot path of a single event is one route
 /// lookup, one parse, one request to an actor, and one write.
@@ -59,12 +60,11 @@ task<> answer_stored(http_session& session, const actors::append_result& stored,
 
 failure with_advice_to_create(failure why, std::string_view key) {
   auto log = actors::named_by(actors::kind_role::log, key);
-  if (why == ec::not_found && (!log.kind || log.kind->name == "Broker"))
-    why.detail += log.kind ? "; create it with 'eventctl create broker "
-                               + std::string{log.namespace_name} + '/'
-                               + std::string{log.name} + '\''
-                           : "; create it with 'eventctl create channel "
-                               + std::string{key} + '\'';
+  if (why == ec::not_found && log.kind
+      && (log.kind->name == "Channel" || log.kind->name == "Broker"))
+    why.detail
+      += fmt::format("; create it with 'eventctl create {} {}/{}'",
+                     log.kind->singular(), log.namespace_name, log.name);
   return why;
 }
 

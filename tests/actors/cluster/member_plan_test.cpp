@@ -313,6 +313,21 @@ TEST_CASE("an heir is another voter that is there and does not stop",
   CHECK_FALSE(has_heir({}, {seen(1), away(3)}, 1));
 }
 
+TEST_CASE("only a lost majority names the missing members",
+          "[actors][member_plan]") {
+  std::vector<node_view> nodes(4);
+  for (uint64_t i = 0; i < nodes.size(); ++i) {
+    nodes[i].node = i + 1;
+    nodes[i].member = i < 3;
+    nodes[i].connected = i == 1 || i == 2;
+  }
+  CHECK(why_no_majority(nodes).empty());
+  nodes[2].connected = false;
+  CHECK(why_no_majority(nodes).find("1 of 3 nodes can be reached: start nodes "
+                                    "1, 3,")
+        != std::string::npos);
+}
+
 TEST_CASE("a stalled disk matters only if the majority needs it",
           "[actors][member_plan]") {
   std::vector<node_view> nodes(3);

@@ -18,9 +18,11 @@ const start = (line, env) => {
   return spawn(join(binDir, program), words, { env: { ...process.env, ...env } });
 };
 
-/** Runs a command to its end. */
-export async function runWith(env, ...line) {
+/** Runs a command to its end, with these variables, and with `input` on stdin. */
+export async function runWith({ input, ...env }, ...line) {
   const child = start(line, env);
+  if (input !== undefined)
+    child.stdin.on('error', () => {}).end(input);
   const [out, err, [code]] = await inTime(Promise.all(
     [text(child.stdout), text(child.stderr), once(child, 'close')]), line.join(' '))
     .finally(() => child.kill('SIGKILL'));

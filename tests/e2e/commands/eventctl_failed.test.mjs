@@ -6,7 +6,7 @@
 import test from 'node:test';
 
 import { run, serve } from './command_tools.mjs';
-import { has, until } from '../support/inbox.mjs';
+import { Inbox, has, range, until } from '../support/inbox.mjs';
 import { event, events, onOneNode } from '../support/scene.mjs';
 
 const it = onOneNode('eventctl failed and trace');
@@ -36,10 +36,10 @@ it('lists, retries and drops the failed events of a Subscription', async (s) => 
   await s.publish(events(3));
   await listed(s, `${s.namespace}/s`, [{ offset: 0 }, { offset: 1 }, { offset: 2 }]);
   has(await output(s, 'failed list s --offset 1 -o table'),
-    /^OFFSET +ID +TYPE +AGE +ATTEMPTS +OUTCOME +ERROR\n1 +1 +a +\d+s +1 +given-up .*401 .*\n$/);
+    /^OFFSET +ID +TYPE +LAST-TRY +ATTEMPTS +STATE +ERROR\n1 +1 +a +\d+s +1 +failed .*401 .*\n$/);
   await until(() => output(s, 'get subscriptions -o table'), /FAILED +DELIVERY .*\n.* 3 +Failing: 401 +0\s/);
   has(await output(s, 'describe subscription s'), /failed: 3\n/);
-  await until(() => output(s, 'get events -o table'), /EventsLost.*gave up \d event\(s\), see eventctl failed: /);
+  await until(() => output(s, 'get events -o table'), /EventsLost.* \d event\(s\) failed, see eventctl failed list: /);
   for (const line of ['failed list s -o wide', 'failed list s -o json', 'failed list s -o yaml',
     'trace NS/c --id 1', 'trace NS/c --id 1 -o json', 'describe subscription s'])
     has({ line, out: await output(s, line.replace('NS', s.namespace)) }, { out: isCalm });
@@ -52,6 +52,67 @@ it('lists, retries and drops the failed events of a Subscription', async (s) => 
   has(JSON.parse(await output(s, 'failed drop s -o json')), { dropped: 2 });
   has(await eventctl(s, 'failed list s -o table'), { code: 0, out: '', err: /no failed events/ });
 });
+
+const statusOf = async (s) => (await s.get(s.pathOf('Subscription', 's'))).status.eventd;
+
+it('sends all retrying events now, although it had slowed down', async (s) => {
+  const sink = Object.assign(await refusing(s.t), { status: 503 });
+  await s.createChannel();
+  await output(s, `create subscription s --channel c --sink ${sink.url} --start earliest --backoff-delay 1h`);
+  await s.publish(events(8));
+  await listed(s, 's --retrying', range(8).map((offset) => ({ offset, state: 'retrying', nextAt: /./ })));
+  has(JSON.parse(await output(s, 'failed list s --id 3')), { items: [{ offset: 3 }] });
+  has(await eventctl(s, 'failed retry s'), { code: 0, err: /8 retrying events; .*failed retry .* --retrying/ });
+  has(await output(s, 'failed retry s --retrying --until 1h'), /tries 0 retrying events now/);
+  await output(s, 'subscription pause s');
+  sink.status = 204;
+  has(await eventctl(s, 'failed retry s --waiting'), { code: 0, out: /tries 8 retrying events now/, err: /paused/ });
+  await output(s, 'subscription resume s');
+  await until(() => statusOf(s), { delivered: 8, pending: 0, delivery: 'OK' });
+});
+
+it('gives up and forgets an event with commands that are safe to repeat', async (s) => {
+  const sink = Object.assign(await refusing(s.t), { status: 503 });
+  await s.createChannel();
+  await output(s, `create subscription s --channel c --sink ${sink.url} --start earliest --backoff-delay 1h`);
+  await s.publish(events(1));
+  await listed(s, 's --retrying', [{ offset: 0 }]);
+  has(await eventctl(s, 'failed forget s --offset 0'), { code: 4, err: /still retrying/ });
+  has(await s.http('DELETE', 'subscriptions/s/failed?offset=0&state=failed'), { status: 404 });
+  for (const out of [/has given up/, /had already given up/])
+    has(await output(s, 'failed give-up s --id 0'), out);
+  has(await eventctl(s, 'failed give-up s --offset 5'), { code: 3 });
+  sink.status = 400;
+  await output(s, 'failed retry s');
+  await listed(s, 's --since 1h', [{ state: 'failed', status: 400 }]);
+  await until(() => statusOf(s), { givenUp: 1, failed: 1, delivery: 'Failing: 400' });
+  for (const out of [/has forgotten 1 failed event/, /nothing to forget/])
+    has(await output(s, 'failed forget s --offset 0'), out);
+  await until(() => statusOf(s), { failed: 0, delivery: 'OK' });
+  has(await eventctl(s, 'failed drop s --offset 0'), { err: /use 'give-up' or 'forget'/ });
+});
+
+it('keeps the start and the end of a long answer', async (s) => {
+  const sink = await serve(s.t, (_, response) => response.writeHead(400).end(`Traceback${'é'.repeat(9000)}KeyError`));
+  await s.createChannel();
+  await output(s, `create subscription s --channel c --sink ${sink.url} --start earliest`);
+  await s.publish(events(1));
+  await listed(s, 's', [{ answer: /^Tracebacké+ \[\.\.\.\] é+KeyError$/ }]);
+});
+
+for (const verb of ['pause s', 'seek s --to latest']) {
+  it(`waits for an open delivery at ${verb}, or says that it is still open`, async (s) => {
+    const requests = new Inbox();
+    const sink = await serve(s.t, (_, response) => requests.add({ answer: () => response.end() }));
+    await s.createChannel();
+    await output(s, `create subscription s --channel c --sink ${sink.url} --start earliest`);
+    await s.publish(events(1));
+    const open = await requests.next({});
+    has(await eventctl(s, 'subscription', verb), { code: 0, err: /1 older delivery is still open/ });
+    open.answer();
+    has(await s.http('POST', 'subscriptions/s/pause'), { headers: { 'eventd-open-deliveries': '0', warning: undefined } });
+  });
+}
 
 it('finds a Trigger by its name, and traces an event of a Broker', async (s) => {
   const sink = await refusing(s.t);

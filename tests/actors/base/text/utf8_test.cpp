@@ -34,3 +34,17 @@ TEST_CASE("only text that is not UTF-8 gets question marks", "[text]") {
   CHECK(readable("café") == "café");
   CHECK(readable("caf\xe9.log") == "caf?.log");
 }
+
+TEST_CASE("a long text keeps its start and end, and all its characters whole",
+          "[text]") {
+  CHECK(start_and_end(std::string(32, 'a'), 32) == std::string(32, 'a'));
+  std::string text = "start";
+  for (int i = 0; i < 40; ++i)
+    text += "😀";
+  text += "end";
+  for (size_t most = 32; most < 48; ++most) {
+    auto cut = start_and_end(text, most);
+    CHECK((is_utf8(cut) && cut.size() <= most && cut.size() + 6 >= most));
+    CHECK((cut.starts_with("start😀") && cut.ends_with("😀end")));
+  }
+}

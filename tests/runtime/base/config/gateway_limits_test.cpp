@@ -83,10 +83,7 @@ TEST_CASE("each limit of clients has the default of the contract, and --help "
     CHECK(x.value(usual->settings.bounds) == x.usual);
     auto text = help_of(*help->print, flag_of(x));
     auto value = std::to_string(x.usual);
-    // The form depends on the version of CLI11.
-    CHECK(
-      (text.find("]=" + value + " (Env:EVENTD_") != std::string::npos
-       || text.find("] [" + value + "]  (Env:EVENTD_") != std::string::npos));
+    CHECK(text.find("[default: " + value + ']') != std::string::npos);
   }
 }
 
