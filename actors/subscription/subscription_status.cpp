@@ -57,7 +57,7 @@ subscription_status subscription_state::status() const {
     failures_.error_of(oldest).value_or(watch_.last_error())};
   facts.offset = oldest;
   report.oldest = watch_.describe(facts);
-  report.oldest.open_before_seek = window_.orphans();
+  report.oldest.open_since_seek = window_.in_flight() - window_.orphans();
   // The group holds these events, but no member works on them.
   if (report.oldest.reason == wait_reason::no_members)
     report.waiting += std::exchange(report.in_flight, 0);

@@ -109,7 +109,7 @@ TEST_CASE_METHOD(filled, "a replay writes the events of a range to a file",
     replay(*this, {"--channel", "test/log", "--from", "301", "--output", "-"})
       .code
     == 3);
-  CHECK(replay(*this, {"--channel", "test/log"}).code == 2);
+  CHECK(replay(*this, {"test/log", "--output", ""}).code == 2);
   CHECK(replay(*this,
                {"--channel", "test/log", "--output", "-", "--filter", "id ="})
           .code

@@ -97,12 +97,10 @@ void add_broker_flags(creation& x) {
   add_log_flags(x);
 }
 
-/// The parts of a filter must all match, so an update replaces them together.
+/// --filter may go into each of these fields, so it replaces them together.
 void erase_filter(const creation& x, json::object& stored) {
-  auto is_unset = std::ranges::any_of(x.unset, [](const std::string& flag) {
-    return flag.find("filter") != flag.npos;
-  });
-  if (is_unset || x.command.has("--filter") || x.command.has("--filter-sql"))
+  if (x.command.has("--filter") || std::ranges::count(x.unset, "filter") > 0
+      || std::ranges::count(x.unset, "--filter") > 0)
     for (const auto& field : std::vector<manifest_flags::path>{
            {"spec", "filter"}, {"spec", "filters"}, setting("filter")})
       erase_field(stored, field);
@@ -111,8 +109,9 @@ void erase_filter(const creation& x, json::object& stored) {
 void add_filter_flags(creation& x) {
   x.flags.add_list(
     "--filter", {"spec", "filter"},
-    "Deliver only events that match KEY=VALUE, or CloudEvents SQL such as "
-    "'data.total > 100'; may be repeated",
+    std::string{"Deliver only events that match KEY=VALUE, or CloudEvents SQL "
+                "such as 'data.total > 100'; may be repeated"}
+      + (x.is_update ? ". It replaces the whole filter" : ""),
     [](const std::string& text, json::value& all) {
       (all.is_array() ? all.get_array() : all.emplace_array())
         .emplace_back(text);

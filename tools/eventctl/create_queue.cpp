@@ -57,7 +57,7 @@ void add_queue_flags(creation& queue) {
   auto& flags = queue.flags;
   flags.add_list("--bind", {"spec", "bindings"},
                  "EXCHANGE or EXCHANGE=KEY: also get these messages; may be "
-                 "repeated. A Channel is an exchange",
+                 "repeated",
                  add_binding);
   flags.add("--message-ttl", queue_argument("message-ttl"),
             "How long a message may wait, such as 10m", milliseconds_field);
@@ -79,7 +79,7 @@ creatable queue_kind() {
           "Queue",
           "a durable Queue for AMQP (RabbitMQ) consumers",
           "  eventctl create queue invoice_jobs\n"
-          "  eventctl create queue paid --bind orders=order.paid "
+          "  eventctl create queue paid --bind amq.topic=order.paid "
           "--message-ttl 1d",
           "  eventctl update queue paid --max-length 100000",
           add_queue_flags};

@@ -29,7 +29,10 @@ result<json::object> manifest_of(const globals& shared, creation& x) {
   auto is_generic = x.what.name == "Secret" && x.words.front() == "generic";
   if (x.words.size() > (is_generic ? 2 : 1))
     return failure{ec::invalid_config,
-                   "give one NAME; '" + x.words.back() + "' is not expected"};
+                   x.what.name == "Secret" // The word may be a secret.
+                     ? "give one NAME, and --from-literal before each KEY=VALUE"
+                     : "give one NAME; '" + x.words.back()
+                         + "' is not expected"};
   x.name = x.words.back();
   if (!x.is_update)
     EVENTD_TRY(shared.scope.check_exact());
@@ -46,7 +49,7 @@ result<json::object> manifest_of(const globals& shared, creation& x) {
   out["metadata"] = json::object{{"name", own.name}, {"namespace", own.ns}};
   if (!own.amqp_name.empty() && !x.is_update)
     out["spec"] = json::object{{"name", own.amqp_name}};
-  auto done = x.flags.fill(out);
+  auto done = x.flags.fill(out, /*may_remove=*/x.is_update);
   if (done && x.finish)
     done = x.finish(out);
   return done ? result<json::object>{std::move(out)} : done.error();
@@ -85,9 +88,7 @@ struct stored_change {
   change what = change::created;
 };
 
-result<stored_change> post_object(creation& x, const json::object& filled) {
-  json::object manifest;
-  x.flags.update(manifest, filled); // That drops each KEY-.
+result<stored_change> post_object(creation& x, json::object manifest) {
   if (x.dry_run == "client")
     return stored_change{json::value(std::move(manifest))};
   auto path = x.what.path(x.ns);

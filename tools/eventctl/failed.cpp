@@ -116,6 +116,8 @@ result<exit_code> list_failed(failed_run& run) {
   std::cout.flush();
   if (!run.options.is_about_waiting && !run.options.names_event())
     mention_retrying(run, "see why with 'eventctl failed list");
+  else if (!run.options.is_about_waiting && is_waiting(items.front()))
+    std::cerr << "note: this event has not failed, but is retrying\n";
   warn_of_lacking(list);
   return exit_code::ok;
 }
@@ -126,8 +128,14 @@ result<exit_code> retry_failed(failed_run& run) {
   // Afterwards, the events that fail again would count too.
   if (is_all_failed)
     mention_retrying(run, "send those now with 'eventctl failed retry");
-  auto answer = EVENTD_TRY(request_change(
-    run, which, which.is_about_waiting ? "waiting" : "", /*is_retry=*/true));
+  auto sent = request_change(
+    run, which, which.is_about_waiting ? "waiting" : "", /*is_retry=*/true);
+  if (!sent && sent.error() == ec::invalid_request && which.is_about_waiting
+      && !which.offset && which.since.empty() && which.until.empty())
+    return failure{ec::invalid_request,
+                   "a node is too old to send all retrying events; upgrade all "
+                   "nodes, or give --offset"};
+  auto answer = EVENTD_TRY(std::move(sent));
   auto count = text_at(answer, {"retried"});
   std::string sentence = "sends " + counted_events(count, "failed") + " again";
   if (text_at(answer, {"state"}) == "waiting")

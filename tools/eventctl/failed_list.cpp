@@ -161,8 +161,8 @@ std::string failed_table(const json::array& items, bool is_wide) {
   auto add_row = [&](std::string partition, table_row row, table_row wide) {
     if (has_partitions)
       row.insert(row.begin(), std::move(partition));
-    if (!has_next)
-      row.erase(row.end() - 2);
+    // All items have one state, and scripts count the columns.
+    row.erase(row.end() - (has_next ? 3 : 2));
     if (is_wide)
       row.insert(row.end(), wide.begin(), wide.end());
     rows.push_back(std::move(row));

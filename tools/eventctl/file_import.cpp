@@ -28,6 +28,17 @@ bool fits_a_lookup(const std::string& text) {
   return text.size() < 500 && text.find('\\') == std::string::npos;
 }
 
+/// A read changes the line breaks of the data.
+bool has_same_data(std::string_view event, std::string_view other) {
+  auto mine = raw_at(event, "data");
+  auto theirs = raw_at(other, "data");
+  if (mine == theirs)
+    return true;
+  auto parsed = parse_answer(mine);
+  auto parsed_other = parse_answer(theirs);
+  return parsed && parsed_other && *parsed == *parsed_other;
+}
+
 /// In an engine, each lookup would read the whole topic.
 result<void> check_lookups(tools::http_client& server,
                            const tools::object_ref& log) {
@@ -51,6 +62,12 @@ result<void> file_import::add(file_record record, const options& from) {
     if (!event)
       return failure{event.error().code, "line " + std::to_string(record.line)
                                            + ": " + event.error().detail};
+    if (!from.is_csv && wrapped_.empty() && !raw_at(record.json, "id").empty()
+        && !raw_at(record.json, "source").empty()
+        && !raw_at(record.json, "type").empty())
+      std::cerr << "warning: line " << record.line
+                << " has an id, source and type, but no specversion, so it "
+                   "becomes the data of a new event\n";
     record.json = wrapped_.emplace_back(tools::json_of(*event));
     if (!from.recipe.id_field.empty())
       named_.push_back({event->source, event->id, events_.size()});
@@ -59,21 +76,27 @@ result<void> file_import::add(file_record record, const options& from) {
   return {};
 }
 
-/// The channel would drop the second of two different records with one id.
+/// Empties the JSON of a record that is in the file twice. Two different ones
+/// with one id are an error, because the channel would drop the second.
 result<void> file_import::check_ids() {
   std::ranges::sort(named_);
-  auto clash = std::ranges::adjacent_find(
-    named_, [this](const named_event& first, const named_event& second) {
-      return first.source == second.source && first.id == second.id
-             && events_[first.index].json != events_[second.index].json;
-    });
-  if (clash == named_.end())
-    return {};
-  return failure{ec::invalid_event,
-                 "lines " + std::to_string(events_[clash[0].index].line)
-                   + " and " + std::to_string(events_[clash[1].index].line)
-                   + " differ, but have the same id '" + clash->id
-                   + "'; --id-field must name a field that is unique"};
+  const named_event* first = nullptr;
+  for (const auto& next : named_) {
+    if (first == nullptr || first->source != next.source
+        || first->id != next.id) {
+      first = &next;
+      continue;
+    }
+    const auto& original = events_[first->index];
+    auto& copy = events_[next.index];
+    if (std::exchange(copy.json, {}) != original.json)
+      return failure{ec::invalid_event,
+                     "lines " + std::to_string(original.line) + " and "
+                       + std::to_string(copy.line)
+                       + " differ, but have the same id '" + next.id
+                       + "'; --id-field must name a field that is unique"};
+  }
+  return {};
 }
 
 result<void> file_import::load(const options& from) {
@@ -83,12 +106,18 @@ result<void> file_import::load(const options& from) {
                    text.error().detail + "; save the sheet as \"CSV UTF-8\""};
   text_ = EVENTD_TRY(std::move(text));
   auto read = [&]() -> result<void> {
-    if (from.is_csv)
-      for (const auto& row : EVENTD_TRY(read_csv(text_, from.delimiter)))
-        EVENTD_TRY(add({row.json, row.line}, from));
-    else
+    if (!from.is_csv) {
       for (auto record : EVENTD_TRY(records_of(text_)))
         EVENTD_TRY(add(record, from));
+      return check_ids();
+    }
+    auto rows = EVENTD_TRY(read_csv(text_, from.delimiter));
+    for (const auto& row : rows)
+      EVENTD_TRY(add({row.json, row.line}, from));
+    // Nothing else shows that a first row of words was meant as data.
+    if (!rows.empty())
+      std::cerr << "note: the columns are "
+                << tools::printable(field_names(rows.front().json)) << '\n';
     return check_ids();
   };
   if (auto done = read(); !done)
@@ -97,7 +126,7 @@ result<void> file_import::load(const options& from) {
   return {};
 }
 
-/// Empties the JSON of each named event that the channel has.
+/// Looks the ids up, and empties the JSON of each event that is stored already.
 result<void> file_import::mark_stored(tools::http_client& server,
                                       const tools::channel_name& channel) {
   tools::event_stream stream{tools::http_client{server.address()}};
@@ -117,20 +146,25 @@ result<void> file_import::mark_stored(tools::http_client& server,
                                       + sql_string(first->source)}));
     for (std::string_view lines; !(lines = EVENTD_TRY(stream.next())).empty();)
       while (!lines.empty()) {
-        auto id = string_at(take_word(lines, '\n'), "id");
-        for (const auto& same :
-             std::ranges::equal_range(first, next, id, {}, &named_event::id))
-          events_[same.index].json = {};
+        auto stored = take_word(lines, '\n');
+        auto same = std::ranges::lower_bound(
+          first, next, string_at(stored, "id"), {}, &named_event::id);
+        if (same == next)
+          continue;
+        auto& own = events_[same->index];
+        if (auto json = std::exchange(own.json, {});
+            !json.empty() && !has_same_data(json, stored))
+          changed_lines_.push_back(own.line);
       }
   }
   return {};
 }
 
-uint64_t
-file_import::skip_stored(tools::http_client& server,
-                         const std::vector<tools::object_ref>& candidates) {
+void file_import::skip_stored(
+  tools::http_client& server,
+  const std::vector<tools::object_ref>& candidates) {
   if (named_.empty())
-    return 0;
+    return;
   auto done = tools::first_found(
     candidates, [&](const tools::object_ref& log) -> result<void> {
       EVENTD_TRY(check_lookups(server, log));
@@ -141,9 +175,19 @@ file_import::skip_stored(tools::http_client& server,
     std::cerr << "warning: only the channel's dedup window can drop the events "
                  "of an earlier import, because they cannot be looked up: "
               << tools::one_line(done.error()) << '\n';
+  if (!changed_lines_.empty())
+    std::cerr << "warning: " << changed_lines_.size()
+              << " record(s) differ from the stored event with their id, first "
+                 "in line "
+              << std::ranges::min(changed_lines_)
+              << ", and are not stored; to store them, give another --source\n";
+}
+
+std::vector<file_record> file_import::take_new_events() {
   named_.clear();
-  return std::erase_if(
-    events_, [](const file_record& event) { return event.json.empty(); });
+  std::erase_if(events_,
+                [](const file_record& event) { return event.json.empty(); });
+  return std::move(events_);
 }
 
 } // namespace eventd::eventctl

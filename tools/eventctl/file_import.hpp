@@ -34,12 +34,15 @@ public:
   result<void> load(const options& from);
 
   /// Leaves out the events whose id came from a field, if the channel has them
-  /// already, however short its dedup window is. Returns their number. It warns
-  /// if it cannot find out. Blocking: a lookup for some hundred events.
-  uint64_t skip_stored(tools::http_client& server,
-                       const std::vector<tools::object_ref>& candidates);
+  /// already, however short its dedup window is. It warns if it cannot find
+  /// out. Blocking: a lookup for some hundred events.
+  void skip_stored(tools::http_client& server,
+                   const std::vector<tools::object_ref>& candidates);
 
-  const std::vector<file_record>& events() const { return events_; }
+  /// Returns the events to send, once. They point into this object.
+  std::vector<file_record> take_new_events();
+
+  size_t count() const { return events_.size(); }
 
   /// Returns how many records were no events, and have become the data of one.
   size_t plain_count() const { return wrapped_.size(); }
@@ -62,6 +65,7 @@ private:
   std::string text_;
   std::deque<std::string> wrapped_;
   std::vector<file_record> events_;
+  std::vector<size_t> changed_lines_;
   std::vector<named_event> named_; ///< Sorted after `load`.
 };
 

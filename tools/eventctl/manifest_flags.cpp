@@ -84,12 +84,18 @@ void manifest_flags::add_pairs(const std::string& names, path field,
            });
 }
 
-result<void> manifest_flags::set(const flag& x, json::object& manifest) {
+result<void> manifest_flags::set(const flag& x, json::object& manifest,
+                                 bool may_remove) {
   auto* at = &manifest[x.field.front()];
   for (size_t i = 1; i < x.field.size(); ++i)
     at = &object_in(*at)[x.field[i]];
   for (const auto& text : x.values)
     EVENTD_TRY(x.collect(text, *at));
+  if (!may_remove && at->is_object())
+    for (const auto& member : at->get_object())
+      if (member.value().is_null())
+        return failure{ec::invalid_config,
+                       "write KEY=VALUE; KEY- is only for an update"};
   if (x.value.empty())
     return {};
   auto value = EVENTD_TRY(x.read ? x.read(x.value) : json::value(x.value));
@@ -130,10 +136,11 @@ result<void> manifest_flags::unset(std::string_view name,
   return {};
 }
 
-result<void> manifest_flags::fill(json::object& manifest) const {
+result<void> manifest_flags::fill(json::object& manifest,
+                                  bool may_remove) const {
   for (const auto& x : flags_)
     if (!x.value.empty() || !x.values.empty())
-      if (auto done = set(x, manifest); !done)
+      if (auto done = set(x, manifest, may_remove); !done)
         return failure{done.error().code, done.error().detail, x.name};
   return {};
 }

@@ -44,8 +44,9 @@ public:
                  const std::string& about);
 
   /// Sets the fields of the flags that were given.
+  /// @param may_remove allows KEY-
   /// @errors `ec::invalid_config`, whose `field` is the flag
-  result<void> fill(boost::json::object& manifest) const;
+  result<void> fill(boost::json::object& manifest, bool may_remove) const;
 
   bool has_any() const;
 
@@ -74,7 +75,8 @@ private:
   };
 
   flag& add_flag(const std::string& names, path field);
-  static result<void> set(const flag& x, boost::json::object& manifest);
+  static result<void> set(const flag& x, boost::json::object& manifest,
+                          bool may_remove);
 
   tools::command command_;
   std::list<flag> flags_; ///< The parser points into them.

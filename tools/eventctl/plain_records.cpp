@@ -17,16 +17,6 @@ namespace eventd::eventctl {
 
 namespace {
 
-failure missing_field(std::string_view object, const std::string& field) {
-  constexpr size_t names_bytes_max = 200;
-  std::string names;
-  if (auto members = tools::members_of(object))
-    for (const auto& member : *members)
-      names.append(names.empty() ? "" : ", ").append(member.key);
-  return {ec::invalid_event, "there is no field '" + field + "', but only: "
-                               + actors::start_and_end(names, names_bytes_max)};
-}
-
 /// Returns the text of a field, which is empty for null. A number keeps its
 /// digits.
 result<std::string> field_text(std::string_view object,
@@ -38,7 +28,9 @@ result<std::string> field_text(std::string_view object,
     parent = raw_at(parent, take_word(name, '.'));
   auto raw = raw_at(parent, name);
   if (raw.empty())
-    return missing_field(object, field);
+    return failure{ec::invalid_event,
+                   "there is no field '" + field
+                     + "', but only: " + field_names(object)};
   if (raw == "null")
     return std::string{};
   auto text = string_at(parent, name);
@@ -59,6 +51,15 @@ result<std::string> required_text(std::string_view object,
 }
 
 } // namespace
+
+std::string field_names(std::string_view object) {
+  constexpr size_t names_bytes_max = 200;
+  std::string names;
+  if (auto members = tools::members_of(object))
+    for (const auto& member : *members)
+      names.append(names.empty() ? "" : ", ").append(member.key);
+  return actors::start_and_end(names, names_bytes_max);
+}
 
 bool is_cloud_event(std::string_view object) {
   auto members = tools::members_of(object);

@@ -27,6 +27,9 @@ struct event_recipe {
 
 inline constexpr std::string_view default_source = "/eventctl";
 
+/// Returns "a, b" for a JSON object with these members, of a bounded length.
+std::string field_names(std::string_view object);
+
 /// Whether a JSON object names a version of CloudEvents.
 bool is_cloud_event(std::string_view object);
 

@@ -123,7 +123,7 @@ result<void> load_file(tools::command command, const publish_options& x,
   if (!x.delimiter.empty())
     from.delimiter = x.delimiter.size() == 1 ? x.delimiter.front() : '\t';
   EVENTD_TRY(file.load(from));
-  if (file.events().empty())
+  if (file.count() == 0)
     std::cerr << "warning: " << tools::shown_path(x.file())
               << " has no events\n";
   if (file.plain_count() > 0)
@@ -133,7 +133,7 @@ result<void> load_file(tools::command command, const publish_options& x,
                        flag
                          + " is for one event; each record of a file is the "
                            "data of its own, and --id-field names its id"};
-  if (file.plain_count() == file.events().size())
+  if (file.plain_count() == file.count())
     return {};
   for (auto flag :
        {"--type", "--source", "--id", "--subject", "--data", "--content-type",

@@ -120,10 +120,14 @@ exit_code publish_lines(tools::http_client& server, receivers& to,
   // The new times of --replace must arrive, although the ids are known.
   auto replaces = std::ranges::count(when.headers, "Eventd-Replace",
                                      &tools::header_list::value_type::first);
-  auto duplicates = replaces > 0 ? 0 : file.skip_stored(server, to);
+  if (replaces == 0)
+    file.skip_stored(server, to);
+  uint64_t duplicates = file.count();
+  auto events = file.take_new_events();
+  duplicates -= events.size();
   bool some = false;
   auto repeats = std::make_unique<tools::repeat_marker>();
-  for (auto& group : groups_of(file.events())) {
+  for (auto& group : groups_of(events)) {
     auto send = [&] {
       auto request = request_for(group, repeats.get());
       return request ? send_events(server, to, std::move(*request), when)

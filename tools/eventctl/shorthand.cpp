@@ -6,6 +6,7 @@
 #include "actors/base/object/document.hpp"
 #include "actors/base/object/duration.hpp"
 #include "storage/model/try.hpp"
+#include "storage/model/words.hpp"
 #include "tools/client/selection.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -41,6 +42,18 @@ std::string sql_string(std::string_view text) {
   return quoted + '\'';
 }
 
+/// A single word counts too, because it is more likely half a pair than SQL.
+static bool is_attribute_pair(std::string_view text) {
+  if (text.find_first_of(" =<>(") == text.npos)
+    return true;
+  auto name = take_word(text, '=');
+  return !name.empty()
+         && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789")
+              == name.npos
+         && !text.starts_with('\'') && text.find(" AND ") == text.npos
+         && text.find(" OR ") == text.npos;
+}
+
 result<void> place_filters(boost::json::object& manifest, bool is_trigger) {
   const auto typed = array_at(manifest, {"spec", "filter"});
   if (typed.empty())
@@ -54,14 +67,13 @@ result<void> place_filters(boost::json::object& manifest, bool is_trigger) {
   std::vector<std::string> conditions;
   for (const auto& each : typed) {
     auto text = text_of(each);
-    auto name_end
-      = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789");
-    if (name_end == 0 || name_end == text.npos || text[name_end] != '=') {
-      conditions.push_back('(' + EVENTD_TRY(tools::filter_sql(text)) + ')');
+    if (!is_attribute_pair(text)) {
+      auto sql = EVENTD_TRY(tools::filter_sql(text));
+      conditions.push_back('(' + sql + ')');
       continue;
     }
     auto [name, value] = EVENTD_TRY(parse_pair(text));
-    EVENTD_TRY(tools::check_exact(name, value, "--filter"));
+    EVENTD_TRY(tools::check_exact(name, value, "--filter-sql"));
     if (!attributes.emplace(name, value).second)
       return refuse(name + " is set twice");
     if (!is_trigger && value.find('\\') != value.npos)

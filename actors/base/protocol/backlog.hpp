@@ -48,7 +48,8 @@ struct backlog {
   uint64_t retrying = 0;    ///< Those of them that have failed an attempt.
   uint64_t postponed = 0;   ///< Those of these that a member has postponed.
   int32_t retry_status = 0; ///< Of the oldest of the rest; 0: no answer.
-  uint32_t open_before_seek = 0; ///< Open attempts that began before a seek.
+  /// Open attempts that began after the last seek. Older nodes do not tell it.
+  uint32_t open_since_seek = 0;
 
   // Of the oldest event. Postponed ones count only if no other waits:
   uint64_t above_low = 0; ///< Its distance from the first unfinished one.

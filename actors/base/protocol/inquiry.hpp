@@ -72,7 +72,7 @@ enum class inquiry_verb : uint8_t {
   trace,
   list_waiting, ///< The events that wait for another attempt.
   retry_period,
-  retry_waiting, ///< Makes the next attempts of those events now.
+  retry_waiting, ///< Ends the backoff of the events that are being retried.
 };
 
 struct inquiry_request {
@@ -84,7 +84,8 @@ struct inquiry_request {
   bool is_only_waiting = false;
   /// A retry or drop leaves an event alone that is still being retried.
   bool is_only_failed = false;
-  // For the last two verbs: the wall times of the last failed attempt.
+  // `retry_period` and `retry_waiting` select by the wall time of the last
+  // failed attempt.
   int64_t since_ms = 0;
   int64_t until_ms = 0;
 

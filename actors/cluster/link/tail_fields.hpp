@@ -28,7 +28,7 @@ void each_field(auto& f, backlog& x) {
   f("postponed", x.postponed);
   f("aboveLow", x.above_low);
   f("private", x.may_quote_events);
-  f("orphans", x.open_before_seek);
+  f("sinceSeek", x.open_since_seek);
 }
 
 void each_field(auto& f, report_query& x) {

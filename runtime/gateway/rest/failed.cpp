@@ -145,7 +145,8 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
     failed_step step{key, actors::partition_in((*parts)[i].log), {verb}};
     step.what.is_only_waiting = query.is_about_waiting;
     step.what.is_only_failed = query.is_about_failed;
-    if (verb >= inquiry_verb::retry_period) {
+    if (verb == inquiry_verb::retry_period
+        || verb == inquiry_verb::retry_waiting) {
       step.what.since_ms = query.since_ms.value_or(0);
       step.what.until_ms = query.until_ms.value_or(INT64_MAX);
     }

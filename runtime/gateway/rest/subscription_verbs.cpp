@@ -39,8 +39,8 @@ count_open_deliveries(bus& on, const std::vector<subscription_part>& parts,
         || (cut == cut_by::pause && !status->paused
             && status->low < status->end))
       co_return std::nullopt;
-    open += cut == cut_by::pause ? status->in_flight
-                                 : status->oldest.open_before_seek;
+    auto newer = cut == cut_by::seek ? status->oldest.open_since_seek : 0;
+    open += status->in_flight - std::min(newer, status->in_flight);
   }
   co_return open;
 }
@@ -52,9 +52,11 @@ task<std::optional<uint64_t>> await_open_deliveries(bus& on, std::string key,
   auto end_ms = on.now_ms() + open_deliveries_wait_ms;
   for (int64_t pause_ms = 2;; pause_ms = std::min<int64_t>(2 * pause_ms, 100)) {
     auto parts = co_await find_parts(on, key);
-    if (!parts) // It does not run, so it sends nothing.
-      co_return 0;
-    auto open = co_await count_open_deliveries(on, *parts, cut);
+    std::optional<uint64_t> open;
+    if (parts)
+      open = co_await count_open_deliveries(on, *parts, cut);
+    else if (parts.error() == ec::not_found)
+      open = 0;
     if (open == 0 || on.now_ms() >= end_ms)
       co_return open;
     co_await sleep_ms(pause_ms);
@@ -69,7 +71,7 @@ task<> answer_with_open(http_session& session, std::string_view text,
   if (open != 0)
     add_header(head, "Warning",
                fmt::format(R"(299 - "{} still open, and may yet arrive; )"
-                           R"(repeat a pause until this warning ends")",
+                           R"(to wait longer, pause until this warning ends")",
                            !open        ? "older deliveries may be"
                            : *open == 1 ? "1 older delivery is"
                                         : std::to_string(*open)

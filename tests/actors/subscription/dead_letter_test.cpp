@@ -11,15 +11,17 @@
 using namespace eventd;
 using namespace eventd::actors;
 
-TEST_CASE("an answer is quoted with its status and its first bytes",
+TEST_CASE("an answer is quoted with its status and its first and last bytes",
           "[actors][dead_letter]") {
   delivery_outcome outcome;
   outcome.status = 503;
-  outcome.body = std::string(5'000, 'x');
+  outcome.body = std::string(2'500, 'x') + std::string(2'500, 'y');
   auto error = make_error_extensions("http://a/", outcome);
   CHECK(error.dest == "http://a/");
   CHECK(error.code == 503);
-  CHECK(error.data == to_base64(std::string(768, 'x')));
+  CHECK(
+    error.data
+    == to_base64(std::string(384, 'x') + " [...] " + std::string(377, 'y')));
   CHECK(error.data.size() == 1'024);
 }
 

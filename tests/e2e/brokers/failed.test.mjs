@@ -130,12 +130,12 @@ it('a dead letter is listed, and names its Subscription and offset', async (at) 
   await hook.next({ ...from('t'), 'eventd-cause': undefined });
 });
 
-it('the start of the answer is kept as text', async (at) => {
+it('the start and end of the answer are kept as text', async (at) => {
   const member = await failedAtMember(at, 0, 'ordered');
   await at.publish(events(2));
   (await member.next({})).reply(400, `<b>${'é'.repeat(999)}`);
   (await member.next({})).reply(400, Buffer.from([0xff, 0x41, 0x42, 0x43, 0x44]));
-  has(pluck((await lists(at, [0, 1])).items, 'answer'), [/^<b>é{126}$/, '?ABCD']);
+  has(pluck((await lists(at, [0, 1])).items, 'answer'), [/^<b>é{126} \[\.\.\.\] é{124}$/, '?ABCD']);
 });
 
 it('an event that retention has removed cannot be sent again', async (at) => {

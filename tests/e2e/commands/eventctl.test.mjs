@@ -117,7 +117,8 @@ test('watch resumes after skipped events, and before a torn one', async (t) => {
 test('members shows who is there, who holds, and why one left', async (t) => {
   const node = await startNode(t);
   assert.deepEqual(await run(node, 'members npm/agents -o table'),
-    { code: 0, out: '', err: 'The group has no members.\n' });
+    { code: 0, out: '', err: 'The group has no members.\n'
+      + 'warning: npm/agents has no members and no Group object; check its name and namespace\n' });
   await enter(node, 'agents', 'a1', { meta: { load: 0.3 } });
   await enter(node, 'agents', 'a2');
   assert.match((await run(node, 'members npm/agents -o table')).out,

@@ -26,7 +26,7 @@ it('makes a Subscription that filters and delivers', async (s) => {
   await create(s, 'subscription s --channel c --sink channel:out --start earliest --ordering ordered',
     "--filter subject=it's --filter type=a --filter-sql", ["id = '1' OR id = '3'"]);
   await s.holds('out', [{ id: '3' }]);
-  has(await eventctl(s, 'create channel c'), { code: 4, err: /exists already.*--dry-run.*eventctl apply/ });
+  has(await eventctl(s, 'create channel c'), { code: 4, err: /exists already.*eventctl update channel/ });
 });
 
 it('makes a Trigger of the default Broker', async (s) => {

@@ -111,13 +111,13 @@ it('takes a sink without its kind if only one object has the name', async (s) =>
   has(await create('c'), { code: 2, err: /write channel:c or broker:c/ });
 });
 
-it('points to ksvc and to --waiting', async (s) => {
+it('points to ksvc and to --retrying', async (s) => {
   await s.createChannel();
   has(await inside(s, 'create sub a --channel c --sink service:web'), { code: 0, err: /ksvc:NAME/ });
   const sink = await serve(s.t, (_, response) => response.writeHead(500).end());
   await done(s, `create sub s --channel c --start earliest --sink ${sink.url}`);
   await s.publish([event(1)]);
-  await until(() => inside(s, 'failed list s'), { code: 0, err: /--waiting -o wide/ });
+  await until(() => inside(s, 'failed list s'), { code: 0, err: /1 retrying event; .*failed list .* --retrying/ });
 });
 
 it('refuses a bound that is empty or ambiguous', async (s) => {

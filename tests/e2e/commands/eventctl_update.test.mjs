@@ -56,6 +56,10 @@ it('replaces a sink or a filter whole, and keeps the rest', async (s) => {
   await output(s, 'create trigger t --broker b --sink channel:out --filter type=a --filter', ['data.total > 9']);
   has(await object(s, 'Trigger', 't'),
     { spec: { filter: { attributes: { type: 'a' } } }, metadata: { annotations: { 'eventd.dev/filter': '(data.total > 9)' } } });
+  await output(s, 'update trigger t --filter-sql TRUE');
+  has((await object(s, 'Trigger', 't')).spec, { filter: { attributes: { type: 'a' } } });
+  await output(s, 'update trigger t --filter', ["type='a' OR type='b'"]);
+  has(await settings(s, 'Trigger', 't'), { 'eventd.dev/filter': "(type='a' OR type='b')" });
   await output(s, 'update trigger t --filter subject=x');
   const trigger = has(await object(s, 'Trigger', 't'),
     { spec: { broker: 'b' }, metadata: { annotations: { 'eventd.dev/filter': undefined } } });
@@ -66,7 +70,8 @@ it('creates and changes Secrets and Queues', async (s) => {
   await output(s, 'create secret generic a.b --from-literal one=x=1 --from-literal two=2');
   has(await runWith({ input: 'new\n' }, prefix(s), 'update secret a.b --from-file three=- --from-literal two-'), { code: 0 });
   assert.deepEqual((await object(s, 'Secret', 'a.b')).data, { one: btoa('x=1'), three: btoa('new\n') });
-  has(await eventctl(s, 'create secret c --from-literal hunter2'), { code: 2, err: (x) => !x.includes('hunter2') });
+  for (const entries of ['hunter2', 'hunter2-', 'a=b c=hunter2'])
+    has(await eventctl(s, 'create secret c --from-literal', entries), { code: 2, err: (x) => !x.includes('hunter2') });
 
   await output(s, 'create channel c');
   const name = (await output(s, 'create queue my_jobs --bind c=a.# --message-ttl 1m -o name')).trim().split('/')[1];

@@ -64,9 +64,9 @@ std::string flag_of(const row& x) {
 
 /// The line of `--help` that tells of the flag, with those that go on.
 std::string help_of(const std::string& page, const std::string& flag) {
-  auto at = page.find(flag + " ");
+  auto at = page.find("\n  " + flag + " ");
   REQUIRE(at != std::string::npos);
-  return page.substr(at, page.find("\n  --", at) - at);
+  return page.substr(at, page.find("\n  --", at + 1) - at);
 }
 
 } // namespace

@@ -282,7 +282,7 @@ TEST_CASE("of an answer's body only what a dead letter quotes is kept",
   auto answer = answer_of("HTTP/1.1 500 X\r\nContent-Length: 2000\r\n\r\n"
                           + std::string(2'000, 'x'));
   CHECK(outcome_of(answer, 0).body
-        == std::string(limits::error_data_bytes_max, 'x'));
+        == std::string(384, 'x') + " [...] " + std::string(377, 'x'));
 }
 
 TEST_CASE("a publisher's headers go on with its event, exactly those of the "
