@@ -76,6 +76,10 @@ paths:
         Generated clients use the first content type, so they send one event here, and a batch
         with `publishEvents`.
 
+        With the parameter `type`, a body that is not a CloudEvent is a plain body: it becomes the
+        data of one event, byte for byte. Send extensions as `ce-` headers. In the query, `+` is a
+        space, and an unknown or empty parameter gets 400. A CloudEvent ignores these parameters.
+
         After 429 or 503, wait for `Retry-After`, and retry with the same source
         and id. Duplicates within the dedup window are ignored.
       parameters:
@@ -85,6 +89,11 @@ paths:
         - $ref: "#/components/parameters/PublishPrefer"
         - $ref: "#/components/parameters/Traceparent"
         - $ref: "#/components/parameters/Tracestate"
+        - $ref: "#/components/parameters/PlainType"
+        - $ref: "#/components/parameters/PlainSource"
+        - $ref: "#/components/parameters/PlainSubject"
+        - $ref: "#/components/parameters/PlainId"
+        - $ref: "#/components/parameters/IdempotencyKey"
       requestBody:
         required: true
         content:
@@ -167,6 +176,11 @@ paths:
         - $ref: "#/components/parameters/PublishPrefer"
         - $ref: "#/components/parameters/Traceparent"
         - $ref: "#/components/parameters/Tracestate"
+        - $ref: "#/components/parameters/PlainType"
+        - $ref: "#/components/parameters/PlainSource"
+        - $ref: "#/components/parameters/PlainSubject"
+        - $ref: "#/components/parameters/PlainId"
+        - $ref: "#/components/parameters/IdempotencyKey"
       requestBody:
         required: true
         content:
@@ -671,9 +685,15 @@ paths:
         - Subscriptions
       operationId: pauseSubscription
       summary: Pause deliveries
+      description: Waits up to 3 s for open deliveries to end. It is safe to repeat.
       responses:
         "200":
           description: The paused object.
+          headers:
+            Eventd-Open-Deliveries:
+              $ref: "#/components/headers/OpenDeliveries"
+            Warning:
+              $ref: "#/components/headers/DeliveryWarning"
           content:
             application/json:
               schema:
@@ -719,7 +739,9 @@ paths:
         - Subscriptions
       operationId: seekSubscription
       summary: Seek to another position
-      description: Moves the partitions one by one, so retry the request after an error.
+      description: >-
+        Moves the partitions one by one, so retry the request after an error. Then waits up to 3 s
+        for older deliveries to end.
       parameters:
         - name: to
           in: query
@@ -732,6 +754,11 @@ paths:
       responses:
         "200":
           description: The new position.
+          headers:
+            Eventd-Open-Deliveries:
+              $ref: "#/components/headers/OpenDeliveries"
+            Warning:
+              $ref: "#/components/headers/DeliveryWarning"
           content:
             application/json:
               schema:
@@ -759,7 +786,7 @@ paths:
         - Subscriptions
       operationId: listFailedEvents
       summary: List failed events
-      description: Lists events that were dead-lettered or given up on, or those being retried.
+      description: Lists the failed events, or with `state=retrying` the retrying ones.
       parameters:
         - $ref: "#/components/parameters/FailedState"
         - $ref: "#/components/parameters/FailedOffset"
@@ -793,6 +820,7 @@ paths:
                     id: "4711"
                     source: /shop
                     type: order.placed
+                    state: failed
                     outcome: given-up
                     attempts: 3
                     at: "2026-03-01T12:00:00.000Z"
@@ -810,15 +838,20 @@ paths:
       tags:
         - Subscriptions
       operationId: dropFailedEvents
-      summary: Drop failed events from the list
-      description: With the `offset` of an event that is being retried, dead-letters that event.
+      summary: Forget failed events, or give up a retrying one
+      description: |-
+        `state=failed` takes failed events off the list. They stay in their channel.
+        `state=retrying` gives up the event at `offset`, so that it becomes a failed one.
+
+        With an `offset` but no `state`, the event's state decides. A repeated request then
+        forgets the event that the first one gave up, so the response has a `warning`.
       parameters:
         - $ref: "#/components/parameters/FailedState"
         - $ref: "#/components/parameters/FailedOffset"
         - $ref: "#/components/parameters/Partition"
       responses:
         "200":
-          description: The events are dropped.
+          description: The events are forgotten, or given up.
           content:
             application/json:
               schema:
@@ -842,7 +875,9 @@ paths:
         - Subscriptions
       operationId: retryFailedEvents
       summary: Retry failed events
-      description: With the `offset` of an event that is being retried, makes the next attempt immediately.
+      description: >-
+        Sends the failed events again. With `state=retrying`, makes the next attempt of all
+        retrying events now. An `offset` without `state` selects an event in either state.
       parameters:
         - $ref: "#/components/parameters/FailedState"
         - $ref: "#/components/parameters/FailedOffset"
@@ -2690,6 +2725,7 @@ paths:
         - Monitoring
       operationId: checkReadiness
       summary: Check that the node accepts events
+      description: If the cluster has no majority, the response names the missing nodes.
       security: []
       responses:
         "200":
@@ -2826,6 +2862,36 @@ components:
         format: int32
         minimum: 1
         maximum: 65535
+    PlainType:
+      name: type
+      in: query
+      description: The type of the event that a plain body becomes.
+      schema:
+        type: string
+    PlainSource:
+      name: source
+      in: query
+      description: "For a plain body: its source. Defaults to the path of the channel, such as `/default/orders`."
+      schema:
+        type: string
+    PlainSubject:
+      name: subject
+      in: query
+      description: "For a plain body: its subject."
+      schema:
+        type: string
+    PlainId:
+      name: id
+      in: query
+      description: "For a plain body: its id. Defaults to `Idempotency-Key`, or a random UUID."
+      schema:
+        type: string
+    IdempotencyKey:
+      name: Idempotency-Key
+      in: header
+      description: "For a plain body: its id. A retry within the dedup window is stored once."
+      schema:
+        type: string
     Delay:
       name: Eventd-Delay
       in: header
@@ -2895,7 +2961,7 @@ components:
     FailedState:
       name: state
       in: query
-      description: "`waiting` selects events that are being retried. To change one, also give its `offset`."
+      description: Selects the retrying or the failed events. `waiting` is the older name of `retrying`.
       schema:
         $ref: "#/components/schemas/FailedState"
     FailedOffset:
@@ -2984,6 +3050,17 @@ components:
       schema:
         type: integer
         format: int64
+    OpenDeliveries:
+      description: >-
+        How many deliveries began before the pause or seek, and may still arrive. Missing if that
+        is unknown.
+      schema:
+        type: integer
+        format: int64
+    DeliveryWarning:
+      description: Says that older deliveries may still arrive, or that a seek has skipped events.
+      schema:
+        type: string
     RetryAfter:
       description: The request may succeed after this many seconds.
       schema:
@@ -3003,8 +3080,18 @@ components:
             format: binary
   responses:
     Published:
-      description: All events are synced to disk, or an engine has them.
+      # No `content`: generated clients send CloudEvents, and some would fail to parse the empty body.
+      description: |-
+        All events are synced to disk, or an engine has them.
+
+        The response to CloudEvents has no body. The response to a plain body is JSON, such as
+        `{"id":"4711","source":"/default/orders","offset":0,"duplicate":false}`. It has `offset`
+        only if it has `Eventd-Offset`.
       headers:
+        Eventd-Id:
+          description: "For a plain body: the id of its event, percent-encoded."
+          schema:
+            type: string
         Eventd-Count:
           description: The number of newly stored events.
           required: true
@@ -3201,7 +3288,7 @@ components:
             $ref: "#/components/schemas/Problem"
     NoFailedEvent:
       description: >-
-        There is no such subscription, or the event at `offset` is not listed. With `state=waiting`,
+        There is no such subscription, or the event at `offset` is not listed. With `state=retrying`,
         also if it has failed meanwhile.
       content:
         application/problem+json:
@@ -3430,6 +3517,9 @@ components:
           additionalProperties: true
         status:
           type: object
+          description: >-
+            `eventd` has statistics. A channel has `durability` (`fsync` or `memory`) and
+            `storedEvents` there. A Subscription's `givenUp` counts each event once.
           additionalProperties: true
     DelayedEvent:
       type: object
@@ -3529,12 +3619,12 @@ components:
       enum:
         - failed
         - waiting
+        - retrying
     Attempts:
       type: object
       description: >-
-        The failed attempts to deliver an event. Texts are cut after 256 bytes, and details may be
-        missing after a failover. A URL has its path only for a caller who may `get` the
-        Subscription.
+        The failed attempts to deliver an event. Details may be missing after a failover. A URL has
+        its path only for a caller who may `get` the Subscription.
       properties:
         attempts:
           type: integer
@@ -3550,10 +3640,10 @@ components:
           description: Its HTTP status, or 0 if there was no response.
         error:
           type: string
-          description: Why it failed.
+          description: Why it failed, in at most 256 bytes.
         answer:
           type: string
-          description: The start of the response body.
+          description: The response body. Beyond 512 bytes, its start and its end.
         history:
           type: array
           description: The last four different ways in which attempts failed. Missing if all failed alike.
@@ -3599,8 +3689,15 @@ components:
               type: string
             type:
               type: string
+            state:
+              type: string
+              description: A failed event is `retrying` again while it is being resent.
+              enum:
+                - retrying
+                - failed
             outcome:
               type: string
+              description: "`waiting` is a retrying event, and `given-up` a failed one that is no dead letter."
               enum:
                 - given-up
                 - dead-lettered
@@ -3608,10 +3705,10 @@ components:
             nextAt:
               type: string
               format: date-time
-              description: "For a waiting event: when its next attempt is due."
+              description: "For a retrying event: when its next attempt is due."
             deadLetter:
               type: boolean
-              description: "For a waiting event: its next attempt goes to the dead letter sink."
+              description: "For a retrying event: its next attempt goes to the dead letter sink."
             retrying:
               type: boolean
               description: True from `retryFailedEvents` until the event is delivered, or has failed again.
@@ -3682,6 +3779,9 @@ components:
           description: Explains `removed`.
         state:
           $ref: "#/components/schemas/FailedState"
+        warning:
+          type: string
+          description: Says that nothing is sent yet, because delivery is paused.
     DropResult:
       type: object
       required:
@@ -3692,6 +3792,9 @@ components:
           format: int64
         state:
           $ref: "#/components/schemas/FailedState"
+        warning:
+          type: string
+          description: Says that the request is not safe to repeat without `state`.
     Trace:
       type: object
       required:
@@ -3991,7 +4094,7 @@ components:
         failed:
           type: integer
           format: int64
-          description: The events that were dead-lettered or given up on.
+          description: The failed events, including dead letters.
         lost:
           type: integer
           format: int64

@@ -57,5 +57,8 @@ test('the first screen of the README publishes, delivers and replays', async (t)
   const waits = [`soon eventctl get namespaces; soon listens ${sinkPort}`, 'soon has \'"delivered": 1\' eventctl get subscription billing -o json'];
   const shell = await startShell(t, { kubectl: 'current', url, config: '', env: { EVENTD_LISTEN: `127.0.0.1:${port}`, KUBECONFIG: '' } });
   const [step] = stepsOfPage(section.replace(/\b8080\b/g, port).replace(/\b9101\b/g, sinkPort).replace(/^sleep \d+$/gm, () => waits.shift()));
-  await play(t, shell, [{ command: step.command, output: `...\n${step.output}\n...` }]);
+  // The id is random. The subscriber may print before curl does, so curl's line waits in a file.
+  const command = step.command.replace(/^(curl .*)\n(.*)/m, '$1 -s >answer\n$2\ncat answer');
+  const [answer, delivery, stored] = step.output.replace(/\b[0-9a-f]{8}-\.\.\./g, '...').split('\n');
+  await play(t, shell, [{ command, output: ['...', delivery, answer, stored, '...'].join('\n') }]);
 });

@@ -140,7 +140,7 @@ async function failEvents(scene) {
   await at.share({}, { delivery: { retry: 1, backoffDelay: 'PT1H', deadLetterSink: { ref: channelRef('dead') } } });
   await at.publish(events(2));
   await finishNext(at, { status: 500, message: 'the database is down' });
-  await at.until('listFailedEvents', { state: 'waiting' }, { items: [{ outcome: 'waiting' }] });
+  await at.until('listFailedEvents', { state: 'retrying' }, { items: [{ state: 'retrying', outcome: 'waiting' }] });
   await finishNext(at, { status: 400 });
   await at.expect(202, 'retryFailedEvents', { offset: 0, state: 'waiting' });
   await finishNext(at, { status: 502 });
