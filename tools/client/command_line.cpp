@@ -59,8 +59,15 @@ const CLI::App* subcommand_called(const CLI::App& app,
 
 std::string no_command(const CLI::App& app, const std::string& word) {
   std::string known;
-  for (const auto* part : app.get_subcommands({}))
+  std::string longer; // "subscription pause" for "pause"
+  for (const auto* part : app.get_subcommands({})) {
     known += (known.empty() ? "" : ", ") + part->get_name();
+    if (subcommand_called(*part, word) != nullptr)
+      longer += (longer.empty() ? "'" : " or '") + part->get_name() + ' ' + word
+                + "'";
+  }
+  if (!longer.empty())
+    return "'" + word + "' needs a command before it: write " + longer;
   return "'" + word + "' is not a command"
          + (known.empty() ? "" : "; there are " + known);
 }

@@ -145,6 +145,10 @@ result<exit_code> retry_failed(failed_run& run) {
   print_outcome(run, answer, sentence);
   if (auto warning = text_at(answer, {"warning"}); !warning.empty())
     std::cerr << "warning: " << tools::printable(warning) << '\n';
+  if (auto failed = text_at(run.owner.start, {"total"});
+      which.is_about_waiting && !which.offset && parse_number(failed) > 0U)
+    std::cerr << "note: it also has " << counted_events(failed, "failed")
+              << "; to send those again, leave out --retrying\n";
   auto is_incomplete = is_all_failed && warn_of_lacking(run.owner.start);
   auto removed = parse_number(text_at(answer, {"removed"})).value_or(0);
   if (removed == 0)
@@ -290,7 +294,7 @@ void add_failed_verb(tools::command parent, const globals& shared,
     command.add_flag("--force", *forces,
                      "Also stop sending it to a dead letter sink that fails");
   else if (verb.run != forget_failed)
-    command.add_flag("--waiting,--retrying", options->is_about_waiting,
+    command.add_flag("--retrying,--waiting", options->is_about_waiting,
                      "The retrying events, instead of the failed ones");
   if (verb.run == list_failed || verb.run == retry_failed)
     add_time_flags(command, *options);

@@ -20,8 +20,8 @@ struct logs_options {
 };
 
 result<void> print_logs(const globals& shared, const logs_options& options) {
-  auto pod
-    = EVENTD_TRY(tools::parse_name(options.pod, shared.scope, {{"pods"}}))[0];
+  auto pods
+    = EVENTD_TRY(tools::parse_name(options.pod, shared.scope, {{"pods"}}));
   tools::client_options how;
   if (options.follows) // A program may be silent for a long time.
     how.answer_timeout = std::chrono::hours{24};
@@ -31,8 +31,13 @@ result<void> print_logs(const globals& shared, const logs_options& options) {
      {"previous", options.is_previous ? "true" : ""},
      {"tailLines", options.last ? std::to_string(*options.last) : ""}});
   tools::event_stream stream{std::move(server)};
-  EVENTD_TRY(stream.open({.target = "/api/v1/namespaces/" + pod.ns + "/pods/"
-                                    + pod.name + "/log" + query}));
+  EVENTD_TRY(
+    tools::first_found(pods, [&](const tools::object_ref& pod) -> result<void> {
+      EVENTD_TRY(
+        stream.open({.target = "/api/v1/namespaces/" + pod.ns + "/pods/"
+                               + pod.name + "/log" + query}));
+      return {};
+    }));
   while (std::cout) {
     auto lines = EVENTD_TRY(stream.next());
     if (lines.empty())

@@ -369,7 +369,8 @@ bool subscription_runner::lookup(const std::string& name,
       promise.deliver(to_caf(
         failure{ec::unreachable,
                 std::string{x->kind->name} + " '" + std::string{x->name()}
-                  + "' does not run: " + why + "; see its status"}));
+                  + "' does not run: " + why + "; see its status",
+                because{"NotRunning"}}));
     });
   return true;
 }

@@ -238,6 +238,8 @@ delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
       = parse_retry_after(find_field(fields, "retry-after"), now_ms);
   const auto& body = answer.content.body();
   out.body = actors::start_and_end(body, limits::error_data_bytes_max);
+  if (answer.body_dropped)
+    out.body = "eventd has not read the answer: " + answer_too_large().detail;
   if (answer.status / 100 == 2) {
     if (auto reply = reply_in(answer))
       out.reply = std::move(*reply);

@@ -15,7 +15,7 @@
 #include "storage/model/calendar.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
-#include <fmt/format.h>
+#include <spdlog/fmt/fmt.h>
 
 /// POST and OPTIONS on a channel. The hot path of a single event is one route
 /// lookup, one parse, one request to an actor, and one write.

@@ -55,7 +55,8 @@ task<std::optional<uint64_t>> await_open_deliveries(bus& on, std::string key,
     std::optional<uint64_t> open;
     if (parts)
       open = co_await count_open_deliveries(on, *parts, cut);
-    else if (parts.error() == ec::not_found)
+    else if (parts.error() == ec::not_found
+             || parts.error().reason == "NotRunning")
       open = 0;
     if (open == 0 || on.now_ms() >= end_ms)
       co_return open;
@@ -72,7 +73,7 @@ task<> answer_with_open(http_session& session, std::string_view text,
     add_header(head, "Warning",
                fmt::format(R"(299 - "{} still open, and may yet arrive; )"
                            R"(to wait longer, pause until this warning ends")",
-                           !open        ? "older deliveries may be"
+                           !open        ? "older deliveries are perhaps"
                            : *open == 1 ? "1 older delivery is"
                                         : std::to_string(*open)
                                             + " older deliveries are"));

@@ -114,6 +114,11 @@ for (const verb of ['pause s', 'seek s --to latest']) {
   });
 }
 
+it('pauses a Subscription that does not run without a warning', async (s) => {
+  await output(s, 'create subscription s --channel none --sink http://127.0.0.1:1/');
+  has(await eventctl(s, 'subscription pause s'), { code: 0, err: '' });
+});
+
 it('finds a Trigger by its name, and traces an event of a Broker', async (s) => {
   const sink = await refusing(s.t);
   await s.createChannel('dead');

@@ -122,7 +122,7 @@ test('each help begins with examples, and has no noise of the parser', async () 
   assert.equal((await run('eventctl help failed retry')).out, (await run('eventctl failed retry --help')).out);
   for (const [line, err] of [['channel create x', /write 'eventctl create channel'/],
     ['subscription delete x', /write 'eventctl delete subscription'/], ['help nothing', /there are create, /],
-    ['publish', /See 'eventctl publish --help'/]])
+    ['pause x', /write 'subscription pause' or 'trigger pause'/], ['publish', /See 'eventctl publish --help'/]])
     has(await run('eventctl', line), { code: 2, err });
 });
 
