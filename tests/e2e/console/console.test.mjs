@@ -83,7 +83,7 @@ async function asViewer(browser, admin) {
     for (const name of names)
       assert.ok(await tab.control(name).isDisabled(), name);
   };
-  await disabled('Retry all', 'Retry', 'Drop', 'Pause', 'Seek', 'Delete');
+  await disabled('Retry all', 'Retry', 'Forget', 'Pause', 'Seek', 'Delete');
   await tab.click('YAML');
   await disabled('Save');
   await tab.page.setViewportSize({ width: 380, height: 800 });
@@ -126,8 +126,8 @@ async function asOperator(browser, admin, got) {
   has(await admin.object('subscriptions/billing'), { body: { spec: { subscriber: { uri: /old$/ } } } });
   await tab.click('Save');
   await tab.shows('Saved');
-  await tab.click(/^Failed events/, 'Drop');
-  await tab.shows('Drop the event at offset 0?');
+  await tab.click(/^Failed events/, 'Forget');
+  await tab.shows('Forget the event at offset 0?');
   await tab.click('Cancel', 'Retry');
   await tab.shows('2 failed events');
   await tab.page.locator('main .stack:focus').waitFor();
@@ -163,7 +163,7 @@ async function troubles(browser, scene) {
   await tab.page.setViewportSize({ width: 380, height: 800 });
   await tab.go('troubled/flow');
   await tab.shows('typoChannel · Does not exist', 'daedChannel · Does not exist');
-  has(await tab.page.locator('.canvas').evaluate((x) => [x.querySelectorAll('.edge.bad').length, x.scrollWidth - x.clientWidth]), [2, 0]);
+  has(await tab.page.locator('.outline').evaluate((x) => [x.querySelectorAll('.edge.bad').length, x.scrollWidth - x.clientWidth]), [2, 0]);
   for (const [view, live, stale] of [['channels/c', 'Following', 'Not following'], ['cluster', 'Connected', /Unknown.*unknown/]]) {
     await tab.go(`troubled/${view}`);
     await tab.page.locator('main:not(.stale)').getByText(live, { exact: true }).waitFor();
@@ -183,11 +183,12 @@ async function firstSteps(t, browser, node) {
   await tab.shows('No events flow here yet');
   await tab.click('Create Channel', 'Create');
   await tab.shows('No events yet');
+  await tab.click('Close guide');
   await tab.click('Publish event');
   await tab.fill('Data', '{"n": 12345678901234567890}');
   await tab.click('Publish');
   await tab.shows('is stored at offset 0', '{"n":12345678901234567890}');
-  await tab.go('default/objects/subscriptions?new=1');
+  await tab.go('default/objects/subscriptions?new=1&tab=yaml');
   const example = await tab.page.getByLabel('Manifest').inputValue();
   await tab.fill('Manifest', example.replace(/http:.*/, (await startSink(t)).url));
   await tab.click('Create');

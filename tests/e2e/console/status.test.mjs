@@ -33,7 +33,7 @@ async function retried(browser, scene) {
   await until(() => scene.get('subscriptions/s/failed?state=waiting'), { total: 3 });
   await tab.shows(/Needs attention.*retried\/s.*3 events pending, the oldest since \d\d:.*500/);
   await tab.click(/Subscription retried\/s/);
-  await tab.shows('3 events being retried', markup, /1 attempt, next at \d\d:/);
+  await tab.shows('3 retrying events', markup, /1 attempt, next at \d\d:/);
   subscriber.isRepaired = true;
   await tab.click('Give up', 'Give up');
   await tab.column(1, ['1', '2']);
@@ -42,6 +42,40 @@ async function retried(browser, scene) {
   has(subscriber.ids, ['1']);
   await tab.click(/^Failed events/);
   await tab.column(2, ['0']);
+  await tab.click('Forget', 'Forget');
+  await tab.shows('Forgot 1 failed event', 'No failed events');
+  await tab.close();
+}
+
+async function retriedAll(browser, scene) {
+  const subscriber = await subscribe(scene, { retry: 5, backoffDelay: 'PT10M' });
+  await scene.publish(events(3));
+  await until(() => scene.get('subscriptions/s/failed?state=waiting'), { total: 3 });
+  subscriber.isRepaired = true;
+  await scene.publish(events(50, 3));
+  const tab = await Tab.open(browser, scene.node.url, 'console#/all/overview');
+  // The lag is 53.
+  await tab.shows('Pending33 retrying');
+  await tab.go('all/subscriptions');
+  await tab.column(5, ['3']);
+  await tab.go('all/subscriptions/s?tab=waiting');
+  await tab.shows(/Pending3since.*Retrying3/);
+  await tab.click('Retry all now');
+  await tab.shows('will retry 3 events', 'No retrying events');
+  has(new Set(subscriber.ids).size, 53);
+  await tab.close();
+}
+
+async function stillOpen(browser, scene) {
+  let isOpen = false;
+  const uri = await listen(scene.t, () => isOpen = true);
+  await scene.createChannel();
+  await scene.create('Subscription', 's', { spec: { channel: channelRef('c'), subscriber: { uri } } }, { start: 'earliest' });
+  await scene.publish(events(1));
+  await until(() => isOpen);
+  const tab = await Tab.open(browser, scene.node.url, 'console#/open/subscriptions/s');
+  await tab.click('Pause');
+  await tab.shows('Warning: 1 older delivery is still open');
   await tab.close();
 }
 
@@ -102,7 +136,7 @@ const states = () => [
   [{ delivery: 'Paused', paused: true, ...waiting('Paused', 0) }, 'warn Paused', /until you resume. 7 events pending/],
   [{ delivery: 'Filter fails', filterErrors: 2, filterLastError: 'no member' }, 'warn Filter fails', /2 events: no member/],
   [{ delivery: 'Losing events', lastLoss: { at: ago(1), message: '5 are gone' } }, 'bad Losing events', /5 are gone/],
-  [{ delivery: 'OK', lastLoss: { at: ago(23 * 60), message: '5 are gone' } }, 'warn Lost events', /5 are gone/],
+  [{ delivery: 'OK', lastLoss: { at: ago(23 * 60), message: '5 are gone' } }, 'warn Events removed', /5 are gone/],
   [{ delivery: 'OK', lastLoss: { at: ago(25 * 60), message: '5 are gone' } }, 'ok Ready'],
 ];
 
@@ -221,6 +255,8 @@ test('in Chromium', { concurrency: 2 }, async (t) => {
     ['workloads and sources show their trouble, and a Pod its log', workloads, 'npm'],
     ['a stuck Subscription shows in a long list that is not read again', crowded, 'crowded'],
     ['an event that is being retried is tried now or given up, and no other', retried, 'retried'],
+    ['pending events come first, and all retrying events are sent now', retriedAll, 'all'],
+    ['a pause warns of a delivery that is still open', stillOpen, 'open'],
     ['failed events are sent again by selection and by time', chosen, 'chosen'],
     ['an event for later is listed, cancelled, traced, read and sent now', scheduled, 'later'],
     ['only OK is healthy, and old trouble ends', everyState, 'states'],

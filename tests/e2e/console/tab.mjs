@@ -77,8 +77,9 @@ export class Tab {
       await this.control(name).click();
   }
 
+  /** `label` is the first words of the field's label. */
   fill(label, value) {
-    return this.page.getByLabel(new RegExp(`^${label}`)).fill(value);
+    return this.page.getByLabel(new RegExp(`^${label}(?![a-z])`)).fill(value);
   }
 
   /** Waits until the page has each text, and checks that none of it became an element. */

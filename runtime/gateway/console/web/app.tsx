@@ -13,6 +13,7 @@ import { useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from '
 import { type ApiError, json, root, token } from './api';
 import { Cluster } from './cluster';
 import { Connections } from './connections';
+import { Guide } from './first_steps';
 import { Flow } from './flow';
 import { count } from './format';
 import { objectsMax } from './listing';
@@ -166,6 +167,7 @@ function Frame({ onSignIn }: { onSignIn: () => void }) {
     <main ref={main} tabIndex={-1} class={isAway() ? 'stale' : undefined}>
       {trouble && <Notice tone="bad">Data may be stale or missing: {trouble}</Notice>}
       {world.isCut && <Notice tone="warn">Statistics cover only the first {count(objectsMax)} objects of each kind.</Notice>}
+      {isKnown && <Guide />}
       {isKnown ? <Content key={`${ns}/${page}/${page === 'objects' ? '' : name}`} /> : rights.error ? <PollProblem error={rights.error} /> : <Loading />}
     </main>
   </>;

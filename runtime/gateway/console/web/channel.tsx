@@ -8,7 +8,7 @@ import { Events } from './events';
 import { bytes, count, moment, perSecond } from './format';
 import { CreateLink, ItemList, columns, storedEvents } from './lists';
 import { historyOf, rateOf, world } from './live';
-import { type Figures, type Item, keyOfItem, shownName } from './model';
+import { type Figures, type Item, keyOfItem, retentionOf, shownName, storageOf } from './model';
 import type { View } from './object';
 import { Scheduled } from './scheduled';
 import { canCall, canOnKind, kindById } from './session';
@@ -35,7 +35,7 @@ async function publish(log: Item, { data, contentType, ...attributes }: Values) 
     + `${offset ? ` at offset ${offset}` : ''}${partition ? ` of partition ${partition}` : ''}.`;
 }
 
-const Publish = ({ item, action }: { item: Item; action: Action<string> }) => (
+export const Publish = ({ item, action }: { item: Item; action: Action }) => (
   <Ask label="Publish event" title={`Publish to ${shownName(item)}`} verb="Publish" look="primary"
     may={canCall(item, 'create', 'events')} action={action} work={(values) => publish(item, values)}>
     <p class="muted">Subscribers receive it like any other event.</p>
@@ -55,12 +55,19 @@ function DedupReach({ of: { dedupSince, dedupWarning } }: { of: Figures }) {
   return <Tile label="Deduplicating since" value={time} note={day} tone={!!dedupWarning && 'warn'} />;
 }
 
+function Retention({ of }: { of: Figures }) {
+  const [first = '–', ...others] = retentionOf(of);
+  return <Tile label="Retention" value={first} note={others.length > 0 && `at most ${others.join(' and ')}`} />;
+}
+
 const Summary = ({ item }: { item: Item }) => <>
   {item.figures.dedupWarning && <Notice tone="warn"><p class="sentence">{item.figures.dedupWarning}</p></Notice>}
   <div class="tiles">
-    <Tile label="Published" value={perSecond(rateOf(item, 'endOffset'))} />
+    <Tile label="Storage" value={storageOf(item.figures)} note={item.figures.engine === 'memory' && 'until eventd stops'} />
+    <Retention of={item.figures} />
     <Tile label="Events" value={count(storedEvents(item))} />
     <Tile label="Size" value={bytes(item.figures.bytes)} />
+    <Tile label="Published" value={perSecond(rateOf(item, 'endOffset'))} />
     {item.figures.dedupSince && <DedupReach of={item.figures} />}
     <Tile label="Subscribers" value={count(world.isLoaded && seesReaders(item) ? readersOf(item).length : undefined)} />
     {item.figures.scheduled && <Tile label="Delayed events" value={count(item.figures.scheduled)} />}
@@ -69,13 +76,13 @@ const Summary = ({ item }: { item: Item }) => <>
 </>;
 
 function Readers({ item }: { item: Item }) {
-  const { name, kind, state, subscriber, delivered, lag, failed } = columns;
+  const { name, kind, state, subscriber, delivered, pending, failed } = columns;
   if (!seesReaders(item))
     return <Card><Forbidden right={`list ${readersKind(item)} here`} /></Card>;
-  return <ItemList rows={readersOf(item)} columns={[name, kind, state, subscriber, delivered, lag, failed]} empty={
+  return <ItemList rows={readersOf(item)} columns={[name, kind, state, subscriber, pending, failed, delivered]} empty={
     <Empty icon="subscription" title="No subscribers yet">
       <p>Events stay in the log until retention removes them.</p>
-      <CreateLink kind={readersKind(item)} />
+      <CreateLink kind={readersKind(item)} channel={item.name} />
     </Empty>} />;
 }
 
@@ -88,7 +95,7 @@ function Log({ item }: { item: Item }) {
         <Facts rows={{
           'Address': object.status?.address?.url && <code>{object.status.address.url}</code>,
           'Engine': figures.engine, 'Topic': figures.topic, 'Shard': figures.shard,
-          'Retention': object.metadata.annotations?.['eventd.dev/retention-age'],
+          'Retention': retentionOf(figures).join(', '),
           'Duplicates dropped': count(figures.duplicates),
         }} />
       </Card>

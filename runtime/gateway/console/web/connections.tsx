@@ -37,7 +37,7 @@ export const HeldBy = ({ ns, of }: { ns: string; of: Holder }) => <>
   {of.connectionName && ` at ${of.address}`}{of.heldSince && `, since ${moment(of.heldSince)}`}
 </>;
 
-function Disconnect({ ns, of, action }: { ns: string; of: Client; action: Action<string> }) {
+function Disconnect({ ns, of, action }: { ns: string; of: Client; action: Action }) {
   async function close() {
     await json(`${pathIn(ns)}/${of.connection}`, { method: 'DELETE' });
     return `The connection ${nameOf(of)} is closed.`;

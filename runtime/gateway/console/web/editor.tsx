@@ -1,16 +1,20 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Edits and creates objects as YAML.
+// Edits and creates objects, with a form or as YAML. Both show the same draft.
 
 import { CORE_SCHEMA, dump, load } from 'js-yaml';
-import { useState } from 'preact/hooks';
 
 import { type ApiError, json, request, warningsOf } from './api';
-import { type Item, type Kind, type Manifest, apiOf, itemOf, linkTo, pathOf } from './model';
+import { type Item, type Kind, type Manifest, itemOf, linkTo, pathOf } from './model';
+import { Reference } from './reference';
 import { canOnKind } from './session';
-import { everywhere, go, useAction, usePoll } from './state';
-import { Await, Badge, Button, Card, Notice, Problem, coloured } from './ui';
+import { applyTyped, namespaceSetting, secretSetting, settingsOf } from './settings';
+import { SettingFields } from './settings_form';
+import { everywhere, go, here, route, useAction } from './state';
+import { templateOf } from './templates';
+import { Badge, Button, Card, Form, Notice, Problem, type Values, Warnings, coloured } from './ui';
+import { prepareSecret } from './webhook_secret';
 
 export const toYaml = (x: unknown) => dump(x, { lineWidth: -1, noRefs: true });
 
@@ -40,37 +44,14 @@ function changes(before: string, after: string) {
   return [...only(before, after, '-'), ...only(after, before, '+')].sort((a, b) => a.at - b.at);
 }
 
-interface Schema {
-  description?: string; type?: string; properties?: Record<string, Schema>; items?: Schema;
-  allOf?: { $ref: string }[]; $ref?: string;
+interface Draft {
+  /** The YAML, if the user has edited it, and the stored text at that time. */
+  yaml?: { text: string; base: string };
+  /** What the user has typed into the form since then. */
+  typed: Values;
+  /** A sender's secret. It outlasts an edit of the YAML, which does not contain it. */
+  secret?: string;
 }
-
-function Fields({ of, all }: { of: Schema; all: Record<string, Schema> }) {
-  const [open, setOpen] = useState<Record<string, boolean>>({ spec: true });
-  function resolved(x: Schema): Schema {
-    const name = (x.$ref ?? x.allOf?.[0].$ref)?.split('/').pop();
-    return name ? all[name] : x.items ? resolved(x.items) : x;
-  }
-  return <>{Object.entries(resolved(of).properties ?? {}).map(([name, x]) => (
-    <details key={name} open={open[name]} onToggle={(event) => setOpen({ ...open, [name]: event.currentTarget.open })}>
-      <summary><code>{name}</code> <span class="muted">{x.type ?? resolved(x).type}</span></summary>
-      {open[name] && <><p class="muted">{x.description}</p><Fields of={x} all={all} /></>}
-    </details>))}</>;
-}
-
-/** Explains the fields of a kind, from the server's OpenAPI. */
-function Reference({ kind }: { kind: Kind }) {
-  const schemas = usePoll(kind.id, async () => (
-    await json<{ components: { schemas: Record<string, Schema> } }>(`openapi/v3/${apiOf(kind)}`)).components.schemas, 0);
-  function show(all: Record<string, Schema>) {
-    const { description, properties } = Object.entries(all).find(([name]) => name.endsWith(`.${kind.name}`))?.[1] ?? {};
-    const { apiVersion, kind: name, status, ...written } = properties ?? {};
-    return <><p>{description}</p><Fields of={{ properties: written }} all={all} /></>;
-  }
-  return <Card title={`${kind.name} fields`}><div class="padded fields"><Await of={schemas}>{show}</Await></div></Card>;
-}
-
-interface Draft { text: string; base: string }
 
 /** What is not saved yet, by uid. It outlasts the editor, but not the page. */
 export const drafts = new Map<string, Draft>();
@@ -79,37 +60,93 @@ addEventListener('beforeunload', (event) => drafts.size > 0 && event.preventDefa
 /** By uid. The page of a new object shows them, because the editor is gone by then. */
 export const warnedAtCreation = new Map<string, string[]>();
 
-export const Warnings = ({ of = [] }: { of?: string[] }) => <>{of.map((x) => <Notice tone="warn"><b>Warning:</b> {x}</Notice>)}</>;
+const objectOf = (kind: Kind, stored: string, draft: Draft) => applyTyped(kind, parse(draft.yaml?.text ?? stored), draft.typed);
 
 interface Written { made: Manifest; warnings: string[] }
 
-async function write(method: string, path: string, body: Manifest, dryRun?: string): Promise<Written> {
-  const answer = await request(path, { method, body, query: { dryRun } });
-  return { made: await answer.json(), warnings: warningsOf(answer) };
+/** Writes the object, and then the secret that it owns, if the user has typed one. */
+async function write(kind: Kind, ns: string, name: string, body: Manifest, { secret }: Draft, dryRun?: string): Promise<Written> {
+  const storeSecret = secret?.trim() && body.spec?.secretToken && await prepareSecret(ns, body, secret.trim());
+  const answer = await request(pathOf(kind, ns, name), { method: name ? 'PUT' : 'POST', body, query: { dryRun } });
+  const made: Manifest = await answer.json();
+  if (storeSecret && !dryRun) {
+    await storeSecret(made).catch(async (why: Error) => {
+      const isUndone = !name && await request(pathOf(kind, ns, made.metadata.name), { method: 'DELETE' }).catch(() => false);
+      throw new Error(`${isUndone ? 'Nothing is created' : `The ${kind.name} is saved, but not its secret`}: ${why.message}`);
+    });
+  }
+  return { made, warnings: warningsOf(answer) };
 }
 
-function Editor({ id, kind, stored, may, verb, submit }: {
-  id: string; kind: Kind; stored: string; may: boolean; verb: string;
-  /** `base` is the stored text at the time of the first edit. */
-  submit: (object: Manifest, base: string, dryRun?: string) => Promise<Written>;
-}) {
-  const draft = drafts.get(id);
-  const setDraft = (to?: Draft) => to ? drafts.set(id, to) : drafts.delete(id);
+interface Props {
+  id: string; kind: Kind; stored: string; may: boolean; verb: 'Save' | 'Create'; asForm: boolean;
+  submit: (draft: Draft, dryRun?: string) => Promise<Written>;
+}
+
+function useDraft({ id, stored, verb, submit }: Props) {
+  const draft = drafts.get(id) ?? { typed: {} };
   const action = useAction<{ isDry: boolean; warnings: string[]; lines: ReturnType<typeof changes> }>();
-  const { text, base } = draft ?? { text: stored, base: stored };
-  const send = (isDry: boolean) => action.run(async () => {
+  /** With `asksFirst`, a warning stops the write, because a shorter retention removes events at once. */
+  const send = (isDry: boolean, asksFirst = false) => action.run(async () => {
     warnedAtCreation.delete(id);
-    const { made, warnings } = await submit(parse(text), base, isDry ? 'All' : undefined);
-    if (!isDry)
-      setDraft(undefined);
-    return { isDry, warnings, lines: changes(verb === 'Save' ? base : '', textOf(made)) };
+    const tried = isDry || asksFirst ? await submit(draft, 'All') : undefined;
+    const stops = isDry || !!tried?.warnings.length;
+    const { made, warnings } = stops ? tried! : await submit(draft);
+    // The user may have typed on meanwhile.
+    if (!stops && drafts.get(id) === draft)
+      drafts.delete(id);
+    return { isDry: stops, warnings, lines: changes(verb === 'Save' ? draft.yaml?.base ?? stored : '', textOf(made)) };
   });
-  function edit(to?: string) {
-    setDraft(to === undefined ? to : { text: to, base });
+  function edit(to?: Draft) {
+    if (to)
+      drafts.set(id, to);
+    else
+      drafts.delete(id);
     action.clear();
   }
+  const discard = drafts.has(id) && <><Badge tone="warn" label="Not saved" /><Button onClick={() => edit()}>Discard changes</Button></>;
+  return { draft, action, send, edit, discard };
+}
+
+function FormEditor(props: Props) {
+  const { kind, stored, may, verb } = props;
+  const { draft, action, send, edit, discard } = useDraft(props);
+  let object;
+  try {
+    object = objectOf(kind, stored, draft);
+  } catch (why) {
+    return <Notice tone="bad">The form cannot show the YAML. <a href={here({ tab: 'yaml' })}>Correct it</a> first: {(why as Error).message}</Notice>;
+  }
+  const isNew = verb === 'Create';
+  const [name, ...others] = settingsOf[kind.id]!;
+  const settings = [name, ...route().ns === everywhere ? [namespaceSetting] : [], ...others].filter((x) => isNew || !x.isFixed);
+  const isWarned = action.data?.isDry;
+  const onType = (label: string, text: string) => (
+    edit({ ...draft, typed: { ...draft.typed, [label]: text }, ...label === secretSetting.label && { secret: text } }));
+  return (
+    <Card>
+      <div class="padded settings">
+        <Form onSubmit={() => send(false, !isNew && !isWarned)} keepsValues>
+          <SettingFields settings={settings} object={object} isNew={isNew} may={may} onType={onType}
+            typed={{ ...draft.typed, [secretSetting.label]: draft.secret ?? '' }} />
+          <Problem error={action.error} />
+          <Warnings of={action.data?.warnings} />
+          {action.data && (isWarned ? <p>Nothing is saved yet.</p> : <Notice tone="ok">Saved.</Notice>)}
+          <div key="buttons" class="row">
+            <Button look={isWarned ? 'danger' : 'primary'} may={may} isBusy={action.isBusy}>{verb}{isWarned && ' anyway'}</Button>
+            {discard}
+          </div>
+        </Form>
+      </div>
+    </Card>);
+}
+
+function YamlEditor(props: Props) {
+  const { kind, stored, may, verb } = props;
+  const { draft, action, send, edit, discard } = useDraft(props);
+  const text = Object.keys(draft.typed).length > 0 ? toYaml(objectOf(kind, stored, draft)) : draft.yaml?.text ?? stored;
   const tools = <>
-    {draft && <><Badge tone="warn" label="Not saved" /><Button onClick={() => edit()}>Discard changes</Button></>}
+    {discard}
     <Button key="dry" may={may} isBusy={action.isBusy} onClick={() => send(true)}>Dry run</Button>
     <Button key="send" look="primary" may={may} isBusy={action.isBusy} onClick={() => send(false)}>{verb}</Button>
   </>;
@@ -122,11 +159,12 @@ function Editor({ id, kind, stored, may, verb, submit }: {
           {!action.data.isDry ? 'Saved.' : `eventd would accept this, and ${action.data.lines.length ? 'change these lines' : 'change nothing'}. Nothing is saved yet.`}
           {action.data.isDry && <pre class="diff">{action.data.lines.map((x) => <div class={x.sign === '+' ? 'ok' : 'bad'}>{x.sign} {x.line}</div>)}</pre>}
         </Notice>}
+        {draft.secret && <Notice tone="info">The secret from the form will be stored in the Secret that <code>secretToken</code> names.</Notice>}
         <Card key="editor" title="Manifest" aside={tools}>
           <div class="editor">
             <pre aria-hidden="true">{coloured(`${text}\n`)}</pre>
             <textarea aria-label="Manifest" spellcheck={false} readOnly={!may} value={text}
-              onInput={(event) => edit(event.currentTarget.value)} />
+              onInput={(event) => edit({ ...draft, typed: {}, yaml: { text: event.currentTarget.value, base: draft.yaml?.base ?? stored } })} />
           </div>
         </Card>
       </div>
@@ -134,41 +172,45 @@ function Editor({ id, kind, stored, may, verb, submit }: {
     </div>);
 }
 
-export function Edit({ item: { kind, ns, name, object } }: { item: Item }) {
-  const path = pathOf(kind, ns, name);
-  // A new status gives a new version, too. Only a change of the manifest is a conflict.
-  async function submit(body: Manifest, base: string, dryRun?: string, triesLeft = 3): Promise<Written> {
-    const now = await json<Manifest>(path);
-    if (textOf(now) !== base)
+const Editor = (props: Props) => props.asForm ? <FormEditor {...props} /> : <YamlEditor {...props} />;
+
+export function Edit({ item: { kind, ns, name, object }, asForm = false }: { item: Item; asForm?: boolean }) {
+  // A new status gives a new version, too. Only a change of the manifest is a conflict, and
+  // only for edited YAML: what is typed into the form goes into the newest version.
+  async function submit(draft: Draft, dryRun?: string, triesLeft = 3): Promise<Written> {
+    const now = await json<Manifest>(pathOf(kind, ns, name));
+    if (draft.yaml && textOf(now) !== draft.yaml.base)
       throw new Error('Someone else has changed this object. Copy your changes, then discard them to see the new version.');
+    const body = objectOf(kind, textOf(now), draft);
     body.metadata.resourceVersion = now.metadata.resourceVersion;
-    return write('PUT', path, body, dryRun).catch((why: ApiError) => (
-      why.status === 409 && triesLeft ? submit(body, base, dryRun, triesLeft - 1) : Promise.reject(why)));
+    return write(kind, ns, name, body, draft, dryRun).catch((why: ApiError) => (
+      why.status === 409 && triesLeft ? submit(draft, dryRun, triesLeft - 1) : Promise.reject(why)));
   }
-  return <Editor id={object.metadata.uid} kind={kind} stored={textOf(object)}
+  return <Editor id={object.metadata.uid} kind={kind} stored={textOf(object)} asForm={asForm}
     may={canOnKind(ns, 'update', kind, name)} verb="Save" submit={submit} />;
 }
 
-const channel = { apiVersion: 'messaging.knative.dev/v1', kind: 'Channel', name: 'my-channel' };
-const subscriber = { uri: 'http://127.0.0.1:9101/' };
-const examples: Record<string, object> = {
-  subscriptions: { channel, subscriber },
-  triggers: { broker: 'my-broker', filters: [{ exact: { type: 'order.paid' } }], subscriber },
-  queues: { bindings: [{ exchange: 'amq.topic', routingKey: 'order.#' }] },
-  pingsources: { schedule: '* * * * *', data: '{}', sink: { ref: channel } },
-};
-
 export function Create({ kind, ns }: { kind: Kind; ns: string }) {
   const namespace = ns === everywhere ? 'default' : ns;
-  const metadata = { name: `my-${kind.name.toLowerCase()}`, ...kind.isNamespaced && { namespace } };
-  async function submit(body: Manifest, _: string, dryRun?: string) {
-    const { made, warnings } = await write('POST', pathOf(kind, body.metadata.namespace ?? namespace), body, dryRun);
+  const { tab, channel = '', start } = route().query;
+  const stored = toYaml(templateOf(kind, namespace, channel, start));
+  const hasForm = !!settingsOf[kind.id];
+  const asForm = hasForm && tab !== 'yaml';
+  async function submit(draft: Draft, dryRun?: string) {
+    const body = objectOf(kind, stored, draft);
+    const { made, warnings } = await write(kind, body.metadata.namespace ?? namespace, '', body, draft, dryRun);
     if (!dryRun) {
       warnedAtCreation.set(made.metadata.uid, warnings);
       go(linkTo(itemOf(kind, made)));
     }
     return { made, warnings };
   }
-  return <Editor id={`${ns}/${kind.id}`} kind={kind} may={canOnKind(ns, 'create', kind)} verb="Create" submit={submit}
-    stored={toYaml({ apiVersion: kind.apiVersion, kind: kind.name, metadata, spec: examples[kind.id] })} />;
+  return <>
+    {hasForm && <nav class="tabs" aria-label="Ways to write it">
+      <a href={here({ tab: '' })} aria-current={asForm ? 'page' : undefined}>Form</a>
+      <a href={here({ tab: 'yaml' })} aria-current={asForm ? undefined : 'page'}>YAML</a>
+    </nav>}
+    <Editor id={`${ns}/${kind.id}/${channel}`} kind={kind} stored={stored} asForm={asForm}
+      may={canOnKind(ns, 'create', kind)} verb="Create" submit={submit} />
+  </>;
 }

@@ -180,11 +180,13 @@ function NoEvents({ log, of: { slices } }: { log: Item; of: Shown }) {
     return <Empty icon="search" title={filter ? 'No matches so far' : 'No events from here on yet'} />;
   return (
     <Empty icon="log" title="No events yet">
-      <p>Publish a test event with the button above, or from a shell:</p>
-      <Code text={`curl ${root}${log.ns}/${log.kind.plural}/${log.name} \\\n  -H 'ce-specversion: 1.0' -H 'ce-id: 1' `
-        + `-H 'ce-type: hello' -H 'ce-source: /shell' \\\n  --json '{"hello": "world"}'`} />
+      <p>A new Subscription starts with new events, so subscribe first. Then publish with the button above, or from a shell:</p>
+      <Code text={curlExample(log)} />
     </Empty>);
 }
+
+export const curlExample = ({ kind, ns, name }: Item) => (
+  `curl '${root}${ns}/${kind.id === 'channels' ? '' : `${kind.plural}/`}${name}?type=order.placed' --json '{"apples": 3}'`);
 
 const indexed = ['id', 'subject', 'type'] as const;
 

@@ -23,7 +23,7 @@ interface Failures {
   lacking?: { count: number; from: number; partition?: number }[];
 }
 
-interface Props { item: Item; action: Action<string>; list: Failures }
+interface Props { item: Item; action: Action; list: Failures }
 
 const place = ({ offset, partition }: Failure) => ({ offset, partition });
 const keyOf = (x: Failure) => `${x.partition === undefined ? '' : `${x.partition}:`}${x.offset}`;
@@ -34,20 +34,25 @@ export function logItemOf(item: Item): Item {
   return { ...item, name, kind: kindByName(kind, apiVersion) ?? kindByName('Channel')! };
 }
 
+interface Retried { retried: number; detail?: string; warning?: string }
+
 /** Makes a request for each query. One that fails does not stop the others. */
 async function sendAgain(item: Item, ...queries: Query[]) {
   let total = 0;
-  const problems: string[] = [];
+  const problems: string[] = [], warnings = new Set<string>();
   for (const query of queries) {
-    const { retried, detail } = await json<{ retried: number; detail?: string }>(callPath(item, 'failed/retry'), { method: 'POST', query })
+    const { retried, detail, warning }: Retried = await json<Retried>(callPath(item, 'failed/retry'), { method: 'POST', query })
       .catch((why) => ({ retried: 0, detail: why.message }));
+    if (warning)
+      warnings.add(warning);
     total += retried;
     problems.push(...detail ? [detail] : []);
   }
   const problem = problems.length > 1 ? `${counted(problems.length, 'event')} cannot be retried. First error: ${problems[0]}` : problems.join();
   if (!total)
-    throw new Error(problem || 'No failed events match.');
-  return `eventd will retry ${counted(total, 'event')}${item.figures.paused ? ' when you resume' : ''}. ${problem}`;
+    throw new Error(problem || `No ${queries[0].state ? 'retrying' : 'failed'} events match.`);
+  const text = `eventd will retry ${counted(total, 'event')}${item.figures.paused ? ' when you resume' : ''}. ${problem}`;
+  return { text, warnings: [...warnings] };
 }
 
 async function sendByTime(item: Item, { since, until }: Values) {
@@ -57,9 +62,13 @@ async function sendByTime(item: Item, { since, until }: Values) {
   return sendAgain(item, { since: positionOf(since), until: positionOf(until).replace('.000Z', '.999Z') });
 }
 
-async function drop(item: Item, query?: Query) {
-  const { dropped } = await json<{ dropped: number }>(callPath(item, 'failed'), { method: 'DELETE', query });
-  return `Dropped ${counted(dropped, 'event')} from the list.`;
+/** Gives up a retrying event, or forgets failed ones. The state keeps a repeated request from doing both. */
+async function remove(item: Item, state: 'waiting' | 'failed', x?: Failure) {
+  const { dropped, warning } = await json<{ dropped: number; warning?: string }>(
+    callPath(item, 'failed'), { method: 'DELETE', query: { state, ...x && place(x) } });
+  const text = state === 'failed' ? `Forgot ${counted(dropped, 'failed event')}.`
+    : dropped ? `Giving up on the event at offset ${x!.offset}.` : `The event at offset ${x!.offset} is no longer retrying.`;
+  return { text, warnings: warning ? [warning] : [] };
 }
 
 /** `note` follows the number of attempts. */
@@ -71,8 +80,8 @@ const columnsOf = (item: Item, note: Column<Failure>['cell'], buttons: Column<Fa
     cell: (x) => <span title={`${x.error}\n${x.answer ?? ''}`}>{x.error}<code class="block muted">{x.answer}</code></span>,
   },
   {
-    title: 'Failed', look: 'extra',
-    cell: (x) => <>{moment(x.at)}<small class="block muted">{!!x.attempts && `${counted(x.attempts, 'attempt')}, `}{note(x)}</small></>,
+    title: 'Last attempt', look: 'extra',
+    cell: (x) => <>{moment(x.at)}<small class="block muted">{[x.attempts && counted(x.attempts, 'attempt'), note(x)].filter(Boolean).join(', ')}</small></>,
   },
   {
     title: 'Actions', look: 'number',
@@ -99,17 +108,18 @@ function FailedCard({ item, action, list, list: { items, total } }: Props) {
   const box = (label: string, rows: Failure[]) => (
     <input type="checkbox" aria-label={label} disabled={!may} checked={rows.length > 0 && rows.every((x) => chosen.includes(x))}
       onChange={({ currentTarget: { checked } }) => setKeys([...chosen.filter((x) => !rows.includes(x)), ...checked ? rows : []].map(keyOf))} />);
-  const columns = columnsOf(item, (x) => x.outcome?.replace('-', ' '), (x) => <>
+  const columns = columnsOf(item, (x) => x.outcome === 'dead-lettered' && 'dead lettered', (x) => <>
     <Button look="small" may={may} isBusy={x.retrying} onClick={() => send(place(x))}>
       {!x.retrying ? 'Retry' : item.figures.paused ? 'Retries on resume' : 'Retrying…'}
     </Button>
-    <Ask label="Drop" title={`Drop the event at offset ${x.offset}?`} verb="Drop" look="danger" isSmall may={may}
-      action={action} work={() => drop(item, place(x))}>
+    <Ask label="Forget" title={`Forget the event at offset ${x.offset}?`} verb="Forget" look="danger" isSmall may={may}
+      action={action} work={() => remove(item, 'failed', x)}>
       <p>You will no longer be able to retry it from here. It stays in the channel.</p>
     </Ask>
   </>);
   const tools = <>
-    <Ask label="Drop all" title="Drop all failed events?" verb="Drop" look="danger" may={may} action={action} work={() => drop(item)}>
+    <Ask label="Forget all" title="Forget all failed events?" verb="Forget" look="danger" may={may} action={action}
+      work={() => remove(item, 'failed')}>
       <p>You will no longer be able to retry these {counted(total, 'event')} from here. They stay in the channel.</p>
     </Ask>
     <Ask label="Retry by time" title="Retry failed events" verb="Retry" may={may} action={action} work={(x) => sendByTime(item, x)}>
@@ -126,7 +136,7 @@ function FailedCard({ item, action, list, list: { items, total } }: Props) {
   </>;
   const choice = { title: 'Select', look: 'choice', head: box('Select all on this page', items), cell: (x: Failure) => box(`Select offset ${keyOf(x)}`, [x]) };
   return total === 0
-    ? <Card><Empty icon="ok" title="No failed events"><p>Dead-lettered events, and those that eventd gave up on, appear here.</p></Empty></Card>
+    ? <Card><Empty icon="ok" title="No failed events"><p>An event appears here after its last retry, or when you give it up.</p></Empty></Card>
     : <Card title={counted(total, 'failed event')} aside={tools}>
       <Table rows={items} columns={[choice, ...columns]} keyOf={keyOf} />
       <Footer list={list}>Retried events go only to this subscriber.</Footer>
@@ -135,23 +145,22 @@ function FailedCard({ item, action, list, list: { items, total } }: Props) {
 
 function RetryingCard({ item, action, list }: Props) {
   const may = canCall(item, 'create', 'seek');
-  // Without the state, eventd would drop an event that has failed for good meanwhile.
-  const query = (x: Failure) => ({ ...place(x), state: 'waiting' });
-  const giveUp = (x: Failure) => drop(item, query(x)).then(() => `Giving up on the event at offset ${x.offset}.`);
+  const retry = (x?: Failure) => action.run(() => sendAgain(item, { state: 'waiting', ...x && place(x) }));
   const next = (x: Failure) => (x.nextAt ? `next at ${moment(x.nextAt)}` : item.figures.paused ? 'paused' : 'one in flight')
     + (x.deadLetter ? ', to the dead letter sink' : '');
   const columns = columnsOf(item, next, (x) => <>
-    <Button look="small" may={may} onClick={() => action.run(() => sendAgain(item, query(x)))}>Retry now</Button>
+    <Button look="small" may={may} onClick={() => retry(x)}>Retry now</Button>
     <Ask label="Give up" title={`Give up on the event at offset ${x.offset}?`} verb="Give up" look="danger" isSmall may={may}
-      action={action} work={() => giveUp(x)}>
+      action={action} work={() => remove(item, 'waiting', x)}>
       <p>It goes to the dead letter sink, if there is one. You can retry it later under Failed events.</p>
     </Ask>
   </>);
   return list.total === 0
-    ? <Card><Empty icon="ok" title="No events are being retried"><p>Events waiting for another attempt appear here.</p></Empty></Card>
-    : <Card title={`${counted(list.total, 'event')} being retried`}>
+    ? <Card><Empty icon="ok" title="No retrying events"><p>An event appears here while eventd retries its delivery.</p></Empty></Card>
+    : <Card title={counted(list.total, 'retrying event')}
+      aside={<Button look="primary" may={may} isBusy={action.isBusy} onClick={() => retry()}>Retry all now</Button>}>
       <Table rows={list.items} columns={columns} keyOf={keyOf} />
-      <Footer list={list}>These actions affect only one event.</Footer>
+      <Footer list={list}>eventd retries these by itself. Retrying now skips the backoff.</Footer>
     </Card>;
 }
 

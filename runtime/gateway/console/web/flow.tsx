@@ -8,6 +8,8 @@ import { useMemo } from 'preact/hooks';
 
 import { alternateOf, amqpRef, bindingsOf, deadLettersOf } from './bindings';
 import { variable } from './chart';
+import { FirstSteps } from './first_steps';
+import { Outline } from './flow_outline';
 import { compact, count, cut, perSecond, sum } from './format';
 import { scopeAndAge } from './lists';
 import { logs, rateOf, withRole, world } from './live';
@@ -15,7 +17,6 @@ import {
   type Destination, type Item, type Kind, type Reference, type Tone, keyOf, keyOfItem, keyOfLog, linkTo, logOf,
   referenceOf, shownName, urgency,
 } from './model';
-import { FirstSteps } from './overview';
 import { kindByName, session } from './session';
 import { everywhere, link, route } from './state';
 import { Search, isWanted } from './table';
@@ -25,8 +26,8 @@ interface Box {
   icon: IconName; name: string; note: string; longestNote?: string; tone: Tone; href?: string; title?: string;
   isMissing?: boolean;
 }
-interface Arrow { from: string; to: string; rate?: number; label?: string; tone?: Tone | false }
-interface Graph { boxes: Map<string, Box>; arrows: Arrow[] }
+export interface Arrow { from: string; to: string; rate?: number; label?: string; tone?: Tone | false }
+export interface Graph { boxes: Map<string, Box>; arrows: Arrow[] }
 
 /** Nobody can read a larger graph, and its layout would block the page. */
 const drawnMax = 60;
@@ -46,11 +47,11 @@ const widthOf = (x: Box) => 58 + Math.max(measure(cut(x.name, nameMax), '600 13p
 function boxOf(x: Item): Box {
   const { tone, label, detail, tab } = x.health;
   const figure = x.kind.role === 'log' ? perSecond(rateOf(x, 'endOffset'))
-    : x.figures.lag ? `lag ${compact(x.figures.lag)}` : x.figures.messages ? compact(x.figures.messages) : '';
+    : x.figures.pending ? `${compact(x.figures.pending)} pending` : x.figures.messages ? compact(x.figures.messages) : '';
   return {
     icon: x.kind.role ?? 'objects', name: shownName(x), tone, href: linkTo(x, { tab }),
     longestNote: x.kind.role === 'log' || x.kind.role === 'subscription' || x.kind.role === 'queue'
-      ? `${x.kind.name} · ${urgency(x.health) < 2 ? label.replace(/\d/g, '0') : '00000/s'}` : undefined,
+      ? `${x.kind.name} · ${urgency(x.health) < 2 ? label.replace(/\d/g, '0') : x.kind.role === 'subscription' ? '000 pending' : '00000/s'}` : undefined,
     note: [x.kind.name, urgency(x.health) < 2 ? label : figure].filter(Boolean).join(' · '),
     title: `${x.kind.name} ${x.ns}/${shownName(x)}: ${label}. ${detail ?? ''}`,
   };
@@ -128,7 +129,7 @@ function graphOf(items: Item[]) {
   return graph;
 }
 
-function layOut({ boxes, arrows }: Graph, rankdir: 'LR' | 'TB', order: string[] = []) {
+function layOut({ boxes, arrows }: Graph, rankdir: 'LR' | 'TB') {
   const nodesep = boxes.size > 20 || rankdir === 'TB' ? 16 : 52;
   const plan = new dagre.graphlib.Graph({ multigraph: true })
     .setGraph({ rankdir, nodesep, edgesep: 20, ranksep: 24, marginx: 16, marginy: 24 });
@@ -138,19 +139,16 @@ function layOut({ boxes, arrows }: Graph, rankdir: 'LR' | 'TB', order: string[] 
     const bend = arrows.some((y) => y !== x && y.from === x.from) ? 24 : 0;
     plan.setEdge(x.from, x.to, { width: (x.label ? 64 : 38) + bend, height: 24 + bend, labelpos: 'c' }, String(i));
   });
-  // These edges are not drawn. They put each box below the one before.
-  order.slice(1).forEach((key, i) => plan.setEdge(order[i], key, { weight: 9 }));
   dagre.layout(plan);
   return plan;
 }
 
 type Plan = ReturnType<typeof layOut>;
 
-/** Events flow to the right. They flow down if that is the only way to fit the window, on a phone in one column. */
+/** Events flow to the right. They flow down if that is the only way to fit the window. */
 function bestPlan(graph: Graph, room: number) {
   const across = layOut(graph, 'LR');
-  const inOrder = () => dagre.graphlib.alg.postorder(across, across.nodes().reverse()).reverse();
-  const down = across.graph().width! * 0.8 > room && layOut(graph, 'TB', room < 500 ? inOrder() : []);
+  const down = across.graph().width! * 0.8 > room && layOut(graph, 'TB');
   return down && down.graph().width! < across.graph().width! ? down : across;
 }
 
@@ -200,9 +198,8 @@ const Node = ({ box, at }: { box: Box; at: dagre.Node }) => (
     </g>
   </a>);
 
-function Drawing({ graph }: { graph: Graph }) {
+function Drawing({ graph, room }: { graph: Graph; room: number }) {
   const shape = JSON.stringify([[...graph.boxes].map(([key, x]) => [key, widthOf(x)]), graph.arrows.map((x) => [x.from, x.to])]);
-  const room = Math.round((document.querySelector('main')!.clientWidth - 56) / 50) * 50;
   const plan = useMemo(() => bestPlan(graph, room), [shape, room]);
   const { width = 0, height = 0 } = plan.graph();
   return (
@@ -212,6 +209,11 @@ function Drawing({ graph }: { graph: Graph }) {
         {[...graph.boxes].map(([key, box]) => <Node key={key} box={box} at={plan.node(key)} />)}
       </svg>
     </div>);
+}
+
+function Picture({ graph }: { graph: Graph }) {
+  const room = Math.round((document.querySelector('main')!.clientWidth - 56) / 50) * 50;
+  return room < 600 ? <Outline graph={graph} /> : <Drawing graph={graph} room={room} />;
 }
 
 export function Flow() {
@@ -236,7 +238,7 @@ export function Flow() {
                 <span class="legend"><i style={{ background: `var(--${colour})` }} />{label}</span>))}
             </div>
           </header>
-          {drawn.length ? <Drawing graph={graphOf(drawn)} /> : <Empty icon="search" title="Nothing matches your search" />}
+          {drawn.length ? <Picture graph={graphOf(drawn)} /> : <Empty icon="search" title="Nothing matches your search" />}
         </section>)}
     </Page>);
 }

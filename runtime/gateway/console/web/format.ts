@@ -26,6 +26,17 @@ export function bytes(n?: number) {
   return `${+(n / 1024 ** power).toFixed(1)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
 }
 
+/** Turns an ISO 8601 duration, such as `PT168H`, into words. Other text stays as it is. */
+export function duration(text: string) {
+  const parts = text.match(/^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/);
+  if (!parts)
+    return text;
+  const units = [[86_400, 'day'], [3600, 'hour'], [60, 'minute'], [1, 'second']] as const;
+  const seconds = sum(units.map(([size], i) => size * +(parts[i + 1] ?? 0)));
+  const [size, unit] = units.find(([x]) => seconds % x === 0)!;
+  return counted(seconds / size, unit);
+}
+
 /** Reads a quantity of Kubernetes, such as `10Gi`, `500M` or `1e3`. */
 export function quantity(text = '0') {
   const [, digits, unit, isBinary] = text.match(/^(.*?)(?:([mkKMGTPE])(i)?)?$/)!;

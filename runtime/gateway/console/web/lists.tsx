@@ -9,7 +9,7 @@ import { inputsOf } from './bindings';
 import { Sparkline } from './chart';
 import { bytes, count, moment, perSecond } from './format';
 import { historyOf, rateOf, withRole, world } from './live';
-import { type Item, type Kind, keyOfItem, linkTo, logOf, shownName, urgency } from './model';
+import { type Item, type Kind, keyOfItem, linkTo, logOf, pendingOf, retentionOf, shownName, storageOf, urgency } from './model';
 import { canOnKind, kindById } from './session';
 import { everywhere, link, route } from './state';
 import { type Column, List } from './table';
@@ -23,10 +23,10 @@ export function scopeAndAge() {
   return scopeName() + (pauseS < 10 ? '' : ` · statistics are up to ${Math.ceil(pauseS / 10) * 10} s old`);
 }
 
-export function CreateLink({ kind: id, isPrimary }: { kind: string; isPrimary?: boolean }) {
+export function CreateLink({ kind: id, channel, isPrimary }: { kind: string; channel?: string; isPrimary?: boolean }) {
   const [kind, { ns }] = [kindById(id)!, route()];
   return canOnKind(ns, 'create', kind)
-    ? <a class={isPrimary ? 'button primary' : 'button'} href={link([ns, 'objects', id], { new: 1 })}>Create {kind.name}</a>
+    ? <a class={isPrimary ? 'button primary' : 'button'} href={link([ns, 'objects', id], { new: 1, channel })}>Create {kind.name}</a>
     : null;
 }
 
@@ -43,7 +43,7 @@ const rate = (title: string, name: 'endOffset' | 'delivered'): Column<Item> => (
   cell: (x) => <span class="rate"><Sparkline history={historyOf(x)} name={`${name}Rate`} />{perSecond(rateOf(x, name))}</span>,
 });
 
-export const storedEvents = ({ figures: x }: Item) => x.endOffset && x.endOffset - (x.earliestOffset ?? 0);
+export const storedEvents = ({ figures: x }: Item) => x.storedEvents ?? (x.endOffset && x.endOffset - (x.earliestOffset ?? 0));
 
 export const columns = {
   name: { title: 'Name', value: (x) => `${x.ns} ${shownName(x)}`, cell: (x) => <Name of={x} /> },
@@ -52,10 +52,12 @@ export const columns = {
   published: rate('Published', 'endOffset'),
   events: number('Events', storedEvents),
   size: number('Size', (x) => x.figures.bytes, bytes, 'extra'),
+  storage: { title: 'Storage', value: (x) => storageOf(x.figures), cell: (x) => storageOf(x.figures) },
+  retention: { title: 'Retention', cell: (x) => retentionOf(x.figures).join(', ') || '–' },
   reads: { title: 'Reads from', cell: (x) => <ObjectLink ns={x.ns} to={logOf(x)} />, look: 'extra' },
   subscriber: { title: 'Subscriber', cell: (x) => <Target ns={x.ns} to={x.object.spec?.subscriber} />, look: 'wide extra' },
   delivered: rate('Delivered', 'delivered'),
-  lag: number('Lag', (x) => x.figures.lag ?? x.figures.messages),
+  pending: number('Pending', (x) => pendingOf(x.figures)),
   failed: number('Failed', (x) => x.figures.failed),
 } satisfies Record<string, Column<Item>>;
 
@@ -82,20 +84,20 @@ export function Channels() {
   const readers = new Map<string, number>();
   for (const key of world.items.flatMap(inputsOf))
     readers.set(key, (readers.get(key) ?? 0) + 1);
-  const { name, kind, state, published, events, size } = columns;
+  const { name, kind, state, storage, retention, published, events, size } = columns;
   const subscribers = number('Subscribers', (x) => readers.get(keyOfItem(x)) ?? 0, count, 'extra');
   return (
-    <RolePage title="Channels and Brokers" role="log" kinds={['channels', 'brokers']}
-      shown={[name, kind, state, published, events, size, subscribers]}>
-      <p>A channel stores events in order. Create one, and then publish a test event on its page.</p>
+    <RolePage title="Channels and Brokers" role="log" kinds={['channels', 'brokers', 'webhooksources']}
+      shown={[name, kind, state, storage, retention, events, size, { ...published, look: 'number extra' }, subscribers]}>
+      <p>A channel stores events in order. Create one, subscribe to it, and then publish an event.</p>
     </RolePage>);
 }
 
 export function Subscriptions() {
-  const { name, state, reads, subscriber, delivered, lag, failed } = columns;
+  const { name, state, reads, subscriber, delivered, pending, failed } = columns;
   return (
     <RolePage title="Subscriptions and Triggers" role="subscription" kinds={['subscriptions', 'triggers']}
-      shown={[name, state, reads, subscriber, delivered, lag, failed]}>
+      shown={[name, state, reads, subscriber, pending, failed, delivered]}>
       <p>A Subscription delivers the events of a channel to a URL or a group. A Trigger does that for a Broker.</p>
     </RolePage>);
 }

@@ -7,7 +7,7 @@
 import { type ApiError, Pace, request } from './api';
 import { sum } from './format';
 import { Listing } from './listing';
-import { type Item, type Kind, keyOfItem } from './model';
+import { type Item, type Kind, keyOfItem, pendingOf } from './model';
 import { canOnKind, canSeeCluster, canSeeMetrics, session } from './session';
 import { changed, everywhere, repeat } from './state';
 import { type Sample, Timeline, append } from './timeline';
@@ -25,7 +25,7 @@ const counters = ['endOffset', 'events', 'delivered', 'attemptsFailed', 'deadLet
 export function record({ object, figures }: Item, keepS = historyS) {
   const history = histories.get(object.metadata.uid) ?? [];
   histories.set(object.metadata.uid, history);
-  const sample: Sample = { time: Date.now() / 1000, lag: figures.lag ?? figures.messages };
+  const sample: Sample = { time: Date.now() / 1000, pending: pendingOf(figures) };
   if (sample.time - (history.at(-1)?.time ?? 0) < 1)
     return;
   const base = history.findLast((x) => x.time <= sample.time - rateWindowS) ?? history.at(0);
@@ -63,6 +63,7 @@ function addTotals() {
     published: total(logs(), 'endOffset'),
     delivered: total(readers, 'delivered'),
     failures: total(readers, 'attemptsFailed'),
+    pending: sum(readers.map((x) => pendingOf(x.figures))),
     lag: sum(readers.map((x) => x.figures.lag ?? x.figures.messages)),
   });
 }

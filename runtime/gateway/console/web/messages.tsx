@@ -32,7 +32,7 @@ function deathOf(x: Message) {
   return last?.queue ? `${cut(textOf(last.queue), 32)} (${cut(textOf(last.reason), 16)})` : '';
 }
 
-function Move({ item, of, action }: { item: Item; of?: Message; action: Action<string> }) {
+function Move({ item, of, action }: { item: Item; of?: Message; action: Action }) {
   const [progress, setProgress] = useState(0);
   const dialogText = useRef<HTMLParagraphElement>(null);
   async function move({ to }: Values) {
@@ -61,7 +61,7 @@ function Move({ item, of, action }: { item: Item; of?: Message; action: Action<s
     </Ask>);
 }
 
-function Purge({ item, action }: { item: Item; action: Action<string> }) {
+function Purge({ item, action }: { item: Item; action: Action }) {
   const purge = async () => `Purged ${counted((await json<{ purged: number }>(callPath(item, 'purge'), { method: 'POST' })).purged, 'message')}.`;
   return (
     <Ask label="Purge" title={`Purge ${shownName(item)}?`} verb="Purge" look="danger" isSmall

@@ -5,7 +5,7 @@
 
 import { everywhere, link } from './state';
 import type { Query } from './api';
-import { bytes, count, counted, moment, quantity } from './format';
+import { bytes, count, counted, duration, moment, quantity } from './format';
 
 export interface Kind {
   /** The plural. If an earlier kind has the same, the group follows. */
@@ -33,8 +33,9 @@ type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'parti
   | 'deadLettered' | 'givenUp' | 'skipped' | 'failed' | 'failedLacking' | 'failuresInRow'
   | 'filterPassed' | 'filterRejected' | 'filterErrors' | 'events' | 'corruptOffset'
   | 'pending' | 'retrying' | 'refused' | 'messages' | 'unacknowledged' | 'consumers' | 'bindings' | 'acknowledged'
-  | 'requeued' | 'dropped' | 'scheduled' | 'members' | 'senders' | 'published';
-type Texts = 'engine' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
+  | 'requeued' | 'dropped' | 'scheduled' | 'members' | 'senders' | 'published'
+  | 'storedEvents' | 'retentionBytes' | 'retentionEvents';
+type Texts = 'engine' | 'retentionAge' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
   | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue' | 'type' | 'policy' | 'operatorPolicy' | 'dedupSince' | 'dedupWarning';
 
 export interface Client { connection: string; connectionName: string; user: string; address: string; node: number }
@@ -47,6 +48,7 @@ export interface Figures
   paused?: boolean | number;
   settings?: Record<string, unknown>;
   ignoredArguments?: string[];
+  refusedRequests?: Record<string, number>;
   oldestWaiting?: { offset: number; partition?: number; since?: string; reason: string; message: string; holder?: Holder };
   oldestUnrouted?: Figures['oldestWaiting'];
   lastLoss?: { at: string; message: string };
@@ -56,6 +58,7 @@ export interface Figures
 export interface Metadata {
   name: string; namespace?: string; uid: string; resourceVersion?: string;
   creationTimestamp?: string; annotations?: Record<string, string>;
+  ownerReferences?: { kind: string; name: string; uid: string }[];
 }
 
 export interface Manifest {
@@ -66,9 +69,10 @@ export interface Manifest {
     delivery?: { deadLetterSink?: Destination; retry?: number };
     name?: string; autoDelete?: boolean; bindings?: Binding[]; arguments?: Record<string, unknown>;
     memory?: { node: string; connection?: string };
+    provider?: string; secretToken?: { secretKeyRef: { name: string; key: string } };
   };
   status?: {
-    conditions?: Condition[]; eventd?: Figures; address?: { url?: string };
+    conditions?: Condition[]; eventd?: Figures; address?: { url?: string }; url?: string;
     hard?: Record<string, string>; used?: Record<string, string>;
   };
 }
@@ -98,6 +102,16 @@ const pauses: Partial<Record<string, string>> = {
   CorruptRecord: 'The next event is corrupt. Seek past it.',
 };
 
+/** The unfinished events of a Subscription, or the messages of a queue. Lag also counts finished events after the oldest of them. */
+export const pendingOf = (x: Figures) => x.pending ?? (x.messages === undefined ? undefined : x.messages + (x.unacknowledged ?? 0));
+
+export const storageOf = ({ engine }: Figures) => engine === 'eventd' ? 'On disk' : engine === 'memory' ? 'In memory' : engine ? `In ${engine}` : '–';
+
+/** Returns the limits in effect, the age first. An engine may not tell them. */
+export const retentionOf = (x: Figures) => [
+  x.retentionAge && duration(x.retentionAge), x.retentionBytes && bytes(x.retentionBytes), x.retentionEvents && counted(x.retentionEvents, 'event'),
+].flatMap((y) => y || []);
+
 /** Says how many events wait, since when, and why. */
 export function waitingOf({ oldestWaiting: x, pending }: Figures, noun = 'event') {
   const since = x?.since ? `${pending === 1 ? '' : ', the oldest'} since ${moment(x.since)}` : '';
@@ -109,7 +123,7 @@ export const toneOfDelivery = (text: string): Tone => /^(Failing|Waiting|Losing)
 
 function healthOfDelivery(x: Figures): Health | undefined {
   const { delivery = 'OK', oldestWaiting: oldest, lastLoss } = x;
-  const loss = ageMs(lastLoss?.at) < dayMs && `Events were lost at ${moment(lastLoss!.at)}. ${sentences(lastLoss!.message)}`;
+  const loss = ageMs(lastLoss?.at) < dayMs && `Retention removed undelivered events at ${moment(lastLoss!.at)}. ${sentences(lastLoss!.message)}`;
   const isStuck = oldest && !harmless.includes(oldest.reason);
   const isBehind = delivery.startsWith('Behind');
   const tab = x.retrying ? 'waiting' : x.failed ? 'failed' : undefined;
@@ -121,7 +135,8 @@ function healthOfDelivery(x: Figures): Health | undefined {
     loss, x.failed && `${counted(x.failed, 'failed event')} can be retried.`);
   if (isBehind && !isStuck && !loss && !x.failed)
     return { tone: ageMs(oldest?.since) > minuteMs ? 'warn' : 'info', label: delivery, detail };
-  const label = delivery !== 'OK' ? delivery : isStuck ? 'Waiting' : loss ? 'Lost events' : x.failed && `${count(x.failed)} failed`;
+  const label = delivery !== 'OK' ? delivery : isStuck ? (x.retrying ? 'Retrying' : 'Waiting')
+    : loss ? 'Events removed' : x.failed && `${count(x.failed)} failed`;
   return label ? { tone: toneOfDelivery(delivery), label, detail, tab } : undefined;
 }
 

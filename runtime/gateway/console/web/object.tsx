@@ -4,26 +4,28 @@
 // The page of one object. Some roles add tabs and buttons to it.
 
 import type { FunctionComponent } from 'preact';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 
 import { type ApiError, json, request } from './api';
 import { channelView } from './channel';
-import { Edit, Warnings, drafts, toYaml, warnedAtCreation } from './editor';
+import { Edit, drafts, toYaml, warnedAtCreation } from './editor';
 import { count, moment } from './format';
 import { groupView } from './group';
 import { record } from './live';
 import { type Condition, type Item, type Kind, type Manifest, itemOf, linkTo, pathOf, shownName } from './model';
 import { queueView } from './queue';
 import { canCall, canOnKind, kindById } from './session';
+import { settingsOf } from './settings';
 import { type Action, everywhere, go, link, route, useAction, usePoll } from './state';
 import { replayView, subscriptionView } from './subscription';
 import { Table } from './table';
-import { Ask, Await, Badge, Card, Code, Empty, Loading, Notice, Outcome, Page, PollProblem } from './ui';
+import { Ask, Await, Badge, Card, Code, Empty, Loading, Notice, Outcome, Page, PollProblem, Warnings } from './ui';
+import { webhookView } from './webhook';
 
 type Part = FunctionComponent<{ item: Item }>;
 
 export interface View {
-  Actions?: FunctionComponent<{ item: Item; action: Action<string> }>;
+  Actions?: FunctionComponent<{ item: Item; action: Action }>;
   Summary?: Part;
   tabs: { id: string; label: string; Body: Part; count?: (x: Item) => number | undefined }[];
 }
@@ -73,6 +75,7 @@ function Log({ item }: { item: Item }) {
 }
 
 const status = { id: 'status', label: 'Status', Body: Status };
+const settings = { id: 'settings', label: 'Settings', Body: ({ item }: { item: Item }) => <Edit item={item} asForm /> };
 const manifest = { id: 'yaml', label: 'YAML', Body: Edit };
 
 function listOf(kind: Kind, ns: string) {
@@ -101,18 +104,27 @@ function Loaded({ item, above, error }: { item: Item; above: preact.ComponentChi
   const action = useAction();
   const views: Record<string, View | undefined> = {
     log: channelView, subscription: subscriptionView, queue: queueView(item), group: groupView, replays: replayView,
+    webhooksources: webhookView,
   };
-  const { Actions, Summary, tabs: own = [] } = views[item.kind.role ?? item.kind.id] ?? {};
-  const tabs: View['tabs'] = [...own, ...item.object.status ? [status, manifest] : [manifest, status]];
+  const { Actions, Summary, tabs: own = [] } = views[item.kind.id] ?? views[item.kind.role ?? ''] ?? {};
+  const editors = settingsOf[item.kind.id] ? [settings, manifest] : [manifest];
+  const tabs: View['tabs'] = [...own, ...item.object.status ? [status, ...editors] : [...editors, status]];
   if (item.kind.id === 'pods' && canCall(item, 'get', 'log'))
     tabs.push({ id: 'log', label: 'Log', Body: Log });
   const open = tabs.find((x) => x.id === route().query.tab) ?? tabs[0];
   const { health, object: { metadata: { uid } } } = item;
+  const nav = useRef<HTMLElement>(null);
+  // On a phone, the open tab may be outside the bar.
+  useEffect(() => void (nav.current!.scrollLeft = nav.current!.querySelector<HTMLElement>('[aria-current]')!.offsetLeft - 120), [open.id]);
   useEffect(() => () => void warnedAtCreation.delete(uid), [uid]);
   return (
     <Page title={shownName(item)} above={<>{above}{shownName(item) !== item.name && ` · object ${item.name}`}</>}
       badge={health.tone !== 'idle' && <Badge {...health} />}
-      actions={<><Delete item={item} />{Actions && <Actions item={item} action={action} />}</>}>
+      actions={<>
+        <Delete item={item} />
+        {canOnKind(item.ns, 'update', item.kind, item.name) && <a class="button" href={linkTo(item, { tab: editors[0].id })}>Edit</a>}
+        {Actions && <Actions item={item} action={action} />}
+      </>}>
       <PollProblem error={error} />
       <Warnings of={warnedAtCreation.get(uid)} />
       {health.detail && <Notice tone={health.tone}>
@@ -120,7 +132,7 @@ function Loaded({ item, above, error }: { item: Item; above: preact.ComponentChi
       </Notice>}
       <Outcome of={action} />
       {Summary && <Summary item={item} />}
-      <nav class="tabs" aria-label="Views of this object">
+      <nav ref={nav} class="tabs" aria-label="Views of this object">
         {tabs.map((x) => (
           <a href={linkTo(item, { tab: x.id })} aria-current={x === open ? 'page' : undefined}>
             {x.label}{!!x.count?.(item) && <span class="count">{count(x.count(item))}</span>}

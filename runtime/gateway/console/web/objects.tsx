@@ -62,7 +62,7 @@ function KindChoice({ kind, ns }: { kind: Kind; ns: string }) {
     </select>);
 }
 
-const common = ['channels', 'subscriptions', 'brokers', 'triggers', 'pingsources', 'events'];
+const common = ['channels', 'subscriptions', 'brokers', 'triggers', 'webhooksources', 'pingsources', 'events'];
 
 export function Objects() {
   const { ns, name, query } = route();

@@ -2,14 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { Chart } from './chart';
+import { FirstSteps } from './first_steps';
 import { bytes, compact, count, counted, sum } from './format';
-import { CreateLink, columns, scopeAndAge } from './lists';
+import { columns, number, scopeAndAge } from './lists';
 import { logs, metric, node, rateOf, withRole, world } from './live';
 import { type Health, type Item, linkTo, urgency, shownName } from './model';
-import { canOnKind, kindById } from './session';
 import { link, route } from './state';
 import { type Column, Table } from './table';
-import { Badge, Card, Empty, Forbidden, Icon, Loading, Notice, Page, Tile } from './ui';
+import { Badge, Card, Icon, Loading, Notice, Page, Tile } from './ui';
 
 interface Finding extends Health { what: string; href: string }
 
@@ -72,15 +72,16 @@ function Tiles() {
   const subscriptions = withRole('subscription');
   const queues = withRole('queue').length;
   const failed = sum(subscriptions.map((x) => x.figures.failed));
+  const retrying = sum(subscriptions.map((x) => x.figures.retrying));
   const [free] = metric('eventd_disk_free_bytes');
   const members = node.cluster?.nodes.filter((x) => x.member).length ?? 1;
   const up = node.history.samples.at(-1)?.nodes ?? members;
   return (
     <div class="tiles">
+      <Tile label="Pending" value={compact(now?.pending)} note={retrying ? `${count(retrying)} retrying` : 'not delivered yet'} />
+      <Tile label="Failed events" value={count(failed)} note="can be retried" tone={failed > 0 && 'bad'} />
       <Tile label="Published" value={<>{compact(now?.published)}<small>/s</small></>} note={`to ${counted(logs().length, 'channel')}`} />
       <Tile label="Delivered" value={<>{compact(now?.delivered)}<small>/s</small></>} note={`by ${counted(subscriptions.length, 'subscription')}${queues ? `, ${counted(queues, 'queue')}` : ''}`} />
-      <Tile label="Lag" value={compact(now?.lag)} note="events behind" />
-      <Tile label="Failed events" value={count(failed)} note="can be retried" tone={failed > 0 && 'bad'} />
       <Tile label="Stored" value={bytes(sum([...logs(), ...withRole('queue')].map((x) => x.figures.bytes)))} note={free !== undefined && `${bytes(free)} free`} />
       {(node.cluster || node.isAlone) && (
         <Tile label="Nodes" value={<>{up}<small> of {members}</small></>} tone={up < members && 'bad'}
@@ -98,35 +99,22 @@ function Top({ title, page, rows, by, shown }: {
     </Card>);
 }
 
-export const FirstSteps = () => (
-  <Card>
-    {canOnKind(route().ns, 'list', kindById('channels')!)
-      ? <Empty icon="flow" title="No events flow here yet">
-        <ol>
-          <li>Create a channel, which stores events.</li>
-          <li>Publish a test event on its page.</li>
-          <li>Create a Subscription, which delivers the events to your service.</li>
-        </ol>
-        <CreateLink kind="channels" isPrimary />
-      </Empty>
-      : <Forbidden right="list channels here, or choose another namespace" />}
-  </Card>);
-
 const Traffic = () => <>
   <Tiles />
-  <div class="grid three">
+  <div class="grid">
     <Chart title="Throughput (events/s)" history={world.totals.samples} lines={[
       { name: 'published', label: 'in', colour: 'accent' }, { name: 'delivered', label: 'out', colour: 'teal' }]} />
-    <Chart title="Lag" history={world.totals.samples} lines={[{ name: 'lag', label: 'events', colour: 'amber' }]} />
+    <Chart title="Pending" history={world.totals.samples} lines={[{ name: 'pending', label: 'events', colour: 'amber' }]} />
     <Chart title="Failed attempts" history={world.totals.samples} lines={[{ name: 'failures', label: 'per second', colour: 'red' }]} />
+    <Chart title="Lag (distance to the oldest pending event)" history={world.totals.samples} lines={[{ name: 'lag', label: 'offsets', colour: 'edge' }]} />
   </div>
   <div class="grid">
     <Top title="Busiest channels" page="channels" rows={logs()} by={(x) => rateOf(x, 'endOffset')}
       shown={[columns.name, columns.published, columns.size]} />
-    <Top title="Highest lag" page="subscriptions" rows={withRole('subscription')} by={(x) => x.figures.lag}
-      shown={[columns.name, columns.state, columns.lag]} />
+    <Top title="Most pending" page="subscriptions" rows={withRole('subscription')} by={(x) => x.figures.pending}
+      shown={[columns.name, columns.state, columns.pending]} />
     <Top title="Longest queues" page="queues" rows={withRole('queue')} by={(x) => x.figures.messages}
-      shown={[columns.name, { ...columns.lag, title: 'Messages' }]} />
+      shown={[columns.name, number('Messages', (x) => x.figures.messages)]} />
   </div>
 </>;
 

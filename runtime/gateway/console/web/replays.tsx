@@ -36,11 +36,11 @@ function healthOf({ state, delivery = 'OK', failed, lost, filterErrors }: Replay
 
 const Progress = ({ of: { name, events, remaining, lost, ...account } }: { of: Replay }) => remaining === undefined ? null : <>
   <progress aria-label={`Progress of ${name}`} value={events ? 1 - remaining / events : 1} />
-  <small class="block muted">{count(events - remaining)} of {counted(events, 'offset')}{!!lost && `, ${count(lost)} lost`}</small>
+  <small class="block muted">{count(events - remaining)} of {counted(events, 'offset')}{!!lost && `, ${count(lost)} removed by retention`}</small>
   {omissions(account).map((x) => <small class="block muted sentence">{x}.</small>)}
 </>;
 
-function Removal({ item, of: { name, state, failed }, action }: { item: Item; of: Replay; action: Action<string> }) {
+function Removal({ item, of: { name, state, failed }, action }: { item: Item; of: Replay; action: Action }) {
   const isDone = state === 'done';
   const verb = isDone ? 'Remove' : 'Cancel replay';
   async function remove() {
@@ -56,7 +56,7 @@ function Removal({ item, of: { name, state, failed }, action }: { item: Item; of
     </Ask>);
 }
 
-const columnsOf = (item: Item, action: Action<string>): Column<Replay>[] => [
+const columnsOf = (item: Item, action: Action): Column<Replay>[] => [
   {
     title: 'Replay',
     cell: (x) => <><a class="name" href={link([item.ns, 'replays', x.name])}>{x.name}</a><small class="block muted">{moment(x.createdAt)}</small></>,

@@ -112,14 +112,17 @@ export function usePoll<T>(key: string, load: (last?: T) => Promise<T>, everyMs 
   return (state.key === key ? state : {}) as Loaded<T>;
 }
 
-export interface Action<T> extends Loaded<T> {
+/** What an action tells the user, perhaps with the server's warnings. */
+export type Report = string | { text: string; warnings: string[] };
+
+export interface Action<T = Report> extends Loaded<T> {
   isBusy?: boolean;
   run(work: () => Promise<T>): Promise<boolean>;
   clear(): void;
 }
 
 /** Runs what the user has asked for, and keeps the outcome. */
-export function useAction<T = string>(): Action<T> {
+export function useAction<T = Report>(): Action<T> {
   const [state, setState] = useState<Loaded<T> & { isBusy?: boolean }>({});
   async function run(work: () => Promise<T>) {
     setState({ isBusy: true });

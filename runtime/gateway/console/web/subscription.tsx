@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-import { json, request } from './api';
+import { request, warningsOf } from './api';
 import { Chart } from './chart';
 import { PartitionField, Positions } from './events';
 import { Failed, Retrying, logItemOf } from './failed';
@@ -15,12 +15,13 @@ import type { Action } from './state';
 import { Table } from './table';
 import { Ask, Button, Card, Facts, Field, ObjectLink, Target, Tile, type Values } from './ui';
 
-function Pause({ item, action }: { item: Item; action: Action<string> }) {
+function Pause({ item, action }: { item: Item; action: Action }) {
   const verb = item.figures.paused && item.figures.pausedReason !== 'NotReady' ? 'resume' : 'pause';
   const toggle = () => action.run(async () => {
-    await request(callPath(item, verb), { method: 'POST' });
+    const answer = await request(callPath(item, verb), { method: 'POST' });
     const through = item.object.spec?.through;
-    return verb === 'pause' ? '' : `Delivery resumes${through ? `, unless ${through.name} is paused` : ''}.`;
+    const text = verb === 'pause' ? '' : `Delivery resumes${through ? `, unless ${through.name} is paused` : ''}.`;
+    return { text, warnings: warningsOf(answer) };
   });
   return (
     <Button may={canCall(item, 'create', verb)} isBusy={action.isBusy} onClick={toggle}>
@@ -28,11 +29,13 @@ function Pause({ item, action }: { item: Item; action: Action<string> }) {
     </Button>);
 }
 
-function Controls({ item, action }: { item: Item; action: Action<string> }) {
+function Controls({ item, action }: { item: Item; action: Action }) {
   async function seek(values: Values) {
     const query = { ...values, to: positionOf(values.to) };
-    const { offset } = await json<{ offset: number }>(callPath(item, 'seek'), { method: 'POST', query });
-    return item.figures.byPartition ? 'The position has moved.' : `Delivery continues at offset ${offset}.`;
+    const answer = await request(callPath(item, 'seek'), { method: 'POST', query });
+    const { offset } = await answer.json() as { offset: number };
+    const text = item.figures.byPartition ? 'The position has moved.' : `Delivery continues at offset ${offset}.`;
+    return { text, warnings: warningsOf(answer) };
   }
   return <>
     <Pause item={item} action={action} />
@@ -47,12 +50,11 @@ function Controls({ item, action }: { item: Item; action: Action<string> }) {
 
 const Summary = ({ item, item: { figures: x } }: { item: Item }) => (
   <div class="tiles">
-    <Tile label="Lag" value={count(x.lag)} note={!x.byPartition && `at offset ${count(x.offset)}`} />
     <Tile label="Pending" value={count(x.pending)} note={x.oldestWaiting?.since && `since ${moment(x.oldestWaiting.since)}`} />
-    <Tile label="Delivered" value={perSecond(rateOf(item, 'delivered'))} note={`${count(x.delivered)} in total`} />
-    <Tile label="In flight" value={count(x.inFlight)} note={`${count(x.retrying)} to be retried`} />
-    <Tile label="Failed attempts" value={count(x.attemptsFailed)} note={`${count(x.failuresInRow)} in a row`} />
+    <Tile label="Retrying" value={count(x.retrying)} note={counted(x.attemptsFailed, 'failed attempt')} tone={!!x.retrying && 'warn'} />
     <Tile label="Failed events" value={count(x.failed)} note="can be retried" tone={!!x.failed && 'bad'} />
+    <Tile label="Delivered" value={perSecond(rateOf(item, 'delivered'))} note={`${count(x.delivered)} in total`} />
+    <Tile label="In flight" value={count(x.inFlight)} />
   </div>);
 
 function Delivery({ item }: { item: Item }) {
@@ -64,7 +66,7 @@ function Delivery({ item }: { item: Item }) {
     <div class="grid">
       <Chart title="Delivery attempts per second" history={historyOf(item)} lines={[
         { name: 'deliveredRate', label: 'delivered', colour: 'teal' }, { name: 'attemptsFailedRate', label: 'failed', colour: 'red' }]} />
-      <Chart title="Lag" history={historyOf(item)} lines={[{ name: 'lag', label: 'events', colour: 'amber' }]} />
+      <Chart title="Pending" history={historyOf(item)} lines={[{ name: 'pending', label: 'events', colour: 'amber' }]} />
       <Card title="Route">
         <Facts rows={{
           'Reads from': <ObjectLink ns={ns} to={logOf(item)} />,
@@ -81,18 +83,21 @@ function Delivery({ item }: { item: Item }) {
             <a href={linkTo(logItemOf(item), { event: oldest.offset, in: oldest.partition })}>
               offset {oldest.offset}{oldest.partition !== undefined && ` of partition ${oldest.partition}`}
             </a>),
+          'Position': !x.byPartition && `at offset ${count(x.offset)}`,
+          'Lag': !!x.lag && `${counted(x.lag, 'offset')} from the oldest pending event to the end of the log`,
           'Last error': x.lastError ?? 'none',
+          'Failures in a row': count(x.failuresInRow),
           'Filter': filters.length > 0 && `${count(x.filterPassed)} passed, ${count(x.filterRejected)} rejected, ${counted(x.filterErrors, 'error')}`,
           'Last filter error': x.filterLastError,
-          'Dead letters': count(x.deadLettered), 'Given up': count(x.givenUp), 'Lost to retention': count(x.skipped),
-          'Last loss': x.lastLoss && `${moment(x.lastLoss.at)}: ${x.lastLoss.message}`,
+          'Dead letters': count(x.deadLettered), 'Failed, no dead letter': count(x.givenUp), 'Removed by retention': count(x.skipped),
+          'Last removal': x.lastLoss && `${moment(x.lastLoss.at)}: ${x.lastLoss.message}`,
         }} />
       </Card>
     </div>
     {x.byPartition && <Card title="Partitions">
       <Table rows={x.byPartition} columns={[
         { title: 'Partition', cell: (y) => y.partition },
-        ...([['Offset', 'offset'], ['Lag', 'lag'], ['Delivered', 'delivered'], ['Failed', 'failed']] as const).map(
+        ...([['Offset', 'offset'], ['Pending', 'pending'], ['Delivered', 'delivered'], ['Failed', 'failed']] as const).map(
           ([title, name]) => ({ title, cell: (y: typeof x) => count(y[name]), look: 'number' })),
         { title: 'State', cell: (y) => waitingOf(y) || y.lastError, look: 'prose' }]} />
     </Card>}
@@ -116,7 +121,7 @@ const ReplaySummary = ({ item, item: { ns, figures: x, object: { spec } } }: { i
     <Tile label="Remaining" value={count(x.pending)} note={x.pending === 0 ? 'the replay is done' : 'offsets in its range'} />
     <Tile label="Delivered" value={count(x.delivered)} />
     <Tile label="Failed events" value={count(x.failed)} note="can be retried" tone={!!x.failed && 'bad'} />
-    <Tile label="Lost" value={count(x.skipped)} note="removed before they were sent" tone={!!x.skipped && 'bad'} />
+    <Tile label="Removed" value={count(x.skipped)} note="by retention, before they were sent" tone={!!x.skipped && 'bad'} />
   </div>
 </>;
 

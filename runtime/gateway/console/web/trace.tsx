@@ -52,7 +52,7 @@ function Branch({ of, ns }: { of: Delivery; ns: string }) {
             <a class="name" href={link([ns, `${of.kind.toLowerCase()}s`, of.name], { tab: of.state === 'failed' ? 'failed' : '' })}>
               <span class="muted">{of.kind}</span> {amqpNameOf(ns, of)}
             </a>
-            <Badge tone={tone} label={of.state.replace('-', ' ')} />
+            <Badge tone={tone} label={of.state === 'waiting' && of.kind !== 'Queue' ? 'pending' : of.state.replace('-', ' ')} />
             {of.through && <span class="muted">through {of.through.replace(/^triggers\//, '')}</span>}
             {of.subscriber && <code class="muted">{of.subscriber}</code>}
           </div>

@@ -11,7 +11,7 @@ import { amqpNameOf } from './bindings';
 import { count } from './format';
 import { type Destination, type Health, type Reference, type Tone, referenceOf } from './model';
 import { kindByName } from './session';
-import { type Action, type Loaded, isAway, link } from './state';
+import { type Action, type Loaded, type Report, isAway, link } from './state';
 
 export const icons = {
   overview: 'M3 12h4l3-8 4 16 3-8h4',
@@ -91,8 +91,12 @@ export const Problem = ({ error }: { error?: Error }) => (
 export const PollProblem = ({ error }: { error?: Error }) => (
   isAway() && (error as ApiError)?.status === 0 ? null : <Problem error={error} />);
 
-export const Outcome = ({ of }: { of: Loaded<string> }) => (
-  of.data ? <Notice tone="ok">{of.data}</Notice> : <Problem error={of.error} />);
+export const Warnings = ({ of = [] }: { of?: string[] }) => <>{of.map((x) => <Notice tone="warn"><b>Warning:</b> {x}</Notice>)}</>;
+
+export function Outcome({ of: { data = '', error } }: { of: Loaded<Report> }) {
+  const { text, warnings } = typeof data === 'string' ? { text: data, warnings: [] } : data;
+  return <>{text && <Notice tone="ok">{text}</Notice>}<Warnings of={warnings} /><Problem error={error} /></>;
+}
 
 export const Loading = () => <div class="loading" role="status">Loading…</div>;
 
@@ -127,12 +131,12 @@ export function Copy({ text, label }: { text: string; label: string }) {
 
 export type Values = Record<string, string>;
 
-/** If `defaults` changes, the fields show their defaults again, and keep the focus. */
-export function Form({ onSubmit, children, defaults, look = 'stack' }: {
-  onSubmit: (values: Values) => void; children: Children; defaults?: string; look?: 'stack' | 'toolbar';
+/** If `defaults` changes, the fields show their defaults again, and keep the focus. Fields with a `value` need `keepsValues`. */
+export function Form({ onSubmit, children, defaults, keepsValues, look = 'stack' }: {
+  onSubmit: (values: Values) => void; children: Children; defaults?: string; keepsValues?: boolean; look?: 'stack' | 'toolbar';
 }) {
   const ref = useRef<HTMLFormElement>(null);
-  useLayoutEffect(() => ref.current!.reset(), [defaults]);
+  useLayoutEffect(() => keepsValues ? undefined : ref.current!.reset(), [defaults]);
   return (
     <form ref={ref} class={look} onSubmit={(event) => {
       event.preventDefault();
@@ -151,8 +155,8 @@ export function KeepFocus({ children }: { children: Children }) {
   return <div ref={ref} class="stack" tabIndex={-1}>{children}</div>;
 }
 
-export const Field = ({ label, isWide, children }: { label: string; isWide?: boolean; children: Children }) => (
-  <label class={isWide ? 'field wide' : 'field'}><span>{label}</span>{children}</label>);
+export const Field = ({ label, hint, isWide, children }: { label: string; hint?: string; isWide?: boolean; children: Children }) => (
+  <label class={isWide ? 'field wide' : 'field'}><span>{label}</span>{children}{hint && <small class="muted">{hint}</small>}</label>);
 
 export function Modal({ title, look = '', onClose, children }: {
   title: string; look?: string; onClose: () => void; children: Children;
@@ -177,7 +181,7 @@ export function Modal({ title, look = '', onClose, children }: {
 /** A button that asks first. Its dialog stays open if the work fails. */
 export function Ask({ label, title, verb, may, look, isSmall, action, work, children }: {
   label: string; title: string; verb: string; may: boolean; look?: 'primary' | 'danger'; isSmall?: boolean;
-  action: Action<string>; work: (values: Values) => Promise<string>; children: Children;
+  action: Action; work: (values: Values) => Promise<Report>; children: Children;
 }) {
   const [isOpen, setOpen] = useState(false);
   function show(shows: boolean) {
