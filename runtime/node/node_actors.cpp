@@ -32,6 +32,7 @@
 #include "runtime/base/cloudevents/cloudevents.hpp"
 #include "runtime/base/config/resources.hpp"
 #include "runtime/base/net/clock.hpp"
+#include "runtime/base/net/neighbours.hpp"
 #include "runtime/base/text/yaml.hpp"
 #include "runtime/base/threads/compute_pool.hpp"
 #include "runtime/base/threads/scheduler.hpp"

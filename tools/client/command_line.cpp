@@ -112,6 +112,9 @@ std::string explain(const CLI::App& app, const CLI::ParseError& wrong,
   std::string text = "not expected:";
   for (auto& word : unknown)
     text += " " + word;
+  if (last_command(app).first->get_option_no_throw("--data") != nullptr
+      && !unknown.front().starts_with('-'))
+    text += "; data needs a flag, such as --data TEXT or --data @FILE";
   return text;
 }
 

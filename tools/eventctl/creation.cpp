@@ -70,6 +70,8 @@ result<tools::http_answer> send_object(creation& x, const char* method,
     auto why = answer.error();
     if (auto flag = x.flags.flag_of(why.field); !flag.empty())
       why.field = flag;
+    if (why == ec::immutable_field)
+      why.detail += "; only a new " + x.what.name + " can have this setting";
     if (why == ec::already_exists)
       why.detail += "; to change it, use 'eventctl update " + x.what.singular
                     + "' with the same flags";

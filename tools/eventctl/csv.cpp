@@ -92,7 +92,8 @@ std::string delimiters_in_header(std::string_view text) {
         && found.find(c) == std::string::npos)
       found += c;
   }
-  return found.empty() ? "," : found;
+  auto has_bar = text.substr(0, text.find('\n')).find('|') != text.npos;
+  return !found.empty() ? found : has_bar ? "|" : ",";
 }
 
 result<std::vector<csv_row>> rows_by_delimiter(std::string_view text,

@@ -39,9 +39,9 @@ bool has_same_data(std::string_view event, std::string_view other) {
   return parsed && parsed_other && *parsed == *parsed_other;
 }
 
-/// In an engine, each lookup would read the whole topic.
-result<void> check_lookups(tools::http_client& server,
-                           const tools::object_ref& log) {
+/// Returns the number of events that the channel has, or 0 if it has no index.
+result<uint64_t> count_indexed(tools::http_client& server,
+                               const tools::object_ref& log) {
   const auto* group = log.plural == "brokers"    ? "eventing.knative.dev"
                       : log.plural == "channels" ? "messaging.knative.dev"
                                                  : "eventd.dev";
@@ -49,9 +49,13 @@ result<void> check_lookups(tools::http_client& server,
                                 + log.ns + '/' + log.plural + '/' + log.name);
   // A caller who may not read the object may still read its events.
   auto engine = object ? text_at(*object, {"status", "eventd", "engine"}) : "";
-  if (!engine.empty() && engine != "eventd" && engine != "memory")
+  if (engine == "memory")
+    return 0;
+  if (!engine.empty() && engine != "eventd")
     return failure{ec::invalid_request, "a channel in an engine has no index"};
-  return {};
+  tools::event_stream stream{tools::http_client{server.address()}};
+  auto ends = EVENTD_TRY(stream.open(log.channel(), {.to = "earliest"}));
+  return ends.end.value_or(0) - ends.earliest.value_or(0);
 }
 
 } // namespace
@@ -103,8 +107,10 @@ result<void> file_import::load(const options& from) {
   auto text = tools::read_text(from.path);
   if (!text && from.is_csv && text.error() == ec::invalid_request)
     return failure{text.error().code,
-                   text.error().detail + "; save the sheet as \"CSV UTF-8\""};
+                   text.error().detail + " (in a spreadsheet: \"CSV UTF-8\")"};
   text_ = EVENTD_TRY(std::move(text));
+  auto first = text_.find_first_not_of(" \t\r\n[\x1e");
+  auto is_json = first != std::string::npos && text_[first] == '{';
   auto read = [&]() -> result<void> {
     if (!from.is_csv) {
       for (auto record : EVENTD_TRY(records_of(text_)))
@@ -122,40 +128,63 @@ result<void> file_import::load(const options& from) {
   };
   if (auto done = read(); !done)
     return failure{done.error().code,
-                   tools::shown_path(from.path) + ": " + done.error().detail};
+                   tools::shown_path(from.path) + ": " + done.error().detail
+                     + (is_json != from.is_csv ? ""
+                        : is_json              ? "; for JSON, use --ndjson"
+                                               : "; for CSV, use --csv")};
   return {};
 }
 
-/// Looks the ids up, and empties the JSON of each event that is stored already.
-result<void> file_import::mark_stored(tools::http_client& server,
-                                      const tools::channel_name& channel) {
-  tools::event_stream stream{tools::http_client{server.address()}};
+/// Returns filters that together match each stored event with one of the ids.
+std::vector<std::string> file_import::filters_for(uint64_t indexed) const {
+  // Looking up one id costs about as much as reading so many events.
+  constexpr uint64_t events_per_lookup = 200;
+  auto fits = [](const named_event& event) {
+    return fits_a_lookup(event.id) && fits_a_lookup(event.source);
+  };
+  if (indexed <= events_per_lookup * named_.size()
+      || !std::ranges::all_of(named_, fits)) {
+    const auto& source = named_.front().source;
+    auto is_one = source == named_.back().source && fits_a_lookup(source);
+    return {is_one ? "source = " + sql_string(source) : ""};
+  }
+  std::vector<std::string> filters;
   for (auto next = named_.begin(); next != named_.end();) {
-    auto first = next;
+    const auto& source = next->source;
     std::string ids;
-    for (; next != named_.end() && next->source == first->source
+    for (; next != named_.end() && next->source == source
            && ids.size() < lookup_bytes_max;
-         ++next) {
-      if (!fits_a_lookup(next->id) || !fits_a_lookup(next->source))
-        return failure{ec::invalid_request,
-                       "an id is very long, or has a backslash"};
+         ++next)
       ids += (ids.empty() ? "" : ",") + sql_string(next->id);
-    }
-    EVENTD_TRY(
-      stream.open(channel, {.filter = "id IN (" + ids + ") AND source = "
-                                      + sql_string(first->source)}));
+    filters.push_back("id IN (" + ids + ") AND source = " + sql_string(source));
+  }
+  return filters;
+}
+
+/// Empties the JSON of the record that this stored event was made from.
+void file_import::mark_stored(std::string_view stored) {
+  named_event name{string_at(stored, "source"), string_at(stored, "id")};
+  auto same = std::ranges::lower_bound(named_, name);
+  if (same == named_.end() || same->id != name.id
+      || same->source != name.source)
+    return;
+  auto& own = events_[same->index];
+  if (auto json = std::exchange(own.json, {});
+      !json.empty() && !has_same_data(json, stored))
+    changed_lines_.push_back(own.line);
+}
+
+result<void> file_import::find_stored(tools::http_client& server,
+                                      const tools::object_ref& log) {
+  auto indexed = EVENTD_TRY(count_indexed(server, log));
+  // The server is silent while its filter skips events.
+  tools::event_stream stream{tools::http_client{
+    server.address(), {.answer_timeout = std::chrono::hours{1}}}};
+  for (const auto& filter : filters_for(indexed)) {
+    EVENTD_TRY(stream.open(log.channel(), {.filter = filter}));
     for (std::string_view lines; !(lines = EVENTD_TRY(stream.next())).empty();)
-      while (!lines.empty()) {
-        auto stored = take_word(lines, '\n');
-        auto same = std::ranges::lower_bound(
-          first, next, string_at(stored, "id"), {}, &named_event::id);
-        if (same == next)
-          continue;
-        auto& own = events_[same->index];
-        if (auto json = std::exchange(own.json, {});
-            !json.empty() && !has_same_data(json, stored))
-          changed_lines_.push_back(own.line);
-      }
+      while (!lines.empty())
+        mark_stored(take_word(lines, '\n'));
   }
   return {};
 }
@@ -166,10 +195,7 @@ void file_import::skip_stored(
   if (named_.empty())
     return;
   auto done = tools::first_found(
-    candidates, [&](const tools::object_ref& log) -> result<void> {
-      EVENTD_TRY(check_lookups(server, log));
-      return mark_stored(server, log.channel());
-    });
+    candidates, [&](const auto& log) { return find_stored(server, log); });
   // If the channel is missing, the publish says so.
   if (!done && done.error() != ec::not_found)
     std::cerr << "warning: only the channel's dedup window can drop the events "

@@ -35,7 +35,7 @@ public:
 
   /// Leaves out the events whose id came from a field, if the channel has them
   /// already, however short its dedup window is. It warns if it cannot find
-  /// out. Blocking: a lookup for some hundred events.
+  /// out. Blocking: it looks the ids up, or for many reads the channel.
   void skip_stored(tools::http_client& server,
                    const std::vector<tools::object_ref>& candidates);
 
@@ -59,8 +59,10 @@ private:
 
   result<void> add(file_record record, const options& from);
   result<void> check_ids();
-  result<void> mark_stored(tools::http_client& server,
-                           const tools::channel_name& channel);
+  std::vector<std::string> filters_for(uint64_t indexed) const;
+  void mark_stored(std::string_view stored);
+  result<void> find_stored(tools::http_client& server,
+                           const tools::object_ref& log);
 
   std::string text_;
   std::deque<std::string> wrapped_;

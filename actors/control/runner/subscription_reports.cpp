@@ -4,6 +4,7 @@
 #include "actors/control/runner/subscription_reports.hpp"
 #include "actors/subscription/backlog_watch.hpp"
 
+#include "actors/base/protocol/partition.hpp"
 #include <utility>
 
 namespace eventd::actors {
@@ -77,10 +78,11 @@ subscription_reports::take(const subscription_status& now) {
   if (!x.stuck && fails && !delivers) {
     x.stuck = true;
     // An answer may quote its event, which not all readers of this may see.
-    const auto* hint
-      = now.last_status == 0
-          ? ""
-          : "; eventctl failed list --waiting -o wide shows the answer";
+    auto hint = now.last_status == 0
+                  ? ""
+                  : "; 'eventctl failed list " + now.namespace_name + '/'
+                      + std::string{whole_name(now.name)}
+                      + " --retrying -o wide' shows the answer";
     made.add("cannot deliver: " + now.last_error + hint, true,
              "DeliveryFailed");
   } else if (x.stuck && !fails && delivers) {

@@ -7,10 +7,14 @@
 
 #include "actors/base/text/utf8.hpp"
 #include "runtime/base/cloudevents/header_codec.hpp"
+#include "runtime/base/cloudevents/json_reader.hpp"
+#include "runtime/base/cloudevents/media_type.hpp"
 #include "runtime/base/net/clock.hpp"
+#include "runtime/base/net/framing_guard.hpp"
 #include "runtime/base/net/url.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/limits.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
@@ -88,6 +92,20 @@ plain_event::take_headers(std::span<const cloudevents::field> headers) {
     }
   }
   return {};
+}
+
+void plain_event::look_at(std::string_view body) {
+  auto type
+    = cloudevents::parse_media_type(find_field(fields_, "content-type"));
+  if (!type || body.empty())
+    return;
+  if (cloudevents::is_json(*type)
+      && !cloudevents::is_json_text(body, limits::json_depth_max))
+    warning_ = "the body is not valid JSON in UTF-8, so it is stored as bytes";
+  else if (ascii::iequals(type->subtype, "x-www-form-urlencoded")
+           && (body.starts_with('{') || body.starts_with('[')))
+    warning_ = "the body is stored as a form; for JSON, use curl --json, or "
+               "send Content-Type: application/json";
 }
 
 result<std::unique_ptr<plain_event>>

@@ -30,6 +30,10 @@ public:
 
   std::span<const cloudevents::field> fields() const { return fields_; }
 
+  /// Finds the slips that would keep the data from being read as JSON.
+  void look_at(std::string_view body);
+  std::string_view warning() const { return warning_; }
+
   const std::string& id() const { return attributes_.at("id").value; }
   const std::string& source() const { return attributes_.at("source").value; }
   /// Returns the id, percent-encoded as in the header `ce-id`.
@@ -49,6 +53,7 @@ private:
 
   std::map<std::string, attribute> attributes_; ///< `fields_` points into it.
   std::vector<cloudevents::field> fields_;
+  std::string_view warning_;
 };
 
 } // namespace eventd::runtime

@@ -36,6 +36,7 @@ task<> finish_plain(http_session& session, std::string& head,
   if (stored.has_offset && stored.stored + stored.duplicates > 0)
     answer.number("offset", stored.first.value);
   answer.raw("duplicate", stored.duplicates > 0 ? "true" : "false");
+  answer.string_if_set("warning", event.warning());
   answer.close();
   return session.finish(text + '\n');
 }
@@ -65,6 +66,10 @@ failure with_advice_to_create(failure why, std::string_view key) {
     why.detail
       += fmt::format("; create it with 'eventctl create {} {}/{}'",
                      log.kind->singular(), log.namespace_name, log.name);
+  if (why == ec::not_found && log.kind && log.kind->name == "Channel")
+    why.detail += fmt::format(". A Broker is at /{0}/brokers/{1}, and a Queue "
+                              "at /{0}/queues/{1}",
+                              log.namespace_name, log.name);
   return why;
 }
 
@@ -121,7 +126,12 @@ result<std::unique_ptr<plain_event>> read_publish_query(http_session& session) {
                      "or Eventd-Deliver-At",
                      name};
   }
-  return plain_event::read(request.key, request.query, session.fields());
+  // The key of a flow names its first channel, which the sender does not know.
+  auto is_flow = request.kind && request.kind->role != actors::kind_role::log;
+  auto receiver = is_flow ? fmt::format("{}/{}/{}", request.namespace_name,
+                                        request.resource, request.name)
+                          : std::string{request.key};
+  return plain_event::read(receiver, request.query, session.fields());
 }
 
 task<> store_events(http_session& session) {
@@ -153,6 +163,8 @@ task<> store_events(http_session& session) {
     co_await session.fail(when.error());
     count_refusal(session, when.error());
   } else if (body) {
+    if (plain)
+      plain->look_at(*body);
     auto fields = plain ? plain->fields() : session.fields();
     auto storing = *when ? store_for_later(session, fields, *body, **when)
                          : on.publish(key, fields, *body,
@@ -196,10 +208,12 @@ task<> handle_events(http_session& session) {
 
 task<> handle_no_channel(http_session& session) {
   const auto& services = session.protocol().services;
-  return session.fail({ec::invalid_request,
-                       "a channel takes events at /{namespace}/{name}, or at "
-                       "/ with a host that names it"
-                         + services.hint_about(session.host())});
+  return session.fail(
+    {ec::invalid_request,
+     "a Broker takes events at /{namespace}/brokers/{name}, and "
+     "a channel takes events at /{namespace}/{name}, or at "
+     "/ with a host that names it"
+       + services.hint_about(session.host())});
 }
 
 } // namespace eventd::runtime

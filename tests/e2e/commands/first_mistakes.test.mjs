@@ -58,7 +58,7 @@ test('describe has the answer of a handler, also after a restart, but the status
   await subscribe(s, { subscriber: { uri: sink.url }, delivery: { retry: 5, backoffDelay: 'PT10M' } });
   const described = () => until(() => output(s, 'describe subscription s'), /\n {2}1 +1 +retrying +status 500 .* no stock\n/);
   await described();
-  const told = await until(() => output(s, 'get events -o json'), /--waiting -o wide shows the answer/);
+  const told = await until(() => output(s, 'get events -o json'), /failed list \S+ --retrying -o wide.+ shows the answer/);
   has((told + await output(s, 'get subscription s -o json') + s.node.log).includes('no stock'), false);
   s.node.child.kill('SIGTERM');
   await s.node.ended;

@@ -54,6 +54,13 @@ it('refuses a plain body that is unclear, or comes from a foreign page', async (
   has(await stored(s), [{ id: '1', type: 'a' }]);
 });
 
+it('warns of a body that only looks like JSON', async (s) => {
+  await s.createChannel();
+  for (const [body, type, warning] of [['{a:1}', 'json', /not valid JSON/], ['{}', 'x-www-form-urlencoded', /--json/],
+    ['{}', 'json', undefined]])
+    has(await post(s, 'type=t', body, { 'content-type': `application/${type}` }), { status: 202, body: { warning } });
+});
+
 it('makes events of plain lines, and leaves CloudEvents as they are', async (s) => {
   await s.createChannel();
   const lines = `{"order":{"id":12345678901234567890},"who":"ann"}\r\n\r\n${JSON.stringify(event(1))}\r\n`;
@@ -84,6 +91,7 @@ it('checks a whole file before it sends any of it', async (s) => {
     ['a,b\n1,2\n,3\n', '--csv - --type t --id-field a', 4, /line 3: the field 'a' is empty/],
     ['a,b\n1,2\n', '--csv - --type t --id-field A', 4, /no field 'A', but only: a, b/],
     [Buffer.from('a\nM\xfcller\n', 'latin1'), '--csv - --type t', 4, /CSV UTF-8/],
+    ['a,b\n1,2\n', '--ndjson - --type t', 4, /use --csv/],
     ['a\n1\n', '--csv -', 2, /--type/],
     ['{}', '--ndjson - --type t --id 1', 2, /--id-field/],
     ['', '--data 1 --id-field a', 2, /needs --ndjson/],

@@ -35,7 +35,7 @@ TEST_CASE("the first report is news only if it is bad",
   CHECK(update.is_bad);
   bad.uid = "u-3";
   bad.last_status = 503;
-  CHECK(reports.take(bad).text.ends_with("--waiting -o wide shows the answer"));
+  CHECK(reports.take(bad).text.ends_with("-o wide' shows the answer"));
 }
 
 TEST_CASE("a report is told once, and what ends it, too",

@@ -10,6 +10,7 @@
 #include "actors/source/webhook/receiver.hpp"
 #include "actors/source/webhook/request_values.hpp"
 #include "storage/model/base64.hpp"
+#include "tests/fixtures/print.hpp"
 
 namespace eventd::tests::webhook_cases {
 

@@ -7,6 +7,7 @@
 #include <thread>
 #include <vector>
 
+#include "tests/fixtures/print.hpp"
 #include <catch2/catch_test_macros.hpp>
 
 using namespace eventd;

@@ -3,6 +3,7 @@
 
 #include "runtime/gateway/server/proxy_headers.hpp"
 
+#include "tests/fixtures/print.hpp"
 #include <catch2/catch_test_macros.hpp>
 
 using namespace eventd;
