@@ -31,6 +31,7 @@
 #include "actors/objects/registry/channel_target.hpp"
 #include "runtime/base/cloudevents/cloudevents.hpp"
 #include "runtime/base/config/resources.hpp"
+#include "runtime/base/file/file_access.hpp"
 #include "runtime/base/net/clock.hpp"
 #include "runtime/base/net/neighbours.hpp"
 #include "runtime/base/text/yaml.hpp"

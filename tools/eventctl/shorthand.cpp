@@ -72,7 +72,10 @@ result<void> place_filters(boost::json::object& manifest, bool is_trigger) {
       conditions.push_back('(' + sql + ')');
       continue;
     }
-    auto [name, value] = EVENTD_TRY(parse_pair(text));
+    auto pair = parse_pair(text);
+    if (!pair)
+      return refuse(pair.error().detail);
+    const auto& [name, value] = *pair;
     EVENTD_TRY(tools::check_exact(name, value, "--filter-sql"));
     if (!attributes.emplace(name, value).second)
       return refuse(name + " is set twice");

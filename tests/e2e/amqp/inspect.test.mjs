@@ -140,7 +140,7 @@ it('tables for scripts keep their columns, and end with the name in AMQP', async
   await ch.assertExchange('Shop.X', 'topic');
   await ch.assertQueue('a/B');
   has(await ctl(at, 'get queues -o table'), { out: /REASON +QUEUE\na-b-\w+ +0 .* a\/B\n/ });
-  has(await ctl(at, 'get channels -o table'), { out: /REASON +EXCHANGE\nshop-x-\w+ .* Shop.X\n/ });
+  has(await ctl(at, 'get channels -o table'), { out: /REASON +STORAGE +RETENTION +EVENTS +SIZE +EXCHANGE\nshop-x-\w+ .* Shop.X\n/ });
   has(await ctl(at, `describe ${at.namespace}/queue/a/B`), { out: /AMQP name: +a\/B/ });
   has(await ctl(at, 'messages list queue/a/B'), { code: 0 });
 });

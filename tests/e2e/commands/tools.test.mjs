@@ -84,10 +84,10 @@ it('eventd-bench measures sessions, and says what it cannot measure', async (at)
   const briefly = '--warmup 0 --duration 0.05';
   const measure = (what) => bench(`session ${what} ${briefly}`);
   has(await bench('session call', `${eventd}/bus`), { code: 2, stderr: /neither https nor a path/ });
-  const stderr = /there is no channel default\/bench; create it with .* \(not_found\)\n$/;
   for (const what of ['pipeline', 'crowd --clients 2'])
-    has(await measure(what), { code: 3, stderr });
-  has(await bench('publish --duration 86400'), { code: 1, stderr });
+    has(await measure(what), { code: 3, stderr: /there is no channel default\/bench \(not_found\)\n$/ });
+  has(await bench('publish --duration 86400'),
+    { code: 1, stderr: /there is no channel default\/bench; create it with .* \(not_found\)\n$/ });
   const file = replaceFile(join(newFolder(at.t), 'bench.json'), JSON.stringify(
     { apiVersion: 'messaging.knative.dev/v1', kind: 'Channel', metadata: { name: 'bench' } }));
   has(await tool(eventd, `eventctl apply -f ${file}`), { code: 0 });

@@ -170,7 +170,7 @@ it("gives its token no other right, and takes none of eventd's", async (at) => {
   has(await post(at, 'x', { authorization: `Basic ${btoa(`any:${secret}`)}` }), ok);
   has(await post(at, 'x', { authorization: `Bearer ${at.token}` }), { status: 401, headers: { 'www-authenticate': /^Basic/ } });
   has(await at.as(secret).http('GET', 'channels/c/events'), { status: 401 });
-  has(await at.http('POST', `/${at.namespace}/c`, bodyOf('a')), { status: 400, body: { detail: /cloudevents\+json.*WebhookSource/ } });
+  has(await at.http('POST', `/${at.namespace}/c`, bodyOf('a')), { status: 400, body: { detail: /cloudevents\+json.*webhooksource/ } });
 });
 
 it('answers 503 while its channel is full, and stores the retry', async (at) => {

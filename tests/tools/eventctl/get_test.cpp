@@ -46,7 +46,8 @@ TEST_CASE("channels keep their columns, other kinds have the server's",
   auto server
     = api_server({{channel_path, channel_list}, {imc_path, imc_table}});
   CHECK(run_command(server, {"get", "ch", "-o", "table"}).out
-        == "NAME     URL   AGE         READY     REASON\n"
+        == "NAME     URL   AGE         READY     REASON   STORAGE   RETENTION  "
+           " EVENTS   SIZE\n"
            "orders         <unknown>   Unknown\n");
   CHECK(run_command(server, {"get", "ch", "-o", "wide"}).out
         == run_command(server, {"get", "ch", "-o", "table"}).out);
@@ -59,7 +60,7 @@ TEST_CASE("channels keep their columns, other kinds have the server's",
            "inmemorychannel.messaging.knative.dev/fast   5m\n"
            "\n"
            "NAME                                   URL   AGE         READY     "
-           "REASON\n"
+           "REASON   STORAGE   RETENTION   EVENTS   SIZE\n"
            "channel.messaging.knative.dev/orders         <unknown>   "
            "Unknown\n");
 }

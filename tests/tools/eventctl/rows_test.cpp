@@ -26,7 +26,8 @@ auto subscription
 TEST_CASE("a channel's row has Knative's columns", "[eventctl][table]") {
   auto text = to_text(rows_of("Channel", {channel}, false, 90'000), false);
   CHECK(text
-        == "NAME     URL         AGE   READY   REASON\n"
+        == "NAME     URL         AGE   READY   REASON      STORAGE   RETENTION "
+           "  EVENTS   SIZE\n"
            "orders   http://x/   90s   False   NameTaken\n");
 }
 

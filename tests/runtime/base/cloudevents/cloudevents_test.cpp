@@ -234,8 +234,8 @@ TEST_CASE("a whole event under another type is refused with the right one",
     auto why = refusal(publish({{"Content-Type", type}}, body));
     CHECK(why == ec::invalid_event);
     CHECK(why.field == "specversion");
-    auto other_way = why.detail.find("; a sender that does not speak");
-    CHECK(why.detail.find("WebhookSource", other_way) != std::string::npos);
+    auto other_way = why.detail.find("; to publish a plain body");
+    CHECK(why.detail.find("webhooksource", other_way) != std::string::npos);
     return why.detail.substr(0, other_way);
   };
   for (const auto* type :
