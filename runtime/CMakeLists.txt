@@ -29,7 +29,7 @@ target_link_libraries(eventd_openapi_files PRIVATE eventd_rules)
 
 eventd_module(NAME runtime
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
-  PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
+  PRIVATE CAres::cares PkgConfig::cjose PkgConfig::isal simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
     PkgConfig::rdkafka PkgConfig::engines eventd_console_files eventd_transform_files
     eventd_openapi_files
   PRECOMPILED

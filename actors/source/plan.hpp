@@ -201,6 +201,16 @@ struct hook_answer {
   std::string warning = {}; ///< If not empty, as in `source_reader::warn`.
   std::string reason = {};  ///< The status counts refusals by this word.
   header_list headers = {}; ///< Sent with the response.
+  /// The sender has not proved who it is, so its refusal is only counted.
+  bool is_anonymous = false;
+
+  static hook_answer to_stranger(int32_t status, std::string reason,
+                                 std::string why) {
+    hook_answer answer{status, std::move(why), {}};
+    answer.reason = std::move(reason);
+    answer.is_anonymous = true;
+    return answer;
+  }
 };
 
 // -- the whole source ---------------------------------------------------------

@@ -47,11 +47,16 @@ private:
       return to_caf(
         failure{ec::not_ready, "the source is starting or stopping"});
     const auto& receive = env_.order().plan->receive;
+    if (!receive)
+      return hook_answer{404, "this source does not accept requests", {}};
+    if (request.is_probe)
+      return hook_answer{200, "send webhooks here with POST", {}};
     auto trace = trace_headers_of(request);
     auto answer
-      = receive ? receive(std::move(request), position_.marks(), env_.wall_ms())
-                : hook_answer{404, "this source does not accept requests", {}};
-    if (answer.status >= 400)
+      = receive(std::move(request), position_.marks(), env_.wall_ms());
+    if (answer.is_anonymous)
+      reporter_.count_stranger(answer.reason);
+    else if (answer.status >= 400)
       reporter_.count_refused_request(answer.reason, answer.message);
     else if (!answer.warning.empty())
       reporter_.warn({1, answer.warning});
@@ -197,6 +202,7 @@ private:
       if (answer.stored > 0)
         position_.reach(answer.first + answer.stored);
       stored(answer.duplicates);
+      current().describe_spans(answer);
       // The channel may have dropped the event that has the position.
       sent(answer.duplicates > 0);
     };
@@ -229,11 +235,12 @@ private:
     sender_.append_to_engine(current().batch, [this](const auto& answer) {
       if (answer) {
         stored(answer->duplicates);
+        current().describe_spans(*answer);
         sink_.reset_refusals();
         sent(/*must_write=*/false);
       } else if (is_refusal(answer.error().code)) {
         current().is_too_large = true;
-        for (const auto& span : current().spans)
+        for (const auto& [index, span] : current().spans)
           end_publish(*span, answer.error());
         sink_.reset_failures();
         take_turn();
@@ -281,7 +288,7 @@ private:
     auto payload = std::move(current());
     payloads_.pop_front();
     position_.forget(payload.done);
-    for (const auto& span : payload.spans)
+    for (const auto& [index, span] : payload.spans)
       span->end(payload.events.empty() ? "overloaded" : "");
     if (!payload.events.empty()) {
       sink_.reset_failures();

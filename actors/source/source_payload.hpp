@@ -10,6 +10,7 @@
 #include "actors/source/source.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
+#include <map>
 
 namespace eventd::actors {
 
@@ -34,10 +35,14 @@ inline header_list trace_headers_of(const hook_request& request) {
       found.emplace_back("traceparent", value);
       break;
     }
-  if (!found.empty())
-    if (auto state = header_in(request.headers, "tracestate");
-        !state.empty() && state.size() <= limits::trace_header_bytes_max)
-      found.emplace_back("tracestate", state);
+  if (found.empty())
+    return found;
+  std::string state;
+  for (const auto& [name, value] : request.headers)
+    if (ascii::iequals(name, "tracestate"))
+      state += (state.empty() ? "" : ",") + value;
+  if (state = cut_trace_state(state); !state.empty())
+    found.emplace_back("tracestate", std::move(state));
   return found;
 }
 
@@ -60,7 +65,7 @@ struct source_payload {
   uint64_t last_hash = 0;          ///< Identifies the batch.
   bool is_too_large = false;       ///< An engine has refused it as one batch.
   std::vector<uint64_t> done = {}; ///< Hashes of the finished events.
-  std::vector<span_ptr> spans = {};
+  std::map<size_t, span_ptr> spans = {}; ///< By the index of their event.
 
   /// Whether this webhook's event can still go into the same append.
   bool can_add(const hook_answer& answer) const {
@@ -107,11 +112,27 @@ struct source_payload {
       auto begin = records->size();
       records->append(batch.slice(i, i + 1).records());
       if (auto span = begin_publish(channel, *records, begin, /*count=*/1))
-        spans.push_back(std::move(span));
+        spans.emplace(i, std::move(span));
     }
     if (!spans.empty())
       batch
         = event_batch::reopen(records, /*position=*/0, batch.size()).value();
+  }
+
+  /// If only some events are duplicates, the log does not say which. All spans
+  /// then get the count of their common append.
+  void describe_spans(const append_result& answer) const {
+    for (const auto& [index, span] : spans) {
+      auto is_in_order = answer.duplicates == 0 && answer.has_offset;
+      if (is_in_order && (!answer.partition || index == 0))
+        span->set("eventd.offset", answer.first.value + index);
+      if (answer.duplicates == 0)
+        continue;
+      span->set("eventd.duplicates",
+                answer.stored == 0 ? 1 : answer.duplicates);
+      if (answer.stored > 0)
+        span->set("messaging.batch.message_count", events.size());
+    }
   }
 
   void settle(uint64_t hash, std::optional<uint64_t> ticket, bool has_arrived) {

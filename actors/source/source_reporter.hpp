@@ -44,6 +44,12 @@ public:
     warn({1, "a request was refused: " + why});
   }
 
+  /// Anybody can send such a request, so it leaves no error and no log line.
+  void count_stranger(const std::string& reason) {
+    ++refused_requests_[reason];
+    report_soon();
+  }
+
   void note_failure(std::string sentence) {
     if (sink_.has_failed() || sink_.refusals() > 0)
       log_sink_problem(sink_.problem());
@@ -62,7 +68,7 @@ public:
       write(env_.order().kind + " " + name() + ": " + sentence);
   }
 
-  /// Anybody can cause a warning with a bad request, so few of them are logged.
+  /// A sender can cause a warning with each request, so few of them are logged.
   void log_rarely(const std::string& sentence) {
     constexpr int64_t log_interval_ms = 60'000;
     if (env_.now_ms() < next_log_ms_)

@@ -191,6 +191,7 @@ private:
     request.event = outbox_->record_of(step);
     request.namespace_name = order_.namespace_name;
     request.format = order_.delivery.policy.format;
+    request.uses_answer = answer_use::never;
     if (step.leg == delivery_leg::dead_letter) {
       request.target = order_.dead_letter_uri;
       if (const auto& to = order_.delivery.dead_letter)

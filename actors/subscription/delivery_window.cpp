@@ -379,7 +379,8 @@ std::optional<log_offset> delivery_window::pick_new(wake_timer& timer) {
   if (!probing())
     return {};
   auto& target = health_[index_of(delivery_leg::subscriber)];
-  return probes_.next(target, ahead_, events_, timer);
+  return probes_.next(target, ahead_, events_, timer,
+                      spec_.delivery.is_for_webhook);
 }
 
 /// Whether the next new event in line may go.
@@ -511,7 +512,9 @@ void delivery_window::judge_target(const delivery_step& sent, bool was_probe,
                                           .status = outcome.status,
                                           .retry_after_ms = {},
                                           .reason = outcome.hints.reason});
-  if (judged != verdict::retriable || postpones(outcome))
+  if (judged != verdict::retriable || postpones(outcome)
+      || (spec_.delivery.is_for_webhook && sent.leg == delivery_leg::subscriber
+          && blames_event(outcome.status)))
     return target.on_answer(in_flight_max(),
                             judged == verdict::delivered && sent.attempt == 1);
   target.on_failure(now_ms, outcome.hints.is_unreachable);
@@ -697,6 +700,25 @@ void delivery_window::try_all_now(std::span<const log_offset> offsets,
       events_.make_due(event);
   health_.fill(leg_health{in_flight_max()});
   end_pauses(now_ms);
+}
+
+std::vector<log_offset> delivery_window::crowded_out(log_offset end) const {
+  // Each change of the cursor writes all waiting events, so take many at once.
+  constexpr size_t at_once = limits::waiting_events_max / 100;
+  std::vector<log_offset> refused;
+  if (!spec_.delivery.is_for_webhook || spec_.paused || gone_
+      || block(end) != wait_block::limit)
+    return refused;
+  for (const auto& [offset, event] : tracked()) {
+    // Those on their way to the sink will free their slots.
+    if (event.leg == delivery_leg::dead_letter)
+      return {};
+    if (refused.size() < at_once && event.leg == delivery_leg::subscriber
+        && event.attempts > 0 && !event.in_flight && !event.is_postponed
+        && refuses_event(event.last_status))
+      refused.push_back(offset);
+  }
+  return refused;
 }
 
 event_fate delivery_window::give_up(log_offset offset,

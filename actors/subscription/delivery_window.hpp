@@ -164,6 +164,10 @@ public:
   /// because the user says that the targets work again.
   void try_all_now(std::span<const log_offset> offsets, int64_t now_ms);
 
+  /// Returns the oldest events that a partner has refused, if they keep newer
+  /// ones from being tried. The caller gives them up.
+  std::vector<log_offset> crowded_out(log_offset end) const;
+
   /// Takes back the count of an event that had been given up before.
   void uncount_given_up() { --given_up_; }
 

@@ -198,6 +198,11 @@ delivery_request event_sender::request_for(const delivery_step& step,
   }
   if (step.leg == delivery_leg::dead_letter)
     request.error = tracked.error;
+  if (!is_transform(request.to))
+    request.uses_answer
+      = step.leg == delivery_leg::subscriber && !spec_.reply_uri.empty()
+          ? answer_use::if_event
+          : answer_use::never;
   if (step.leg == delivery_leg::subscriber && !spec_.secrets.empty()) {
     request.secrets = spec_.secrets;
     request.signed_id = spec_.uid + '_' + std::to_string(window_.epoch().value)
@@ -523,8 +528,22 @@ void event_sender::give_up_waiting(int64_t now) {
   }
 }
 
+void event_sender::free_retry_slots() {
+  auto refused = window_.crowded_out(reader_.end());
+  if (refused.empty())
+    return;
+  constexpr std::string_view why
+    = "given up early, so that newer events can go";
+  for (auto offset : refused) // None is in flight, so this cannot fail.
+    EVENTD_ASSERT(give_up(offset, why));
+  watch_.on_error(std::to_string(limits::waiting_events_max)
+                  + " events were retrying, so the oldest refused ones were "
+                  + std::string{why});
+  reports_.on_change();
+}
+
 /// Stops retrying an event that has failed at least once.
-result<void> event_sender::give_up(log_offset offset) {
+result<void> event_sender::give_up(log_offset offset, std::string_view why) {
   const auto& event = *window_.find(offset);
   if (event.attempts == 0) // It is on its way to the dead letter sink.
     return {};
@@ -542,7 +561,7 @@ result<void> event_sender::give_up(log_offset offset) {
   delivery_outcome last;
   last.status = event.last_status;
   last.body = cause.answer;
-  last.error = "given up on request";
+  last.error = why;
   open_attempt sent;
   sent.step.offset = offset;
   sent.step.leg = event.leg;

@@ -37,7 +37,9 @@ public:
   /// Returns the bytes of the events in open attempts. It assumes that an event
   /// which is still being read is as large as the last one.
   uint64_t memory() const { return attempt_bytes_ + fetches_ * last_bytes_; }
-  result<void> give_up(log_offset offset);
+  result<void> give_up(log_offset offset, std::string_view why);
+  /// Gives up refused events if their retries hold up newer events.
+  void free_retry_slots();
   void on_new_spec() {
     warned_of_reply_ = false;
     throttle_.reset();

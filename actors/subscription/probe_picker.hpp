@@ -27,10 +27,13 @@ public:
   }
 
   /// Returns the next probe if one is due, and makes sure that it is tracked.
+  /// @param is_for_webhook a probe costs only one of an event's many attempts
   std::optional<log_offset> next(leg_health& target, read_ahead& ahead,
-                                 event_table& events, wake_timer& timer) {
+                                 event_table& events, wake_timer& timer,
+                                 bool is_for_webhook = false) {
     EVENTD_ASSERT(target.probing());
-    if (!target.takes_probes() && !retries_soon(events, timer.now_ms))
+    if (!target.takes_probes()
+        && (is_for_webhook || !retries_soon(events, timer.now_ms)))
       if (auto at_ms = target.look_again(timer.now_ms))
         timer.wake_at(at_ms);
     if (probe_ && !timer.is_due(deadline_ms_))

@@ -94,6 +94,15 @@ verdict classify(const delivery_policy& policy, const failed_attempt& attempt) {
            : usual;
 }
 
+bool refuses_event(int32_t status) {
+  return status >= 300 && status != 408 && status != 429
+         && (status < 502 || status > 504);
+}
+
+bool blames_event(int32_t status) {
+  return status == 400 || status == 409 || status == 413 || status == 422;
+}
+
 int64_t default_delay_ms(uint64_t n) {
   EVENTD_ASSERT(n > 0);
   return backoff(first_delay_ms, last_delay_ms, n - 1);

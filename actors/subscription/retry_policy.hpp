@@ -96,4 +96,12 @@ constexpr next_move last_resort(bool has_sink) {
 next_move after_failure(const delivery_policy& policy, bool has_sink,
                         const failed_attempt& attempt);
 
+/// Whether an answer may be about the event. The others say that the server is
+/// away or busy.
+bool refuses_event(int32_t status);
+
+/// Whether an answer is surely about the event, so that the server works. A 401
+/// or 404 may be about a key or URL that is wrong for all events.
+bool blames_event(int32_t status);
+
 } // namespace eventd::actors

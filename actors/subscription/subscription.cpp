@@ -26,6 +26,7 @@ void subscription_state::pump() {
   if (now < keeper_.rests_until_ms()) {
     host_.wake_at(keeper_.rests_until_ms());
   } else if (keeper_.is_ready() && spec_.is_complete) {
+    sender_.free_retry_slots();
     failures_.resend(now);
     sender_.send_due(now);
     reader_.read_on(now);

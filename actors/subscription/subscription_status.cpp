@@ -168,7 +168,7 @@ subscription_state::change_failures(const inquiry_request& request) {
   if (!drops)
     window_.try_now(offset);
   else
-    EVENTD_TRY(sender_.give_up(offset));
+    EVENTD_TRY(sender_.give_up(offset, "given up on request"));
   answer.changed = 1;
   answer.state = event_state::retrying;
   return answer;

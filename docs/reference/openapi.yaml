@@ -2033,6 +2033,47 @@ paths:
     parameters:
       - $ref: "#/components/parameters/Namespace"
       - $ref: "#/components/parameters/Name"
+    get:
+      tags:
+        - Sources
+      operationId: probeWebhookSource
+      summary: Check that the URL takes webhooks
+      security: []
+      responses:
+        "200":
+          description: The source takes webhooks. Nothing is stored.
+          content:
+            text/plain:
+              schema:
+                type: string
+        default:
+          $ref: "#/components/responses/Error"
+    head:
+      tags:
+        - Sources
+      operationId: probeHeadOfWebhookSource
+      summary: Check that the URL takes webhooks, without a body
+      security: []
+      responses:
+        "200":
+          description: The source takes webhooks. Nothing is stored.
+        default:
+          $ref: "#/components/responses/Error"
+    options:
+      tags:
+        - Sources
+      operationId: validateWebhookSource
+      summary: The CloudEvents webhook handshake
+      security: []
+      responses:
+        "200":
+          description: The source takes webhooks. Nothing is stored.
+          content:
+            text/plain:
+              schema:
+                type: string
+        default:
+          $ref: "#/components/responses/Error"
     post:
       tags:
         - Sources
@@ -2040,6 +2081,12 @@ paths:
       summary: Send a webhook to a WebhookSource
       description: The secret of the source authenticates the sender. See docs/reference/webhooks.md.
       security: []
+      parameters:
+        - name: token
+          in: query
+          description: The secret, for a sender that cannot set headers.
+          schema:
+            type: string
       requestBody:
         description: Whatever the sender posts. Its headers carry the signature or token.
         content:
@@ -2086,6 +2133,47 @@ paths:
     parameters:
       - $ref: "#/components/parameters/Namespace"
       - $ref: "#/components/parameters/Name"
+    get:
+      tags:
+        - Sources
+      operationId: probeGitHubSource
+      summary: Check that the URL takes webhooks
+      security: []
+      responses:
+        "200":
+          description: The source takes webhooks. Nothing is stored.
+          content:
+            text/plain:
+              schema:
+                type: string
+        default:
+          $ref: "#/components/responses/Error"
+    head:
+      tags:
+        - Sources
+      operationId: probeHeadOfGitHubSource
+      summary: Check that the URL takes webhooks, without a body
+      security: []
+      responses:
+        "200":
+          description: The source takes webhooks. Nothing is stored.
+        default:
+          $ref: "#/components/responses/Error"
+    options:
+      tags:
+        - Sources
+      operationId: validateGitHubSource
+      summary: The CloudEvents webhook handshake
+      security: []
+      responses:
+        "200":
+          description: The source takes webhooks. Nothing is stored.
+          content:
+            text/plain:
+              schema:
+                type: string
+        default:
+          $ref: "#/components/responses/Error"
     post:
       tags:
         - Sources

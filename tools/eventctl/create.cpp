@@ -146,6 +146,11 @@ void add_follower_flags(creation& x) {
          "webhook sends application/json, and retries each failure for three "
          "days")
     .one_of({"webhook"});
+  x.flags
+    .add("--accept-replies", setting("accept-replies"),
+         "Whether an event in the answer is passed on; default: true, but "
+         "false for a Trigger with the profile webhook")
+    .one_of({"true", "false"});
   x.flags.add("--token-secret", setting("token-secret"),
               "Secret with a bearer token for each request");
   x.flags.add("--signing-secret", setting("signing-secret"),

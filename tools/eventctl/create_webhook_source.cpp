@@ -177,6 +177,8 @@ void add_webhook_flags(creation& x) {
             "For hmac and token; default: X-Signature or Authorization");
   for (const auto* attribute : {"id", "type", "subject"})
     add_place_flags(x, attribute);
+  flags.add("--partition-key-field", {"spec", "partitionKey", "field"},
+            "Take the extension partitionkey from this path in the body");
   flags.add("--type", {"spec", "type", "value"},
             "Default event type, if that field or header is missing");
   x.prepare = [&x](json::object& stored) {

@@ -117,5 +117,7 @@ inline constexpr version unused_times = 14;
 /// Protected logs, durations such as `forever` and `30d` in annotations, and
 /// branches of a Parallel that move.
 inline constexpr version safe_edits = 14;
+/// Replies that are ignored, and the partition key of a webhook.
+inline constexpr version strangers = 14;
 
 } // namespace eventd::actors::feature

@@ -316,6 +316,9 @@ struct delivery_origin {
   raft_term term = {}; ///< In which the sender leads that shard.
 };
 
+/// When the body of a 2xx answer matters.
+enum class answer_use : uint8_t { always, if_event, never };
+
 /// One attempt to hand one event to one URL.
 struct delivery_request {
   std::string namespace_name; ///< For header `Kn-Namespace`.
@@ -336,6 +339,7 @@ struct delivery_request {
   bool is_to_instance = false;
   flow_control flow = {};
   resolved_destination to = {}; ///< It stays on this node.
+  answer_use uses_answer = answer_use::always; ///< This stays here, too.
 };
 
 /// How the attempt ended.

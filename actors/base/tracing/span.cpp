@@ -33,7 +33,7 @@ bool is_usable_parent(std::string_view text) {
 }
 
 uint64_t trace_flags_of(std::string_view parent) {
-  return hex_number(parent.substr(53));
+  return hex_number(parent.substr(53, 2));
 }
 
 bool is_sampled(const trace_sampler& sampler, std::string_view parent) {
@@ -129,10 +129,7 @@ span_ptr begin_span(trace_context parent, without_trace otherwise) {
     return nullptr;
   child->data.parent = parent.parent;
   // It may come from an attribute, which allows more than a header does.
-  if (parent.state.size() <= limits::trace_header_bytes_max
-      && std::ranges::all_of(parent.state,
-                             [](char c) { return c >= ' ' && c <= '~'; }))
-    child->data.state = parent.state;
+  child->data.state = cut_trace_state(parent.state);
   return child;
 }
 

@@ -4,13 +4,53 @@
 #include "actors/base/tracing/trace_context.hpp"
 
 #include "storage/model/ascii.hpp"
+#include "storage/model/limits.hpp"
+#include "storage/model/words.hpp"
+#include <algorithm>
+#include <utility>
+#include <vector>
 
 namespace eventd::actors {
 
+static bool is_visible(std::string_view text) {
+  return std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; });
+}
+
+std::string cut_trace_state(std::string_view state) {
+  constexpr size_t entries_max = 32;
+  constexpr size_t long_entry_bytes = 128;
+  constexpr auto bytes_max = limits::trace_header_bytes_max;
+  if (state.size() <= bytes_max && is_visible(state))
+    return std::string{state};
+  std::vector<std::string_view> entries;
+  size_t bytes = 0; // With a comma after each.
+  while (!state.empty() && entries.size() < entries_max) {
+    auto entry = take_word(state, ',');
+    entry.remove_prefix(std::min(entry.find_first_not_of(" \t"), entry.size()));
+    entry = entry.substr(0, entry.find_last_not_of(" \t") + 1);
+    if (!entry.empty() && is_visible(entry))
+      bytes += entries.emplace_back(entry).size() + 1;
+  }
+  for (auto least : {long_entry_bytes, size_t{0}})
+    for (auto i = entries.size(); i-- > 0 && bytes > bytes_max + 1;)
+      if (entries[i].size() > least)
+        bytes -= std::exchange(entries[i], {}).size() + 1;
+  std::string cut;
+  for (auto entry : entries)
+    if (!entry.empty())
+      cut.append(cut.empty() ? "" : ",").append(entry);
+  return cut;
+}
+
 bool is_traceparent(std::string_view text) {
-  if (text.size() != 55)
+  constexpr size_t known_bytes = 55;
+  if (text.size() < known_bytes || text.size() > limits::trace_header_bytes_max)
     return false;
-  for (size_t i = 0; i < text.size(); ++i) {
+  if (auto more = text.substr(known_bytes);
+      !more.empty()
+      && (text.starts_with("00") || more.front() != '-' || !is_visible(more)))
+    return false;
+  for (size_t i = 0; i < known_bytes; ++i) {
     auto c = text[i];
     bool dash = i == 2 || i == 35 || i == 52;
     bool hex = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');

@@ -16,8 +16,13 @@ struct trace_context {
   std::string_view state;  ///< Its `tracestate`.
 };
 
-/// Whether `text` has the form of a `traceparent`.
+/// Whether `text` has the form of a `traceparent`. A later version than 00 may
+/// have more fields.
 bool is_traceparent(std::string_view text);
+
+/// Returns a `tracestate` that fits into a header. It removes whole entries
+/// from the end, and first those of more than 128 characters (section 3.3.1.5).
+std::string cut_trace_state(std::string_view state);
 
 /// Returns the context in the event's headers, or else the one in its
 /// attributes. The result points into the event.

@@ -6,6 +6,7 @@
 #include "actors/base/object/metadata.hpp"
 #include "actors/base/protocol/features.hpp"
 #include "actors/kind/flows/branch_numbers.hpp"
+#include "actors/kind/messaging/replies.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/objects/store/edit.hpp"
@@ -20,6 +21,18 @@ result<void> fit_members(const member_versions& members,
   if (kind.has_log() && has_newer_retention_form(document))
     return members.all_speak(feature::safe_edits,
                              "protections, or durations other than ISO 8601");
+  if (!annotation_of(document, accept_replies_key).empty())
+    return members.all_speak(feature::strangers,
+                             std::string{accept_replies_key});
+  if (kind.name == "WebhookSource" && find_path(document, "spec.partitionKey"))
+    return members.all_speak(feature::strangers, "spec.partitionKey");
+  // An older node would accept the replies, so the status must not deny it.
+  if (!annotation_of(document, replies_mark_key).empty()
+      && !members.all_speak(feature::strangers, "ignored replies"))
+    document["metadata"]
+      .at("annotations")
+      .get_object()
+      .stable_erase(replies_mark_key);
   for (auto key : {"eventd.dev/headers-secret", "eventd.dev/delivery-profile"})
     if (object_at(document, "metadata.annotations").contains(key))
       return members.all_speak(feature::webhooks, key);

@@ -9,6 +9,7 @@
 #include "actors/base/filter/dialects.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/eventing/eventing.hpp"
+#include "actors/kind/messaging/replies.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/shapes.hpp"
 #include "storage/model/try.hpp"
@@ -39,7 +40,7 @@ constexpr object_schema spec({
    "Selects events. An event is delivered if it matches all of these filters."},
   {"subscriber", &subscriber,
    "Where the events are sent. The subscriber's replies go back into the "
-   "Broker.",
+   "Broker, except with the profile webhook.",
    0, true},
   {"delivery", &shapes::delivery,
    "Retries, timeouts and the dead letter sink. If it is not set, the Broker's "
@@ -145,11 +146,15 @@ result<subscription_manifest> read_trigger(const json::object& document) {
 }
 
 std::vector<std::string> warn_of_trigger(const json::object& document) {
-  if (array_at(document, "spec.filters").empty()
-      || (object_at(document, "spec.filter.attributes").empty()
-          && object_at(document, "spec.filter.sourceAndType").empty()))
-    return {};
-  return {"spec.filter has no effect, because spec.filters is set"};
+  std::vector<std::string> found;
+  if (!array_at(document, "spec.filters").empty()
+      && !(object_at(document, "spec.filter.attributes").empty()
+           && object_at(document, "spec.filter.sourceAndType").empty()))
+    found.emplace_back(
+      "spec.filter has no effect, because spec.filters is set");
+  if (auto text = warning_about_replies(document); !text.empty())
+    found.push_back(std::move(text));
+  return found;
 }
 
 result<void> admit_trigger(const json::object& given,

@@ -13,6 +13,7 @@
 #include "actors/base/protocol/group_hints.hpp"
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
+#include "actors/kind/messaging/replies.hpp"
 #include "actors/kind/shapes.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
@@ -186,6 +187,14 @@ result<void> admit_subscription(const json::object& given,
   return admit_follower(read_subscription, given, current);
 }
 
+std::vector<std::string> warn_of_subscription(const json::object& document) {
+  if (annotation_of(document, accept_replies_key) != "true"
+      || !object_at(document, "spec.reply").empty())
+    return {};
+  return {std::string{accept_replies_key}
+          + " has no effect without spec.reply"};
+}
+
 } // namespace
 
 result<subscription_manifest> read_subscription(const json::object& document) {
@@ -215,6 +224,9 @@ void read_options(const json::object& document, std::optional<failure>& problem,
   read_own(own, is_group(made.subscriber), made.spec);
   read_secrets(own, made);
   read_profile(own, made);
+  own.choice("accept-replies", {"false", "true"});
+  if (made.subscriber && ignores_replies(document))
+    made.reply.reset();
   read_filter(own, made.spec);
   read_mode(own, made);
   own.done();
@@ -288,6 +300,7 @@ const resource_kind subscription_kind{
   .columns = subscription_columns,
   .role = kind_role::subscription,
   .admit = admit_subscription,
+  .warn = warn_of_subscription,
   .read_subscription = read_subscription,
 };
 

@@ -11,6 +11,7 @@
 
 #include "actors/base/object/metadata.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/messaging/replies.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/warnings.hpp"
 #include "actors/objects/registry/registry.hpp"
@@ -244,6 +245,8 @@ result<edit> plan(const resource_kind& kind, const object_request& request,
   auto made = EVENTD_TRY(object_after(kind, request, wanted, old, uid, now_ms));
   auto keeps = old && kind.has_log() && request.subresource.empty()
                && keep_safeguards(kind, *old, made, wanted.warnings);
+  if (kind.name == "Trigger" && request.subresource.empty())
+    mark_replies(old, made);
   note_managers(kind, request, old, wanted.document, made, now_ms, filled);
   EVENTD_TRY(check_extent(made));
   auto done = settled(old, std::move(made));

@@ -160,19 +160,19 @@ hook_answer answer_webhook(const webhook_rules& rules,
                            const hook_request& request, int64_t now_ms,
                            const source_marks& marks) {
   if (has_lost_body(request))
-    return {
-      413, "its body is larger than eventd accepts: see body-bytes-max", {}};
+    return hook_answer::to_stranger(
+      413, "TooLarge",
+      "its body is larger than eventd accepts: see body-bytes-max");
   auto signature = header_in(request.headers, "X-Hub-Signature-256");
   if (signature.empty())
-    return {400,
-            "header X-Hub-Signature-256 is missing: give the webhook the "
-            "secret of this source",
-            {}};
+    return hook_answer::to_stranger(
+      400, "MissingSignature",
+      "header X-Hub-Signature-256 is missing: give the webhook the secret of "
+      "this source");
   if (!is_equal(signature, signature_of(request.body, rules.secret)))
-    return {401,
-            "the signature is wrong: give the webhook the secret of this "
-            "source",
-            {}};
+    return hook_answer::to_stranger(
+      401, "BadSignature",
+      "the signature is wrong: give the webhook the secret of this source");
   auto name = header_in(request.headers, "X-GitHub-Event");
   if (!is_printable_word(name, github_word_bytes_max))
     return lacks("X-GitHub-Event");

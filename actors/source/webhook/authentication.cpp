@@ -19,6 +19,7 @@
 #include "actors/source/webhook/request_values.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors::webhooks {
@@ -81,16 +82,21 @@ result<void> check_token(const scheme& rules,
                          const std::vector<secret>& secrets,
                          const hook_request& request) {
   auto header = first_header(request, rules.headers);
-  if (header.empty())
+  const auto& in_url = request.url_token;
+  if (header.empty() && in_url.empty())
     return lacks_header("MissingToken", rules.headers);
+  auto tokens = tokens_in(header);
+  // People paste a token into a URL as it is, and programs escape it.
+  tokens.insert(tokens.end(), {in_url, form_decoded(in_url)});
   // Compares digests, so that timing does not reveal a secret's length.
-  for (const auto& token : tokens_in(header))
+  for (const auto& token : tokens)
     for (const auto& known : secrets)
       if (are_equal(sha256_of(token), sha256_of(known.bytes)))
         return {};
-  return refusal("BadToken", "the token in " + rules.headers.front()
-                               + " is wrong: give the sender the secret of "
-                                 "this source");
+  return refusal("BadToken",
+                 "the token in "
+                   + (header.empty() ? "the URL" : rules.headers.front())
+                   + " is wrong: give the sender the secret of this source");
 }
 
 // -- signatures ---------------------------------------------------------------
@@ -173,7 +179,7 @@ std::string_view timestamp_of(const scheme& rules, const texts& items,
                               const hook_request& request) {
   if (!rules.timestamp_headers.empty())
     return first_header(request, rules.timestamp_headers);
-  for (auto prefix : {"t=", "ts="})
+  for (auto prefix : {"t=", "ts=", "timestamp="})
     if (auto times = values_after(prefix, items); !times.empty())
       return times.front();
   return {};
@@ -201,9 +207,11 @@ result<void> check_age(std::string_view timestamp, int64_t now_ms) {
   // In seconds, this would be after the year 5000. So it is in milliseconds.
   constexpr uint64_t seconds_max = 100'000'000'000;
   auto time = parse_number(timestamp);
+  if (auto ms = time ? std::nullopt : parse_rfc3339(timestamp); ms >= 0)
+    time = *ms / 1'000;
   if (!time)
-    return refusal("StaleTimestamp",
-                   "the signed timestamp is not a number of seconds");
+    return refusal("StaleTimestamp", "the signed timestamp is neither a number "
+                                     "of seconds nor a time of RFC 3339");
   auto age_s
     = now_ms / 1'000
       - static_cast<int64_t>(*time > seconds_max ? *time / 1'000 : *time);
@@ -235,12 +243,15 @@ result<void> check_signature(const scheme& rules,
              ? refusal(missing, "the header " + rules.headers.front()
                                   + " has no timestamp t=")
              : lacks_header(missing, rules.timestamp_headers);
-  auto parts = signed_parts(rules.signed_text, id, timestamp, request.body);
-  auto fits = [&](const secret& key) {
-    return key.is_public_key ? has_ed25519(items, key.bytes, parts)
-                             : has_mac(rules, items, key.bytes, parts);
+  auto signs = [&](std::string_view body) {
+    auto parts = signed_parts(rules.signed_text, id, timestamp, body);
+    return std::ranges::any_of(secrets, [&](const secret& key) {
+      return key.is_public_key ? has_ed25519(items, key.bytes, parts)
+                               : has_mac(rules, items, key.bytes, parts);
+    });
   };
-  if (!std::ranges::any_of(secrets, fits))
+  if (!signs(request.body)
+      && (request.compressed_body.empty() || !signs(request.compressed_body)))
     return refusal("BadSignature",
                    "the signature in " + rules.headers.front()
                      + " is wrong: the sender has another secret, or a proxy "
@@ -320,9 +331,19 @@ result<void> authenticate(const scheme& rules,
                           const hook_request& request, int64_t now_ms) {
   if (rules.kind == proof::none)
     return {};
-  return rules.kind == proof::token
-           ? check_token(rules, secrets, request)
-           : check_signature(rules, secrets, request, now_ms);
+  if (rules.kind == proof::signature)
+    return check_signature(rules, secrets, request, now_ms);
+  auto by_token = check_token(rules, secrets, request);
+  const auto& standard = provider_named("standard")->authentication;
+  if (by_token || !rules.may_sign
+      || first_header(request, standard.headers).empty())
+    return by_token;
+  std::vector<secret> keys;
+  for (const auto& line : secrets)
+    if (auto key = decoded_key(line.bytes);
+        key && line.bytes.starts_with("whsec_"))
+      keys.push_back(std::move(*key));
+  return check_signature(standard, keys, request, now_ms);
 }
 
 } // namespace eventd::actors::webhooks

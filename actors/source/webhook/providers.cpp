@@ -39,7 +39,8 @@ provider shopify() {
 provider gitlab() {
   return {
     .name = "gitlab",
-    .authentication = {.kind = proof::token, .headers = {"X-Gitlab-Token"}},
+    .authentication
+    = {.kind = proof::token, .headers = {"X-Gitlab-Token"}, .may_sign = true},
     .id = {.headers = {"Idempotency-Key", "webhook-id"}},
     .type
     = {.fields = {"object_kind", "event_name"}, .headers = {"X-Gitlab-Event"}},

@@ -37,11 +37,14 @@ struct scheme {
   /// is no prefix, all items are, with or without a `NAME=` before them.
   std::string prefix = {};
   std::string separators = " ,;";
-  /// If there are none, the time is the item `t=` or `ts=` of the list.
+  /// If there are none, the time is the item `t=`, `ts=` or `timestamp=` of the
+  /// list.
   names timestamp_headers = {};
   names id_headers = {};
   /// The secrets are written as in Standard Webhooks, with `whsec_` or `whpk_`.
   bool has_encoded_keys = false;
+  /// A token of the form `whsec_` may also sign as in Standard Webhooks.
+  bool may_sign = false;
 };
 
 struct provider {
@@ -52,6 +55,7 @@ struct provider {
   selector subject = {};
   std::string extension_name = {}; ///< One more attribute, or empty.
   selector extension = {};
+  selector partition_key = {};
   bool has_challenge = false; ///< It checks a new URL as Slack does.
 };
 

@@ -16,14 +16,8 @@ namespace {
 /// Shopify and Slack ask for exactly this status.
 constexpr int32_t success = 200;
 
-hook_answer refused(int32_t status, std::string reason, std::string why) {
-  hook_answer answer{status, std::move(why), {}};
-  answer.reason = std::move(reason);
-  return answer;
-}
-
 hook_answer unauthorized(const scheme& rules, const failure& why) {
-  auto answer = refused(401, why.reason, why.detail);
+  auto answer = hook_answer::to_stranger(401, why.reason, why.detail);
   // Some senders send their password only after this challenge.
   if (rules.kind == proof::token
       && ascii::iequals(rules.headers.front(), "Authorization"))
@@ -55,9 +49,10 @@ std::string usable_id(const std::string& id) {
 
 hook_answer receiver::answer(hook_request request, int64_t now_ms) const {
   if (request.is_too_large)
-    return refused(413, "TooLarge",
-                   "its body is larger than eventd accepts: see "
-                   "--body-bytes-max");
+    return hook_answer::to_stranger(
+      413, "TooLarge",
+      "its body is larger than eventd accepts: see "
+      "--body-bytes-max");
   request_values values{request};
   if (rules.has_challenge && is_ssl_check(request, values))
     return {success, {}, {}};
@@ -83,6 +78,7 @@ hook_answer receiver::answer(hook_request request, int64_t now_ms) const {
       event.attributes.emplace_back(name, std::move(text));
   };
   add("subject", values.find(rules.subject));
+  add("partitionkey", usable_id(values.find(rules.partition_key)));
   add(rules.extension_name, values.find(rules.extension));
   add("time", to_rfc3339(now_ms));
   add("datacontenttype", header_in(request.headers, "Content-Type"));

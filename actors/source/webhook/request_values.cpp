@@ -9,8 +9,10 @@
 #include <openssl/sha.h>
 #include <simdjson.h>
 
+#include "actors/base/text/utf8.hpp"
 #include "actors/source/origin_reply.hpp"
 #include "storage/model/ascii.hpp"
+#include <optional>
 
 namespace eventd::actors::webhooks {
 
@@ -28,21 +30,28 @@ std::string_view json_in(std::string_view body) {
   return body.starts_with('{') || body.starts_with('[') ? body : "";
 }
 
-/// An invalid escape stays as it is (WHATWG URL, "percent-decode").
-std::string form_decoded(std::string_view text) {
-  std::string out;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const auto* digits = text.data() + i + 1;
-    uint8_t byte = 0;
-    if (text[i] == '%' && i + 2 < text.size()
-        && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
-      out += static_cast<char>(byte);
-      i += 2;
-    } else {
-      out += text[i] == '+' ? ' ' : text[i];
+/// Returns JSON in UTF-16 or Latin-1 as ASCII with escapes, or none if it is in
+/// UTF-8. The event keeps the original.
+std::optional<std::string> in_ascii(std::string_view body) {
+  auto is_little
+    = body.starts_with("\xff\xfe") || (body.size() > 1 && body[1] == 0);
+  auto is_big = body.starts_with("\xfe\xff") || body.starts_with('\0');
+  if (!is_little && !is_big && is_utf8(body))
+    return {};
+  size_t width = is_little || is_big ? 2 : 1;
+  std::string text;
+  for (; body.size() >= width; body.remove_prefix(width)) {
+    auto low = static_cast<unsigned char>(body[is_big ? 1 : 0]);
+    auto high
+      = static_cast<unsigned char>(width == 1 ? 0 : body[is_big ? 0 : 1]);
+    if (high == 0 && low < 0x80) {
+      text += static_cast<char>(low);
+    } else if (!text.empty() || high != 0xfe) { // Not the byte-order mark.
+      ascii::append_hex(text += "\\u", high);
+      ascii::append_hex(text, low);
     }
   }
-  return out;
+  return text;
 }
 
 std::string form_field(std::string_view form, std::string_view name) {
@@ -93,6 +102,22 @@ std::string_view first_header(const hook_request& request,
   return {};
 }
 
+std::string form_decoded(std::string_view text) {
+  std::string out;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const auto* digits = text.data() + i + 1;
+    uint8_t byte = 0;
+    if (text[i] == '%' && i + 2 < text.size()
+        && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
+      out += static_cast<char>(byte);
+      i += 2;
+    } else {
+      out += text[i] == '+' ? ' ' : text[i];
+    }
+  }
+  return out;
+}
+
 std::string sha256_of(std::string_view bytes) {
   std::string digest(SHA256_DIGEST_LENGTH, '\0');
   SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
@@ -116,12 +141,15 @@ request_values::~request_values() = default;
 void request_values::open_body() {
   constexpr std::string_view form = "application/x-www-form-urlencoded";
   is_open_ = true;
-  auto json = json_in(request_.body);
+  auto converted = in_ascii(request_.body);
+  auto json = json_in(converted ? *converted : std::string_view{request_.body});
   auto type = header_in(request_.headers, "Content-Type");
   is_form_ = json.empty() && ascii::iequals(type.substr(0, form.size()), form);
   auto payload = is_form_ ? form_field(request_.body, "payload") : "";
-  if (is_form_)
+  if (is_form_) {
+    payload = in_ascii(payload).value_or(payload);
     json = json_in(payload);
+  }
   if (json.empty())
     return;
   json_ = std::make_unique<json_body>(json);

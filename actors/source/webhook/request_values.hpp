@@ -17,6 +17,9 @@ namespace eventd::actors::webhooks {
 std::string_view first_header(const hook_request& request,
                               const names& headers);
 
+/// An invalid escape stays as it is (WHATWG URL, "percent-decode").
+std::string form_decoded(std::string_view text);
+
 /// Returns the 32 bytes of the SHA-256.
 std::string sha256_of(std::string_view bytes);
 

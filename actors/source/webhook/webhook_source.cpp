@@ -12,6 +12,7 @@
 #include "actors/source/webhook/receiver.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/try.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -58,13 +59,15 @@ constexpr object_schema spec_shape({
   {"signedContent", &schemas::text,
    "For hmac: what is signed, such as {timestamp}.{body}. By default, {body}."},
   {"timestampHeader", &schemas::text,
-   "For hmac: the header with the {timestamp}. By default, it is the item t= "
-   "or ts= beside the signature."},
+   "For hmac: the header with the {timestamp}. By default, it is the item t=, "
+   "ts= or timestamp= beside the signature."},
   {"id", &id_shape,
    "Where the id of the event is, by which retries are recognised. By default, "
    "where the provider has it."},
   {"type", &text_shape, "Where the type of the event is."},
   {"subject", &text_shape, "Where the subject of the event is."},
+  {"partitionKey", &place_shape,
+   "Where the extension partitionkey is, by which events are ordered."},
   shapes::sink,
   shapes::overrides,
 });
@@ -180,9 +183,26 @@ result<webhook_spec> read_spec(const json::object& document) {
   read_selector(spec.object("id"), authentication, rules.id);
   read_selector(spec.object("type"), authentication, rules.type);
   read_selector(spec.object("subject"), authentication, rules.subject);
+  read_selector(spec.object("partitionKey"), authentication,
+                rules.partition_key);
   if (problem)
     return *problem;
   return out;
+}
+
+/// 0.13 took an unknown placeholder for text, so only a new value is refused.
+result<void> admit(const json::object& given, const json::object* current) {
+  EVENTD_TRY(admit_after<read_spec>(given, current));
+  auto text = string_at(given, "spec.signedContent");
+  if (current && string_at(*current, "spec.signedContent") == text)
+    return {};
+  for (take_word(text, '{'); text.find('}') != text.npos; take_word(text, '{'))
+    if (auto name = text.substr(0, text.find('}'));
+        name != "body" && name != "timestamp" && is_alnum_or(name, "_-. "))
+      return invalid_field("spec.signedContent",
+                           "has the unknown placeholder {" + std::string{name}
+                             + "}; there are {body} and {timestamp}");
+  return {};
 }
 
 result<std::shared_ptr<const source_plan>> plan(const json::object& document,
@@ -247,7 +267,7 @@ const resource_kind webhook_source_kind = as_source({
   .since = feature::webhooks,
   .fields = &webhooks::whole,
   .columns = webhooks::columns,
-  .admit = admit_after<webhooks::read_spec>,
+  .admit = webhooks::admit,
   .warn = webhooks::warn,
   .read_source = webhooks::plan,
   .retry_window_ms = webhooks::retry_window_ms,

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/base/tracing/trace_context.hpp"
 #include "runtime/base/cloudevents/copy_extensions.hpp"
 #include "runtime/base/cloudevents/media_type.hpp"
 #include "runtime/base/cloudevents/modes.hpp"
@@ -117,7 +118,7 @@ size_t expected_bytes(const envelope& in, mode how) {
 }
 
 /// `tracestate` may stand in several lines, which mean one list (W3C Trace
-/// Context 3.3.1). Longer than it may be: none.
+/// Context 3.3.1). A list that is too long is cut.
 std::string_view trace_state(const envelope& in, arena& memory) {
   std::string joined;
   for (const auto& x : in.headers) {
@@ -126,9 +127,8 @@ std::string_view trace_state(const envelope& in, arena& memory) {
     if (!joined.empty())
       joined += ',';
     joined += trimmed(x.value);
-    if (joined.size() > limits::trace_header_bytes_max)
-      return {};
   }
+  joined = actors::cut_trace_state(joined);
   if (joined.empty())
     return {};
   auto* kept = memory.take(joined.size());

@@ -92,6 +92,20 @@ std::optional<media_type> parse_media_type(std::string_view text) {
   return x;
 }
 
+std::string_view valid_media_type(std::string_view text) {
+  if (text.empty() || text == "application/json")
+    return text;
+  // Only a few parameters are tried, because each costs a parse.
+  constexpr size_t bytes_max = 256;
+  for (text = trimmed(text); !parse_media_type(text);) {
+    auto last = text.substr(0, bytes_max).find_last_of(";, \t");
+    if (last == text.npos)
+      return "application/octet-stream";
+    text = trimmed(text.substr(0, last));
+  }
+  return text;
+}
+
 bool names_mode(std::string_view content_type) {
   return starts_with_lowered(content_type, "application/cloudevents");
 }

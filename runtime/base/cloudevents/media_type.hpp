@@ -36,4 +36,9 @@ bool is_utf8_charset(const media_type& x);
 /// True for UTF-16 in any order of bytes.
 bool is_utf16_charset(const media_type& x);
 
+/// Returns a Content-Type without the end that makes it invalid: for
+/// "application/json; utf-8" it is "application/json". If nothing is left, it
+/// is that of plain bytes. An empty text stays empty.
+std::string_view valid_media_type(std::string_view text);
+
 } // namespace eventd::runtime::cloudevents

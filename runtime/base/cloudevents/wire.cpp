@@ -24,6 +24,10 @@ bool is_base64_name(std::string_view x) {
 std::vector<attribute_view> merged_attributes(const event_view& event,
                                               const extra_attributes& extra) {
   auto xs = event.attributes();
+  // A source may have stored a type that no receiver would accept.
+  for (auto& x : xs)
+    if (x.name == "datacontenttype")
+      x.value = valid_media_type(x.value);
   for (const auto& [name, value] : extra) {
     auto at = std::ranges::find(xs, name, &attribute_view::name);
     attribute_view added;

@@ -14,6 +14,7 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/base/protocol/workloads.hpp"
+#include "runtime/base/net/answer_head.hpp"
 #include "runtime/base/net/connection.hpp"
 #include "runtime/base/net/deadline.hpp"
 #include "storage/model/ascii.hpp"
@@ -51,6 +52,76 @@ bool is_whole(const connection& x, const boost::system::error_code& cut,
   return x.tls && cut == net::error::connection_reset && answer.body().empty()
          && !cloudevents::says_event(answer.fields());
 }
+
+/// A body that nobody needs gets this long, so that the connection can be kept.
+constexpr std::chrono::seconds needless_body_wait{1};
+
+/// @pre the header has come
+bool needs_body(const message& answer, actors::answer_use use) {
+  if (answer.status() / 100 != 2 || use == actors::answer_use::always)
+    return true;
+  return use == actors::answer_use::if_event && answer.status() != 202
+         && cloudevents::says_event(answer.fields());
+}
+
+/// Parses an answer from the pieces in which it arrives.
+class answer_parser {
+public:
+  answer_parser(message& out, size_t bytes_max)
+    : out_(out), bytes_max_(bytes_max) {
+    restart();
+  }
+
+  message_parser<false>* operator->() { return &*parser_; }
+
+  /// Returns the bytes that it could not use yet.
+  std::string_view unread() const { return unread_; }
+
+  /// Whether it had to correct the header, so that the framing is doubtful.
+  bool is_corrected() const { return is_corrected_; }
+
+  /// Begins with the next answer, whose first bytes may be unread.
+  void restart() {
+    parser_.emplace(out_, bytes_max_);
+    parser_->eager(true);
+  }
+
+  boost::system::error_code put(std::string_view piece) {
+    std::string joined;
+    if (!unread_.empty())
+      piece = joined = std::exchange(unread_, {}).append(piece);
+    auto failed = parse(piece);
+    if (parser_->is_header_done())
+      return failed;
+    // A header is parsed only as a whole, because it may need a correction.
+    if (is_partial_head(piece)) {
+      restart();
+      unread_ = piece;
+      return http::error::need_more;
+    }
+    auto usual = with_usual_head(piece);
+    if (!usual)
+      return failed;
+    is_corrected_ = true;
+    restart();
+    return parse(*usual);
+  }
+
+private:
+  boost::system::error_code parse(std::string_view bytes) {
+    boost::system::error_code failed = http::error::need_more;
+    if (!bytes.empty())
+      bytes.remove_prefix(parser_->put(net::buffer(bytes), failed));
+    unread_ = bytes;
+    return failed;
+  }
+
+  message& out_;
+  size_t bytes_max_;
+  std::optional<message_parser<false>> parser_;
+  std::string unread_;
+  bool is_corrected_ = false;
+};
 
 } // namespace
 
@@ -124,107 +195,93 @@ void client::close() {
   names_.close();
 }
 
-task<result<std::unique_ptr<client_answer>>> client::listen(connection& x,
-                                                            byte_budget& own) {
+task<result<std::unique_ptr<client_answer>>>
+client::listen(connection& x, byte_budget& own, actors::answer_use use) {
   auto answer = std::make_unique<client_answer>(answers_, own);
   // Not the connection's: many are idle.
   std::array<char, limits::socket_read_bytes> buffer;
-  std::optional<message_parser<false>> parser;
-  parser.emplace(answer->content, answer_bytes_max_);
-  parser->eager(true);
-  size_t begin = 0;
-  size_t end = 0;
+  answer_parser parser{answer->content, answer_bytes_max_};
+  auto is_needless = [&] {
+    return parser->is_header_done() && !needs_body(answer->content, use);
+  };
+  auto finish = [&] {
+    answer->status = answer->content.status();
+    return std::move(answer);
+  };
+  auto fail = [&](failure why) -> result<std::unique_ptr<client_answer>> {
+    if (!is_needless())
+      return why;
+    answer->content.body() = std::string{};
+    return finish();
+  };
   int interim = 0;
-  size_t received = 0;
-  size_t header_bytes = 0; ///< Received of the header that is read now.
-  std::string long_header; // A header that did not come in one read.
-  for (;;) {
-    boost::system::error_code failed = http::error::need_more;
-    std::string_view bytes{buffer.data() + begin, end - begin};
-    if (!long_header.empty()) {
-      long_header.append(bytes);
-      bytes = long_header;
+  auto is_hurried = false;
+  for (size_t received = 0;;) {
+    auto room = buffer.size();
+    if (!parser->is_header_done()) {
+      // The parser's own limit is of one field: many small ones pass it.
+      if (parser.unread().size() >= limits::header_bytes_max)
+        co_return failure{ec::unreachable, "the answer's header is too large"};
+      room = std::min(room, limits::header_bytes_max - parser.unread().size());
+    } else if (!x.sending && is_needless()
+               && !std::exchange(is_hurried, true)) {
+      x.late.set(deadline::clock::now() + needless_body_wait);
     }
-    if (!bytes.empty())
-      bytes.remove_prefix(parser->put(net::buffer(bytes), failed));
+    auto [cut, n] = co_await x.read_some(net::buffer(buffer, room));
+    x.got_byte = x.got_byte || n > 0;
+    received += n;
+    if (cut) {
+      boost::system::error_code failed = cut;
+      if (parser->is_header_done() && parser->need_eof()
+          && (cut == net::error::eof || is_whole(x, cut, answer->content)))
+        parser->put_eof(failed);
+      if (!failed)
+        co_return finish();
+      co_return fail(x.unsent
+                       ? x.broken("the request could not be sent", x.unsent)
+                       : x.broken("the answer was cut off", cut));
+    }
+    auto failed = parser.put({buffer.data(), n});
+    while (parser->is_done() && answer->content.status() / 100 == 1
+           && answer->content.status() != 101
+           && ++interim <= interim_answers_max) {
+      parser.restart();
+      failed = parser.put({});
+    }
     // Chunk headers and trailers count too, or they would have no end; what is
     // unread of them is looked at again with each read.
     if (failed == http::error::body_limit
         || (parser->is_header_done()
             && (received > 2 * answer_bytes_max_ + limits::header_bytes_max
-                || bytes.size() > limits::header_bytes_max))) {
-      answer->status = answer->content.status();
+                || parser.unread().size() > limits::header_bytes_max))) {
       answer->content.body() = std::string{};
       answer->body_dropped = true;
-      co_return answer;
+      co_return finish();
     }
     if (failed && failed != http::error::need_more)
-      co_return x.broken("the answer is not HTTP", failed);
-    auto held = answer->content.body().size();
-    if (!parser->is_done() && held > free_answer_bytes
-        && !answer->held.grow_to(held - free_answer_bytes))
-      co_return failure{ec::overloaded,
-                        "the node has reached its memory limit for answers"};
+      co_return fail(x.broken("the answer is not HTTP", failed));
     if (parser->is_done()) {
-      auto status = answer->content.status();
-      if (status / 100 == 1 && status != 101
-          && ++interim <= interim_answers_max) {
-        std::string rest{bytes};
-        parser.emplace(answer->content, answer_bytes_max_);
-        parser->eager(true);
-        long_header = std::move(rest);
-        header_bytes = long_header.size();
-        begin = end = 0;
-        if (!long_header.empty())
-          continue;
-      } else {
-        answer->status = status;
-        x.reusable = bytes.empty() && status != 101 && parser->keep_alive()
-                     && is_plainly_framed(answer->content.fields());
-        co_return answer;
-      }
-    } else {
-      // The parser keeps no bytes: what it did not use comes again.
-      long_header = std::string{bytes};
+      x.reusable = parser.unread().empty() && !parser.is_corrected()
+                   && answer->content.status() != 101 && parser->keep_alive()
+                   && is_plainly_framed(answer->content.fields());
+      co_return finish();
     }
-    auto room = buffer.size();
-    if (!parser->is_header_done()) {
-      // The parser's own limit is of one field: many small ones pass it.
-      if (header_bytes >= limits::header_bytes_max)
-        co_return failure{ec::unreachable, "the answer's header is too large"};
-      room = std::min(room, limits::header_bytes_max - header_bytes);
-    }
-    auto [cut, n] = co_await x.read_some(net::buffer(buffer, room));
-    if (n > 0)
-      x.got_byte = true;
-    received += n;
-    header_bytes += n;
-    begin = 0;
-    end = n;
-    if (!cut)
-      continue;
-    if (parser->is_header_done() && parser->need_eof()
-        && (cut == net::error::eof || is_whole(x, cut, answer->content))) {
-      parser->put_eof(failed);
-      if (!failed) {
-        answer->status = answer->content.status();
-        co_return answer;
-      }
-    }
-    if (x.unsent)
-      co_return x.broken("the request could not be sent", x.unsent);
-    co_return x.broken("the answer was cut off", cut);
+    if (auto held = answer->content.body().size();
+        held > free_answer_bytes
+        && !answer->held.grow_to(held - free_answer_bytes))
+      co_return fail(
+        {ec::overloaded, "the node has reached its memory limit for answers"});
   }
 }
 
 task<result<std::unique_ptr<client_answer>>>
 client::talk(connection& x, std::shared_ptr<const std::string> request,
-             byte_budget& own) {
+             byte_budget& own, actors::answer_use use) {
   x.send(std::move(request));
   // Others first: until then the answer has mostly come, and costs one read.
   auto yielding = net::post(x.socket.get_executor(), net::deferred);
   co_await std::move(yielding);
-  auto answer = co_await listen(x, own);
+  auto answer = co_await listen(x, own, use);
   // Who says yes before it has read all wants the rest; who says no does not.
   if (answer && (*answer)->status / 100 == 2) {
     if (x.sending)
@@ -247,7 +304,8 @@ task<result<std::unique_ptr<client_answer>>>
 client::exchange(const http_url& url, std::string request, int64_t timeout_ms,
                  byte_budget& own,
                  std::shared_ptr<const actors::http_trust> trust,
-                 bool is_once) {
+                 exchange_options options) {
+  auto is_once = options.is_once;
   auto to = way_to(url, trust.get());
   if (!to)
     co_return to.error();
@@ -269,7 +327,7 @@ client::exchange(const http_url& url, std::string request, int64_t timeout_ms,
     if (fresh)
       opened = co_await open(*x, url, *to, end);
     if (opened)
-      out = co_await talk(*x, text, own);
+      out = co_await talk(*x, text, own, options.uses_body);
     else if (stale) // The server may have seen it on the first connection.
       out = failure{opened.error().code, opened.error().detail};
     else

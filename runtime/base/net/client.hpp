@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/base/host/host_request.hpp"
+#include "actors/base/protocol/messages.hpp"
 #include "runtime/base/config/proxy_config.hpp"
 #include "runtime/base/net/byte_budget.hpp"
 #include "runtime/base/net/client_stream.hpp"
@@ -33,6 +34,14 @@ struct client_answer {
   message content;           ///< Fields and body.
   bool body_dropped = false; ///< Larger than the client's limit.
   held_bytes held;           ///< Counts the body, except its start.
+};
+
+struct exchange_options {
+  /// Sends the request on a connection of its own, and never repeats it.
+  bool is_once = false;
+  /// If the body of a 2xx does not matter, the answer counts although that body
+  /// is broken or slow. It is then empty.
+  actors::answer_use uses_body = actors::answer_use::always;
 };
 
 /// An HTTP/1.1 client. It sends one request at a time on a connection, and
@@ -67,8 +76,6 @@ public:
   /// @param own like `answers`, but only for this target; must outlive the
   ///   answer
   /// @param trust for an https server; null means the system's certificates
-  /// @param is_once sends the request on a connection of its own, and never
-  ///   repeats it
   /// @errors `ec::timeout`, `ec::unreachable` with the reason in words, and
   ///   perhaps the reason `port_is_closed` or `no_connection`;
   ///   `ec::overloaded`: the answer was not read to its end, because `answers`
@@ -77,7 +84,7 @@ public:
   exchange(const http_url& url, std::string request, int64_t timeout_ms,
            byte_budget& own,
            std::shared_ptr<const actors::http_trust> trust = {},
-           bool is_once = false);
+           exchange_options options = {});
 
   /// Sends `request` on a connection of its own, and reads the answer's header.
   /// The stream reads the body, which counts against no budget.
@@ -122,9 +129,9 @@ private:
   task<result<void>> ask_proxy(connection& x, const http_url& url);
   task<result<std::unique_ptr<client_answer>>>
   talk(connection& x, std::shared_ptr<const std::string> request,
-       byte_budget& own);
-  task<result<std::unique_ptr<client_answer>>> listen(connection& x,
-                                                      byte_budget& own);
+       byte_budget& own, actors::answer_use use);
+  task<result<std::unique_ptr<client_answer>>>
+  listen(connection& x, byte_budget& own, actors::answer_use use);
 
   net::io_context& context_;
   byte_budget& answers_;

@@ -64,6 +64,22 @@ std::optional<uint64_t> parse_length(std::string_view text) {
   return text.size() > 18 ? std::nullopt : parse_number(text);
 }
 
+/// Some senders name a charset here, or say in other words that there is none.
+void add_coding(std::string_view list, body_coding& coding) {
+  while (!list.empty()) {
+    auto name = ascii::lower(cloudevents::trimmed(take_word(list, ',')));
+    auto is_none = name.empty() || name == "identity" || name == "none"
+                   || name == "binary" || name == "8bit";
+    for (const auto* charset : {"utf", "iso-", "us-ascii", "windows-"})
+      is_none = is_none || name.starts_with(charset);
+    if (!is_none)
+      coding
+        = (name == "gzip" || name == "x-gzip") && coding == body_coding::none
+            ? body_coding::gzip
+            : body_coding::other;
+  }
+}
+
 /// What was met while the fields were walked through once.
 struct seen {
   unsigned hosts = 0;
@@ -107,7 +123,8 @@ result<void> take_field(const request_header& header, std::string_view name,
     }
     break;
   case 16:
-    out.is_encoded |= ascii::iequals(name, "content-encoding");
+    if (ascii::iequals(name, "content-encoding"))
+      add_coding(value, out.coding);
     break;
   case 17:
     if (ascii::iequals(name, "transfer-encoding")) {

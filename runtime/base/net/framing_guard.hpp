@@ -26,12 +26,14 @@ struct request_header {
 
 enum class body_framing : uint8_t { none, length, chunked };
 
+enum class body_coding : uint8_t { none, gzip, other };
+
 /// What may pass, and how its body ends.
 struct framing {
   body_framing kind = body_framing::none;
   uint64_t content_length = 0; ///< Where `kind` is `length`.
   bool expects_continue = false;
-  bool is_encoded = false; ///< It has a `Content-Encoding`.
+  body_coding coding = body_coding::none; ///< By its `Content-Encoding`.
   bool close = false;      ///< The client ends the connection after this.
   /// A browser asks, perhaps for somebody's web page: it sent `Origin`,
   /// `Sec-Fetch-Site` or its language, or calls itself Mozilla.

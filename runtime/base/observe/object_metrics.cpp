@@ -7,6 +7,7 @@
 #include <bit>
 #include <functional>
 
+#include "actors/base/object/document.hpp"
 #include "actors/base/protocol/partition.hpp"
 #include "runtime/base/observe/metrics_page.hpp"
 #include "storage/model/limits.hpp"
@@ -262,8 +263,16 @@ size_t source_metrics(metrics_page& out,
   auto is_up = [](const report& x) {
     return x.standing == actors::source_standing::running;
   };
-  auto rank
-    = [&](const report& x) { return std::pair{!is_up(x), x.failures > 0}; };
+  auto refusals = [](const report& x) {
+    const auto& by_reason = actors::object_at(x.statistics, "refusedRequests");
+    uint64_t sum = 0;
+    for (const auto& each : by_reason)
+      sum += actors::number_at(by_reason, each.key());
+    return sum;
+  };
+  auto rank = [&](const report& x) {
+    return std::tuple{!is_up(x), x.failures > 0, refusals(x) > 0};
+  };
   auto labels = [](const report& x) {
     return text_label("source", x.name) + ',' + text_label("kind", x.kind);
   };
@@ -275,6 +284,8 @@ size_t source_metrics(metrics_page& out,
   rows.write("eventd_source_failures_total",
              "Failures of its origin or its sink since it was started.",
              &report::failures);
+  rows.write("eventd_source_refused_requests_total",
+             "Webhooks that it has refused since it was started.", refusals);
   return rows.left_out();
 }
 

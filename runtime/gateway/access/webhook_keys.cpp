@@ -60,6 +60,8 @@ result<webhook_keys> webhook_keys::read(const json::object& secret) {
     auto text = line_in(entry.value());
     if (!text.starts_with("whsec_") && !text.starts_with("whsk_"))
       continue;
+    if (text.starts_with("whsec_"))
+      made.shared_keys_.push_back(text.substr(text.find('_') + 1));
     if (!made.keys_.emplace_back(make_webhook_key(text), EVP_PKEY_free))
       return failure{ec::invalid_resource,
                      "has a bad key in '" + std::string{entry.key()}

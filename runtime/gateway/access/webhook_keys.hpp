@@ -33,7 +33,11 @@ public:
   std::string sign(std::string_view id, int64_t now_s,
                    std::string_view body) const;
 
+  /// Returns the keys that the subscriber has too, in base64.
+  const std::vector<std::string>& shared_keys() const { return shared_keys_; }
+
 private:
+  std::vector<std::string> shared_keys_;
   std::vector<std::shared_ptr<EVP_PKEY>> keys_;
 };
 

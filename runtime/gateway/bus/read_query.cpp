@@ -18,6 +18,12 @@
 
 namespace eventd::runtime {
 
+std::optional<std::string> with_plus_as_space(std::string_view query) {
+  std::string spaced{query};
+  std::ranges::replace(spaced, '+', ' ');
+  return spaced == query ? std::nullopt : std::optional{std::move(spaced)};
+}
+
 result<std::vector<query_parameter>> split_query(std::string_view query) {
   std::vector<query_parameter> out;
   while (!query.empty()) {

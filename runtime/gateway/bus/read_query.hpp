@@ -23,6 +23,11 @@ struct query_parameter {
 /// @errors `ec::invalid_request`: a bad escape, or a name that is given twice
 result<std::vector<query_parameter>> split_query(std::string_view query);
 
+/// Standard libraries write a space as a plus, but other callers mean a plus.
+/// So a route that finds nothing by an id tries this query next. Returns none
+/// if it is no different.
+std::optional<std::string> with_plus_as_space(std::string_view query);
+
 failure unknown_parameter(const query_parameter& param);
 
 /// @errors `ec::invalid_request`

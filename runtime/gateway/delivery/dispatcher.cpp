@@ -123,11 +123,10 @@ task<> dispatcher::run(actors::delivery_request request,
   auto& to = *took.to;
   auto text = build_delivery(request, to.url, *proof);
   auto timeout_ms = std::max<int64_t>(request.timeout_ms, 1);
+  exchange_options how{.uses_body = use_of_answer(request)};
   auto answer = co_await client_.exchange(to.url, std::move(text), timeout_ms,
-                                          to.answers, to.trust);
-  if (answer && !request.secrets.empty())
-    hide_credentials(*proof, **answer);
-  finish(judge(request, std::move(answer)));
+                                          to.answers, to.trust, how);
+  finish(judge(request, *proof, std::move(answer)));
 }
 
 /// What one turn of the I/O thread brings: a subscription that gets all of it
@@ -192,9 +191,12 @@ dispatcher::target_of(const std::string& key, const std::string& url_text,
 /// Returns an error if the attempt does not count.
 result<actors::delivery_outcome>
 dispatcher::judge(const actors::delivery_request& request,
+                  const delivery_proof& proof,
                   result<std::unique_ptr<client_answer>> answer) const {
   if (answer) {
     auto outcome = outcome_of(**answer, options_.wall_ms());
+    if (!request.secrets.empty())
+      hide_credentials(proof, **answer, outcome);
     add_plain_answer(request, **answer, outcome);
     return unless_out_of_room(request, std::move(outcome));
   }

@@ -96,7 +96,7 @@ private:
   task<> run(actors::delivery_request request, delivery_promise promise,
              share took);
   result<actors::delivery_outcome>
-  judge(const actors::delivery_request& request,
+  judge(const actors::delivery_request& request, const delivery_proof& proof,
         result<std::unique_ptr<client_answer>> answer) const;
 
   result<std::shared_ptr<target>>

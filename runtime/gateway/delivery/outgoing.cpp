@@ -17,6 +17,7 @@
 #include "runtime/base/net/framing_guard.hpp"
 #include "runtime/base/net/request_head.hpp"
 #include "runtime/base/net/retry_after.hpp"
+#include "runtime/gateway/delivery/redaction.hpp"
 #include "runtime/gateway/delivery/secret_headers.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
@@ -135,10 +136,15 @@ std::string build_delivery(const delivery_request& request, const http_url& url,
   std::string out;
   out.reserve(512 + content.body.size());
   begin_request(out, "POST", url.target, url.authority);
-  add_header(out, "User-Agent", "eventd");
+  if (std::ranges::none_of(proof.headers, [](const auto& header) {
+        return ascii::iequals(header.first, "User-Agent");
+      }))
+    add_header(out, "User-Agent", "eventd");
   for (const auto& [name, value] : content.headers)
     add_header(out, name, value);
-  if (request.leg == delivery_leg::subscriber)
+  if (request.leg == delivery_leg::subscriber
+      && (request.format != delivery_format::plain_json
+          || request.uses_answer != actors::answer_use::never))
     add_header(out, "Prefer", "reply");
   if (!request.namespace_name.empty())
     add_header(out, "Kn-Namespace", request.namespace_name);
@@ -196,9 +202,9 @@ actors::header_list headers_of_answer(client_answer& answer) {
   if (!actors::is_traceparent(parent))
     return out;
   out.emplace_back("traceparent", parent);
-  if (auto state = find_field(fields, "tracestate");
-      !state.empty() && state.size() <= limits::trace_header_bytes_max)
-    out.emplace_back("tracestate", state);
+  if (auto state = actors::cut_trace_state(find_field(fields, "tracestate"));
+      !state.empty())
+    out.emplace_back("tracestate", std::move(state));
   return out;
 }
 
@@ -221,12 +227,39 @@ std::string redirect_to(std::string_view location) {
 
 } // namespace
 
-void hide_credentials(const delivery_proof& proof, client_answer& answer) {
-  if (answer.status / 100 == 2)
+actors::answer_use use_of_answer(const delivery_request& request) {
+  // Whoever passes a delivery on, such as a transform, may need the answer.
+  auto is_direct = request.origin.subscription.empty()
+                   && !actors::is_transform(request.to)
+                   && !has_note(request, actors::any_answer_note);
+  return is_direct ? request.uses_answer : actors::answer_use::always;
+}
+
+void hide_credentials(const delivery_proof& proof, client_answer& answer,
+                      delivery_outcome& outcome) {
+  if (answer.status / 100 == 2 && outcome.reply_error.empty())
     return;
-  hide_credential(answer.content.body(), proof.token);
-  for (const auto& header : proof.headers)
-    hide_credential(answer.content.body(), header.second);
+  auto hide_all = [&proof](std::string& text) {
+    hide_credential(text, proof.token);
+    for (const auto& header : proof.headers)
+      hide_credential(text, header.second);
+    if (proof.keys)
+      for (const auto& key : proof.keys->shared_keys())
+        hide_credential(text, key);
+  };
+  hide_all(outcome.reply_error);
+  // Hiding comes before the last cut, which could leave half of a secret.
+  if (std::string to{find_field(answer.content.fields(), "location")};
+      outcome.hints.reason == actors::attempt_reason::redirect) {
+    hide_all(to);
+    outcome.error = redirect_to(to);
+  }
+  if (answer.body_dropped)
+    return;
+  constexpr size_t searched_bytes_max = size_t{16} << 10;
+  auto body = actors::start_and_end(answer.content.body(), searched_bytes_max);
+  hide_all(body);
+  outcome.body = actors::start_and_end(body, limits::error_data_bytes_max);
 }
 
 delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {

@@ -33,9 +33,13 @@ std::string build_delivery(const actors::delivery_request& request,
                            const http_url& url,
                            const delivery_proof& proof = {});
 
+/// Returns when the body of a 2xx answer to this request matters.
+actors::answer_use use_of_answer(const actors::delivery_request& request);
+
 /// Overwrites the credentials in the body of an answer that is an error,
 /// because dead letters and the list of failed events keep its beginning.
-void hide_credentials(const delivery_proof& proof, client_answer& answer);
+void hide_credentials(const delivery_proof& proof, client_answer& answer,
+                      actors::delivery_outcome& outcome);
 
 /// What an answer means: status, `Retry-After` of 429 and 503, the body's first
 /// bytes, the reply event (2xx but never 202) or why it cannot be taken, the

@@ -26,8 +26,7 @@ bool is_reserved_header(std::string_view name) {
   constexpr auto names = std::to_array<std::string_view>(
     {"connection", "expect", "host", "keep-alive", "kn-namespace", "prefer",
      "te", "traceparent", "tracestate", "trailer", "transfer-encoding",
-     "upgrade", "user-agent", "webhook-id", "webhook-signature",
-     "webhook-timestamp"});
+     "upgrade", "webhook-id", "webhook-signature", "webhook-timestamp"});
   constexpr auto prefixes
     = std::to_array<std::string_view>({"ce-", "content-", "eventd-", "proxy-"});
   return std::ranges::count(names, name) > 0
@@ -81,28 +80,6 @@ read_secret_headers(const boost::json::object& secret) {
     return failure{ec::invalid_resource,
                    "needs one key for each header, with at most 8 KiB in all"};
   return headers;
-}
-
-void hide_credential(std::string& text, std::string_view value) {
-  // A shorter value, such as a version, would hide parts of other words.
-  constexpr size_t credential_bytes_min = 6;
-  auto hide = [&text](std::string_view credential) {
-    if (credential.size() < credential_bytes_min)
-      return;
-    for (auto at = text.find(credential); at != text.npos;
-         at = text.find(credential, at + credential.size()))
-      text.replace(at, credential.size(), credential.size(), '*');
-  };
-  hide(value);
-  auto last_word = value.substr(value.rfind(' ') + 1);
-  hide(last_word);
-  auto login
-    = value.starts_with("Basic ") ? from_base64(last_word) : std::nullopt;
-  if (!login)
-    return;
-  // Some APIs take their key as the user's name.
-  hide(login->substr(0, login->find(':')));
-  hide(login->substr(login->find(':') + 1));
 }
 
 } // namespace eventd::runtime

@@ -22,8 +22,4 @@ namespace eventd::runtime {
 result<actors::header_list>
 read_secret_headers(const boost::json::object& secret);
 
-/// Overwrites the credential of this header value wherever the text has it.
-/// Servers often quote a key that they refuse.
-void hide_credential(std::string& text, std::string_view value);
-
 } // namespace eventd::runtime

@@ -314,9 +314,11 @@ task<> http_session::serve() {
       routed_ = {};
       return fail(ok.error());
     }
-  if (framing_.is_encoded && !is_for_service())
+  if (framing_.coding != body_coding::none && !is_for_service()
+      && !(framing_.coding == body_coding::gzip && is_for_source()))
     return fail_and_close({ec::unsupported_media,
-                           "a body with Content-Encoding is not supported",
+                           "a body with this Content-Encoding is not "
+                           "supported; only webhooks may use gzip",
                            "content-encoding"});
   return framing_.from_browser || is_at_broker_ingress() ? prepare_and_handle()
                                                          : handle();

@@ -82,6 +82,12 @@ public:
   ///   bytes), `ec::invalid_request`, `ec::unreachable` (the client is gone)
   task<result<std::string_view>> read_body(size_t bytes_max);
 
+  bool is_gzipped() const { return framing_.coding == body_coding::gzip; }
+
+  /// Decompresses a body. The result counts as a part of the request.
+  /// @errors `ec::payload_too_large`, `ec::overloaded`, `ec::invalid_request`
+  result<std::string> gunzip(std::string_view body, size_t bytes_max);
+
   /// Sends `102 Processing` with these header lines, so that a client which has
   /// asked for progress goes on waiting.
   task<> tell_processing(std::string headers);
@@ -254,6 +260,9 @@ private:
   task<result<std::string_view>> read_chunked(size_t bytes_max);
   task<> linger();
   result<void> reserve(size_t bytes, size_t body_bytes);
+  bool is_for_source() const {
+    return routed_.row->kinds == route_kinds::sources;
+  }
   bool had_fold(std::string_view bytes);
   net::mutable_buffer make_room();
   void end_request();

@@ -122,6 +122,15 @@ result<void> page_guard(std::string_view method,
   return {};
 }
 
+bool is_from_server(std::span<const cloudevents::field> fields,
+                    bool has_credential) {
+  auto origin = find_field(fields, "origin");
+  if (origin == "null" || origin.find("://") != origin.npos
+      || !find_field(fields, "sec-fetch-site").empty())
+    return false;
+  return !origin.empty() || has_credential;
+}
+
 bool is_preflight(std::string_view method,
                   std::span<const cloudevents::field> fields) {
   return method == "OPTIONS" && !find_field(fields, "origin").empty()

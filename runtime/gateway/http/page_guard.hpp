@@ -36,6 +36,14 @@ result<void> page_guard(std::string_view method,
                         std::span<const std::string> allowed,
                         bool is_tls = false);
 
+/// Whether a request comes from a server, although some of its headers are
+/// those of a browser. No browser sends an `Origin` without a scheme. A page
+/// that sends none at all has made its own name point here, and knows no
+/// credential.
+/// @param has_credential it is refused later unless it has a valid one
+bool is_from_server(std::span<const cloudevents::field> fields,
+                    bool has_credential);
+
 /// Whether a browser only asks what a page may send (a CORS preflight).
 bool is_preflight(std::string_view method,
                   std::span<const cloudevents::field> fields);

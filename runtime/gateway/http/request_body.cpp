@@ -8,6 +8,9 @@
 
 #include "runtime/gateway/http/http_session.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/try.hpp"
+#include <isa-l/igzip_lib.h>
+#include <memory>
 
 /// How a session reads a body: the limits come first, then `100 Continue`,
 /// then the bytes.
@@ -123,6 +126,39 @@ task<result<void>> http_session::continue_if_asked() {
   if (failed)
     co_return client_is_gone();
   co_return result<void>{};
+}
+
+result<std::string> http_session::gunzip(std::string_view body,
+                                         size_t bytes_max) {
+  auto state = std::make_unique<inflate_state>();
+  isal_inflate_init(state.get());
+  // ISA-L only reads its input.
+  state->next_in = reinterpret_cast<uint8_t*>(const_cast<char*>(body.data()));
+  state->avail_in = static_cast<uint32_t>(body.size());
+  std::string plain;
+  for (auto is_whole = body.empty(); !is_whole;) {
+    if (state->block_state == ISAL_BLOCK_FINISH) // Another member follows.
+      isal_inflate_reset(state.get());
+    state->crc_flag = ISAL_GZIP;
+    auto size = plain.size();
+    if (state->avail_out == 0) {
+      EVENTD_TRY(reserve(step_bytes_max, size + step_bytes_max));
+      plain.resize(size += step_bytes_max);
+      state->avail_out = step_bytes_max;
+    }
+    state->next_out
+      = reinterpret_cast<uint8_t*>(plain.data()) + size - state->avail_out;
+    auto has_failed = isal_inflate(state.get()) != ISAL_DECOMP_OK;
+    auto is_finished = state->block_state == ISAL_BLOCK_FINISH;
+    if (has_failed || (!is_finished && state->avail_out > 0))
+      return failure{ec::invalid_request, "the body is not valid gzip",
+                     "content-encoding"};
+    if (size - state->avail_out > bytes_max)
+      return too_large(bytes_max);
+    is_whole = is_finished && state->avail_in == 0;
+  }
+  plain.resize(plain.size() - state->avail_out);
+  return plain;
 }
 
 task<> http_session::tell_processing(std::string headers) {

@@ -134,6 +134,14 @@ task<result<void>> http_session::log_in_with_password() {
 /// Returns true if a browser's request may go on to its handler. Otherwise it
 /// has answered the request.
 task<bool> http_session::admit_page() {
+  // A source checks its own secret. A browser may add a Basic login by itself.
+  auto shown = access::read_credentials(fields(), request().query);
+  auto has_token = shown && !shown->user && !shown->token().empty()
+                   && caller_->shows_credentials()
+                   && routed_.row->open_to != route_audience::everybody;
+  if (!is_for_service()
+      && is_from_server(fields(), has_token || is_for_source()))
+    co_return true;
   // A proxy in front of the node may have ended the TLS.
   std::vector<std::string> service_origins;
   if (is_for_service())

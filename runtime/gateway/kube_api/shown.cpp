@@ -11,6 +11,7 @@
 #include "actors/base/protocol/partition.hpp"
 #include "actors/kind/kind.hpp"
 #include "actors/kind/messaging/replay.hpp"
+#include "actors/kind/messaging/replies.hpp"
 #include "actors/kind/messaging/retention.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/objects/registry/registry.hpp"
@@ -149,6 +150,8 @@ json::object shown(const actors::stored_object& x, std::string_view base_url,
       && (x.kind != &actors::replay_kind
           || has_all_reports(document, *statistics)))
     add_figures(document, x.kind->role, *statistics);
+  if (statistics && x.kind->role == kind_role::subscription)
+    actors::show_replies(document);
   return std::move(document);
 }
 

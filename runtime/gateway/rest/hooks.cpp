@@ -11,10 +11,13 @@
 #include "actors/objects/registry/registry.hpp"
 #include "actors/objects/store/edit.hpp"
 #include "actors/source/origin_reply.hpp"
+#include "runtime/base/cloudevents/media_type.hpp"
 #include "runtime/base/net/clock.hpp"
 #include "runtime/gateway/http/http_session.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/try.hpp"
+#include "storage/model/words.hpp"
 
 /// Passes webhooks on to their sources.
 namespace eventd::runtime {
@@ -41,30 +44,44 @@ bool has_live_source(const actors::object_list& found) {
   return document && !actors::is_deleting(*document);
 }
 
-/// Each attempt makes its own copy, which is then moved into the event.
-/// @param body none if it is too large
-actors::hook_request request_of(http_session& session,
-                                std::optional<std::string_view> body,
-                                const std::string& uuid) {
-  actors::hook_request request{{}, std::string{body.value_or("")}, !body, uuid};
+/// Returns the request without its body.
+actors::hook_request head_of(http_session& session) {
+  actors::hook_request request;
+  request.uuid = new_uuid();
+  request.is_probe = session.method() != "POST";
   request.headers.reserve(session.fields().size());
-  for (const auto& x : session.fields())
-    request.headers.emplace_back(x.name, x.value);
+  for (auto [name, value] : session.fields())
+    request.headers.emplace_back(name, ascii::iequals(name, "content-type")
+                                         ? cloudevents::valid_media_type(value)
+                                         : value);
+  for (auto query = session.request().query; !query.empty();)
+    if (auto value = take_word(query, '&'); take_word(value, '=') == "token")
+      request.url_token = value;
   return request;
 }
 
-/// The first source that exists answers.
+/// The body of a webhook, which the session holds.
+struct hook_body {
+  std::string_view bytes;
+  std::string_view compressed = {};
+};
+
+/// The first source that exists answers. Each attempt makes its own copy of the
+/// body, which is then moved into the event.
 task<result<actors::hook_response>>
-ask_sources(http_session& session, std::optional<std::string_view> body,
-            const std::string& uuid) {
+ask_sources(http_session& session, const actors::hook_request& head,
+            hook_body body) {
   auto& asks = session.bus().asks();
   const auto& wiring = session.shared().wiring;
   auto sources = sources_named_by(session);
   result<actors::hook_response> answer = failure{ec::not_found};
   for (const auto& source : sources) {
     auto key = source.kind->key(source.namespace_name, source.name);
+    auto request = head;
+    request.body = body.bytes;
+    request.compressed_body = body.compressed;
     answer = co_await asks.ask(wiring.sources, actors::atom::hook_v,
-                               std::move(key), request_of(session, body, uuid));
+                               std::move(key), std::move(request));
     if (answer || answer.error() != ec::not_found)
       co_return answer;
   }
@@ -81,16 +98,22 @@ ask_sources(http_session& session, std::optional<std::string_view> body,
 } // namespace
 
 task<> handle_hook(http_session& session) {
-  auto uuid = new_uuid();
-  auto body = co_await session.read_body(session.bounds().body_bytes_max);
-  if (!body) {
+  auto head = head_of(session);
+  auto bytes_max = session.bounds().body_bytes_max;
+  auto sent = co_await session.read_body(bytes_max);
+  auto is_compressed = sent && session.is_gzipped();
+  auto plain = is_compressed ? session.gunzip(*sent, bytes_max) : std::string{};
+  if (!sent || !plain) {
+    auto why = sent ? plain.error() : sent.error();
     // The source gets the headers alone, so that its status shows the loss.
-    if (body.error() == ec::payload_too_large)
-      co_await ask_sources(session, std::nullopt, uuid);
-    co_return co_await session.fail_as_node(body.error());
+    head.is_too_large = why == ec::payload_too_large;
+    if (head.is_too_large)
+      co_await ask_sources(session, head, {});
+    co_return co_await session.fail_as_node(why);
   }
+  auto body = is_compressed ? hook_body{*plain, *sent} : hook_body{*sent};
   auto answer = co_await find_owner<actors::hook_response>(
-    [&] { return ask_sources(session, *body, uuid); });
+    [&] { return ask_sources(session, head, body); });
   if (!answer)
     co_return co_await session.fail_as_node(answer.error());
   if (answer->status >= 400)
@@ -99,6 +122,12 @@ task<> handle_hook(http_session& session) {
   auto& out = session.begin(static_cast<unsigned>(answer->status));
   for (const auto& [name, value] : answer->headers)
     add_header(out, name, value);
+  // CloudEvents HTTP webhook 4.2: naming the origin grants it permission.
+  if (auto origin = session.header("webhook-request-origin");
+      head.is_probe && answer->status == 200 && !origin.empty()) {
+    add_header(out, "WebHook-Allowed-Origin", origin);
+    add_header(out, "WebHook-Allowed-Rate", "*");
+  }
   // The message is plain text, because people read it in the sender's list of
   // deliveries.
   if (!answer->message.empty()

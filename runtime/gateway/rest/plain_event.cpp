@@ -59,9 +59,7 @@ result<void> plain_event::set(const std::string& name, std::string_view value,
 }
 
 result<void> plain_event::take_query(std::string_view query) {
-  // Standard libraries write a space as a plus.
-  std::string spaced{query};
-  std::ranges::replace(spaced, '+', ' ');
+  auto spaced = with_plus_as_space(query).value_or(std::string{query});
   auto parameters = EVENTD_TRY(split_query(spaced));
   for (const auto& [name, value] : parameters) {
     if (is_plain_attribute(name))

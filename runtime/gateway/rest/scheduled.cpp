@@ -104,22 +104,15 @@ task<result<boost::json::object>> scheduled_page(bus& on, item_list& items,
 }
 
 task<result<actors::listed_event>> act_on_named(http_session& session,
-                                                actors::schedule_verb verb) {
+                                                actors::schedule_verb verb,
+                                                std::string_view text) {
   std::string key{session.request().key};
   if (verb == actors::schedule_verb::send)
     EVENTD_CO_TRY(session.caller()->check(access::on_events("delete", key)));
-  auto query = EVENTD_CO_TRY(
-    parse_scheduled_query(session.request().query, /*names_one=*/true));
+  auto query = EVENTD_CO_TRY(parse_scheduled_query(text, /*names_one=*/true));
   actors::schedule_request request{verb, {}, {}, 0, query.source, query.id};
   has_left_check has_left = [&session] { return session.has_client_hung_up(); };
-  auto event = co_await act_on_scheduled(session.bus(), key, request, has_left);
-  if (event)
-    co_return event;
-  auto why = event.error();
-  if (why == ec::not_found && !why.field.empty()
-      && (request.id + request.source).find('+') != std::string::npos)
-    why.detail += "; a + in the query is a plus, so write a space as %20";
-  co_return why;
+  co_return co_await act_on_scheduled(session.bus(), key, request, has_left);
 }
 
 } // namespace
@@ -142,7 +135,10 @@ task<> handle_scheduled_event(http_session& session) {
   auto verb = session.method() == "DELETE" ? schedule_verb::cancel
               : session.method() == "POST" ? schedule_verb::send
                                            : schedule_verb::get;
-  auto event = co_await act_on_named(session, verb);
+  auto event = co_await act_on_named(session, verb, session.request().query);
+  if (auto spaced = with_plus_as_space(session.request().query);
+      spaced && !event && event.error() == ec::not_found)
+    event = co_await act_on_named(session, verb, *spaced);
   if (!event)
     co_return co_await session.fail(event.error());
   boost::json::object item;

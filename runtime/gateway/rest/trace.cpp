@@ -57,6 +57,10 @@ task<> handle_trace(http_session& session) {
                       }};
   std::string key{session.request().key};
   auto text = co_await trace_event(session.bus(), key, *query, reader);
+  if (auto spaced = with_plus_as_space(session.request().query);
+      spaced && !text && text.error() == ec::not_found)
+    if (auto other = parse_trace_query(*spaced))
+      text = co_await trace_event(session.bus(), key, *other, reader);
   if (!text)
     co_return co_await session.fail(text.error());
   auto sending

@@ -175,7 +175,7 @@ http_calls::exchange(const actors::http_call& what, const http_url& url,
   auto& caller = what.is_proxied ? instances_ : client_;
   auto answer = EVENTD_CO_TRY(co_await caller.exchange(
     url, std::move(request), checked_timeout(what.timeout_ms), own,
-    trust_of(what), what.is_once));
+    trust_of(what), {.is_once = what.is_once}));
   auto& content = answer->content;
   // For a source, the status of an error is enough.
   if (answer->body_dropped && (what.is_proxied || answer->status / 100 == 2))

@@ -209,3 +209,43 @@ TEST_CASE("whatever happens, no event is lost and none overtakes its key",
   CHECK(ended.size() == events);
   CHECK(x.window.low() == log_offset{events});
 }
+
+TEST_CASE("only events that a partner has refused make room for newer ones",
+          "[actors][delivery_window]") {
+  auto [status, makes_room] = GENERATE(table<int32_t, bool>(
+    {{422, true}, {500, true}, {401, true}, {429, false}, {503, false}}));
+  auto spec = plain(32);
+  spec.delivery.is_for_webhook = true;
+  spec.delivery.retry = 33;
+  spec.delivery.backoff_delay_ms = 3'600'000;
+  window_world world{spec, 3 * limits::waiting_events_max};
+  while (world.window.waiting() < limits::waiting_events_max) {
+    CHECK(world.window.crowded_out(world.end).empty());
+    auto step = world.send();
+    auto is_taken = step.offset.value % 2 == 0;
+    world.answer(step, answered(is_taken ? 200 : status));
+    world.commit();
+  }
+  auto refused = world.window.crowded_out(world.end);
+  REQUIRE(refused.empty() != makes_room);
+  if (!makes_room)
+    return;
+  CHECK(refused.front() == log_offset{1});
+  for (auto offset : refused)
+    world.window.give_up(offset, answered(status), world.now);
+  world.commit();
+  CHECK(world.send().attempt == 1);
+}
+
+TEST_CASE("a run of events that a partner finds invalid slows nothing down",
+          "[actors][delivery_window]") {
+  auto [status, is_slowed]
+    = GENERATE(table<int32_t, bool>({{400, false}, {422, false}, {401, true}}));
+  auto spec = plain(8);
+  spec.delivery.is_for_webhook = true;
+  spec.delivery.retry = 33;
+  window_world world{spec};
+  for (const auto& step : world.send_all())
+    world.answer(step, answered(status));
+  CHECK(world.window.probing() == is_slowed);
+}

@@ -198,6 +198,17 @@ it('a webhook keeps the trace of its sender', async (at) => {
   has(request.headers.traceparent, contextOf(await childOf(await childOf(caller))));
 });
 
+it('the span of a webhook has its offset, or says that it is a duplicate', async (at) => {
+  await at.createChannel('c');
+  await at.create('WebhookSource', 'in', { spec: { provider: 'none', sink: { ref: channelRef('c') } } });
+  for (const like of [{ 'eventd.offset': 0 }, { 'eventd.duplicates': 1 }]) {
+    const caller = newCaller();
+    await until(() => at.http('POST', `/${at.namespace}/webhooksources/in`, {},
+      { traceparent: caller.traceparent, 'idempotency-key': 'once' }), { status: 200 });
+    has(await childOf(caller), like);
+  }
+});
+
 it('an AMQP message has a span for its publish, and one for each delivery', async (at) => {
   const client = await at.client();
   await client.assertQueue('q');

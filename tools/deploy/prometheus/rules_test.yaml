@@ -364,6 +364,21 @@ tests:
           PingSource shop/bad is down. See its status for the reason.
 - interval: 1m
   input_series:
+  - {series: 'eventd_source_refused_requests_total{job="eventd",instance="a",source="shop/bad",kind="WebhookSource"}', values: 0+1x40}
+  - {series: 'eventd_source_events_total{job="eventd",instance="a",source="shop/bad",kind="WebhookSource"}', values: 7x40}
+  - {series: 'eventd_source_refused_requests_total{job="eventd",instance="a",source="shop/scanned",kind="WebhookSource"}', values: 0+1x40}
+  - {series: 'eventd_source_events_total{job="eventd",instance="a",source="shop/scanned",kind="WebhookSource"}', values: 0+1x40}
+  alert_rule_test:
+  - alertname: EventdSourceRefusesAll
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, source: shop/bad, kind: WebhookSource}
+      exp_annotations:
+        summary: >-
+          WebhookSource shop/bad has refused all webhooks for an hour. See
+          refusedRequests in its status, and check the sender's secret.
+- interval: 1m
+  input_series:
   - {series: 'eventd_objects_not_ready{job="eventd",instance="a",kind="KafkaChannel"}', values: 1x40}
   - {series: 'eventd_objects_not_ready{job="eventd",instance="a",kind="Broker"}', values: 0x40}
   alert_rule_test:

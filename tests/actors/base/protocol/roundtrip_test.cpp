@@ -61,6 +61,7 @@ T with_local_fields(T x) {
   if constexpr (std::is_same_v<T, delivery_request>) {
     x.signed_id = "id";
     x.is_to_instance = true;
+    x.uses_answer = answer_use::never;
     x.flow = {true, 1, 2};
     x.to = channel_destination{};
   }

@@ -133,9 +133,16 @@ TEST_CASE("the guard refuses a folded field and names a refused one",
 }
 
 TEST_CASE("any Content-Encoding is noted", "[gateway][framing_guard]") {
-  CHECK(judge(post("Content-Encoding: gzip\r\n")).out.is_encoded);
-  CHECK(judge(post("content-encoding: identity\r\n")).out.is_encoded);
-  CHECK(!judge(post("")).out.is_encoded);
+  using runtime::body_coding;
+  for (auto [value, coding] : {std::pair{"GZIP", body_coding::gzip},
+                               {"identity", body_coding::none},
+                               {"UTF-8", body_coding::none},
+                               {"gzip, gzip", body_coding::other},
+                               {"br", body_coding::other}})
+    CHECK(
+      judge(post("Content-Encoding: " + std::string{value} + "\r\n")).out.coding
+      == coding);
+  CHECK(judge(post("")).out.coding == body_coding::none);
 }
 
 TEST_CASE("a hundred fields pass and one more does not",

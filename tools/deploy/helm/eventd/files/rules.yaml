@@ -261,6 +261,17 @@ groups:
       summary: >-
         {{ $labels.kind }} {{ $labels.source }} is down. See its status for the
         reason.
+  - alert: EventdSourceRefusesAll
+    expr: >-
+      sum by (job, source, kind)
+      (increase(eventd_source_refused_requests_total{source!="other"}[1h])) >= 3
+      unless sum by (job, source, kind) (increase(eventd_source_events_total[1h])) > 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $labels.kind }} {{ $labels.source }} has refused all webhooks for an
+        hour. See refusedRequests in its status, and check the sender's secret.
   - alert: EventdObjectsNotReady
     expr: max by (job, kind) (eventd_objects_not_ready) > 0
     for: 10m
