@@ -9,6 +9,7 @@
 #include "actors/base/text/utf8.hpp"
 #include "actors/source/event_text.hpp"
 #include "actors/source/webhook/receiver.hpp"
+#include "runtime/gateway/delivery/redaction.hpp"
 #include "runtime/gateway/delivery/secret_headers.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/words.hpp"

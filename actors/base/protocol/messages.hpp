@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/base/protocol/attempt_purpose.hpp"
 #include "actors/base/protocol/backlog.hpp"
 #include "actors/base/protocol/dedup_report.hpp"
 #include "actors/base/protocol/group_hints.hpp"
@@ -290,9 +291,6 @@ struct subscription_spec {
   int64_t retention_age_ms = 0;
 };
 
-/// Who an attempt is made for.
-enum class delivery_leg : uint8_t { subscriber, reply, dead_letter };
-
 /// Why an event is dead-lettered: the `knativeerror…` extensions.
 struct error_extensions {
   std::string dest; ///< `knativeerrordest`: URL that failed.
@@ -315,9 +313,6 @@ struct delivery_origin {
   shard_id shard = {};
   raft_term term = {}; ///< In which the sender leads that shard.
 };
-
-/// When the body of a 2xx answer matters.
-enum class answer_use : uint8_t { always, if_event, never };
 
 /// One attempt to hand one event to one URL.
 struct delivery_request {

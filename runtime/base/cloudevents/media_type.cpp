@@ -101,7 +101,7 @@ std::string_view valid_media_type(std::string_view text) {
     auto last = text.substr(0, bytes_max).find_last_of(";, \t");
     if (last == text.npos)
       return "application/octet-stream";
-    text = trimmed(text.substr(0, last));
+    text = text.substr(0, text.find_last_not_of(";, \t", last) + 1);
   }
   return text;
 }

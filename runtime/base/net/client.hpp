@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "actors/base/host/host_request.hpp"
-#include "actors/base/protocol/messages.hpp"
+#include "actors/base/protocol/attempt_purpose.hpp"
 #include "runtime/base/config/proxy_config.hpp"
 #include "runtime/base/net/byte_budget.hpp"
 #include "runtime/base/net/client_stream.hpp"
