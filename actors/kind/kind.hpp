@@ -146,6 +146,7 @@ struct resource_kind {
   result<std::shared_ptr<const source_plan>> (*read_source)(
     const json::object& document, const source_context& in)
     = nullptr;
+  bool takes_webhooks = false;
   /// For how long the senders of a source repeat a webhook that has not got its
   /// success. If it is not 0, the source lets them retry instead of waiting.
   int64_t retry_window_ms = 0;

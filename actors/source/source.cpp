@@ -49,8 +49,6 @@ private:
     const auto& receive = env_.order().plan->receive;
     if (!receive)
       return hook_answer{404, "this source does not accept requests", {}};
-    if (request.is_probe)
-      return hook_answer{200, "send webhooks here with POST", {}};
     auto trace = trace_headers_of(request);
     auto answer
       = receive(std::move(request), position_.marks(), env_.wall_ms());

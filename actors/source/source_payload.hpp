@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <map>
+
 #include "actors/base/object/metadata.hpp"
 #include "actors/base/tracing/event_spans.hpp"
 #include "actors/source/event_text.hpp"
@@ -10,7 +12,6 @@
 #include "actors/source/source.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
-#include <map>
 
 namespace eventd::actors {
 

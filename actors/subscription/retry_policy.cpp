@@ -95,12 +95,11 @@ verdict classify(const delivery_policy& policy, const failed_attempt& attempt) {
 }
 
 bool refuses_event(int32_t status) {
-  return status >= 300 && status != 408 && status != 429
-         && (status < 502 || status > 504);
+  return status >= 300 && status <= 500 && status != 408 && status != 429;
 }
 
 bool blames_event(int32_t status) {
-  return status == 400 || status == 409 || status == 413 || status == 422;
+  return refuses_event(status) && status != 401 && status != 500;
 }
 
 int64_t default_delay_ms(uint64_t n) {

@@ -100,8 +100,8 @@ next_move after_failure(const delivery_policy& policy, bool has_sink,
 /// away or busy.
 bool refuses_event(int32_t status);
 
-/// Whether an answer is surely about the event, so that the server works. A 401
-/// or 404 may be about a key or URL that is wrong for all events.
+/// Whether a run of such answers says nothing against the server. One of 401 or
+/// 500 more likely means that our key is wrong, or that the server is broken.
 bool blames_event(int32_t status);
 
 } // namespace eventd::actors

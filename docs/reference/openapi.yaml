@@ -24,7 +24,8 @@ info:
       a `Status` instead, unless their `Accept` names that type.
     - Most operations reject unknown parameters with 400. Ignore unknown fields in a
       response, because newer versions add them.
-    - In a query, write a space as `%20`. A `+` is a plus sign, except in `filter`.
+    - In a query, `%20` is a space and `%2B` a plus sign. A `+` is a space in `filter` and when you
+      publish. In a time or an event's id and source, it is a space if a plus sign does not fit.
     - A time in a parameter is RFC 3339 (`2026-03-01T09:00:00Z`), or `@` and the seconds
       since 1970.
   license:

@@ -76,7 +76,7 @@ void check_secret_headers(const hook_request& request) {
   for (const auto& [name, value] : *headers) {
     if ((name + value).find_first_of("\r\n") != std::string::npos)
       std::abort();
-    runtime::hide_credential(body, value);
+    runtime::redact(body, {value});
   }
 }
 

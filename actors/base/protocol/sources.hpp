@@ -60,7 +60,6 @@ struct hook_request {
   bool is_too_large = false; ///< So it has no `body`.
   /// Random, and the same each time that the gateway passes this request on.
   std::string uuid = {};
-  bool is_probe = false;      ///< It only asks whether the URL takes webhooks.
   std::string url_token = {}; ///< From the parameter `token`, as it was sent.
   /// If the body was compressed, that form. A sender may have signed either.
   std::string compressed_body = {};
@@ -83,7 +82,6 @@ void each_field(auto& f, hook_request& x) {
   f("body", x.body);
   f("tooLarge", x.is_too_large);
   f("uuid", x.uuid);
-  f("probe", x.is_probe);
   f("token", x.url_token);
   f("compressed", x.compressed_body);
 }

@@ -3,12 +3,13 @@
 
 #include "actors/base/tracing/trace_context.hpp"
 
-#include "storage/model/ascii.hpp"
-#include "storage/model/limits.hpp"
-#include "storage/model/words.hpp"
 #include <algorithm>
 #include <utility>
 #include <vector>
+
+#include "storage/model/ascii.hpp"
+#include "storage/model/limits.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -20,7 +21,8 @@ std::string cut_trace_state(std::string_view state) {
   constexpr size_t entries_max = 32;
   constexpr size_t long_entry_bytes = 128;
   constexpr auto bytes_max = limits::trace_header_bytes_max;
-  if (state.size() <= bytes_max && is_visible(state))
+  if (state.size() <= bytes_max && is_visible(state)
+      && std::cmp_less(std::ranges::count(state, ','), entries_max))
     return std::string{state};
   std::vector<std::string_view> entries;
   size_t bytes = 0; // With a comma after each.

@@ -26,13 +26,6 @@ result<void> fit_members(const member_versions& members,
                              std::string{accept_replies_key});
   if (kind.name == "WebhookSource" && find_path(document, "spec.partitionKey"))
     return members.all_speak(feature::strangers, "spec.partitionKey");
-  // An older node would accept the replies, so the status must not deny it.
-  if (!annotation_of(document, replies_mark_key).empty()
-      && !members.all_speak(feature::strangers, "ignored replies"))
-    document["metadata"]
-      .at("annotations")
-      .get_object()
-      .stable_erase(replies_mark_key);
   for (auto key : {"eventd.dev/headers-secret", "eventd.dev/delivery-profile"})
     if (object_at(document, "metadata.annotations").contains(key))
       return members.all_speak(feature::webhooks, key);

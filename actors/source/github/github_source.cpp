@@ -180,6 +180,7 @@ const resource_kind github_source_kind = as_source({
   .fields = &github_parts::whole,
   .admit = admit_github,
   .read_source = plan_github,
+  .takes_webhooks = true,
 });
 
 const resource_kind old_github_source_kind = as_source({
@@ -191,6 +192,7 @@ const resource_kind old_github_source_kind = as_source({
   .fields = &github_parts::old_whole,
   .admit = admit_github,
   .read_source = plan_github,
+  .takes_webhooks = true,
 });
 
 } // namespace eventd::actors

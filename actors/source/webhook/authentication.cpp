@@ -206,9 +206,10 @@ texts signed_parts(std::string_view pattern, std::string_view id,
 result<void> check_age(std::string_view timestamp, int64_t now_ms) {
   // In seconds, this would be after the year 5000. So it is in milliseconds.
   constexpr uint64_t seconds_max = 100'000'000'000;
-  auto time = parse_number(timestamp);
-  if (auto ms = time ? std::nullopt : parse_rfc3339(timestamp); ms >= 0)
-    time = *ms / 1'000;
+  auto time = parse_number(timestamp.substr(0, timestamp.find('.')));
+  if (!time)
+    if (auto ms = parse_time(timestamp); ms && *ms >= 0)
+      time = *ms / 1'000;
   if (!time)
     return refusal("StaleTimestamp", "the signed timestamp is neither a number "
                                      "of seconds nor a time of RFC 3339");

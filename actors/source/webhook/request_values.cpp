@@ -4,7 +4,9 @@
 #include "actors/source/webhook/request_values.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <charconv>
+#include <optional>
 
 #include <openssl/sha.h>
 #include <simdjson.h>
@@ -12,7 +14,6 @@
 #include "actors/base/text/utf8.hpp"
 #include "actors/source/origin_reply.hpp"
 #include "storage/model/ascii.hpp"
-#include <optional>
 
 namespace eventd::actors::webhooks {
 
@@ -30,20 +31,37 @@ std::string_view json_in(std::string_view body) {
   return body.starts_with('{') || body.starts_with('[') ? body : "";
 }
 
-/// Returns JSON in UTF-16 or Latin-1 as ASCII with escapes, or none if it is in
-/// UTF-8. The event keeps the original.
-std::optional<std::string> in_ascii(std::string_view body) {
+/// Reads each byte that is no part of a UTF-8 character as Latin-1, so that one
+/// stray byte does not change the other values.
+std::string in_utf8(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    auto lead = static_cast<unsigned char>(text.front());
+    auto character = text.substr(0, std::max(1, std::countl_one(lead)));
+    if (lead < 0x80 || is_utf8(character)) {
+      out += character;
+      text.remove_prefix(character.size());
+    } else {
+      out += static_cast<char>(0xc0U | lead >> 6U);
+      out += static_cast<char>(0x80U | (lead & 0x3fU));
+      text.remove_prefix(1);
+    }
+  }
+  return out;
+}
+
+/// Returns JSON in UTF-16 or Latin-1 as UTF-8, or none if it needs no change.
+/// The event keeps the original.
+std::optional<std::string> json_in_utf8(std::string_view body) {
   auto is_little
     = body.starts_with("\xff\xfe") || (body.size() > 1 && body[1] == 0);
   auto is_big = body.starts_with("\xfe\xff") || body.starts_with('\0');
-  if (!is_little && !is_big && is_utf8(body))
-    return {};
-  size_t width = is_little || is_big ? 2 : 1;
+  if (!is_little && !is_big)
+    return is_utf8(body) ? std::nullopt : std::optional{in_utf8(body)};
   std::string text;
-  for (; body.size() >= width; body.remove_prefix(width)) {
+  for (; body.size() >= 2; body.remove_prefix(2)) {
     auto low = static_cast<unsigned char>(body[is_big ? 1 : 0]);
-    auto high
-      = static_cast<unsigned char>(width == 1 ? 0 : body[is_big ? 0 : 1]);
+    auto high = static_cast<unsigned char>(body[is_big ? 0 : 1]);
     if (high == 0 && low < 0x80) {
       text += static_cast<char>(low);
     } else if (!text.empty() || high != 0xfe) { // Not the byte-order mark.
@@ -60,7 +78,7 @@ std::string form_field(std::string_view form, std::string_view name) {
     form.remove_prefix(std::min(pair.size() + 1, form.size()));
     if (auto at = pair.find('=');
         at != pair.npos && form_decoded(pair.substr(0, at)) == name)
-      return form_decoded(pair.substr(at + 1));
+      return in_utf8(form_decoded(pair.substr(at + 1)));
   }
   return {};
 }
@@ -141,15 +159,13 @@ request_values::~request_values() = default;
 void request_values::open_body() {
   constexpr std::string_view form = "application/x-www-form-urlencoded";
   is_open_ = true;
-  auto converted = in_ascii(request_.body);
+  auto converted = json_in_utf8(request_.body);
   auto json = json_in(converted ? *converted : std::string_view{request_.body});
   auto type = header_in(request_.headers, "Content-Type");
   is_form_ = json.empty() && ascii::iequals(type.substr(0, form.size()), form);
   auto payload = is_form_ ? form_field(request_.body, "payload") : "";
-  if (is_form_) {
-    payload = in_ascii(payload).value_or(payload);
+  if (is_form_)
     json = json_in(payload);
-  }
   if (json.empty())
     return;
   json_ = std::make_unique<json_body>(json);

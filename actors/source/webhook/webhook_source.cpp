@@ -196,12 +196,17 @@ result<void> admit(const json::object& given, const json::object* current) {
   auto text = string_at(given, "spec.signedContent");
   if (current && string_at(*current, "spec.signedContent") == text)
     return {};
+  auto whole = text;
   for (take_word(text, '{'); text.find('}') != text.npos; take_word(text, '{'))
     if (auto name = text.substr(0, text.find('}'));
         name != "body" && name != "timestamp" && is_alnum_or(name, "_-. "))
       return invalid_field("spec.signedContent",
                            "has the unknown placeholder {" + std::string{name}
                              + "}; there are {body} and {timestamp}");
+  for (const std::string name : {"{body", "{timestamp"})
+    if (whole.find(name) != whole.find(name + '}'))
+      return invalid_field("spec.signedContent",
+                           "has " + name + " without its closing brace");
   return {};
 }
 
@@ -270,6 +275,7 @@ const resource_kind webhook_source_kind = as_source({
   .admit = webhooks::admit,
   .warn = webhooks::warn,
   .read_source = webhooks::plan,
+  .takes_webhooks = true,
   .retry_window_ms = webhooks::retry_window_ms,
 });
 

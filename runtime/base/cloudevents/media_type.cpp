@@ -7,6 +7,7 @@
 
 #include "runtime/base/cloudevents/text.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime::cloudevents {
 
@@ -104,6 +105,23 @@ std::string_view valid_media_type(std::string_view text) {
     text = text.substr(0, text.find_last_not_of(";, \t", last) + 1);
   }
   return text;
+}
+
+std::string repaired_media_type(std::string_view text) {
+  if (parse_media_type(text))
+    return std::string{text};
+  std::string repaired{valid_media_type(take_word(text, ';'))};
+  while (!text.empty()) {
+    auto value = trimmed(take_word(text, ';'));
+    auto start = "; " + std::string{trimmed(take_word(value, '='))} + '=';
+    for (const auto& parameter : {start + std::string{trimmed(value)},
+                                  start + '"' + std::string{value} + '"'})
+      if (!value.empty() && parse_media_type("a/b" + parameter)) {
+        repaired += parameter;
+        break;
+      }
+  }
+  return repaired;
 }
 
 bool names_mode(std::string_view content_type) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace eventd::runtime::cloudevents {
@@ -40,5 +41,9 @@ bool is_utf16_charset(const media_type& x);
 /// "application/json; utf-8" it is "application/json". If nothing is left, it
 /// is that of plain bytes. An empty text stays empty.
 std::string_view valid_media_type(std::string_view text);
+
+/// Like `valid_media_type`, but keeps each parameter that has a value, and
+/// quotes it if necessary. A multipart body is useless without its boundary.
+std::string repaired_media_type(std::string_view text);
 
 } // namespace eventd::runtime::cloudevents

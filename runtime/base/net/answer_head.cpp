@@ -14,6 +14,16 @@ bool is_partial_head(std::string_view answer) {
          && answer.find("\n\n") == answer.npos;
 }
 
+unsigned status_in(std::string_view answer) {
+  constexpr size_t begin = sizeof "HTTP/1.1";
+  auto end = answer.find_first_of(" \r\n", begin);
+  if (end != begin + 3 || !answer.starts_with("HTTP/1.")
+      || answer.find('\n') == answer.npos)
+    return 0;
+  return static_cast<unsigned>(
+    parse_number(answer.substr(begin, 3)).value_or(0));
+}
+
 std::optional<std::string> with_usual_head(std::string_view answer) {
   std::string usual;
   auto rest = answer;

@@ -77,6 +77,9 @@ public:
   /// Returns the bytes that it could not use yet.
   std::string_view unread() const { return unread_; }
 
+  /// Returns the status as soon as its line has come, or else 0.
+  unsigned status() const { return status_; }
+
   /// Whether it had to correct the header, so that the framing is doubtful.
   bool is_corrected() const { return is_corrected_; }
 
@@ -90,6 +93,8 @@ public:
     std::string joined;
     if (!unread_.empty())
       piece = joined = std::exchange(unread_, {}).append(piece);
+    if (!parser_->is_header_done())
+      status_ = status_in(piece);
     auto failed = parse(piece);
     if (parser_->is_header_done())
       return failed;
@@ -121,6 +126,7 @@ private:
   std::optional<message_parser<false>> parser_;
   std::string unread_;
   bool is_corrected_ = false;
+  unsigned status_ = 0;
 };
 
 } // namespace
@@ -209,8 +215,15 @@ client::listen(connection& x, byte_budget& own, actors::answer_use use) {
     return std::move(answer);
   };
   auto fail = [&](failure why) -> result<std::unique_ptr<client_answer>> {
-    if (!is_needless())
+    // Not even the header matters if the status line says enough.
+    auto status = use == actors::answer_use::never ? parser.status() : 0;
+    if (!is_needless() && status / 100 != 2)
       return why;
+    if (!parser->is_header_done()) {
+      answer->content = {};
+      answer->status = status;
+      return std::move(answer);
+    }
     answer->content.body() = std::string{};
     return finish();
   };
@@ -221,7 +234,7 @@ client::listen(connection& x, byte_budget& own, actors::answer_use use) {
     if (!parser->is_header_done()) {
       // The parser's own limit is of one field: many small ones pass it.
       if (parser.unread().size() >= limits::header_bytes_max)
-        co_return failure{ec::unreachable, "the answer's header is too large"};
+        co_return fail({ec::unreachable, "the answer's header is too large"});
       room = std::min(room, limits::header_bytes_max - parser.unread().size());
     } else if (!x.sending && is_needless()
                && !std::exchange(is_hurried, true)) {

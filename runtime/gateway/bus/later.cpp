@@ -146,10 +146,12 @@ failure too_late_to(schedule_verb verb, const std::string& why) {
 }
 
 failure was_cancelled(const std::string& id, int64_t at_ms) {
-  return {ec::not_found,
-          "the event with the id \"" + id + "\" was cancelled at "
-            + to_rfc3339(at_ms),
-          "id"};
+  failure why{ec::not_found,
+              "the event with the id \"" + id + "\" was cancelled at "
+                + to_rfc3339(at_ms),
+              "id"};
+  why.reason = cancelled_reason;
+  return why;
 }
 
 /// Explains why no such delayed event is pending.

@@ -14,6 +14,9 @@
 /// Delayed events. `bus::publish_then` is where a protocol publishes them.
 namespace eventd::runtime {
 
+/// Tells an event that was cancelled from one that never existed.
+inline constexpr const char* cancelled_reason = "Cancelled";
+
 /// Returns true once a request's client has gone. That client may have repeated
 /// the request elsewhere and then undone it, so nothing is changed for it.
 using has_left_check = std::function<bool()>;

@@ -19,9 +19,12 @@
 namespace eventd::runtime {
 
 std::optional<std::string> with_plus_as_space(std::string_view query) {
+  // A caller that writes a space as %20 means a plus.
+  if (query.find('+') == query.npos || query.find("%20") != query.npos)
+    return {};
   std::string spaced{query};
   std::ranges::replace(spaced, '+', ' ');
-  return spaced == query ? std::nullopt : std::optional{std::move(spaced)};
+  return spaced;
 }
 
 result<std::vector<query_parameter>> split_query(std::string_view query) {
@@ -40,6 +43,10 @@ result<std::vector<query_parameter>> split_query(std::string_view query) {
       return failure{ec::invalid_request,
                      "a percent sign is not followed by two hex digits",
                      std::string{raw_name}};
+    if (auto spaced = with_plus_as_space(raw);
+        spaced && name != "id" && name != "source" && !parse_time(*value))
+      if (auto time = percent_decoded(*spaced); time && parse_time(*time))
+        value = std::move(time);
     auto same = [&](const query_parameter& x) { return x.name == *name; };
     if (std::any_of(out.begin(), out.end(), same))
       return failure{ec::invalid_request,

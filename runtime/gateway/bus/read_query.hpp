@@ -25,7 +25,7 @@ result<std::vector<query_parameter>> split_query(std::string_view query);
 
 /// Standard libraries write a space as a plus, but other callers mean a plus.
 /// So a route that finds nothing by an id tries this query next. Returns none
-/// if it is no different.
+/// if it has no plus that could be a space.
 std::optional<std::string> with_plus_as_space(std::string_view query);
 
 failure unknown_parameter(const query_parameter& param);

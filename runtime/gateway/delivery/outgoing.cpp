@@ -235,31 +235,18 @@ actors::answer_use use_of_answer(const delivery_request& request) {
   return is_direct ? request.uses_answer : actors::answer_use::always;
 }
 
-void hide_credentials(const delivery_proof& proof, client_answer& answer,
-                      delivery_outcome& outcome) {
-  if (answer.status / 100 == 2 && outcome.reply_error.empty())
+void hide_credentials(const delivery_proof& proof, delivery_outcome& outcome) {
+  if (outcome.status / 100 == 2 && outcome.reply_error.empty())
     return;
-  auto hide_all = [&proof](std::string& text) {
-    hide_credential(text, proof.token);
-    for (const auto& header : proof.headers)
-      hide_credential(text, header.second);
-    if (proof.keys)
-      for (const auto& key : proof.keys->shared_keys())
-        hide_credential(text, key);
-  };
-  hide_all(outcome.reply_error);
-  // Hiding comes before the last cut, which could leave half of a secret.
-  if (std::string to{find_field(answer.content.fields(), "location")};
-      outcome.hints.reason == actors::attempt_reason::redirect) {
-    hide_all(to);
-    outcome.error = redirect_to(to);
-  }
-  if (answer.body_dropped)
-    return;
-  constexpr size_t searched_bytes_max = size_t{16} << 10;
-  auto body = actors::start_and_end(answer.content.body(), searched_bytes_max);
-  hide_all(body);
-  outcome.body = actors::start_and_end(body, limits::error_data_bytes_max);
+  std::vector<std::string_view> values{proof.token};
+  for (const auto& [name, value] : proof.headers)
+    if (!ascii::iequals(name, "User-Agent"))
+      values.push_back(value);
+  if (proof.keys)
+    for (const auto& key : proof.keys->shared_keys())
+      values.push_back(key);
+  for (auto* text : {&outcome.error, &outcome.reply_error, &outcome.body})
+    redact(*text, values);
 }
 
 delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {

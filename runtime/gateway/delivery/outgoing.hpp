@@ -36,9 +36,10 @@ std::string build_delivery(const actors::delivery_request& request,
 /// Returns when the body of a 2xx answer to this request matters.
 actors::answer_use use_of_answer(const actors::delivery_request& request);
 
-/// Overwrites the credentials in the body of an answer that is an error,
-/// because dead letters and the list of failed events keep its beginning.
-void hide_credentials(const delivery_proof& proof, client_answer& answer,
+/// Overwrites the credentials in whatever a failed attempt quotes of its
+/// answer, because the status, dead letters and the list of failed events keep
+/// that.
+void hide_credentials(const delivery_proof& proof,
                       actors::delivery_outcome& outcome);
 
 /// What an answer means: status, `Retry-After` of 429 and 503, the body's first

@@ -19,6 +19,12 @@ namespace {
 /// A shorter value, such as a version, would hide parts of other words.
 constexpr size_t credential_bytes_min = 6;
 
+/// So many letters and digits of a secret in a row are no coincidence.
+constexpr size_t run_length = 8;
+
+/// Stands for any character that is neither a letter nor a digit of ASCII.
+constexpr char other_character = '\x7f';
+
 /// JSON in a string of JSON, in a URL: nobody escapes more often than this.
 constexpr int escape_layers_max = 3;
 
@@ -36,13 +42,17 @@ constexpr auto html_entities
                                                       {"&period;", '.'},
                                                       {"&num;", '#'}});
 
+bool is_letter_or_digit(char c) {
+  return ascii::is_digit(c) || ascii::lower(c) != ascii::upper(c);
+}
+
 /// One character, and how many bytes stand for it.
 struct escape {
   char meaning;
   size_t bytes;
 };
 
-/// Reads an ASCII code between a prefix and an ending.
+/// Reads a character's code between a prefix and an ending.
 /// @param digits their number, or 0 for any
 std::optional<escape> coded_escape(std::string_view text,
                                    std::string_view prefix, int base,
@@ -56,10 +66,11 @@ std::optional<escape> coded_escape(std::string_view text,
     std::from_chars(number.data(), number.data() + number.size(), code, base)
       .ptr
     - number.data());
-  if (size == 0 || (digits != 0 && size != digits) || code > 0x7f
+  if (size == 0 || (digits != 0 && size != digits)
       || !text.substr(prefix.size() + size).starts_with(ending))
     return {};
-  return escape{static_cast<char>(code), prefix.size() + size + ending.size()};
+  return escape{code > 0x7f ? other_character : static_cast<char>(code),
+                prefix.size() + size + ending.size()};
 }
 
 std::optional<escape> backslash_escape(std::string_view text) {
@@ -67,8 +78,7 @@ std::optional<escape> backslash_escape(std::string_view text) {
        {coded_escape(text, "\\u", 16, 4), coded_escape(text, "\\x", 16, 2)})
     if (found)
       return found;
-  if (text.size() < 2 || ascii::is_digit(text[1])
-      || ascii::lower(text[1]) != ascii::upper(text[1]))
+  if (text.size() < 2 || is_letter_or_digit(text[1]))
     return {};
   return escape{text[1], 2};
 }
@@ -81,6 +91,11 @@ std::optional<escape> html_escape(std::string_view text) {
   for (auto [name, meaning] : html_entities)
     if (text.starts_with(name))
       return escape{meaning, name.size()};
+  constexpr size_t name_bytes_max = 20;
+  if (auto end = text.substr(0, name_bytes_max).find(';');
+      end != text.npos
+      && std::ranges::all_of(text.substr(1, end - 1), is_letter_or_digit))
+    return escape{other_character, end + 1};
   return {};
 }
 
@@ -124,56 +139,94 @@ std::string folded(std::string_view text) {
   return out;
 }
 
-void overwrite(std::string& text, const resolved_text& view,
-               const std::vector<std::string>& credentials, int layers_left) {
-  auto searched = folded(view.characters);
-  for (const auto& credential : credentials)
-    for (auto at = searched.find(credential); at != searched.npos;
-         at = searched.find(credential, at + credential.size())) {
-      auto size = view.origins[at + credential.size()] - view.origins[at];
-      text.replace(view.origins[at], size, size, '*');
+/// Calls `use` with each run of letters and digits, and with its first and last
+/// position. Other characters are skipped, because escapes change only those.
+void each_run(std::string_view text, auto use) {
+  static_assert(run_length == sizeof(uint64_t));
+  std::array<size_t, run_length> positions{};
+  uint64_t run = 0;
+  for (size_t at = 0, seen = 0; at < text.size(); ++at) {
+    if (!is_letter_or_digit(text[at]))
+      continue;
+    run = run << 8U | static_cast<uint8_t>(ascii::lower(text[at]));
+    positions[seen++ % run_length] = at;
+    if (seen >= run_length)
+      use(run, positions[seen % run_length], at);
+  }
+}
+
+/// What a text must not have.
+struct wanted_texts {
+  std::vector<std::string> wholes;
+  std::vector<uint64_t> runs; ///< Sorted.
+
+  void add_secret(const std::string& secret) {
+    if (secret.size() < credential_bytes_min)
+      return;
+    std::string hex;
+    for (auto byte : secret)
+      ascii::append_hex(hex, static_cast<unsigned char>(byte));
+    wholes.push_back(folded(secret));
+    wholes.push_back(folded(to_base64(secret)));
+    // In a longer text, base64 depends on where the secret begins.
+    for (const auto& form :
+         {secret, hex, to_base64(secret), to_base64(secret.substr(1)),
+          to_base64(secret.substr(2))})
+      each_run(form,
+               [this](uint64_t run, size_t, size_t) { runs.push_back(run); });
+  }
+
+  void add_header_value(std::string_view value) {
+    auto last_word = value.substr(value.rfind(' ') + 1);
+    auto is_basic = value.starts_with("Basic ");
+    add_secret(std::string{last_word});
+    if (last_word != value && !is_basic && !value.starts_with("Bearer "))
+      add_secret(std::string{value});
+    // Some APIs take their key as the user's name.
+    if (auto login = is_basic ? from_base64(last_word) : std::nullopt) {
+      add_secret(login->substr(0, login->find(':')));
+      add_secret(login->substr(login->find(':') + 1));
     }
+  }
+};
+
+void overwrite(std::string& text, const resolved_text& view,
+               const wanted_texts& wanted, int layers_left) {
+  auto hide = [&](size_t first, size_t last) {
+    auto size = view.origins[last + 1] - view.origins[first];
+    text.replace(view.origins[first], size, size, '*');
+  };
+  auto searched = folded(view.characters);
+  for (const auto& whole : wanted.wholes)
+    for (auto at = searched.find(whole); at != searched.npos;
+         at = searched.find(whole, at + whole.size()))
+      hide(at, at + whole.size() - 1);
+  each_run(searched, [&](uint64_t run, size_t first, size_t last) {
+    if (std::ranges::binary_search(wanted.runs, run))
+      hide(first, last);
+  });
   if (layers_left == 0)
     return;
   for (auto mark : {'\\', '%', '&'})
     if (view.characters.find(mark) != std::string::npos)
       if (auto next = resolve_escapes(view, mark);
           next.characters.size() < view.characters.size())
-        overwrite(text, next, credentials, layers_left - 1);
-}
-
-std::vector<std::string> credentials_in(std::string_view value) {
-  auto last_word = value.substr(value.rfind(' ') + 1);
-  std::vector<std::string> parts{std::string{value}, std::string{last_word}};
-  if (auto login
-      = value.starts_with("Basic ") ? from_base64(last_word) : std::nullopt) {
-    // Some APIs take their key as the user's name.
-    parts.push_back(login->substr(0, login->find(':')));
-    parts.push_back(login->substr(login->find(':') + 1));
-  }
-  std::vector<std::string> found;
-  for (const auto& part : parts)
-    if (part.size() >= credential_bytes_min)
-      for (const auto& form : {part, to_base64(part)}) {
-        found.push_back(folded(form));
-        // Some leave out the padding.
-        if (auto end = form.find_last_not_of('=') + 1;
-            end < form.size() && end >= credential_bytes_min)
-          found.push_back(folded(form.substr(0, end)));
-      }
-  return found;
+        overwrite(text, next, wanted, layers_left - 1);
 }
 
 } // namespace
 
-void hide_credential(std::string& text, std::string_view value) {
-  auto credentials = credentials_in(value);
-  if (credentials.empty() || text.empty())
+void redact(std::string& text, const std::vector<std::string_view>& values) {
+  if (text.empty())
     return;
+  wanted_texts wanted;
+  for (auto value : values)
+    wanted.add_header_value(value);
+  std::ranges::sort(wanted.runs);
   resolved_text whole{text, std::vector<size_t>(text.size() + 1)};
   for (size_t i = 0; i < whole.origins.size(); ++i)
     whole.origins[i] = i;
-  overwrite(text, whole, credentials, escape_layers_max);
+  overwrite(text, whole, wanted, escape_layers_max);
 }
 
 } // namespace eventd::runtime

@@ -5,13 +5,15 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace eventd::runtime {
 
-/// Overwrites the credential of this header value wherever the text has it.
-/// Servers often quote a key that they refuse. It also finds the key in another
-/// case, in base64, and with the escapes of JSON, C, URLs and HTML, also nested
-/// ones. Pure.
-void hide_credential(std::string& text, std::string_view value);
+/// Overwrites the credentials of these header values wherever the text has
+/// them, or a longer part of them. Servers often quote a key that they refuse.
+/// It also finds a key in another case, in base64 or hex, and with the escapes
+/// of JSON, C, URLs and HTML, also nested ones. Pure.
+/// @param text a short one, because it is read up to 40 times
+void redact(std::string& text, const std::vector<std::string_view>& values);
 
 } // namespace eventd::runtime

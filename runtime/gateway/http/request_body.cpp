@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <algorithm>
+#include <memory>
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/write.hpp>
+#include <isa-l/igzip_lib.h>
 
 #include "runtime/gateway/http/http_session.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/try.hpp"
-#include <isa-l/igzip_lib.h>
-#include <memory>
 
 /// How a session reads a body: the limits come first, then `100 Continue`,
 /// then the bytes.

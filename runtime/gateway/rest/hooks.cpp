@@ -48,12 +48,12 @@ bool has_live_source(const actors::object_list& found) {
 actors::hook_request head_of(http_session& session) {
   actors::hook_request request;
   request.uuid = new_uuid();
-  request.is_probe = session.method() != "POST";
   request.headers.reserve(session.fields().size());
   for (auto [name, value] : session.fields())
-    request.headers.emplace_back(name, ascii::iequals(name, "content-type")
-                                         ? cloudevents::valid_media_type(value)
-                                         : value);
+    request.headers.emplace_back(name,
+                                 ascii::iequals(name, "content-type")
+                                   ? cloudevents::repaired_media_type(value)
+                                   : std::string{value});
   for (auto query = session.request().query; !query.empty();)
     if (auto value = take_word(query, '&'); take_word(value, '=') == "token")
       request.url_token = value;
@@ -95,9 +95,37 @@ ask_sources(http_session& session, const actors::hook_request& head,
   co_return answer;
 }
 
+/// Some senders check a URL before they use it. The source itself is not asked,
+/// because one of 0.13 would take the probe for a webhook.
+task<> answer_probe(http_session& session) {
+  for (const auto& source : sources_named_by(session)) {
+    if (!source.kind->takes_webhooks)
+      continue;
+    auto found = co_await session.bus().asks().ask(
+      session.shared().wiring.store, actors::atom::find_v, source);
+    if (!found)
+      co_return co_await session.fail_as_node(found.error());
+    if (!has_live_source(*found))
+      continue;
+    auto& out = session.begin(200);
+    // CloudEvents HTTP webhook 4.2: naming the origin grants it permission.
+    if (auto origin = session.header("webhook-request-origin");
+        !origin.empty()) {
+      add_header(out, "WebHook-Allowed-Origin", origin);
+      add_header(out, "WebHook-Allowed-Rate", "*");
+    }
+    add_header(out, "Content-Type", "text/plain; charset=utf-8");
+    co_return co_await session.finish("send webhooks here with POST\n");
+  }
+  co_await session.fail(
+    {ec::not_found, "there is no source here that takes webhooks"});
+}
+
 } // namespace
 
 task<> handle_hook(http_session& session) {
+  if (session.method() != "POST")
+    co_return co_await answer_probe(session);
   auto head = head_of(session);
   auto bytes_max = session.bounds().body_bytes_max;
   auto sent = co_await session.read_body(bytes_max);
@@ -122,12 +150,6 @@ task<> handle_hook(http_session& session) {
   auto& out = session.begin(static_cast<unsigned>(answer->status));
   for (const auto& [name, value] : answer->headers)
     add_header(out, name, value);
-  // CloudEvents HTTP webhook 4.2: naming the origin grants it permission.
-  if (auto origin = session.header("webhook-request-origin");
-      head.is_probe && answer->status == 200 && !origin.empty()) {
-    add_header(out, "WebHook-Allowed-Origin", origin);
-    add_header(out, "WebHook-Allowed-Rate", "*");
-  }
   // The message is plain text, because people read it in the sender's list of
   // deliveries.
   if (!answer->message.empty()

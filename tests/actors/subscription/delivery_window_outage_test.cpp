@@ -212,8 +212,12 @@ TEST_CASE("whatever happens, no event is lost and none overtakes its key",
 
 TEST_CASE("only events that a partner has refused make room for newer ones",
           "[actors][delivery_window]") {
-  auto [status, makes_room] = GENERATE(table<int32_t, bool>(
-    {{422, true}, {500, true}, {401, true}, {429, false}, {503, false}}));
+  auto [status, makes_room] = GENERATE(table<int32_t, bool>({{422, true},
+                                                             {500, true},
+                                                             {401, true},
+                                                             {429, false},
+                                                             {503, false},
+                                                             {520, false}}));
   auto spec = plain(32);
   spec.delivery.is_for_webhook = true;
   spec.delivery.retry = 33;
@@ -239,8 +243,8 @@ TEST_CASE("only events that a partner has refused make room for newer ones",
 
 TEST_CASE("a run of events that a partner finds invalid slows nothing down",
           "[actors][delivery_window]") {
-  auto [status, is_slowed]
-    = GENERATE(table<int32_t, bool>({{400, false}, {422, false}, {401, true}}));
+  auto [status, is_slowed] = GENERATE(table<int32_t, bool>(
+    {{400, false}, {403, false}, {404, false}, {401, true}, {500, true}}));
   auto spec = plain(8);
   spec.delivery.is_for_webhook = true;
   spec.delivery.retry = 33;

@@ -64,6 +64,9 @@ for (const [what, pieces] of Object.entries({
   'has broken chunks': ['HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nthanks a lot\r\n'],
   'lacks a space': ['HTTP/1.1 204\r\n\r\n'],
   'has bare line feeds': ['HTTP/1.1 100 Continue\n\nHTTP/1.1 20', '0 OK\nContent-Length: 2\n', '\nok'],
+  'has two lengths': ['HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 3\r\n\r\nok'],
+  'has a huge header': [`HTTP/1.1 200 OK\r\nSet-Cookie: ${'x'.repeat(70_000)}\r\n\r\n`],
+  'ends after its status line': ['HTTP/1.1 200 OK\r\n', null],
   'is half an event': cutEvent,
 })) {
   it(`counts a 2xx that ${what} as a delivery`, async (at) => {
@@ -125,7 +128,10 @@ it('finds an id by a plus as its space, unless an id has that plus', async (at) 
   for (const [typed, id] of [['a+b', 'a b'], ['c+d', 'c+d'], ['c%20d', 'c d']]) {
     has(await at.get(`channels/c/trace?id=${typed}&source=/test`), { event: { id } });
     has(await at.http('DELETE', `channels/c/scheduled?id=${typed}&source=/later`), { status: 200, body: { id } });
+    if (id === 'c+d')
+      has(await at.http('DELETE', `channels/c/scheduled?id=${typed}&source=/later`), { status: 404, body: { detail: /was cancelled/ } });
   }
+  has(await at.get(`channels/c/events?${new URLSearchParams({ from: '2020-01-01 00:00:00+00:00' })}`), ids.map((id) => ({ id })));
 });
 
 it('cuts a long tracestate, and keeps the trace of a later version', async (at) => {
@@ -141,7 +147,7 @@ it('cuts a long tracestate, and keeps the trace of a later version', async (at) 
 
 it('gets new events behind more refused ones than can be retried', async (at) => {
   await at.createChannel();
-  const partner = await serve(at.t, (request, response) => response.writeHead(request.headers['ce-type'] === 'good' ? 200 : 422).end());
+  const partner = await serve(at.t, (request, response) => response.writeHead(request.headers['ce-type'] === 'good' ? 200 : 404).end());
   await at.share(profile, { subscriber: { uri: partner.url }, delivery: { format: 'binary', backoffDelay: 'PT1H' } });
   for (const thousand of range(11))
     await at.publish(range(1000).map((i) => event(`${thousand}-${i}`)));

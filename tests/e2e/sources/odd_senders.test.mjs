@@ -46,10 +46,13 @@ it('reads other charsets, odd types and gzip', async (at) => {
     [Buffer.from(json(1), 'latin1'), { 'content-type': 'application/json; charset=ISO-8859-1' }],
     [Buffer.from(`\ufeff${json(2)}`, 'utf16le'), { 'content-type': 'json', 'content-encoding': 'identity' }],
     [Buffer.concat([gzipSync(json(3)), gzipSync(' '.repeat(200_000))]), { 'content-encoding': 'gzip' }],
+    ['id=4&type=paid&name=M%FCller', { 'content-type': 'application/x-www-form-urlencoded; a=b=c' }],
+    [Buffer.concat([Buffer.from('{"odd": "\xe9",', 'latin1'), Buffer.from(json(5).slice(1))]), { 'content-type': 'text/plain; x; a=b' }],
   ];
   for (const [body, headers] of ways)
     has(await send(at, body, { ...token, ...headers }), { status: 200 });
-  await at.holds('c', ['application/json', 'application/json; charset=ISO-8859-1', 'application/octet-stream', undefined]
+  await at.holds('c', ['application/json', 'application/json; charset=ISO-8859-1', 'application/octet-stream', undefined,
+    'application/x-www-form-urlencoded; a="b=c"', 'text/plain; a=b']
     .map((datacontenttype, id) => ({ id: `${id}`, type: 'paid', partitionkey: 'Müller', datacontenttype })));
   const whole = gzipSync(json(4));
   for (const [body, coding, status] of [[gzipSync(Buffer.alloc(2 ** 20 + 1)), 'gzip', 413], [json(4), 'gzip', 400],

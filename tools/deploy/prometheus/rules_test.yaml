@@ -375,8 +375,8 @@ tests:
     - exp_labels: {severity: warning, job: eventd, source: shop/bad, kind: WebhookSource}
       exp_annotations:
         summary: >-
-          WebhookSource shop/bad has refused all webhooks for an hour. See
-          refusedRequests in its status, and check the sender's secret.
+          WebhookSource shop/bad has refused all webhooks in the last hour. See
+          refusedRequests in its status, and check the secret.
 - interval: 1m
   input_series:
   - {series: 'eventd_objects_not_ready{job="eventd",instance="a",kind="KafkaChannel"}', values: 1x40}

@@ -270,8 +270,8 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: >-
-        {{ $labels.kind }} {{ $labels.source }} has refused all webhooks for an
-        hour. See refusedRequests in its status, and check the sender's secret.
+        {{ $labels.kind }} {{ $labels.source }} has refused all webhooks in the
+        last hour. See refusedRequests in its status, and check the secret.
   - alert: EventdObjectsNotReady
     expr: max by (job, kind) (eventd_objects_not_ready) > 0
     for: 10m
