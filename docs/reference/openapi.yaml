@@ -2047,6 +2047,8 @@ paths:
             text/plain:
               schema:
                 type: string
+        "404":
+          $ref: "#/components/responses/NotFound"
         default:
           $ref: "#/components/responses/Error"
     head:
@@ -2058,6 +2060,8 @@ paths:
       responses:
         "200":
           description: The source takes webhooks. Nothing is stored.
+        "404":
+          description: There is no such source.
         default:
           $ref: "#/components/responses/Error"
     options:
@@ -2073,6 +2077,8 @@ paths:
             text/plain:
               schema:
                 type: string
+        "404":
+          $ref: "#/components/responses/NotFound"
         default:
           $ref: "#/components/responses/Error"
     post:
@@ -2147,6 +2153,8 @@ paths:
             text/plain:
               schema:
                 type: string
+        "404":
+          $ref: "#/components/responses/NotFound"
         default:
           $ref: "#/components/responses/Error"
     head:
@@ -2158,6 +2166,8 @@ paths:
       responses:
         "200":
           description: The source takes webhooks. Nothing is stored.
+        "404":
+          description: There is no such source.
         default:
           $ref: "#/components/responses/Error"
     options:
@@ -2173,6 +2183,8 @@ paths:
             text/plain:
               schema:
                 type: string
+        "404":
+          $ref: "#/components/responses/NotFound"
         default:
           $ref: "#/components/responses/Error"
     post:

@@ -244,10 +244,8 @@ TEST_CASE_METHOD(world, "a connection that breaks is tried again",
   SECTION("not HTTP") {
     sink.set_script(at_first(1, {"nonsense\r\n\r\n", reply::then::close}));
   }
-  SECTION("half an answer") {
-    sink.set_script(
-      at_first(1, {"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf",
-                   reply::then::close}));
+  SECTION("half a status line") {
+    sink.set_script(at_first(1, {"HTTP/1.1 200", reply::then::close}));
   }
   follow(linear(3, "PT0.1S"));
   publish(delivery_channel, "1");

@@ -145,13 +145,12 @@ failure too_late_to(schedule_verb verb, const std::string& why) {
           "id"};
 }
 
+constexpr const char* cancelled_words = "\" was cancelled at ";
+
 failure was_cancelled(const std::string& id, int64_t at_ms) {
-  failure why{ec::not_found,
-              "the event with the id \"" + id + "\" was cancelled at "
-                + to_rfc3339(at_ms),
-              "id"};
-  why.reason = cancelled_reason;
-  return why;
+  return {ec::not_found,
+          "the event with the id \"" + id + cancelled_words + to_rfc3339(at_ms),
+          "id"};
 }
 
 /// Explains why no such delayed event is pending.
@@ -362,6 +361,11 @@ void add_scheduled_fate(boost::json::object& trace,
      {"detail", "it will be published to the channel at "
                   + to_rfc3339(listed.key.due_ms)
                   + ", and filters apply then"}});
+}
+
+bool is_unknown_event(const failure& why) {
+  return why == ec::not_found
+         && why.detail.find(cancelled_words) == std::string::npos;
 }
 
 } // namespace eventd::runtime

@@ -14,9 +14,6 @@
 /// Delayed events. `bus::publish_then` is where a protocol publishes them.
 namespace eventd::runtime {
 
-/// Tells an event that was cancelled from one that never existed.
-inline constexpr const char* cancelled_reason = "Cancelled";
-
 /// Returns true once a request's client has gone. That client may have repeated
 /// the request elsewhere and then undone it, so nothing is changed for it.
 using has_left_check = std::function<bool()>;
@@ -62,5 +59,8 @@ boost::json::object scheduled_trace(const std::string& channel,
 void add_scheduled_fate(boost::json::object& trace,
                         const actors::stored_object& follower,
                         const actors::listed_event& listed);
+
+/// Whether an event was not found, and not because it has been cancelled.
+bool is_unknown_event(const failure& why);
 
 } // namespace eventd::runtime

@@ -196,7 +196,7 @@ dispatcher::judge(const actors::delivery_request& request,
   if (answer) {
     auto outcome = outcome_of(**answer, options_.wall_ms());
     if (!request.secrets.empty())
-      hide_credentials(proof, outcome);
+      hide_credentials(proof, **answer, outcome);
     add_plain_answer(request, **answer, outcome);
     return unless_out_of_room(request, std::move(outcome));
   }

@@ -19,6 +19,7 @@
 #include "runtime/base/net/retry_after.hpp"
 #include "runtime/gateway/delivery/redaction.hpp"
 #include "runtime/gateway/delivery/secret_headers.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
 
@@ -235,7 +236,8 @@ actors::answer_use use_of_answer(const delivery_request& request) {
   return is_direct ? request.uses_answer : actors::answer_use::always;
 }
 
-void hide_credentials(const delivery_proof& proof, delivery_outcome& outcome) {
+void hide_credentials(const delivery_proof& proof, client_answer& answer,
+                      delivery_outcome& outcome) {
   if (outcome.status / 100 == 2 && outcome.reply_error.empty())
     return;
   std::vector<std::string_view> values{proof.token};
@@ -245,8 +247,13 @@ void hide_credentials(const delivery_proof& proof, delivery_outcome& outcome) {
   if (proof.keys)
     for (const auto& key : proof.keys->shared_keys())
       values.push_back(key);
+  // The last cut comes afterwards, because it could leave a bit of a secret.
+  constexpr auto kept_bytes = limits::error_data_bytes_max;
+  if (!answer.body_dropped)
+    outcome.body = actors::start_and_end(answer.content.body(), 2 * kept_bytes);
   for (auto* text : {&outcome.error, &outcome.reply_error, &outcome.body})
     redact(*text, values);
+  outcome.body = actors::start_and_end(outcome.body, kept_bytes);
 }
 
 delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {

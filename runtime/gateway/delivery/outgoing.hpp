@@ -39,7 +39,7 @@ actors::answer_use use_of_answer(const actors::delivery_request& request);
 /// Overwrites the credentials in whatever a failed attempt quotes of its
 /// answer, because the status, dead letters and the list of failed events keep
 /// that.
-void hide_credentials(const delivery_proof& proof,
+void hide_credentials(const delivery_proof& proof, client_answer& answer,
                       actors::delivery_outcome& outcome);
 
 /// What an answer means: status, `Retry-After` of 429 and 503, the body's first

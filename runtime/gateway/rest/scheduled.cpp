@@ -137,8 +137,7 @@ task<> handle_scheduled_event(http_session& session) {
                                            : schedule_verb::get;
   auto event = co_await act_on_named(session, verb, session.request().query);
   if (auto spaced = with_plus_as_space(session.request().query);
-      spaced && !event && event.error() == ec::not_found
-      && event.error().reason != cancelled_reason)
+      spaced && !event && is_unknown_event(event.error()))
     event = co_await act_on_named(session, verb, *spaced);
   if (!event)
     co_return co_await session.fail(event.error());

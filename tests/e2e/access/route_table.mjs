@@ -41,6 +41,7 @@ export const table = [
   ['OPTIONS /npm/inmemorychannels/m', 200, 'edit', 'create channels/events m'],
   ['POST /npm/missing', 404, 'edit', 'create channels/events missing', event(1)],
   ['POST /npm/githubsources/missing', 404, 'anybody', [], {}],
+  ...['GET', 'HEAD', 'OPTIONS'].map((method) => [`${method} /npm/githubsources/missing`, 404, 'anybody', []]),
   // Only the token of a K_SINK counts there. workloads/service_access.test.mjs tries it, and the hosts of Services.
   ['POST /v1/sink', 403, 'anybody', [], event(1)],
   [`GET ${v1}/channels/c/events`, 200, 'view', 'get channels/events c'],

@@ -301,6 +301,10 @@ async function receiveWebhooks(scene) {
   await Promise.all(['WebhookSource', 'GitHubSource'].map((kind) => at.becomes(kind, 's', ready)));
   await at.withToken('open').expect(200, 'receiveWebhook', { body: {} });
   const sender = at.withToken('');
+  for (const operation of ['probe', 'probeHeadOf', 'validate'].flatMap((x) => [`${x}WebhookSource`, `${x}GitHubSource`])) {
+    await sender.expect(200, operation);
+    await sender.expect(404, operation, { name: 'missing' });
+  }
   await sender.expect(401, 'receiveWebhook', { body: {} });
   await sender.expect(404, 'receiveWebhook', { name: 'missing', body: {} });
   const body = { repository: { full_name: 'octo/shop' } };

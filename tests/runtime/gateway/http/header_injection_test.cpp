@@ -287,9 +287,11 @@ TEST_CASE_METHOD(sink_fixture,
   reply.leg = actors::delivery_leg::reply;
   reply.headers = folded.headers;
   CHECK(is_clean(text_of(reply)));
+  // A bare line feed ends a line (RFC 9112, section 2.2).
+  CHECK(answered("X-Request-Id: a\nX-Evil: 1\r\nContent-Length: 0\r\n").headers
+        == actors::header_list{{"X-Request-Id", "a"}});
   for (const char* evil :
-       {"X-Request-Id: a\nX-Evil: 1\r\n", "X-Request-Id: a\rX-Evil: 1\r\n",
-        "X-Request-Id: a\001b\r\n"}) {
+       {"X-Request-Id: a\rX-Evil: 1\r\n", "X-Request-Id: a\001b\r\n"}) {
     auto out = answered(std::string{evil} + "Content-Length: 0\r\n");
     CHECK(out.status == 0); // It is no answer, and tried again.
     CHECK(out.headers.empty());
