@@ -74,7 +74,7 @@ export class Contract {
       ?? (commonErrors.includes(status) ? responses.default : undefined));
     assert.ok(response, `${what} is not documented: ${bytes}`);
     this.#checkHeaders(response, headers, what);
-    if (headers['content-type'] || bytes?.length > 0)
+    if ((headers['content-type'] && operation.method !== 'HEAD') || bytes?.length > 0)
       this.#checkBody(response, headers['content-type']?.split(';')[0], bytes, what);
     if (status >= 300)
       return;
