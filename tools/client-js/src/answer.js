@@ -6,6 +6,7 @@
 /** @import { Message } from './messages.js' */
 /** @import { JoinOptions } from '../types.js' */
 import { failureOf, handlerError, noGenerator } from './messages.js';
+import { newTimer, onAbort } from './waiting.js';
 
 // eventd cancels a call at its deadline, but not if the group has moved to
 // another node meanwhile. So the member does it itself, this much later.
@@ -36,18 +37,18 @@ function handlerOf({ methods = {}, onCall }, method) {
 export async function answer(stream, options, message, stop) {
   const { op, sid, call, deadline, data, ...facts } = message;
   const { signal } = stop;
-  let timer = 0;
+  const setTimer = newTimer();
   let isOpen = true;
   const wait = (/** @type {number} */ ms) => {
-    clearTimeout(timer);
+    setTimer();
     if (isOpen && ms)
-      timer = setTimeout(() => stop.abort(), ms + lateMs);
+      setTimer(() => stop.abort(), ms + lateMs);
   };
   const end = () => {
     isOpen = false;
-    clearTimeout(timer);
+    setTimer();
   };
-  signal.addEventListener('abort', end);
+  onAbort(signal, end);
   /** @type {(op: string, data: unknown, status?: number) => void} */
   const send = (op, data, status) => {
     if (!signal.aborted)

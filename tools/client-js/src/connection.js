@@ -6,7 +6,8 @@
 /** @import { Message } from './messages.js' */
 /** @import { Options } from '../types.js' */
 import { parse, stringify } from './json.js';
-import { problem } from './messages.js';
+import { mistake, problem } from './messages.js';
+import { newTimer, onAbort } from './waiting.js';
 
 const helloMsMax = 5000;
 export const closeMsMax = 1000;
@@ -25,17 +26,17 @@ export const now = () => performance.now();
  */
 export const sleep = (ms, signal) => new Promise((resolve) => {
   const wake = () => {
-    signal?.removeEventListener('abort', wake);
+    unlisten();
     resolve(clearTimeout(timer));
   };
   const timer = setTimeout(wake, signal?.aborted ? 0 : ms);
-  signal?.addEventListener('abort', wake);
+  const unlisten = onAbort(signal, wake);
 });
 
 /** @param {string} text */
 export function sessionUrl(text) {
   if (!/^(http|ws)s?:\/\//.test(text))
-    throw new TypeError(`${text} is not an http, https, ws or wss URL`);
+    throw mistake(`${text} is not an http, https, ws or wss URL`);
   const url = new URL(text.replace(/^http/, 'ws'));
   url.pathname = url.pathname.replace(/(\/v1\/ws)?\/?$/, '/v1/ws');
   url.hash = '';
@@ -78,7 +79,7 @@ export class Connection {
   /** Counts the finished attempts to connect. */
   #turn = 0;
   #failures = 0;
-  #timer = 0;
+  #setTimer = newTimer();
   #heardAt = 0;
   /** How long the next attempt may take. */
   #helloMs = helloMsMax;
@@ -99,7 +100,7 @@ export class Connection {
     this.#onStatus = onStatus;
     this.pauseMs = pauseMs.bind(null, options);
     if (!this.#Socket)
-      throw new TypeError('pass the option WebSocket, from the package ws');
+      throw mistake('pass the option WebSocket, from the package ws');
     this.#dial();
   }
 
@@ -134,7 +135,7 @@ export class Connection {
     if (code === 1000)
       this.#retire();
     ++this.#turn;
-    clearTimeout(this.#timer);
+    this.#setTimer();
     return new Promise((resolve) => {
       if (!socket || socket.readyState === socket.CLOSED)
         return resolve();
@@ -186,7 +187,7 @@ export class Connection {
       if (this.#hello && now() - began > steadyMs)
         this.#failures = 0;
       this.close(4008); // With 1000, its members would leave their groups.
-      this.#after(this.pauseMs(this.#failures++), () => this.#dial());
+      this.#setTimer(() => this.#dial(), this.pauseMs(this.#failures++));
       this.#onStatus(false, url, cause?.message ?? cause?.reason);
     };
     /** @param {string[]} protocols */
@@ -201,7 +202,7 @@ export class Connection {
         this.#heardAt = now();
         if (!message || !this.#hello)
           return drop();
-        this.#after(2 * this.#hello.pingMs, drop);
+        this.#setTimer(drop, 2 * this.#hello.pingMs);
         if (message === this.#hello)
           this.#onStatus(true, url);
         else
@@ -214,7 +215,7 @@ export class Connection {
       open();
     // The user's token function may have closed the client.
     if (turn === this.#turn)
-      this.#after(this.#helloMs, drop);
+      this.#setTimer(drop, this.#helloMs);
     this.#helloMs = helloMsMax;
   }
 
@@ -232,11 +233,5 @@ export class Connection {
     } catch {
       // The other side is not an eventd.
     }
-  }
-
-  /** @type {(ms: number, action: () => void) => void} */
-  #after(ms, action) {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(action, ms);
   }
 }

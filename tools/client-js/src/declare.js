@@ -6,7 +6,7 @@
 /** @import { Message } from './messages.js' */
 /** @import { Session } from './session.js' */
 /** @import { DeclareOptions } from '../types.js' */
-import { EventdError, problem } from './messages.js';
+import { EventdError, checked, mistake, problem } from './messages.js';
 import { partsOf, pathOf } from './nodes.js';
 import { repeat } from './repeat.js';
 
@@ -25,7 +25,7 @@ const contains = (found, wanted) => wanted instanceof Object
 function nameIn(namespace, name) {
   const [first, own, more] = partsOf(name);
   if (first !== namespace || !own || more !== undefined)
-    throw new TypeError(`"${name}" must be ${namespace}/NAME`);
+    throw mistake(`"${name}" must be ${namespace}/NAME`);
   return own;
 }
 
@@ -43,12 +43,7 @@ function objectsOf(session, namespace, options) {
       body: JSON.stringify(object) }, options);
   return {
     /** @returns {Promise<Message[]>} */
-    async subscriptions() {
-      const { json, error } = await ask(['subscriptions']);
-      if (error)
-        throw new EventdError(error);
-      return json.items;
-    },
+    subscriptions: async () => checked(await ask(['subscriptions'])).json.items,
     /** @param {string} kind @param {Message} metadata */
     async create(kind, metadata, spec = {}) {
       const all = `${kind.toLowerCase()}s`;
@@ -73,7 +68,7 @@ export async function declare(session, channel, group, options = {}) {
     ...unknown } = settings;
   const [wrong] = Object.keys(group ? unknown : settings);
   if (wrong)
-    throw new TypeError(`${wrong} ${group ? 'is no option' : 'needs a group'}`);
+    throw mistake(`${wrong} ${group ? 'is no option' : 'needs a group'}`);
   const [namespace] = partsOf(channel);
   const from = nameIn(namespace, channel);
   const [to, sink] = [group, deadLetter]

@@ -5,6 +5,7 @@
 
 /** @import { Stream } from './stream.js' */
 import { problem } from './messages.js';
+import { checkTimeout } from './request.js';
 
 // The request can get lost in a failover, and it is harmless to repeat.
 const repeatMs = 1000;
@@ -48,9 +49,7 @@ export function trackDrain(opening, resign) {
   return {
     /** @type {(x: Stream, limits?: { timeoutMs?: number }) => Promise<void>} */
     async drain(stream, { timeoutMs = 30_000 } = {}) {
-      if (!Number.isFinite(timeoutMs) || timeoutMs < 1
-          || timeoutMs > timeoutMsMax)
-        throw new TypeError(`timeoutMs must be from 1 to ${timeoutMsMax}`);
+      checkTimeout(timeoutMs, timeoutMsMax);
       if (!('lease' in opening)) // It has not joined yet.
         stream.handle.close();
       return drained ??= stream.hasEnded ? undefined : begin(stream, timeoutMs);

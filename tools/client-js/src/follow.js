@@ -7,14 +7,14 @@
 /** @import { Kind } from './stream.js' */
 /** @import { Session } from './session.js' */
 /** @import { SubscribeOptions, WatchOptions } from '../types.js' */
-import { noGenerator, problem } from './messages.js';
+import { mistake, noGenerator, problem } from './messages.js';
 import { omissionsOf } from './omissions.js';
 import { Stream } from './stream.js';
 
 /** @param {unknown} handler */
 function checkHandler(handler) {
   if (typeof handler !== 'function')
-    throw new TypeError('the handler must be a function');
+    throw mistake('the handler must be a function');
   noGenerator(handler);
 }
 
@@ -72,9 +72,9 @@ export function subscribe(session, channel, onEvent, options = {}) {
   const { credit = 64, onGap = reportGap, onEnd, recover, ...fields } = options;
   checkHandler(onEvent);
   if (fields.from === '')
-    throw new TypeError('from must not be empty');
+    throw mistake('from must not be empty');
   if (!Number.isInteger(credit) || credit < 1)
-    throw new TypeError('credit must be a whole number above 0');
+    throw mistake('credit must be a whole number above 0');
   // One for each partition: `EPOCH:OFFSET`, `earliest`, or empty for `from`.
   const places = String(recover ?? '').split(',');
   /** @type {import('../types.js').Stream[]} Empty with a single partition. */

@@ -9,6 +9,7 @@
 
 import { Connection, now } from './connection.js';
 import { Request } from './request.js';
+import { newTimer } from './waiting.js';
 
 /**
  * @param {import('./session.js').Session} session
@@ -17,8 +18,8 @@ import { Request } from './request.js';
 export function trackHold(session, onHold) {
   let told = 0;
   let sureUntil = 0;
-  let doubtTimer = 0;
-  let beatTimer = 0;
+  const setDoubtTimer = newTimer();
+  const setBeatTimer = newTimer();
   let grants = 0;
   let hasResigned = false;
   const tell = (fence = 0) => {
@@ -32,8 +33,7 @@ export function trackHold(session, onHold) {
     if (hasResigned || now() >= until)
       return;
     sureUntil = until;
-    clearTimeout(doubtTimer);
-    doubtTimer = setTimeout(tell, until - now());
+    setDoubtTimer(tell, until - now());
     tell(fence);
   };
   /** @type {(fence: number, sid: number, leaseMs: number) => Promise<void>} */
@@ -44,7 +44,7 @@ export function trackHold(session, onHold) {
       { timeoutMs: Math.min(leaseMs / 2, 30_000) }).answer.catch((x) => x);
     if (grant !== grants)
       return;
-    beatTimer = setTimeout(beat, leaseMs / 4, fence, sid, leaseMs);
+    setBeatTimer(() => beat(fence, sid, leaseMs), leaseMs / 4);
     if (status > 502 && session.link instanceof Connection)
       session.link.move(leaseMs);
     if (!status)
@@ -62,8 +62,8 @@ export function trackHold(session, onHold) {
     /** Records the granted fence, or 0. Without a sid, it stops asking. */
     grant(fence = 0, sid = 0, leaseMs = 0) {
       ++grants;
-      clearTimeout(beatTimer);
-      clearTimeout(doubtTimer);
+      setBeatTimer();
+      setDoubtTimer();
       if (sid)
         beat(fence, sid, leaseMs);
       tell();

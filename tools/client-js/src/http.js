@@ -8,14 +8,14 @@
 /** @import { Outcome } from './nodes.js' */
 import { now, pauseMs } from './connection.js';
 import { stringify } from './json.js';
-import { base64Of } from './messages.js';
+import { base64Of, mistake } from './messages.js';
 import { Nodes, groupPath, partsOf, pathOf } from './nodes.js';
 import { Poller } from './poller.js';
 
 /** @param {Message} message */
 function callPath({ op, id, group, data, member, holder, all, ...fields }) {
   if ([member, holder, all].filter(Boolean).length > 1)
-    throw new TypeError('a call goes to a member, the holder or all');
+    throw mistake('a call goes to a member, the holder or all');
   const query = new URLSearchParams();
   for (const [name, x] of Object.entries(fields))
     if ((x ?? false) !== false)
@@ -38,7 +38,7 @@ async function resultOf({ headers, body, json }) {
 }
 
 /** @type {(outcome: Outcome) => Message} */
-function publishedOf({ headers }) {
+export function publishedOf({ headers }) {
   const [offset, count, duplicates, due, replaced]
     = ['offset', 'count', 'duplicates', 'deliver-at', 'replaced']
       .map((x) => headers?.get(`eventd-${x}`));
@@ -48,9 +48,12 @@ function publishedOf({ headers }) {
     count: Number(count), duplicates: Number(duplicates) };
 }
 
+export const batchHeaders
+  = { 'content-type': 'application/cloudevents-batch+json' };
+
 /** @type {(message: Message) => Record<string, string>} */
 const headersOf = ({ deliverAt, delayMs, replace }) => ({
-  'content-type': 'application/cloudevents-batch+json',
+  ...batchHeaders,
   ...replace && { 'eventd-replace': 'true' },
   ...deliverAt !== undefined
     && { 'eventd-deliver-at': new Date(deliverAt).toISOString() },
@@ -102,7 +105,7 @@ export class HttpLink {
       this.#pollers.set(sid, poller);
       poller.run().then(() => this.#pollers.delete(sid));
     } else if (op === 'subscribe' || op === 'watch') {
-      throw new TypeError(`${op} needs a client without the option poll`);
+      throw mistake(`${op} needs a client without the option poll`);
     } else {
       this.#pollers.get(sid)?.send(message);
     }

@@ -6,7 +6,9 @@
 /** @import { Message } from './messages.js' */
 /** @import { Session } from './session.js' */
 /** @import { PublishOptions, RequestOptions } from '../types.js' */
-import { EventdError, ownSource, problem } from './messages.js';
+import {
+  EventdError, checked, mistake, outcomeUnknown, ownSource, problem,
+} from './messages.js';
 import { channelPath } from './nodes.js';
 import { repeat } from './repeat.js';
 
@@ -17,9 +19,9 @@ import { repeat } from './repeat.js';
 export function whenOf({ deliverAt, delayMs } = {}) {
   if (delayMs !== undefined) {
     if (deliverAt !== undefined)
-      throw new TypeError('give deliverAt or delayMs, not both');
+      throw mistake('give deliverAt or delayMs, not both');
     if (!Number.isFinite(delayMs))
-      throw new TypeError('delayMs must be a number');
+      throw mistake('delayMs must be a number');
     return { delayMs: Math.max(Math.ceil(delayMs), 0) };
   }
   if (deliverAt === undefined)
@@ -29,7 +31,7 @@ export function whenOf({ deliverAt, delayMs } = {}) {
     && !/^[-\d]{10}[T ][\d:.]+(Z|[+-]\d\d:\d\d)$/i.test(deliverAt)
     ? NaN : new Date(deliverAt ?? NaN).getTime();
   if (Number.isNaN(ms))
-    throw new TypeError('deliverAt must be a valid time with a zone');
+    throw mistake('deliverAt must be a valid time with a zone');
   // Date drops what is below a millisecond, which would make the event early.
   const isCut = typeof deliverAt === 'number' ? deliverAt > ms
     : /\.\d{3}0*[1-9]/.test(`${deliverAt}`);
@@ -62,10 +64,8 @@ const withTime = (item) => ({ ...item, deliverAt: Date.parse(item.deliverAt) });
 export async function* scheduled(session, channel, options) {
   for (let query = {}; query;) {
     const path = channelPath(channel, 'scheduled', query);
-    const { json, error }
-      = await repeat(session, path, { method: 'GET', needs: 'items' }, options);
-    if (error)
-      throw new EventdError(error);
+    const { json } = checked(
+      await repeat(session, path, { method: 'GET', needs: 'items' }, options));
     yield* json.items.map(withTime);
     if (JSON.stringify(json.next) === JSON.stringify(query))
       throw problem(502, 'invalid_answer', 'the next page is the same');
@@ -89,7 +89,7 @@ const doesNotWait = (x) => x.field === 'id' && [404, 409].includes(x.status)
 export async function about(session, method, route, channel, event, options) {
   const { id, source = ownSource } = event;
   if (typeof id !== 'string')
-    throw new TypeError('name the event with an object that has its id');
+    throw mistake('name the event with an object that has its id');
   const path = channelPath(channel, `scheduled${route}`, { id, source });
   // A second "send now" could fire the next timer with this id.
   const request = { method, needs: 'deliverAt', once: method === 'POST' };
@@ -98,7 +98,7 @@ export async function about(session, method, route, channel, event, options) {
   if (error && !doesNotWait(error))
     throw new EventdError(error);
   if (error?.status === 404 && isRepeat && method !== 'GET') {
-    throw problem(504, 'outcome-unknown', 'no such event waits now, but an '
+    throw outcomeUnknown('no such event waits now, but an '
       + 'attempt without an answer may have removed it');
   }
   return json && withTime(json);

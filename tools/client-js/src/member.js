@@ -10,7 +10,7 @@ import { answer } from './answer.js';
 import { Deliveries } from './deliveries.js';
 import { trackDrain } from './drain.js';
 import { trackHold } from './hold.js';
-import { noGenerator, plain } from './messages.js';
+import { mistake, noGenerator, plain } from './messages.js';
 import { Stream } from './stream.js';
 
 // What eventd takes for `credit` and `calls` if they are missing.
@@ -22,19 +22,19 @@ function check(options) {
     = options;
   // eventd refuses other wrong options, but JSON would drop a function.
   if ([options, ...Object.values(fields)].some((x) => typeof x === 'function'))
-    throw new TypeError('join takes { onEvent, onCall, onHold, onEnd }');
+    throw mistake('join takes { onEvent, onCall, onHold, onEnd }');
   for (const [name, table] of Object.entries({ methods, events })) {
     const handlers = Object.values(table ?? {}).map(noGenerator);
     if (table && (!handlers.length
         || handlers.some((x) => typeof x !== 'function')))
-      throw new TypeError(`${name} must be a plain object of functions`);
+      throw mistake(`${name} must be a plain object of functions`);
   }
   [onEvent, onCall, onHold, onEnd].forEach(noGenerator);
   if (fields.will?.event)
     Object.assign(fields,
       { will: { ...fields.will, event: plain(fields.will.event) } });
   if ('poll' in fields)
-    throw new TypeError('poll is an option of connect, not of join');
+    throw mistake('poll is an option of connect, not of join');
   return { ...fields, ...!onEvent && !events && { credit: 0 },
     ...!onCall && !methods && { calls: 0 } };
 }

@@ -10,13 +10,15 @@ export class EventdError extends Error {
 
   /** @param {Message} problem */
   constructor({
-    type, status, detail, field, message, member, code, memberStatus,
+    type, status, detail, field, message, member, code, memberStatus, offset,
   }) {
     super(message ?? detail);
     this.type = type.split('/').pop();
     this.status = status;
     if (field)
       this.field = field;
+    if (offset)
+      this.offset = Number(offset);
     if (member)
       Object.assign(this, { member, code, memberStatus });
   }
@@ -25,6 +27,23 @@ export class EventdError extends Error {
 /** @type {(status: number, type: string, detail: string) => EventdError} */
 export const problem = (status, type, detail) =>
   new EventdError({ status, type, detail });
+
+/** @param {string} detail */
+export const outcomeUnknown = (detail) =>
+  problem(504, 'outcome-unknown', detail);
+
+/** Returns the error for a wrong argument. @param {string} text */
+export const mistake = (text) => new TypeError(text);
+
+/**
+ * Returns the outcome of an HTTP request, or throws its error.
+ * @type {<T extends { error?: Message }>(outcome: T) => T}
+ */
+export function checked(outcome) {
+  if (outcome.error)
+    throw new EventdError(outcome.error);
+  return outcome;
+}
 
 /**
  * Describes what a handler has thrown. Many errors have the `status` of some
@@ -67,7 +86,7 @@ export const newId = () => random() + random();
  */
 export function noGenerator(x) {
   if (/Generator/.test(x?.[Symbol.toStringTag]))
-    throw new TypeError('a handler cannot be a generator');
+    throw mistake('a handler cannot be a generator');
   return x;
 }
 

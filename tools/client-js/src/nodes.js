@@ -8,6 +8,8 @@
 /** @import { Options } from '../types.js' */
 import { now, sessionUrl, silentMs, tokenOf } from './connection.js';
 import { parse } from './json.js';
+import { mistake } from './messages.js';
+import { newTimer, onAbort } from './waiting.js';
 
 // For so long, the other nodes are preferred to one that was silent.
 const avoidMs = 30_000;
@@ -36,14 +38,14 @@ const failure = (detail, isUnsent) => ({
 export const pathOf = (...names) => names.map((name) => {
   // A URL cannot hold these, not even escaped.
   if (/^\.{0,2}$/.test(`${name}`))
-    throw new TypeError(`"${name}" is not a valid name`);
+    throw mistake(`"${name}" is not a valid name`);
   return `/${encodeURIComponent(`${name}`)}`;
 }).join('');
 
 /** Splits `namespace/name`. @param {string} name */
 export function partsOf(name) {
   if (typeof name !== 'string')
-    throw new TypeError('the name of a channel or group must be a string');
+    throw mistake('the name of a channel or group must be a string');
   return name.includes('/') ? name.split('/') : ['default', name];
 }
 
@@ -136,12 +138,9 @@ export class Nodes {
     const began = now();
     const stop = new AbortController();
     const abort = () => stop.abort();
-    let timer = 0;
-    const wait = (ms = silenceMs) => {
-      clearTimeout(timer);
-      timer = ms ? setTimeout(abort, ms) : 0;
-    };
-    signal.addEventListener('abort', abort);
+    const setTimer = newTimer();
+    const wait = (ms = silenceMs) => ms ? setTimer(abort, ms) : setTimer();
+    const unlisten = onAbort(signal, abort);
     let outcome;
     let headers;
     try {
@@ -164,8 +163,8 @@ export class Nodes {
       outcome = failure(message || `${code ?? error}`,
         !headers || syscall === 'connect' || unsent.test(code));
     }
-    clearTimeout(timer);
-    signal.removeEventListener('abort', abort);
+    setTimer();
+    unlisten();
     if (outcome.isUnsent)
       this.#token = undefined;
     if (headers && stop.signal.aborted

@@ -12,6 +12,7 @@ import { stringify } from './json.js';
 import { newId } from './messages.js';
 import { groupPath } from './nodes.js';
 import { Outbox } from './outbox.js';
+import { newTimer } from './waiting.js';
 
 const joinMsMax = 5000;
 
@@ -49,7 +50,7 @@ export class Poller {
   #lease = '';
   /** How long a take waits, and how much later its answer may be. */
   #quarterMs;
-  #cutOffTimer = 0;
+  #setCutOffTimer = newTimer();
   #isDraining = false;
   #isLeaving = false;
   #stop = new AbortController();
@@ -88,7 +89,7 @@ export class Poller {
       body: this.#settings, needs: 'lease', silenceMs: joinMsMax }]);
     const joined = await this.#joining;
     const error = joined.error ?? await this.#poll(joined.json.lease);
-    clearTimeout(this.#cutOffTimer);
+    this.#setCutOffTimer();
     if (this.#isLeaving)
       return this.#leaving;
     this.#stop.abort();
@@ -149,9 +150,7 @@ export class Poller {
         return error;
       isFirst = false;
       after = json.cursor;
-      clearTimeout(this.#cutOffTimer);
-      this.#cutOffTimer
-        = setTimeout(() => this.#tell({ op: 'cut-off' }), leaseMs);
+      this.#setCutOffTimer(() => this.#tell({ op: 'cut-off' }), leaseMs);
       const fence = json.holder === member ? json.fence : 0;
       this.#tell({ op: 'polled', fence, sentAt });
       // The answer may have waited for us while the process was paused.

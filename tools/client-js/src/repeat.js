@@ -6,8 +6,9 @@
 /** @import { Session } from './session.js' */
 /** @import { RequestOptions } from '../types.js' */
 import { now, silentMs, sleep } from './connection.js';
-import { problem } from './messages.js';
+import { outcomeUnknown, problem } from './messages.js';
 import { timeoutOf } from './request.js';
+import { onAbort } from './waiting.js';
 
 /**
  * After a 401, the token function may have a newer token.
@@ -21,18 +22,18 @@ const mayPass = (status, failures) =>
  * `isRepeat` says that an earlier attempt may have been carried out.
  * @param {Session} session
  * @param {string} path
- * @param {{ method: string, needs: string, body?: string, once?: boolean }}
- *   request With `once`, no such attempt is repeated.
+ * @param {{ method?: string, needs?: string, body?: string, more?: object,
+ *   once?: boolean }} request With `once`, no such attempt is repeated.
  * @param {RequestOptions} options
  */
 export async function repeat(session, path, request, options = {}) {
   const end = now() + timeoutOf(options, 30_000);
   const stop = new AbortController();
   const { signal } = stop;
-  const abort = () => stop.abort(options.signal?.reason);
   const id = session.admit().add(
     { start() {}, take() {}, lose() {}, end: (why) => stop.abort(why) });
-  options.signal?.addEventListener('abort', abort);
+  const unlisten
+    = onAbort(options.signal, () => stop.abort(options.signal?.reason));
   try {
     for (let failures = 0, isRepeat = false; ; ++failures) {
       const { json, headers, error, isUnsent } = await session.nodes.ask(path, {
@@ -45,13 +46,13 @@ export async function repeat(session, path, request, options = {}) {
       const pauseMs = session.link.pauseMs(failures);
       if (now() + pauseMs >= end || isRepeat && request.once) {
         if (isRepeat && request.method !== 'GET')
-          throw problem(504, 'outcome-unknown', error.detail);
+          throw outcomeUnknown(error.detail);
         throw problem(503, 'unreachable', error.detail);
       }
       await sleep(pauseMs, signal);
     }
   } finally {
     session.remove(id);
-    options.signal?.removeEventListener('abort', abort);
+    unlisten();
   }
 }

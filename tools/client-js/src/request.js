@@ -5,10 +5,17 @@
 
 /** @import { Message } from './messages.js' */
 import { Connection, now } from './connection.js';
-import { EventdError, problem } from './messages.js';
+import { EventdError, mistake, outcomeUnknown, problem } from './messages.js';
+import { newTimer, onAbort } from './waiting.js';
 
 // eventd's own timeout error has more details, so give it time to arrive.
 const graceMs = 2000;
+
+/** @type {(ms: number, msMax: number) => void} */
+export function checkTimeout(ms, msMax) {
+  if (!Number.isFinite(ms) || ms < 1 || ms > msMax)
+    throw mistake(`timeoutMs must be from 1 to ${msMax}`);
+}
 
 /**
  * Checks the options of a request, and returns its timeout.
@@ -17,8 +24,7 @@ const graceMs = 2000;
  */
 export function timeoutOf({ timeoutMs, signal }, usualMs) {
   const ms = timeoutMs ?? usualMs;
-  if (!Number.isFinite(ms) || ms < 1 || ms > 300_000)
-    throw new TypeError('timeoutMs must be from 1 to 300000');
+  checkTimeout(ms, 300_000);
   signal?.throwIfAborted();
   return ms;
 }
@@ -35,8 +41,8 @@ export class Request {
   #sentAt = 0;
   #failures = 0;
   #why = 'no connection to eventd';
-  #timer = 0;
-  #abort = () => this.end(this.#options.signal?.reason);
+  #setTimer = newTimer();
+  #unlisten;
   /** @type {(outcome: unknown) => void} */
   #resolve = () => {};
   /** @type {Promise<any>} */
@@ -53,7 +59,8 @@ export class Request {
     this.#options = options;
     this.#isCall = message.op === 'call';
     const ms = timeoutOf(options, this.#isCall ? 5000 : 30_000);
-    options.signal?.addEventListener('abort', this.#abort);
+    const { signal } = options;
+    this.#unlisten = onAbort(signal, () => this.end(signal?.reason));
     this.#id = session.add(this);
     this.#timeoutMs = ms;
     this.#wait(ms);
@@ -85,8 +92,7 @@ export class Request {
     } else if (op === 'unsent') {
       this.#isSent = false;
       this.#why = answer.detail;
-      clearTimeout(this.#timer);
-      this.#timer = setTimeout(() => this.start(), Math.min(
+      this.#setTimer(() => this.start(), Math.min(
         this.#session.link.pauseMs(this.#failures++),
         Math.max(this.#began + this.#timeoutMs - now(), 0)));
     } else if (op === 'error') {
@@ -112,14 +118,13 @@ export class Request {
 
   #giveUp() {
     this.end(this.#isSent
-      ? problem(504, 'outcome-unknown', 'sent, but eventd did not answer')
+      ? outcomeUnknown('sent, but eventd did not answer')
       : problem(503, 'unreachable', `not sent: ${this.#why}`));
   }
 
   /** @param {number} ms */
   #wait(ms) {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
+    this.#setTimer(() => {
       const { link } = this.#session;
       this.#giveUp();
       if (this.#isSent && !this.#message.sid && link instanceof Connection)
@@ -129,9 +134,9 @@ export class Request {
 
   /** @param {unknown} outcome */
   #settle(outcome) {
-    clearTimeout(this.#timer);
+    this.#setTimer();
     this.#session.remove(this.#id);
-    this.#options.signal?.removeEventListener('abort', this.#abort);
+    this.#unlisten();
     this.#resolve(outcome);
   }
 }

@@ -7,7 +7,7 @@
 /** @import { Message } from './messages.js' */
 import { Connection } from './connection.js';
 import { HttpLink } from './http.js';
-import { EventdError, problem } from './messages.js';
+import { EventdError, mistake, problem } from './messages.js';
 import { Nodes } from './nodes.js';
 
 /**
@@ -37,9 +37,9 @@ export class Session {
   constructor(urls, options) {
     this.report = options.onError ?? console.error;
     if (!urls.length)
-      throw new TypeError('the list of URLs is empty');
+      throw mistake('the list of URLs is empty');
     if (![undefined, 'bigint', 'string'].includes(options.largeIntegers))
-      throw new TypeError("largeIntegers must be 'bigint' or 'string'");
+      throw mistake("largeIntegers must be 'bigint' or 'string'");
     const Link = options.poll ? HttpLink : Connection;
     this.link = new Link(urls, options, (message) => {
       // In a presence message, `id` is the name of a member.

@@ -6,6 +6,7 @@
 /** @import { Message } from './messages.js' */
 import { EventdError, problem } from './messages.js';
 import { closed } from './session.js';
+import { newTimer } from './waiting.js';
 
 /**
  * @typedef {object} Kind What differs between subscribe, watch and join.
@@ -26,7 +27,7 @@ export class Stream {
   /** The operation that has opened the stream; empty while it is not open. */
   #op = '';
   #failures = 0;
-  #timer = 0;
+  #setTimer = newTimer();
   #resolve = () => {};
   /** @type {(error: unknown) => void} */
   #reject = () => {};
@@ -101,7 +102,7 @@ export class Stream {
   }
 
   lose() {
-    clearTimeout(this.#timer);
+    this.#setTimer();
     this.#op = '';
     this.#session.remove(this.#sid);
     if (!this.hasEnded)
@@ -120,7 +121,7 @@ export class Stream {
   #retry() {
     this.lose();
     if (!this.hasEnded)
-      this.#timer = setTimeout(() => this.start(),
+      this.#setTimer(() => this.start(),
         this.#session.link.pauseMs(this.#failures++));
   }
 
