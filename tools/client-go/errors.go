@@ -42,6 +42,9 @@ var (
 	// ErrNotScheduled means that a node is too old for events for later. It has
 	// stored them, and delivers them now.
 	ErrNotScheduled = &Error{Name: "not_scheduled"}
+	// ErrConditionFailed means that PublishIf has stored nothing, because a
+	// conflicting event came first. It wraps a *Conflict.
+	ErrConditionFailed = &Error{Name: "condition_failed"}
 	// ErrFenced means that another process has joined with the member's ID.
 	ErrFenced = &Error{Name: "fenced"}
 	// ErrNotFound means that there is no such channel, group or member.
@@ -53,6 +56,7 @@ var (
 )
 
 // OnError gets each of these at most once from a Read or Follow, which goes on.
+// So it does from History and PublishIf.
 var (
 	// ErrFilter means that the filter has failed on events, which are left out.
 	ErrFilter = &Error{Name: "filter-error"}
@@ -146,7 +150,10 @@ func invalid(format string, values ...any) *Error {
 
 // errorOf reads an answer whose status is not 2xx.
 func errorOf(status int, body []byte) *Error {
-	var p struct{ Type, Detail, Reason, Member, Code, Message string }
+	var p struct {
+		Type, Detail, Reason, Member, Code, Message string
+		Offset                                      json.Number
+	}
 	isJSON := json.Unmarshal(body, &p) == nil
 	e := &Error{"http_error", status, p.Detail, p.Reason, p.Member, nil}
 	if !isJSON || !strings.HasPrefix(p.Type, "/errors/") {
@@ -165,6 +172,9 @@ func errorOf(status int, body []byte) *Error {
 		e.Err = &Failure{Code: p.Code, Message: p.Message}
 	case ErrReplyTimeout.Name:
 		e.Err = context.DeadlineExceeded
+	case ErrConditionFailed.Name:
+		offset, _ := p.Offset.Int64()
+		e.Err = &Conflict{offset}
 	}
 	return e
 }

@@ -16,6 +16,11 @@ type Delivery struct {
 	Subscription string
 	Attempt      int    // The first is 1.
 	Fence        uint64 // Only from an exclusive Subscription.
+	// The event's position. Offsets are comparable within one epoch and
+	// partition. Partition is 0 unless the channel is in an engine.
+	Epoch     string
+	Offset    int64
+	Partition int
 	// Reply is for the handler to set. It goes to the Subscription's reply.
 	Reply *Event
 	// Trace is the W3C trace context of this attempt, or nil. It has the key
@@ -155,6 +160,7 @@ func (ms *membership) handleEvent(
 	ack := message{Op: "ack"}
 	d := Delivery{
 		Subscription: x.Subscription, Attempt: x.Attempt, Fence: x.Fence,
+		Epoch: x.Epoch, Offset: x.Offset, Partition: x.Partition,
 		Trace: x.trace(),
 	}
 	failure, stack := ms.outcome("OnEvent", func() error {

@@ -15,9 +15,9 @@ import (
 type item struct {
 	CallInfo
 	Op, Delivery, Job, Call, Subscription string
-	Traceparent, Tracestate               string
-	Attempt                               int
-	TimeoutMs                             int64
+	Traceparent, Tracestate, Epoch        string
+	Attempt, Partition                    int
+	TimeoutMs, Offset                     int64
 	Event, Data, DataBase64               json.RawMessage
 }
 

@@ -66,8 +66,9 @@ func (c *Client) publish(
 		header: header,
 	})
 	if err != nil {
-		return Receipt{}, err
+		return Receipt{}, explainOldNode(a, err)
 	}
+	c.newOmissions(channel).noteHeader(a.header, false)
 	var made Receipt
 	made.Count, err = strconv.Atoi(a.header.Get("Eventd-Count"))
 	if err != nil {

@@ -6,6 +6,7 @@ package eventd
 import (
 	"context"
 	"errors"
+	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
@@ -20,8 +21,12 @@ const stallsMax, stallPause = 50, 200 * time.Millisecond
 type ReadOptions struct {
 	// Subject selects the events with exactly this subject. It can be any text.
 	Subject string
+	// Subjects selects several, in addition to Subject.
+	Subjects []string
 	// Filter is a condition in CloudEvents SQL, such as "data.total > 100".
 	Filter string
+	// Last selects only the newest matches of each partition, up to 10 000.
+	Last int
 }
 
 // Read calls each for the stored events of a channel, from the earliest to the
@@ -34,27 +39,32 @@ func (c *Client) Read(
 	ctx context.Context, channel string, options ReadOptions,
 	each func(Event) error,
 ) error {
-	path, err := c.apiPath(channel, "channels")
+	r, err := c.newReader(channel, options)
 	if err != nil {
 		return err
 	}
 	if each == nil {
 		return invalid("Read needs a function for the events")
 	}
-	h := history{c, channel, path + "/events?", options.condition(),
-		c.newOmissions(channel)}
-	ranges, err := h.ranges(ctx)
+	ranges, err := r.ranges(ctx)
 	for i := 0; err == nil && i < len(ranges); i++ {
-		err = h.read(ctx, ranges[i], each)
+		_, err = r.read(ctx, ranges[i], each)
 	}
 	return err
 }
 
-func (o ReadOptions) condition() string {
-	if o.Subject == "" {
+func (o ReadOptions) wholeFilter() string {
+	var subjects []string
+	if o.Subject != "" {
+		subjects = append(subjects, quoted(o.Subject))
+	}
+	for _, subject := range o.Subjects {
+		subjects = append(subjects, quoted(subject))
+	}
+	if subjects == nil {
 		return o.Filter
 	}
-	text := "subject = " + quoted(o.Subject)
+	text := "subject IN (" + strings.Join(subjects, ", ") + ")"
 	if o.Filter != "" {
 		text += " AND (" + o.Filter + ")"
 	}
@@ -75,30 +85,37 @@ func quoted(text string) string {
 	return "CONCAT(" + escaped + ")"
 }
 
-type history struct {
+type reader struct {
 	client                *Client
 	channel, path, filter string
+	last                  int
 	omissions             omissions
 }
 
-func (h history) get(ctx context.Context, query url.Values) (answer, error) {
-	if h.filter != "" {
-		query.Set("filter", h.filter)
+func (c *Client) newReader(channel string, o ReadOptions) (reader, error) {
+	path, err := c.apiPath(channel, "channels")
+	return reader{c, channel, path + "/events?", o.wholeFilter(), o.Last,
+		c.newOmissions(channel)}, err
+}
+
+func (r reader) get(ctx context.Context, query url.Values) (answer, error) {
+	if r.filter != "" {
+		query.Set("filter", r.filter)
 	}
-	return h.client.do(ctx, time.Minute,
-		request{method: "GET", path: h.path + encoded(query)})
+	return r.client.do(ctx, time.Minute,
+		request{method: "GET", path: r.path + encoded(query)})
 }
 
 // ranges returns a query for each partition, which ends where that ends now.
-func (h history) ranges(ctx context.Context) ([]url.Values, error) {
-	whole, a, err := h.rangeOf(ctx, url.Values{})
+func (r reader) ranges(ctx context.Context) ([]url.Values, error) {
+	whole, a, err := r.rangeOf(ctx, url.Values{})
 	var problem struct{ Partitions int }
 	if err == nil || a.decode(&problem) != nil || problem.Partitions < 1 {
 		return []url.Values{whole}, err
 	}
 	var all []url.Values
 	for i := 0; i < problem.Partitions; i++ {
-		one, _, err := h.rangeOf(ctx, url.Values{"partition": {strconv.Itoa(i)}})
+		one, _, err := r.rangeOf(ctx, url.Values{"partition": {strconv.Itoa(i)}})
 		if err != nil {
 			return nil, err
 		}
@@ -107,36 +124,60 @@ func (h history) ranges(ctx context.Context) ([]url.Values, error) {
 	return all, nil
 }
 
-func (h history) rangeOf(
+func (r reader) rangeOf(
 	ctx context.Context, query url.Values,
 ) (url.Values, answer, error) {
 	query.Set("from", "latest")
 	query.Set("limit", "1")
-	a, err := h.get(ctx, query)
+	a, err := r.get(ctx, query)
 	query.Del("limit")
 	query.Set("from", "earliest")
-	query.Set("to", a.header.Get("Eventd-End-Offset"))
-	query.Set("epoch", a.header.Get("Eventd-Epoch"))
+	endAt(query, a.header)
 	return query, a, err
 }
 
-func (h history) read(
+// endAt makes a query end where the channel ended at the time of an answer.
+func endAt(query url.Values, header http.Header) {
+	query.Set("to", header.Get("Eventd-End-Offset"))
+	query.Set("epoch", header.Get("Eventd-Epoch"))
+}
+
+// read calls each for the events of a range. If the query has no end, it takes
+// that of the first page. Afterwards, its "from" is the first offset not read.
+func (r reader) read(
 	ctx context.Context, query url.Values, each func(Event) error,
-) error {
-	end, err := strconv.ParseUint(query.Get("to"), 10, 64)
-	if err != nil {
-		return badAnswer(err)
+) (removed int64, _ error) {
+	if r.last != 0 {
+		query.Set("last", strconv.Itoa(r.last))
 	}
 	for stalls := 0; stalls < stallsMax; {
-		events, next, err := h.page(ctx, query)
+		events, header, err := r.page(ctx, query)
+		if err != nil {
+			return 0, err
+		}
+		if !query.Has("to") {
+			endAt(query, header)
+			removed, _ = strconv.ParseInt(header.Get("Eventd-Removed"), 10, 64)
+		}
+		from := header.Get("Eventd-Next-Offset")
+		next, err := strconv.ParseUint(from, 10, 64)
+		if err != nil {
+			return 0, badAnswer(err)
+		}
+		end, err := strconv.ParseUint(query.Get("to"), 10, 64)
+		if err != nil {
+			return 0, badAnswer(err)
+		}
 		for i := 0; err == nil && i < len(events); i++ {
 			err = each(events[i])
 		}
+		hasMoved := from != query.Get("from")
+		query.Set("from", from)
+		query.Del("last")
 		if err != nil || next >= end {
-			return err
+			return removed, err
 		}
-		if from := strconv.FormatUint(next, 10); from != query.Get("from") {
-			query.Set("from", from)
+		if hasMoved {
 			stalls = 0
 			continue
 		}
@@ -144,35 +185,31 @@ func (h history) read(
 		select {
 		case <-time.After(stallPause):
 		case <-ctx.Done():
-			return ctx.Err()
+			return 0, ctx.Err()
 		}
 	}
-	return &Error{Name: "timeout", Status: 504,
+	return 0, &Error{Name: "timeout", Status: 504,
 		Detail: "the read is stuck at offset " + query.Get("from")}
 }
 
-func (h history) page(
+func (r reader) page(
 	ctx context.Context, query url.Values,
-) (events []Event, next uint64, _ error) {
-	a, err := h.get(ctx, query)
+) (events []Event, _ http.Header, _ error) {
+	a, err := r.get(ctx, query)
 	if statusOf(err) == 410 {
 		partition, _ := strconv.Atoi(query.Get("partition"))
 		// After a lost answer, err has another name than eventd gave it.
 		if errors.Is(errorOf(410, a.body), &Error{Name: "offset_trimmed"}) {
-			return nil, 0, &Gap{h.channel, partition, "trimmed"}
+			return nil, nil, &Gap{r.channel, partition, "trimmed"}
 		}
-		return nil, 0, &Gap{h.channel, partition, "epoch"}
+		return nil, nil, &Gap{r.channel, partition, "epoch"}
 	}
 	if err != nil {
-		return nil, 0, err
+		return nil, nil, err
 	}
 	if failure := a.decode(&events); failure != nil {
-		return nil, 0, failure
+		return nil, nil, failure
 	}
-	next, err = strconv.ParseUint(a.header.Get("Eventd-Next-Offset"), 10, 64)
-	if err != nil {
-		return nil, 0, badAnswer(err)
-	}
-	h.omissions.noteHeader(a.header, false)
-	return events, next, nil
+	r.omissions.noteHeader(a.header, false)
+	return events, a.header, nil
 }

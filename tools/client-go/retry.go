@@ -166,7 +166,8 @@ func verdict(ctx context.Context, last Error, doubt *Error) *Error {
 		}
 		last.Err = err
 	}
-	if doubt == nil || last.Is(ErrOutcomeUnknown) {
+	// A condition cannot fail if an earlier attempt was stored.
+	if doubt == nil || last.Is(ErrOutcomeUnknown) || last.Is(ErrConditionFailed) {
 		return &last
 	}
 	// Not wrapped, so that it is not ErrUnreachable as well.

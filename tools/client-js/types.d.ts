@@ -46,6 +46,15 @@ export interface Client {
   publish(channel: string, event: NewEvent | NewEvent[],
     options?: PublishOptions): Promise<Published>;
   /**
+   * Stores all events if the condition holds. Otherwise it stores none, and
+   * rejects with the type `condition_failed`. After a lost answer, it sends the
+   * same request again until `timeoutMs`. That causes no conflict.
+   */
+  publishIf(channel: string, condition: Condition, event: NewEvent | NewEvent[],
+    options?: RequestOptions): Promise<Published & { offset: number }>;
+  /** Resolves with the events of a `read`, and a condition for `publishIf`. */
+  history(channel: string, options?: ReadOptions): Promise<History>;
+  /**
    * Yields the events that are stored when the iteration begins, the earliest
    * first. It throws an error with the status 410 if retention overtakes it, or
    * if the channel is created again.
@@ -90,6 +99,8 @@ export class EventdError extends Error {
   status: number;
   /** The part of the request that is wrong, or a reason such as `Drained`. */
   field?: string;
+  /** For `condition_failed`: the offset of the first conflicting event. */
+  offset?: number;
   /** For `handler-error`: the member that failed, and its own error code. */
   member?: string;
   code?: string;
@@ -145,9 +156,27 @@ export interface PublishOptions extends RequestOptions {
 
 /** `timeoutMs` counts for each page. */
 export interface ReadOptions extends RequestOptions {
-  /** Selects the events with exactly this subject. It can be any text. */
-  subject?: string;
+  /** Selects the events with exactly this subject, or one of these. */
+  subject?: string | string[];
   /** A condition in CloudEvents SQL, such as `data.total > 100`. */
+  filter?: string;
+  /** Selects only the newest matches of each partition, up to 10 000. */
+  last?: number;
+}
+
+export interface History {
+  events: CloudEvent[];
+  /** Holds until the same read would find a newer event. */
+  condition: Condition;
+  /** Retention has removed up to so many events, of any subject. */
+  removed: number;
+}
+
+/** Holds while no event at `unchangedFrom` or later matches `filter`. */
+export interface Condition {
+  /** `EPOCH:OFFSET` of the first event that you have not seen. */
+  unchangedFrom: string;
+  /** In CloudEvents SQL. By default, the subjects of the new events. */
   filter?: string;
 }
 
@@ -284,8 +313,11 @@ export interface Delivery {
   /** Stays the same if eventd hands this attempt out again. */
   job?: string;
   subscription?: string;
+  /** The event's position. Compare offsets within one epoch and partition. */
   epoch?: string;
   offset?: number;
+  /** Only for a channel in an engine. */
+  partition?: number;
   attempt?: number;
   /** Only from an `exclusive` Subscription. */
   fence?: number;

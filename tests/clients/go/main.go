@@ -21,22 +21,23 @@ import (
 
 type command struct {
 	ID                                      int64
-	Handlers                                int
+	Handlers, Last                          int
 	Op, Group, Member, Channel, Key, Method string
 	Data                                    json.RawMessage
 	LeaseMs, TimeoutMs                      time.Duration
 	DelayMs                                 *time.Duration
 	DeliverAt                               *time.Time
 	Holder, Replace, Hold                   bool
-	Source, Subject, Filter                 string
+	Source, Subject, Filter, UnchangedFrom  string
+	Subjects                                []string
 	Retry                                   *int
 	Attributes                              map[string]any
 }
 
 type job struct {
-	Key                            string
-	Crash, Hold, Hang, Fail, Trace bool
-	PostponeMs                     time.Duration
+	Key                                      string
+	Crash, Hold, Hang, Fail, Trace, Position bool
+	PostponeMs                               time.Duration
 }
 
 type line map[string]any
@@ -87,6 +88,10 @@ func onEvent(ctx context.Context, d *eventd.Delivery) error {
 	err := d.DataAs(&j)
 	if j.Trace {
 		say(line{"traced": j.Key, "trace": d.Trace})
+	}
+	if j.Position {
+		say(line{"placed": j.Key,
+			"epoch": d.Epoch, "offset": d.Offset, "partition": d.Partition})
 	}
 	if j.PostponeMs > 0 && d.Attempt == 1 {
 		return &eventd.Failure{RetryAfter: j.PostponeMs * time.Millisecond}
@@ -153,12 +158,41 @@ func publish(
 	return due, err
 }
 
+func (c command) selection() eventd.ReadOptions {
+	return eventd.ReadOptions{
+		Subject: c.Subject, Subjects: c.Subjects, Filter: c.Filter, Last: c.Last}
+}
+
+func history(
+	ctx context.Context, client *eventd.Client, c command,
+) (line, error) {
+	h, err := client.History(ctx, c.Channel, c.selection())
+	ids := []string{}
+	for _, e := range h.Events {
+		ids = append(ids, e.ID)
+	}
+	return line{"ids": ids, "removed": h.Removed,
+		"unchangedFrom": h.Condition.UnchangedFrom, "filter": h.Condition.Filter}, err
+}
+
+func publishIf(
+	ctx context.Context, client *eventd.Client, c command,
+) (line, error) {
+	var events []eventd.Event
+	for _, subject := range c.Subjects {
+		events = append(events, eventd.Event{Type: "work", Subject: subject})
+	}
+	condition := eventd.Condition{UnchangedFrom: c.UnchangedFrom, Filter: c.Filter}
+	got, err := client.PublishIf(ctx, c.Channel, condition, events...)
+	return line{
+		"offset": got.Offset, "count": got.Count, "duplicates": got.Duplicates}, err
+}
+
 func read(
 	ctx context.Context, client *eventd.Client, c command,
 ) ([]string, error) {
 	ids := []string{}
-	options := eventd.ReadOptions{Subject: c.Subject, Filter: c.Filter}
-	err := client.Read(ctx, c.Channel, options, func(e eventd.Event) error {
+	err := client.Read(ctx, c.Channel, c.selection(), func(e eventd.Event) error {
 		if ids = append(ids, e.ID); len(ids) == 1 && c.Hold {
 			say(line{"reading": e.ID})
 			<-released.Done()
@@ -187,6 +221,10 @@ func obey(client *eventd.Client, c command) {
 		answer["data"], err = publish(ctx, client, c)
 	case "read":
 		answer["data"], err = read(ctx, client, c)
+	case "history":
+		answer["data"], err = history(ctx, client, c)
+	case "append":
+		answer["data"], err = publishIf(ctx, client, c)
 	case "scheduled":
 		all := [][]any{}
 		err = client.Scheduled(ctx, c.Channel, func(x eventd.Scheduled) error {
@@ -216,17 +254,27 @@ func obey(client *eventd.Client, c command) {
 	default:
 		log.Fatalf("unknown op %q", c.Op)
 	}
+	if err != nil {
+		answer = answerTo(c, err)
+	}
+	say(answer)
+}
+
+func answerTo(c command, err error) line {
 	var refusal *eventd.Error
-	if errors.As(err, &refusal) {
-		answer = line{"id": c.ID, "error": refusal.Name, "message": err.Error()}
-	} else {
-		check(err)
+	if !errors.As(err, &refusal) {
+		log.Fatal(err)
+	}
+	answer := line{"id": c.ID, "error": refusal.Name, "message": err.Error()}
+	var conflict *eventd.Conflict
+	if errors.Is(err, eventd.ErrConditionFailed) && errors.As(err, &conflict) {
+		answer["offset"] = conflict.Offset
 	}
 	var failure *eventd.Failure
 	if errors.As(err, &failure) {
 		answer["code"], answer["message"] = failure.Code, failure.Message
 	}
-	say(answer)
+	return answer
 }
 
 func main() {

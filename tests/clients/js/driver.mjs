@@ -30,7 +30,9 @@ function die(error) {
 let release;
 const released = new Promise((resolve) => { release = resolve; });
 
-async function work({ key, crash, hold, hang, fail, postponeMs, trace }, job) {
+async function work({ key, crash, hold, hang, fail, postponeMs, trace, position }, job) {
+  if (position)
+    print({ placed: key, epoch: job.epoch, offset: job.offset, partition: job.partition ?? 0 });
   if (trace)
     print({ traced: key, trace: job.trace });
   if (postponeMs && job.attempt === 1)
@@ -72,9 +74,9 @@ const commands = {
       { id: key, source: '/driver', type: 'work', data, ...attributes },
       { timeoutMs: 3000, deliverAt, delayMs, replace })).deliverAt;
   },
-  async read({ channel, subject, filter, hold }) {
+  async read({ channel, subjects, hold, ...options }) {
     const ids = [];
-    for await (const x of client.read(fullName(channel), { subject, filter })) {
+    for await (const x of client.read(fullName(channel), { subject: subjects, ...options })) {
       if (ids.push(x.id) === 1 && hold) {
         print({ reading: x.id });
         await released;
@@ -82,6 +84,12 @@ const commands = {
     }
     return ids;
   },
+  async history({ channel, subjects, ...options }) {
+    const { events, condition, removed } = await client.history(fullName(channel), { subject: subjects, ...options });
+    return { ids: events.map((x) => x.id), ...condition, removed };
+  },
+  append: ({ channel, subjects, ...condition }) =>
+    client.publishIf(fullName(channel), condition, subjects.map((subject) => ({ type: 'work', subject }))),
   async scheduled({ channel }) {
     const all = [];
     for await (const x of client.scheduled(fullName(channel)))
@@ -104,5 +112,5 @@ const commands = {
 createInterface({ input: process.stdin }).on('line', (line) => {
   const { id, op, ...fields } = JSON.parse(line);
   commands[op](fields).then((data) => print({ id, data }),
-    ({ type, code, message }) => print({ id, error: type, code, message }));
+    ({ type = 'invalid_request', code, message, offset }) => print({ id, error: type, code, message, offset }));
 }).on('close', () => client.close());

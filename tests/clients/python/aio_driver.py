@@ -12,8 +12,9 @@ import sys
 from typing import Any
 
 import eventd
-from driving import (Command, Work, about, answer_of, call_of, client_of,
-                     declare_of, ms, publish_of, read_of)
+from driving import (Command, Work, about, answer_of, append_of, call_of,
+                     client_of, declare_of, history_of, ms, position_of,
+                     publish_of, read_of)
 from eventd import aio
 
 client = client_of(aio.Client)
@@ -53,6 +54,8 @@ async def join(command: Command) -> None:
     async def on_event(x: Work, context: aio.Context) -> None:
         if x.trace:
             say(traced=x.key, trace=context.trace)
+        if x.position:
+            say(placed=x.key, **position_of(context))
         x.postpone(context.attempt)
         await handle(x, RuntimeError("it failed"))
 
@@ -69,12 +72,20 @@ async def publish(command: Command) -> int | None:
 
 async def read(command: Command) -> object:
     ids: list[str] = []
-    async for event in read_of(client, command):
+    async for event in read_of(client.read, command):
         if command.get("hold") and not ids:
             say(reading=event.id)
             await released.wait()
         ids.append(event.id)
     return ids
+
+
+async def history(command: Command) -> object:
+    return history_of(await read_of(client.history, command))
+
+
+async def append(command: Command) -> object:
+    return vars(await append_of(client, command))
 
 
 async def scheduled(command: Command) -> object:
@@ -110,7 +121,7 @@ async def release(command: Command) -> None:
 async def answer(command: Command) -> None:
     try:
         say(id=command["id"], data=await globals()[command["op"]](command))
-    except eventd.Error as error:
+    except (eventd.Error, TypeError, ValueError) as error:
         say(id=command["id"], **answer_of(error))
 
 

@@ -12,8 +12,9 @@ import threading
 import traceback
 
 import eventd
-from driving import (Work, about, answer_of, call_of, client_of,
-                     declare_of, ms, publish_of, read_of)
+from driving import (Work, about, answer_of, append_of, call_of, client_of,
+                     declare_of, history_of, ms, position_of, publish_of,
+                     read_of)
 
 client = client_of(eventd.Client)
 output = threading.Lock()
@@ -52,6 +53,8 @@ def join(command):
         x = event.data_as(Work)
         if x.trace:
             say(traced=x.key, trace=context.trace)
+        if x.position:
+            say(placed=x.key, **position_of(context))
         x.postpone(context.attempt)
         handle(x, context, RuntimeError("it failed"))
 
@@ -68,12 +71,20 @@ def publish(command):
 
 def read(command):
     ids = []
-    for event in read_of(client, command):
+    for event in read_of(client.read, command):
         if command.get("hold") and not ids:
             say(reading=event.id)
             released.wait()
         ids.append(event.id)
     return ids
+
+
+def history(command):
+    return history_of(read_of(client.history, command))
+
+
+def append(command):
+    return vars(append_of(client, command))
 
 
 def scheduled(command):
@@ -109,7 +120,7 @@ def release(command):
 def answer(command):
     try:
         say(id=command["id"], data=globals()[command["op"]](command))
-    except eventd.Error as error:
+    except (eventd.Error, TypeError, ValueError) as error:
         say(id=command["id"], **answer_of(error))
 
 

@@ -22,6 +22,7 @@ class Work:
     hang: bool = False
     fail: bool = False
     trace: bool = False
+    position: bool = False
     postponeMs: int = 0
 
     def postpone(self, attempt: int) -> None:
@@ -47,9 +48,28 @@ def publish_of(client: Any, command: Command) -> Any:
                           replace=command.get("replace", False))
 
 
-def read_of(client: Any, command: Command) -> Any:
-    return client.read(command["channel"], subject=command.get("subject"),
-                       filter=command.get("filter"))
+def read_of(method: Any, command: Command) -> Any:
+    return method(command["channel"],
+                  subject=command.get("subjects", command.get("subject")),
+                  filter=command.get("filter"), last=command.get("last"))
+
+
+def history_of(history: eventd.History) -> Command:
+    return dict(ids=[x.id for x in history.events], removed=history.removed,
+                unchangedFrom=history.condition.unchanged_from,
+                filter=history.condition.filter)
+
+
+def append_of(client: Any, command: Command) -> Any:
+    condition = eventd.Condition(command.get("unchangedFrom", ""),
+                                 command.get("filter"))
+    return client.publish_if(command["channel"], condition, (
+        eventd.Event("work", subject=x) for x in command["subjects"]))
+
+
+def position_of(context: Any) -> Command:
+    return dict(epoch=context.epoch, offset=context.offset,
+                partition=context.partition)
 
 
 def about(method: Any, command: Command) -> Any:
@@ -74,7 +94,11 @@ def ms(time: datetime | None) -> int | None:
     return time and round(time.timestamp() * 1000)
 
 
-def answer_of(error: eventd.Error) -> Command:
+def answer_of(error: Exception) -> Command:
+    if not isinstance(error, eventd.Error):
+        return dict(error="invalid_request", message=str(error))
+    if isinstance(error, eventd.ConditionFailed):
+        return dict(error=error.type, offset=error.offset)
     if isinstance(error, eventd.HandlerError):
         return dict(error=error.type, code=error.code, message=error.message)
     return dict(error=error.type, message=error.detail)

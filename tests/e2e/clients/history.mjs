@@ -13,10 +13,13 @@ import { startMock } from '../support/kafka_server.mjs';
 import { event, events } from '../support/scene.mjs';
 import { sendSignal } from '../support/threads.mjs';
 
-const ids = (n, from) => range(n, from).map(String);
+export const ids = (n, from) => range(n, from).map(String);
+
+export const oddSubjects = ["O'Brien", "''", '"', "x' OR 'a' = 'a", 'a\\b', 'a\\', 'a\\\\', 'a\\\\\\', "a\\'b", "a\\\\'b", '\\"\\\'\\',
+  'Ärger 日本 🎉', ' a+b&c=%20#_ ', '$&'];
 
 /** Publishes two and a half pages of events. The subject of every thousandth is `rare`. */
-async function fill(at, channel, more = () => ({})) {
+export async function fill(at, channel, more = () => ({})) {
   for (const from of range(5).map((i) => i * 500))
     await at.publish(range(500, from).map((i) => event(i, { subject: i % 1000 ? 'usual' : 'rare', ...more(i) })), channel);
 }
@@ -44,10 +47,8 @@ export async function historyIsRead(trial, [node]) {
   has(await read({ filter: "id IN ('7', '2499')" }), { data: ['7', '2499'] });
   has(await read({ subject: 'rare', filter: "id = '1000' OR id = '7'" }), { data: ['1000'] });
 
-  const subjects = ["O'Brien", "''", '"', "x' OR 'a' = 'a", 'a\\b', 'a\\', 'a\\\\', 'a\\\\\\', "a\\'b", "a\\\\'b", '\\"\\\'\\',
-    'Ärger 日本 🎉', ' a+b&c=%20#_ ', '$&'];
-  await at.publish(subjects.map((subject, i) => event(`s${i}`, { subject })), 'h');
-  for (const [i, subject] of subjects.entries())
+  await at.publish(oddSubjects.map((subject, i) => event(`s${i}`, { subject })), 'h');
+  for (const [i, subject] of oddSubjects.entries())
     has({ subject, ...await read({ subject }) }, { data: [`s${i}`] });
 
   await at.create('Broker', 'b', {});

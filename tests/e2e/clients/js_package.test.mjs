@@ -20,6 +20,8 @@ export const n: number = (await client.call<number>('g')).data;
 client.publish('c', [new CloudEvent({ type: 'a', data: new Uint8Array() })]);
 // @ts-expect-error
 client.publish('c', { data: 'an event needs a type' });
+const { condition } = await client.history('c', { subject: ['a', 'b'], last: 1 });
+export const offset: number = (await client.publishIf('c', condition, { type: 'a' })).offset;
 `;
 
 test('the package is small and typed, and runs its README', async (t) => {

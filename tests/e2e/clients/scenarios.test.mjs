@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { eventsAreStored, positionArrives, writersOutlastLeader } from './conditions.mjs';
 import { buildDrivers } from './drivers.mjs';
 import { historyIsRead, partitionsAreRead, readIsOvertaken, readOutlastsNode, withKafka } from './history.mjs';
 import { answersAreLost, eventsWait, timersChange } from './later.mjs';
@@ -317,6 +318,9 @@ const scenarios = [
   ['a read fails if its events are gone', oneNode, readIsOvertaken],
   ['a read outlasts its node, and ends where the channel ended', threeNodes, readOutlastsNode],
   ['a read covers all partitions', withKafka, partitionsAreRead],
+  ['a conditional publish after a history is stored once, or names its conflict', oneNode, eventsAreStored],
+  ['conditional writers outlast the leader', threeNodes, writersOutlastLeader, soakOnly],
+  ['the position of an event reaches the handler', withKafka, positionArrives],
   ['a queue is declared again and again', oneNode, queueIsDeclared],
   ['events for later meet a lost answer and an older node', oneNode, answersAreLost],
 ];

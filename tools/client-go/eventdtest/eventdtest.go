@@ -56,6 +56,7 @@ func Deliver(
 		"op": "event", "delivery": "test", "timeoutMs": 30_000,
 		"event": d.Event, "subscription": d.Subscription,
 		"attempt": d.Attempt, "fence": d.Fence,
+		"epoch": d.Epoch, "offset": d.Offset, "partition": d.Partition,
 		"traceparent": d.Trace["traceparent"],
 		"tracestate":  d.Trace["tracestate"],
 	})

@@ -3,6 +3,7 @@
 
 // The entry point. ../types.d.ts describes it.
 
+import { publishIf } from './condition.js';
 import { declare } from './declare.js';
 import { subscribe, watch } from './follow.js';
 import {
@@ -10,7 +11,7 @@ import {
 } from './later.js';
 import { join } from './member.js';
 import { complete } from './messages.js';
-import { read } from './read.js';
+import { history, read } from './read.js';
 import { Request } from './request.js';
 import { Session } from './session.js';
 
@@ -40,6 +41,8 @@ export function connect(urls, options = {}) {
         checkReplaced(await answer);
       return isAhead ? checkDelayed(await answer) : answer;
     },
+    publishIf: (...values) => publishIf(session, ...values),
+    history: (...values) => history(session, ...values),
     read: (...values) => read(session, ...values),
     scheduled: (...values) => scheduled(session, ...values),
     getScheduled: (...values) => about(session, 'GET', '/event', ...values),

@@ -5,8 +5,9 @@
 
 /** @import { Message } from './messages.js' */
 /** @import { Session } from './session.js' */
+/** @import { ReadOptions } from '../types.js' */
 import { sleep } from './connection.js';
-import { EventdError, problem } from './messages.js';
+import { checked, problem } from './messages.js';
 import { channelPath } from './nodes.js';
 import { omissionsOf } from './omissions.js';
 import { repeat } from './repeat.js';
@@ -25,46 +26,45 @@ function quoted(text) {
   return split === doubled ? `'${split}'` : `CONCAT('${split}')`;
 }
 
+/** @param {ReadOptions} options */
+const filterOf = ({ subject, filter }) => subject === undefined ? filter
+  : `subject IN (${[subject].flat().map(quoted)})`
+    + (filter ? ` AND (${filter})` : '');
+
+/** @type {(outcome: Message, name: string) => string} */
+function header(outcome, name) {
+  const value = checked(outcome).headers.get(`eventd-${name}`);
+  if (!value)
+    throw problem(502, 'invalid_answer', `the answer has no ${name}`);
+  return value;
+}
+
 /**
  * @param {Session} session
  * @param {string} channel
- * @param {import('../types.js').ReadOptions} options
+ * @param {ReadOptions} options
  */
-export async function* read(session, channel, options = {}) {
-  let { subject, filter } = options;
-  if (subject !== undefined)
-    filter = `subject = ${quoted(subject)}${filter ? ` AND (${filter})` : ''}`;
+function readerOf(session, channel, options) {
+  const { last } = options;
+  const filter = filterOf(options);
+  const note = omissionsOf(session, channel);
   const get = (/** @type {Message} */ query) => repeat(session,
     channelPath(channel, 'events', { ...query, ...filter && { filter } }),
     { method: 'GET', needs: 'map' }, options); // Only a list has `map`.
-  /** @type {(outcome: Message, name: string) => string} */
-  const header = ({ error, headers }, name) => {
-    if (error)
-      throw new EventdError(error);
-    const value = headers.get(`eventd-${name}`);
-    if (!value)
-      throw problem(502, 'invalid_answer', `the answer has no ${name}`);
-    return value;
-  };
-
-  // Note where each partition ends, before the caller can add events.
-  const latest = { from: 'latest', limit: 1 };
-  const whole = await get(latest);
-  const count = whole.error?.partitions;
-  const ranges = [];
-  for (let partition = 0; partition < (count || 1); ++partition) {
-    const head = count ? await get({ ...latest, partition }) : whole;
-    ranges.push({ ...count && { partition }, from: 'earliest',
-      to: header(head, 'end-offset'), epoch: header(head, 'epoch') });
-  }
-  const note = omissionsOf(session, channel);
-  for (const range of ranges) {
+  /**
+   * Moves `range.from` to the end, which the first page tells if necessary.
+   * @param {Message} range
+   */
+  async function* pages(range) {
     for (let stalls = 0; !(+range.from >= +range.to);) {
-      const page = await get(range);
+      const page = await get(
+        { ...range, ...!range.from && last !== undefined && { last } });
       const from = header(page, 'next-offset');
+      range.to ??= header(page, 'end-offset');
+      range.epoch ??= header(page, 'epoch');
       note(...['warning', 'errors', 'error']
         .map((x) => page.headers?.get(`eventd-filter-${x}`)));
-      yield* page.json;
+      yield page;
       stalls = from === range.from ? stalls + 1 : 0;
       if (stalls > stallsMax)
         throw problem(504, 'timeout', `the read is stuck at offset ${from}`);
@@ -73,4 +73,52 @@ export async function* read(session, channel, options = {}) {
       range.from = from;
     }
   }
+  return /** @type {const} */ ([pages, get]);
+}
+
+/**
+ * @param {Session} session
+ * @param {string} channel
+ * @param {ReadOptions} options
+ */
+export async function* read(session, channel, options = {}) {
+  const [pages, get] = readerOf(session, channel, options);
+  // Note where each partition ends, before the caller can add events.
+  const latest = { from: 'latest', limit: 1 };
+  const whole = await get(latest);
+  const count = whole.error?.partitions;
+  const ranges = [];
+  for (let partition = 0; partition < (count || 1); ++partition) {
+    const head = count ? await get({ ...latest, partition }) : whole;
+    ranges.push({ ...count && { partition },
+      to: header(head, 'end-offset'), epoch: header(head, 'epoch') });
+  }
+  for (const range of ranges) {
+    for await (const page of pages(range))
+      yield* page.json;
+  }
+}
+
+/**
+ * @param {Session} session
+ * @param {string} channel
+ * @param {ReadOptions} options
+ */
+export async function history(session, channel, options = {}) {
+  const [pages] = readerOf(session, channel, options);
+  /** @type {Message} */
+  const range = {};
+  const events = [];
+  let removed;
+  for await (const { json, headers } of pages(range)) {
+    events.push(...json);
+    removed ??= Number(headers?.get('eventd-removed'));
+  }
+  return {
+    // A later page may have events that were published during the first.
+    events: events.slice(-(options.last ?? 0)),
+    condition: { unchangedFrom: `${range.epoch}:${range.from}`,
+      filter: filterOf(options) || 'TRUE' },
+    removed: /** @type {number} */ (removed),
+  };
 }

@@ -5,18 +5,22 @@
 
 from ._calls import Result, Results
 from ._client import Client
-from ._errors import (Error, Failure, Gap, HandlerError, MemberGone,
-                      NoResponders, OutcomeUnknown, ReplyTimeout, Unreachable)
+from ._condition import Condition
+from ._errors import (ConditionFailed, Error, Failure, Gap, HandlerError,
+                      MemberGone, NoResponders, OutcomeUnknown, ReplyTimeout,
+                      Unreachable)
 from ._event import Event
 from ._follow import Follower
 from ._handlers import Context
 from ._member import Member
 from ._publish import Published, Scheduled
+from ._read import History
 from ._roster import Change, MemberInfo, Roster, Watcher
 
 __all__ = [
-    "Change", "Client", "Context", "Error", "Event", "Failure", "Follower",
-    "Gap", "HandlerError", "Member", "MemberGone", "MemberInfo",
-    "NoResponders", "OutcomeUnknown", "Published", "ReplyTimeout", "Result",
-    "Results", "Roster", "Scheduled", "Unreachable", "Watcher",
+    "Change", "Client", "Condition", "ConditionFailed", "Context", "Error",
+    "Event", "Failure", "Follower", "Gap", "HandlerError", "History", "Member",
+    "MemberGone", "MemberInfo", "NoResponders", "OutcomeUnknown", "Published",
+    "ReplyTimeout", "Result", "Results", "Roster", "Scheduled", "Unreachable",
+    "Watcher",
 ]

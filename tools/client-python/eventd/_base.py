@@ -17,12 +17,13 @@ from ._access import (File, Token, TokenFile, checked_token, read_kubeconfig,
 from ._calls import Results, data_of, has_rows, results_of
 from ._cluster import Cluster
 from ._codec import encode, format_time
+from ._condition import Condition, publish_if
 from ._declare import Declaration
 from ._errors import Gap, NoResponders
 from ._event import Event
 from ._node import Request, segment
 from ._publish import Pages, Published, Scheduled, ask_about, publish
-from ._read import History
+from ._read import Reading, Subjects
 from ._roster import Roster, roster_of
 from ._runtime import Runtime
 from ._stream import SILENCE_SECONDS
@@ -37,6 +38,12 @@ Require = Literal["all", "quorum", "any"]
 def _check(name: str, value: float, low: float, high: float) -> None:
     if not low <= value <= high:
         raise ValueError(f"{name} must be {low} to {high}, not {value}")
+
+
+def _checked_timeout(timeout: float | None) -> float | None:
+    if timeout is not None:
+        _check("timeout", timeout, 0.001, 86_400)
+    return timeout
 
 
 class Client(Generic[F, M, W]):
@@ -159,16 +166,19 @@ class Client(Generic[F, M, W]):
     async def _publish(self, channel: str, events: Event | Iterable[Event],
                        at: datetime | None, delay: float | timedelta | None,
                        replace: bool, timeout: float | None) -> Published:
-        if timeout is not None:
-            _check("timeout", timeout, 0.001, 86_400)
-        path = "/{}/{}".format(*self._split(channel, may_have_kind=True))
-        return await publish(self._cluster, path, events, at, delay, replace,
-                             timeout)
+        return await publish(self._cluster, self._address(channel), events, at,
+                             delay, replace, _checked_timeout(timeout))
 
-    def _history(self, channel: str, subject: str | None,
-                 filter: str | None) -> History:
-        return History(self._cluster, f"{self._channel(channel)}/events",
-                       subject, filter)
+    async def _publish_if(self, channel: str, condition: Condition,
+                          events: Event | Iterable[Event],
+                          timeout: float | None) -> Published:
+        return await publish_if(self._cluster, self._address(channel),
+                                condition, events, _checked_timeout(timeout))
+
+    def _reading(self, channel: str, subject: Subjects | None,
+                 filter: str | None, last: int | None) -> Reading:
+        return Reading(self._cluster, f"{self._channel(channel)}/events",
+                       subject, filter, last)
 
     def _pages(self, channel: str) -> Pages:
         return Pages(self._cluster, f"{self._channel(channel)}/scheduled")
@@ -224,6 +234,9 @@ class Client(Generic[F, M, W]):
 
     def _group(self, name: str) -> str:
         return "/v1/namespaces/{}/groups/{}".format(*self._split(name))
+
+    def _address(self, name: str) -> str:
+        return "/{}/{}".format(*self._split(name, may_have_kind=True))
 
     def _channel(self, name: str) -> str:
         namespace, name = self._split(name, may_have_kind=True)

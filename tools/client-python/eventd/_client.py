@@ -11,11 +11,13 @@ from uuid import UUID
 from . import _base
 from ._base import Require
 from ._calls import Results
+from ._condition import Condition
 from ._declare import Mode
 from ._event import SOURCE, Event
 from ._follow import Follower
 from ._member import Member
 from ._publish import Published, Scheduled
+from ._read import History, Subjects
 from ._roster import Roster, Watcher
 from ._runtime import Threads, finish
 
@@ -76,16 +78,32 @@ class Client(_base.Client[Follower, Member, Watcher]):
         return finish(self._publish(channel, events, at, delay, replace,
                                     timeout))
 
-    def read(self, channel: str, *, subject: str | None = None,
-             filter: str | None = None) -> Iterator[Event]:
+    def publish_if(self, channel: str, condition: Condition,
+                   events: Event | Iterable[Event], *,
+                   timeout: float | None = None) -> Published:
+        """Stores all events if the condition holds, and otherwise none.
+
+        It then raises `ConditionFailed`. Its own retries cause no conflict.
+        """
+        return finish(self._publish_if(channel, condition, events, timeout))
+
+    def history(self, channel: str, *, subject: Subjects | None = None,
+                filter: str | None = None,
+                last: int | None = None) -> History:
+        """Returns the events of a `read`, and a condition for `publish_if`."""
+        return finish(self._reading(channel, subject, filter, last).history())
+
+    def read(self, channel: str, *, subject: Subjects | None = None,
+             filter: str | None = None,
+             last: int | None = None) -> Iterator[Event]:
         """Returns the stored events, from the earliest to the current end.
 
         The iterator raises `Gap` if retention overtakes it, or if the channel
-        is created again.
+        is created again. `last` selects the newest matches of each partition.
         """
-        history = self._history(channel, subject, filter)
-        finish(history.open())
-        pages = iter(lambda: finish(history.next()), None)
+        reading = self._reading(channel, subject, filter, last)
+        finish(reading.open())
+        pages = iter(lambda: finish(reading.next()), None)
         return (event for page in pages for event in page)
 
     def scheduled(self, channel: str) -> Iterator[Scheduled]:

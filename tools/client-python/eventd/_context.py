@@ -56,6 +56,21 @@ class Context:
         return int(self._item.get("attempt", 1))
 
     @property
+    def epoch(self) -> str:
+        """Offsets are comparable only within one epoch. Empty for a call."""
+        return str(self._item.get("epoch", ""))
+
+    @property
+    def offset(self) -> int:
+        """The event's offset in its partition, or -1 for a call."""
+        return int(self._item.get("offset", -1))
+
+    @property
+    def partition(self) -> int:
+        """The event's partition. It is 0 unless the channel is in an engine."""
+        return int(self._item.get("partition", 0))
+
+    @property
     def fence(self) -> int:
         """The holder's fence if this was meant for the holder, or else 0."""
         return int(self._item.get("fence", 0))

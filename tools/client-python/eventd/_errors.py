@@ -62,6 +62,15 @@ class HandlerError(Error):
         return str(self.problem.get("message", ""))
 
 
+class ConditionFailed(Error):
+    """A conflicting event came first, so `publish_if` has stored nothing."""
+
+    @property
+    def offset(self) -> int:
+        """The offset of the first conflicting event."""
+        return int(self.problem["offset"])
+
+
 class Gap(Error):
     """Events have left the channel before this reader got them."""
 
@@ -106,6 +115,7 @@ _CLASSES: dict[str, type[Error]] = {
     "handler-error": HandlerError,
     "reply-timeout": ReplyTimeout,
     "outcome-unknown": OutcomeUnknown,
+    "condition_failed": ConditionFailed,
     "offset_trimmed": Gap,
     "epoch_mismatch": Gap,
 }

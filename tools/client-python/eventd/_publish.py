@@ -73,32 +73,42 @@ def _when(at: datetime | None,
     return {"Eventd-Delay": f"PT{ms // 1000}.{ms % 1000:03}S"}, ms > 0
 
 
-async def publish(cluster: Cluster, path: str, events: Event | Iterable[Event],
-                  at: datetime | None, delay: float | timedelta | None,
-                  replace: bool, timeout: float | None) -> Published:
+def post_events(path: str, events: Event | Iterable[Event],
+                headers: dict[str, str]) -> tuple[Request, int]:
+    """Returns the request for all attempts, and the number of its events."""
     batch = list(events) if isinstance(events, Iterable) else [events]
     if not all(isinstance(x, Event) for x in batch):
         raise TypeError("publish takes an eventd.Event, or several")
+    headers = {"Content-Type": "application/cloudevents-batch+json", **headers}
+    body = encode([x.to_dict() for x in batch])
+    return Request("POST", path, body=body, headers=headers), len(batch)
+
+
+def published_of(answer: Answer, count: int) -> Published:
+    header = answer.headers.get
+    offset, due = header("eventd-offset"), header("eventd-deliver-at")
+    return Published(int(offset) if offset else None,
+                     int(header("eventd-count", count)),
+                     int(header("eventd-duplicates", 0)),
+                     datetime.fromisoformat(due) if due else None,
+                     int(header("eventd-replaced", 0)))
+
+
+async def publish(cluster: Cluster, path: str, events: Event | Iterable[Event],
+                  at: datetime | None, delay: float | timedelta | None,
+                  replace: bool, timeout: float | None) -> Published:
     when, is_ahead = _when(at, delay)
     if replace:
         if not when:
             raise ValueError("replace needs a time in `at`, or a `delay`")
         when["Eventd-Replace"] = "true"
-    answer = await cluster.ask(Request(
-        "POST", path, body=encode([x.to_dict() for x in batch]),
-        headers={"Content-Type": "application/cloudevents-batch+json", **when},
-    ), timeout)
-    header = answer.headers.get
-    offset, due = header("eventd-offset"), header("eventd-deliver-at")
-    if is_ahead and not due:
+    request, count = post_events(path, events, when)
+    published = published_of(await cluster.ask(request, timeout), count)
+    if is_ahead and not published.deliver_at:
         raise Error("not_scheduled", 501,
                     "the events were stored and are delivered now, because "
                     "the node is too old to keep them for later")
-    return Published(int(offset) if offset else None,
-                     int(header("eventd-count", len(batch))),
-                     int(header("eventd-duplicates", 0)),
-                     datetime.fromisoformat(due) if due else None,
-                     int(header("eventd-replaced", 0)))
+    return published
 
 
 class Pages:

@@ -5,13 +5,17 @@
 
 import re
 from collections import deque
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from ._cluster import Attempts, Cluster
+from ._condition import Condition
 from ._errors import Error, error_of
 from ._event import Event
 from ._node import Answer, Request
 from ._omissions import Omissions
+
+Subjects = str | Iterable[str]
 
 # No CESQL literal can have a single backslash before a quote, or at its end.
 _LONE_BACKSLASH = re.compile(r"(?<!\\)((?:\\\\)*)\\(?='|\Z)")
@@ -31,27 +35,48 @@ def _number(answer: Answer, header: str) -> int:
         raise error_of(answer.status, answer.body) from None
 
 
+@dataclass(frozen=True)
+class History:
+    events: list[Event]
+    condition: Condition  # Holds until the same read would find a newer event.
+    removed: int  # Retention has removed up to so many events, of any subject.
+
+
 @dataclass
 class _Range:
     """The unread events of one partition."""
 
-    partition: int | None
-    epoch: int
-    end: int
+    partition: int | None = None
+    epoch: int | None = None  # The first page tells what is not known yet.
+    end: int | None = None
     next: int | str = "earliest"
 
 
-class History:
-    def __init__(self, cluster: Cluster, path: str, subject: str | None,
-                 filter: str | None) -> None:
-        self._cluster, self._path = cluster, path
+class Reading:
+    def __init__(self, cluster: Cluster, path: str, subject: Subjects | None,
+                 filter: str | None, last: int | None) -> None:
+        self._cluster, self._path, self._last = cluster, path, last
         self._filter = filter or None
         if subject is not None:
-            self._filter = f"subject = {_quoted(subject)}"
+            subjects = [subject] if isinstance(subject, str) else subject
+            self._filter = f"subject IN ({', '.join(map(_quoted, subjects))})"
             if filter:
                 self._filter += f" AND ({filter})"
         self._ranges: deque[_Range] = deque()
         self._omissions = Omissions(path)
+        self._removed = 0
+
+    async def history(self) -> History:
+        """Reads all pages. It needs no `open`, which saves a request."""
+        self._ranges.append(whole := _Range())
+        events = []
+        while (page := await self.next()) is not None:
+            events += page
+        # A later page may have events that were published during the first.
+        return History(
+            events[-(self._last or 0):],
+            Condition(f"{whole.epoch}:{whole.next}", self._filter or "TRUE"),
+            self._removed)
 
     async def open(self) -> None:
         """Notes where each partition ends now."""
@@ -69,7 +94,8 @@ class History:
             return None
         unread = self._ranges[0]
         query = {"partition": unread.partition, "epoch": unread.epoch,
-                 "from": unread.next, "to": unread.end}
+                 "from": unread.next, "to": unread.end,
+                 "last": self._last if unread.next == "earliest" else None}
         attempts = Attempts(self._cluster, self._cluster.timeout)
         # An engine may have nothing to give for a while.
         while _number(answer := await self._get(query),
@@ -79,6 +105,10 @@ class History:
             if not await attempts.go_on_after(error):
                 raise error
         self._omissions.note_headers(answer.headers)
+        if unread.end is None:
+            unread.epoch = _number(answer, "epoch")
+            unread.end = _number(answer, "end-offset")
+            self._removed = int(answer.headers.get("eventd-removed", 0))
         unread.next = _number(answer, "next-offset")
         if unread.next >= unread.end:
             self._ranges.popleft()

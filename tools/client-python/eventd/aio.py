@@ -16,6 +16,7 @@ from . import _base, _context, _membership
 from ._base import Require
 from ._calls import Results
 from ._cluster import Cluster
+from ._condition import Condition
 from ._declare import Mode
 from ._errors import Gap, log
 from ._event import SOURCE, Event
@@ -24,6 +25,7 @@ from ._handlers import Handler
 from ._loop import Loop
 from ._node import Request
 from ._publish import Published, Scheduled
+from ._read import History, Subjects
 from ._roster import Change, Changes, Roster
 from ._signals import catching
 from ._stream import Stream
@@ -247,16 +249,32 @@ class Client(_base.Client[Follower, Member, Watcher]):
         """
         return await self._publish(channel, events, at, delay, replace, timeout)
 
-    async def read(self, channel: str, *, subject: str | None = None,
-                   filter: str | None = None) -> AsyncIterator[Event]:
+    async def publish_if(self, channel: str, condition: Condition,
+                         events: Event | Iterable[Event], *,
+                         timeout: float | None = None) -> Published:
+        """Stores all events if the condition holds, and otherwise none.
+
+        It then raises `ConditionFailed`. Its own retries cause no conflict.
+        """
+        return await self._publish_if(channel, condition, events, timeout)
+
+    async def history(self, channel: str, *, subject: Subjects | None = None,
+                      filter: str | None = None,
+                      last: int | None = None) -> History:
+        """Returns the events of a `read`, and a condition for `publish_if`."""
+        return await self._reading(channel, subject, filter, last).history()
+
+    async def read(self, channel: str, *, subject: Subjects | None = None,
+                   filter: str | None = None,
+                   last: int | None = None) -> AsyncIterator[Event]:
         """Yields the events that are stored when the iteration begins.
 
         It raises `Gap` if retention overtakes it, or if the channel is created
-        again.
+        again. `last` selects the newest matches of each partition.
         """
-        history = self._history(channel, subject, filter)
-        await history.open()
-        while (page := await history.next()) is not None:
+        reading = self._reading(channel, subject, filter, last)
+        await reading.open()
+        while (page := await reading.next()) is not None:
             for event in page:
                 yield event
 

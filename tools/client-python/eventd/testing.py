@@ -48,9 +48,10 @@ class Outcome:
 
 def deliver(handler: Callable[..., Any], event: object = None, *,
             attempt: int = 1, fence: int = 0, timeout: float = 30,
-            trace: Mapping[str, str] | None = None) -> Outcome:
+            trace: Mapping[str, str] | None = None, offset: int = 0) -> Outcome:
     """Gives an `Event`, or one with this data, to a handler of events."""
-    return _block(handler, _delivery(event, attempt, fence, timeout, trace))
+    item = _delivery(event, attempt, fence, timeout, trace, offset)
+    return _block(handler, item)
 
 
 def call(handler: Callable[..., Any], data: object = None, *,
@@ -61,9 +62,10 @@ def call(handler: Callable[..., Any], data: object = None, *,
 
 async def deliver_async(handler: Callable[..., Any], event: object = None, *,
                         attempt: int = 1, fence: int = 0, timeout: float = 30,
-                        trace: Mapping[str, str] | None = None) -> Outcome:
+                        trace: Mapping[str, str] | None = None,
+                        offset: int = 0) -> Outcome:
     """Is `deliver` for a handler of `eventd.aio`, in the running loop."""
-    item = _delivery(event, attempt, fence, timeout, trace)
+    item = _delivery(event, attempt, fence, timeout, trace, offset)
     return await _run(Loop(), handler, item, Any)
 
 
@@ -75,10 +77,11 @@ async def call_async(handler: Callable[..., Any], data: object = None, *,
 
 
 def _delivery(event: object, attempt: int, fence: int, timeout: float,
-              trace: Mapping[str, str] | None) -> Message:
+              trace: Mapping[str, str] | None, offset: int) -> Message:
     whole = event if isinstance(event, Event) else Event("test", event)
     return {**(trace or {}), "delivery": "test", "event": whole.to_dict(),
-            "attempt": attempt, "fence": fence, "timeoutMs": timeout * 1000}
+            "attempt": attempt, "fence": fence, "timeoutMs": timeout * 1000,
+            "epoch": "1", "offset": offset}
 
 
 def _call(data: object, fence: int, timeout: float) -> Message:
