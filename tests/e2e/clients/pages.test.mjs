@@ -32,6 +32,22 @@ test('the tutorial of the job queue ends with a job for tomorrow', async (t) => 
   await playPage(t, node, section.replace(/\d{4}-\d\d-\d\d [\d:.]+/, '...'));
 });
 
+test('the tutorial about event sourcing overdraws nothing, and rebuilds its projection', async (t) => {
+  // The projection is stopped when it has printed the newest event, and not after a time.
+  const project = `project() {
+    python3 docs/examples/event_sourcing/projection.py "$db" >"$db.out" &
+    soon grep "^1:$1 " "$db.out"; kill $!; wait $! 2>/dev/null; cat "$db.out"; rm "$db.out"
+  }`;
+  const newest = [5, 6, 6];
+  await playPage(t, await launch(t), read('tutorial/event-sourcing.md')
+    .replace(/^(export PATH=|eventd ).*\n/gm, '')
+    .replace(/^db=.*/m, 'db=$HOME/balances.db')
+    .replace(/^project\(\).*/m, () => project)
+    .replace(/^project(?=$| \|)/gm, () => `project ${newest.shift()}`)
+    .replace('1:5 bob', '1:5 ...')
+    .replace(/^## Clean up.*/ms, ''));
+});
+
 test('a worker runs inside an asyncio program', async (t) => {
   await playPage(t, await launch(t), read('how-to/asyncio.md').replace(/^400 .*/m, '...\n$&'),
     { PYTHONPATH: join(root, 'tools/client-python') });
