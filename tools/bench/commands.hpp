@@ -37,6 +37,9 @@ void add_peer(tools::command app);
 /// Adds `spread`: publishing through all nodes of eventd, NATS or RabbitMQ.
 void add_spread(tools::command app);
 
+/// Adds `store`: reads of a subject, and publishes on a condition.
+void add_store(tools::command app);
+
 /// Adds `delay`: a proxy that stands for the network between nodes.
 void add_delay(tools::command app);
 

@@ -24,7 +24,7 @@ namespace http = beast::http;
 
 constexpr std::chrono::seconds answer_timeout{30};
 
-class http_wire final : public wire {
+class http_wire final : public http_link {
 public:
   http_wire(net::io_context& context, request_maker& events)
     : events_(events), link_(std::make_shared<tools::server_link>(
@@ -33,6 +33,10 @@ public:
 
   net::awaitable<std::string> send(const event_range& x) override {
     events_.make(text_, x.first, x.count, x.sent_ns);
+    return exchange(text_);
+  }
+
+  net::awaitable<std::string> exchange(std::string_view request) override {
     deadline_.expires_after(answer_timeout);
     deadline_.async_wait([link = link_](beast::error_code cancelled) {
       if (!cancelled)
@@ -47,7 +51,7 @@ public:
     answer_parser parser;
     if (!failed)
       failed = std::get<0>(
-        co_await net::async_write(*link_, net::buffer(text_), no_throw));
+        co_await net::async_write(*link_, net::buffer(request), no_throw));
     if (!failed)
       failed = std::get<0>(
         co_await http::async_read(*link_, buffer_, parser, no_throw));
@@ -65,11 +69,17 @@ public:
     auto status = answer.result_int();
     if (status < 200 || status > 299)
       co_return tools::one_line(tools::failure_of(status, answer.body()));
-    offset_ = answer["Eventd-Offset"];
+    answer_ = parser.release();
     co_return std::string{};
   }
 
-  std::string_view offset() const override { return offset_; }
+  std::string_view header(std::string_view name) const override {
+    return answer_[name];
+  }
+
+  std::string_view body() const override { return answer_.body(); }
+
+  std::string_view offset() const override { return header("Eventd-Offset"); }
 
   bool is_shut_out() const override { return is_shut_out_; }
 
@@ -85,10 +95,15 @@ private:
   bool is_shut_out_ = false;
   bool lacks_channel_ = false;
   std::string text_;
-  std::string offset_;
+  answer_parser::value_type answer_;
 };
 
 } // namespace
+
+std::unique_ptr<http_link> make_http_link(net::io_context& context,
+                                          request_maker& events) {
+  return std::make_unique<http_wire>(context, events);
+}
 
 std::unique_ptr<wire> make_http_wire(net::io_context& context,
                                      request_maker& events) {

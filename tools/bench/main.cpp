@@ -17,6 +17,7 @@ int main(int argc, char** argv) {
     bench::add_session(app);
     bench::add_peer(app);
     bench::add_spread(app);
+    bench::add_store(app);
     bench::add_delay(app);
   };
   return eventd::tools::run_program(

@@ -66,24 +66,6 @@ void append_payload(std::string& out, std::string_view payload) {
   out.append(payload).append(line_end);
 }
 
-/// Reads one message. Returns it if it has a payload, and handles all others.
-result<std::optional<nats_message>> take_payload(std::string_view& input,
-                                                 peer_news& news) {
-  auto message = parse_nats(input);
-  if (!message || !*message)
-    return message;
-  auto verb = (*message)->verb;
-  if (verb == "MSG" || verb == "HMSG")
-    return message;
-  if (verb == "PING")
-    news.reply += "PONG\r\n";
-  else if (verb == "PONG")
-    ++news.ready;
-  else if (verb == "-ERR")
-    return refused((*message)->words);
-  return std::optional<nats_message>{};
-}
-
 } // namespace
 
 result<std::optional<nats_message>> parse_nats(std::string_view& input) {
@@ -111,6 +93,23 @@ result<std::optional<nats_message>> parse_nats(std::string_view& input) {
   }
   input = rest;
   return std::optional{x};
+}
+
+result<std::optional<nats_message>> take_nats_payload(std::string_view& input,
+                                                      peer_news& news) {
+  auto message = parse_nats(input);
+  if (!message || !*message)
+    return message;
+  auto verb = (*message)->verb;
+  if (verb == "MSG" || verb == "HMSG")
+    return message;
+  if (verb == "PING")
+    news.reply += "PONG\r\n";
+  else if (verb == "PONG")
+    ++news.ready;
+  else if (verb == "-ERR")
+    return refused((*message)->words);
+  return std::optional<nats_message>{};
 }
 
 nats_dialect::nats_dialect(std::string stream, std::string inbox,
@@ -159,7 +158,7 @@ std::string nats_dialect::follow() {
 }
 
 result<void> nats_dialect::take_one(std::string_view& input, peer_news& news) {
-  auto message = take_payload(input, news);
+  auto message = take_nats_payload(input, news);
   if (!message)
     return message.error();
   return *message ? note_payload(**message, news) : result<void>{};
@@ -212,7 +211,7 @@ std::string core_nats_dialect::follow() {
 
 result<void> core_nats_dialect::take_one(std::string_view& input,
                                          peer_news& news) {
-  auto message = take_payload(input, news);
+  auto message = take_nats_payload(input, news);
   if (!message)
     return message.error();
   if (!*message)

@@ -25,6 +25,11 @@ struct nats_message {
 /// @errors `ec::io_error`: a MSG without its counts. Pure.
 result<std::optional<nats_message>> parse_nats(std::string_view& input);
 
+/// Reads one message. Returns it if it has a payload, and handles all others.
+/// @errors as `parse_nats`, and the server's `-ERR`
+result<std::optional<nats_message>> take_nats_payload(std::string_view& input,
+                                                      peer_news& news);
+
 /// NATS JetStream: a stream on files, publishes with acknowledgement, and a
 /// consumer that the server pushes to, without acknowledgement.
 class nats_dialect final : public peer_dialect {

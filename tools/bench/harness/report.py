@@ -60,6 +60,13 @@ def spread(values, unit):
     return text
 
 
+def print_columns(title: str, columns: dict[str, dict[str, str]]) -> None:
+    print(f"| {title} | {' | '.join(columns)} |\n|---{'|---' * len(columns)}|")
+    for row in next(iter(columns.values())):
+        print(f"| {row} | {' | '.join(x[row] for x in columns.values())} |")
+    print(flush=True)
+
+
 class Results:
     """The lines of all runs, and what was not measured and why."""
 

@@ -8,8 +8,10 @@ import http.client
 import json
 import signal
 import socket
+import time
 
-from .stage import CONNECTED, LISTENING, Failed, free_port, sockets, wait_for
+from .stage import (CONNECTED, LISTENING, Failed, cpu_s, free_port, sockets,
+                    wait_for)
 
 API = "/apis/messaging.knative.dev/v1/namespaces"
 
@@ -54,6 +56,11 @@ class Server:
     def wait_ready(self):
         wait_for(self.name, self.is_ready, self.check_alive, limit_s=600,
                  pause_s=0.002)
+
+    def wait_for_log(self, words: str, times: int) -> None:
+        log = self.stage.path / f"{self.name}.log"
+        wait_for(self.name, lambda: log.read_text().count(words) >= times,
+                 self.check_alive, limit_s=600, pause_s=0.1)
 
     def start(self):
         self.launch()
@@ -109,6 +116,39 @@ class Eventd(Server):
             log = (self.stage.path / "apply.log").read_text().splitlines()
             wrong = [x for x in log if x.startswith("error")] or log[-1:]
             raise Failed("eventctl apply: " + " ".join(wrong[:1]))
+
+    def publish_batch(self, events: list[bytes]) -> int:
+        """Publishes to default/bench. Returns the number of duplicates."""
+        for _ in range(600):
+            with contextlib.closing(http.client.HTTPConnection(
+                    self.address, timeout=600)) as link:
+                link.request(
+                    "POST", "/default/bench", b"[%b]" % b",".join(events),
+                    {"Content-Type": "application/cloudevents-batch+json"})
+                answer = link.getresponse()
+                text = answer.read()
+            if answer.status not in (429, 503):
+                break
+            time.sleep(0.1)
+        if answer.status != 202:
+            raise Failed(f"a publish got {answer.status}: {text!r}")
+        return int(answer.getheader("Eventd-Duplicates", "0"))
+
+    def metric(self, name: str) -> float:
+        """Returns 0 if this build does not have the metric."""
+        lines = http_get(self.address, "/metrics")[1].decode().splitlines()
+        return sum(float(x.split()[1]) for x in lines
+                   if x.startswith(f"{name} "))
+
+    def wait_until_idle(self) -> None:
+        """Compactions and indexing would count as the cost of a read."""
+        def is_idle() -> bool:
+            before = cpu_s(self.pid)
+            time.sleep(0.5)
+            return (cpu_s(self.pid) - before < 0.02
+                    and self.metric("eventd_index_backlog_events") == 0)
+
+        wait_for("an idle node", is_idle, self.check_alive, limit_s=600)
 
     def figures(self, channel):
         namespace, name = channel.split("/")
