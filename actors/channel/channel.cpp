@@ -6,6 +6,7 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/channel/append_pipeline.hpp"
+#include "actors/channel/condition_gate.hpp"
 #include "actors/channel/later_gate.hpp"
 #include "actors/channel/log_trimmer.hpp"
 #include "actors/channel/read_gate.hpp"
@@ -40,6 +41,9 @@ public:
       },
       [this](atom::append, event_batch& batch) {
         return append(batch, work_kind::publish);
+      },
+      [this](atom::append_if, event_batch& events, append_conditions& x) {
+        return append_if(events, x);
       },
       [this](atom::read, const read_request& x) {
         return reads_.when_leading<read_result>(
@@ -120,19 +124,30 @@ private:
     return accept<append_results>(std::move(pending));
   }
 
+  caf::result<append_results> append_if(event_batch& events,
+                                        append_conditions& conditions) {
+    pending_append pending{std::move(events)};
+    if (auto ok = conditions_.attach(pending, std::move(conditions)); !ok)
+      return to_caf(ok.error());
+    return accept<append_results>(std::move(pending));
+  }
+
   template <class Answer>
   caf::result<Answer> accept(pending_append&& pending,
                              work_kind kind = work_kind::publish) {
     if (auto ok = admit(pending, kind); !ok)
       return to_caf(ok.error());
     pending.reply.bind<Answer>(host_.self());
-    if (parked_.empty() && can_place(pending)) {
+    if (parked_.empty() && can_place(pending))
       place(pending);
-    } else {
-      parked_.push_back(std::move(pending));
-      place_parked();
-    }
+    else
+      park(std::move(pending));
     return caf::delegated<Answer>{};
+  }
+
+  void park(pending_append&& pending) {
+    parked_.push_back(std::move(pending));
+    place_parked();
   }
 
   result<void> admit(const pending_append& pending, work_kind kind) {
@@ -209,7 +224,11 @@ private:
 
   /// Gives the new events their offsets, and passes the append on.
   void place(pending_append& pending) {
+    if (pending.conditions && !conditions_.check(pending))
+      return;
     dedup_.place(pending, appends_.next_offset());
+    if (conditions_.is_active())
+      conditions_.note_placed(pending, appends_.next_offset());
     log_.count_duplicates(pending.only_finds ? 0 : pending.duplicates());
     if (log_.in_memory())
       return store_in_memory(pending);
@@ -253,6 +272,8 @@ private:
 
   void committed(log_offset end) {
     log_.commit(end);
+    if (conditions_.is_active())
+      conditions_.forget_committed();
     answer_durable();
     followers_.wake_for_events();
     propose();
@@ -273,6 +294,7 @@ private:
       return; // Its appends were refused with an earlier entry.
     appends_.refuse_from(first, retryable_if_safe(why));
     dedup_.forget_from(first);
+    conditions_.reset();
     find_place();
   }
 
@@ -451,6 +473,7 @@ private:
       = "the channel has stopped on this node: " + from_caf(why).detail;
     auto not_done = to_caf(failure{ec::not_ready, detail});
     appends_.refuse_unproposed(not_done);
+    conditions_.refuse_all(not_done);
     reads_.refuse_all(not_done);
     quit(why, {ec::timeout, "the channel moved; the outcome is unknown"});
   }
@@ -460,6 +483,7 @@ private:
     is_ready_ = false;
     auto why = retryable_if_safe(to_caf(answer));
     appends_.refuse_all(why);
+    conditions_.refuse_all(why);
     followers_.refuse_all(why);
     reads_.refuse_all(why);
     host_.self()->quit(reason);
@@ -496,6 +520,7 @@ private:
   void do_housekeeping(int64_t now_ms) {
     housekeeping_due_ms_ = now_ms + channel_host::tick_ms;
     dedup_.expire();
+    conditions_.expire(now_ms);
     if (is_settled())
       dedup_.unload_if_due(now_ms - dedup_.used_ms());
     followers_.do_housekeeping(now_ms);
@@ -515,7 +540,8 @@ private:
     // A node may have ten thousand idle channels.
     constexpr int64_t idle_tick_ms = 30'000;
     if (!is_ready_ || !log_.is_reported() || trimmer_.is_busy()
-        || dedup_.is_large() || (log_.in_memory() && !log_.empty()))
+        || dedup_.is_large() || conditions_.is_active()
+        || (log_.in_memory() && !log_.empty()))
       return housekeeping_due_ms_;
     auto latest_ms = now_ms + idle_tick_ms;
     if (log_.empty())
@@ -542,6 +568,8 @@ private:
   fingerprint_keeper keeper_{host_, log_};
   dedup_cache dedup_{host_, log_, keeper_, parked_, [this] { after_load(); }};
   later_gate later_{host_, parked_, [this] { place_parked(); }};
+  condition_gate conditions_{
+    host_, log_, appends_, [this](pending_append&& x) { park(std::move(x)); }};
   source_claims claims_;
   read_gate reads_{host_};
   log_followers followers_{host_, log_};

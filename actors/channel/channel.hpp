@@ -11,6 +11,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/base/protocol/conditions.hpp"
 #include "actors/base/protocol/interfaces.hpp"
 #include "actors/base/stats/stats.hpp"
 #include "actors/channel/source_claims.hpp"
@@ -23,8 +24,8 @@
 namespace eventd::actors {
 
 /// All the messages that a CHANNEL accepts.
-using channel_whole_actor
-  = channel_self_actor::extend_with<source_sink_actor, schedule_actor>::extend<
+using channel_whole_actor = channel_self_actor::
+  extend_with<source_sink_actor, schedule_actor, conditional_actor>::extend<
     // From its QUEUE or EXCHANGE: retention may remove the events below this.
     caf::reacts_to<atom::retain, log_offset>,
     // From its QUEUE: the mean size of an event if the QUEUE should spill old
@@ -62,6 +63,8 @@ struct channel_wiring {
   log_offset (*first_needed)(std::string_view cursor, incarnation) = nullptr;
   storage::index_ptr index = nullptr; ///< The READER's index; may be null.
   member_versions members = {};
+  /// As `subscription_wiring::compute`.
+  std::function<bool(size_t, size_t, std::function<void()>)> compute = nullptr;
 };
 
 /// CAF constructs an actor's state without arguments, but the parts need some.

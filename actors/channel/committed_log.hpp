@@ -178,7 +178,9 @@ public:
   // -- reads ------------------------------------------------------------------
 
   /// After a read from memory, `skip(offset)` says where the reader continues.
-  void read(read_request request, promise_of<read_result>& promise, auto skip) {
+  template <class Skip = std::identity>
+  void read(read_request request, promise_of<read_result>& promise,
+            Skip skip = {}) {
     if (request.from < start_ || request.from > end_) {
       promise.deliver(to_caf(out_of_range(request.from)));
       return;
@@ -191,6 +193,8 @@ public:
         end_ - request.from));
       request.bytes_max
         = std::clamp<uint64_t>(request.bytes_max, 1, limits::read_bytes_max);
+      if (request.lookup && is_worth_lookup(request))
+        return read_disk(request, promise, /*needs_index=*/true);
       found.batches = read_memory(request);
       if (found.batches.empty())
         return read_disk(request, promise);
@@ -251,13 +255,28 @@ private:
             "the offset is beyond the end of the channel", end_.value};
   }
 
-  void read_disk(const read_request& request,
-                 promise_of<read_result>& promise) {
+  /// Whether the READER finds a subject's events faster than a scan of memory.
+  bool is_worth_lookup(const read_request& request) const {
+    constexpr uint64_t scanned_events_max = 128;
+    return !memory_ && host_.wiring().index && !request.wanted
+           && request.from + scanned_events_max
+                < std::min(end_, request.lookup_end)
+           && request.lookup->subjects()
+           && !read_memory({request.from, 1, 1}).empty();
+  }
+
+  void read_disk(const read_request& request, promise_of<read_result>& promise,
+                 bool needs_index = false) {
     host_
       .ask(host_.reader(), atom::read_v,
-           stored_read_request{host_.info(), request, end_})
+           stored_read_request{host_.info(), request, end_, false, needs_index})
       .then(
-        [this, promise](read_result& found) mutable {
+        [this, promise, request = request,
+         needs_index](read_result& found) mutable {
+          if (needs_index && found.next == request.from) {
+            request.lookup = nullptr;
+            return read(request, promise);
+          }
           found.earliest = start_;
           found.end = end_;
           if (corrupt_offset_

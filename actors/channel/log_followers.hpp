@@ -28,7 +28,8 @@ public:
     auto count = is_indexed
                    ? index_.span(*request.wanted, from, request.events_max)
                    : request.events_max;
-    log_.read({from, count, request.bytes_max, nullptr, request.lookup,
+    log_.read({from, count, request.bytes_max,
+               is_indexed ? request.wanted : nullptr, request.lookup,
                request.lookup_end},
               promise, skip);
   }

@@ -9,8 +9,12 @@
 
 #include <caf/response_promise.hpp>
 
+#include "actors/base/errors/error.hpp"
+#include "actors/base/protocol/conditions.hpp"
 #include "actors/base/protocol/messages.hpp"
+#include "actors/channel/conflict_search.hpp"
 #include "actors/channel/dedup_window.hpp"
+#include "storage/codec/key.hpp"
 
 namespace eventd::actors {
 
@@ -34,11 +38,23 @@ struct append_reply {
   }
 
   void send() {
-    if (is_list)
+    if (parts.size() == 1 && parts.front().refusal)
+      refuse(to_caf(*parts.front().refusal));
+    else if (is_list)
       promise.deliver(std::move(parts));
     else
       promise.deliver(parts.front());
   }
+};
+
+/// What the `condition_gate` keeps with an append.
+struct pending_conditions {
+  std::vector<append_condition> requests;
+  // The rest is only for a request that came alone.
+  std::optional<event_filter> filter;
+  std::optional<conflict_search> search;
+  uint64_t resets = 0; ///< Of the gate, when the search began.
+  int64_t deadline_ms = 0;
 };
 
 /// A request, or several that came together, on the way to a log entry.
@@ -54,6 +70,7 @@ public:
   bool has_position = false;   ///< The last event has a source's position.
   bool only_finds = false;     ///< It asks for duplicates, and stores nothing.
   bool looks_far_back = false; ///< It is from one of the `retrying_sources`.
+  std::unique_ptr<pending_conditions> conditions; ///< Null: it has none.
   append_reply reply;
   /// The fingerprints of the events. Empty until they are first needed.
   std::vector<fingerprint> prints;
@@ -90,27 +107,99 @@ public:
     reply.parts.resize(requests());
     auto size = sizes.begin();
     size_t i = 0;
-    for (auto& part : reply.parts)
-      for (auto end = sizes.empty() ? batch.size() : i + *size++; i < end;
-           ++i) {
-        auto next = first + stored_;
-        if (!waits.empty() && i < waits.size() && waits[i])
-          drop(i, std::nullopt, part);
-        else if (!older_copies.empty() && older_copies[i])
-          drop(i, older_copies[i], part);
-        else if (auto original = window.find(prints[i], asked_at);
-                 original
-                 && !std::ranges::binary_search(lost_copies, *original))
-          drop(i, original, part);
+    for (auto& part : reply.parts) {
+      auto end = sizes.empty() ? batch.size() : i + *size++;
+      if (conditions && !may_place(part, i, end, window, asked_at))
+        leave_out(std::exchange(i, end));
+      for (; i < end; ++i)
+        if (auto original = original_of(i, window, asked_at))
+          drop(i, *original, part);
         else if (!only_finds)
-          keep(i, window, prints[i], {next, now}, part);
-      }
+          keep(i, window, prints[i], {first + stored_, now}, part);
+    }
     // An empty append waits for all earlier ones.
     if (stored_ > 0 || batch.empty())
       reply.durable_at = first + stored_;
   }
 
+  /// Returns the events that `place` has given offsets. @pre there are some
+  event_batch stored_events() const {
+    if (!has_holes_)
+      return batch;
+    return event_batch::reopen(std::make_shared<std::string>(new_records_),
+                               /*position=*/0, stored_)
+      .value();
+  }
+
+  // -- outcomes of a condition, which `place` then leaves as they are
+  // ----------
+
+  void settle_as_refused(size_t request, failure why) {
+    reply.parts.resize(requests());
+    if (why.offset)
+      reply.durable_at
+        = std::max(reply.durable_at, log_offset{*why.offset + 1});
+    reply.parts[request].refusal = std::make_shared<failure>(std::move(why));
+  }
+
+  /// @pre it is one request
+  void settle_as_retry(log_offset first) {
+    duplicates_ = static_cast<uint32_t>(batch.size());
+    reply.parts = {{first, 0, duplicates_}};
+    reply.durable_at = first + duplicates_;
+  }
+
+  static failure reused_id(log_offset original) {
+    failure why{ec::conflict,
+                "an event of the request has the source and id of an earlier "
+                "one, but the request is not a retry of a stored one; nothing "
+                "was stored"};
+    if (original != storage::no_offset)
+      why.offset = original.value;
+    return why;
+  }
+
 private:
+  /// Returns `no_offset` for an original that waits in the SCHEDULE.
+  std::optional<log_offset> original_of(size_t i, const dedup_window& window,
+                                        log_time asked_at) const {
+    if (!waits.empty() && i < waits.size() && waits[i])
+      return storage::no_offset;
+    if (!older_copies.empty() && older_copies[i])
+      return older_copies[i];
+    auto original = window.find(prints[i], asked_at);
+    if (original && std::ranges::binary_search(lost_copies, *original))
+      original.reset();
+    return original;
+  }
+
+  /// A conditional request is stored whole, or is a duplicate as a whole. The
+  /// gate knows its retries, so a later original belongs to another request.
+  bool may_place(append_result& part, size_t first, size_t end,
+                 const dedup_window& window, log_time asked_at) {
+    if (part.refusal || part.duplicates > 0)
+      return false;
+    auto request = static_cast<size_t>(&part - reply.parts.data());
+    size_t duplicates = 0;
+    log_offset newest;
+    for (auto i = first; i < end; ++i)
+      if (auto original = original_of(i, window, asked_at)) {
+        ++duplicates;
+        newest = std::max(newest, *original);
+      }
+    if (duplicates == 0
+        || (duplicates == end - first
+            && newest < conditions->requests[request].from))
+      return true;
+    settle_as_refused(request, reused_id(newest));
+    return false;
+  }
+
+  void leave_out(size_t first) {
+    if (!std::exchange(has_holes_, true))
+      new_records_ = batch.slice(0, first).records();
+  }
+
   void keep(size_t i, dedup_window& window, const fingerprint& print,
             dedup_window::stamp when, append_result& part) {
     if (window.enabled())
@@ -120,23 +209,24 @@ private:
       part.has_offset = true;
     }
     ++stored_;
-    if (duplicates_ > 0)
+    if (has_holes_)
       new_records_.append(batch.slice(i, i + 1).records());
   }
 
-  /// An original that waits in the SCHEDULE has no offset yet.
-  void drop(size_t i, std::optional<log_offset> original, append_result& part) {
+  void drop(size_t i, log_offset original, append_result& part) {
+    auto has_offset = original != storage::no_offset;
     if (part.duplicates++ == 0 && part.stored == 0) {
-      part.first = original.value_or(log_offset{});
-      part.has_offset = original.has_value();
+      part.first = has_offset ? original : log_offset{};
+      part.has_offset = has_offset;
     }
-    if (original)
-      reply.durable_at = std::max(reply.durable_at, *original + 1);
-    if (duplicates_++ == 0)
-      new_records_ = batch.slice(0, i).records();
+    if (has_offset)
+      reply.durable_at = std::max(reply.durable_at, original + 1);
+    ++duplicates_;
+    leave_out(i);
   }
 
-  std::string new_records_; ///< Copied only if the batch has a duplicate.
+  std::string new_records_; ///< Copied only if it `has_holes_`.
+  bool has_holes_ = false;  ///< Some events of the batch are not stored.
   uint32_t stored_ = 0;
   uint32_t duplicates_ = 0;
 };

@@ -43,9 +43,10 @@ private:
   const std::function<void(routed_message&)> address_;
 };
 
-bool only_reads(caf::atom_value verb) {
+bool is_safe_to_repeat(caf::atom_value verb) {
   return verb == atom::read::value || verb == atom::locate::value
-         || verb == atom::await::value || verb == atom::status::value;
+         || verb == atom::await::value || verb == atom::status::value
+         || verb == atom::append_if::value;
 }
 
 /// Returns 0 if no node can take the message now.
@@ -75,7 +76,8 @@ void routed_message::forward(call_address to) {
     return answer(
       caf::make_message(to_caf(why_not_forwarded(to, *wiring.map))));
   to.repeatable
-    = to.repeatable || only_reads(mail->content().get_as<caf::atom_value>(0));
+    = to.repeatable
+      || is_safe_to_repeat(mail->content().get_as<caf::atom_value>(0));
   auto call = caf::make_message(atom::call_v, std::move(to),
                                 mail->move_content_to_message());
   wiring.link->enqueue(mail->sender, mail->mid, std::move(call), thread);

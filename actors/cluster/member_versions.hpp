@@ -32,6 +32,8 @@ public:
   explicit member_versions(std::function<std::vector<node_view>()> nodes)
     : nodes_(std::move(nodes)) {}
 
+  bool is_cluster() const { return nodes_ != nullptr; }
+
   /// Checks that all members speak `version` or a later one. `what` names the
   /// new feature for the error: "node 3 at 10.0.0.3:7400 runs eventd 0.1.0,
   /// which does not know this kind; upgrade it first".

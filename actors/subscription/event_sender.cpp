@@ -210,6 +210,9 @@ delivery_request event_sender::request_for(const delivery_step& step,
     std::ranges::replace(request.signed_id, ' ', '_'); // Before a partition.
   }
   request.ca = ca_for(spec_, step.leg);
+  request.origin.epoch = window_.epoch();
+  request.origin.offset = step.offset;
+  request.origin.partition = partition_in(wiring_.info.name);
   return request;
 }
 
@@ -283,8 +286,9 @@ void event_sender::tell_group_about(const delivery_step& step,
       request.event = with_trace(
         request.event, {parent, header_value(request.headers, "tracestate")});
   const auto& tracked = window_.at(step);
-  request.origin = {name_in_group(spec_, request.target), window_.epoch(),
-                    step.offset, step.attempt, tracked.key};
+  request.origin.subscription = name_in_group(spec_, request.target);
+  request.origin.attempt = step.attempt;
+  request.origin.key = tracked.key;
   request.origin.shard = wiring_.info.shard;
   request.origin.term = wiring_.map->lead_term(wiring_.info.shard);
   request.flow = {tracked.is_suspect && step.leg != delivery_leg::dead_letter,

@@ -182,11 +182,11 @@ void node::spawn_disk_actors() {
   for (size_t i = 0; i < settings_.threads.readers; ++i)
     readers_.push_back(
       system_->spawn<caf::detached>(actors::reader, database_.get(), stats_,
-                                    mender_, log_writer_, entries, index_));
+                                    mender_, log_writer_, entries, index_, tail_));
   // Followers must not wait behind the reads of users.
   raft_reader_
     = system_->spawn<caf::detached>(actors::reader, database_.get(), stats_,
-                                    mender_, log_writer_, entries, index_);
+                                    mender_, log_writer_, entries, index_, tail_);
 }
 
 /// Tells the log and the other nodes how the disk is doing.

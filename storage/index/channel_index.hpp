@@ -30,9 +30,14 @@ public:
   bool read(log_offset at,
             const std::function<result<void>(const run_file&)>& use);
 
+  /// The same for a table. The times of its last event vouch for all others.
+  bool read_table(log_offset at,
+                  const std::function<result<void>(const subject_table&)>& use);
+
 private:
+  result<void> check(const subject_table& table);
   result<void> check(const run_file& file);
-  result<bool> compare(const run_file& file, log_offset at);
+  result<bool> compare(const index_row& times, log_offset at);
 
   node_index* index_;
   channel_reader& log_;

@@ -27,6 +27,7 @@ namespace {
 constexpr std::string_view index_secret_name = "SECRET";
 /// Each file is written under this name first. Version 0.13.0 used "partial".
 constexpr std::string_view index_partial_name = ".eventd-partial";
+constexpr const char* table_suffix = ".subjects";
 constexpr uint64_t disk_block_bytes = 4'096;
 
 failure index_failure(const std::string& path, int code) {
@@ -66,16 +67,17 @@ index_files::index_files(options settings) : settings_(std::move(settings)) {
   settings_.ends = {};
 }
 
-std::string index_files::path_of(channel_id channel, offset_range range) const {
-  return settings_.folder + '/' + std::to_string(channel.value) + '-'
+std::string index_files::path_of(index_shelf shelf, offset_range range) const {
+  return settings_.folder + '/' + std::to_string(shelf.channel.value) + '-'
          + std::to_string(range.first.value) + '-'
-         + std::to_string(range.end.value);
+         + std::to_string(range.end.value)
+         + (shelf.has_tables ? table_suffix : "");
 }
 
-uint32_t index_files::seed_of(channel_id channel, offset_range range) const {
+uint32_t index_files::seed_of(index_shelf shelf, offset_range range) const {
   std::string place;
-  for (auto word : {secret_[0], secret_[1], channel.value, range.first.value,
-                    range.end.value})
+  for (auto word : {secret_[0], secret_[1], shelf.channel.value,
+                    range.first.value, range.end.value})
     put_fixed(place, word);
   return crc32c(place);
 }
@@ -106,45 +108,47 @@ void index_files::load_runs() {
        !failed && file != fs::end(file); file.increment(failed)) {
     auto path = file->path().string();
     auto name = file->path().filename().string();
-    std::string_view rest = name;
+    auto is_table = name.ends_with(table_suffix);
+    auto rest = std::string_view{name}.substr(0, name.rfind('.'));
     auto number
       = [&] { return parse_number(take_word(rest, '-')).value_or(0); };
-    channel_id channel{number()};
+    index_shelf shelf{channel_id{number()}, is_table};
     offset_range range{log_offset{number()}, log_offset{number()}};
-    auto end = settings_.ends.find(channel);
+    auto end = settings_.ends.find(shelf.channel);
     std::error_code unreadable;
     auto bytes = file->file_size(unreadable);
     auto has_name
       = name == "partial" || name == index_partial_name
-        || (path == path_of(channel, range) && range.first < range.end);
-    if (unreadable || !has_name || !is_run_file(path, bytes, range.size()))
+        || (path == path_of(shelf, range) && range.first < range.end);
+    if (unreadable || !has_name
+        || (!is_table && !is_run_file(path, bytes, range.size())))
       continue;
     auto is_run = end != settings_.ends.end() && range.first < range.end
                   && range.end <= end->second;
     if (!is_run && bytes == 0)
       continue; // Nothing shows whose it is.
     // A crash may have left both a merged run and its parts.
-    auto other = is_run ? run_from(channel, range.first) : std::nullopt;
+    auto other = is_run ? run_from(shelf, range.first) : std::nullopt;
     if (!is_run
         || (other && other->first < range.end
             && other->size() > range.size())) {
       dropped_paths_.push_back(path);
       continue;
     }
-    add(channel, range, bytes);
+    add(shelf, range, bytes);
   }
 }
 
-void index_files::add(channel_id channel, offset_range range, uint64_t bytes) {
-  drop(channel, range);
+void index_files::add(index_shelf shelf, offset_range range, uint64_t bytes) {
+  drop(shelf, range);
   bytes = (bytes + disk_block_bytes - 1) / disk_block_bytes * disk_block_bytes;
-  runs_[channel][range.end] = {range, bytes};
+  runs_[shelf][range.end] = {range, bytes};
   bytes_ += bytes;
 }
 
-bool index_files::is_checked(channel_id channel, offset_range range) const {
+bool index_files::is_checked(index_shelf shelf, offset_range range) const {
   const std::lock_guard guard{mutex_};
-  auto found = runs_.find(channel);
+  auto found = runs_.find(shelf);
   if (found == runs_.end())
     return false;
   auto run = found->second.find(range.end);
@@ -152,10 +156,10 @@ bool index_files::is_checked(channel_id channel, offset_range range) const {
          && run->second.checked_history == history_;
 }
 
-void index_files::note_checked(channel_id channel, offset_range range,
+void index_files::note_checked(index_shelf shelf, offset_range range,
                                uint64_t history) {
   const std::lock_guard guard{mutex_};
-  if (auto found = runs_.find(channel); found != runs_.end())
+  if (auto found = runs_.find(shelf); found != runs_.end())
     if (auto run = found->second.find(range.end);
         run != found->second.end() && run->second.range == range)
       run->second.checked_history = history;
@@ -165,24 +169,31 @@ std::vector<channel_id> index_files::channels() const {
   const std::lock_guard guard{mutex_};
   std::vector<channel_id> all;
   all.reserve(runs_.size());
-  for (const auto& [channel, runs] : runs_)
-    all.push_back(channel);
+  for (const auto& [shelf, runs] : runs_)
+    if (all.empty() || all.back() != shelf.channel)
+      all.push_back(shelf.channel);
   return all;
 }
 
-std::vector<offset_range> index_files::runs(channel_id channel) const {
+std::vector<offset_range> index_files::runs(index_shelf shelf) const {
   const std::lock_guard guard{mutex_};
   std::vector<offset_range> all;
-  if (auto found = runs_.find(channel); found != runs_.end())
+  if (auto found = runs_.find(shelf); found != runs_.end())
     for (const auto& [end, run] : found->second)
       all.push_back(run.range);
   return all;
 }
 
-std::optional<offset_range> index_files::run_from(channel_id channel,
-                                                  log_offset at) const {
+log_offset index_files::end_of(channel_id channel) const {
   const std::lock_guard guard{mutex_};
   auto found = runs_.find(channel);
+  return found == runs_.end() ? log_offset{} : found->second.rbegin()->first;
+}
+
+std::optional<offset_range> index_files::run_from(index_shelf shelf,
+                                                  log_offset at) const {
+  const std::lock_guard guard{mutex_};
+  auto found = runs_.find(shelf);
   if (found == runs_.end())
     return {};
   auto run = found->second.upper_bound(at);
@@ -191,28 +202,40 @@ std::optional<offset_range> index_files::run_from(channel_id channel,
   return run->second.range;
 }
 
-bool index_files::read(
-  channel_id channel, log_offset at,
-  const std::function<result<void>(const run_file&)>& use) {
-  for (auto range = run_from(channel, at); range && range->first <= at;) {
-    auto path = path_of(channel, *range);
-    auto file = run_file::open(path, *range, seed_of(channel, *range));
+template <class File>
+bool index_files::read_file(
+  index_shelf shelf, log_offset at,
+  const std::function<result<void>(const File&)>& use) {
+  for (auto range = run_from(shelf, at); range && range->first <= at;) {
+    auto path = path_of(shelf, *range);
+    auto file = File::open(path, *range, seed_of(shelf, *range));
     auto done = file ? use(*file) : file.error();
     if (done || done.error() != ec::corrupt_record)
       return done.has_value();
     // A merge may have replaced the file meanwhile.
-    if (auto tried = std::exchange(range, run_from(channel, at));
-        tried != range)
+    if (auto tried = std::exchange(range, run_from(shelf, at)); tried != range)
       continue;
     ++damaged_files_;
     settings_.warn("the index file " + path
                    + " cannot be used, and is rebuilt: " + done.error().detail);
     const std::lock_guard guard{mutex_};
-    if (drop(channel, *range) > 0)
-      damaged_channels_.push_back(channel);
+    if (drop(shelf, *range) > 0)
+      damaged_channels_.push_back(shelf.channel);
     break;
   }
   return false;
+}
+
+bool index_files::read(
+  channel_id channel, log_offset at,
+  const std::function<result<void>(const run_file&)>& use) {
+  return read_file(channel, at, use);
+}
+
+bool index_files::read_table(
+  channel_id channel, log_offset at,
+  const std::function<result<void>(const subject_table&)>& use) {
+  return read_file(tables_of(channel), at, use);
 }
 
 std::optional<index_run> index_files::read_run(channel_id channel,
@@ -226,15 +249,15 @@ std::optional<index_run> index_files::read_run(channel_id channel,
   return run;
 }
 
-size_t index_files::drop(channel_id channel, offset_range range) {
-  auto found = runs_.find(channel);
+size_t index_files::drop(index_shelf shelf, offset_range range) {
+  auto found = runs_.find(shelf);
   if (found == runs_.end())
     return 0;
   auto& runs = found->second;
   size_t count = 0;
   for (auto run = runs.upper_bound(range.first);
        run != runs.end() && run->second.range.first < range.end; ++count) {
-    dropped_paths_.push_back(path_of(channel, run->second.range));
+    dropped_paths_.push_back(path_of(shelf, run->second.range));
     bytes_ -= run->second.bytes;
     run = runs.erase(run);
   }
@@ -243,34 +266,42 @@ size_t index_files::drop(channel_id channel, offset_range range) {
   return count;
 }
 
-void index_files::remove(channel_id channel, offset_range range) {
+void index_files::remove(index_shelf shelf, offset_range range) {
   const std::lock_guard guard{mutex_};
-  drop(channel, range);
+  drop(shelf, range);
 }
 
-result<void> index_files::store(const std::string& path, std::string_view bytes,
-                                bool is_synced) const {
+result<uint64_t>
+index_files::store(const std::string& path,
+                   const std::function<result<void>(const byte_sink&)>& make,
+                   bool is_synced) const {
   auto partial = settings_.folder + '/' + std::string{index_partial_name};
   auto file
     = ::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  auto code = file < 0 ? errno : 0;
-  while (code == 0 && !bytes.empty()) {
-    auto written = ::write(file, bytes.data(), bytes.size());
-    if (written >= 0)
-      bytes.remove_prefix(static_cast<size_t>(written));
-    else if (errno != EINTR)
-      code = errno;
-  }
-  if (code == 0 && is_synced && ::fdatasync(file) != 0)
-    code = errno;
-  if (file >= 0 && ::close(file) != 0 && code == 0)
-    code = errno;
-  if (code == 0 && ::rename(partial.c_str(), path.c_str()) != 0)
-    code = errno;
-  if (code == 0)
+  if (file < 0)
+    return index_failure(path, errno);
+  uint64_t size = 0;
+  auto done = make([&](std::string_view bytes) -> result<void> {
+    size += bytes.size();
+    while (!bytes.empty()) {
+      auto written = ::write(file, bytes.data(), bytes.size());
+      if (written >= 0)
+        bytes.remove_prefix(static_cast<size_t>(written));
+      else if (errno != EINTR)
+        return index_failure(path, errno);
+    }
     return {};
+  });
+  if (done && is_synced && ::fdatasync(file) != 0)
+    done = index_failure(path, errno);
+  if (::close(file) != 0 && done)
+    done = index_failure(path, errno);
+  if (done && ::rename(partial.c_str(), path.c_str()) != 0)
+    done = index_failure(path, errno);
+  if (done)
+    return size;
   ::unlink(partial.c_str());
-  return index_failure(path, code);
+  return done.error();
 }
 
 /// Somebody may have deleted the folder or its files to free space.
@@ -284,20 +315,30 @@ result<void> index_files::store_secret() {
         ::rename(path.c_str(), aside.c_str()) == 0)
       settings_.warn(path + " is damaged or is not eventd's; it is now "
                      + aside);
-  auto done = store(path, secret_file(), true);
+  auto done = store(
+    path, [this](const byte_sink& out) { return out(secret_file()); },
+    /*is_synced=*/true);
   is_secret_stored_ = done.has_value();
-  return done;
+  return done ? result<void>{} : done.error();
 }
 
 result<void> index_files::write(channel_id channel, const index_run& run,
                                 bool is_synced) {
+  auto make = [&run](uint32_t seed, const byte_sink& out) {
+    return out(encode_run(run, seed));
+  };
+  return write(channel, {run.first, run.end()}, make, is_synced);
+}
+
+result<void> index_files::write(index_shelf shelf, offset_range range,
+                                const file_maker& make, bool is_synced) {
   EVENTD_TRY(store_secret());
-  offset_range range{run.first, run.end()};
-  auto path = path_of(channel, range);
-  auto bytes = encode_run(run, seed_of(channel, range));
-  EVENTD_TRY(store(path, bytes, is_synced));
+  auto path = path_of(shelf, range);
+  auto fill
+    = [&](const byte_sink& out) { return make(seed_of(shelf, range), out); };
+  auto bytes = EVENTD_TRY(store(path, fill, is_synced));
   const std::lock_guard guard{mutex_};
-  add(channel, range, bytes.size());
+  add(shelf, range, bytes);
   std::erase(dropped_paths_, path);
   return {};
 }

@@ -13,14 +13,29 @@
 #include <unordered_map>
 #include <vector>
 
-#include "storage/index/run_file.hpp"
+#include "storage/index/subject_table.hpp"
 
 namespace eventd::storage {
 
 index_secret draw_index_secret();
 
-/// The folder of the index, with one file for each run. Runs of a channel never
-/// overlap, but there may be gaps between them. Few files are synced: one that
+/// The runs of a channel, or its subject tables.
+struct index_shelf {
+  index_shelf(channel_id of, bool is_for_tables = false)
+    : channel(of), has_tables(is_for_tables) {}
+
+  channel_id channel;
+  bool has_tables;
+
+  auto operator<=>(const index_shelf&) const = default;
+};
+
+inline index_shelf tables_of(channel_id channel) {
+  return {channel, /*is_for_tables=*/true};
+}
+
+/// The folder of the index, with one file for each run and table. Those on one
+/// shelf never overlap, but there may be gaps. Few files are synced: one that
 /// cannot be read is dropped, and leaves a gap. Files that eventd has not
 /// written are left alone.
 /// Threads: any may read, and one may write.
@@ -45,10 +60,13 @@ public:
   uint64_t bytes() const { return bytes_; }
   uint64_t damaged_files() const { return damaged_files_; }
   std::vector<channel_id> channels() const;
-  std::vector<offset_range> runs(channel_id channel) const;
+  std::vector<offset_range> runs(index_shelf shelf) const;
+
+  /// Returns where the last run ends, or 0.
+  log_offset end_of(channel_id channel) const;
 
   /// Returns the run that has this offset, or else the next one.
-  std::optional<offset_range> run_from(channel_id channel, log_offset at) const;
+  std::optional<offset_range> run_from(index_shelf shelf, log_offset at) const;
 
   // -- whether runs match the log, which `channel_index` checks ---------------
 
@@ -56,8 +74,8 @@ public:
   uint64_t history() const { return history_; }
   void distrust_all() { ++history_; }
 
-  bool is_checked(channel_id channel, offset_range range) const;
-  void note_checked(channel_id channel, offset_range range, uint64_t history);
+  bool is_checked(index_shelf shelf, offset_range range) const;
+  void note_checked(index_shelf shelf, offset_range range, uint64_t history);
 
   // -- reading blocks ---------------------------------------------------------
 
@@ -66,6 +84,10 @@ public:
   /// @returns false if there is no such run, or it cannot be read
   bool read(channel_id channel, log_offset at,
             const std::function<result<void>(const run_file&)>& use);
+
+  /// The same for a table.
+  bool read_table(channel_id channel, log_offset at,
+                  const std::function<result<void>(const subject_table&)>& use);
 
   /// Returns all rows of the run that has this offset.
   std::optional<index_run> read_run(channel_id channel, log_offset at);
@@ -77,8 +99,16 @@ public:
   result<void> write(channel_id channel, const index_run& run,
                      bool is_synced = false);
 
+  /// Writes the bytes of a file, with this seed in its checksums.
+  using file_maker = std::function<result<void>(uint32_t, const byte_sink&)>;
+
+  /// The same for any file.
+  /// @errors `ec::io_error`, and those of `make`
+  result<void> write(index_shelf shelf, offset_range range,
+                     const file_maker& make, bool is_synced = false);
+
   /// Removes all runs that overlap the range.
-  void remove(channel_id channel, offset_range range);
+  void remove(index_shelf shelf, offset_range range);
 
   /// Deletes the files of dropped runs, and returns the channels that have lost
   /// a run to damage since the last call.
@@ -93,17 +123,23 @@ private:
     uint64_t checked_history = 0;
   };
 
-  std::string path_of(channel_id channel, offset_range range) const;
-  uint32_t seed_of(channel_id channel, offset_range range) const;
+  std::string path_of(index_shelf shelf, offset_range range) const;
+  uint32_t seed_of(index_shelf shelf, offset_range range) const;
   std::string secret_file() const;
   bool load_secret();
   result<void> store_secret();
   void load_runs();
-  void add(channel_id channel, offset_range range, uint64_t bytes);
-  result<void> store(const std::string& path, std::string_view bytes,
-                     bool is_synced) const;
+  void add(index_shelf shelf, offset_range range, uint64_t bytes);
+  template <class File>
+  bool read_file(index_shelf shelf, log_offset at,
+                 const std::function<result<void>(const File&)>& use);
+  /// Returns the size of the file.
+  result<uint64_t>
+  store(const std::string& path,
+        const std::function<result<void>(const byte_sink&)>& make,
+        bool is_synced) const;
   /// @pre `mutex_` is held
-  size_t drop(channel_id channel, offset_range range);
+  size_t drop(index_shelf shelf, offset_range range);
 
   options settings_;
   index_secret secret_{};
@@ -112,8 +148,8 @@ private:
   std::atomic<uint64_t> bytes_{0};
   std::atomic<uint64_t> damaged_files_{0};
   mutable std::mutex mutex_;
-  /// The runs of each channel that has any, by their ends.
-  std::unordered_map<channel_id, std::map<log_offset, stored_run>> runs_;
+  /// The files of each shelf that has any, by their ends.
+  std::map<index_shelf, std::map<log_offset, stored_run>> runs_;
   std::vector<std::string> dropped_paths_;
   std::vector<channel_id> damaged_channels_;
 };

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "storage/index/index_files.hpp"
+#include "storage/index/recent_subjects.hpp"
 #include "storage/model/event.hpp"
 
 namespace eventd::storage {
@@ -96,11 +97,12 @@ struct index_tuning {
 /// All that the actors of a node share of its lookup index. Threads: any.
 class node_index {
 public:
-  /// @param memory_bytes half is for the feed, and half for unwritten runs
+  /// @param memory_bytes is shared by the feed, unwritten runs and `recent`
   node_index(index_files::options settings, size_t memory_bytes,
              index_tuning sizes = {})
-    : tuning(sizes), buffer_bytes_max(memory_bytes / 2),
-      files(std::move(settings)), feed(memory_bytes / 2) {}
+    : tuning(sizes), buffer_bytes_max(memory_bytes / 8 * 3),
+      files(std::move(settings)), feed(memory_bytes / 2),
+      recent(memory_bytes / 8) {}
 
   /// Call it when a shard has taken a snapshot's state. The feed comes first,
   /// so the INDEXER never takes old events for those of the new history.
@@ -113,6 +115,7 @@ public:
   const size_t buffer_bytes_max;
   index_files files;
   index_feed feed;
+  recent_subjects recent;
 };
 
 using index_ptr = std::shared_ptr<node_index>;

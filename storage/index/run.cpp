@@ -32,6 +32,27 @@ log_time index_row::stored_at() const {
   return logged_at() + static_cast<uint64_t>(seconds * 1'000 + 500);
 }
 
+std::vector<uint32_t> positions_of(std::span<const uint32_t> values,
+                                   std::span<const uint32_t> hashes) {
+  constexpr size_t block_values = 256;
+  std::vector<uint32_t> found;
+  for (size_t at = 0; at < values.size(); at += block_values) {
+    auto block = values.subspan(at, std::min(block_values, values.size() - at));
+    // Most searches have one hash and no hit. A vectorised loop sees that fast.
+    if (hashes.size() <= 4 && std::ranges::none_of(hashes, [&](uint32_t hash) {
+          uint32_t hits = 0;
+          for (auto value : block)
+            hits += value == hash ? 1 : 0;
+          return hits > 0;
+        }))
+      continue;
+    for (size_t i = 0; i < block.size(); ++i)
+      if (std::ranges::binary_search(hashes, block[i]))
+        found.push_back(static_cast<uint32_t>(at + i));
+  }
+  return found;
+}
+
 void index_run::append(const index_run& next) {
   EVENTD_ASSERT(next.first == end());
   rows.insert(rows.end(), next.rows.begin(), next.rows.end());

@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "storage/log/log_clock.hpp"
@@ -75,6 +76,10 @@ struct offset_range {
   uint64_t size() const { return end - first; }
   bool operator==(const offset_range&) const = default;
 };
+
+/// Returns the positions of the values that are among the sorted hashes.
+std::vector<uint32_t> positions_of(std::span<const uint32_t> values,
+                                   std::span<const uint32_t> hashes);
 
 /// The rows of consecutive events of one channel.
 struct index_run {

@@ -100,18 +100,44 @@ bool is_run_file(const std::string& path, uint64_t bytes, uint64_t rows) {
          == run_format;
 }
 
-run_file::descriptor::~descriptor() {
-  if (number >= 0)
-    ::close(number);
+result<index_file> index_file::open(const std::string& path) {
+  auto number = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (number < 0)
+    return run_failure(errno);
+  return index_file{number};
+}
+
+index_file::~index_file() {
+  if (number_ >= 0)
+    ::close(number_);
+}
+
+uint64_t index_file::size() const {
+  return static_cast<uint64_t>(
+    std::max<off_t>(::lseek(number_, 0, SEEK_END), 0));
+}
+
+result<void> index_file::read(uint64_t position, std::span<char> out) const {
+  while (!out.empty()) {
+    auto got
+      = ::pread(number_, out.data(), out.size(), static_cast<off_t>(position));
+    if (got == 0)
+      return failure{ec::corrupt_record, "it is cut short"};
+    if (got < 0 && errno != EINTR)
+      return run_failure(errno);
+    auto bytes = static_cast<size_t>(std::max<ssize_t>(got, 0));
+    position += bytes;
+    out = out.subspan(bytes);
+  }
+  return {};
 }
 
 result<run_file> run_file::open(const std::string& path, offset_range range,
                                 uint32_t seed) {
-  run_file file{::open(path.c_str(), O_RDONLY | O_CLOEXEC), range};
-  if (file.file_.number < 0)
-    return run_failure(errno);
+  auto opened = EVENTD_TRY(index_file::open(path));
+  run_file file{std::move(opened), range};
   std::array<char, run_header_bytes> header{};
-  EVENTD_TRY(file.read_bytes(0, header));
+  EVENTD_TRY(file.file_.read(0, header));
   byte_reader in{{header.data(), header.size()}};
   auto format = in.fixed<uint32_t>();
   file.varying_ = in.fixed<uint32_t>();
@@ -122,22 +148,6 @@ result<run_file> run_file::open(const std::string& path, offset_range range,
   if (in.fixed<uint32_t>() != file.header_crc_ || format != run_format)
     return failure{ec::corrupt_record, "its header fails the checksum"};
   return file;
-}
-
-result<void> run_file::read_bytes(uint64_t position,
-                                  std::span<char> out) const {
-  while (!out.empty()) {
-    auto got = ::pread(file_.number, out.data(), out.size(),
-                       static_cast<off_t>(position));
-    if (got == 0)
-      return failure{ec::corrupt_record, "it is cut short"};
-    if (got < 0 && errno != EINTR)
-      return run_failure(errno);
-    auto bytes = static_cast<size_t>(std::max<ssize_t>(got, 0));
-    position += bytes;
-    out = out.subspan(bytes);
-  }
-  return {};
 }
 
 result<std::vector<uint32_t>> run_file::read(column which,
@@ -158,7 +168,7 @@ result<std::vector<uint32_t>> run_file::read(column which,
          + column_words(row))
           * word_bytes;
   std::vector<uint32_t> words(column_words(pages_end - row));
-  EVENTD_TRY(read_bytes(position, {reinterpret_cast<char*>(words.data()),
+  EVENTD_TRY(file_.read(position, {reinterpret_cast<char*>(words.data()),
                                    words.size() * word_bytes}));
   // Checks each page, and moves its wanted values to the front.
   size_t kept = 0;

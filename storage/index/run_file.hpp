@@ -25,9 +25,32 @@ std::string encode_run(const index_run& run, uint32_t seed);
 /// begins like one, as after a power failure. Blocks.
 bool is_run_file(const std::string& path, uint64_t bytes, uint64_t rows);
 
-/// An open file with one run. Threads: one. Blocking: `open` and the reads.
+/// Any open file of the index. Threads: one. Blocking: all calls.
 /// @errors `ec::not_ready` if the process lacks descriptors or memory;
 ///   otherwise `ec::corrupt_record`
+class index_file {
+public:
+  static result<index_file> open(const std::string& path);
+
+  index_file(index_file&& x) noexcept : number_(std::exchange(x.number_, -1)) {}
+  index_file& operator=(index_file&& x) noexcept {
+    std::swap(number_, x.number_);
+    return *this;
+  }
+  ~index_file();
+
+  /// Returns 0 if it cannot tell.
+  uint64_t size() const;
+  result<void> read(uint64_t position, std::span<char> out) const;
+
+private:
+  explicit index_file(int number) : number_(number) {}
+
+  int number_;
+};
+
+/// An open file with one run. Threads: one. Blocking: `open` and the reads.
+/// @errors as `index_file`
 class run_file {
 public:
   static result<run_file> open(const std::string& path, offset_range range,
@@ -44,22 +67,10 @@ public:
                          offset_range part) const;
 
 private:
-  struct descriptor {
-    explicit descriptor(int x) : number(x) {}
-    descriptor(descriptor&& x) noexcept : number(std::exchange(x.number, -1)) {}
-    descriptor& operator=(descriptor&& x) noexcept {
-      std::swap(number, x.number);
-      return *this;
-    }
-    ~descriptor();
+  run_file(index_file file, offset_range range)
+    : file_(std::move(file)), range_(range) {}
 
-    int number;
-  };
-
-  run_file(int file, offset_range range) : file_(file), range_(range) {}
-  result<void> read_bytes(uint64_t position, std::span<char> out) const;
-
-  descriptor file_;
+  index_file file_;
   offset_range range_;
   uint32_t header_crc_ = 0;
   uint32_t varying_ = 0; ///< A bit for each column that has pages.

@@ -58,6 +58,7 @@ enum class ec : uint8_t {
   fenced,          ///< The delivery or call is not this member's any more.
   unauthorized,    ///< The caller has no valid token or certificate.
   forbidden,       ///< No role allows it, or the target is not allowed.
+  condition_failed, ///< A conflicting event has come since. It is at `offset`.
   // These never leave the node: see `public_code`.
   not_ready = 128, ///< The node or actor is starting, stopping or behind.
   not_attached,    ///< The queue does not know the receiver. Attach again.
@@ -126,13 +127,14 @@ inline constexpr auto error_table = std::to_array<error_row>({
   {ec::fenced, "fenced", false},
   {ec::unauthorized, "unauthorized", false},
   {ec::forbidden, "forbidden", false},
+  {ec::condition_failed, "condition_failed", false},
 });
 
 constexpr bool table_is_in_enum_order() {
   for (size_t i = 0; i < error_table.size(); ++i)
     if (static_cast<size_t>(error_table[i].code) != i)
       return false;
-  return error_table.size() == static_cast<size_t>(ec::forbidden) + 1;
+  return error_table.size() == static_cast<size_t>(ec::condition_failed) + 1;
 }
 static_assert(table_is_in_enum_order());
 

@@ -604,6 +604,15 @@ void full_cluster::append(size_t i, const std::string& channel,
               unpacked(std::move(then)));
 }
 
+void full_cluster::append_if(size_t i, const std::string& channel,
+                             event_batch events, append_conditions conditions,
+                             then_with<std::vector<append_result>> then) {
+  ask_channel(i, channel,
+              caf::make_message(atom::append_if_v, std::move(events),
+                                std::move(conditions)),
+              unpacked(std::move(then)));
+}
+
 void full_cluster::schedule(size_t i, const std::string& channel,
                             event_batch events, schedule_request what,
                             then_with<schedule_answer> then) {

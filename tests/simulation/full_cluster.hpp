@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "actors/base/errors/error.hpp"
+#include "actors/base/protocol/conditions.hpp"
 #include "actors/base/protocol/inquiry.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/simulation/full_node.hpp"
@@ -150,6 +151,9 @@ public:
                then_with<actors::inquiry_answer> then);
   void append(size_t i, const std::string& channel, event_batch events,
               then_with<actors::append_result> then);
+  void append_if(size_t i, const std::string& channel, event_batch events,
+                 actors::append_conditions conditions,
+                 then_with<std::vector<actors::append_result>> then);
   void schedule(size_t i, const std::string& channel, event_batch events,
                 actors::schedule_request what,
                 then_with<actors::schedule_answer> then);

@@ -38,6 +38,10 @@ workload_makers some_workloads(uint64_t seed) {
   return chosen;
 }
 
+workload_makers only_conditions(uint64_t) {
+  return {make_condition_workload};
+}
+
 /// Injects faults for some seconds, and then waits until all work is done.
 class full_run {
 public:
@@ -131,12 +135,13 @@ size_t run_full_seeds(seeds which, const workload_makers& makers) {
   return spilled_deliveries;
 }
 
-void run_mixed_seeds(seeds which) {
+void run_mixed_seeds(seeds which,
+                     workload_makers (*makers)(uint64_t) = some_workloads) {
   if (auto wanted = wanted_seed())
     which = {*wanted, 1};
   for (auto seed = which.first; seed < which.first + which.n; ++seed) {
     INFO("EVENTD_SEED=" << seed << " plays it again");
-    full_run run{seed, some_workloads(seed), fault_plan::mixed(seed)};
+    full_run run{seed, makers(seed), fault_plan::mixed(seed)};
     CHECK(run.cluster.broken() == "");
     CHECK(run.users[0]->steps() > 0);
   }
@@ -175,6 +180,17 @@ TEST_CASE("a lookup finds what a scan does, whatever happens",
 
 TEST_CASE("fresh seeds of lookups agree with scans", "[simulation][.soak]") {
   run_full_seeds(fresh_seeds(usual_or_long(20, 300)), {make_lookup_workload});
+}
+
+TEST_CASE("no accepted append has missed a conflict, whatever happens",
+          "[simulation][full][slow]") {
+  run_full_seeds({1, 3}, {make_condition_workload});
+  run_mixed_seeds({1, 5}, only_conditions);
+}
+
+TEST_CASE("fresh seeds of conditional appends miss no conflict",
+          "[simulation][.soak]") {
+  run_mixed_seeds(fresh_seeds(usual_or_long(40, 1'000)), only_conditions);
 }
 
 TEST_CASE("a deposed leader shows no uncommitted event while it gets a copy",

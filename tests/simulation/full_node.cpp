@@ -230,9 +230,9 @@ void full_node::spawn_shards() {
   slow_disk_ = system.spawn(run_write_gate, gate_, writer_);
   reclaimer_ = system.spawn(
     reclaimer, reclaimer_wiring{database_.get(), nullptr, around_.note});
-  reader_
-    = system.spawn(reader, database_.get(), stats_, mender_actor{}, writer_,
-                   std::make_shared<storage::entry_cache>(1 << 20), index_);
+  reader_ = system.spawn(
+    reader, database_.get(), stats_, mender_actor{}, writer_,
+    std::make_shared<storage::entry_cache>(1 << 20), index_, tail_);
   std::vector<caf::actor> replicas;
   for (uint32_t i = 0; i < full_shards; ++i) {
     storage::raft_driver::options options;

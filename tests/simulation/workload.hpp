@@ -65,6 +65,12 @@ std::unique_ptr<workload> make_read_workload(full_cluster& cluster);
 /// A lookup finds exactly what a scan of the same copy does.
 std::unique_ptr<workload> make_lookup_workload(full_cluster& cluster);
 
+/// Writers race with conditions, and repeat their requests without a dedup
+/// window. No accepted append has a matching event between its offset and
+/// itself, none is stored twice or in part, and each refusal names its
+/// conflict.
+std::unique_ptr<workload> make_condition_workload(full_cluster& cluster);
+
 /// Changes the filter of a Subscription. It applies to all later events.
 std::unique_ptr<workload> make_filter_workload(full_cluster& cluster);
 

@@ -33,6 +33,8 @@ constexpr unsigned http_status(ec code) {
   case ec::offset_trimmed:
   case ec::epoch_mismatch:
     return 410;
+  case ec::condition_failed:
+    return 412;
   case ec::payload_too_large:
   case ec::too_many:
     return 413;

@@ -119,5 +119,7 @@ inline constexpr version unused_times = 14;
 inline constexpr version safe_edits = 14;
 /// Replies that are ignored, and the partition key of a webhook.
 inline constexpr version strangers = 14;
+/// Conditional appends.
+inline constexpr version conditions = 14;
 
 } // namespace eventd::actors::feature

@@ -33,6 +33,7 @@ void each_field(auto& f, group_job& x) {
   f("fence", x.origin.fence);
   f("shard", x.origin.shard.value);
   f("term", x.origin.term.value);
+  f("partition", x.origin.partition);
   f("errordest", x.error.dest);
   f("errorcode", x.error.code);
   f("errordata", x.error.data);

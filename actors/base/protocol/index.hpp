@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +23,17 @@ struct event_lookup {
   };
 
   std::vector<term> terms; ///< The most selective comes first.
+
+  /// Returns the subjects of which an event must have one, or null. It also
+  /// returns null if they are so many that a scan is faster than a table.
+  const std::vector<std::string>* subjects() const {
+    constexpr size_t subjects_max = 64;
+    for (const auto& [attribute, values] : terms)
+      if (attribute == storage::column::subject && values.size() <= subjects_max
+          && std::ranges::find(values, "") == values.end())
+        return &values;
+    return nullptr;
+  }
 };
 
 using storage::channel_time;

@@ -81,6 +81,9 @@ struct stored_read_request {
   log_offset end; ///< Committed end; nothing at or beyond it is answered.
   /// Another node leads, so this one may lack the events. That is no damage.
   bool may_lag = false;
+  /// The events may not be on the disk yet. So if the index cannot serve the
+  /// lookup, the answer is empty.
+  bool needs_index = false;
 };
 
 /// The events from `from` up to `next`. An engine or a lookup may leave holes:
@@ -300,18 +303,19 @@ struct error_extensions {
 
 using header_list = std::vector<std::pair<std::string, std::string>>;
 
-/// What the member of a group is told about an event, and chosen by.
+/// Where a delivered event comes from. A group also chooses the member by it.
 struct delivery_origin {
-  /// Its name; empty: the event is from a source. A replay adds '#' and its own
-  /// name, so that a GROUP can tell the two apart.
+  /// Its name, for a group; empty: the event is from a source. A replay adds
+  /// '#' and its own name, so that a GROUP can tell the two apart.
   std::string subscription;
-  incarnation epoch;
+  incarnation epoch; ///< 0: the event has no position.
   log_offset offset;
   uint32_t attempt = 0;
   uint64_t key = 0;   ///< Events with the same key go to the same member.
   uint64_t fence = 0; ///< Of an exclusive holder; GROUP sets it.
   shard_id shard = {};
   raft_term term = {}; ///< In which the sender leads that shard.
+  std::optional<uint64_t> partition = {}; ///< Of a channel in an engine.
 };
 
 /// One attempt to hand one event to one URL.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/channel/index/subject_sorter.hpp"
 #include "storage/index/channel_index.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/try.hpp"
@@ -253,8 +254,13 @@ void index_builder::merge_up_to(channel_id channel, log_offset end) {
 
 /// Removes the runs that are no longer needed.
 void index_builder::prune(channel_id channel) {
-  if (!channels_.contains(channel))
+  auto tables = storage::tables_of(channel);
+  if (!channels_.contains(channel)) {
+    index_.files.remove(tables, {{}, log_offset{UINT64_MAX}});
     return index_.files.remove(channel, {{}, log_offset{UINT64_MAX}});
+  }
+  auto table = index_.files.run_from(tables, start_of(channel));
+  index_.files.remove(tables, {{}, table ? table->first : start_of(channel)});
   auto first = index_.files.run_from(channel, /*at=*/{});
   if (!first || first->end > start_of(channel))
     return;
@@ -269,6 +275,12 @@ result<void> index_builder::erase() {
   close_idle_buffers();
   for (auto channel : index_.files.channels()) {
     prune(channel);
+    if (auto known = channels_.find(channel); known != channels_.end()) {
+      auto [shard, start] = known->second;
+      storage::channel_reader log{database_, shard, channel, /*label=*/{}};
+      subject_sorter{index_, log, channel, start, history_}.forget_removed();
+      backlog_.try_emplace(channel, 0);
+    }
     for (auto range : index_.files.runs(channel)) {
       if (range.first >= start_of(channel))
         break;
@@ -389,11 +401,26 @@ bool index_builder::fill_gap() {
   if (events > 0)
     has_moved = space_ == disk_space::full ? result<bool>{false}
                                            : fill(channel, log, gaps->back());
+  // Gaps are filled backwards, which would make merges of tables costly.
+  auto has_sorted = gaps && events == 0 && sort_subjects(channel, log);
   if (!has_moved)
     fail(has_moved.error());
-  set_backlog(channel,
-              has_moved && events > 0 ? std::optional{events} : std::nullopt);
+  set_backlog(channel, has_moved && (events > 0 || has_sorted)
+                         ? std::optional{events}
+                         : std::nullopt);
   return !has_moved || *has_moved;
+}
+
+/// @returns whether there may be more to sort
+bool index_builder::sort_subjects(channel_id channel,
+                                  storage::channel_reader& log) {
+  if (space_ != disk_space::plenty)
+    return false;
+  auto has_written
+    = subject_sorter{index_, log, channel, start_of(channel), history_}.step();
+  if (!has_written)
+    fail(has_written.error());
+  return has_written && *has_written;
 }
 
 /// @returns false if the rows of the first event are not on the disk yet

@@ -40,7 +40,8 @@ public:
   /// Writes the buffers that must not be lost.
   void stop();
 
-  /// Indexes some of the events that the feed has missed, the newest first.
+  /// Indexes some of the events that the feed has missed, the newest first. If
+  /// a channel lacks none, it writes one of its subject tables.
   /// @returns whether to call it again before the next tick
   bool fill_gap();
 
@@ -82,6 +83,7 @@ private:
   find_gaps(channel_id channel, storage::channel_reader& log) const;
   result<bool> fill(channel_id channel, storage::channel_reader& log,
                     storage::offset_range gap);
+  bool sort_subjects(channel_id channel, storage::channel_reader& log);
   void fail(failure why);
   log_offset start_of(channel_id channel) const;
   /// Returns the first offset for which the index must keep anything.

@@ -58,8 +58,8 @@ result<read_result> reader_state::read(const stored_read_request& x) {
   y.end = x.end;
   storage::channel_reader log{*database, x.channel.shard, x.channel.id,
                               channel_label(x.channel), entries.get()};
-  auto next = index_reader{index.get(), log, x.channel.id}.read(
-    x.what, x.end, y.batches, applied);
+  auto next = index_reader{index.get(), log, x.channel.id, tail.get()}.read(
+    x.what, x.end, y.batches, applied, x.needs_index);
   if (!next)
     return next.error();
   y.next = *next;
@@ -347,7 +347,8 @@ reader(reader_actor::stateful_pointer<reader_state> self,
        const storage::database* database, std::shared_ptr<node_stats> stats,
        mender_actor mender, log_writer_actor log_writer,
        std::shared_ptr<storage::entry_cache> entries,
-       storage::index_ptr index) {
+       storage::index_ptr index,
+ std::shared_ptr<const storage::tail_cache> tail) {
   self->state.self = self;
   self->state.database = database;
   self->state.stats = std::move(stats);
@@ -355,6 +356,7 @@ reader(reader_actor::stateful_pointer<reader_state> self,
   self->state.log_writer = std::move(log_writer);
   self->state.entries = std::move(entries);
   self->state.index = std::move(index);
+  self->state.tail = std::move(tail);
   return reader_behavior(self);
 }
 

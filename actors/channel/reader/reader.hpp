@@ -16,6 +16,7 @@
 #include "actors/base/protocol/interfaces.hpp"
 #include "actors/base/stats/stats.hpp"
 #include "storage/index/node_index.hpp"
+#include "storage/log/tail_cache.hpp"
 #include "storage/read/entry_cache.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/state/copy.hpp"
@@ -34,6 +35,7 @@ struct reader_state {
   log_writer_actor log_writer;
   std::shared_ptr<storage::entry_cache> entries; ///< May be null.
   storage::index_ptr index;                      ///< May be null.
+  std::shared_ptr<const storage::tail_cache> tail; ///< For lookups; may be null.
 
   /// Fails: offset_trimmed, corrupt_record, io_error.
   result<read_result> read(const stored_read_request& x);
@@ -86,6 +88,7 @@ reader_actor::behavior_type
 reader(reader_actor::stateful_pointer<reader_state> self,
        const storage::database* database, std::shared_ptr<node_stats> stats,
        mender_actor mender, log_writer_actor log_writer,
-       std::shared_ptr<storage::entry_cache> entries, storage::index_ptr index);
+       std::shared_ptr<storage::entry_cache> entries, storage::index_ptr index,
+ std::shared_ptr<const storage::tail_cache> tail);
 
 } // namespace eventd::actors

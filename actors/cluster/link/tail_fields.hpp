@@ -71,6 +71,7 @@ void each_field(auto& f, delivery_request& x) {
   f("signing", x.secrets.signing);
   f("signedId", x.signed_id);
   f("headersSecret", x.secrets.headers);
+  f("partition", x.origin.partition);
 }
 
 void each_field(auto& f, delivery_outcome& x) {

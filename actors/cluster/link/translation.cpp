@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/base/budgets/admission.hpp"
+#include "actors/base/protocol/conditions.hpp"
 #include "actors/base/protocol/connections.hpp"
 #include "actors/base/protocol/inquiry.hpp"
 #include "actors/base/protocol/node_interfaces.hpp"
@@ -178,6 +179,9 @@ constexpr auto call_forms = std::to_array<call_form>({
    as_member_words,
    as_text<cluster_view>},
   {{call_target::channel, atom::deliver::value}, feature::overdraft},
+  {{call_target::channel, atom::append_if::value},
+   feature::conditions,
+   as_text<append_conditions>},
   {{call_target::channel, atom::produce::value},
    feature::engines,
    {},

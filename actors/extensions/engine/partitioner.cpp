@@ -10,6 +10,7 @@
 
 #include "actors/base/errors/error.hpp"
 #include "actors/base/host/driver_call.hpp"
+#include "actors/base/protocol/conditions.hpp"
 #include "actors/base/protocol/partition.hpp"
 #include "storage/model/limits.hpp"
 
@@ -58,6 +59,12 @@ public:
       },
       [](atom::claim, const std::string&, uint64_t) {
         return to_caf(failure{ec::not_found, "the channel is in an engine"});
+      },
+      [](atom::append_if, const event_batch&, const append_conditions&) {
+        return to_caf(
+          failure{ec::invalid_request,
+                  "the channel is in an engine, which cannot check "
+                  "a condition; use a channel in eventd's own log"});
       },
       [this](atom::retry) {
         for (auto& x : std::exchange(waiting_, {}))

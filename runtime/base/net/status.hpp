@@ -38,6 +38,7 @@ inline constexpr auto known_statuses = std::to_array<status_words>({
   {406, "Not Acceptable", "NotAcceptable"},
   {409, "Conflict", "Conflict"},
   {410, "Gone", "Expired"},
+  {412, "Precondition Failed"},
   {413, "Content Too Large", "RequestEntityTooLarge"},
   {415, "Unsupported Media Type", "UnsupportedMediaType"},
   {416, "Range Not Satisfiable"},

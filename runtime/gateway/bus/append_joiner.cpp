@@ -14,9 +14,11 @@
 #include "runtime/base/net/status.hpp"
 #include "runtime/base/threads/io_loop.hpp"
 #include "runtime/gateway/bus/bus.hpp"
+#include "runtime/gateway/bus/condition.hpp"
 #include "runtime/gateway/bus/later.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/try.hpp"
 
 namespace eventd::runtime {
 
@@ -70,12 +72,19 @@ struct append_joiner::group {
     bytes += taken;
   }
 
+  void add_condition(const actors::append_condition& condition, size_t count) {
+    conditions.requests.push_back(condition);
+    conditions.requests.back().events = static_cast<uint32_t>(count);
+  }
+
   std::string key;
   size_t key_hash = std::hash<std::string_view>{}(key); ///< Compared first.
   /// Grows until the group is sent. Null for a request that goes alone: a large
-  /// one, or one with delayed events.
+  /// one, or one with delayed events or a conflict filter.
   std::shared_ptr<std::string> records;
   std::unique_ptr<later_options> when;
+  bool is_conditional = false; ///< All of its requests are, or none.
+  actors::append_conditions conditions;
   uint32_t events = 0;
   actors::joined_append message;
   std::vector<publish_handler> waiters;
@@ -92,8 +101,11 @@ append_joiner::~append_joiner() = default;
 template <class Whole, class Into>
 void append_joiner::add(std::string_view key,
                         std::span<const cloudevents::field> fields, size_t size,
-                        size_t bytes, publish_handler& done, Whole whole,
-                        Into into, const later_options* when) {
+                        const publish_options& options, publish_handler& done,
+                        Whole whole, Into into) {
+  auto bytes = options.charged_bytes;
+  const auto* when = options.when;
+  const auto* condition = options.condition;
   auto alone = [&] {
     auto single = std::make_unique<group>(key);
     single->add(std::move(done), bytes);
@@ -111,7 +123,8 @@ void append_joiner::add(std::string_view key,
     return answer_alone(
       failure{ec::overloaded, "the node holds too many bytes"});
   }
-  if (size > limits::joined_body_bytes_max || when) {
+  if (size > limits::joined_body_bytes_max || when
+      || (condition && !condition->filter.empty())) {
     result<event_batch> events = whole();
     if (!events)
       return answer_alone(events.error());
@@ -120,13 +133,16 @@ void append_joiner::add(std::string_view key,
     if (actors::is_tracing())
       end_with_answer(actors::begin_publish(key, *events), done);
     groups_.push_back(alone());
+    groups_.back()->is_conditional = condition != nullptr;
+    if (condition)
+      groups_.back()->add_condition(*condition, events->size());
     groups_.back()->message.events = std::move(*events);
     if (when)
       groups_.back()->when = std::make_unique<later_options>(*when);
     no_help for_large_batch;
     return send_all();
   }
-  auto& mine = group_of(key);
+  auto& mine = group_of(key, condition != nullptr);
   auto begin = mine.records->size();
   result<uint32_t> count = into(*mine.records);
   if (!count)
@@ -136,6 +152,8 @@ void append_joiner::add(std::string_view key,
   if (actors::is_tracing())
     end_with_answer(actors::begin_publish(key, *mine.records, begin, *count),
                     done);
+  if (condition)
+    mine.add_condition(*condition, *count);
   mine.message.sizes.push_back(*count);
   mine.events += *count;
   mine.add(std::move(done), bytes);
@@ -155,24 +173,39 @@ void append_joiner::append(std::string_view key,
   auto into = [&](std::string& records) {
     return cloudevents::append_request(records, fields, body, bounds);
   };
-  add(key, fields, body.size(), options.charged_bytes, done, whole, into,
-      options.when);
+  if (!options.condition)
+    return add(key, fields, body.size(), options, done, whole, into);
+  auto events = whole();
+  if (auto ok = events ? check_conditional_events(*events) : result<void>{};
+      !ok)
+    events = ok.error();
+  add(key, fields, std::move(events), options, done);
 }
 
 void append_joiner::append(std::string_view key, event_batch events,
                            publish_handler done) {
-  auto size = events.records().size();
+  publish_options options{.charged_bytes = events.records().size()};
+  add(key, /*fields=*/{}, std::move(events), options, done);
+}
+
+void append_joiner::add(std::string_view key,
+                        std::span<const cloudevents::field> fields,
+                        result<event_batch> events,
+                        const publish_options& options, publish_handler& done) {
+  auto size = events ? events->records().size() : SIZE_MAX;
   auto whole = [&] { return std::move(events); };
-  add(key, {}, size, size, done, whole, [&](std::string& records) {
-    records.append(events.records());
-    return static_cast<uint32_t>(events.size());
+  add(key, fields, size, options, done, whole, [&](std::string& records) {
+    records.append(events->records());
+    return static_cast<uint32_t>(events->size());
   });
 }
 
-append_joiner::group& append_joiner::group_of(std::string_view key) {
+append_joiner::group& append_joiner::group_of(std::string_view key,
+                                              bool is_conditional) {
   auto hash = std::hash<std::string_view>{}(key);
   for (const auto& x : groups_)
-    if (x->key_hash == hash && x->key == key)
+    if (x->key_hash == hash && x->key == key
+        && x->is_conditional == is_conditional)
       return *x;
   if (groups_.size() >= joined_channels_max)
     send_all();
@@ -182,6 +215,7 @@ append_joiner::group& append_joiner::group_of(std::string_view key) {
       send_all();
     });
   auto& added = *groups_.emplace_back(std::make_unique<group>(key));
+  added.is_conditional = is_conditional;
   added.records = std::make_shared<std::string>();
   // A large group is usually followed by another. Growing step by step would
   // copy all its events once more.
@@ -212,6 +246,8 @@ void append_joiner::send(group_ptr batch) {
   const auto* route = bus_.known(batch->key);
   if (route)
     batch->counts = route->counts;
+  if (batch->is_conditional)
+    return spawn(bus_.context(), send_conditional(std::move(batch)));
   if (!route || !batch->records)
     return spawn(bus_.context(), send_patiently(std::move(batch)));
   auto message = batch->message;
@@ -247,6 +283,48 @@ task<> append_joiner::send_patiently(group_ptr batch) {
     co_await answer_soon(std::move(batch), std::move(stored));
 }
 
+task<> append_joiner::send_conditional(group_ptr batch) {
+  auto stored = co_await find_owner<std::vector<append_result>>(
+    [&] { return ask_with_conditions(*batch); });
+  if (stored && stored->size() == batch->waiters.size() && stored->size() > 1)
+    send_undecided_alone(*batch, *stored);
+  if (batch->counts)
+    answer(*batch, std::move(stored));
+  else
+    co_await answer_soon(std::move(batch), std::move(stored));
+}
+
+task<append_joiner::outcome>
+append_joiner::ask_with_conditions(const group& batch) {
+  auto route = EVENTD_CO_TRY(co_await bus_.look_up(batch.key));
+  auto stored = co_await bus_.asks().ask(
+    caf::actor_cast<actors::conditional_actor>(route.channel),
+    actors::atom::append_if_v, batch.message.events, batch.conditions);
+  if (!stored && stored.error() == ec::peer_too_old)
+    co_return failure{ec::invalid_request,
+                      "the channel's leader cannot check a condition: "
+                        + stored.error().detail};
+  co_return stored;
+}
+
+void append_joiner::send_undecided_alone(
+  group& batch, const std::vector<append_result>& outcomes) {
+  const auto& requests = batch.conditions.requests;
+  for (size_t k = 0, i = 0; k < requests.size(); i += requests[k++].events) {
+    if (!actors::is_undecided(outcomes[k]))
+      continue;
+    auto single = std::make_unique<group>(batch.key);
+    single->message.events
+      = batch.message.events.slice(i, i + requests[k].events);
+    single->conditions.requests = {requests[k]};
+    single->counts = batch.counts;
+    auto bytes = std::min(batch.bytes, single->message.events.records().size());
+    batch.bytes -= bytes;
+    single->add(std::exchange(batch.waiters[k], nullptr), bytes);
+    spawn(bus_.context(), send_conditional(std::move(single)));
+  }
+}
+
 /// Looks up the channel's metrics only here, at the end. A lookup before the
 /// request is sent would let the next request overtake it.
 task<> append_joiner::answer_soon(group_ptr batch, outcome stored) {
@@ -270,6 +348,8 @@ void append_joiner::answer(group& batch, outcome stored) {
     return std::move((*stored)[i]);
   };
   for (size_t i = 0; i < batch.waiters.size(); ++i) {
+    if (!batch.waiters[i])
+      continue; // It was sent again on its own.
     auto one = part(i);
     if (batch.counts)
       batch.counts->count(one ? 202 : http_status(one.error().code));

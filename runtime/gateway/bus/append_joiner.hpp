@@ -10,6 +10,7 @@
 
 #include <boost/asio/any_completion_handler.hpp>
 
+#include "actors/base/protocol/conditions.hpp"
 #include "actors/base/protocol/interfaces.hpp"
 #include "runtime/base/cloudevents/cloudevents.hpp"
 #include "runtime/base/net/net.hpp"
@@ -24,6 +25,8 @@ struct publish_options {
   /// the caller has reserved them.
   size_t charged_bytes = 0;
   const later_options* when = nullptr; ///< If set, the events are delayed.
+  /// If set, the events are stored only if it holds. Then they are not delayed.
+  const actors::append_condition* condition = nullptr;
   /// May vouch for the user_id of AMQP messages.
   const cloudevents::sender* sender = nullptr;
 };
@@ -59,12 +62,19 @@ private:
 
   template <class Whole, class Into>
   void add(std::string_view key, std::span<const cloudevents::field> fields,
-           size_t size, size_t bytes, publish_handler& done, Whole whole,
-           Into into, const later_options* when = nullptr);
-  group& group_of(std::string_view key);
+           size_t size, const publish_options& options, publish_handler& done,
+           Whole whole, Into into);
+  void add(std::string_view key, std::span<const cloudevents::field> fields,
+           result<event_batch> events, const publish_options& options,
+           publish_handler& done);
+  group& group_of(std::string_view key, bool is_conditional);
   void send_all();
   void send(group_ptr batch);
   task<> send_patiently(group_ptr batch);
+  task<> send_conditional(group_ptr batch);
+  task<outcome> ask_with_conditions(const group& batch);
+  void send_undecided_alone(group& batch,
+                            const std::vector<actors::append_result>& outcomes);
   task<> answer_soon(group_ptr batch, outcome stored);
   void answer(group& batch, outcome stored);
 

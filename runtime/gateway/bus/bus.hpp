@@ -147,9 +147,9 @@ public:
   /// The same without a coroutine. The views are needed only during the call.
   /// `done` never runs inside it.
   void publish_then(std::string_view channel, std::string_view json,
-                    publish_handler done, const later_options* when = nullptr) {
-    appends_.append(channel, cloudevents::json_mode_of(json), json,
-                    {.charged_bytes = json.size(), .when = when},
+                    publish_handler done, publish_options options = {}) {
+    options.charged_bytes = json.size();
+    appends_.append(channel, cloudevents::json_mode_of(json), json, options,
                     std::move(done));
   }
 

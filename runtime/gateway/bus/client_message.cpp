@@ -9,6 +9,7 @@
 #include "actors/objects/registry/registry.hpp"
 #include "runtime/base/cloudevents/cloudevents.hpp"
 #include "runtime/gateway/bus/call_text.hpp"
+#include "runtime/gateway/bus/condition.hpp"
 #include "runtime/gateway/bus/delivery_time.hpp"
 #include "runtime/gateway/bus/member_text.hpp"
 #include "storage/model/limits.hpp"
@@ -108,6 +109,24 @@ void read_delivery_time(json_fields& in, client_message& message) {
     message.when = {static_cast<int64_t>(in.number("deliverAt").value_or(0))};
 }
 
+void read_condition(json_fields& in, client_message& message) {
+  auto position = in.text("ifUnchangedFrom");
+  auto filter = in.text("conflictFilter");
+  if (!position) {
+    if (filter)
+      in.refuse("conflictFilter", "needs ifUnchangedFrom");
+    return;
+  }
+  message.condition
+    = checked(in, "ifUnchangedFrom", parse_condition(*position));
+  if (filter)
+    message.condition->filter
+      = checked(in, "conflictFilter", parse_conflict_filter(*filter));
+  if (message.when)
+    in.refuse("ifUnchangedFrom",
+              "is not valid: " + delayed_with_condition().detail);
+}
+
 void read_publish(json_fields& in, client_message& message) {
   message.channel = log_in(in);
   if (auto event = in.any("event"))
@@ -115,6 +134,7 @@ void read_publish(json_fields& in, client_message& message) {
   else
     in.need("event");
   read_delivery_time(in, message);
+  read_condition(in, message);
   if (auto replaces = in.flag("replace"); message.when)
     message.when->replaces = replaces;
   else if (replaces)

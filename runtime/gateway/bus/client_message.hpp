@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/base/protocol/conditions.hpp"
 #include "actors/base/protocol/groups.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
 
@@ -47,6 +48,7 @@ struct client_message {
   std::optional<uint64_t> credit;
   std::string_view event; ///< A view of the message.
   std::optional<actors::delivery_time> when;
+  std::optional<actors::append_condition> condition;
 
   actors::group_request request;
   /// While a stream holds this, its permission is checked regularly.

@@ -27,6 +27,28 @@ constexpr uint64_t effect_events_max = 2'000'000;
 constexpr uint64_t first_step_events = 1'000;
 constexpr uint64_t step_events_max = 100'000;
 
+/// The steps of a search from the end. They grow fast while the index skips
+/// most events, so a rare subject costs only a few reads in any log.
+class backward_steps {
+public:
+  uint64_t size() const { return size_; }
+
+  /// A step that has met more than `step_events_max` events is given up.
+  void note(uint64_t visited) {
+    constexpr uint64_t leap = 32;
+    if (visited > step_events_max)
+      size_ = size_max_ = std::max(size_ / leap, step_events_max);
+    else if (visited < size_ / leap)
+      size_ = std::min(leap * size_, size_max_);
+    else
+      size_ = std::max(size_, std::min(2 * size_, step_events_max));
+  }
+
+private:
+  uint64_t size_ = first_step_events;
+  uint64_t size_max_ = uint64_t{1} << 48;
+};
+
 using lookup_ptr = std::shared_ptr<const actors::event_lookup>;
 
 using event_visitor = std::function<void(const event_batch&, size_t)>;
@@ -51,8 +73,9 @@ task<result<void>> visit_events(const event_search& search, const found_log& in,
                                 log_offset from, log_offset end,
                                 const event_visitor& visit,
                                 lookup_ptr lookup = nullptr,
-                                const actors::event_filter* filter = nullptr) {
-  while (from < end) {
+                                const actors::event_filter* filter = nullptr,
+                                const bool* is_enough = nullptr) {
+  while (from < end && !(is_enough && *is_enough)) {
     if (search.is_over())
       co_return failure{ec::timeout, "the search has taken too long"};
     actors::read_request request{from,
@@ -176,13 +199,15 @@ event_search::last_matching(const found_log& in, log_offset from,
     co_return matching_events{count, log_offset{end.value - count}};
   matching_events found{0, end};
   auto lookup = filter ? actors::lookup_of(*filter) : nullptr;
-  for (auto step = first_step_events; from < end && found.count < most;
-       step = std::min(2 * step, step_events_max)) {
-    log_offset begin{end.value - std::min(step, end - from)};
+  for (backward_steps steps; from < end && found.count < most;) {
+    log_offset begin{end.value - std::min(steps.size(), end - from)};
     std::vector<log_offset> offsets;
     std::vector<log_offset> errors;
     std::string last_error;
+    uint64_t visited = 0;
+    auto is_too_dense = false;
     event_visitor look = [&](const event_batch& batch, size_t i) {
+      is_too_dense = ++visited > step_events_max;
       auto [verdict, why]
         = filter ? filter->explain(batch[i])
                  : std::pair{actors::filter_verdict::match, std::string{}};
@@ -194,8 +219,11 @@ event_search::last_matching(const found_log& in, log_offset from,
           = "offset " + std::to_string(errors.back().value) + ": " + why;
       }
     };
-    EVENTD_CO_TRY(
-      co_await visit_events(*this, in, begin, end, look, lookup, filter));
+    EVENTD_CO_TRY(co_await visit_events(*this, in, begin, end, look, lookup,
+                                        filter, &is_too_dense));
+    steps.note(visited);
+    if (is_too_dense)
+      continue;
     if (auto taken = std::min(most - found.count, offsets.size()); taken > 0)
       found
         = {found.count + taken, offsets[offsets.size() - taken], found.account};

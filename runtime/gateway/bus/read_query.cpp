@@ -85,10 +85,11 @@ result<void> take(const query_parameter& param, read_query& out) {
     return {};
   }
   auto number = parse_number(param.value);
-  if (param.name == "limit") {
+  if (param.name == "limit" || param.name == "last") {
     if (!number || *number < 1 || *number > limits::read_events_max)
       return bad(param, "a number from 1 to 10000");
-    out.limit = static_cast<uint32_t>(*number);
+    (param.name == "last" ? out.last : out.limit)
+      = static_cast<uint32_t>(*number);
   } else if (param.name == "wait") {
     if (!number || *number > uint64_t{limits::wait_ms_max} / 1'000)
       return bad(param, "a number of seconds from 0 to 60");

@@ -74,6 +74,8 @@ struct read_query {
   actors::event_filter filter = {};
   std::optional<uint32_t> partition = {};
   std::string filter_warning = {};
+  /// Begins with the last so many matches. 1 to `limits::read_events_max`.
+  std::optional<uint32_t> last = {};
 };
 
 /// Returns what is probably a mistake in a filter, or else "".

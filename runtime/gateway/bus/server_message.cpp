@@ -36,6 +36,8 @@ std::string delivery_message(const message_tag& tag,
       .number("offset", from.offset.value)
       .number("attempt", from.attempt)
       .string("job", actors::job_name(from, job.event[0]));
+  if (from.partition)
+    out.number("partition", *from.partition);
   if (from.fence != 0)
     out.number("fence", from.fence);
   auto trace = actors::trace_of(job.event[0]);

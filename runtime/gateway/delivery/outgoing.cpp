@@ -126,6 +126,17 @@ cloudevents::message event_content(const delivery_request& request,
   return content;
 }
 
+/// The subscriber may be an eventd, which refuses names that begin `Eventd-`.
+void add_position(std::string& out, const actors::delivery_origin& from) {
+  if (from.epoch.value == 0)
+    return;
+  add_header(out, "X-Eventd-Position",
+             std::to_string(from.epoch.value) + ':'
+               + std::to_string(from.offset.value));
+  if (from.partition)
+    add_header(out, "X-Eventd-Partition", *from.partition);
+}
+
 } // namespace
 
 std::string build_delivery(const delivery_request& request, const http_url& url,
@@ -149,6 +160,8 @@ std::string build_delivery(const delivery_request& request, const http_url& url,
     add_header(out, "Prefer", "reply");
   if (!request.namespace_name.empty())
     add_header(out, "Kn-Namespace", request.namespace_name);
+  if (request.leg == delivery_leg::subscriber)
+    add_position(out, request.origin);
   if (request.origin.fence != 0)
     add_header(out, "Eventd-Fence", request.origin.fence);
   if (!proof.token.empty())

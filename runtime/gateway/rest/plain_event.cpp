@@ -114,7 +114,8 @@ plain_event::read(std::string_view channel, std::string_view query,
   auto event = std::make_unique<plain_event>();
   EVENTD_TRY(event->take_query(query));
   EVENTD_TRY(event->take_headers(headers));
-  if (!event->attributes_.contains("id"))
+  event->has_given_id_ = event->attributes_.contains("id");
+  if (!event->has_given_id_)
     EVENTD_TRY(event->set("id", new_uuid(), "the default"));
   // With one source for all channels, equal keys of two channels would count as
   // duplicates where their events meet.

@@ -35,6 +35,8 @@ public:
   std::string_view warning() const { return warning_; }
 
   const std::string& id() const { return attributes_.at("id").value; }
+  /// Whether the sender has chosen the id, so that a retry has the same one.
+  bool has_given_id() const { return has_given_id_; }
   const std::string& source() const { return attributes_.at("source").value; }
   /// Returns the id, percent-encoded as in the header `ce-id`.
   const std::string& encoded_id() const { return attributes_.at("id").encoded; }
@@ -54,6 +56,7 @@ private:
   std::map<std::string, attribute> attributes_; ///< `fields_` points into it.
   std::vector<cloudevents::field> fields_;
   std::string_view warning_;
+  bool has_given_id_ = false;
 };
 
 } // namespace eventd::runtime

@@ -5,6 +5,7 @@
 
 #include "actors/objects/registry/registry.hpp"
 #include "runtime/base/cloudevents/json_writer.hpp"
+#include "runtime/gateway/bus/condition.hpp"
 #include "runtime/gateway/bus/delivery_time.hpp"
 #include "runtime/gateway/bus/later.hpp"
 #include "runtime/gateway/http/event_text.hpp"
@@ -41,9 +42,19 @@ task<> finish_plain(http_session& session, std::string& head,
   return session.finish(text + '\n');
 }
 
+/// What the headers and the query of a publish ask for.
+struct publish_request {
+  std::span<const cloudevents::field> fields; ///< For the events.
+  std::optional<actors::delivery_time> when = {};
+  std::unique_ptr<request_condition> condition = nullptr;
+  std::unique_ptr<plain_event> plain = nullptr;
+};
+
 task<> answer_stored(http_session& session, const actors::append_result& stored,
-                     const plain_event* plain) {
+                     const publish_request& asked) {
   auto& out = session.begin(202);
+  if (asked.condition)
+    add_range_notes(out, /*account=*/{}, asked.condition->filter_warning);
   if (stored.has_offset && stored.stored + stored.duplicates > 0)
     add_header(out, "Eventd-Offset", stored.first.value);
   if (stored.partition)
@@ -55,8 +66,8 @@ task<> answer_stored(http_session& session, const actors::append_result& stored,
     add_header(out, "Eventd-Deliver-At", to_rfc3339(stored.due_ms));
   if (stored.replaced)
     add_header(out, "Eventd-Replaced", uint64_t{*stored.replaced});
-  return plain ? finish_plain(session, out, *plain, stored)
-               : session.finish({});
+  return asked.plain ? finish_plain(session, out, *asked.plain, stored)
+                     : session.finish({});
 }
 
 failure with_advice_to_create(failure why, std::string_view key) {
@@ -113,7 +124,9 @@ size_t publish_bytes_max(http_session& session) {
 
 /// Returns null for a CloudEvent, which ignores its query. But a delay there is
 /// refused, because the event would otherwise be delivered at once.
-result<std::unique_ptr<plain_event>> read_publish_query(http_session& session) {
+result<std::unique_ptr<plain_event>>
+read_publish_query(http_session& session,
+                   std::span<const cloudevents::field> fields) {
   const auto& request = session.request();
   for (auto query = request.query; !query.empty();) {
     auto parameter = take_word(query, '&');
@@ -131,7 +144,38 @@ result<std::unique_ptr<plain_event>> read_publish_query(http_session& session) {
   auto receiver = is_flow ? fmt::format("{}/{}/{}", request.namespace_name,
                                         request.resource, request.name)
                           : std::string{request.key};
-  return plain_event::read(receiver, request.query, session.fields());
+  return plain_event::read(receiver, request.query, fields);
+}
+
+result<void> check_condition(http_session& session,
+                             const publish_request& asked) {
+  // Its outcome tells of the events in the channel.
+  EVENTD_TRY(
+    session.caller()->check(access::on_events("get", session.request().key)));
+  if (asked.when)
+    return delayed_with_condition();
+  if (asked.plain && !asked.plain->has_given_id())
+    return failure{ec::invalid_request,
+                   "a conditional publish needs the parameter id or the header "
+                   "Idempotency-Key, so that eventd can recognise a retry",
+                   "id"};
+  return {};
+}
+
+result<void> read_publish(http_session& session, publish_request& asked) {
+  auto when = EVENTD_TRY(delivery_time_of(asked.fields));
+  asked.when = when;
+  auto condition = EVENTD_TRY(condition_of(asked.fields));
+  asked.condition = std::move(condition);
+  if (asked.condition)
+    asked.fields = asked.condition->other_fields;
+  if (!session.request().query.empty()) {
+    auto plain = EVENTD_TRY(read_publish_query(session, asked.fields));
+    asked.plain = std::move(plain);
+  }
+  if (asked.plain)
+    asked.fields = asked.plain->fields();
+  return asked.condition ? check_condition(session, asked) : result<void>{};
 }
 
 task<> store_events(http_session& session) {
@@ -151,27 +195,23 @@ task<> store_events(http_session& session) {
     body = session.take_body(bytes_max);
   else
     body = co_await session.read_body(publish_bytes_max(session));
-  auto when = delivery_time_of(session.fields());
-  std::unique_ptr<plain_event> plain;
-  if (!session.request().query.empty()) {
-    if (auto read = read_publish_query(session))
-      plain = std::move(*read);
-    else
-      when = read.error();
-  }
-  if (body && !when) {
-    co_await session.fail(when.error());
-    count_refusal(session, when.error());
+  publish_request asked{session.fields()};
+  auto ok = read_publish(session, asked);
+  if (body && !ok) {
+    co_await session.fail(ok.error());
+    count_refusal(session, ok.error());
   } else if (body) {
-    if (plain)
-      plain->look_at(*body);
-    auto fields = plain ? plain->fields() : session.fields();
-    auto storing = *when ? store_for_later(session, fields, *body, **when)
-                         : on.publish(key, fields, *body,
-                                      {.sender = session.caller().get()});
+    if (asked.plain)
+      asked.plain->look_at(*body);
+    publish_options options{
+      .condition = asked.condition ? &asked.condition->condition : nullptr,
+      .sender = session.caller().get()};
+    auto storing
+      = asked.when ? store_for_later(session, asked.fields, *body, *asked.when)
+                   : on.publish(key, asked.fields, *body, options);
     auto stored = co_await std::move(storing);
     if (stored)
-      co_await answer_stored(session, *stored, plain.get());
+      co_await answer_stored(session, *stored, asked);
     else
       co_await session.fail(stored.error());
   } else {

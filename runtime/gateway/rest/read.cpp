@@ -6,6 +6,7 @@
 #include "actors/channel/event_hasher.hpp"
 #include "runtime/base/net/status.hpp"
 #include "runtime/gateway/bus/channel_follower.hpp"
+#include "runtime/gateway/bus/event_search.hpp"
 #include "runtime/gateway/bus/read_account.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
 #include "runtime/gateway/http/event_stream.hpp"
@@ -29,6 +30,9 @@ constexpr size_t filtered_pieces_max = 256;
 /// has asked for progress gets it at the same interval.
 constexpr int64_t progress_interval_ms = 1'000;
 constexpr int64_t page_ms_max = 10'000;
+
+/// A search for the last matches fails with `ec::timeout` after this time.
+constexpr int64_t last_search_ms_max = 25'000;
 
 /// Sizes the text in advance. Growing it for each event would copy it often.
 size_t estimated_text_bytes(const actors::read_result& read) {
@@ -73,6 +77,7 @@ public:
 
 private:
   task<result<void>> resolve();
+  task<result<void>> skip_to_last(const found_log& log, uint32_t count);
   task<result<bool>> next_piece();
   task<result<bool>> retry_with_memory(size_t bytes);
   task<bool> take_all(const actors::read_result& read);
@@ -172,7 +177,31 @@ task<result<void>> read_job::resolve() {
   if (query_.limit)
     left_ = *query_.limit;
   else if (format_ == read_format::batch)
-    left_ = 1'000;
+    left_ = 1'000 + query_.last.value_or(0);
+  if (query_.last)
+    co_return co_await skip_to_last(log, *query_.last);
+  co_return result<void>{};
+}
+
+task<result<void>> read_job::skip_to_last(const found_log& log,
+                                          uint32_t count) {
+  // Events that come meanwhile would make the answer longer than was asked.
+  if (query_.wait_ms == 0 && format_ != read_format::sse)
+    stop_ = std::min(stop_, end_);
+  auto end = std::min(stop_, end_);
+  if (next_ >= end)
+    co_return result<void>{};
+  auto deadline_ms = bus_.now_ms() + last_search_ms_max;
+  event_search search{
+    bus_, [this, deadline_ms] { return bus_.now_ms() >= deadline_ms; }};
+  const auto* filter = query_.filter.takes_all() ? nullptr : &query_.filter;
+  auto found = EVENTD_CO_TRY(
+    co_await search.last_matching(log, next_, end, filter, count));
+  // Otherwise the read passes the whole range, and so reports filter errors.
+  if (found.count == count || found.account.filter_errors == 0)
+    next_ = found.first;
+  if (found.count == count)
+    account_ = {};
   co_return result<void>{};
 }
 
@@ -546,6 +575,7 @@ task<> handle_read(http_session& session) {
                                        "last-event-id"});
     query->from = {position::kind::offset, id->next};
     query->epoch = id->epoch;
+    query->last.reset(); // An EventSource reconnects with the same URL.
   }
   read_job job{session, *format, std::move(*query)};
   co_await job.run();

@@ -72,7 +72,7 @@ task<result<void>> merged_events::open(http_session& session,
                                        uint32_t partitions) {
   auto query = parse_read_query(session.request().query).value();
   if (query.from.what == position::kind::offset || query.to || query.epoch
-      || partitions > merged_partitions_max)
+      || query.last || partitions > merged_partitions_max)
     co_return actors::needs_partition(partitions);
   left = query.limit ? *query.limit : UINT64_MAX;
   tells_by_event = !session.header("sec-fetch-mode").empty();

@@ -369,9 +369,11 @@ void v1_session::publish(const client_message& x, size_t bytes) {
     self->end_request(bytes);
   };
   if (!x.when)
-    return bus_.publish_then(x.channel, x.event, std::move(then));
+    return bus_.publish_then(
+      x.channel, x.event, std::move(then),
+      {.condition = x.condition ? &*x.condition : nullptr});
   later_options later{*x.when, [this] { return socket_->has_client_left(); }};
-  bus_.publish_then(x.channel, x.event, std::move(then), &later);
+  bus_.publish_then(x.channel, x.event, std::move(then), {.when = &later});
 }
 
 void v1_session::answer(message_tag tag, actors::group_request&& request,

@@ -46,6 +46,8 @@ void admit_message(access::caller& caller, client_message& x, size_t bytes) {
     ok = kept ? caller.hold(*what, kept) : caller.check(*what);
   if (x.when && x.when->replaces && ok)
     ok = caller.check(access::on_events("delete", key));
+  if (x.condition && ok) // Its outcome tells of the events in the channel.
+    ok = caller.check(access::on_events("get", key));
   if (const auto* join = std::get_if<actors::group_verb::join>(&x.request.verb))
     if (auto channel = channel_of_will(key, join->member);
         ok && !channel.empty())

@@ -67,6 +67,13 @@ it('an event keeps the AMQP message that it carries, or is refused', async (at, 
     kind === 'NatsJetStreamChannel' ? { status: 413, body: { detail: /36 KiB/ } } : { status: 202 });
 });
 
+it('a condition is checked, or else refused', async (at, { name }) => {
+  await fill(at, 3);
+  const { headers } = has(await at.http('GET', 'channels/c/events?last=1'), { body: withIds(2) });
+  has(await post(at, event(3), { ...structured, 'eventd-if-unchanged-from': `${headers['eventd-epoch']}:2` }),
+    ['eventd', 'memory'].includes(name) ? { status: 412 } : { status: 400, body: { detail: /engine/ } });
+});
+
 it('an event is read as it was published, in each mode', async (at, { kind }) => {
   const rich = event(0, {
     subject: 'café "50%"', time: '2026-03-01T09:00:00Z', zone: 'north', partitionkey: 'k',

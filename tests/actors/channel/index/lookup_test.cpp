@@ -48,6 +48,21 @@ TEST_CASE("a subscription also looks at the events on which its filter fails",
   CHECK(values("type = 'a'").size() == 1);
 }
 
+TEST_CASE_METHOD(index_world,
+                 "a subject is found without a scan, however new its events",
+                 "[actors][index]") {
+  tail_bytes = GENERATE(1 << 12, 1 << 22);
+  start();
+  auto orders = open("orders");
+  for (uint64_t sent = 0; sent < 3'000; sent += 300) {
+    send(orders, sent, 300);
+    advance(rows_written_ms);
+    auto scanned = find(orders, "subject = 's5'", false);
+    CHECK(find(orders, "subject = 's5'") == scanned);
+    CHECK(events_read == scanned.size());
+  }
+}
+
 TEST_CASE_METHOD(index_world, "a missing index is built in the background",
                  "[actors][index]") {
   auto tuning = std::exchange(index_tuning, std::nullopt);
@@ -96,7 +111,8 @@ TEST_CASE_METHOD(index_world, "small runs are merged", "[actors][index]") {
     pass(250);
   }
   CHECK(index->files.runs(orders.id).size() < 15);
-  CHECK(stats->index_bytes < 32 * 6'400);
+  CHECK(index->files.runs(storage::tables_of(orders.id)).size() <= 3);
+  CHECK(stats->index_bytes <= 40 * 6'400);
 }
 
 TEST_CASE_METHOD(index_world, "the events of a quiet channel get no file",
@@ -128,6 +144,8 @@ TEST_CASE_METHOD(index_world, "the index goes with its events",
 
   REQUIRE(ask<bool>(indexer, atom::erase_v).value());
   CHECK(index->files.runs(orders.id)[0].first == log_offset{350});
+  CHECK(index->files.runs(storage::tables_of(orders.id))[0].first
+        == log_offset{350});
 
   propose(orders.shard, storage::close_channel{orders.id});
   pass(6'000);
@@ -159,7 +177,11 @@ TEST_CASE_METHOD(index_world, "runs of another history of the log are dropped",
   fs::rename(dir / "stale", index_folder());
   start();
 
-  if (GENERATE(false, true))
+  auto first_use = GENERATE(0, 1, 2);
+  if (first_use == 2)
+    CHECK(find(orders, "subject = 's5'")
+          == find(orders, "subject = 's5'", false));
+  if (first_use == 1)
     CHECK(find(orders, "id = 'e1300'") == std::vector<uint64_t>{300});
   CHECK(send(orders, 1'100, 500) == 0);
   CHECK(send(orders, 0, 600) == 500);
@@ -199,6 +221,7 @@ TEST_CASE_METHOD(index_world, "a lookup finds exactly what a scan does",
   auto seed = GENERATE(range(1, 9));
   CAPTURE(seed);
   std::mt19937_64 dice(seed);
+  tail_bytes = seed % 3 == 0 ? 1 << 20 : tail_bytes;
   index_tuning->hash_mask = seed % 2 == 0 ? 7 : UINT64_MAX;
   start();
   day.retention_events = 1'500;

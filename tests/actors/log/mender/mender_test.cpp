@@ -184,7 +184,8 @@ struct mending_reader : mender_world {
   mending_reader() {
     with_mender = system.spawn(
       actors::reader, database.get(), stats, mender, log_writer,
-      std::make_shared<storage::entry_cache>(1 << 20), storage::index_ptr{});
+      std::make_shared<storage::entry_cache>(1 << 20), storage::index_ptr{},
+ std::shared_ptr<storage::tail_cache>{});
   }
   ~mending_reader() {
     caf::anon_send_exit(with_mender, caf::exit_reason::kill);

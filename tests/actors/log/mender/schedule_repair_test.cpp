@@ -173,7 +173,8 @@ TEST_CASE_METHOD(repair_world,
   overwrite(storage::schedule_family, key, "damaged");
   auto in_cluster = system.spawn(
     actors::reader, database.get(), stats, mender, log_writer,
-    std::make_shared<storage::entry_cache>(1 << 20), storage::index_ptr{});
+    std::make_shared<storage::entry_cache>(1 << 20), storage::index_ptr{},
+    std::shared_ptr<storage::tail_cache>{});
   auto page = ask<schedule_page>(in_cluster, atom::read_v,
                                  schedule_query{.events_max = 9,
                                                 .bytes_max = 9'999,
