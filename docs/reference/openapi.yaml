@@ -84,6 +84,8 @@ paths:
         After 429 or 503, wait for `Retry-After`, and retry with the same source
         and id. Duplicates within the dedup window are ignored.
       parameters:
+        - $ref: "#/components/parameters/IfUnchangedFrom"
+        - $ref: "#/components/parameters/ConflictFilter"
         - $ref: "#/components/parameters/Delay"
         - $ref: "#/components/parameters/DeliverAt"
         - $ref: "#/components/parameters/Replace"
@@ -131,10 +133,18 @@ paths:
           $ref: "#/components/responses/BadRequest"
         "404":
           $ref: "#/components/responses/NotFound"
+        "409":
+          $ref: "#/components/responses/PartlyDuplicate"
+        "410":
+          $ref: "#/components/responses/PositionGone"
+        "412":
+          $ref: "#/components/responses/ConditionFailed"
         "413":
           $ref: "#/components/responses/TooLarge"
         "415":
           $ref: "#/components/responses/UnsupportedMedia"
+        "416":
+          $ref: "#/components/responses/BeyondEnd"
         "507":
           $ref: "#/components/responses/NoSpace"
         default:
@@ -171,6 +181,8 @@ paths:
       summary: Publish events to a Channel, Broker, Queue, sink or flow
       description: Accepts the same modes as `publishEvent`. Generated clients send a batch.
       parameters:
+        - $ref: "#/components/parameters/IfUnchangedFrom"
+        - $ref: "#/components/parameters/ConflictFilter"
         - $ref: "#/components/parameters/Delay"
         - $ref: "#/components/parameters/DeliverAt"
         - $ref: "#/components/parameters/Replace"
@@ -218,10 +230,18 @@ paths:
           $ref: "#/components/responses/BadRequest"
         "404":
           $ref: "#/components/responses/NotFound"
+        "409":
+          $ref: "#/components/responses/PartlyDuplicate"
+        "410":
+          $ref: "#/components/responses/PositionGone"
+        "412":
+          $ref: "#/components/responses/ConditionFailed"
         "413":
           $ref: "#/components/responses/TooLarge"
         "415":
           $ref: "#/components/responses/UnsupportedMedia"
+        "416":
+          $ref: "#/components/responses/BeyondEnd"
         "507":
           $ref: "#/components/responses/NoSpace"
         default:
@@ -273,6 +293,16 @@ paths:
         - name: limit
           in: query
           description: The maximum number of events. Defaults to 1000 for a page; streams have no default.
+          schema:
+            type: integer
+            format: int32
+            minimum: 1
+            maximum: 10000
+        - name: last
+          in: query
+          description: >-
+            Begins with the newest N matches between `from` and `to`, in log order. If a page is cut
+            short, continue at `Eventd-Next-Offset` without `last`.
           schema:
             type: integer
             format: int32
@@ -2993,6 +3023,31 @@ components:
       description: "For a plain body: its id. A retry within the dedup window is stored once."
       schema:
         type: string
+    IfUnchangedFrom:
+      name: Eventd-If-Unchanged-From
+      in: header
+      description: |-
+        Stores the events only if no event from this position on conflicts. The position is
+        `EPOCH:OFFSET`, from the `Eventd-Epoch` and `Eventd-Next-Offset` of a read. All events are
+        stored, or none. You can always resend the same request: it is stored once, and never
+        conflicts with itself.
+
+        It needs a durable Channel or Broker in eventd's own log, and permission to read its events.
+        The events need distinct ids, also a plain body, and cannot be delayed.
+      example: "3:1200"
+      schema:
+        type: string
+        pattern: "^[0-9]+:[0-9]+$"
+    ConflictFilter:
+      name: Eventd-Conflict-Filter
+      in: header
+      description: >-
+        With `Eventd-If-Unchanged-From`: the events that conflict, written like the `filter` of a
+        read, in UTF-8 and not percent-encoded. By default, an event conflicts if it has one of the
+        request's subjects. If an event of the request has no subject, every event conflicts.
+      example: subject IN ('account-1', 'account-2')
+      schema:
+        type: string
     Delay:
       name: Eventd-Delay
       in: header
@@ -3225,6 +3280,37 @@ components:
           schema:
             type: integer
             format: int32
+        Eventd-Filter-Warning:
+          description: A probable mistake in `Eventd-Conflict-Filter`.
+          schema:
+            type: string
+    ConditionFailed:
+      description: The event at `offset` is the first that conflicts. Nothing was stored.
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
+          example:
+            type: /errors/condition_failed
+            title: condition failed
+            status: 412
+            offset: "1207"
+    PartlyDuplicate:
+      description: >-
+        With a condition: only some of the events are duplicates, or a different event has one of
+        the ids. Nothing was stored.
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
+    PositionGone:
+      description: >-
+        The condition cannot be checked, because retention has removed its offset, or it belongs to
+        another epoch. Nothing was stored.
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
     Handshake:
       description: The address accepts events.
       headers:
@@ -4509,6 +4595,10 @@ components:
           type: integer
           format: int64
           description: "For an event: its offset there."
+        partition:
+          type: integer
+          format: int32
+          description: "For an event from an engine: its partition."
         attempt:
           type: integer
           format: int32

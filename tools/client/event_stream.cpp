@@ -24,6 +24,7 @@ std::string event_range::query() const {
                    {"to", to},
                    {"epoch", epoch},
                    {"limit", limit ? std::to_string(*limit) : ""},
+                   {"last", last ? std::to_string(*last) : ""},
                    {"wait", wait_s ? std::to_string(*wait_s) : ""},
                    {"filter", filter},
                    {"partition", partition ? std::to_string(*partition) : ""}});

@@ -23,6 +23,7 @@ struct event_range {
   std::optional<int64_t> wait_s = {}; ///< Unit: s.
   std::string filter = {}; ///< CloudEvents SQL; empty takes all events.
   std::optional<int64_t> partition = {};
+  std::optional<int64_t> last = {}; ///< Servers up to 0.13 refuse it.
 
   /// Query of the request, with its "?", or empty.
   std::string query() const;

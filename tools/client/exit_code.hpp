@@ -18,6 +18,7 @@ enum class exit_code : int {
   partial = 6,       ///< Some of it was done, some failed.
   member_failed = 7, ///< The member that was called answered with an error.
   no_answer = 8,     ///< A call got no answer, and may have been carried out.
+  condition_failed = 9, ///< A conditional publish met a conflicting event.
 };
 
 /// The exit code that tells of `code`.
@@ -57,6 +58,8 @@ constexpr exit_code exit_code_of(ec code) {
   case ec::reply_timeout:
   case ec::outcome_unknown:
     return exit_code::no_answer;
+  case ec::condition_failed:
+    return exit_code::condition_failed;
   default:
     return exit_code::error;
   }

@@ -66,11 +66,13 @@ result<std::string> parse_end(std::string_view text) {
   return place;
 }
 
-result<std::string> filter_sql(const std::string& text) {
+result<std::string> filter_sql(const std::string& text,
+                               const std::string& flag) {
   auto pair = actors::key_value::parse(text);
   if (!pair)
     return text;
-  EVENTD_TRY(check_exact(pair->key, pair->value, "--filter"));
+  if (auto exact = check_exact(pair->key, pair->value, flag); !exact)
+    return failure{exact.error().code, exact.error().detail, flag};
   return pair->sql();
 }
 

@@ -28,7 +28,8 @@ std::string start_text(const start_place& x);
 
 /// Returns the CloudEvents SQL for --filter, which is SQL or KEY=VALUE.
 /// @errors as `check_exact`
-result<std::string> filter_sql(const std::string& text);
+result<std::string> filter_sql(const std::string& text,
+                               const std::string& flag = "--filter");
 
 /// Reads --since or --until, and returns a time that every server takes.
 /// @errors `ec::invalid_request`, with the flag

@@ -26,6 +26,12 @@ constexpr size_t bytes_max = limits::body_bytes_default * 3 / 4;
 /// array, and the record separator of RFC 7464.
 constexpr std::string_view between = " \t\r\n,[]\x1e";
 
+void add_to(event_group& group, file_record record) {
+  group.events.push_back(record.json);
+  group.bytes += record.json.size() + 1;
+  group.lines.push_back(record.line);
+}
+
 } // namespace
 
 result<std::vector<file_record>> records_of(std::string_view text) {
@@ -56,16 +62,20 @@ result<std::vector<file_record>> records_of(std::string_view text) {
 
 std::vector<event_group> groups_of(std::span<const file_record> events) {
   std::vector<event_group> out;
-  for (auto [json, line] : events) {
+  for (auto record : events) {
     if (out.empty() || out.back().lines.size() == events_max
-        || out.back().bytes + json.size() > bytes_max)
+        || out.back().bytes + record.json.size() > bytes_max)
       out.emplace_back();
-    auto& group = out.back();
-    group.events.push_back(json);
-    group.bytes += json.size() + 1;
-    group.lines.push_back(line);
+    add_to(out.back(), record);
   }
   return out;
+}
+
+event_group one_group_of(std::span<const file_record> events) {
+  event_group group;
+  for (auto record : events)
+    add_to(group, record);
+  return group;
 }
 
 result<tools::http_request> request_for(const event_group& x,

@@ -38,6 +38,9 @@ result<std::vector<file_record>> records_of(std::string_view text);
 /// Cuts events into groups that a server takes by default. Pure; any thread.
 std::vector<event_group> groups_of(std::span<const file_record> events);
 
+/// Returns all events as one group, however many they are. Pure; any thread.
+event_group one_group_of(std::span<const file_record> events);
+
 /// Turns the server's refusal of a group, which counts events, into one of the
 /// file, which has lines: "event [2] of the batch: no id" is "line 7: no id".
 failure in_file(failure why, const event_group& of);

@@ -14,6 +14,7 @@
 #include "tools/client/address.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
+#include "tools/client/selection.hpp"
 #include "tools/eventctl/data_flag.hpp"
 #include "tools/eventctl/publisher.hpp"
 #include "tools/eventctl/shorthand.hpp"
@@ -40,6 +41,7 @@ struct publish_options {
   std::string at;
   std::string delay;
   bool replace = false;
+  publish_condition condition;
 
   const std::string& file() const { return csv.empty() ? ndjson : csv; }
 };
@@ -65,6 +67,21 @@ result<time_wish> time_wish_of(const publish_options& x) {
     std::cerr << "note: --at " << tools::printable(x.at)
               << " is in the past, which means now\n";
   return time_wish{{{"Eventd-Deliver-At", tools::printable(x.at)}}, is_later};
+}
+
+result<publish_condition> condition_of(const publish_options& x) {
+  std::string_view rest = x.condition.position;
+  if (rest.empty())
+    return publish_condition{};
+  auto epoch = parse_number(take_word(rest, ':'));
+  auto offset = parse_number(rest);
+  if (!epoch || !offset)
+    return failure{ec::invalid_config,
+                   "--if-unchanged-from takes EPOCH:OFFSET, as eventctl read "
+                   "--position-file writes it"};
+  return publish_condition{
+    std::to_string(*epoch) + ':' + std::to_string(*offset),
+    EVENTD_TRY(tools::filter_sql(x.condition.filter, "--conflict-filter"))};
 }
 
 result<tools::event_fields> single_event(const publish_options& x) {
@@ -146,6 +163,20 @@ result<void> load_file(tools::command command, const publish_options& x,
   return {};
 }
 
+/// A condition holds for one request, so the file is neither cut into batches
+/// nor compared with the channel first.
+result<exit_code> publish_file_if(tools::http_client& server,
+                                  const receivers& to, file_import& file,
+                                  const publish_condition& condition) {
+  auto events = one_group_of(file.take_new_events());
+  if (events.events.empty())
+    return failure{ec::invalid_config,
+                   "--if-unchanged-from needs at least one event"};
+  tools::repeat_marker repeats;
+  return publish_if(server, to, EVENTD_TRY(request_for(events, &repeats)),
+                    condition, events);
+}
+
 result<exit_code> publish(const globals& shared, tools::command command,
                           publish_options x) {
   auto to = EVENTD_TRY(
@@ -161,15 +192,22 @@ result<exit_code> publish(const globals& shared, tools::command command,
   auto when = EVENTD_TRY(time_wish_of(x));
   if (x.replace)
     when.headers.emplace_back("Eventd-Replace", "true");
+  auto condition = EVENTD_TRY(condition_of(x));
+  auto is_conditional = !condition.position.empty();
   auto server = EVENTD_TRY(client_of(shared));
   if (x.file().empty()) {
     if (!command.has("--data"))
       warn_of_ignored_input();
-    return publish_one(server, to, EVENTD_TRY(single_event(x)), x.structured,
-                       when);
+    auto event = EVENTD_TRY(single_event(x));
+    if (is_conditional)
+      return publish_if(
+        server, to, EVENTD_TRY(request_for(event, x.structured)), condition);
+    return publish_one(server, to, event, x.structured, when);
   }
   file_import file;
   EVENTD_TRY(load_file(command, x, file));
+  if (is_conditional)
+    return publish_file_if(server, to, file, condition);
   return publish_lines(server, to, file, tools::shown_path(x.file()), when);
 }
 
@@ -249,6 +287,24 @@ void add_delay_flags(tools::command flags, publish_options& x) {
                  "Replace the event that waits with this source and id");
 }
 
+void add_condition_flags(tools::command flags, publish_options& x) {
+  flags
+    .add_option("--if-unchanged-from", &x.condition.position,
+                "EPOCH:OFFSET from read --position-file. If an event from "
+                "there on conflicts, store nothing and exit with 9")
+    .not_empty()
+    .excludes("--at")
+    .excludes("--delay")
+    .excludes("--replace");
+  flags
+    .add_option("--conflict-filter", &x.condition.filter,
+                "The events that conflict, as KEY=VALUE or CloudEvents SQL; "
+                "default: those with one of the published subjects, or all if "
+                "an event has no subject")
+    .not_empty()
+    .needs("--if-unchanged-from");
+}
+
 } // namespace
 
 void add_publish(tools::command app, const globals& shared) {
@@ -261,11 +317,13 @@ void add_publish(tools::command app, const globals& shared) {
     "  eventctl publish orders --type order.placed --ndjson export.ndjson\n"
     "  eventctl publish orders --type order.placed --csv a.csv --id-field No\n"
     "  eventctl publish photos --data @cat.jpg --content-type image/jpeg\n"
-    "  eventctl publish reminders --id remind-7 --delay 3d");
+    "  eventctl publish reminders --id remind-7 --delay 3d\n"
+    "  eventctl publish accounts --subject a7 --if-unchanged-from $(cat pos)");
   command.add_option("CHANNEL", &x->channel, tools::log_name_help).required();
   add_attribute_flags(command.section("The event"), *x);
   add_file_flags(command.section("Many events from a file"), *x);
   add_delay_flags(command.section("Delay"), *x);
+  add_condition_flags(command.section("Condition"), *x);
   command.runs([&shared, command, x] {
     auto code = publish(shared, command, *x);
     return code ? *code : tools::report(code.error());

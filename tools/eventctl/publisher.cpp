@@ -10,12 +10,15 @@
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
+#include "tools/client/retry.hpp"
 
 namespace eventd::eventctl {
 
 using tools::exit_code;
 
 namespace {
+
+constexpr auto position_header = "Eventd-If-Unchanged-From";
 
 uint64_t duplicates_in(const tools::http_answer& answer) {
   return parse_number(answer.header("Eventd-Duplicates")).value_or(0);
@@ -91,16 +94,91 @@ bool was_sent_early(const tools::http_answer& answer, const time_wish& when) {
   return true;
 }
 
+/// Repeats a conditional publish, which the server stores at most once. The
+/// user cannot do that: a second run has new ids, and conflicts with the first.
+/// @param may_be_stored is set once an attempt has ended without a clear answer
+result<tools::http_answer> send_until_known(tools::http_client& server,
+                                            tools::http_request request,
+                                            bool& may_be_stored) {
+  request.is_once = true; // Tells a lost answer from a failed connect.
+  for (tools::retry retry;;) {
+    auto answer = server.send(request);
+    if (answer && answer->ok())
+      return answer;
+    auto why = answer ? tools::failure_of(answer->status, answer->body)
+                      : answer.error();
+    if (why == ec::outcome_unknown)
+      why.code = ec::unreachable;
+    may_be_stored = may_be_stored
+                    || (answer ? answer->status >= 502 && answer->status <= 504
+                               : answer.error() == ec::outcome_unknown);
+    if ((!may_be_stored && why != ec::overloaded) || !retry.wait_after(why))
+      return why;
+  }
+}
+
+exit_code report_conflict(const tools::object_ref& log, uint64_t offset) {
+  std::cerr << "error: nothing was stored, because the event at offset "
+            << offset << " conflicts; read again, and decide anew. To see it: "
+            << "eventctl read " << log.channel().text() << " --from " << offset
+            << " --limit 1\n";
+  return exit_code::condition_failed;
+}
+
 } // namespace
+
+result<tools::http_request> request_for(const tools::event_fields& event,
+                                        bool is_structured) {
+  auto text = tools::json_of(event);
+  if (is_structured)
+    return tools::structured_request({}, text);
+  return tools::binary_request({}, text);
+}
+
+exit_code publish_if(tools::http_client& server, const receivers& to,
+                     tools::http_request request,
+                     const publish_condition& condition,
+                     const event_group& events) {
+  request.headers.emplace_back(position_header, condition.position);
+  if (!condition.filter.empty())
+    request.headers.emplace_back("Eventd-Conflict-Filter", condition.filter);
+  result<tools::http_answer> answer = tools::http_answer{};
+  auto log = to.front();
+  auto may_be_stored = false;
+  auto found = tools::first_found(to, [&](const tools::object_ref& candidate) {
+    log = candidate;
+    request.target = log.channel().publish_path();
+    answer = send_until_known(server, request, may_be_stored);
+    return answer ? result<void>{} : answer.error();
+  });
+  if (!found) {
+    auto why = in_file(found.error(), events);
+    if (why == ec::condition_failed && why.offset)
+      return report_conflict(log, *why.offset);
+    if (why == ec::invalid_event && why.field == position_header)
+      why.detail += "; the server is too old for conditional publishes";
+    std::cerr << "error: " << tools::one_line(why)
+              << (may_be_stored ? "; the events may have been stored, so read "
+                                  "before you publish them again\n"
+                                : "; nothing was stored\n");
+    return may_be_stored ? exit_code::no_answer : tools::exit_code_of(why);
+  }
+  if (log.path() != to.front().path())
+    std::cerr << "published to " << log.singular() << ' ' << log.text() << '\n';
+  if (auto warning = answer->header("Eventd-Filter-Warning"); !warning.empty())
+    std::cerr << "warning: " << tools::printable(warning) << '\n';
+  print_duplicates(duplicates_in(*answer));
+  // Either all events are new, or all are duplicates.
+  if (auto first = parse_number(answer->header("Eventd-Offset")))
+    for (size_t i = 0; i < std::max<size_t>(events.events.size(), 1); ++i)
+      std::cout << *first + i << '\n';
+  return exit_code::ok;
+}
 
 exit_code publish_one(tools::http_client& server, receivers& to,
                       const tools::event_fields& event, bool is_structured,
                       const time_wish& when) {
-  auto text = tools::json_of(event);
-  auto request
-    = is_structured
-        ? result<tools::http_request>{tools::structured_request({}, text)}
-        : tools::binary_request({}, text);
+  auto request = request_for(event, is_structured);
   if (!request)
     return tools::report(request.error());
   auto answer = send_events(server, to, std::move(*request), when);

@@ -22,6 +22,23 @@ struct time_wish {
   bool is_later = false;
 };
 
+/// What --if-unchanged-from and --conflict-filter ask for.
+struct publish_condition {
+  std::string position; ///< EPOCH:OFFSET
+  std::string filter;   ///< CloudEvents SQL; empty: the events' subjects.
+};
+
+/// Returns the request that publishes one event.
+result<tools::http_request> request_for(const tools::event_fields& event,
+                                        bool is_structured);
+
+/// Sends the request until its outcome is known, for about a minute.
+/// @param events those of the request, if they come from a file
+tools::exit_code publish_if(tools::http_client& server, const receivers& to,
+                            tools::http_request request,
+                            const publish_condition& condition,
+                            const event_group& events = {});
+
 tools::exit_code publish_one(tools::http_client& server, receivers& to,
                              const tools::event_fields& event,
                              bool is_structured, const time_wish& when);

@@ -4,7 +4,10 @@
 #include "tools/eventctl/commands.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
+#include <cstring>
+#include <fstream>
 #include <iostream>
 #include <memory>
 #include <utility>
@@ -35,6 +38,7 @@ struct read_options {
   std::string until;
   std::optional<int64_t> last;
   bool follow = false;
+  std::string position_file;
 };
 
 /// Prints the events of reads, and at last what these have left out.
@@ -114,30 +118,24 @@ result<void> print_partitions(tools::event_stream& stream,
   return {};
 }
 
-result<void> print_range(tools::event_stream& stream,
-                         const tools::channel_name& channel,
-                         const tools::event_range& range,
-                         event_output& output) {
+/// Prints the answer that was opened. Returns the position after it.
+result<tools::start_place> print_answer(tools::event_stream& stream,
+                                        const tools::stream_position& begun,
+                                        event_output& output) {
   event_printer printer{output};
-  result<void> done;
-  if (auto begun = stream.open(channel, range)) {
-    printer.account = begun->account;
-    if (auto events = printer.print(stream, *begun); !events)
-      done = events.error();
-  } else if (!range.partition && begun.error().partitions > 0) {
-    done = print_partitions(stream, channel, range, begun.error().partitions,
-                            printer);
-  } else {
-    done = begun.error();
-  }
+  printer.account = begun.account;
+  auto events = printer.print(stream, begun);
   say_omissions(printer.account);
-  return done;
+  if (!events)
+    return events.error();
+  return tools::start_place{begun.epoch,
+                            stream.client().final_field("Eventd-Next-Offset")};
 }
 
-/// Narrows the range to its last `count` matches.
-result<void> keep_last(tools::event_stream& stream,
-                       const tools::channel_name& channel,
-                       tools::event_range& range, uint64_t count) {
+/// Narrows the range to its last `count` matches, and returns its end.
+result<uint64_t> keep_last(tools::event_stream& stream,
+                           const tools::channel_name& channel,
+                           tools::event_range& range, uint64_t count) {
   auto offset_at = [&](const std::string& place) -> result<uint64_t> {
     auto empty = range;
     empty.from = place;
@@ -171,7 +169,66 @@ result<void> keep_last(tools::event_stream& stream,
   };
   if (auto from = EVENTD_TRY(tools::find_last(first, end, count, read)))
     range.from = std::to_string(*from);
-  return {};
+  return end;
+}
+
+/// Prints what the options select, and returns the position after it. That is
+/// empty with --follow, and for several partitions.
+result<tools::start_place> print_selection(tools::event_stream& stream,
+                                           const tools::channel_name& channel,
+                                           tools::event_range range,
+                                           const read_options& x,
+                                           event_output& output) {
+  auto waits = x.follow || range.wait_s.value_or(0) > 0;
+  if (x.last && !waits) {
+    auto newest = range;
+    newest.last = x.last;
+    auto begun = stream.open(channel, newest);
+    if (begun)
+      return print_answer(stream, *begun, output);
+    // The server is older, or the number or the search is too large for it.
+    if (begun.error() != ec::invalid_request && begun.error() != ec::timeout)
+      return begun.error();
+  }
+  if (x.last) {
+    auto end = keep_last(stream, channel, range, *x.last);
+    if (!end) {
+      auto why = end.error();
+      why.detail += why.partitions > 1 ? ", with --partition" : "";
+      return why;
+    }
+    if (!waits)
+      range.to = std::to_string(*end);
+    else if (!x.follow)
+      range.limit = x.last;
+  }
+  if (x.follow) {
+    EVENTD_TRY(follow_events(stream, channel, range, output));
+    return tools::start_place{};
+  }
+  auto begun = stream.open(channel, range);
+  if (begun)
+    return print_answer(stream, *begun, output);
+  auto partitions = begun.error().partitions;
+  if (range.partition || partitions == 0)
+    return begun.error();
+  if (!x.position_file.empty())
+    return failure{ec::invalid_config,
+                   "each partition of " + channel.text()
+                     + " has its own position, so --position-file needs "
+                       "--partition"};
+  event_printer printer{output};
+  auto done = print_partitions(stream, channel, range, partitions, printer);
+  say_omissions(printer.account);
+  EVENTD_TRY(done);
+  return tools::start_place{};
+}
+
+/// Does nothing without a path.
+result<void> write_position(const std::string& path, const std::string& text) {
+  if (path.empty() || std::ofstream{path} << text << std::flush)
+    return {};
+  return failure{ec::io_error, path + ": " + std::strerror(errno)};
 }
 
 /// The range with its places as every server reads them.
@@ -221,23 +278,15 @@ exit_code read(const globals& shared, const read_options& x) {
     return tools::report(channel.error());
   tools::catch_interrupts();
   tools::event_stream stream{std::move(*server), true};
-  if (x.last) {
-    if (auto found = keep_last(stream, *channel, *range, *x.last); !found) {
-      auto why = found.error();
-      if (why.partitions > 1)
-        why.detail += ", with --partition";
-      return tools::report(why);
-    }
-    if (!x.follow)
-      range->limit = x.last;
-  }
   if (shared.output == "name")
     std::cerr << "warning: -o name works only with get, so this is JSON\n";
   // Unlike other commands, it prints JSON on a terminal too.
   event_output output{shared.output.empty() ? output_format::json
                                             : format_of(shared)};
-  auto done = x.follow ? follow_events(stream, *channel, *range, output)
-                       : print_range(stream, *channel, *range, output);
+  auto position = print_selection(stream, *channel, *range, x, output);
+  if (!position)
+    return tools::report(position.error());
+  auto done = write_position(x.position_file, start_text(*position) + '\n');
   return done ? exit_code::ok : tools::report(done.error());
 }
 
@@ -302,6 +351,12 @@ void add_read(tools::command app, const globals& shared) {
     .excludes("--limit")
     .excludes("--to")
     .excludes("--until");
+  command
+    .add_option("--position-file", &x->position_file,
+                "After a complete read, write its end to this file, as "
+                "EPOCH:OFFSET for publish --if-unchanged-from, or for --from")
+    .not_empty()
+    .excludes("--follow");
 }
 
 void add_watch(tools::command app, const globals& shared) {

@@ -14,6 +14,7 @@ import { freePort, launch } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { channelRef, event, events } from '../support/scene.mjs';
 import { replaceFile } from '../support/secured.mjs';
+import { publishOnConditions } from './openapi_conditions.mjs';
 
 export const some = (list) => list?.length > 0;
 
@@ -378,6 +379,7 @@ async function changeCluster({ contract, t }) {
 /** Each runs in a namespace of its own, on a node that authenticates callers. */
 export const scenarios = {
   'publishes and reads': publishAndRead,
+  'conditional publishes': publishOnConditions,
   'delayed events': delayEvents,
   'subscriptions, failed events and traces': failEvents,
   'replays': replayEvents,
