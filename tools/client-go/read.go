@@ -21,8 +21,6 @@ const stallsMax, stallPause = 50, 200 * time.Millisecond
 type ReadOptions struct {
 	// Subject selects the events with exactly this subject. It can be any text.
 	Subject string
-	// Subjects selects several, in addition to Subject.
-	Subjects []string
 	// Filter is a condition in CloudEvents SQL, such as "data.total > 100".
 	Filter string
 	// Last selects only the newest matches of each partition, up to 10 000.
@@ -53,18 +51,24 @@ func (c *Client) Read(
 	return err
 }
 
+// SubjectIn returns a filter for the events that have one of these subjects,
+// which can be any text.
+func SubjectIn(subjects ...string) string {
+	if len(subjects) == 0 {
+		return "FALSE"
+	}
+	literals := make([]string, len(subjects))
+	for i, subject := range subjects {
+		literals[i] = quoted(subject)
+	}
+	return "subject IN (" + strings.Join(literals, ", ") + ")"
+}
+
 func (o ReadOptions) wholeFilter() string {
-	var subjects []string
-	if o.Subject != "" {
-		subjects = append(subjects, quoted(o.Subject))
-	}
-	for _, subject := range o.Subjects {
-		subjects = append(subjects, quoted(subject))
-	}
-	if subjects == nil {
+	if o.Subject == "" {
 		return o.Filter
 	}
-	text := "subject IN (" + strings.Join(subjects, ", ") + ")"
+	text := SubjectIn(o.Subject)
 	if o.Filter != "" {
 		text += " AND (" + o.Filter + ")"
 	}

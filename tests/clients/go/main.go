@@ -159,8 +159,14 @@ func publish(
 }
 
 func (c command) selection() eventd.ReadOptions {
-	return eventd.ReadOptions{
-		Subject: c.Subject, Subjects: c.Subjects, Filter: c.Filter, Last: c.Last}
+	filter := c.Filter
+	if c.Subjects != nil {
+		filter = eventd.SubjectIn(c.Subjects...)
+		if c.Filter != "" {
+			filter += " AND (" + c.Filter + ")"
+		}
+	}
+	return eventd.ReadOptions{Subject: c.Subject, Filter: filter, Last: c.Last}
 }
 
 func history(
