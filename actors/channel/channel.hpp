@@ -65,6 +65,8 @@ struct channel_wiring {
   member_versions members = {};
   /// As `subscription_wiring::compute`.
   std::function<bool(size_t, size_t, std::function<void()>)> compute = nullptr;
+  /// All READERs, which share the lookups. Empty: `reader` does them all.
+  std::vector<reader_actor> lookup_readers = {};
 };
 
 /// CAF constructs an actor's state without arguments, but the parts need some.

@@ -265,10 +265,18 @@ private:
            && !read_memory({request.from, 1, 1}).empty();
   }
 
+  /// An event store may have all of a node's lookups in one channel.
+  const reader_actor& reader_for(const read_request& request) {
+    const auto& readers = host_.wiring().lookup_readers;
+    return request.lookup && !readers.empty()
+             ? readers[lookups_++ % readers.size()]
+             : host_.reader();
+  }
+
   void read_disk(const read_request& request, promise_of<read_result>& promise,
                  bool needs_index = false) {
     host_
-      .ask(host_.reader(), atom::read_v,
+      .ask(reader_for(request), atom::read_v,
            stored_read_request{host_.info(), request, end_, false, needs_index})
       .then(
         [this, promise, request = request,
@@ -322,6 +330,7 @@ private:
   uint64_t bytes_end_ = 0; ///< Includes the entries in flight.
   uint64_t published_ = 0;
   uint64_t duplicates_ = 0;
+  size_t lookups_ = 0;
   std::optional<uint64_t> corrupt_offset_;
   bool is_reported_ = false; ///< While it is false, a tick is on its way.
 };

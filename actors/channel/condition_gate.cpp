@@ -90,7 +90,7 @@ result<void> condition_gate::attach(pending_append& pending,
   pending.conditions->requests = std::move(conditions.requests);
   pending.conditions->deadline_ms = host_.now_ms() + search_ms_max;
   if (const auto& text = pending.conditions->requests.front().filter;
-      !text.empty()) {
+      !text.empty() && pending.requests() == 1) {
     auto filter = EVENTD_TRY(event_filter::parse(text));
     pending.conditions->filter = std::move(filter);
   }
@@ -141,7 +141,7 @@ bool condition_gate::check(pending_append& pending) {
   return false;
 }
 
-/// Whether the table proves that the subjects of a request have no new event.
+/// Whether the table proves that no new event matches, or is the request's own.
 /// @param first where the request begins in `events`
 bool condition_gate::is_untouched(const event_batch& events,
                                   const append_condition& since,
@@ -149,17 +149,18 @@ bool condition_gate::is_untouched(const event_batch& events,
   const auto& table = recent_->subjects;
   auto known_from
     = table.size() > 0 ? table.oldest().at : appends_.next_offset();
-  if (!since.filter.empty() || since.epoch != host_.info().epoch
+  if (!since.is_by_subject() || since.epoch != host_.info().epoch
       || since.from < std::max(known_from, log_.start())
       || since.from > log_.end())
     return false;
-  for (auto i = first; i < first + since.events; ++i) {
-    auto subject = subject_of(events[i]);
+  auto may_be_touched = [&](std::string_view subject) {
     auto newest = table.find(subject_print(subject), log_time{});
-    if (subject.empty() || (newest && *newest >= since.from))
+    return subject.empty() || (newest && *newest >= since.from);
+  };
+  for (auto i = first; i < first + since.events; ++i)
+    if (may_be_touched(subject_of(events[i])))
       return false;
-  }
-  return true;
+  return std::ranges::none_of(since.subjects, may_be_touched);
 }
 
 /// A search for one of these requests would hold up the answers to all others.

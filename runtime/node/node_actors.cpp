@@ -179,14 +179,15 @@ void node::spawn_disk_actors() {
   auto entries = std::make_shared<storage::entry_cache>(
     stats_->pool(memory_pool::read_cache).bytes_max());
   // A cold read blocks on the disk.
+  auto spawn_reader = [&] {
+    return system_->spawn<caf::detached>(actors::reader, database_.get(),
+                                         stats_, mender_, log_writer_, entries,
+                                         index_, tail_);
+  };
   for (size_t i = 0; i < settings_.threads.readers; ++i)
-    readers_.push_back(
-      system_->spawn<caf::detached>(actors::reader, database_.get(), stats_,
-                                    mender_, log_writer_, entries, index_, tail_));
+    readers_.push_back(spawn_reader());
   // Followers must not wait behind the reads of users.
-  raft_reader_
-    = system_->spawn<caf::detached>(actors::reader, database_.get(), stats_,
-                                    mender_, log_writer_, entries, index_, tail_);
+  raft_reader_ = spawn_reader();
 }
 
 /// Tells the log and the other nodes how the disk is doing.

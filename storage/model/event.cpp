@@ -205,10 +205,9 @@ void event_writer::data(std::string_view bytes) {
   std::memcpy(out_.data() + begin_, &length, length_bytes);
 }
 
-template <class Check>
 result<event_batch>
-event_batch::open_with(std::shared_ptr<const std::string> bytes,
-                       size_t position, uint32_t count, Check check) {
+event_batch::reopen(std::shared_ptr<const std::string> bytes, size_t position,
+                    uint32_t count) {
   event_batch x;
   std::string_view all{*bytes};
   // A record is at least 12 bytes: never reserve on a damaged count.
@@ -221,9 +220,6 @@ event_batch::open_with(std::shared_ptr<const std::string> bytes,
     auto length = length_at(all, position);
     if (all.size() - position - length_bytes < length)
       return failure{ec::corrupt_record, "batch: ends inside a record"};
-    auto record = all.substr(position + length_bytes, length);
-    if (auto fine = check(record); !fine)
-      return fine.error();
     x.begins_.push_back(static_cast<char32_t>(position));
     position += length_bytes + length;
   }
@@ -235,14 +231,20 @@ event_batch::open_with(std::shared_ptr<const std::string> bytes,
 
 result<event_batch> event_batch::open(std::shared_ptr<const std::string> bytes,
                                       size_t position, uint32_t count) {
-  return open_with(std::move(bytes), position, count, &event_view::parse);
+  auto batch = reopen(std::move(bytes), position, count);
+  if (auto checked = batch ? batch->check() : result<void>{}; !checked)
+    return checked.error();
+  return batch;
 }
 
-result<event_batch>
-event_batch::reopen(std::shared_ptr<const std::string> bytes, size_t position,
-                    uint32_t count) {
-  auto trust = [](std::string_view) { return result<void>{}; };
-  return open_with(std::move(bytes), position, count, trust);
+result<void> event_batch::check() const {
+  for (size_t begin : begins_) {
+    std::string_view all{*bytes_};
+    auto record = all.substr(begin + length_bytes, length_at(all, begin));
+    if (auto event = event_view::parse(record); !event)
+      return event.error();
+  }
+  return {};
 }
 
 event_view event_batch::operator[](size_t i) const {
@@ -270,6 +272,14 @@ event_batch event_batch::slice(size_t first, size_t end) const {
   x.stored_at = stored_at;
   x.logged_at = logged_at;
   return x;
+}
+
+event_batch event_batch::copy() const {
+  auto own = *this;
+  own.bytes_ = std::make_shared<const std::string>(records());
+  for (auto& begin : own.begins_)
+    begin -= begins_.front();
+  return own;
 }
 
 } // namespace eventd

@@ -131,10 +131,14 @@ public:
   static result<event_batch> open(std::shared_ptr<const std::string> bytes,
                                   size_t position, uint32_t count);
 
-  /// The same of records that were opened, or written, in this process before:
-  /// looks at their lengths only.
+  /// Looks only at the lengths. Unless this process has opened or written the
+  /// records before, call `check` on the part that is used.
   static result<event_batch> reopen(std::shared_ptr<const std::string> bytes,
                                     size_t position, uint32_t count);
+
+  /// Checks every record, as `open` does.
+  /// @errors `ec::corrupt_record`
+  result<void> check() const;
 
   size_t size() const { return begins_.size(); }
   bool empty() const { return begins_.empty(); }
@@ -145,6 +149,9 @@ public:
 
   /// The same events from index `first` up to `end`, without a copy.
   event_batch slice(size_t first, size_t end) const;
+
+  /// The same events in a buffer of their own.
+  event_batch copy() const;
 
   /// The memory that the batch keeps alive. It may have other events, too.
   const std::shared_ptr<const std::string>& buffer() const { return bytes_; }
@@ -161,11 +168,6 @@ public:
   log_offset end_offset() const { return first_offset + size(); }
 
 private:
-  template <class Check>
-  static result<event_batch> open_with(std::shared_ptr<const std::string> bytes,
-                                       size_t position, uint32_t count,
-                                       Check check);
-
   std::shared_ptr<const std::string> bytes_;
   /// Where each record's length stands. Most batches hold one event, and a
   /// string needs no allocation for that.

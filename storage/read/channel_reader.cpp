@@ -143,6 +143,18 @@ failure channel_reader::missing(log_offset at, log_offset end, failure why) {
   return why;
 }
 
+result<event_batch> channel_reader::load_part(const idx_place& place,
+                                              log_offset from, log_offset end,
+                                              bool may_walk) {
+  auto entry = load_entry(place, may_walk);
+  if (!entry)
+    return entry;
+  auto part = entry->slice(from - place.first, end - place.first);
+  if (auto checked = part.check(); !checked)
+    return damaged(place, checked.error());
+  return part;
+}
+
 result<event_batch> channel_reader::load_entry(const idx_place& place,
                                                bool may_walk) {
   auto* cache = place.row.bytes >= cached_entry_bytes_min ? cache_ : nullptr;
@@ -203,7 +215,8 @@ result<event_batch> channel_reader::open_entry(const idx_place& place,
   auto header = decode_events_header(payload);
   if (!header)
     return damaged(place, header.error());
-  auto batch = open_events(std::move(buffer), record_header_bytes);
+  // `read` checks the events that it returns, which may be few of many.
+  auto batch = reopen_events(std::move(buffer), record_header_bytes);
   if (!batch)
     return damaged(place, batch.error());
   if (header->channel != channel_ || header->first != place.first
@@ -239,21 +252,19 @@ result<void> channel_reader::read(log_offset from, log_offset end,
       return {};
     if (bytes > 0 && bytes + place.row.bytes > bytes_max)
       return {};
-    auto batch = load_entry(place, out.size() >= walk_after_entries);
-    if (!batch) {
+    auto part
+      = load_part(place, from, std::min({place.end(), from + events_max, end}),
+                  out.size() >= walk_after_entries);
+    if (!part) {
       // What was read before the damage is good; the next read meets it again.
       if (!out.empty())
         return {};
-      return batch.error();
+      return part.error();
     }
-    auto first = from - place.first;
-    auto stop = std::min<uint64_t>(
-      {place.row.count, first + events_max, end - place.first});
-    auto part = batch->slice(first, stop);
-    bytes += part.records().size();
-    events_max -= static_cast<uint32_t>(part.size());
-    from = part.end_offset();
-    out.push_back(std::move(part));
+    bytes += part->records().size();
+    events_max -= static_cast<uint32_t>(part->size());
+    from = part->end_offset();
+    out.push_back(std::move(*part));
     // Behind a damaged block a walk does not go on by itself.
     if (idx_.valid()) {
       idx_.next();

@@ -75,6 +75,9 @@ public:
   result<std::optional<idx_place>> last_place();
 
 private:
+  /// Returns some events of an entry, and checks their records.
+  result<event_batch> load_part(const idx_place& place, log_offset from,
+                                log_offset end, bool may_walk);
   /// Tries the cache, then `walk_to_entry` if `may_walk`, then `read_entry`.
   result<event_batch> load_entry(const idx_place& place, bool may_walk);
   result<event_batch> read_entry(const idx_place& place);

@@ -85,8 +85,12 @@ private:
       append_condition condition{seen.info.epoch, seen.end};
       if (cluster_.roll(10) == 0)
         condition.from = log_offset{cluster_.roll(seen.end.value + 1)};
-      if (cluster_.roll(4) == 0)
+      if (auto kind = cluster_.roll(4); kind == 0) {
         condition.filter = "type = '" + any("t", 8) + "'";
+      } else if (kind == 1) {
+        condition.subjects = {any("s", 8)};
+        condition.filter = "subject = '" + condition.subjects.front() + "'";
+      }
       condition.events = 1 + static_cast<uint32_t>(cluster_.roll(2));
       std::string records;
       for (uint32_t i = 0; i < condition.events; ++i)
@@ -160,7 +164,8 @@ private:
 
   static bool matches(const request& own, const logged_event& other) {
     if (const auto& filter = own.condition.filter; !filter.empty())
-      return filter == "type = '" + other.type + "'";
+      return filter == "type = '" + other.type + "'"
+             || filter == "subject = '" + other.subject + "'";
     for (size_t i = 0; i < own.events.size(); ++i)
       if (auto subject = subject_of(own.events[i]);
           subject.empty() || subject == other.subject)

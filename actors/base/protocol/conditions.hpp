@@ -23,6 +23,11 @@ struct append_condition {
   /// request's subjects, or if an event of the request has no subject.
   std::string filter = {};
   uint32_t events = 0; ///< How many events the request has; at least 1.
+  /// If there are any, `filter` matches only events with one of these subjects.
+  std::vector<std::string> subjects = {};
+
+  /// Whether the subjects of new events can prove that none of them matches.
+  bool is_by_subject() const { return filter.empty() || !subjects.empty(); }
 };
 
 /// The conditions of requests that came together, in the order of their events.
@@ -35,6 +40,7 @@ void each_field(auto& f, append_condition& x) {
   f("from", x.from.value);
   f("filter", x.filter);
   f("events", x.events);
+  f("subject", x.subjects);
 }
 
 void each_field(auto& f, append_conditions& x) {

@@ -12,6 +12,7 @@
 
 #include "actors/base/protocol/attempt_purpose.hpp"
 #include "actors/base/protocol/backlog.hpp"
+#include "actors/base/protocol/call_address.hpp"
 #include "actors/base/protocol/dedup_report.hpp"
 #include "actors/base/protocol/group_hints.hpp"
 #include "actors/base/protocol/replay_spec.hpp"
@@ -124,33 +125,6 @@ struct await_request {
 };
 
 // -- the log ------------------------------------------------------------------
-
-/// To what a call from another node goes.
-enum class call_target : uint8_t {
-  channel,      ///< `key` is a channel id.
-  subscription, ///< `name` is "namespace/name".
-  replica,      ///< Of `shard`.
-  supervisor,
-  resources,
-  membership,
-  reader,
-  store,
-  controller, ///< Of the node itself, whatever it leads.
-  group,      ///< `name` is "namespace/name".
-  workload,   ///< `name` is the key of its object.
-  queue,      ///< A QUEUE or an EXCHANGE. `name` is the uid of its object.
-  eraser,
-};
-
-struct call_address {
-  uint64_t node = 0; ///< Where the actor is.
-  call_target kind = call_target::channel;
-  shard_id shard{};
-  uint64_t key = 0;
-  std::string name{};
-  /// The asker may ask again though the first call may have been carried out.
-  bool repeatable = false;
-};
 
 /// Entries of a shard's log as they are on the disk, and their idx rows. What
 /// is not there any more was given back to the disk.

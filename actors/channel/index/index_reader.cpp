@@ -21,6 +21,10 @@ constexpr uint64_t searched_rows_max = uint64_t{1} << 21;
 /// seeking past them.
 constexpr uint64_t skipped_bytes_min = uint64_t{8} << 10;
 
+/// One read loads at most this many bytes of entries, however few of their
+/// events it wants.
+constexpr uint64_t loaded_bytes_max = uint64_t{8} << 20;
+
 /// The search for one subject in a table costs as much as this many rows.
 constexpr uint64_t table_cost_rows = 4'096;
 
@@ -202,6 +206,8 @@ log_offset index_reader::read_selected(read_request request, log_offset end,
   auto from = request.from;
   // The steps begin small, because the first rows may fill the answer.
   auto step = storage::run_page_rows;
+  uint64_t loaded = 0;
+  std::shared_ptr<const std::string> last_entry;
   for (uint64_t cost = 0; from < end && cost < searched_rows_max;) {
     auto found = search_table({from, end});
     auto is_scan = !found;
@@ -212,16 +218,20 @@ log_offset index_reader::read_selected(read_request request, log_offset end,
     if (!found)
       break;
     for (auto range : found->ranges) {
-      if (request.events_max == 0 || request.bytes_max == 0)
+      if (request.events_max == 0 || request.bytes_max == 0
+          || loaded >= loaded_bytes_max)
         return range.first;
       auto batches = read_events(range, request.events_max, request.bytes_max);
       if (batches.empty())
         return range.first;
       for (auto& batch : batches) {
+        if (std::exchange(last_entry, batch.buffer()) != batch.buffer())
+          loaded += last_entry->size();
         // A batch keeps its whole entry in memory.
-        auto is_shared = !out.empty() && out.back().buffer() == batch.buffer();
-        request.bytes_max -= std::min<uint64_t>(
-          request.bytes_max, is_shared ? 0 : batch.buffer()->size());
+        if (2 * batch.records().size() < last_entry->size())
+          batch = batch.copy();
+        request.bytes_max
+          -= std::min<uint64_t>(request.bytes_max, batch.buffer()->size());
         request.events_max -= static_cast<uint32_t>(batch.size());
         out.push_back(std::move(batch));
       }

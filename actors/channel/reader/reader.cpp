@@ -348,7 +348,7 @@ reader(reader_actor::stateful_pointer<reader_state> self,
        mender_actor mender, log_writer_actor log_writer,
        std::shared_ptr<storage::entry_cache> entries,
        storage::index_ptr index,
- std::shared_ptr<const storage::tail_cache> tail) {
+       std::shared_ptr<const storage::tail_cache> tail) {
   self->state.self = self;
   self->state.database = database;
   self->state.stats = std::move(stats);

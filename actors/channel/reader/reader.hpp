@@ -35,7 +35,8 @@ struct reader_state {
   log_writer_actor log_writer;
   std::shared_ptr<storage::entry_cache> entries; ///< May be null.
   storage::index_ptr index;                      ///< May be null.
-  std::shared_ptr<const storage::tail_cache> tail; ///< For lookups; may be null.
+  /// Lookups take the newest events from it. May be null.
+  std::shared_ptr<const storage::tail_cache> tail;
 
   /// Fails: offset_trimmed, corrupt_record, io_error.
   result<read_result> read(const stored_read_request& x);
@@ -89,6 +90,6 @@ reader(reader_actor::stateful_pointer<reader_state> self,
        const storage::database* database, std::shared_ptr<node_stats> stats,
        mender_actor mender, log_writer_actor log_writer,
        std::shared_ptr<storage::entry_cache> entries, storage::index_ptr index,
- std::shared_ptr<const storage::tail_cache> tail);
+       std::shared_ptr<const storage::tail_cache> tail);
 
 } // namespace eventd::actors

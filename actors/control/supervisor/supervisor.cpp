@@ -411,6 +411,7 @@ caf::actor supervisor_state::spawn_log(const channel_child& x) {
   wiring.index = wiring_.index;
   wiring.members = wiring_.members;
   wiring.compute = wiring_.compute;
+  wiring.lookup_readers = wiring_.readers;
   if (!partition_in(x.info.name))
     wiring.spawn_schedule = spawn_schedule_beside;
   return caf::actor_cast<caf::actor>(

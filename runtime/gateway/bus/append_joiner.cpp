@@ -77,10 +77,20 @@ struct append_joiner::group {
     conditions.requests.back().events = static_cast<uint32_t>(count);
   }
 
+  /// For a request that goes alone.
+  void set_request(event_batch own, const publish_options& options) {
+    is_conditional = options.condition != nullptr;
+    if (options.condition)
+      add_condition(*options.condition, own.size());
+    if (options.when)
+      when = std::make_unique<later_options>(*options.when);
+    message.events = std::move(own);
+  }
+
   std::string key;
   size_t key_hash = std::hash<std::string_view>{}(key); ///< Compared first.
   /// Grows until the group is sent. Null for a request that goes alone: a large
-  /// one, or one with delayed events or a conflict filter.
+  /// one, or one with delayed events or a condition that needs a search.
   std::shared_ptr<std::string> records;
   std::unique_ptr<later_options> when;
   bool is_conditional = false; ///< All of its requests are, or none.
@@ -124,7 +134,7 @@ void append_joiner::add(std::string_view key,
       failure{ec::overloaded, "the node holds too many bytes"});
   }
   if (size > limits::joined_body_bytes_max || when
-      || (condition && !condition->filter.empty())) {
+      || (condition && !condition->is_by_subject())) {
     result<event_batch> events = whole();
     if (!events)
       return answer_alone(events.error());
@@ -132,13 +142,7 @@ void append_joiner::add(std::string_view key,
       return answer_alone(std::vector<append_result>(1));
     if (actors::is_tracing())
       end_with_answer(actors::begin_publish(key, *events), done);
-    groups_.push_back(alone());
-    groups_.back()->is_conditional = condition != nullptr;
-    if (condition)
-      groups_.back()->add_condition(*condition, events->size());
-    groups_.back()->message.events = std::move(*events);
-    if (when)
-      groups_.back()->when = std::make_unique<later_options>(*when);
+    groups_.emplace_back(alone())->set_request(std::move(*events), options);
     no_help for_large_batch;
     return send_all();
   }

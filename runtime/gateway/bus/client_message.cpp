@@ -120,8 +120,8 @@ void read_condition(json_fields& in, client_message& message) {
   message.condition
     = checked(in, "ifUnchangedFrom", parse_condition(*position));
   if (filter)
-    message.condition->filter
-      = checked(in, "conflictFilter", parse_conflict_filter(*filter));
+    message.condition = checked(
+      in, "conflictFilter", with_conflict_filter(*message.condition, *filter));
   if (message.when)
     in.refuse("ifUnchangedFrom",
               "is not valid: " + delayed_with_condition().detail);

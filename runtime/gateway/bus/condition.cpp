@@ -9,6 +9,7 @@
 #include <simdjson.h>
 
 #include "actors/base/filter/typed_filter.hpp"
+#include "actors/channel/event_hasher.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/try.hpp"
@@ -43,12 +44,17 @@ result<actors::append_condition> parse_condition(std::string_view position) {
   return actors::append_condition{incarnation{*epoch}, log_offset{*offset}};
 }
 
-result<std::string> parse_conflict_filter(std::string_view typed) {
+result<actors::append_condition>
+with_conflict_filter(actors::append_condition condition,
+                     std::string_view typed) {
   // A filter in another encoding would never match, and so protect nothing.
   if (!simdjson::validate_utf8(typed))
     return failure{ec::invalid_request, "the filter is not in UTF-8"};
   auto filter = EVENTD_TRY(actors::parse_typed_filter(typed));
-  return std::string{filter.text()};
+  condition.filter = filter.text();
+  if (auto lookup = actors::lookup_of(filter); lookup && lookup->subjects())
+    condition.subjects = *lookup->subjects();
+  return condition;
 }
 
 result<std::unique_ptr<request_condition>>
@@ -75,10 +81,10 @@ condition_of(std::span<const cloudevents::field> fields) {
   asked->condition = std::move(*condition);
   if (!filter)
     return asked;
-  auto text = parse_conflict_filter(*filter);
-  if (!text)
-    return bad_condition_header(conflict_header, text.error().detail);
-  asked->condition.filter = std::move(*text);
+  condition = with_conflict_filter(asked->condition, *filter);
+  if (!condition)
+    return bad_condition_header(conflict_header, condition.error().detail);
+  asked->condition = std::move(*condition);
   asked->filter_warning = warning_about_filter(*filter);
   return asked;
 }

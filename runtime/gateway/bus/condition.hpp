@@ -20,9 +20,11 @@ namespace eventd::runtime {
 /// @errors `ec::invalid_request`
 result<actors::append_condition> parse_condition(std::string_view position);
 
-/// Returns a typed filter as `append_condition::filter` has it.
+/// Returns the condition with the filter that a user has typed.
 /// @errors `ec::invalid_request`
-result<std::string> parse_conflict_filter(std::string_view typed);
+result<actors::append_condition>
+with_conflict_filter(actors::append_condition condition,
+                     std::string_view typed);
 
 /// The condition of an HTTP request.
 struct request_condition {

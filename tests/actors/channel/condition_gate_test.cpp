@@ -137,6 +137,24 @@ TEST_CASE_METHOD(condition_world,
 }
 
 TEST_CASE_METHOD(condition_world,
+                 "a joined request is held to the subjects of its filter",
+                 "[actors][channel][condition]") {
+  begin();
+  REQUIRE(told(append_if(0, {"0 a"})) == "stored 0;");
+  append_conditions conditions;
+  for (std::string subject : {"a", "x", "c", "y"})
+    conditions.requests.push_back({orders.epoch,
+                                   log_offset{0},
+                                   "subject = '" + subject + "'",
+                                   1,
+                                   {subject}});
+  auto answer = ask<std::vector<append_result>>(
+    caf::actor_cast<conditional_actor>(owner(orders)), atom::append_if_v,
+    about({"1 b", "2 c", "3 d", "0 a"}), conditions);
+  CHECK(told(answer) == "undecided;stored 1;undecided;undecided;");
+}
+
+TEST_CASE_METHOD(condition_world,
                  "a search of a long log holds up no other publisher",
                  "[actors][channel][condition]") {
   begin();
