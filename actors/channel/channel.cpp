@@ -145,6 +145,13 @@ private:
     return caf::delegated<Answer>{};
   }
 
+  /// A search may take seconds, in which the disk or the queue may fill.
+  void readmit(pending_append&& pending) {
+    if (auto ok = admit(pending, work_kind::publish); !ok)
+      return pending.refuse(to_caf(ok.error()));
+    park(std::move(pending));
+  }
+
   void park(pending_append&& pending) {
     parked_.push_back(std::move(pending));
     place_parked();
@@ -225,7 +232,7 @@ private:
   /// Gives the new events their offsets, and passes the append on.
   void place(pending_append& pending) {
     if (pending.conditions && !conditions_.check(pending))
-      return;
+      return dedup_.forget_checks();
     dedup_.place(pending, appends_.next_offset());
     if (conditions_.is_active())
       conditions_.note_placed(pending, appends_.next_offset());
@@ -568,8 +575,9 @@ private:
   fingerprint_keeper keeper_{host_, log_};
   dedup_cache dedup_{host_, log_, keeper_, parked_, [this] { after_load(); }};
   later_gate later_{host_, parked_, [this] { place_parked(); }};
-  condition_gate conditions_{
-    host_, log_, appends_, [this](pending_append&& x) { park(std::move(x)); }};
+  condition_gate conditions_{host_, log_, appends_, [this](pending_append&& x) {
+                               readmit(std::move(x));
+                             }};
   source_claims claims_;
   read_gate reads_{host_};
   log_followers followers_{host_, log_};

@@ -88,7 +88,6 @@ result<void> condition_gate::attach(pending_append& pending,
                    "the conditions do not fit the number of events"};
   pending.conditions = std::make_unique<pending_conditions>();
   pending.conditions->requests = std::move(conditions.requests);
-  pending.conditions->deadline_ms = host_.now_ms() + search_ms_max;
   if (const auto& text = pending.conditions->requests.front().filter;
       !text.empty() && pending.requests() == 1) {
     auto filter = EVENTD_TRY(event_filter::parse(text));
@@ -129,6 +128,8 @@ bool condition_gate::check(pending_append& pending) {
     return true;
   if (!own.search)
     own.search.emplace(pending.batch, since.from, own.filter);
+  if (own.deadline_ms == 0)
+    own.deadline_ms = host_.now_ms() + search_ms_max;
   auto job = catch_up(*own.search);
   if (own.search->is_over()
       || (own.search->next() == appends_.next_offset()
@@ -227,7 +228,8 @@ void condition_gate::search_on(waiting append, std::optional<filter_job> job) {
       [this, append](const caf::error& why) { refuse(append, from_caf(why)); });
 }
 
-/// It reads as any client does, so a deposed leader refuses no newer position.
+/// This read confirms the leadership. So a deposed leader answers `not_leader`
+/// to a position that it does not know yet, and not that it is beyond the end.
 void condition_gate::read_for(waiting append) {
   auto& search = *append->conditions->search;
   read_request request{search.next(), limits::read_events_max,

@@ -4,6 +4,7 @@
 #include "actors/channel/conflict_search.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "actors/channel/event_hasher.hpp"
 #include "storage/model/assert.hpp"
@@ -37,6 +38,18 @@ std::shared_ptr<const event_lookup> lookup_with(const event_filter& filter,
                         : attribute == type ? own.type()
                                             : subject_of(own));
   return wide;
+}
+
+/// Leaves out the attributes that a client may set anew for each attempt.
+std::map<std::string_view, std::string_view>
+lasting_attributes(const event_view& event) {
+  std::map<std::string_view, std::string_view> lasting;
+  for (const auto& attribute : event.attributes())
+    lasting.emplace(attribute.name, attribute.value);
+  for (const auto* name :
+       {"time", "traceparent", "tracestate", "datacontenttype"})
+    lasting.erase(name);
+  return lasting;
 }
 
 } // namespace
@@ -92,12 +105,10 @@ bool conflict_search::look_at(const event_view& event) {
 }
 
 /// The id is not enough: two writers may both make it from the next version.
-/// The time does not count, because a client may set it for each attempt.
 bool conflict_search::is_next_own(const event_view& event) const {
   auto own = request_[own_events_];
-  return event.id() == own.id() && event.source() == own.source()
-         && event.type() == own.type() && event.data() == own.data()
-         && subject_of(event) == subject_of(own);
+  return event.id() == own.id() && event.data() == own.data()
+         && lasting_attributes(event) == lasting_attributes(own);
 }
 
 } // namespace eventd::actors

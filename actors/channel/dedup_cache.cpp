@@ -171,10 +171,14 @@ void dedup_cache::place(pending_append& pending, log_offset first) {
   for (size_t i = 0; pending.command && i < pending.batch.size(); ++i)
     if (auto at = recent.find(pending.batch[i], now); at && *at >= first)
       recent.add_unmarked(pending.batch[i], *at, now);
+  forget_checks();
+  memory_.after_append(now);
+}
+
+void dedup_cache::forget_checks() {
   if (!checked_.empty())
     checked_ = {};
   originals_.clear();
-  memory_.after_append(now);
 }
 
 /// Notes what must be read from disk before the append can be placed.

@@ -52,6 +52,8 @@ public:
   /// Gives the new events of an append the offsets from `first` on.
   /// @pre `can_place` has just returned true, or the append is empty
   void place(pending_append& pending, log_offset first);
+  /// Call it if an append is not placed although `can_place` has allowed that.
+  void forget_checks();
 
   void forget_from(log_offset first) { memory_.recent().forget_from(first); }
   void expire();

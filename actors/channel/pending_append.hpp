@@ -131,8 +131,7 @@ public:
       .value();
   }
 
-  // -- outcomes of a condition, which `place` then leaves as they are
-  // ----------
+  // -- outcomes of a condition, which `place` keeps ---------------------------
 
   void settle_as_refused(size_t request, failure why) {
     reply.parts.resize(requests());

@@ -143,6 +143,10 @@ failure channel_reader::missing(log_offset at, log_offset end, failure why) {
   return why;
 }
 
+bool channel_reader::is_worth_caching(const idx_place& place) const {
+  return !is_scattered_ || place.row.bytes > walked_entry_bytes_max;
+}
+
 result<event_batch> channel_reader::load_part(const idx_place& place,
                                               log_offset from, log_offset end,
                                               bool may_walk) {
@@ -166,14 +170,14 @@ result<event_batch> channel_reader::load_entry(const idx_place& place,
   auto walks = may_walk && place.row.bytes <= walked_entry_bytes_max;
   auto walked = walks ? walk_to_entry(place) : std::nullopt;
   result<event_batch> batch = walked ? std::move(*walked) : read_entry(place);
-  if (cache && batch)
+  if (cache && batch && is_worth_caching(place))
     cache->add(key, batch->buffer());
   return batch;
 }
 
 result<event_batch> channel_reader::read_entry(const idx_place& place) {
-  auto record
-    = from_.get(log_family(place.row.shard), log_key(place.row.index));
+  auto record = from_.get(log_family(place.row.shard), log_key(place.row.index),
+                          is_worth_caching(place));
   if (!record) {
     // RocksDB's own block checksums speak before ours.
     if (record.error() == ec::corrupt_store)

@@ -57,6 +57,10 @@ public:
                     uint64_t bytes_max, std::vector<event_batch>& out,
                     std::optional<raft_index> applied = {});
 
+  /// Keeps small entries out of the caches from now on. For events that lie
+  /// far apart, caching costs more than reading them again.
+  void expect_scattered_reads() { is_scattered_ = true; }
+
   /// First offset from `first` on stored at or after a wall time; `end` if none
   /// below it is.
   /// @pre between them wall times never go back: see `clock_steps`
@@ -75,6 +79,7 @@ public:
   result<std::optional<idx_place>> last_place();
 
 private:
+  bool is_worth_caching(const idx_place& place) const;
   /// Returns some events of an entry, and checks their records.
   result<event_batch> load_part(const idx_place& place, log_offset from,
                                 log_offset end, bool may_walk);
@@ -102,6 +107,7 @@ private:
   channel_id channel_;
   std::string label_;
   entry_cache* cache_;
+  bool is_scattered_ = false;
   cursor idx_;
   std::optional<cursor> log_;
   /// Its rows below are as good as removed; beyond all offsets where there is

@@ -240,11 +240,12 @@ result<void> database::write(write_batch& batch, bool sync) {
   return why;
 }
 
-result<std::optional<std::string>> database::get(family where,
-                                                 std::string_view key) const {
+result<std::optional<std::string>>
+database::get(family where, std::string_view key, bool fills_cache) const {
   std::string value;
   std::string damage;
   rocksdb::ReadOptions options;
+  options.fill_cache = fills_cache;
   rocksdb::Status s;
   do
     s = impl_->db->Get(options, impl_->handle_of(where), slice(key), &value);

@@ -154,8 +154,8 @@ public:
   /// None where the key is not there. Where a damaged block of a log or of
   /// `idx` can be read all the same (block_seal.hpp), the value may fail its
   /// own check, as in a walk.
-  result<std::optional<std::string>> get(family where,
-                                         std::string_view key) const;
+  result<std::optional<std::string>> get(family where, std::string_view key,
+                                         bool fills_cache = true) const;
 
   /// Never takes damage for the end of a family: where a walk ends, its
   /// `status` says whether all was read. In `idx` and the logs it also sees

@@ -16,7 +16,8 @@ constexpr auto footer = R"(Examples:
   eventctl help publish
 
 Exit codes: 0 done, 1 error, 2 usage, 3 not found, 4 refused, 5 unreachable,
-6 some of it failed, 7 the called member failed, 8 the outcome is unknown.)";
+6 some of it failed, 7 the called member failed, 8 the outcome is unknown,
+9 a conditional publish met a conflict.)";
 
 } // namespace
 

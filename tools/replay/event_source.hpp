@@ -67,6 +67,9 @@ struct stored_event {
   std::string_view time; ///< When it was stored, in RFC 3339.
   /// Its `traceparent`, and after a space its `tracestate`.
   std::string_view trace = {};
+  // The runner adds these for its target.
+  std::string_view epoch = {};
+  std::optional<int64_t> partition = {}; ///< Of a channel in an engine.
 };
 
 struct event_visitor {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <iterator>
 #include <list>
 #include <mutex>
 #include <thread>
@@ -34,14 +35,25 @@ constexpr uint64_t first_refusals_max = 100;
 constexpr uint64_t printed_failures_max = 20;
 
 /// Many servers take 100 header fields, and the client adds some of its own.
-constexpr size_t traced_request_headers_max = 80;
+constexpr size_t own_headers_max = 80;
 
-void add_trace_headers(tools::http_request& request, std::string_view trace) {
-  if (trace.empty() || request.headers.size() > traced_request_headers_max)
-    return;
-  request.headers.emplace_back("traceparent", take_word(trace, ' '));
+using header_list = decltype(tools::http_request::headers);
+
+/// Returns the headers that a Subscription would add to this event.
+header_list delivery_headers(const stored_event& event) {
+  header_list headers;
+  if (!event.epoch.empty())
+    headers.emplace_back("X-Eventd-Position", std::string{event.epoch} + ':'
+                                                + std::to_string(event.offset));
+  if (event.partition)
+    headers.emplace_back("X-Eventd-Partition",
+                         std::to_string(*event.partition));
+  auto trace = event.trace;
   if (!trace.empty())
-    request.headers.emplace_back("tracestate", trace);
+    headers.emplace_back("traceparent", take_word(trace, ' '));
+  if (!trace.empty())
+    headers.emplace_back("tracestate", trace);
+  return headers;
 }
 
 /// The events of one request: one for a sink, or a batch for a channel.
@@ -54,7 +66,7 @@ struct delivery {
     uint64_t offset;
     size_t begin; ///< In `joined`.
     size_t size;
-    std::string trace;
+    header_list headers; ///< For a sink.
   };
 
   stage now = stage::queued;
@@ -68,11 +80,11 @@ struct delivery {
            && joined.size() + event.size() <= batch_bytes_max;
   }
 
-  void add(const stored_event& event) {
+  void add(const stored_event& event, header_list headers) {
     if (!joined.empty())
       joined.push_back(',');
-    entries.push_back({event.offset, joined.size(), event.json.size(),
-                       std::string{event.trace}});
+    entries.push_back(
+      {event.offset, joined.size(), event.json.size(), std::move(headers)});
     joined.append(event.json);
   }
 };
@@ -124,7 +136,8 @@ public:
       open_.emplace_back();
       has_work_.notify_one();
     }
-    open_.back().add(event);
+    open_.back().add(event,
+                     options_.into ? header_list{} : delivery_headers(event));
     return {};
   }
 
@@ -304,8 +317,8 @@ private:
         [&] { return options_.into || sink_takes_amqp(client); });
       if (request && (options_.into || tools::may_be_eventd(path_)))
         tools::allow_large_event(*request);
-      if (request && !options_.into)
-        add_trace_headers(*request, entry.trace);
+      if (request && request->headers.size() <= own_headers_max)
+        std::ranges::copy(entry.headers, std::back_inserter(request->headers));
       auto answer
         = request ? send_one(client, std::move(*request), x) : request.error();
       std::lock_guard lock{mutex_};

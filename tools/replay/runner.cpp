@@ -222,7 +222,7 @@ private:
       *total_ -= std::min(*total_, to - from);
   }
 
-  result<void> send(const stored_event& x) {
+  result<void> send(stored_event x) {
     // A file takes events too fast to look at the clock for each.
     constexpr uint64_t events_per_look = 64;
     if (!pacer_.unpaced()) {
@@ -230,6 +230,10 @@ private:
     } else if (typed_.output.empty() || ++written_ % events_per_look == 0) {
       EVENTD_TRY(tell());
     }
+    x.epoch
+      = token_.spans.empty() ? token_.epoch : token_.spans.at(partition_).epoch;
+    if (token_.partition)
+      x.partition = partition_;
     return target_->take(x);
   }
 

@@ -169,6 +169,14 @@ std::string key_value::pattern_sql() const {
 }
 
 std::string sql_of_typed(std::string_view typed) {
+  // The clients write this when they get both a subject and a filter.
+  constexpr std::string_view joint = " AND (";
+  if (auto at = typed.rfind(joint); at != typed.npos && typed.ends_with(')')) {
+    auto head = typed.substr(0, at + joint.size());
+    auto last = typed.substr(head.size(), typed.size() - head.size() - 1);
+    if (key_value::parse(last))
+      return std::string{head} + sql_of_typed(last) + ')';
+  }
   auto pair
     = typed.size() <= filter_bytes_max ? key_value::parse(typed) : std::nullopt;
   if (!pair || pair->value.find('*') != std::string::npos

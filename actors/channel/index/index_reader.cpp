@@ -203,6 +203,8 @@ index_reader::search_recent(storage::offset_range part) {
 log_offset index_reader::read_selected(read_request request, log_offset end,
                                        std::vector<event_batch>& out) {
   hash_terms(*request.lookup);
+  if (!subjects_.empty())
+    log_.expect_scattered_reads();
   auto from = request.from;
   // The steps begin small, because the first rows may fill the answer.
   auto step = storage::run_page_rows;

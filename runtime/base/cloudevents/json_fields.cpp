@@ -49,6 +49,12 @@ std::optional<json_value> json_fields::any(std::string_view name) {
   return {};
 }
 
+bool json_fields::has(std::string_view name) const {
+  return std::ranges::any_of(entries_, [name](const entry& x) {
+    return x.member.name.inside() == name;
+  });
+}
+
 std::optional<std::string> json_fields::text(std::string_view name) {
   auto x = any(name);
   if (!x)

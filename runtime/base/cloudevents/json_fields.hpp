@@ -32,6 +32,9 @@ public:
   /// Returns a string's characters, or any other value as it is written.
   std::optional<std::string> word(std::string_view name);
 
+  /// Whether the member is there, even if it is null.
+  bool has(std::string_view name) const;
+
   /// Refuses the object if the member is absent.
   void need(std::string_view name);
 

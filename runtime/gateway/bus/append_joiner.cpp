@@ -95,6 +95,7 @@ struct append_joiner::group {
   std::unique_ptr<later_options> when;
   bool is_conditional = false; ///< All of its requests are, or none.
   actors::append_conditions conditions;
+  bool may_be_stored = false; ///< An attempt with conditions got no answer.
   uint32_t events = 0;
   actors::joined_append message;
   std::vector<publish_handler> waiters;
@@ -290,6 +291,12 @@ task<> append_joiner::send_patiently(group_ptr batch) {
 task<> append_joiner::send_conditional(group_ptr batch) {
   auto stored = co_await find_owner<std::vector<append_result>>(
     [&] { return ask_with_conditions(*batch); });
+  // A client would take the refusal of a repeat for that of its only attempt.
+  if (!stored && batch->may_be_stored && !can_be_found_later(stored.error()))
+    stored = failure{ec::timeout,
+                     "the channel's leader has changed, and the outcome is "
+                     "unknown: "
+                       + stored.error().detail};
   if (stored && stored->size() == batch->waiters.size() && stored->size() > 1)
     send_undecided_alone(*batch, *stored);
   if (batch->counts)
@@ -298,12 +305,13 @@ task<> append_joiner::send_conditional(group_ptr batch) {
     co_await answer_soon(std::move(batch), std::move(stored));
 }
 
-task<append_joiner::outcome>
-append_joiner::ask_with_conditions(const group& batch) {
+task<append_joiner::outcome> append_joiner::ask_with_conditions(group& batch) {
   auto route = EVENTD_CO_TRY(co_await bus_.look_up(batch.key));
   auto stored = co_await bus_.asks().ask(
     caf::actor_cast<actors::conditional_actor>(route.channel),
     actors::atom::append_if_v, batch.message.events, batch.conditions);
+  if (!stored && can_be_found_later(stored.error()))
+    batch.may_be_stored = true;
   if (!stored && stored.error() == ec::peer_too_old)
     co_return failure{ec::invalid_request,
                       "the channel's leader cannot check a condition: "
@@ -322,6 +330,7 @@ void append_joiner::send_undecided_alone(
       = batch.message.events.slice(i, i + requests[k].events);
     single->conditions.requests = {requests[k]};
     single->counts = batch.counts;
+    single->may_be_stored = batch.may_be_stored;
     auto bytes = std::min(batch.bytes, single->message.events.records().size());
     batch.bytes -= bytes;
     single->add(std::exchange(batch.waiters[k], nullptr), bytes);

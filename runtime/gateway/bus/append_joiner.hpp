@@ -72,7 +72,7 @@ private:
   void send(group_ptr batch);
   task<> send_patiently(group_ptr batch);
   task<> send_conditional(group_ptr batch);
-  task<outcome> ask_with_conditions(const group& batch);
+  task<outcome> ask_with_conditions(group& batch);
   void send_undecided_alone(group& batch,
                             const std::vector<actors::append_result>& outcomes);
   task<> answer_soon(group_ptr batch, outcome stored);

@@ -113,6 +113,9 @@ void read_condition(json_fields& in, client_message& message) {
   auto position = in.text("ifUnchangedFrom");
   auto filter = in.text("conflictFilter");
   if (!position) {
+    // A variable that was never set must not turn the condition off.
+    if (in.has("ifUnchangedFrom"))
+      in.refuse("ifUnchangedFrom", "must be a string");
     if (filter)
       in.refuse("conflictFilter", "needs ifUnchangedFrom");
     return;

@@ -8,6 +8,7 @@
 
 #include <simdjson.h>
 
+#include "actors/base/filter/paced_filter.hpp"
 #include "actors/base/filter/typed_filter.hpp"
 #include "actors/channel/event_hasher.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
@@ -87,6 +88,20 @@ condition_of(std::span<const cloudevents::field> fields) {
   asked->condition = std::move(*condition);
   asked->filter_warning = warning_about_filter(*filter);
   return asked;
+}
+
+std::string warning_from_trial(const actors::append_condition& condition,
+                               const event_batch& events) {
+  auto filter = actors::event_filter::parse(condition.filter);
+  auto steps = actors::filter_turn_steps;
+  if (!filter || filter->takes_all() || events.empty()
+      || filter->rules_out(events[0])
+      || filter->evaluate_within(events[0], steps)
+           != actors::filter_verdict::error)
+    return {};
+  return "the filter fails on the event that you publish, and such events "
+         "never conflict: "
+         + filter->problem_with(events[0]);
 }
 
 result<void> check_conditional_events(const event_batch& events) {

@@ -8,7 +8,6 @@
 #include "actors/base/protocol/partition.hpp"
 #include "actors/channel/event_hasher.hpp"
 #include "actors/channel/lineage.hpp"
-#include "storage/model/assert.hpp"
 #include "storage/model/try.hpp"
 
 namespace eventd::runtime {
@@ -56,14 +55,8 @@ using event_visitor = std::function<void(const event_batch&, size_t)>;
 /// Copies the event, so that it does not keep its log entry in memory.
 found_event keep_found(const found_log& in, const event_batch& batch,
                        size_t i) {
-  auto event = event_batch::reopen(
-    std::make_shared<const std::string>(batch.slice(i, i + 1).records()),
-    /*position=*/0, /*count=*/1);
-  EVENTD_ASSERT(event.has_value());
-  event->first_offset = batch.first_offset + i;
-  event->stored_at = batch.stored_at;
   return {std::string{actors::whole_name(in.key)}, in.partition,
-          in.status.info.epoch, std::move(*event)};
+          in.status.info.epoch, batch.slice(i, i + 1).copy()};
 }
 
 /// Calls `visit` for the events from `from` up to `end` that still exist, or at

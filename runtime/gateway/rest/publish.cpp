@@ -178,6 +178,17 @@ result<void> read_publish(http_session& session, publish_request& asked) {
   return asked.condition ? check_condition(session, asked) : result<void>{};
 }
 
+/// It parses the body once more, so it spares large ones, and simple filters.
+void try_conflict_filter(publish_request& asked, std::string_view body,
+                         const cloudevents::parse_limits& bounds) {
+  auto& own = *asked.condition;
+  if (own.condition.is_by_subject() || !own.filter_warning.empty()
+      || body.size() > limits::joined_body_bytes_max)
+    return;
+  if (auto events = cloudevents::parse_request(asked.fields, body, bounds))
+    own.filter_warning = warning_from_trial(own.condition, *events);
+}
+
 task<> store_events(http_session& session) {
   auto& on = session.bus();
   auto& shared = session.shared();
@@ -203,6 +214,8 @@ task<> store_events(http_session& session) {
   } else if (body) {
     if (asked.plain)
       asked.plain->look_at(*body);
+    if (asked.condition)
+      try_conflict_filter(asked, *body, on.shared().event_bounds);
     publish_options options{
       .condition = asked.condition ? &asked.condition->condition : nullptr,
       .sender = session.caller().get()};

@@ -71,6 +71,8 @@ for (const seed of range(usualOrLong(1, 10), 1)) {
     const sink = await startSink(t);
     has(await replay('--sink', sink.url), { code: 0 });
     assert.deepEqual(sink.deliveries.map(summary), original);
+    const epoch = (await at.http('GET', 'channels/c/events?limit=1')).headers['eventd-epoch'];
+    assert.deepEqual(sink.deliveries.map((x) => x.headers['x-eventd-position']), original.map((_, offset) => `${epoch}:${offset}`));
 
     const file = join(folder, 'file');
     const publish = (name) => run(`eventctl --server ${other.node.url} publish npm/${name} --ndjson ${file}`);

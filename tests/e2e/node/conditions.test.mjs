@@ -74,6 +74,12 @@ it('a Broker takes any filter as the condition', async (at) => {
   has(await send(2, "data.owner = 'x'"), conflictAt(0));
   has(await send(2, 'subject=zoë'), conflictAt(0));
   has(await send(3, "type = 'b' AND id = '1' OR id = '9'"), { status: 202, headers: { 'eventd-filter-warning': /AND/ } });
+  has(await send(4, "subjet = 'zoë'", { subject: 'zoë' }), { status: 202, headers: { 'eventd-filter-warning': /has no subjet/ } });
+  has(await send(5, "subject IN ('zoë') AND (data.owner=x)"), conflictAt(0));
+  // Two writers have made the same id, and their events differ only in an attribute.
+  has(await send(6, "id = '6'", { seat: 'a', time: '2027-01-01T00:00:00Z' }), storedAt(4));
+  has(await send(6, "id = '6'", { seat: 'b' }), conflictAt(4));
+  has(await send(6, "id = '6'", { seat: 'a' }), { status: 202, headers: { 'eventd-duplicates': '1' } });
 });
 
 it('a plain body needs an id of its own', async (at) => {
@@ -116,6 +122,7 @@ it('a WebSocket has conditions too', async (at) => {
   has(await send(about('b', 3)), { op: 'error', status: 412, offset: '1' });
   has(await send(about('b', 3), { conflictFilter: 'subject=c' }), { op: 'published', offset: 2 });
   has(await send(about('d', 4), { delayMs: 5 }), { op: 'error', status: 400, detail: /delayed/ });
+  has(await send(about('d', 4), { ifUnchangedFrom: null }), { op: 'error', status: 400, detail: /ifUnchangedFrom/ });
 });
 
 it('last=N reads the newest matches, and names the end of the log', async (at) => {

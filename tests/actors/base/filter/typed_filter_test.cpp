@@ -27,6 +27,8 @@ TEST_CASE("a typed filter takes what its user means", "[filter]") {
                                 {"type=order.paid", match},
                                 {"data.in=EUR", match},
                                 {"data.in=USD", no_match},
+                                {"TRUE AND (data.in=EUR)", match},
+                                {"TRUE AND (subject=order-8)", no_match},
                                 {"own=other", match},
                                 {"own=x", match},
                                 {"data.total > 100", match},
