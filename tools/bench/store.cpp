@@ -8,6 +8,7 @@
 
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
+#include "tools/bench/net.hpp"
 #include "tools/bench/peer_link.hpp"
 #include "tools/bench/peer_nats.hpp"
 #include "tools/bench/plan_flags.hpp"

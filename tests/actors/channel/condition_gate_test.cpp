@@ -5,6 +5,7 @@
 
 #include <catch2/generators/catch_generators.hpp>
 
+#include "storage/model/words.hpp"
 #include "tests/actors/channel/index/index_world.hpp"
 
 using namespace eventd;

@@ -37,10 +37,10 @@ const parseLines = (text) => text.split('\n').filter(Boolean).map((line) => JSON
 const indexFolder = (node) => join(node.dir, 'index');
 
 /** Returns the files of the channel with this id, in the order of their offsets. */
-function runsOf(node, id) {
+function runsOf(node, id, suffix = '') {
   const folder = indexFolder(node);
   return (existsSync(folder) ? readdirSync(folder) : []).flatMap((name) => {
-    const [, first, end] = new RegExp(`^${id}-(\\d+)-(\\d+)$`).exec(name) ?? [];
+    const [, first, end] = new RegExp(`^${id}-(\\d+)-(\\d+)${suffix}$`).exec(name) ?? [];
     return end ? { path: join(folder, name), first: Number(first), end: Number(end) } : [];
   }).sort((a, b) => a.first - b.first);
 }
@@ -183,22 +183,25 @@ test('lookups on one node', async (t) => {
 test('the files of the index', async (t) => {
   const { node, id, it } = await startFilled(t);
 
-  for (const [name, damage] of Object.entries(damages)) {
-    await it(`${name} changes no answer, and the index is rebuilt`, async (at) => {
-      const [{ path }] = runsOf(node, id);
+  // A lookup by subject reads only the tables, and one by type only the runs.
+  const kinds = [['runs', '', "type = 'rare'"], ['tables', '.subjects', bySubject]];
+  const cases = kinds.flatMap((kind) => Object.entries(damages).map((damage) => [...kind, ...damage]));
+  for (const [kind, suffix, filter, name, damage] of cases) {
+    await it(`${name} changes no answer, and the ${kind} are rebuilt`, async (at) => {
+      const [{ path }] = await until(() => runsOf(node, id, suffix), (files) => files.length > 0);
       let unusable;
       await restart(at, () => {
         damage(node, path);
         unusable = contentOf(path);
       });
-      has(await readAll(at, bySubject), withIds(...rare));
+      has(await readAll(at, filter), withIds(...rare));
       if (/truncated|flipped/.test(name))
         await until(() => metric(at, 'eventd_index_damaged_files_total'), 1);
       await until(() => !unusable || contentOf(path) !== unusable);
       await untilIndexed(node, id, indexedCount);
       await until(() => metric(at, 'eventd_index_backlog_events'), 0);
       await restart(at);
-      await checkReads(at, firstPage(bySubject, rare));
+      await checkReads(at, firstPage(filter, rare));
       has(await metric(at, 'eventd_index_damaged_files_total'), 0);
     });
   }

@@ -60,6 +60,7 @@ T with_local_fields(T x) {
     x.secrets = filled<delivery_secrets>();
   if constexpr (std::is_same_v<T, delivery_request>) {
     x.signed_id = "id";
+    x.origin.partition = 1;
     x.is_to_instance = true;
     x.uses_answer = answer_use::never;
     x.flow = {true, 1, 2};
@@ -268,6 +269,8 @@ TEST_CASE_METHOD(roundtrip_world,
                           {},
                           false});
   check(error_extensions{"http://d/", 500, "data"});
+  auto origin = filled<delivery_origin>();
+  origin.partition.reset(); // It travels in the tail of the message.
   check(delivery_request{"ns",
                          "http://t/",
                          delivery_leg::dead_letter,
@@ -277,7 +280,7 @@ TEST_CASE_METHOD(roundtrip_world,
                          {{"a", "b"}, {"c", "d"}},
                          9,
                          nullptr,
-                         filled<delivery_origin>()});
+                         origin});
   check(delivery_outcome{
     202, "why", 3, "body", some_events(), {{"a", "b"}}, "no", "receipt"});
   group_request asked{"shop/g", filled<group_verb::answer>()};
