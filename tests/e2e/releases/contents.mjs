@@ -153,7 +153,10 @@ parts.failures = {
     await at.createChannel('loop', { 'retention-age': century });
     await subscribe(at, 'loop', 'loop', 'loop', { delivery: { retry: 0 } });
     await at.publish(events(1), 'loop');
-    return until(() => at.get('subscriptions/loop/failed'), { total: 1 });
+    const list = await until(() => at.get('subscriptions/loop/failed'), { total: 1 });
+    // `state` is not stored, and 0.13 does not show it.
+    delete list.items[0].state;
+    return list;
   },
   async check(at, list) {
     has(await at.get('subscriptions/loop/failed'), list);
