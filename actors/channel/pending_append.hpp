@@ -47,7 +47,7 @@ struct append_reply {
   }
 };
 
-/// What the `condition_gate` keeps with an append.
+/// The conditions of an append, and the progress of their check.
 struct pending_conditions {
   std::vector<append_condition> requests;
   // The rest is only for a request that came alone.

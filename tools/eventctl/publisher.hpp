@@ -22,7 +22,7 @@ struct time_wish {
   bool is_later = false;
 };
 
-/// What --if-unchanged-from and --conflict-filter ask for.
+/// The values of --if-unchanged-from and --conflict-filter.
 struct publish_condition {
   std::string position; ///< EPOCH:OFFSET
   std::string filter;   ///< CloudEvents SQL; empty: the events' subjects.

@@ -35,7 +35,7 @@ private:
     std::vector<uint32_t> hashes; ///< Sorted.
   };
 
-  /// What to read of the events below `end`.
+  /// The ranges below `end` that may have matching events.
   struct selection {
     std::vector<storage::offset_range> ranges;
     log_offset end;

@@ -42,7 +42,7 @@ task<> finish_plain(http_session& session, std::string& head,
   return session.finish(text + '\n');
 }
 
-/// What the headers and the query of a publish ask for.
+/// The options of a publish, from its headers and its query.
 struct publish_request {
   std::span<const cloudevents::field> fields; ///< For the events.
   std::optional<actors::delivery_time> when = {};
@@ -178,7 +178,7 @@ result<void> read_publish(http_session& session, publish_request& asked) {
   return asked.condition ? check_condition(session, asked) : result<void>{};
 }
 
-/// It parses the body once more, so it spares large ones, and simple filters.
+/// Skips large bodies and filters by subject, because it parses the body again.
 void try_conflict_filter(publish_request& asked, std::string_view body,
                          const cloudevents::parse_limits& bounds) {
   auto& own = *asked.condition;
