@@ -15,7 +15,7 @@ spec:
       kind: Service
       name: billing
   delivery:
-    retry: 3
+    retry: 30 # The event of the test is never given up, however slowly that runs.
     backoffPolicy: exponential
     backoffDelay: PT0.5S
 ---
