@@ -7,6 +7,7 @@
 
 #include "actors/channel/append_pipeline.hpp"
 #include "actors/channel/condition_gate.hpp"
+#include "actors/channel/erase_gate.hpp"
 #include "actors/channel/later_gate.hpp"
 #include "actors/channel/log_trimmer.hpp"
 #include "actors/channel/read_gate.hpp"
@@ -89,6 +90,14 @@ public:
       [this](atom::dedup, event_batch& events) { return find_copies(events); },
       [this](atom::append_due, event_batch& events, shared_bytes& command) {
         return append_due(events, command);
+      },
+      [this](atom::erase, const erase_request& x) {
+        return reads_.when_leading<erase_answer>(
+          [this, x](auto& promise) { erases_.erase(x, promise); });
+      },
+      [this](atom::erased, const kept_events& x) {
+        return reads_.when_leading<kept_events>(
+          [this, x](auto& promise) { promise.deliver(erases_.last_kept(x)); });
       },
     };
   }
@@ -233,6 +242,8 @@ private:
   void place(pending_append& pending) {
     if (pending.conditions && !conditions_.check(pending))
       return dedup_.forget_checks();
+    if (erases_.has_keys())
+      erases_.mark_retries(pending);
     dedup_.place(pending, appends_.next_offset());
     if (conditions_.is_active())
       conditions_.note_placed(pending, appends_.next_offset());
@@ -466,6 +477,7 @@ private:
       log_.start_stamps(place);
       later_.start(place);
       keeper_.start(place);
+      erases_.start(place);
       dedup_.start();
       reads_.open(place.term);
     }
@@ -528,6 +540,7 @@ private:
     housekeeping_due_ms_ = now_ms + channel_host::tick_ms;
     dedup_.expire();
     conditions_.expire(now_ms);
+    erases_.expire(now_ms);
     if (is_settled())
       dedup_.unload_if_due(now_ms - dedup_.used_ms());
     followers_.do_housekeeping(now_ms);
@@ -578,6 +591,7 @@ private:
   condition_gate conditions_{host_, log_, appends_, [this](pending_append&& x) {
                                readmit(std::move(x));
                              }};
+  erase_gate erases_{host_, log_};
   source_claims claims_;
   read_gate reads_{host_};
   log_followers followers_{host_, log_};

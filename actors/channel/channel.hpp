@@ -12,6 +12,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/base/protocol/conditions.hpp"
+#include "actors/base/protocol/erase.hpp"
 #include "actors/base/protocol/interfaces.hpp"
 #include "actors/base/stats/stats.hpp"
 #include "actors/channel/source_claims.hpp"
@@ -24,8 +25,9 @@
 namespace eventd::actors {
 
 /// All the messages that a CHANNEL accepts.
-using channel_whole_actor = channel_self_actor::
-  extend_with<source_sink_actor, schedule_actor, conditional_actor>::extend<
+using channel_whole_actor = channel_self_actor::extend_with<
+  source_sink_actor, schedule_actor, conditional_actor, erasing_actor>::
+  extend<
     // From its QUEUE or EXCHANGE: retention may remove the events below this.
     caf::reacts_to<atom::retain, log_offset>,
     // From its QUEUE: the mean size of an event if the QUEUE should spill old

@@ -23,6 +23,7 @@ public:
   log_offset end() const { return end_; }
   bool empty() const { return start_ == end_; }
   bool in_memory() const { return memory_.has_value(); }
+  const storage::erased_set& erased() const { return erased_.offsets; }
   uint64_t bytes() const {
     return memory_ ? memory_->bytes() : bytes_end_ - bytes_below_;
   }
@@ -69,6 +70,12 @@ public:
     end_ = place.end;
     bytes_below_ = place.bytes_below;
     bytes_end_ = place.bytes_end;
+    set_erased(place.erased);
+  }
+
+  void set_erased(storage::erased_set offsets) {
+    offsets.drop_below(start_);
+    erased_ = {offsets.count({start_, end_}), offsets.version(), offsets};
   }
 
   void start_stamps(const channel_place& place) {
@@ -108,6 +115,8 @@ public:
     start_time_ = {};
     removed_until_ = removed_until;
     bytes_below_ = bytes_below;
+    if (!erased().empty())
+      set_erased(erased());
     is_reported_ = false;
   }
 
@@ -158,6 +167,7 @@ public:
                           published_,   duplicates_, corrupt_offset_};
     status.dedup = dedup_state();
     status.removed_until_ms = removed_until_.value;
+    status.erased = erased_;
     if (!empty())
       status.earliest_ms
         = (memory_ ? memory_->start_time() : start_time_).value;
@@ -185,6 +195,7 @@ public:
       promise.deliver(to_caf(out_of_range(request.from)));
       return;
     }
+    request.from = erased().skip(request.from);
     read_result found{{}, request.from, start_, end_, host_.info().epoch};
     if (request.from < end_) {
       // The tail cache may be ahead of `end_`.
@@ -200,10 +211,11 @@ public:
         return read_disk(request, promise);
       found.next = skip(found.batches.back().end_offset());
     }
-    promise.deliver(std::move(found));
+    answer(std::move(found), promise);
   }
 
-  /// Returns nothing if the first event is not in memory.
+  /// Returns nothing if the first event is not in memory. It does not leave out
+  /// erased events.
   std::vector<event_batch> read_memory(const read_request& request) const {
     std::vector<event_batch> found;
     if (memory_)
@@ -247,6 +259,17 @@ public:
   }
 
 private:
+  /// Every answer to a read passes here.
+  void answer(read_result&& found, promise_of<read_result>& promise) const {
+    if (!erased().empty()) {
+      // A READER has left out those that it knew.
+      if (found.erased.offsets.version() != erased_.version)
+        erased().remove_from(found.batches);
+      found.erased = erased_;
+    }
+    promise.deliver(std::move(found));
+  }
+
   failure out_of_range(log_offset from) const {
     if (from < start_)
       return {ec::offset_trimmed, "retention has removed this offset",
@@ -297,7 +320,7 @@ private:
             corrupt_offset_.reset();
             report();
           }
-          promise.deliver(std::move(found));
+          answer(std::move(found), promise);
         },
         [this, promise](const caf::error& why) mutable {
           if (auto problem = from_caf(why); problem == ec::corrupt_record) {
@@ -326,6 +349,7 @@ private:
   log_time start_time_;    ///< When the first event was stored; 0: unknown.
   log_time removed_until_; ///< The same for the last removed event.
   log_offset end_;
+  erased_report erased_;
   uint64_t bytes_below_ = 0;
   uint64_t bytes_end_ = 0; ///< Includes the entries in flight.
   uint64_t published_ = 0;

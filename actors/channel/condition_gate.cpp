@@ -43,6 +43,12 @@ failure cannot_check(failure why) {
   return why;
 }
 
+failure erased_since() {
+  return {ec::offset_trimmed,
+          "the condition cannot be checked: events after its position were "
+          "erased; read again"};
+}
+
 /// Writes the outcome into the reply. It is sent when the events that it names
 /// are committed: the writer will want to read them, and they may yet be lost.
 void note_outcome(const conflict_search& search, pending_append& pending) {
@@ -134,12 +140,24 @@ bool condition_gate::check(pending_append& pending) {
   if (own.search->is_over()
       || (own.search->next() == appends_.next_offset()
           && own.requests.front().from <= log_.end())) {
+    if (has_erased_since(own)) {
+      pending.refuse(to_caf(erased_since()));
+      return false;
+    }
     note_outcome(*own.search, pending);
     return true;
   }
   search_on(searching_.insert(searching_.end(), std::move(pending)),
             std::move(job));
   return false;
+}
+
+/// An erased event may have been a conflict, or the request's own.
+bool condition_gate::has_erased_since(const pending_conditions& own) const {
+  const auto& search = *own.search;
+  auto end = search.hit() && search.is_over() ? *search.hit() : search.next();
+  return !search.is_retry()
+         && log_.erased().count({own.requests.front().from, end}) > 0;
 }
 
 /// Whether the table proves that no new event matches, or is the request's own.
@@ -214,6 +232,13 @@ void condition_gate::search_on(waiting append, std::optional<filter_job> job) {
     return refuse(append, {ec::overloaded,
                            "the search takes too long; use a newer position, "
                            "or a filter that names subjects or types"});
+  if (const auto& search = *append->conditions->search;
+      search.hit() && log_.erased().contains(search.next())) {
+    // The rest of the request's own events cannot be compared.
+    append->refuse(to_caf(erased_since()));
+    searching_.erase(append);
+    return;
+  }
   if (job)
     return run_job(append, std::move(*job));
   auto from = append->conditions->requests.front().from;

@@ -62,6 +62,7 @@ private:
 
   bool is_untouched(const event_batch& events, const append_condition& since,
                     size_t first) const;
+  bool has_erased_since(const pending_conditions& own) const;
   void check_joined(pending_append& pending);
   std::optional<filter_job> catch_up(conflict_search& search) const;
   void search_on(waiting append, std::optional<filter_job> job);

@@ -35,6 +35,10 @@ void event_hasher::add_rows(const event_batch& events,
   std::string_view last_type;
   for (size_t i = 0; i < events.size(); ++i) {
     auto event = events[i];
+    if (event.is_blank()) {
+      run.rows.emplace_back().set_times(events.logged_at, events.stored_at);
+      continue;
+    }
     auto print = fingerprint_of(event, secret_);
     row[key_low] = print.low;
     row[key_middle] = print.middle;

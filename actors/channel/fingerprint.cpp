@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "actors/channel/lineage.hpp"
+#include "actors/channel/timer_mark.hpp"
 #include "storage/index/index_files.hpp"
 
 namespace eventd::actors {
@@ -119,6 +120,18 @@ fingerprint plain_fingerprint_of(const event_view& event,
                                  const sip_words& secret) {
   std::string key;
   write_plain_key(key, event);
+  return fingerprint_of_key(key, secret);
+}
+
+std::vector<std::string> dedup_keys_of(const event_view& event) {
+  std::vector<std::string> keys(1);
+  write_dedup_key(keys.back(), event);
+  if (has_timer_mark(event))
+    write_plain_key(keys.emplace_back(), event);
+  return keys;
+}
+
+fingerprint fingerprint_of(std::string_view key, const sip_words& secret) {
   return fingerprint_of_key(key, secret);
 }
 

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "storage/model/event.hpp"
 
@@ -40,5 +41,10 @@ fingerprint fingerprint_of(const event_view& event,
 /// Returns the fingerprint that the event would have without its lineage.
 fingerprint plain_fingerprint_of(const event_view& event,
                                  const sip_words& secret = process_secret());
+
+/// Returns the keys that the two functions above hash. Most events have one.
+std::vector<std::string> dedup_keys_of(const event_view& event);
+
+fingerprint fingerprint_of(std::string_view key, const sip_words& secret);
 
 } // namespace eventd::actors

@@ -46,7 +46,8 @@ private:
 bool is_safe_to_repeat(caf::atom_value verb) {
   return verb == atom::read::value || verb == atom::locate::value
          || verb == atom::await::value || verb == atom::status::value
-         || verb == atom::append_if::value;
+         || verb == atom::append_if::value || verb == atom::erase::value
+         || verb == atom::erased::value;
 }
 
 /// Returns 0 if no node can take the message now.

@@ -134,7 +134,9 @@ void add_figures(json::object& status, const channel_status& report) {
   auto& own = ensure_object(status["eventd"]);
   own.emplace("engine", report.info.in_memory ? "memory" : "eventd");
   own["durability"] = report.info.in_memory ? "memory" : "fsync";
-  own["storedEvents"] = report.end - report.earliest;
+  own["storedEvents"] = report.end - report.earliest - report.erased.count;
+  if (report.erased.count > 0)
+    own["erased"] = report.erased.count;
   own["earliestOffset"] = report.earliest.value;
   if (report.earliest_ms != 0)
     own["earliestTime"] = to_rfc3339(static_cast<int64_t>(report.earliest_ms));
@@ -192,6 +194,8 @@ void add_figures(json::object& status, const subscription_status& report) {
   own["deadLettered"] = report.dead_lettered;
   own["givenUp"] = report.given_up;
   own["skipped"] = report.skipped;
+  if (report.erased > 0)
+    own["erased"] = report.erased;
   own["failed"] = report.failed;
   own["failedLacking"] = report.failed_lacking;
   own["failuresInRow"] = report.failures_in_row;

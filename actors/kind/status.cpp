@@ -197,6 +197,9 @@ std::optional<condition> delivering(const subscription_facts& facts) {
   if (reason == "Gone")
     message
       = "the subscriber returned 410 Gone; resume the delivery to continue";
+  else if (reason == "NodeFlag")
+    message = "its node runs with --pause-deliveries; restart that without the "
+              "flag to continue";
   else if (reason == "CorruptRecord")
     message = "the next event is damaged; seek past it to continue";
   auto made = no(type, reason.empty() ? "Paused" : reason, std::move(message));

@@ -166,12 +166,12 @@ private:
       former_claim_ = {claim_.channel, std::exchange(claim_.token, 0)};
       return open_sink(order_.channel);
     }
-    auto read = [this, end](const read_result& page) {
+    auto read = [this, from, end](const read_result& page) {
       for (const auto& batch : page.batches)
         for (size_t i = 0; i < batch.size(); ++i)
           if (auto changes = position_in(batch[i], order_.uid))
             found_.catch_up(*changes);
-      scan(page.batches.empty() ? end.at : page.next, end);
+      scan(page.next > from ? page.next : end.at, end);
     };
     auto failed = [this, end](const caf::error& error) {
       auto why = from_caf(error);

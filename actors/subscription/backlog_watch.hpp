@@ -60,6 +60,11 @@ public:
 
   void on_error(std::string text) { last_error_ = std::move(text); }
   void on_private_error() { has_private_errors_ = true; }
+  /// The last error may be about an erased event, or quote it.
+  void on_erased(bool has_failed) {
+    if (has_failed || has_private_errors_)
+      last_error_.clear();
+  }
   const std::string& last_error() const { return last_error_; }
 
   /// Whether nothing gets through to the subscriber for now.

@@ -49,6 +49,7 @@ void channel_reader::seek(const channel_status& channel, log_offset offset) {
   failures_.stop_resending(0, UINT64_MAX);
   failures_.forget_troubles();
   filter_.count_again();
+  erased_counted_end_ = {};
   buffer_.clear();
   read_elsewhere();
   note_end(channel.end);
@@ -184,6 +185,7 @@ void channel_reader::on_read(const read_result& read,
   note_end(read.end);
   if (read.epoch != window_.epoch())
     return begin_epoch(read.epoch);
+  note_erased(read.erased.offsets);
   auto has_trimmed = std::exchange(earliest_, read.earliest) != read.earliest;
   expire_failures();
   if (has_trimmed)
@@ -203,7 +205,9 @@ void channel_reader::take_read(const read_result& read,
                                const delivery_window::read_plan& plan) {
   check_memory();
   auto errors = filter_.errors();
+  auto from = window_.read_position();
   auto job = filter_.take(plan, read, window_, buffer_);
+  count_erased(from);
   window_.note_event_bytes(buffer_.event_bytes());
   if (job)
     run_filter(std::move(*job), read);
@@ -288,7 +292,8 @@ void channel_reader::forget_epoch() {
   history_.subscriber.mark = before.subscriber.mark;
   history_.sinks.mark = before.sinks.mark;
   history_.filter_mark = filter_.mark();
-  earliest_ = {};
+  earliest_ = erased_counted_end_ = {};
+  drop_erased({});
 }
 
 void channel_reader::read_elsewhere() {
@@ -303,6 +308,8 @@ void channel_reader::read_elsewhere() {
 event_batch channel_reader::on_fetched(const delivery_step& step,
                                        const read_result& read, bool may_send) {
   auto is_current = window_.is_current(step);
+  if (is_current && read.epoch == window_.epoch())
+    note_erased(read.erased.offsets);
   auto has_event = !read.batches.empty()
                    && read.batches.front().first_offset == step.offset
                    && read.epoch == window_.epoch();
@@ -314,8 +321,11 @@ event_batch channel_reader::on_fetched(const delivery_step& step,
         buffer_.add(batch, window_.low());
     return without_entry(read.batches.front().slice(0, 1));
   }
-  if (!has_event && is_current && read.epoch == window_.epoch()
-      && read.next > step.offset) {
+  if (is_current && erased_.contains(step.offset)) {
+    window_.abandon(step.offset);
+    window_.put_back(step, host_.now_ms());
+  } else if (!has_event && is_current && read.epoch == window_.epoch()
+             && read.next > step.offset) {
     window_.skip(step);
     failures_.stop_resending(step.offset.value, step.offset.value + 1);
     note_loss(1, loss_by_retention);
@@ -354,6 +364,34 @@ void channel_reader::read_name(log_offset offset, std::function<void()> then) {
       [then](const caf::error&) { then(); });
 }
 
+// -- erased events ------------------------------------------------------------
+
+void channel_reader::drop_erased(storage::erased_set erased) {
+  erased_ = std::move(erased);
+  filter_.on_erased(erased_, history_);
+  if (erased_.empty())
+    return;
+  ++read_turn_; // A filter's job may have some of them.
+  buffer_.clear();
+  auto dropped = window_.on_erased(erased_);
+  dropped += failures_.forget_erased(erased_);
+  erased_events_ += dropped;
+  watch_.on_erased(/*has_failed=*/dropped > 0);
+  auto from = window_.read_position();
+  window_.pass(from, std::min(erased_.skip(from), end_));
+  count_erased(from);
+  reports_.on_change();
+}
+
+/// Counts those from this offset up to the read position.
+void channel_reader::count_erased(log_offset from) {
+  if (erased_.empty())
+    return;
+  auto end = window_.read_position();
+  erased_events_ += erased_.count({std::max(from, erased_counted_end_), end});
+  erased_counted_end_ = std::max(erased_counted_end_, end);
+}
+
 // -- retention ----------------------------------------------------------------
 
 /// A subscription that does not read would not notice that events are removed.
@@ -363,6 +401,7 @@ void channel_reader::ask_for_earliest(std::function<void()> then) {
       [this, then](const channel_status& channel) {
         if (channel.info.epoch == window_.epoch()) {
           earliest_ = channel.earliest;
+          note_erased(channel.erased.offsets);
           expire_failures();
           // A read leaves out the events that the filter does not want.
           auto plan = window_.wants_more();

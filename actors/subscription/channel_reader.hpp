@@ -37,6 +37,16 @@ public:
     end_ = spec_.replay ? spec_.replay->end : end;
   }
   void note_earliest(log_offset earliest);
+  /// Takes the channel's erased offsets. If they have changed, it drops all
+  /// that the subscription has of those events.
+  void note_erased(const storage::erased_set& erased) {
+    if (erased.version() != erased_.version())
+      drop_erased(erased);
+  }
+  void drop_erased(storage::erased_set erased);
+  const storage::erased_set& erased() const { return erased_; }
+  /// Returns how many events it has skipped because they were erased.
+  uint64_t erased_events() const { return erased_events_; }
   /// Stops reading until the next seek, because the cursor is damaged.
   void stop() { damage_.stop(); }
   /// Returns whether the node is short of memory, and tells the buffer.
@@ -80,6 +90,7 @@ private:
   void ask_for_earliest(std::function<void()> then);
   void expire_failures();
   void skip_removed(log_offset up_to);
+  void count_erased(log_offset from);
 
   subscription_host& host_;
   const subscription_wiring& wiring_ = host_.wiring();
@@ -93,6 +104,9 @@ private:
   subscription_filter filter_;
   log_offset end_;
   log_offset earliest_;
+  storage::erased_set erased_;
+  uint64_t erased_events_ = 0;
+  log_offset erased_counted_end_; ///< A second read counts no event twice.
   bool reading_ = false;
   /// Grows when the read position jumps. Answers to older reads are ignored.
   uint64_t read_turn_ = 0;

@@ -212,6 +212,21 @@ uint64_t delivery_window::on_trimmed(log_offset earliest, log_offset held) {
   return skipped_ - before;
 }
 
+uint64_t delivery_window::on_erased(const storage::erased_set& erased) {
+  std::vector<log_offset> gone;
+  for (const auto& [offset, event] : tracked())
+    if (!event.is_abandoned && erased.contains(offset))
+      gone.push_back(offset);
+  // The newest go first, so that none becomes the next of its key.
+  for (auto offset = gone.rbegin(); offset != gone.rend(); ++offset)
+    abandon(*offset);
+  ahead_.rewind();
+  auto is_erased = [&](const auto& x) { return erased.contains(x.offset); };
+  if (std::erase_if(last_given_up_, is_erased) > 0 || !gone.empty())
+    touch();
+  return gone.size();
+}
+
 void delivery_window::drop_untried() {
   ahead_.rewind();
   if (events_.queued() == 0)

@@ -104,6 +104,10 @@ public:
   /// @returns how many events were skipped
   uint64_t on_trimmed(log_offset earliest, log_offset held = {});
 
+  /// Makes no more attempts for erased events, and forgets how theirs ended.
+  /// @returns how many of them it was tracking
+  uint64_t on_erased(const storage::erased_set& erased);
+
   /// Counts events that another incarnation has taken with it as skipped.
   void count_skipped(uint64_t events) { skipped_ += events; }
 
@@ -248,6 +252,8 @@ public:
   log_offset low() const;
   /// Returns the first event that was never tracked.
   log_offset frontier() const { return ahead_.frontier(); }
+  /// Returns the first event that has not been read.
+  log_offset read_position() const { return ahead_.position(); }
   uint32_t in_flight() const { return events_.in_flight() + orphans_; }
   /// Returns the open attempts that began before the last `reset`.
   uint32_t orphans() const { return orphans_; }

@@ -401,8 +401,10 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
   }
   if (outcome.hints.is_broken)
     window_.suspect(sent.step, /*is_sure=*/false);
+  // An answer about an erased event is not kept.
   auto has_failed = window_.is_current(sent.step)
-                    && window_.is_failure(sent.step.leg, outcome);
+                    && window_.is_failure(sent.step.leg, outcome)
+                    && !reader_.erased().contains(sent.step.offset);
   if (has_failed && window_.postpones(outcome))
     check_postponement(spec_, sent.step, sent.event.stored_at,
                        wiring_.wall_ms(), outcome);

@@ -113,16 +113,23 @@ size_t failure_list::update(uint64_t first, uint64_t end,
 }
 
 std::vector<uint64_t> failure_list::remove(uint64_t first, uint64_t end) {
+  if (first >= end_)
+    return {};
+  return remove_if([=](uint64_t at) { return first <= at && at < end; });
+}
+
+std::vector<uint64_t>
+failure_list::remove_if(const std::function<bool(uint64_t)>& goes) {
   std::vector<uint64_t> removed;
-  for (size_t i = 0; first < end_ && i < pages_.size(); ++i) {
-    if (!pages_[i].has(first, end))
+  for (size_t i = 0; i < pages_.size(); ++i) {
+    if (std::ranges::none_of(pages_[i].offsets, std::ref(goes)))
       continue;
     auto events = events_of(i);
     std::erase_if(events, [&](const failed_event& event) {
-      auto goes = event.offset >= first && event.offset < end;
-      if (goes)
-        removed.push_back(event.offset);
-      return goes;
+      if (!goes(event.offset))
+        return false;
+      removed.push_back(event.offset);
+      return true;
     });
     write(i, std::move(events));
   }

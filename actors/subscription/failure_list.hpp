@@ -60,6 +60,8 @@ public:
   /// ascending order.
   std::vector<uint64_t> remove(uint64_t first, uint64_t end);
 
+  std::vector<uint64_t> remove_if(const std::function<bool(uint64_t)>& goes);
+
   bool has_changes() const { return !changed_.empty(); }
 
   /// Returns the pages that must be stored, ascending.

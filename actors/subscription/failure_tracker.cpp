@@ -233,6 +233,17 @@ uint64_t failure_tracker::expire(log_offset earliest) {
   return lost;
 }
 
+uint64_t failure_tracker::forget_erased(const storage::erased_set& erased) {
+  std::erase_if(troubles_,
+                [&](const auto& x) { return erased.contains(x.first); });
+  auto removed = remove_if(
+    [&](uint64_t offset) { return erased.contains(log_offset{offset}); });
+  if (!removed.empty())
+    window_.touch();
+  forget_ended();
+  return removed.size();
+}
+
 // -- sending again ------------------------------------------------------------
 
 void failure_tracker::resend(int64_t now) {

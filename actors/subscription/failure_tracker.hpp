@@ -61,6 +61,10 @@ public:
   /// many of them never reached a dead letter sink.
   uint64_t expire(log_offset earliest);
 
+  /// Forgets the failures of erased events, and the answers about them. Call it
+  /// after the window has dropped them. Returns how many were in the list.
+  uint64_t forget_erased(const storage::erased_set& erased);
+
   void resend(int64_t now);
   void resend_from_start() { resend_from_ = 0; }
   /// These events stay in the list, and are not sent again.

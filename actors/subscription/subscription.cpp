@@ -101,6 +101,7 @@ void subscription_state::on_cursor(const std::string& bytes,
   if (!spec_.replay && !replay_name_of(spec_).empty())
     return start_again(to_caf(failure{ec::not_ready, "it is starting"}));
   reader_.note_end(channel.end);
+  erased_at_start_ = channel.erased.offsets;
   if (bytes.empty()) {
     reader_.forget_epoch();
     return resolve_start(channel);
@@ -234,6 +235,7 @@ void subscription_state::place(const cursor& from, bool is_durable) {
   note_filter();
   note_targets();
   keeper_.begin(is_durable);
+  reader_.drop_erased(std::exchange(erased_at_start_, {}));
   reports_.on_change();
   start_backoff_.on_success();
 }
@@ -264,9 +266,14 @@ void subscription_state::note_targets() {
 
 // -- changes ------------------------------------------------------------------
 
+void subscription_state::note_node_flag() {
+  is_paused_by_node_ = wiring_.is_paused && !std::exchange(spec_.paused, true);
+}
+
 void subscription_state::configure(subscription_spec changed) {
   auto was_paused = spec_.paused;
   spec_ = std::move(changed);
+  note_node_flag();
   host_.join_team(spec_);
   sender_.on_new_spec();
   window_.configure(spec_, host_.now_ms());
@@ -331,6 +338,7 @@ void subscription_state::seek_in(const channel_status& channel,
 // -- the actor ----------------------------------------------------------------
 
 subscription_self_actor::behavior_type subscription_state::make_behavior() {
+  note_node_flag();
   host_.join_team(spec_);
   start();
   return {

@@ -54,6 +54,7 @@ struct subscription_wiring {
     compute;
   /// If it is null, the subscription shares nothing with its replays.
   std::shared_ptr<class sender_teams> teams;
+  bool is_paused = false; ///< The node runs with --pause-deliveries.
 };
 
 struct subscription_holder {

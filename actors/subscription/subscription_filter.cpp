@@ -12,6 +12,7 @@
 #include "actors/channel/event_index.hpp"
 #include "actors/channel/lineage.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -87,11 +88,23 @@ void subscription_filter::add_figures(subscription_status& status) const {
   status.filter_error = last_error_;
 }
 
+void subscription_filter::on_erased(const storage::erased_set& erased,
+                                    cursor_history& history) {
+  erased_ = erased;
+  std::string_view text{last_error_}; // "offset N: why"
+  take_word(text, ' ');
+  if (auto offset = parse_number(take_word(text, ':'));
+      offset && erased.contains(log_offset{*offset}))
+    history.filter_error = last_error_
+      = "offset " + std::to_string(*offset) + ": the event was erased since";
+}
+
 /// The index of the channel has rejected the events that it did not return.
 void subscription_filter::count_unread(log_offset end) {
   if (end <= counted_end_)
     return;
-  rejected_ += has_holes ? 0 : end - counted_end_;
+  rejected_
+    += has_holes ? 0 : end - counted_end_ - erased_.count({counted_end_, end});
   counted_end_ = end;
 }
 

@@ -64,6 +64,10 @@ public:
       history.filter_error = last_error_;
   }
 
+  /// Erased events do not count as rejected. It forgets an error about one,
+  /// because that may quote the event.
+  void on_erased(const storage::erased_set& erased, cursor_history& history);
+
   /// Makes it count events that it has seen before, as after a seek.
   void count_again() {
     counted_end_ = {};
@@ -82,6 +86,7 @@ private:
              log_offset offset);
   void count_unread(log_offset end);
 
+  storage::erased_set erased_;
   std::shared_ptr<const event_filter> filter_;
   paced_filter paced_;
   std::shared_ptr<const event_interest> interest_;

@@ -30,6 +30,7 @@ private:
                     const channel_status& channel);
   void place(const cursor& from, bool is_durable);
   void start_again(const caf::error& why);
+  void note_node_flag();
   void note_filter();
   void note_targets();
   void drop_replayed();
@@ -45,6 +46,7 @@ private:
   caf::result<inquiry_answer> inquire(const inquiry_request& request);
   void answer_with_names(inquiry_promise promise,
                          const inquiry_request& request);
+  inquiry_answer count_erased_attempts() const;
   result<inquiry_answer> change_failures(const inquiry_request& request);
 
   subscription_host host_;
@@ -64,8 +66,10 @@ private:
 
   bool starting_ = false; ///< It is loading the cursor and the channel's end.
   bool placed_ = false;   ///< `window_` has a position in the channel.
-  bool checks_seek_ = false; ///< It is checking the offset of a seek.
-  bool is_dating_ = false;   ///< It is reading the oldest event's time.
+  bool checks_seek_ = false;       ///< It is checking the offset of a seek.
+  bool is_dating_ = false;         ///< It is reading the oldest event's time.
+  bool is_paused_by_node_ = false; ///< And not by its own spec.
+  storage::erased_set erased_at_start_; ///< Until it is placed.
   error_backoff start_backoff_;
 };
 

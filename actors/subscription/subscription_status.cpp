@@ -11,7 +11,7 @@ namespace eventd::actors {
 /// Returns a literal, which is empty if the subscription is not paused.
 std::string_view subscription_state::paused_reason() const {
   if (spec_.paused && !reader_.is_finished())
-    return "Requested";
+    return is_paused_by_node_ ? "NodeFlag" : "Requested";
   if (window_.gone())
     return "Gone";
   return reader_.damage().has_stopped() ? "CorruptRecord" : "";
@@ -36,6 +36,7 @@ subscription_status subscription_state::status() const {
   report.dead_lettered = window_.totals().dead_lettered;
   report.given_up = window_.given_up();
   report.skipped = window_.skipped();
+  report.erased = reader_.erased_events();
   report.last_given_up = window_.last_given_up();
   report.last_error = watch_.last_error();
   reader_.filter().add_figures(report);
@@ -57,6 +58,9 @@ subscription_status subscription_state::status() const {
     failures_.error_of(oldest).value_or(watch_.last_error())};
   facts.offset = oldest;
   report.oldest = watch_.describe(facts);
+  report.oldest.pending -= std::min(
+    report.oldest.pending,
+    reader_.erased().count({window_.read_position(), reader_.end()}));
   report.oldest.open_since_seek = window_.in_flight() - window_.orphans();
   // The group holds these events, but no member works on them.
   if (report.oldest.reason == wait_reason::no_members)
@@ -148,11 +152,23 @@ void subscription_state::answer_with_names(inquiry_promise promise,
   ended();
 }
 
+inquiry_answer subscription_state::count_erased_attempts() const {
+  inquiry_answer answer;
+  answer.subscriber_uri = spec_.subscriber_uri;
+  answer.reply_uri = spec_.reply_uri;
+  answer.dead_letter_uri = spec_.dead_letter_uri;
+  for (const auto& [offset, event] : window_.tracked())
+    answer.total += reader_.erased().contains(offset) ? 1 : 0;
+  return answer;
+}
+
 /// The verbs `retry` and `drop` change an event that is being retried only if
 /// the request names no other event.
 result<inquiry_answer>
 subscription_state::change_failures(const inquiry_request& request) {
   auto drops = request.verb == inquiry_verb::drop;
+  if (request.verb == inquiry_verb::forget_erased)
+    return count_erased_attempts();
   if (request.verb == inquiry_verb::retry_waiting)
     return failures_.retry_waiting(request, host_.now_ms());
   inquiry_answer answer;
@@ -189,7 +205,7 @@ subscription_state::inquire(const inquiry_request& request) {
     answer_with_names(promise, request);
     return promise;
   }
-  if (request.verb > inquiry_verb::retry_waiting)
+  if (request.verb > inquiry_verb::forget_erased)
     return to_caf(failure{ec::invalid_request, "this needs a newer eventd"});
   if (keeper_.is_full())
     return to_caf(
@@ -199,6 +215,8 @@ subscription_state::inquire(const inquiry_request& request) {
     .then(
       [this, promise, change = request](const channel_status& channel) mutable {
         reader_.note_earliest(channel.earliest);
+        if (channel.info.epoch == window_.epoch())
+          reader_.note_erased(channel.erased.offsets);
         auto done = change_failures(change);
         if (!done) {
           promise.deliver(to_caf(done.error()));

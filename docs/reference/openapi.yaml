@@ -373,6 +373,11 @@ paths:
               schema:
                 type: integer
                 format: int64
+            Eventd-Erased:
+              description: The erased events that a read without a filter has skipped. Missing if none.
+              schema:
+                type: integer
+                format: int64
             Eventd-Memory-Since:
               description: >-
                 The channel is in memory, and last started at this time, which is after `from`.
@@ -2631,6 +2636,67 @@ paths:
         default:
           $ref: "#/components/responses/Error"
 
+  /v1/namespaces/{namespace}/{resource}/{name}/erase:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/LogResource"
+      - $ref: "#/components/parameters/Name"
+    post:
+      tags:
+        - Maintenance
+      operationId: eraseEvents
+      summary: Erase events of one channel
+      description: >-
+        Removes the selected events for good. It is safe to repeat. A protected channel refuses it
+        with 403.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/EraseRequest"
+            example:
+              subject: customer-4711
+              dryRun: true
+      responses:
+        "200":
+          $ref: "#/components/responses/EraseReceipt"
+        "400":
+          $ref: "#/components/responses/BadRequest"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        default:
+          $ref: "#/components/responses/Error"
+
+  /v1/namespaces/{namespace}/erase:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+    post:
+      tags:
+        - Maintenance
+      operationId: eraseEventsInNamespace
+      summary: Erase events in all channels of a namespace
+      description: >-
+        Removes the selected events from all Channels, Brokers and Queues. It is safe to repeat.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/EraseRequest"
+            example:
+              subject: customer-4711
+              dryRun: true
+      responses:
+        "200":
+          $ref: "#/components/responses/EraseReceipt"
+        "400":
+          $ref: "#/components/responses/BadRequest"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        default:
+          $ref: "#/components/responses/Error"
+
   /v1/reclaim:
     post:
       tags:
@@ -3235,6 +3301,32 @@ components:
             type: string
             format: binary
   responses:
+    EraseReceipt:
+      description: The receipt. Check `complete`.
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/EraseReceipt"
+          example:
+            dryRun: false
+            time: "2026-03-01T12:00:00.000Z"
+            namespace: shop
+            filter: EXISTS subject AND subject = 'customer-4711'
+            complete: true
+            events: 5
+            delayedEvents: 0
+            logsSearched: 3
+            logs:
+              - kind: Channel
+                name: orders
+                events: 5
+                delayedEvents: 0
+            nodes:
+              - node: 1
+                confirmed: true
+            problems: []
+            notReached:
+              - matching events that are published from now on
     Published:
       # No `content`: generated clients send CloudEvents, and some would fail to parse the empty body.
       description: |-
@@ -3540,6 +3632,160 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
   schemas:
+    EraseRequest:
+      type: object
+      description: An event must fulfil all of `subject`, `filter` and `offset`. At least one is required.
+      properties:
+        subject:
+          type: string
+          description: The exact subject.
+        filter:
+          type: string
+          description: CloudEvents SQL, or KEY=VALUE.
+        offset:
+          type: array
+          description: Up to 1 000 offsets. Only for one channel.
+          items:
+            type: integer
+            format: int64
+        epoch:
+          type: integer
+          format: int64
+          description: The epoch of the offsets. If the channel has another, the answer is 410.
+        dryRun:
+          type: boolean
+          description: Only counts the events.
+    EraseReceipt:
+      type: object
+      required:
+        - dryRun
+        - time
+        - namespace
+        - complete
+        - events
+        - delayedEvents
+        - logsSearched
+        - logs
+        - nodes
+        - problems
+        - notReached
+      properties:
+        dryRun:
+          type: boolean
+        time:
+          type: string
+          format: date-time
+        namespace:
+          type: string
+        filter:
+          type: string
+          description: The subject and the filter, as one filter.
+        offsets:
+          type: array
+          description: As in the request.
+          items:
+            type: integer
+            format: int64
+        complete:
+          type: boolean
+          description: True if there are no `problems`.
+        events:
+          type: integer
+          format: int64
+          description: The events that were erased, or would be.
+        delayedEvents:
+          type: integer
+          format: int64
+        logsSearched:
+          type: integer
+          format: int64
+        logs:
+          type: array
+          description: The logs that had matching events, or a problem.
+          items:
+            $ref: "#/components/schemas/ErasedLog"
+        nodes:
+          type: array
+          description: Empty after a dry run, or if no node has anything to confirm.
+          items:
+            $ref: "#/components/schemas/EraseConfirmation"
+        problems:
+          type: array
+          description: Why matching events may be left.
+          items:
+            type: string
+        notReached:
+          type: array
+          description: The copies that eventd cannot erase.
+          items:
+            type: string
+    ErasedLog:
+      type: object
+      required:
+        - kind
+        - name
+        - events
+        - delayedEvents
+      properties:
+        kind:
+          type: string
+        name:
+          type: string
+        events:
+          type: integer
+          format: int64
+        delayedEvents:
+          type: integer
+          format: int64
+        epoch:
+          type: integer
+          format: int64
+        engine:
+          type: string
+          description: Set if an engine has its events, which stay there.
+        protected:
+          type: boolean
+          description: If true, its events were only counted.
+        filterErrors:
+          type: integer
+          format: int64
+          description: The events on which the filter has failed. They stay.
+        inFlight:
+          type: integer
+          format: int64
+          description: The erased events that receivers had not acknowledged yet.
+        subscriptions:
+          type: array
+          description: Where its events were sent.
+          items:
+            $ref: "#/components/schemas/ErasedLogSubscription"
+    ErasedLogSubscription:
+      type: object
+      required:
+        - kind
+        - name
+      properties:
+        kind:
+          type: string
+        name:
+          type: string
+        subscriber:
+          type: string
+        reply:
+          type: string
+        deadLetter:
+          type: string
+    EraseConfirmation:
+      type: object
+      required:
+        - node
+        - confirmed
+      properties:
+        node:
+          type: integer
+          format: int64
+        confirmed:
+          type: boolean
     Problem:
       type: object
       description: An error (RFC 9457). Compare `type` and `field`, never `detail`.

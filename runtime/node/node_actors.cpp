@@ -279,6 +279,10 @@ void node::spawn_services() {
   for (size_t i = 0; i < shards_.size(); ++i)
     wiring.vital.push_back(
       {"the replica of shard " + std::to_string(i), shards_[i].address()});
+  wiring.pauses_deliveries = settings_.pauses_deliveries;
+  if (wiring.pauses_deliveries)
+    spdlog::warn("--pause-deliveries: no Subscription or Trigger on this node "
+                 "delivers events until it restarts without that flag");
   wiring.fatal = stop_hard;
   wiring.warn = log_for_actor<spdlog::level::warn>;
   supervisor_ = system_->spawn(actors::supervisor, std::move(wiring));

@@ -84,7 +84,7 @@ void put_events_header(std::string& out, const events_header& x) {
   put_fixed(out, static_cast<uint8_t>(payload_kind::events));
   // The codec keeps older versions from taking the command for a record.
   put_fixed(out, static_cast<uint8_t>(x.command_bytes > 0));
-  put_fixed(out, uint16_t{0});
+  put_fixed(out, static_cast<uint16_t>(x.has_blanks ? 0x100 : 0));
   put_fixed(out, static_cast<uint32_t>(x.channel.value));
   put_fixed(out, x.epoch.value);
   put_fixed(out, x.first.value);
@@ -98,8 +98,8 @@ result<events_header> decode_events_header(std::string_view payload) {
   byte_reader in{payload};
   auto kind = in.fixed<uint8_t>();
   auto codec = in.fixed<uint8_t>();
-  in.fixed<uint16_t>();
   events_header x;
+  x.has_blanks = in.fixed<uint16_t>() >= 0x100;
   x.channel = channel_id{in.fixed<uint32_t>()};
   x.epoch = incarnation{in.fixed<uint64_t>()};
   x.first = log_offset{in.fixed<uint64_t>()};

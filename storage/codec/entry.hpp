@@ -54,12 +54,14 @@ enum class payload_kind : uint8_t {
   schedule_events = 8,
   unschedule_events = 9,
   replace_events = 10,
+  erase_events = 11,
 };
 
 /// Before the records of an entry of events, LE:
-/// [1 kind][1 codec][2 zero][4 channel][8 incarnation][8 first offset]
+/// [1 kind][1 codec][2 flags][4 channel][8 incarnation][8 first offset]
 /// [4 count][4 command bytes][8 log time][8 wall time]
 inline constexpr size_t events_header_bytes = 48;
+inline constexpr size_t blanks_flag_at = 3;
 
 struct events_header {
   channel_id channel;
@@ -71,6 +73,7 @@ struct events_header {
   /// So many bytes between the header and the records are a command, which is
   /// applied together with the events.
   uint32_t command_bytes = 0;
+  bool has_blanks = false; ///< Some of its events are erased.
 
   size_t records_begin() const { return events_header_bytes + command_bytes; }
 };

@@ -54,4 +54,10 @@ std::string state_key(state_row row, shard_id shard, raft_index index) {
   return state_key(row, shard, log_key(index));
 }
 
+std::string erased_key(shard_id shard, channel_id channel, uint64_t page) {
+  auto key = state_key(state_row::erased, shard, channel);
+  put_big_endian(key, page);
+  return key;
+}
+
 } // namespace eventd::storage

@@ -53,6 +53,7 @@ enum class state_row : char {
   cursor = 'u',        ///< One cursor; rest: the subscription's uid.
   schedule = 'w',      ///< What waits for a channel; rest: 4 bytes channel id.
   ahead = 'W',         ///< The last entry that copied waiting events may show.
+  erased = 'x',        ///< A page of an `erased_set`; rest: see `erased_key`.
   node = 'z',          ///< The node itself; shard is 0.
   // These are in the family of the events that wait. Their rest begins with 4
   // bytes channel id.
@@ -64,6 +65,9 @@ std::string state_key(state_row row, shard_id shard,
                       std::string_view rest = {});
 std::string state_key(state_row row, shard_id shard, channel_id channel);
 std::string state_key(state_row row, shard_id shard, raft_index index);
+
+/// Its rest is [4 bytes channel id][8 bytes number of the page].
+std::string erased_key(shard_id shard, channel_id channel, uint64_t page);
 
 /// Bytes of a state key before its rest.
 inline constexpr size_t state_key_prefix_bytes = 1 + 2;

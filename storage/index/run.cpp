@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <utility>
 
 #include "storage/model/assert.hpp"
 
@@ -74,6 +75,19 @@ bool index_run::forget(log_offset floor, log_offset start) {
     std::fill(&row[column::id], row.values.data() + column_count, 0);
     has_changed = has_changed || row != before;
   }
+  return has_changed;
+}
+
+bool index_run::forget(const erased_set& erased) {
+  auto has_changed = false;
+  for (auto range : erased.ranges({first, end()}))
+    for (auto at = range.first; at < range.end; ++at) {
+      auto& row = rows[at - first];
+      index_row blank;
+      for (auto time : time_columns)
+        blank[time] = row[time];
+      has_changed = std::exchange(row, blank) != blank || has_changed;
+    }
   return has_changed;
 }
 

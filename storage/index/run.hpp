@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "storage/log/log_clock.hpp"
-#include "storage/model/units.hpp"
+#include "storage/model/erased_set.hpp"
 
 /// The lookup index has one row of numbers for each event. Each node derives it
 /// from its log, so any part of it may be missing (decision 32).
@@ -68,15 +68,6 @@ struct index_row {
   channel_time time() const { return {logged_at(), stored_at()}; }
 };
 
-/// The offsets from `first` up to, but not including, `end`.
-struct offset_range {
-  log_offset first;
-  log_offset end;
-
-  uint64_t size() const { return end - first; }
-  bool operator==(const offset_range&) const = default;
-};
-
 /// Returns the positions of the values that are among the sorted hashes.
 std::vector<uint32_t> positions_of(std::span<const uint32_t> values,
                                    std::span<const uint32_t> hashes);
@@ -98,6 +89,10 @@ struct index_run {
   /// fingerprints and times.
   /// @returns whether anything has changed
   bool forget(log_offset floor, log_offset start);
+
+  /// Leaves only the times in the rows of erased events.
+  /// @returns whether anything has changed
+  bool forget(const erased_set& erased);
 };
 
 } // namespace eventd::storage

@@ -102,7 +102,9 @@ std::string_view to_string(spec_version x) {
       || kind > static_cast<uint8_t>(data_kind::binary))
     return "bad head";
   if (n_attributes < 3 || n_attributes > record.size())
-    return "bad number of attributes";
+    return record.find_first_not_of('\0') == record.npos
+             ? nullptr
+             : "bad number of attributes";
   auto is_valid = [&in](const attribute_view& x) {
     return in.ok() && x.type <= attribute_type::header;
   };
@@ -252,6 +254,13 @@ event_view event_batch::operator[](size_t i) const {
   size_t begin = begins_[i];
   return event_view::trusted(
     all.substr(begin + length_bytes, length_at(all, begin)));
+}
+
+bool event_batch::has_blank() const {
+  for (size_t i = 0; i < size(); ++i)
+    if (is_blank(i))
+      return true;
+  return false;
 }
 
 std::string_view event_batch::records() const {

@@ -85,6 +85,10 @@ public:
 
   std::string_view record() const { return record_; }
 
+  /// Whether it is the record of an erased event, which has only zeros. All its
+  /// parts are empty.
+  bool is_blank() const { return attributes_.empty(); }
+
 private:
   const char* read(std::string_view record);
 
@@ -143,6 +147,13 @@ public:
   size_t size() const { return begins_.size(); }
   bool empty() const { return begins_.empty(); }
   event_view operator[](size_t i) const;
+
+  /// As `event_view::is_blank`, without opening the record.
+  bool is_blank(size_t i) const {
+    constexpr size_t attribute_count_at = sizeof(uint32_t) + 2;
+    return (*bytes_)[begins_[i] + attribute_count_at] == 0;
+  }
+  bool has_blank() const;
 
   /// The records with their lengths, as `event_writer` wrote them.
   std::string_view records() const;

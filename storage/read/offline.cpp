@@ -215,6 +215,9 @@ log_offset offline_reader::earliest() const {
 log_offset offline_reader::end() const {
   return impl_->row.end;
 }
+const erased_set& offline_reader::erased() const {
+  return impl_->row.erased;
+}
 
 result<std::vector<event_batch>>
 offline_reader::read(log_offset from, uint32_t events_max, uint64_t bytes_max) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/model/erased_set.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
@@ -33,6 +34,8 @@ public:
   incarnation epoch() const;
   log_offset earliest() const;
   log_offset end() const;
+  /// `read` returns these events too, unless they are blank already.
+  const erased_set& erased() const;
 
   /// Events from `from` on, at most this many events and bytes, but one event
   /// at least; empty at the end. They begin later if `from` is lost.

@@ -99,6 +99,8 @@ feature_set features_of_state(std::string_view key, std::string_view value) {
   switch (static_cast<state_row>(key[0])) {
   case state_row::schedule:
     return later_feature.bit;
+  case state_row::erased:
+    return retention_feature.bit;
   case state_row::resource:
     return features_of_resource(name, value);
   case state_row::cursor: {

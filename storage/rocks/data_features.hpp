@@ -42,8 +42,8 @@ inline constexpr data_feature deployment_feature{
 inline constexpr data_feature retention_feature{
   32, 14,
   "the annotation eventd.dev/protect, durations such as forever or 30d in "
-  "annotations, moved branches of a Parallel, or fingerprints of removed "
-  "events that a dedup window needs"};
+  "annotations, moved branches of a Parallel, erased events, or fingerprints "
+  "of removed events that a dedup window needs"};
 
 inline constexpr std::array data_features{
   later_feature, source_feature,     queue_feature,
@@ -64,7 +64,9 @@ inline feature_set features_of_entry(std::string_view header,
   switch (static_cast<payload_kind>(payload[0])) {
   case payload_kind::events:
     // This is the top byte of the channel id, which has `fingerprint_log_bit`.
-    if (payload.size() > 7 && static_cast<uint8_t>(payload[7]) >= 0x80)
+    if (payload.size() > 7
+        && (static_cast<uint8_t>(payload[7]) >= 0x80
+            || payload[blanks_flag_at] != 0))
       return retention_feature.bit;
     // Its codec says whether they have waited.
     return payload[1] == 0 ? 0 : later_feature.bit;
@@ -73,6 +75,8 @@ inline feature_set features_of_entry(std::string_view header,
     return later_feature.bit;
   case payload_kind::replace_events:
     return timer_feature.bit;
+  case payload_kind::erase_events:
+    return retention_feature.bit;
   default:
     return 0;
   }

@@ -208,7 +208,7 @@ std::string database::unique_id() const {
   (void)impl_->db->GetDbIdentity(id); // It only copies what the start has read.
   return id;
 }
-reclaim_rules& database::rules() {
+reclaim_rules& database::rules() const {
   return impl_->rules;
 }
 

@@ -212,7 +212,7 @@ public:
   void stop_compacting();
 
   /// What compaction may remove from the logs.
-  reclaim_rules& rules();
+  reclaim_rules& rules() const;
 
   /// Bytes of all files of the family, as RocksDB counts them.
   uint64_t disk_bytes(family where) const;

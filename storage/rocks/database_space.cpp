@@ -26,7 +26,8 @@ std::string read_contents_note(const std::string& path) {
   if (!table.Open(path).ok() || !table.GetTableProperties())
     return {};
   auto notes = table.GetTableProperties()->user_collected_properties;
-  return notes[log_contents_name] + notes[textless_bytes_name];
+  return notes[log_contents_name] + notes[textless_bytes_name]
+         + notes[blanks_name];
 }
 
 /// See `log_file::growth_bytes`.

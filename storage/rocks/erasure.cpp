@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "storage/codec/blanks.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/try.hpp"
@@ -42,17 +43,24 @@ bool may_have_removed(const log_contents* contents,
   return contents == nullptr || contents->unlisted_bytes != 0
          || contents->other_bytes > contents->textless_bytes
          || std::ranges::any_of(contents->channels, [&](const auto& x) {
-              return given_up.hides(x.id, x.first_end);
+              return given_up.hides(x.id, x.first_end)
+                     || given_up.erased_of(x.id).count({x.first, x.end})
+                          > x.blanks;
             });
 }
 
-bool is_removed_text(std::string_view command,
-                     const reclaim_rules::range& given_up) {
+bool has_removed_text(std::string_view record,
+                      const reclaim_rules::range& given_up) {
+  auto command = command_of_record(record);
   if (!holds_events(command))
     return may_hold_text(command);
   auto events = decode_events_header(command);
-  return events
-         && given_up.hides(events->channel, events->first + events->count);
+  if (!events)
+    return false;
+  auto end = events->first + events->count;
+  return given_up.hides(events->channel, end)
+         || given_up.erased_of(events->channel).count({events->first, end})
+              > count_blanks(command, *events);
 }
 
 } // namespace
@@ -176,7 +184,7 @@ result<bool> erasure::has_removed_records(const reclaim_step& step) const {
   auto walk = db_.walk(log_family(step.shard), true);
   for (walk.seek(log_key(step.first)); walk.valid() && walk.key() < end;
        walk.next())
-    if (is_removed_text(command_of_record(walk.value()), given_up))
+    if (has_removed_text(walk.value(), given_up))
       return true;
   EVENTD_TRY(walk.status());
   return false;

@@ -8,12 +8,16 @@
 
 #include <rocksdb/table_properties.h>
 
+#include "storage/codec/blanks.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 
 namespace {
+
+/// More events than one entry has.
+constexpr uint64_t entry_events_bound = 65'536;
 
 /// Whether it is a cursor of actors/subscription/cursor.hpp with no event that
 /// waits or was given up. Those come with replies and error texts.
@@ -73,7 +77,7 @@ public:
       return rocksdb::Status::OK();
     }
     if (auto header = decode_events_header(payload))
-      note(*header, bytes);
+      note(*header, bytes, count_blanks(payload, *header));
     else
       contents_.unlisted_bytes += bytes;
     return rocksdb::Status::OK();
@@ -85,6 +89,7 @@ public:
     std::string textless;
     put_varint(textless, contents_.textless_bytes);
     (*properties)[textless_bytes_name] = std::move(textless);
+    (*properties)[blanks_name] = contents_.encode_blanks();
     return rocksdb::Status::OK();
   }
 
@@ -94,16 +99,19 @@ public:
   }
 
 private:
-  void note(const events_header& x, size_t bytes) {
+  void note(const events_header& x, size_t bytes, uint32_t blanks) {
     auto end = x.first + x.count;
     if (auto known = places_.find(x.channel); known != places_.end()) {
       auto& channel = contents_.channels[known->second];
       channel.first_end = std::min(channel.first_end, end);
       channel.end = std::max(channel.end, end);
       channel.bytes += bytes;
+      channel.first = std::min(channel.first, x.first);
+      channel.blanks += blanks;
     } else if (contents_.channels.size() < listed_channels_max) {
       places_.emplace(x.channel, contents_.channels.size());
-      contents_.channels.push_back({x.channel, end, end, bytes});
+      contents_.channels.push_back(
+        {x.channel, end, end, bytes, x.first, blanks});
     } else {
       contents_.unlisted_bytes += bytes;
     }
@@ -138,6 +146,7 @@ bool may_hold_text(std::string_view command) {
   switch (static_cast<payload_kind>(command[0])) {
   case payload_kind::close_channel:
   case payload_kind::trim_channel:
+  case payload_kind::erase_events:
   case payload_kind::unschedule_events:
     return false;
   case payload_kind::put_cursors:
@@ -162,6 +171,15 @@ std::string log_contents::encode() const {
   return out;
 }
 
+std::string log_contents::encode_blanks() const {
+  std::string out;
+  for (const auto& x : channels) {
+    put_varint(out, x.first_end - x.first);
+    put_varint(out, x.blanks);
+  }
+  return out;
+}
+
 std::optional<log_contents> log_contents::decode(std::string_view text) {
   byte_reader in{text};
   if (in.varint() != format_version)
@@ -182,6 +200,13 @@ std::optional<log_contents> log_contents::decode(std::string_view text) {
   }
   if (!in.at_end())
     x.textless_bytes = in.varint();
+  auto has_blanks = !in.at_end();
+  for (auto& y : x.channels) {
+    auto first_events = has_blanks ? in.varint() : entry_events_bound;
+    y.first.value
+      = y.first_end.value - std::min(y.first_end.value, first_events);
+    y.blanks = has_blanks ? in.varint() : 0;
+  }
   if (!in.at_end() || x.textless_bytes > x.other_bytes)
     return std::nullopt;
   return x;

@@ -32,6 +32,10 @@ struct log_contents {
     log_offset first_end;
     log_offset end; ///< The end of its last entry in this file.
     uint64_t bytes = 0;
+    /// Where its first entry begins. For a file of an older version it is a
+    /// lower bound.
+    log_offset first = {};
+    uint64_t blanks = 0; ///< Its erased events that are blank already.
   };
 
   std::vector<channel> channels;
@@ -39,10 +43,13 @@ struct log_contents {
   uint64_t other_bytes = 0;    ///< Commands, barriers and changes.
   uint64_t textless_bytes = 0; ///< Those of them without a user's text.
 
-  /// Leaves out `textless_bytes`, which older versions would not accept.
+  /// Leaves out the fields that older versions would not accept.
   std::string encode() const;
 
-  /// Reads both properties, one after the other. The second may be missing.
+  /// Returns `first` and `blanks` of each channel.
+  std::string encode_blanks() const;
+
+  /// Reads all properties, one after the other. Later ones may be missing.
   /// Returns none if it is malformed, or from another version of eventd.
   static std::optional<log_contents> decode(std::string_view text);
 };
@@ -50,6 +57,7 @@ struct log_contents {
 /// The names of the table properties that hold it.
 inline constexpr const char* log_contents_name = "eventd.log";
 inline constexpr const char* textless_bytes_name = "eventd.log.textless";
+inline constexpr const char* blanks_name = "eventd.log.blanks";
 
 /// Returns the payload of a record if it is a command, or else nothing. It does
 /// not check the CRC.

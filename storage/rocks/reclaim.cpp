@@ -5,6 +5,7 @@
 
 #include <rocksdb/compaction_filter.h>
 
+#include "storage/codec/blanks.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/limits.hpp"
@@ -17,7 +18,7 @@ namespace {
 /// lie above the Raft start: the newest file always has some.
 constexpr uint64_t last_entries = limits::shard_newest_entries;
 
-/// Removes log records that `reclaim_rules` gives up.
+/// Removes log records that `reclaim_rules` gives up, and blanks erased events.
 class log_filter : public rocksdb::CompactionFilter {
 public:
   log_filter(const reclaim_rules& rules, shard_id shard)
@@ -26,9 +27,15 @@ public:
   const char* Name() const override { return "eventd.log_filter"; }
 
   bool Filter(int, const rocksdb::Slice& key, const rocksdb::Slice& value,
-              std::string*, bool*) const override {
-    return rules_.removable(shard_, index_of_log_key(key.ToStringView()),
-                            value.ToStringView());
+              std::string* new_value, bool* has_changed) const override {
+    auto index = index_of_log_key(key.ToStringView());
+    if (rules_.removable(shard_, index, value.ToStringView()))
+      return true;
+    if (auto blanked = rules_.blanked(shard_, index, value.ToStringView())) {
+      *new_value = std::move(*blanked);
+      *has_changed = true;
+    }
+    return false;
   }
 
 private:
@@ -75,10 +82,27 @@ void reclaim_rules::set_channel_start(shard_id shard, channel_id channel,
   ++version_;
 }
 
+void reclaim_rules::set_erased(shard_id shard, channel_id channel,
+                               erased_set erased) {
+  auto& x = shards_[shard.value];
+  std::lock_guard guard{x.mutex};
+  if (erased.empty())
+    x.own.erased.erase(channel);
+  else
+    x.own.erased[channel] = std::move(erased);
+}
+
+erased_set reclaim_rules::erased(shard_id shard, channel_id channel) const {
+  const auto& x = shards_[shard.value];
+  std::lock_guard guard{x.mutex};
+  return x.own.erased_of(channel);
+}
+
 void reclaim_rules::close_channel(shard_id shard, channel_id channel) {
   auto& x = shards_[shard.value];
   std::lock_guard guard{x.mutex};
   x.own.starts.erase(channel);
+  x.own.erased.erase(channel);
   ++version_;
 }
 
@@ -106,6 +130,23 @@ bool reclaim_rules::removable(shard_id shard, raft_index index,
     return true;
   auto events = decode_events_header(payload);
   return events && x.hides(events->channel, events->first + events->count);
+}
+
+std::optional<std::string>
+reclaim_rules::blanked(shard_id shard, raft_index index,
+                       std::string_view record) const {
+  auto payload = command_of_record(record);
+  if (!holds_events(payload))
+    return {};
+  auto events = decode_events_header(payload);
+  erased_set erased;
+  {
+    const auto& x = shards_[shard.value];
+    std::lock_guard guard{x.mutex};
+    if (events && index < x.own.end)
+      erased = x.own.erased_of(events->channel);
+  }
+  return erased.empty() ? std::nullopt : blank_erased(record, *events, erased);
 }
 
 reclaim_rules::range reclaim_rules::given_up(shard_id shard) const {

@@ -7,11 +7,13 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
 
-#include "storage/model/units.hpp"
+#include "storage/model/erased_set.hpp"
 #include "storage/rocks/log_contents.hpp"
 #include "storage/rocks/reclaim_plan.hpp"
 
@@ -22,8 +24,9 @@ class CompactionFilterFactory;
 namespace eventd::storage {
 
 /// Says which log records nobody can read any more: below the Raft start, and
-/// all their events below their channel's start. Written by the REPLICAs,
-/// asked by RocksDB's compaction threads. Threads: any. Blocking: a short lock.
+/// all their events below their channel's start. It also knows the erased
+/// events. The REPLICAs write it; RocksDB's compaction threads and the READERs
+/// ask it. Threads: any. Blocking: a short lock.
 class reclaim_rules {
 public:
   using channel_starts = std::unordered_map<channel_id, log_offset>;
@@ -33,12 +36,18 @@ public:
     raft_index first;
     raft_index end;
     channel_starts starts;
+    std::unordered_map<channel_id, erased_set> erased = {}; ///< None is empty.
 
     /// Whether the channel's events below this offset are hidden. A channel
     /// that is not known is deleted, because ids are never given again.
     bool hides(channel_id channel, log_offset below) const {
       auto found = starts.find(channel);
       return found == starts.end() || below <= found->second;
+    }
+
+    erased_set erased_of(channel_id channel) const {
+      auto found = erased.find(channel);
+      return found == erased.end() ? erased_set{} : found->second;
     }
 
     bool operator==(const range&) const = default;
@@ -52,6 +61,9 @@ public:
   /// Events of the channel below `start` are hidden.
   void set_channel_start(shard_id shard, channel_id channel, log_offset start);
 
+  void set_erased(shard_id shard, channel_id channel, erased_set erased);
+  erased_set erased(shard_id shard, channel_id channel) const;
+
   /// The channel is deleted: all its events are hidden.
   void close_channel(shard_id shard, channel_id channel);
 
@@ -63,6 +75,12 @@ public:
   /// kept: damage is reported by who reads it.
   bool removable(shard_id shard, raft_index index,
                  std::string_view record) const;
+
+  /// Returns the record without its erased events, or none if it stays as it
+  /// is. One that Raft may still need stays, because applying it may move the
+  /// position of a source.
+  std::optional<std::string> blanked(shard_id shard, raft_index index,
+                                     std::string_view record) const;
 
   /// Says of a file what can be given up. `contents` is null for a file that
   /// an eventd made which did not note them: all of it may be hidden.

@@ -106,6 +106,8 @@ inline constexpr auto row_kinds = std::to_array<row_kind>({
    row_rebuild::partly, check_with<open_row>, 0},
   {state_row::channel, "channels", row_owner::shard,
    row_rebuild::partly, check_with<open_row>, channel_id_bytes},
+  {state_row::erased, "erased offsets", row_owner::shard,
+   row_rebuild::partly, check_with<open_row>, channel_id_bytes + 8},
   {state_row::resource, "objects", row_owner::shard,
    row_rebuild::partly, check_with<open_row>, any_name},
   {state_row::cursor, "cursors", row_owner::shard,

@@ -4,6 +4,7 @@
 #include "storage/state/command.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace eventd::storage {
 
@@ -59,6 +60,18 @@ struct encoder {
     put_varint(out, x.id.value);
     put_varint(out, x.start.value);
     put_varint(out, x.bytes_below);
+    return out;
+  }
+
+  std::string operator()(const erase_events& x) const {
+    auto out = head(payload_kind::erase_events);
+    put_varint(out, x.id.value);
+    put_varint(out, x.ranges.size());
+    log_offset end;
+    for (auto range : x.ranges) {
+      put_varint(out, range.first - std::exchange(end, range.end));
+      put_varint(out, range.size());
+    }
     return out;
   }
 
@@ -155,6 +168,17 @@ trim_channel read_trim_channel(byte_reader& in) {
   return x;
 }
 
+erase_events read_erase_events(byte_reader& in) {
+  erase_events erase{channel_id{in.varint()}, {}};
+  log_offset end;
+  for (auto n = in.varint(); n > 0 && in.ok(); --n) {
+    auto first = end + in.varint();
+    end = first + in.varint();
+    erase.ranges.push_back({first, end});
+  }
+  return erase;
+}
+
 put_cursors read_put_cursors(byte_reader& in) {
   put_cursors x;
   for (auto n = in.varint(); n > 0 && in.ok(); --n) {
@@ -199,6 +223,9 @@ result<command> decode_command(std::string_view payload) {
     break;
   case payload_kind::trim_channel:
     x = read_trim_channel(in);
+    break;
+  case payload_kind::erase_events:
+    x = read_erase_events(in);
     break;
   case payload_kind::put_cursors:
     x = read_put_cursors(in);

@@ -13,6 +13,7 @@
 #include "storage/codec/entry.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/error.hpp"
+#include "storage/model/offset_range.hpp"
 #include "storage/model/scheduled.hpp"
 #include "storage/model/units.hpp"
 
@@ -38,6 +39,12 @@ struct trim_channel {
   channel_id id;
   log_offset start;         ///< First offset of an entry, or the end.
   uint64_t bytes_below = 0; ///< Payload bytes of all entries below it.
+};
+
+/// These events are hidden at once, and blanked by the next erasure.
+struct erase_events {
+  channel_id id;
+  std::vector<offset_range> ranges; ///< Ascending.
 };
 
 /// In place of a channel: the cursor belongs to none, so it outlives them all.
@@ -92,7 +99,7 @@ struct schedule_events {
 
 using command = std::variant<open_channel, close_channel, trim_channel,
                              put_cursors, put_resource, remove_resource,
-                             schedule_events, unschedule_events>;
+                             schedule_events, unschedule_events, erase_events>;
 
 /// A command as the payload of a log entry; its first byte tells it from a
 /// batch of events. Layout: docs/internals/storage-format.md.

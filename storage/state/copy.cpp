@@ -11,6 +11,7 @@
 #include "storage/log/records.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/rocks/reclaim.hpp"
 #include "storage/rocks/row_kinds.hpp"
 #include "storage/state/schedule_rows.hpp"
 #include "storage/state/shard_state.hpp"
@@ -67,11 +68,12 @@ result<void> add_idx_row(const database& db, raft_index index,
 }
 
 /// Adds one entry, which is whole, and its idx row.
-result<void> add_entry(const database& db, raft_index index,
+result<void> add_entry(const database& db, shard_id shard, raft_index index,
                        std::string_view record, copied_entries& out) {
   auto header = decode_record(record);
   out.indexes.push_back(index);
-  out.records.emplace_back(record);
+  auto blanked = db.rules().blanked(shard, index, record);
+  out.records.push_back(blanked ? std::move(*blanked) : std::string{record});
   out.next = index + 1;
   // A configuration may begin with the same byte as events do.
   if (header->type != entry_type::command)
@@ -223,7 +225,7 @@ result<copied_entries> read_for_copy(const database& from_db, shard_id shard,
     if (!decode_record(walk.value()))
       break;
     bytes += walk.value().size();
-    if (auto done = add_entry(from_db, index, walk.value(), out); !done)
+    if (auto done = add_entry(from_db, shard, index, walk.value(), out); !done)
       return done.error();
   }
   auto is_whole = walk.valid() ? decode_record(walk.value()).has_value()
@@ -249,7 +251,7 @@ result<copied_entries> read_for_copy(const database& from_db, shard_id shard,
     if (!*record)
       continue;
     bytes += (*record)->size();
-    if (auto done = add_entry(from_db, index, **record, out); !done)
+    if (auto done = add_entry(from_db, shard, index, **record, out); !done)
       return done.error();
   }
   return out;

@@ -18,8 +18,10 @@ namespace {
 /// Tells compaction what it may remove, as the state stands.
 void tell_rules(reclaim_rules& rules, shard_id shard,
                 const recovered_shard& x) {
-  for (const auto& [id, row] : x.state.channels())
+  for (const auto& [id, row] : x.state.channels()) {
     rules.set_channel_start(shard, id, row.start);
+    rules.set_erased(shard, id, row.erased);
+  }
   // Last: before this nothing is removable.
   rules.set_raft_start(shard, x.driver.start().index);
 }

@@ -43,4 +43,11 @@ struct removal_record {
   bool operator==(const removal_record&) const = default;
 };
 
+/// The cursor row with the fingerprints of a channel's erased events.
+inline constexpr std::string_view erased_keys_prefix = "erased/";
+
+inline std::string erased_keys_row(channel_id channel) {
+  return std::string{erased_keys_prefix} + std::to_string(channel.value);
+}
+
 } // namespace eventd::storage

@@ -60,6 +60,11 @@ public:
       found->second.row.start = std::max(found->second.row.start, x.start);
   }
 
+  void operator()(const erase_events& x) {
+    if (auto found = out_.channels.find(x.id); found != out_.channels.end())
+      found->second.row.erased.add(x.ranges, index_);
+  }
+
   void operator()(const put_cursors& x) {
     for (const auto& row : x.rows) {
       // Below the start of the Raft log, later entries may have been reclaimed.
@@ -145,6 +150,11 @@ private:
       if (auto x = out_.channels.find(channel_of_key(key));
           x != out_.channels.end())
         x->second.row.scheduled = decode_totals(in);
+    } else if (kind == state_row::erased) {
+      if (auto x = out_.channels.find(channel_id{parts.big_endian<uint32_t>()});
+          x != out_.channels.end())
+        x->second.row.erased.load(
+          {{parts.big_endian<uint64_t>(), std::string{*body}}});
     } else if (kind == state_row::by_time) {
       auto x = out_.channels.find(channel_of_key(key));
       if (auto event = decode_scheduled(key, value);

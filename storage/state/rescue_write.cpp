@@ -4,6 +4,7 @@
 // Writes rescued shards into a new database.
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "storage/codec/key.hpp"
@@ -127,6 +128,11 @@ result<void> write_rescued_state(shard_id shard, const rescued_shard& x,
     row.bytes_below = 0;
     rows.push_back(
       put_row(state_key(state_row::channel, shard, id), channel_body(row)));
+    auto erased = std::exchange(row.erased, {}).ranges({{}, row.end});
+    for (auto& range : erased)
+      range = {channel.moved(range.first), channel.moved(range.end)};
+    auto pages = row.erased.add(erased, x.last);
+    std::ranges::move(erased_rows(shard, row, pages), std::back_inserter(rows));
     EVENTD_TRY(write_rescued_schedule(shard, channel, x.last, db));
   }
   return write_changes(db, rows);

@@ -4,6 +4,7 @@
 #include "storage/state/shard_state.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include "storage/codec/key.hpp"
 #include "storage/model/assert.hpp"
@@ -36,8 +37,17 @@ std::string channel_body(const channel_row& x) {
   return body;
 }
 
-// -- applying
-// -------------------------------------------------------------------
+std::vector<row_change> erased_rows(shard_id shard, const channel_row& channel,
+                                    const std::vector<uint64_t>& pages) {
+  std::vector<row_change> rows;
+  rows.reserve(pages.size());
+  for (auto page : pages)
+    rows.push_back(put_row(erased_key(shard, channel.id, page),
+                           channel.erased.encode_page(page)));
+  return rows;
+}
+
+// -- applying -----------------------------------------------------------------
 
 /// Applies one command; called once per entry.
 struct shard_state::command_applier {
@@ -67,6 +77,7 @@ struct shard_state::command_applier {
       state.scheduled_bytes_ -= totals.bytes;
       schedule_rows{state.shard_, x.id, rows}.remove_all();
     }
+    drop_erased(closed.mapped(), no_offset);
     rows.push_back(
       remove_row(state_key(state_row::channel, state.shard_, x.id)));
     rows.push_back({row_change::kind::remove_range, idx_family,
@@ -98,6 +109,24 @@ struct shard_state::command_applier {
     rows.push_back(state.row_of(row));
     rows.push_back({row_change::kind::remove_range, idx_family, std::move(from),
                     idx_key(x.id, x.start)});
+    drop_erased(row, x.start);
+  }
+
+  void operator()(erase_events& x) {
+    auto found = state.channels_.find(x.id);
+    if (found == state.channels_.end())
+      return;
+    auto& row = found->second;
+    for (auto& range : x.ranges)
+      range = {std::max(range.first, row.start), std::min(range.end, row.end)};
+    auto pages = row.erased.add(x.ranges, index);
+    std::ranges::move(erased_rows(state.shard_, row, pages),
+                      std::back_inserter(rows));
+  }
+
+  void drop_erased(channel_row& row, log_offset start) {
+    for (auto page : row.erased.drop_below(start))
+      rows.push_back(remove_row(erased_key(state.shard_, row.id, page)));
   }
 
   void remove_failures(std::string_view uid) {

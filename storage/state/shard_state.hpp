@@ -12,6 +12,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/log/write_job.hpp"
+#include "storage/model/erased_set.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/units.hpp"
 #include "storage/rocks/database.hpp"
@@ -34,7 +35,12 @@ struct channel_row {
   log_time logged_at;             ///< Of the last entry.
   log_time stored_at;             ///< Of the last entry.
   schedule_totals scheduled = {}; ///< It has a row of its own.
+  erased_set erased = {};         ///< Each of its pages has a row.
 };
+
+/// Returns the rows that store these pages of the channel's erased offsets.
+std::vector<row_change> erased_rows(shard_id shard, const channel_row& channel,
+                                    const std::vector<uint64_t>& pages);
 
 /// Reads a channel's own row. That has no ends, so `end` and `bytes_end` stand
 /// at the start.
@@ -114,6 +120,7 @@ private:
                              std::vector<row_change>& mended);
   result<void> load_rows(const database& from);
   result<void> load_totals(const database& from);
+  result<void> load_erased(const database& from);
   static result<std::optional<idx_place>> idx_before(const database& from,
                                                      cursor& idx,
                                                      const channel_row& row,

@@ -44,6 +44,7 @@ result<shard_state> shard_state::load(const database& from, shard_id shard,
   EVENTD_TRY(x.load_rows(from));
   EVENTD_TRY(x.load_channels(from, rows));
   EVENTD_TRY(x.load_totals(from));
+  EVENTD_TRY(x.load_erased(from));
   if (mended != nullptr)
     *mended = std::move(rows);
   return x;
@@ -82,6 +83,21 @@ result<void> shard_state::load_totals(const database& from) {
     scheduled_bytes_ += found->second.scheduled.bytes;
   };
   return each_row(from, state_row::schedule, shard_, take);
+}
+
+result<void> shard_state::load_erased(const database& from) {
+  std::map<channel_id, std::map<uint64_t, std::string>> pages;
+  auto take = [&pages](const std::string& rest, byte_reader in) {
+    byte_reader key{rest};
+    channel_id channel{key.big_endian<uint32_t>()};
+    pages[channel][key.big_endian<uint64_t>()] = in.rest();
+  };
+  EVENTD_TRY(each_row(from, state_row::erased, shard_, take));
+  for (const auto& [id, own] : pages)
+    if (auto found = channels_.find(id);
+        found != channels_.end() && !found->second.erased.load(own))
+      return failure{ec::corrupt_record, "row of erased offsets: bad length"};
+  return {};
 }
 
 result<std::vector<channel_row>> shard_state::channel_rows(const database& from,

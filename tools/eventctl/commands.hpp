@@ -45,6 +45,9 @@ void add_read(tools::command app, const globals& shared);
 /// Adds `watch`, which is `read --follow` from the latest event on.
 void add_watch(tools::command app, const globals& shared);
 
+/// Adds `erase`, which erases single events, and prints a receipt.
+void add_erase(tools::command app, const globals& shared);
+
 /// Adds `members`, which lists the members of a group, or watches them change.
 void add_members(tools::command app, const globals& shared);
 

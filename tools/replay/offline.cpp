@@ -91,9 +91,10 @@ private:
       if (batches.empty() || batches.back().end_offset() <= next_)
         return failure{ec::internal, "nothing is stored at offset "
                                        + std::to_string(next_.value)};
+      next_ = batches.back().end_offset();
+      channel_->erased().remove_from(batches);
       for (const auto& x : batches)
         append_matches(page, x);
-      next_ = batches.back().end_offset();
       if (!filter_.takes_all())
         tell_progress(page, next_);
     }

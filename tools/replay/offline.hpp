@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/model/erased_set.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
@@ -33,6 +34,9 @@ public:
                             uint32_t events_max, uint64_t bytes_max,
                             std::vector<event_batch>& out)
     = 0;
+
+  /// `read` returns these events too.
+  virtual storage::erased_set erased() const { return {}; }
 
   /// Sentences about damage, and about the lost events in this range.
   virtual std::vector<std::string> losses(log_offset, log_offset) const {

@@ -220,6 +220,7 @@ private:
   void skip(uint64_t from, uint64_t to) {
     if (total_ && from < to)
       *total_ -= std::min(*total_, to - from);
+    holes_ += from < to ? to - from : 0;
   }
 
   result<void> send(stored_event x) {
@@ -323,6 +324,10 @@ private:
         && token_.account.filter_errors == 0)
       say("an event also does not match if it lacks something that the filter "
           "names, or a cast fails");
+    // Without a filter, an engine or damage, only an erase leaves a hole.
+    if (holes_ > 0 && plan_.what.filter.takes_all() && !token_.partition
+        && token_.spans.empty() && source_.losses().empty())
+      say("note: the range had " + events_text(holes_) + " that were erased");
     if (auto count = source_.count_scheduled(); count > 0)
       say("note: the replay leaves out " + events_text(count)
           + " still delayed; see: eventctl scheduled list " + token_.channel);
@@ -437,6 +442,7 @@ private:
   progress_display display_;
   std::optional<uint64_t> total_;
   uint64_t written_ = 0;
+  uint64_t holes_ = 0; ///< Offsets of its range that had no event.
   int64_t next_token_ms_ = token_interval_ms;
 };
 

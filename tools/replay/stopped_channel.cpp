@@ -20,6 +20,8 @@ public:
   log_offset start() const override { return reader_->earliest(); }
   log_offset end() const override { return reader_->end(); }
 
+  storage::erased_set erased() const override { return reader_->erased(); }
+
   result<log_offset> locate(log_time when) override {
     return reader_->locate(when);
   }

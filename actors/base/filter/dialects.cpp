@@ -206,6 +206,10 @@ const schema schemas::attribute_filter{.type = value_type::object,
                                        .is_open = true};
 const schema schemas::filter_list{value_type::list, {}, &one_dialect};
 
+std::string exact_condition(std::string_view name, std::string_view value) {
+  return attribute_condition("exact", name, value);
+}
+
 result<event_filter> filter_of_spec(const json::object& spec) {
   std::optional<failure> problem;
   strict_reader in{spec, "spec", problem};

@@ -15,6 +15,10 @@ namespace eventd::actors {
 /// @errors `ec::invalid_resource` with a path such as "spec.filters[0].exact"
 result<event_filter> filter_of_spec(const json::object& spec);
 
+/// Returns the CloudEvents SQL for "this attribute has exactly this value".
+/// @pre the value is not empty
+std::string exact_condition(std::string_view name, std::string_view value);
+
 namespace schemas {
 
 extern const schema attribute_filter; ///< The schema of `spec.filter`.

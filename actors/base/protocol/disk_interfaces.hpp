@@ -66,6 +66,8 @@ using eraser_actor = caf::typed_actor<
   caf::replies_to<atom::erase>::with<uint64_t>,
   // Whether the erasure with this ticket is complete. Fails as that has failed,
   // or: not_found (the ticket is not of this start of the node).
-  caf::replies_to<atom::status, uint64_t>::with<bool>>;
+  caf::replies_to<atom::status, uint64_t>::with<bool>,
+  // Answers once this node has applied the entry. Fails: timeout, overloaded.
+  caf::replies_to<atom::await, shard_id, raft_index>::with<raft_index>>;
 
 } // namespace eventd::actors

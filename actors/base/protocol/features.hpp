@@ -121,5 +121,7 @@ inline constexpr version safe_edits = 14;
 inline constexpr version strangers = 14;
 /// Conditional appends.
 inline constexpr version conditions = 14;
+/// Erased events: their command and rows, and the calls about them.
+inline constexpr version erased_events = 14;
 
 } // namespace eventd::actors::feature

@@ -73,6 +73,9 @@ enum class inquiry_verb : uint8_t {
   list_waiting, ///< The events that wait for another attempt.
   retry_period,
   retry_waiting, ///< Ends the backoff of the events that are being retried.
+  /// Drops all that it has of erased events. It answers the number of their
+  /// open attempts as `total`, and its URLs.
+  forget_erased,
 };
 
 struct inquiry_request {
@@ -108,7 +111,7 @@ struct inquiry_answer {
   /// In a trace. It is `retrying` after a change of an event that was waiting.
   event_state state = event_state::unknown;
   std::string detail; ///< In a trace, or why a retry does not begin yet.
-  // Only in a trace.
+  // Only in a trace, and after an erase.
   std::string subscriber_uri;
   std::string reply_uri; ///< Empty if the event surely had no reply.
   std::string dead_letter_uri;

@@ -15,15 +15,15 @@
 #include "actors/base/protocol/call_address.hpp"
 #include "actors/base/protocol/dedup_report.hpp"
 #include "actors/base/protocol/group_hints.hpp"
+#include "actors/base/protocol/log_messages.hpp"
 #include "actors/base/protocol/replay_spec.hpp"
 #include "actors/base/protocol/resolved_destination.hpp"
 #include "actors/base/protocol/resource_calls.hpp"
 #include "actors/base/protocol/schedule.hpp"
 #include "actors/base/protocol/shard_status.hpp"
-#include "storage/log/clock_steps.hpp"
+#include "storage/model/erased_set.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
-#include "storage/state/removal_record.hpp"
 
 namespace eventd::actors {
 
@@ -62,6 +62,13 @@ struct joined_append {
   std::vector<uint32_t> sizes; ///< Each at least 1; all the events together.
 };
 
+/// The erased events of a channel.
+struct erased_report {
+  uint64_t count = 0;           ///< Of those that retention has not passed.
+  raft_index version = {};      ///< That of `offsets`.
+  storage::erased_set offsets = {}; ///< Never sent to another node.
+};
+
 /// Asks for committed events in offset order.
 struct read_request {
   log_offset from;         ///< First offset wanted.
@@ -85,16 +92,19 @@ struct stored_read_request {
   /// The events may not be on the disk yet. So if the index cannot serve the
   /// lookup, the answer is empty.
   bool needs_index = false;
+  /// If this node has not applied the erase of this entry, the answer is empty.
+  raft_index erased_version = {};
 };
 
-/// The events from `from` up to `next`. An engine or a lookup may leave holes:
-/// before the first batch, between two, and after the last.
+/// The events from `from` up to `next`. An engine, a lookup or an erase may
+/// leave holes: before the first batch, between two, and after the last.
 struct read_result {
   std::vector<event_batch> batches; ///< Ascending; may be empty.
   log_offset next;                  ///< Where reading goes on.
   log_offset earliest;              ///< First offset that can still be read.
   log_offset end;                   ///< Offset the next event will get.
   incarnation epoch;
+  erased_report erased = {};
 };
 
 /// Where a channel stands.
@@ -111,6 +121,7 @@ struct channel_status {
   dedup_report dedup = {};
   /// When the last event before `earliest` was stored; 0: unknown.
   uint64_t removed_until_ms = 0;
+  erased_report erased = {};
 };
 
 /// Waits until the channel's end is beyond `seen`, or `wait_ms` have passed.
@@ -122,78 +133,6 @@ struct await_request {
   std::shared_ptr<const event_interest> wanted = nullptr;
   /// The wait also ends if retention removes this offset. Never sent either.
   std::optional<log_offset> needed = {};
-};
-
-// -- the log ------------------------------------------------------------------
-
-/// Entries of a shard's log as they are on the disk, and their idx rows. What
-/// is not there any more was given back to the disk.
-struct log_chunk {
-  raft_index next; ///< The first one that was not looked at.
-  std::vector<raft_index> indexes;
-  std::vector<std::string> records;
-  std::vector<std::string> idx_keys;
-  std::vector<std::string> idx_values;
-};
-
-/// What is damaged on this node, and wanted of another.
-using eventd::damaged_place;
-
-/// A piece of a shard's applied state.
-struct state_chunk {
-  uint64_t token = 0; ///< Names the state that the piece is of.
-  raft_index applied;
-  uint64_t total = 0; ///< Bytes of all pieces.
-  std::string bytes;
-};
-
-/// Bytes that many actors share and nobody changes.
-struct shared_bytes {
-  std::shared_ptr<const std::string> data;
-  /// In a proposal: how much of the disk's reserve its events may use.
-  uint64_t overdraft_bytes = 0;
-};
-
-/// A proposal that is durable and applied.
-struct proposed {
-  raft_index index;
-  log_time stored_at; ///< Wall time written in the entry.
-  /// Commits wait for the network, and the shard has room for more entries.
-  bool wants_more = false; ///< Not sent to the other nodes.
-};
-
-/// Where a channel stands in its shard's applied state.
-struct channel_place {
-  bool known = false; ///< False: no such channel, or deleted.
-  incarnation epoch;
-  log_offset start;         ///< First readable offset.
-  log_offset end;           ///< Offset the next event gets.
-  uint64_t bytes_below = 0; ///< Payload bytes below `start`.
-  uint64_t bytes_end = 0;   ///< Payload bytes ever stored.
-  log_time stored_at;       ///< Wall time of the last entry.
-  raft_term term;           ///< Of the leader that says so.
-  storage::clock_steps clock_steps;
-  schedule_totals scheduled;
-  uint64_t shard_scheduled_bytes = 0; ///< Of all channels of the shard.
-  storage::removal_record removal;
-  bool has_fingerprint_log = false;
-};
-
-/// Where retention puts a channel's start.
-struct trim_plan {
-  log_offset start;            ///< First offset of an entry, or the end.
-  uint64_t bytes_below = 0;    ///< Payload bytes of all entries below it.
-  log_time stored_at = {};     ///< Of the entry at `start`, if there is one.
-  log_time removed_until = {}; ///< The time of the entry before, if known.
-  uint64_t age_ms = 0;         ///< Of the entry at `start`, if there is one.
-};
-
-/// A subscription's cursor on its way to the log. Only the newest counts.
-struct cursor_commit {
-  std::string subscription_uid;
-  channel_id channel;
-  std::string cursor;  ///< Opaque to all but SUBSCRIPTION; empty removes it.
-  bool urgent = false; ///< Do not wait for the interval.
 };
 
 // -- subscriptions ------------------------------------------------------------
@@ -345,7 +284,8 @@ struct subscription_status {
   std::string channel;
   bool ready = false; ///< It will get all future events.
   bool paused = false;
-  std::string paused_reason; ///< "Requested", "Gone" (410), "CorruptRecord".
+  /// "Requested", "Gone" (410), "CorruptRecord" or "NodeFlag".
+  std::string paused_reason;
   log_offset low;            ///< Everything below is delivered or given up.
   log_offset end;            ///< The channel's end when this was written.
   uint32_t in_flight = 0;
@@ -368,6 +308,7 @@ struct subscription_status {
   uint64_t failures_in_row = 0;
   int32_t last_status = 0; ///< Of the last of these; 0: no answer.
   backlog oldest = {};     ///< Nodes before version 5 do not tell it.
+  uint64_t erased = 0;     ///< Erased before their delivery, since it started.
 };
 
 } // namespace eventd::actors

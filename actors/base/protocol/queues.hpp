@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/base/protocol/erase.hpp"
 #include "actors/base/protocol/interfaces.hpp"
 
 /// The messages of QUEUE and EXCHANGE.
@@ -32,6 +33,9 @@ enum class queue_verb : uint8_t {
   /// Like `publish`, but it displaces no message. If only some fit, it refuses
   /// all, and answers their number as `count`.
   offer,
+  /// Removes the messages that its log has erased, and those of `selection`
+  /// that no log has. Since `feature::erased_events`.
+  erase,
 };
 
 /// What a receiver waits for. Nodes send the numbers.
@@ -113,6 +117,7 @@ struct queue_request {
   uint64_t offset = 0;
   bool is_accepted = false; ///< The events come from a queue or an exchange.
   peek_query peek = {};
+  std::shared_ptr<const erase_selection> selection = nullptr;
 };
 
 struct queue_delivery {
@@ -187,6 +192,7 @@ struct queue_answer {
   std::vector<peeked_message> messages = {};
   uint64_t end = 0; ///< After a peek: the offset of the next new message.
   bool may_have_more = false; ///< Even if `messages` is empty.
+  std::shared_ptr<const erase_tally> erased = nullptr; ///< Null: all zero.
 
   const queue_report& report() const {
     static const queue_report none;
@@ -195,7 +201,7 @@ struct queue_answer {
 };
 
 constexpr bool is_valid(queue_verb x) {
-  return x <= queue_verb::offer;
+  return x <= queue_verb::erase;
 }
 
 constexpr bool is_valid(receiver_demand x) {
@@ -276,6 +282,7 @@ void each_field(auto& f, queue_request& x) {
   f("empty", x.if_empty);
   f("dead", x.is_accepted);
   f("peek", x.peek);
+  f("selection", x.selection);
   f("offset", x.offset);
 }
 
@@ -323,6 +330,7 @@ void each_field(auto& f, queue_answer& x) {
   f("messages", x.messages);
   f("end", x.end);
   f("more", x.may_have_more);
+  f("erased", x.erased);
 }
 
 /// QUEUE, EXCHANGE, and the FORWARDER that leads to all of them.

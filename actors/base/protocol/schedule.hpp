@@ -45,6 +45,9 @@ enum class schedule_verb : uint8_t {
   check,   ///< From the CHANNEL: says which of the events wait already.
   get,     ///< As `find`, with the whole event.
   send,    ///< As `find`, and it is due now. `from` may name its key.
+  /// Without `keys`, as `list` with whole events. Otherwise it removes the
+  /// events of that page that have one of them, and answers those.
+  erase,
 };
 
 struct schedule_request {
@@ -60,6 +63,7 @@ struct schedule_request {
   bool must_wait = false; ///< Also if the time has come.
   /// The wall time at which its client was last seen; 0 if that is not known.
   int64_t seen_ms = 0;
+  std::vector<due_key> keys = {}; ///< Ascending.
 };
 
 /// What users see of an event that waits.
@@ -69,7 +73,7 @@ struct listed_event {
   std::string id;
   std::string type;
   std::string subject = {};
-  event_batch whole = {}; ///< Only for `get`.
+  event_batch whole = {}; ///< Only for `get` and `erase`.
 };
 
 struct schedule_answer {
@@ -110,7 +114,7 @@ struct schedule_report {
 };
 
 constexpr bool is_valid(schedule_verb x) {
-  return x <= schedule_verb::send && x != schedule_verb::check;
+  return x <= schedule_verb::erase && x != schedule_verb::check;
 }
 
 void each_field(auto& f, schedule_request& x) {
@@ -125,6 +129,7 @@ void each_field(auto& f, schedule_request& x) {
   f("mark", x.may_mark);
   f("wait", x.must_wait);
   f("seen", x.seen_ms);
+  f("key", x.keys);
 }
 
 void each_field(auto& f, listed_event& x) {

@@ -216,9 +216,10 @@ void schedule_impl::serve() {
   auto verb = queue_.front().job.request.verb;
   auto is_accepted = queue_.front().job.request.is_accepted;
   auto has_events = verb == publish || verb == check;
-  auto jobs_max = has_events                     ? SIZE_MAX
-                  : verb == list || verb == send ? 1
-                                                 : round_cancels_max;
+  auto jobs_max = has_events ? SIZE_MAX
+                  : verb == list || verb == send || verb == erase
+                    ? 1
+                    : round_cancels_max;
   schedule_query query{has_events ? schedule_query::kind::by_hash
                                   : schedule_query::kind::by_id};
   size_t bytes = 0;
@@ -247,7 +248,7 @@ void schedule_impl::serve() {
   });
   if (jobs_.empty())
     return end_round();
-  if (verb == list)
+  if (verb == list || verb == erase)
     return this->list();
   read(std::move(query), [this, verb](schedule_page found) {
     if (verb == publish)
@@ -421,11 +422,27 @@ void schedule_impl::list() {
   query.events_max = std::clamp<uint64_t>(request.limit, 1, round_listed_max);
   query.bytes_max = limits::entry_bytes_max;
   read(std::move(query), [this](const schedule_page& page) {
-    auto& answer = jobs_.front().answer;
-    for (const auto& x : page.events)
-      answer.events.push_back(listed(x));
-    answer.next = page.next.value_or(due_key{});
-    confirm_and_answer();
+    auto& job = jobs_.front();
+    const auto& keys = job.request.keys;
+    removal command{id_, totals_.version, cursor_.first(), {}};
+    for (const auto& x : page.events) {
+      if (!keys.empty() && !std::ranges::binary_search(keys, x.key))
+        continue;
+      auto& item = job.answer.events.emplace_back(listed(x));
+      if (!keys.empty()) {
+        command.events.push_back(removal_item(x));
+        cursor_.on_cancelled(x.key);
+      } else if (job.request.verb == schedule_verb::erase) {
+        auto whole = batch_of(std::span{&x, 1});
+        if (!whole)
+          return fail_round(whole.error());
+        item.whole = std::move(*whole);
+      }
+    }
+    job.answer.next = page.next.value_or(due_key{});
+    if (command.events.empty())
+      return confirm_and_answer();
+    change(std::move(command), [this](raft_index) { answer_round(); });
   });
 }
 

@@ -91,6 +91,57 @@ bool index_builder::forget_removed(channel_id channel, index_run& run) const {
   return run.first < start && run.forget(floor_of(channel), start);
 }
 
+storage::erased_set index_builder::erased_of(channel_id channel) const {
+  auto found = channels_.find(channel);
+  return found == channels_.end()
+           ? storage::erased_set{}
+           : database_.rules().erased(found->second.shard, channel);
+}
+
+/// The subject tables of these rows have their hashes too. They go first, so
+/// that none outlives the rows that show it.
+void index_builder::forget_erased(channel_id channel, index_run& run) {
+  if (!run.forget(erased_of(channel)))
+    return;
+  index_.files.remove(storage::tables_of(channel), {run.first, run.end()});
+  backlog_.try_emplace(channel, 0);
+}
+
+/// Reads one column, so that a run that is clean costs little.
+bool index_builder::has_erased_hashes(channel_id channel,
+                                      storage::offset_range run) {
+  auto erased = erased_of(channel).ranges(run);
+  auto is_clean = erased.empty();
+  auto check = [&](const storage::run_file& file) -> result<void> {
+    auto first = erased.front().first;
+    auto ids
+      = EVENTD_TRY(file.read(storage::column::id, {first, erased.back().end}));
+    is_clean = std::ranges::all_of(erased, [&](storage::offset_range part) {
+      return std::ranges::all_of(
+        std::span{ids}.subspan(part.first - first, part.size()),
+        [](uint32_t hash) { return hash == 0; });
+    });
+    return {};
+  };
+  if (!is_clean)
+    index_.files.read(channel, run.first, check);
+  return !is_clean;
+}
+
+/// Only its runs tell whether a table has hashes of erased events.
+void index_builder::drop_unchecked_tables(channel_id channel) {
+  auto erased = erased_of(channel);
+  for (auto table : index_.files.runs(storage::tables_of(channel))) {
+    auto at = table.first;
+    for (auto run = index_.files.run_from(channel, at);
+         run && run->first <= at && at < table.end;
+         run = index_.files.run_from(channel, at))
+      at = run->end;
+    if (erased.count({at, table.end}) > 0)
+      index_.files.remove(storage::tables_of(channel), table);
+  }
+}
+
 void index_builder::fail(failure why) {
   failure_ = std::move(why);
   survey_at_ = std::min(survey_at_, ticks_ + retry_ticks);
@@ -209,6 +260,7 @@ bool index_builder::store(channel_id channel, index_run run) {
   if (space_ == disk_space::full)
     return false;
   forget_removed(channel, run);
+  forget_erased(channel, run);
   if (run.rows.empty())
     return true;
   if (auto done = write(channel, run); !done) {
@@ -281,12 +333,18 @@ result<void> index_builder::erase() {
       subject_sorter{index_, log, channel, start, history_}.forget_removed();
       backlog_.try_emplace(channel, 0);
     }
+    drop_unchecked_tables(channel);
     for (auto range : index_.files.runs(channel)) {
-      if (range.first >= start_of(channel))
-        break;
-      auto run = index_.files.read_run(channel, range.first);
-      if (run && !forget_removed(channel, *run))
+      auto has_erased = has_erased_hashes(channel, range);
+      if (range.first >= start_of(channel) && !has_erased)
         continue;
+      if (has_erased)
+        index_.files.remove(storage::tables_of(channel), range);
+      auto run = index_.files.read_run(channel, range.first);
+      if (run && !forget_removed(channel, *run) && !has_erased)
+        continue;
+      if (run)
+        forget_erased(channel, *run);
       if (!run || run->rows.empty()
           || !index_.files.write(channel, *run, /*is_synced=*/true)) {
         index_.files.remove(channel, range);

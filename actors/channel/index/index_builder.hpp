@@ -45,8 +45,8 @@ public:
   /// @returns whether to call it again before the next tick
   bool fill_gap();
 
-  /// Rewrites all files that have hashes of removed events. Keeps only the
-  /// fingerprints that no `removal_record` covers yet.
+  /// Rewrites all files that have hashes of removed or erased events. Keeps
+  /// only the fingerprints that no `removal_record` covers yet.
   /// @errors `ec::io_error`
   result<void> erase();
 
@@ -71,6 +71,10 @@ private:
   void add(shard_id shard, channel_id channel, event_batch events);
   void close(channel_id channel, bool is_kept);
   storage::index_run take_buffer(channel_id channel);
+  storage::erased_set erased_of(channel_id channel) const;
+  void forget_erased(channel_id channel, storage::index_run& run);
+  bool has_erased_hashes(channel_id channel, storage::offset_range run);
+  void drop_unchecked_tables(channel_id channel);
   void limit_buffers();
   void close_idle_buffers();
   bool store(channel_id channel, storage::index_run run);

@@ -12,7 +12,7 @@ namespace eventd::actors {
 
 /// The range of a channel that its leader has confirmed to one reader, like
 /// Raft's ReadIndex. Committed events never change, so any node's copy may
-/// supply those in this range (decision 61).
+/// supply those in this range, once it knows the same erases (decision 61).
 class read_index {
 public:
   /// After this time, the next page comes from the leader. So a long read sees
@@ -27,6 +27,7 @@ public:
   /// @param status what the leader has answered after the read began
   read_index(const channel_status& status, int64_t now_ms)
     : channel_(status.info), earliest_(status.earliest), end_(status.end),
+      erased_version_(status.erased.version),
       expires_ms_(now_ms + lifetime_ms) {}
 
   log_offset earliest() const { return earliest_; }
@@ -37,7 +38,11 @@ public:
     if (now_ms >= expires_ms_ || request.from < earliest_
         || request.from >= end_)
       return {};
-    return stored_read_request{channel_, request, end_, true};
+    return stored_read_request{.channel = channel_,
+                               .what = request,
+                               .end = end_,
+                               .may_lag = true,
+                               .erased_version = erased_version_};
   }
 
   /// Takes the leader's answer to a read.
@@ -48,6 +53,7 @@ public:
     }
     earliest_ = page->earliest;
     end_ = page->end;
+    erased_version_ = page->erased.version;
     expires_ms_ = now_ms + lifetime_ms;
   }
 
@@ -55,6 +61,7 @@ private:
   channel_info channel_;
   log_offset earliest_;
   log_offset end_;
+  raft_index erased_version_;
   int64_t expires_ms_;
 };
 

@@ -12,6 +12,7 @@
 #include "storage/model/limits.hpp"
 #include "storage/read/channel_reader.hpp"
 #include "storage/rocks/on_disk.hpp"
+#include "storage/rocks/reclaim.hpp"
 #include "storage/state/mend.hpp"
 #include "storage/state/schedule_rows.hpp"
 #include "storage/state/waiting_copy.hpp"
@@ -56,13 +57,22 @@ result<read_result> reader_state::read(const stored_read_request& x) {
   read_result y;
   y.epoch = x.channel.epoch;
   y.end = x.end;
+  auto erased = database->rules().erased(x.channel.shard, x.channel.id);
+  auto what = x.what;
+  y.next = what.from;
+  if (erased.version() < x.erased_version)
+    return y;
+  if (x.may_lag)
+    what.from = std::min(erased.skip(what.from), x.end);
   storage::channel_reader log{*database, x.channel.shard, x.channel.id,
                               channel_label(x.channel), entries.get()};
   auto next = index_reader{index.get(), log, x.channel.id, tail.get()}.read(
-    x.what, x.end, y.batches, applied, x.needs_index);
+    what, x.end, y.batches, applied, x.needs_index);
   if (!next)
     return next.error();
   y.next = *next;
+  erased.remove_from(y.batches);
+  y.erased.offsets = std::move(erased);
   for (const auto& batch : y.batches)
     stats->follower_reads += x.may_lag ? batch.size() : 0;
   return y;

@@ -32,6 +32,8 @@ inline void for_older_node(report_query&, uint32_t) {}
 inline void from_older_node(report_query&) {}
 inline void for_older_node(channel_status&, uint32_t) {}
 inline void from_older_node(channel_status&) {}
+inline void for_older_node(read_result&, uint32_t) {}
+inline void from_older_node(read_result&) {}
 
 /// A failure has one word on the wire: its reason, or else its field. A reason
 /// is in CamelCase, but for a few old ones.

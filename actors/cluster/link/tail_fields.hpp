@@ -44,7 +44,17 @@ void each_field(auto& f, dedup_report& x) {
   f("retries", x.retry_window_ms);
 }
 
+void each_field(auto& f, erased_report& x) {
+  f("count", x.count);
+  f("version", x.version.value);
+}
+
+void each_field(auto& f, read_result& x) {
+  f("erased", x.erased);
+}
+
 void each_field(auto& f, channel_status& x) {
+  f("erased", x.erased);
   f("dedup", x.dedup);
   f("scheduled", x.scheduled);
   f("earliest", x.earliest_ms);
@@ -61,6 +71,7 @@ void each_field(auto& f, subscription_status& x) {
   f("inRow", x.failures_in_row);
   f("status", x.last_status);
   f("oldest", x.oldest);
+  f("erased", x.erased);
 }
 
 void each_field(auto& f, delivery_request& x) {

@@ -11,6 +11,7 @@
 #include "actors/base/budgets/admission.hpp"
 #include "actors/base/protocol/conditions.hpp"
 #include "actors/base/protocol/connections.hpp"
+#include "actors/base/protocol/erase.hpp"
 #include "actors/base/protocol/inquiry.hpp"
 #include "actors/base/protocol/node_interfaces.hpp"
 #include "actors/base/protocol/queues.hpp"
@@ -182,6 +183,15 @@ constexpr auto call_forms = std::to_array<call_form>({
   {{call_target::channel, atom::append_if::value},
    feature::conditions,
    as_text<append_conditions>},
+  {{call_target::channel, atom::erase::value},
+   feature::erased_events,
+   as_text<erase_request>,
+   as_text<erase_answer>},
+  {{call_target::channel, atom::erased::value},
+   feature::erased_events,
+   as_text<kept_events>,
+   as_text<kept_events>},
+  {{call_target::eraser, atom::await::value}, feature::erased_events},
   {{call_target::channel, atom::produce::value},
    feature::engines,
    {},
@@ -238,9 +248,13 @@ void each_payload(caf::message& x, auto& f) {
       f(item);
 }
 
-void each_with_tail(caf::message& x, auto f) {
+/// @param has_tail a read has one only if its channel has erased events
+void each_with_tail(caf::message& x, bool has_tail, auto f) {
   each_payload<subscription_status>(x, f);
   each_payload<channel_status>(x, f);
+  if (const auto* read = payload_if<read_result>(x);
+      read && (has_tail || read->erased.version.value != 0))
+    each_payload<read_result>(x, f);
   each_payload<report_query>(x, f);
   each_payload<delivery_request>(x, f);
   each_payload<delivery_outcome>(x, f);
@@ -290,7 +304,7 @@ std::string to_wire(call_name call, call_part part, caf::message& x,
   if (version < feature::state_parts && payload_if<state_request>(x))
     x.get_mutable_as<state_request>(x.size() - 1).part = state_part::whole;
   std::string tail;
-  each_with_tail(x, [&](auto& payload) {
+  each_with_tail(x, /*has_tail=*/false, [&](auto& payload) {
     if (version >= feature::tails)
       storage::put_string(tail, to_fields(payload));
     else
@@ -315,7 +329,7 @@ result<void> from_wire(call_name call, call_part part, caf::message& x,
     x = caf::message::concat(caf::make_message(uint64_t{0}), x);
   storage::byte_reader in{tail};
   auto is_good = true;
-  each_with_tail(x, [&](auto& payload) {
+  each_with_tail(x, !tail.empty(), [&](auto& payload) {
     if (tail.empty())
       from_older_node(payload);
     else

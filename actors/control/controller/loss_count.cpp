@@ -161,7 +161,7 @@ private:
       auto status = co_await ask_log<channel_status>(log, atom::status_v);
       if (!status)
         co_return {};
-      events += status->end - status->earliest;
+      events += status->end - status->earliest - status->erased.count;
     }
     if (auto logs = partitions_of(*out.object);
         !logs.empty()

@@ -154,6 +154,7 @@ spawned_child supervisor_state::spawn(subscription_child& x) {
   wiring.wall_ms = wiring_.wall_ms;
   wiring.compute = wiring_.compute;
   wiring.teams = teams_;
+  wiring.is_paused = wiring_.pauses_deliveries;
   x.actor = self_->spawn(subscription, std::move(wiring), x.spec);
   return {caf::actor_cast<caf::actor>(x.actor),
           "subscription " + label_of(x.spec), call_target::subscription,

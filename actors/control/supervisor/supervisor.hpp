@@ -63,6 +63,7 @@ struct supervisor_wiring {
   std::function<bool(size_t, size_t, std::function<void()>)> compute;
   storage::index_ptr index; ///< That of the readers; may be null.
   member_versions members;
+  bool pauses_deliveries = false;
 };
 
 /// The parent of all CHANNELs and SUBSCRIPTIONs, which keeps their reports.

@@ -174,14 +174,22 @@ void message_line::sort(const event_batch& events, size_t index,
   add_ready(offset, offset < measured_ ? events[index].data().size() : 0);
 }
 
-void message_line::load_ready(const std::vector<event_batch>& batches) {
+void message_line::load_ready(uint64_t from,
+                              const std::vector<event_batch>& batches,
+                              uint64_t next) {
   if (memory_ >= cached_bodies_bytes)
     evict_bodies();
   sorts_next_ = !sorts_next_;
-  auto from = batches.empty() ? 0 : batches.front().first_offset.value;
   auto unlisted = first_unlisted();
   auto reader = levels_ ? levels_->reader_at(from) : uint8_t{0};
-  for (const auto& batch : batches)
+  auto hole = from;
+  auto skip_hole = [&](uint64_t end) {
+    if (levels_ && hole < std::min(end, end_))
+      levels_->skip(hole, std::min(end, end_));
+  };
+  for (const auto& batch : batches) {
+    skip_hole(batch.first_offset.value);
+    hole = batch.end_offset().value;
     for (size_t i = 0; i < batch.size(); ++i) {
       auto offset = batch.first_offset.value + i;
       if (offset >= unlisted)
@@ -195,6 +203,8 @@ void message_line::load_ready(const std::vector<event_batch>& batches) {
       else
         measure(offset, batch[i]);
     }
+  }
+  skip_hole(next);
 }
 
 void message_line::evict_bodies() {

@@ -111,8 +111,11 @@ public:
   /// Finds the level of a new message.
   void sort(const event_batch& event) { sort(event, 0, {}); }
 
-  /// Takes what the ready messages need of a read.
-  void load_ready(const std::vector<event_batch>& batches);
+  /// Takes what the ready messages need of a read from `from` up to `next`.
+  void load_ready(uint64_t from, const std::vector<event_batch>& batches,
+                  uint64_t next);
+
+  const std::map<uint64_t, body>& bodies() const { return bodies_; }
 
   /// Forgets all bodies that the log has too. The first ready message and the
   /// oldest one keep their time, size and expiration.

@@ -218,6 +218,18 @@ bool priority_levels::sort(const event_batch& events, size_t index,
   return is_found && !claimed;
 }
 
+void priority_levels::skip(uint64_t first, uint64_t end) {
+  claims_.erase(claims_.lower_bound(first), claims_.lower_bound(end));
+  if (first <= sorted_end_ && sorted_end_ < end)
+    sorted_end_ = end;
+  for (auto& [number, x] : levels_)
+    if (!x.tail.empty() && first <= x.tail.first && x.tail.first < end) {
+      x.tail.first = end;
+      x.tail = x.tail.empty() ? span{} : x.tail;
+    }
+  drop_old_holes();
+}
+
 void priority_levels::drop_old_holes() {
   while (!holes_.empty()) {
     auto [end, first] = *holes_.ranges().begin();

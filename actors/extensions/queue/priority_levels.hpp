@@ -94,6 +94,10 @@ public:
   bool sort(const event_batch& events, size_t index,
             std::optional<uint8_t> reader);
 
+  /// Passes a hole in the log. The count of a tail stays too high until that
+  /// has been read to its end, because the priority is erased too.
+  void skip(uint64_t first, uint64_t end);
+
   // -- single messages --------------------------------------------------------
 
   /// Takes a message that may be unlisted, as a receiver does after a failover.

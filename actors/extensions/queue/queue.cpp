@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/extensions/queue/intake.hpp"
+#include "actors/extensions/queue/queue_eraser.hpp"
 #include "actors/extensions/queue/queue_peek.hpp"
 #include "actors/extensions/queue/seal.hpp"
 #include "actors/extensions/queue/spill_keeper.hpp"
@@ -112,6 +113,7 @@ private:
   void begin(const channel_status& log, std::optional<cursor> stored) override {
     auto at = stored.value_or(cursor{});
     core_.restore(at, log.earliest.value, log.end.value, spilled_.all());
+    core_.erase(log.erased.offsets);
     meter_ = traffic_meter{now_ms(), log.end.value};
     spilled_.watch();
     unused_ = unused_timer::decode(at.unused);
@@ -210,6 +212,9 @@ private:
     case queue_verb::release:
     case queue_verb::offer:
       return serve_operator(x, number);
+    case queue_verb::erase:
+      return std::make_shared<queue_eraser>(*this, core_, spilled_, number)
+        ->start(x.selection);
     case queue_verb::purge:
       // Open deliveries are not purged, but they are not known yet.
       if (is_in_grace_)
@@ -585,24 +590,25 @@ private:
     if (auto own = spilled_.all().find(*from); own != spilled_.all().end()) {
       read_result read;
       read.batches = {own->second};
-      return after(0,
-                   [this, read, permit = std::exchange(read_permit_, nullptr)] {
-                     load(read, permit);
-                   });
+      read.next = own->second.end_offset();
+      return after(0, [this, read, at = *from,
+                       permit = std::exchange(read_permit_, nullptr)] {
+        load(at, read, permit);
+      });
     }
     // An idle queue needs only its head. Damage may lie behind the head.
     auto wants_one = read_problem_ || (leases_.empty() && !will_evict_);
     ask<read_result>(
       log_,
-      [this, permit = std::exchange(read_permit_, nullptr)](const auto& x) {
-        load(x, permit);
-      },
+      [this, at = *from, permit = std::exchange(read_permit_, nullptr)](
+        const auto& x) { load(at, x, permit); },
       atom::read_v,
       read_request{log_offset{*from}, wants_one ? 1 : read_events_,
                    limits::read_ahead_bytes_max});
   }
 
-  void load(const result<read_result>& read, const permit_ptr& permit) {
+  void load(uint64_t from, const result<read_result>& read,
+            const permit_ptr& permit) {
     if (!read) {
       auto wait_ms = read_problem_ ? queue_retry_ms : 0;
       read_problem_ = read.error();
@@ -619,7 +625,7 @@ private:
     permit->resize(read_bytes_);
     last_read_ = permit;
     read_events_ = std::min(2 * read_events_, limits::read_ahead_events_max);
-    core_.load(read->batches);
+    core_.load(from, *read);
     evict_later();
   }
 

@@ -134,11 +134,17 @@ std::optional<uint64_t> queue_core::missing_body(bool delivers,
   return rules_.bytes_max ? line_.unmeasured() : std::nullopt;
 }
 
-void queue_core::load(const std::vector<event_batch>& batches) {
+void queue_core::load(uint64_t from, const read_result& read) {
+  const auto& batches = read.batches;
+  auto hole = from;
+  for (const auto& batch : batches)
+    erase(std::exchange(hole, batch.end_offset().value),
+          batch.first_offset.value);
+  erase(hole, read.next.value);
   // The cursor can store a claimed message only once its level is known.
   if (const auto* levels = line_.levels(); levels && levels->first_claim())
     has_changed_ = true;
-  line_.load_ready(batches);
+  line_.load_ready(from, batches, read.next.value);
   if (dying_.empty() && undated_.empty())
     return;
   for (const auto& batch : batches)
@@ -179,6 +185,54 @@ void queue_core::purge() {
                 [&](const auto& x) { return line_.is_ready(x.first); });
   line_.purge();
   has_changed_ = true;
+}
+
+uint64_t queue_core::erase(uint64_t first, uint64_t end) {
+  uint64_t open = 0;
+  for (auto at = first < end ? line_.unfinished().first(first) : std::nullopt;
+       at && *at < end; at = line_.unfinished().first(*at + 1)) {
+    if (paused_.all().contains(*at))
+      resume(*at);
+    if (dying_.contains(*at)) {
+      finish_dead(*at);
+      continue;
+    }
+    if (line_.ready().contains(*at))
+      line_.take(*at);
+    else if (erase_open(*at))
+      ++open;
+    finish(*at);
+  }
+  return open;
+}
+
+/// A later ack of the message is ignored, as after a failover.
+bool queue_core::erase_open(uint64_t offset) {
+  for (auto& [id, each] : receivers_)
+    if (each.held.erase(offset) > 0) {
+      std::erase_if(each.outbox,
+                    [offset](const auto& x) { return x.offset == offset; });
+      undated_.erase(offset);
+      check_credit(id);
+      return true;
+    }
+  return false;
+}
+
+uint64_t queue_core::erase(const storage::erased_set& erased) {
+  uint64_t open = 0;
+  log_offset oldest{line_.oldest().value_or(line_.end())};
+  for (auto [first, end] : erased.ranges({oldest, log_offset{line_.end()}})) {
+    auto ready = line_.ready().ranges().upper_bound(first.value);
+    auto is_all_ready = ready != line_.ready().ranges().end()
+                        && ready->first <= first.value
+                        && end.value <= ready->end;
+    if (!is_all_ready
+        || line_.unfinished().ranges().size() < limits::erased_gaps_max)
+      open += erase(first.value, end.value);
+  }
+  line_.evict_bodies();
+  return open;
 }
 
 void queue_core::finish(uint64_t offset) {

@@ -25,6 +25,9 @@ inline constexpr uint64_t queue_open_max = 131'072;
 /// refused.
 inline constexpr size_t queue_receivers_max = 16'384;
 
+/// The gaps that erased messages may leave in the cursor of a queue at once.
+inline constexpr size_t erased_gaps_max = 16'384;
+
 /// One batch to or from a queue ends when it has reached one of these.
 inline constexpr size_t queue_batch_max = 512;
 inline constexpr size_t queue_batch_bytes = size_t{256} << 10;
@@ -93,7 +96,17 @@ public:
   /// @param sends_dead whether `take_dead` will
   std::optional<uint64_t> missing(bool delivers = true,
                                   bool sends_dead = true) const;
-  void load(const std::vector<event_batch>& batches);
+  /// Takes a read that began at `from`. Its holes are erased messages.
+  void load(uint64_t from, const read_result& read);
+
+  /// Removes the messages in a range, whatever their state. It leaves out those
+  /// that no priority lists yet.
+  /// @returns how many of them receivers had
+  uint64_t erase(uint64_t first, uint64_t end);
+
+  /// The same for all erased messages. Beyond `limits::erased_gaps_max`, it
+  /// leaves the ready ones until a read meets them.
+  uint64_t erase(const storage::erased_set& erased);
 
   /// Removes the ready messages, and the held dead letters.
   void purge();
@@ -214,6 +227,7 @@ private:
   bool is_too_long(uint64_t more, uint64_t more_bytes) const;
   void kill(uint64_t offset, death_reason why,
             std::optional<uint64_t> bytes = {});
+  bool erase_open(uint64_t offset);
   void finish_dead(uint64_t offset);
   void finish(uint64_t offset);
 

@@ -35,7 +35,8 @@ void queue_peek::read(uint64_t from, uint32_t count,
   ++reads_;
   queue_.ask<read_result>(
     queue_.log_,
-    [self = shared_from_this(), then](result<read_result> x) {
+    [self = shared_from_this(), from, then](result<read_result> x) {
+      self->last_from_ = from;
       self->last_read_ = std::move(x);
       std::invoke(then, *self);
     },
@@ -47,7 +48,7 @@ void queue_peek::select() {
   if (!last_read_)
     return queue_.answer(ticket_, last_read_.error());
   if (reads_ > 0)
-    core_.load(last_read_->batches);
+    core_.load(last_from_, *last_read_);
   std::optional<uint64_t> unread;
   wanted_ = inspector_.select(request_.peek, unread);
   if (unread && reads_ < peek_searches_max)
@@ -78,7 +79,9 @@ void queue_peek::collect() {
   for (; next_ < wanted_.size() && bytes_ < limits::peek_bytes;
        ++next_, reads_ = 0) {
     auto offset = wanted_[next_];
-    if (core_.state_of(offset) == message_state::done)
+    if (core_.state_of(offset) == message_state::done
+        || (last_read_
+            && last_read_->erased.offsets.contains(log_offset{offset})))
       continue;
     if (auto event = find(offset)) {
       bytes_ += event->records().size();

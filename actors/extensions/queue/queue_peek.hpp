@@ -38,6 +38,7 @@ private:
   std::vector<uint64_t> wanted_;
   size_t next_ = 0; ///< An index into `wanted_`.
   result<read_result> last_read_ = read_result{};
+  uint64_t last_from_ = 0;
   uint64_t reads_ = 0; ///< For `select`, or for the next message.
   std::vector<event_batch> found_;
   uint64_t bytes_ = 0;

@@ -50,6 +50,15 @@ public:
                                                           : std::nullopt;
   }
 
+  /// Drops the finished messages from the row at once, because some are erased.
+  void flush(const std::function<void(const result<void>&)>& then) {
+    if (all().empty() && next_.all().empty() && is_durable_)
+      return then({});
+    drop_finished();
+    written_.keep_only(line_.unfinished());
+    queue_.store_row(row_name(), next_.encode(), true, then);
+  }
+
   /// Call it when messages have been finished.
   void watch() {
     if (is_in_round_ || !queue_.has_log())
@@ -125,8 +134,11 @@ private:
     if (counted_bytes_ > 0)
       room
         = std::min(room, left(limits::queue_spilled_bytes_max, counted_bytes_));
-    if (found && !found->batches.empty()
-        && next_.add(found->batches.front(), room)) {
+    if (!line_.unfinished().contains(plan_.front())) {
+      plan_.erase(plan_.begin());
+    } else if (found && !found->batches.empty()
+               && found->batches.front().first_offset.value == plan_.front()
+               && next_.add(found->batches.front(), room)) {
       has_changed_ = true;
       count_bytes();
       plan_.erase(plan_.begin());

@@ -33,6 +33,7 @@ public:
 protected:
   friend class spill_keeper;
   friend class queue_peek;
+  friend class queue_eraser;
 
   /// Stands for a request that is not answered yet. 0 stands for none.
   using ticket = uint64_t;

@@ -12,6 +12,7 @@
 
 #include "storage/codec/key.hpp"
 #include "storage/rocks/on_disk.hpp"
+#include "storage/rocks/reclaim.hpp"
 #include "storage/state/mend.hpp"
 #include "storage/state/scrub.hpp"
 #include "storage/state/shard_state.hpp"
@@ -279,6 +280,11 @@ void mender_state::take(const key& k, uint64_t node, log_chunk& part) {
   storage::copied_entries given{
     part.next, std::move(part.indexes), std::move(part.records),
     std::move(part.idx_keys), std::move(part.idx_values)};
+  // The other node may not have blanked its erased events yet.
+  for (auto& record : given.records)
+    if (auto blanked = wiring_.database->rules().blanked(x.place.shard,
+                                                         x.place.index, record))
+      record = std::move(*blanked);
   auto rows = storage::rows_of_mended(x.place, x.term, given);
   if (!rows)
     return refused(k, node, rows.error());

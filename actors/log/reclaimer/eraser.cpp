@@ -61,6 +61,12 @@ result<bool> eraser_state::status(uint64_t ticket) const {
   return ticket <= completed_;
 }
 
+caf::result<raft_index> eraser_state::await(shard_id shard, raft_index entry) {
+  if (shard.value >= wiring_.shards.size())
+    return to_caf(failure{ec::invalid_request, "there is no such shard"});
+  return self_->delegate(wiring_.shards[shard.value], atom::await_v, entry);
+}
+
 void eraser_state::check_time() {
   auto now_ms = wiring_.wall_ms();
   auto due_ms = wiring_.times.due_ms(wiring_.last_ms);
@@ -219,6 +225,9 @@ eraser_actor::behavior_type eraser(eraser_state::pointer self,
     [self](atom::erase) { return self->state.request(); },
     [self](atom::status, uint64_t ticket) {
       return to_caf(self->state.status(ticket));
+    },
+    [self](atom::await, shard_id shard, raft_index entry) {
+      return self->state.await(shard, entry);
     },
   };
 }

@@ -157,8 +157,10 @@ public:
     drop_hidden(next, below);
     state_ = std::move(next);
     measure_channels();
-    for (const auto& [id, row] : state_.channels())
+    for (const auto& [id, row] : state_.channels()) {
       wiring_.rules->set_channel_start(shard_, id, row.start);
+      wiring_.rules->set_erased(shard_, id, row.erased);
+    }
     wiring_.rules->set_raft_start(shard_, driver_.start().index);
     if (wiring_.index)
       wiring_.index->note_replaced(shard_);
@@ -267,6 +269,13 @@ private:
            && removal_record::decode(record).end < row.start;
   }
 
+  /// READERs and compactions learn it at once. The entry is durable, so a crash
+  /// cannot take it back.
+  void publish_erased(channel_id id) {
+    if (const auto* row = state_.channel(id))
+      wiring_.rules->set_erased(shard_, id, row->erased);
+  }
+
   void note_command(raft_index index, std::string_view payload) {
     auto command = storage::decode_command(payload);
     if (!command)
@@ -277,10 +286,13 @@ private:
         meter(*row);
         if (wiring_.index && has_unrecorded_events(*row))
           wiring_.index->feed.note_unrecorded(row->id);
-        held_.after_write(
-          [rules = wiring_.rules, shard = shard_, id = row->id,
-           start = row->start] { rules->set_channel_start(shard, id, start); });
+        held_.after_write([this, id = row->id, start = row->start] {
+          wiring_.rules->set_channel_start(shard_, id, start);
+          publish_erased(id);
+        });
       }
+    } else if (auto* erase = std::get_if<storage::erase_events>(&*command)) {
+      publish_erased(erase->id);
     } else if (auto* open = std::get_if<storage::open_channel>(&*command)) {
       if (auto* row = state_.channel(open->id))
         wiring_.rules->set_channel_start(shard_, open->id, row->start);

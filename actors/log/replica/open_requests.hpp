@@ -75,6 +75,10 @@ public:
           = state.channel(storage::fingerprint_log_of(request.channel));
         answer.has_fingerprint_log
           = blocks != nullptr && storage::is_fingerprint_log(blocks->name);
+        answer.erased = row->erased;
+        if (!request.is_for_schedule)
+          answer.erased_keys
+            = state.cursor_of(storage::erased_keys_row(request.channel));
         answer.scheduled = row->scheduled;
         answer.shard_scheduled_bytes = state.scheduled_bytes();
         if (request.is_for_schedule)

@@ -245,6 +245,9 @@ void add_actions(CLI::App& app, command_line& x) {
     .add_flag("--restore-only", x.restore_only,
               "Exit after --restore instead of serving; only a flag")
     ->needs("--restore");
+  app.add_flag("--pause-deliveries", x.settings.pauses_deliveries,
+               "Pause all Subscriptions and Triggers on this node, such as "
+               "after a restore; only a flag");
   app
     .add_option("--prepare-downgrade", x.downgrade,
                 "Let this older version open --data-dir if it can read all of "
@@ -274,7 +277,8 @@ void group_options(CLI::App& app) {
     {"Cluster",
      "--node-id --cluster- --peers --election- --heartbeat- --raft-"},
     {"Storage and recovery",
-     "--shards --compression --reclaim- --restore --salvage --prepare-"},
+     "--shards --compression --reclaim- --restore --salvage --prepare- "
+     "--pause-"},
     {"RabbitMQ clients", "--amqp-"},
     {"Engines", "--kafka- --nats- --pubsub-"},
     {"Sources and Services", "--service --program- --file- --kubeconfig "

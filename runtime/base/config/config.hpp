@@ -41,6 +41,7 @@ struct config {
   std::optional<uint32_t> shards;  ///< Fixed when the data is made.
   std::string compression = "lz4"; ///< lz4 none
   reclaim_config reclaim;
+  bool pauses_deliveries = false;
   gateway_limits bounds;
   web_config web;
   trusted_proxies balancers;

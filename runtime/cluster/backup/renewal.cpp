@@ -48,7 +48,8 @@ using cursor_table = std::map<std::string, storage::put_cursors::row>;
 bool goes_with_events(std::string_view row) {
   return row.starts_with("position/") || row.starts_with("clock/")
          || row.starts_with("partition ")
-         || row.starts_with(storage::removal_record::row_prefix);
+         || row.starts_with(storage::removal_record::row_prefix)
+         || row.starts_with(storage::erased_keys_prefix);
 }
 
 class renewal {

@@ -39,6 +39,24 @@ public:
     co_return answer.report();
   }
 
+  bool has_log(const actors::stored_object& queue) const override {
+    auto target = find(queue);
+    return !target || target->node() == 0;
+  }
+
+  task<result<actors::erase_tally>>
+  erase_in(bus& on, actors::object_ptr queue,
+           actors::erase_selection selection) const override {
+    actors::queue_request request{find(*queue), actors::queue_verb::erase};
+    if (!request.to)
+      co_return failure{ec::not_ready, "the queue is not running"};
+    request.selection
+      = std::make_shared<const actors::erase_selection>(std::move(selection));
+    auto answer = EVENTD_CO_TRY(
+      co_await on.asks().ask(hub_->forwarder, actors::atom::call_v, request));
+    co_return answer.erased ? *answer.erased : actors::erase_tally{};
+  }
+
   task<result<std::vector<traced_queue>>>
   queues_of(bus& on, const found_event& at) const override {
     return runtime::queues_of(on, at);
@@ -51,6 +69,13 @@ public:
   }
 
 private:
+  actors::target_ptr find(const actors::stored_object& queue) const {
+    auto document = actors::parse_document(queue.document());
+    auto spec = document ? actors::read_queue(*document) : document.error();
+    return spec ? hub_->routes.queue(queue.namespace_name(), spec->name)
+                : nullptr;
+  }
+
   std::shared_ptr<actors::queue_hub> hub_;
 };
 

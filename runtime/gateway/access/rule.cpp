@@ -84,6 +84,10 @@ std::map<std::string, rule_list> make_built_in_roles() {
     made["edit"].push_back(made["admin"].back());
     if (kind != &actors::secret_kind)
       made["view"].push_back(rule_for(*kind, read));
+    if (kind->role == actors::kind_role::log)
+      made["admin"].push_back({{"create"},
+                               {std::string{kind->group}},
+                               {std::string{kind->plural} + "/erase"}});
   }
   return made;
 }

@@ -192,7 +192,7 @@ public:
   /// Sends any request to the CHANNEL, on whichever node it runs.
   /// @errors what it answers; `ec::not_found`; `ec::not_leader` or
   ///   `ec::unreachable` if it was not found in time
-  template <class T, class... Ts>
+  template <class T, class Role = actors::channel_actor, class... Ts>
   task<result<T>> ask_channel(std::string channel, Ts... args) {
     co_return co_await find_owner<T>([&]() -> task<result<T>> {
       auto route = co_await look_up(channel);
@@ -200,7 +200,8 @@ public:
         failure why = route.error();
         co_return why;
       }
-      co_return co_await bridge_.ask(route->channel, args...);
+      co_return co_await bridge_.ask(caf::actor_cast<Role>(route->channel),
+                                     args...);
     });
   }
 

@@ -30,7 +30,7 @@ constexpr uint64_t catch_up_bytes = uint64_t{64} << 10;
 channel_follower::channel_follower(bus& on, std::string channel,
                                    actors::event_filter filter,
                                    std::optional<uint64_t> credit)
-  : bus_(on), at_{std::move(channel), {}, {}},
+  : bus_(on), at_{std::move(channel), {}, {}}, takes_all_(filter.takes_all()),
     lookup_(actors::lookup_of(filter)), filter_(std::move(filter)),
     credit_(credit.value_or(endless_credit)), wake_(on.context()) {}
 
@@ -166,6 +166,13 @@ bool channel_follower::find_memory(downstream& to, const event_view& event) {
   return false;
 }
 
+/// Without a filter or an engine, only an erase leaves a hole.
+void channel_follower::skip_to(log_offset next) {
+  if (takes_all_ && !at_.partition)
+    account_.erased += next - at_.next;
+  at_.next = next;
+}
+
 /// Sends the events from `at_` on. Returns false if it lacks credit, space in
 /// the send buffer, memory or the filter's verdict.
 bool channel_follower::send(downstream& to, feed_page& page) {
@@ -177,7 +184,7 @@ bool channel_follower::send(downstream& to, feed_page& page) {
       continue;
     if (credit_ == 0 || !to.has_room())
       return false;
-    at_.next = page.offset(i);
+    skip_to(page.offset(i));
     auto verdict = filter_.verdict(page.event(i), at_.next);
     if (!verdict) {
       lacks_verdict_ = true;
@@ -188,7 +195,7 @@ bool channel_follower::send(downstream& to, feed_page& page) {
       return false;
     if (*verdict == actors::filter_verdict::error)
       account_.count_error(filter_, page.event(i), at_.next);
-    has_skipped_ = !matches || account_.filter_errors > 0;
+    has_skipped_ = !matches || account_.filter_errors + account_.erased > 0;
     if (matches) {
       --credit_;
       on_event(page, i);
@@ -196,7 +203,7 @@ bool channel_follower::send(downstream& to, feed_page& page) {
     at_.next = at_.next + 1;
   }
   if (auto end = std::min(page.next(), stop_); at_.next < end && !has_ended_) {
-    at_.next = end;
+    skip_to(end);
     has_skipped_ = true;
   }
   if (has_skipped_ && !has_ended_ && bus_.now_s() >= told_s_) {

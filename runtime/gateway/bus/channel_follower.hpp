@@ -74,6 +74,7 @@ private:
   bool goes_on(const downstream& to) const;
   bool take(downstream& to, feed_page& page);
   bool send(downstream& to, feed_page& page);
+  void skip_to(log_offset next);
   bool find_memory(downstream& to, const event_view& event);
   task<result<void>> catch_up(downstream& to);
   task<> send_rest(downstream& to, feed_page& page);
@@ -82,6 +83,7 @@ private:
   bus& bus_;
   feed_place at_;
   log_offset stop_{~uint64_t{0}};
+  const bool takes_all_;
   std::shared_ptr<const actors::event_lookup> lookup_;
   /// The last known end of the log. A follower that is far behind it uses the
   /// lookup index instead of the shared feed.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/base/protocol/erase.hpp"
 #include "actors/base/protocol/partition.hpp"
 #include "actors/channel/event_hasher.hpp"
 #include "actors/channel/lineage.hpp"
@@ -48,60 +49,11 @@ private:
   uint64_t size_max_ = uint64_t{1} << 48;
 };
 
-using lookup_ptr = std::shared_ptr<const actors::event_lookup>;
-
-using event_visitor = std::function<void(const event_batch&, size_t)>;
-
 /// Copies the event, so that it does not keep its log entry in memory.
 found_event keep_found(const found_log& in, const event_batch& batch,
                        size_t i) {
   return {std::string{actors::whole_name(in.key)}, in.partition,
           in.status.info.epoch, batch.slice(i, i + 1).copy()};
-}
-
-/// Calls `visit` for the events from `from` up to `end` that still exist, or at
-/// least for those that `lookup` selects.
-/// If `visit` evaluates a costly `filter`, it runs on another thread.
-task<result<void>> visit_events(const event_search& search, const found_log& in,
-                                log_offset from, log_offset end,
-                                const event_visitor& visit,
-                                lookup_ptr lookup = nullptr,
-                                const actors::event_filter* filter = nullptr,
-                                const bool* is_enough = nullptr) {
-  while (from < end && !(is_enough && *is_enough)) {
-    if (search.is_over())
-      co_return failure{ec::timeout, "the search has taken too long"};
-    actors::read_request request{from,
-                                 static_cast<uint32_t>(std::min<uint64_t>(
-                                   end - from, limits::read_events_max)),
-                                 limits::read_bytes_max,
-                                 nullptr,
-                                 lookup,
-                                 end};
-    auto read = co_await search.on.read(in.key, request, in.index);
-    if (!read && read.error() == ec::offset_trimmed
-        && read.error().offset > from.value) {
-      from = log_offset{read.error().offset.value_or(0)};
-      continue;
-    }
-    if (!read)
-      co_return read.error();
-    if (read->epoch != in.status.info.epoch)
-      co_return failure{ec::conflict, "the channel was replaced meanwhile"};
-    std::function<void()> work = [&] {
-      for (const auto& batch : read->batches)
-        for (size_t i = 0; i < batch.size() && batch.first_offset + i < end;
-             ++i)
-          visit(batch, i);
-    };
-    auto steps
-      = filter ? actors::filter_job{*filter, read->batches, from}.steps() : 0;
-    co_await search.on.compute(steps, work);
-    if (search.on_searched && read->next > from)
-      co_await search.on_searched(std::min(read->next, end) - from);
-    from = read->next;
-  }
-  co_return result<void>{};
 }
 
 log_offset search_end(const found_log& in, log_offset from) {
@@ -127,6 +79,48 @@ logs_to_search(bus& on, const std::string& channel,
   co_return all;
 }
 
+task<result<void>> event_search::each(const found_log& in, log_offset from,
+                                      log_offset end,
+                                      const event_visitor& visit,
+                                      lookup_ptr lookup,
+                                      const actors::event_filter* filter,
+                                      const bool* is_enough) const {
+  while (from < end && !(is_enough && *is_enough)) {
+    if (is_over())
+      co_return failure{ec::timeout, "the search has taken too long"};
+    actors::read_request request{from,
+                                 static_cast<uint32_t>(std::min<uint64_t>(
+                                   end - from, limits::read_events_max)),
+                                 limits::read_bytes_max,
+                                 nullptr,
+                                 lookup,
+                                 end};
+    auto read = co_await on.read(in.key, request, in.index);
+    if (!read && read.error() == ec::offset_trimmed
+        && read.error().offset > from.value) {
+      from = log_offset{read.error().offset.value_or(0)};
+      continue;
+    }
+    if (!read)
+      co_return read.error();
+    if (read->epoch != in.status.info.epoch)
+      co_return failure{ec::conflict, "the channel was replaced meanwhile"};
+    std::function<void()> work = [&] {
+      for (const auto& batch : read->batches)
+        for (size_t i = 0; i < batch.size() && batch.first_offset + i < end;
+             ++i)
+          visit(batch, i);
+    };
+    auto steps
+      = filter ? actors::filter_job{*filter, read->batches, from}.steps() : 0;
+    co_await on.compute(steps, work);
+    if (on_searched && read->next > from)
+      co_await on_searched(std::min(read->next, end) - from);
+    from = read->next;
+  }
+  co_return result<void>{};
+}
+
 task<result<found_event>>
 event_search::at(std::string channel, uint64_t offset,
                  std::optional<uint32_t> partition) const {
@@ -135,14 +129,16 @@ event_search::at(std::string channel, uint64_t offset,
   std::optional<found_event> found;
   event_visitor keep
     = [&](const event_batch& x, size_t i) { found = keep_found(log, x, i); };
-  EVENTD_CO_TRY(co_await visit_events(
-    *this, log, first, std::min(first + 1, log.status.end), keep));
+  EVENTD_CO_TRY(
+    co_await each(log, first, std::min(first + 1, log.status.end), keep));
   if (found)
     co_return std::move(*found);
   co_return failure{
     ec::not_found,
     channel + " has no event at offset " + std::to_string(offset)
-      + (first < log.status.earliest ? ": retention has removed it" : "")};
+      + (first < log.status.earliest ? ": retention has removed it"
+         : first < log.status.end && !log.partition ? ": it was erased"
+                                                    : "")};
 }
 
 task<result<found_event>>
@@ -162,7 +158,7 @@ event_search::by_id(std::string channel, std::string id, std::string source,
             event.id() == id && (source.empty() || event.source() == source))
           found = keep_found(log, batch, i);
       };
-      auto ok = co_await visit_events(*this, log, from, end, look, lookup);
+      auto ok = co_await each(log, from, end, look, lookup);
       if (found)
         co_return std::move(*found);
       if (!ok)
@@ -187,7 +183,13 @@ task<result<matching_events>>
 event_search::last_matching(const found_log& in, log_offset from,
                             log_offset end, const actors::event_filter* filter,
                             uint64_t most) const {
-  // Only the log of an engine can have holes.
+  if (!filter && in.status.erased.count > 0) {
+    actors::kept_events among{from, end, most};
+    auto question = on.ask_channel<actors::kept_events, actors::erasing_actor>(
+      in.key, actors::atom::erased_v, among);
+    auto kept = EVENTD_CO_TRY(co_await std::move(question));
+    co_return matching_events{kept.count, kept.first};
+  }
   if (auto count = std::min(most, end - from); !filter && !in.partition)
     co_return matching_events{count, log_offset{end.value - count}};
   matching_events found{0, end};
@@ -212,8 +214,8 @@ event_search::last_matching(const found_log& in, log_offset from,
           = "offset " + std::to_string(errors.back().value) + ": " + why;
       }
     };
-    EVENTD_CO_TRY(co_await visit_events(*this, in, begin, end, look, lookup,
-                                        filter, &is_too_dense));
+    EVENTD_CO_TRY(
+      co_await each(in, begin, end, look, lookup, filter, &is_too_dense));
     steps.note(visited);
     if (is_too_dense)
       continue;
@@ -265,9 +267,8 @@ task<caused_events> event_search::caused_by(std::string channel,
       else
         effects.doubt = "the event has caused too many others";
     };
-    auto ok
-      = co_await visit_events(*this, log, *from, end, look,
-                              actors::lookup_of(storage::column::cause, start));
+    auto ok = co_await each(log, *from, end, look,
+                            actors::lookup_of(storage::column::cause, start));
     if (!ok) {
       effects.doubt = ok.error().detail;
       break;
@@ -313,8 +314,7 @@ task<caused_events> event_search::copy_of(std::string channel,
   for (auto [at, step] = std::pair{*from, first_step_events};
        at < end && copies.found.empty();
        at = at + step, step = std::min(2 * step, step_events_max)) {
-    auto ok = co_await visit_events(*this, *log, at, std::min(at + step, end),
-                                    look, lookup);
+    auto ok = co_await each(*log, at, std::min(at + step, end), look, lookup);
     if (!ok && copies.found.empty())
       co_return caused_events{{}, ok.error().detail};
   }

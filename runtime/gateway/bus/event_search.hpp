@@ -39,12 +39,25 @@ task<result<std::vector<found_log>>>
 logs_to_search(bus& on, const std::string& channel,
                std::optional<uint32_t> partition);
 
+using lookup_ptr = std::shared_ptr<const actors::event_lookup>;
+using event_visitor = std::function<void(const event_batch&, size_t)>;
+
 struct event_search {
   bus& on;
   /// Once it returns true, a search fails with `ec::timeout`.
   std::function<bool()> is_over;
   /// If set, it is called with the number of offsets that each read searched.
   std::function<task<>(uint64_t)> on_searched = {};
+
+  /// Calls `visit` for the events from `from` up to `end` that still exist, or
+  /// at least for those that `lookup` selects. If `visit` evaluates a costly
+  /// `filter`, it runs on another thread.
+  /// @param is_enough once it is true, no further read begins
+  task<result<void>> each(const found_log& in, log_offset from, log_offset end,
+                          const event_visitor& visit,
+                          lookup_ptr lookup = nullptr,
+                          const actors::event_filter* filter = nullptr,
+                          const bool* is_enough = nullptr) const;
 
   /// @errors `ec::not_found`; those of `bus::find_log` and `bus::read`
   task<result<found_event>> at(std::string channel, uint64_t offset,

@@ -270,6 +270,16 @@ task<result<schedule_answer>> list_scheduled(bus& on, std::string channel,
                       {schedule_verb::list, {}, from, limit});
 }
 
+task<result<schedule_answer>> erase_scheduled(bus& on, std::string channel,
+                                              due_key from,
+                                              std::vector<due_key> keys) {
+  return ask_schedule(on, std::move(channel),
+                      {.verb = schedule_verb::erase,
+                       .from = from,
+                       .limit = UINT32_MAX,
+                       .keys = std::move(keys)});
+}
+
 task<result<std::optional<listed_event>>>
 find_scheduled(bus& on, std::string channel, std::string source, std::string id,
                std::function<bool()> is_over) {

@@ -32,6 +32,11 @@ task<result<actors::append_result>> publish_later(bus& on, std::string channel,
 task<result<actors::schedule_answer>>
 list_scheduled(bus& on, std::string channel, due_key from, uint64_t limit);
 
+/// Sends a `schedule_verb::erase`.
+task<result<actors::schedule_answer>>
+erase_scheduled(bus& on, std::string channel, due_key from,
+                std::vector<due_key> keys);
+
 /// Returns the event with this id if it is pending. Without a `source`, it has
 /// to read the list, and gives up when `is_over` returns true.
 /// @errors `ec::not_found` if the event was cancelled lately

@@ -44,7 +44,7 @@ struct queue_fate {
 };
 
 /// All that the gateway knows of queues: their statistics, and their part of a
-/// trace. runtime/extensions/queues implements it. Threads: any.
+/// trace or an erase. runtime/extensions/queues implements it. Threads: any.
 class queue_view {
 public:
   using log_check = std::function<bool(const std::string& log_key)>;
@@ -58,6 +58,15 @@ public:
 
   virtual task<result<actors::queue_report>>
   report_of(bus& on, const queue_ref& queue, uint64_t timeout_s) const = 0;
+
+  /// Returns whether this Queue keeps its messages in a log.
+  virtual bool has_log(const actors::stored_object& queue) const = 0;
+
+  /// Sends `queue_verb::erase` once.
+  virtual task<result<actors::erase_tally>>
+  erase_in(bus& on, actors::object_ptr queue,
+           actors::erase_selection selection) const
+    = 0;
 
   /// Returns the queue whose log has the event, or all queues that its exchange
   /// leads to. Those that match come first.

@@ -20,6 +20,7 @@ void read_account::count_error(const actors::paced_filter& filter,
 
 void read_account::add(const read_account& more) {
   removed += more.removed;
+  erased += more.erased;
   filter_errors += more.filter_errors;
   if (filter_error.empty())
     filter_error = more.filter_error;
@@ -68,13 +69,17 @@ std::optional<search_progress> search_progress::parse(std::string_view line) {
   if (!document)
     return {};
   const auto& own = actors::object_at(*document, "eventdprogress");
-  return search_progress{actors::number_at(own, "next"),
-                         {0, actors::number_at(own, "filterErrors"),
-                          std::string{actors::string_at(own, "filterError")}}};
+  return search_progress{
+    actors::number_at(own, "next"),
+    {.filter_errors = actors::number_at(own, "filterErrors"),
+     .filter_error = std::string{actors::string_at(own, "filterError")},
+     .erased = actors::number_at(own, "erased")}};
 }
 
 std::string search_progress::json() const {
   boost::json::object own{{"next", next}};
+  if (account.erased > 0)
+    own["erased"] = account.erased;
   if (account.filter_errors > 0) {
     own["filterErrors"] = account.filter_errors;
     own["filterError"] = account.filter_error;

@@ -35,6 +35,7 @@ struct read_account {
   std::string filter_error = {}; ///< "offset N: why; fix", of the first one.
   /// When a channel in memory last started, if the range begins before that.
   std::string memory_since = {};
+  uint64_t erased = 0; ///< Only a read without a filter counts these.
 };
 
 /// Returns how many events of a range retention may have removed.

@@ -86,6 +86,8 @@ server_message& server_message::partition(std::optional<uint32_t> index) {
 server_message& server_message::account(const read_account& omitted) {
   if (omitted.removed > 0)
     number("removed", omitted.removed);
+  if (omitted.erased > 0)
+    number("erased", omitted.erased);
   if (omitted.filter_errors > 0)
     number("filterErrors", omitted.filter_errors);
   return string("filterError", omitted.filter_error);

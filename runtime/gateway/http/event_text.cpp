@@ -161,16 +161,18 @@ void add_range_notes(std::string& out, const read_account& account,
     add_header(out, "Eventd-Filter-Warning", in_header(filter_warning));
 }
 
-void add_filter_errors(std::string& out, const read_account& account) {
+void add_omissions(std::string& out, const read_account& account) {
+  if (account.erased > 0)
+    add_header(out, "Eventd-Erased", account.erased);
   if (account.filter_errors == 0)
     return;
   add_header(out, "Eventd-Filter-Errors", account.filter_errors);
   add_header(out, "Eventd-Filter-Error", in_header(account.filter_error));
 }
 
-void append_filter_errors(std::string& out, std::string_view id,
-                          const search_progress& progress) {
-  if (progress.account.filter_errors > 0)
+void append_omissions(std::string& out, std::string_view id,
+                      const search_progress& progress) {
+  if (progress.account.filter_errors + progress.account.erased > 0)
     append_sse(out, id, "progress", progress.json());
 }
 

@@ -57,10 +57,10 @@ void add_range_notes(std::string& out, const read_account& account,
                      const std::string& filter_warning);
 
 /// Adds the headers or trailers for the events on which its filter has failed.
-void add_filter_errors(std::string& out, const read_account& account);
+void add_omissions(std::string& out, const read_account& account);
 
 /// Appends the event `progress`, if the filter has failed on some events.
-void append_filter_errors(std::string& out, std::string_view id,
+void append_omissions(std::string& out, std::string_view id,
                           const search_progress& progress);
 
 /// Appends what tells an EventSource how long to wait until it connects again.

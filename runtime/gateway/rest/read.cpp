@@ -239,11 +239,15 @@ task<result<bool>> read_job::next_piece() {
     co_return co_await retry_with_memory(bytes);
   }
   auto moved = page->next > next_;
+  auto [first, left] = std::pair{next_, left_};
   auto is_taken = co_await take_all(*page);
   if (!is_taken)
     co_return failure{ec::overloaded, "too many costly filters are waiting"};
   if (left_ > 0) // The rest of the piece has only holes.
     next_ = std::max(next_, std::min(page->next, stop_));
+  // Without a filter or an engine, only an erase leaves a hole.
+  if (query_.filter.takes_all() && !partition_)
+    account_.erased += (next_ - first) - (left - left_);
   earliest_ = page->earliest;
   end_ = page->end;
   co_return moved;
@@ -412,7 +416,7 @@ task<> read_job::answer_page() {
   add_header(out, "Content-Type", media_type(format_));
   add_headers(out);
   add_header(out, "Eventd-Next-Offset", next_.value);
-  add_filter_errors(out, account_);
+  add_omissions(out, account_);
   return session_.finish(std::exchange(text_, {}));
 }
 
@@ -463,7 +467,7 @@ task<> read_job::stream_lines() {
     add_header(
       out, "Trailer",
       query_.filter.takes_all()
-        ? "Eventd-Next-Offset"
+        ? "Eventd-Next-Offset, Eventd-Erased"
         : "Eventd-Next-Offset, Eventd-Filter-Errors, Eventd-Filter-Error");
   if (!co_await session_.begin_stream())
     co_return;
@@ -476,7 +480,7 @@ task<> read_job::stream_lines() {
       co_return;
     trailer.clear();
     add_header(trailer, "Eventd-Next-Offset", next_.value);
-    add_filter_errors(trailer, account_);
+    add_omissions(trailer, account_);
     // A filter may skip events for hours, and an engine may give none. Then no
     // write would ever fail.
     if (is_empty && (partition_ || !query_.filter.takes_all())
@@ -523,8 +527,8 @@ task<> read_job::stream_events() {
   // Events that the filter has skipped may be gone when the reader reconnects.
   auto tell_errors = [&] {
     if (auto account = follower.take_account(); tells_progress_)
-      append_filter_errors(out.text, id_before(epoch_, next),
-                           {next.value, account});
+      append_omissions(out.text, id_before(epoch_, next),
+                       {next.value, account});
   };
   follower.on_skipped = [&] {
     tell_place(out.text, next);

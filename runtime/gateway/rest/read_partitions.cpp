@@ -122,7 +122,7 @@ task<> merged_events::follow(size_t partition) {
     ids[partition] = id_before(at.epoch, at.next);
     append_start(text, id(), tells_by_event);
     if (auto account = follower.take_account(); tells_progress)
-      append_filter_errors(text, id(), {at.next.value, account});
+      append_omissions(text, id(), {at.next.value, account});
   };
   auto done = co_await follower.run_until_failure(*this);
   if (!done || ++ended_followers == followers.size())

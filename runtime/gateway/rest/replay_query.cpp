@@ -79,8 +79,8 @@ result<void> take_replay_parameter(const query_parameter& given, int64_t now_ms,
 
 } // namespace
 
-result<replay_query> parse_replay_query(std::string_view query,
-                                        std::string_view body, int64_t now_ms) {
+result<std::vector<query_parameter>> parameters_of(std::string_view query,
+                                                   std::string_view body) {
   auto parameters = split_query(query);
   auto members = actors::parse_document(body.empty() ? "{}" : body);
   if (!parameters || !members)
@@ -90,13 +90,22 @@ result<replay_query> parse_replay_query(std::string_view query,
       {name, value.is_string() ? std::string{value.get_string()}
              : value.is_null() ? ""
                                : boost::json::serialize(value)});
-  replay_query parsed;
   std::set<std::string_view> given;
-  for (const auto& parameter : *parameters) {
+  for (const auto& parameter : *parameters)
     if (!given.insert(parameter.name).second)
       return failure{ec::invalid_request,
                      "parameter " + parameter.name + " is given twice",
                      parameter.name};
+  return parameters;
+}
+
+result<replay_query> parse_replay_query(std::string_view query,
+                                        std::string_view body, int64_t now_ms) {
+  auto parameters = EVENTD_TRY(parameters_of(query, body));
+  replay_query parsed;
+  std::set<std::string_view> given;
+  for (const auto& parameter : parameters) {
+    given.insert(parameter.name);
     EVENTD_TRY(take_replay_parameter(parameter, now_ms, parsed));
   }
   if (given.contains("from") && given.contains("since"))

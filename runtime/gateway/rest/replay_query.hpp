@@ -30,6 +30,11 @@ struct replay_query {
   }
 };
 
+/// Returns the parameters of a query, and the members of a JSON body as text.
+/// @errors `ec::invalid_request`, also for a name that comes twice
+result<std::vector<query_parameter>> parameters_of(std::string_view query,
+                                                   std::string_view body);
+
 /// Reads the parameters from the query, or from a JSON object in the body.
 /// @errors `ec::invalid_request`, also if nothing says where to begin
 result<replay_query> parse_replay_query(std::string_view query,

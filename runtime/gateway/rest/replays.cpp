@@ -16,6 +16,7 @@
 #include "runtime/gateway/kube_api/shown.hpp"
 #include "runtime/gateway/rest/replay_plan.hpp"
 #include "runtime/gateway/rest/routes.hpp"
+#include "runtime/gateway/rest/search_ticker.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/try.hpp"
 
@@ -198,12 +199,13 @@ private:
     if (auto known = co_await repeat(query.name);
         known || known.error() != ec::not_found)
       co_return known;
-    event_search search{bus_, [this] {
+    search_ticker ticker{session_};
+    event_search search{bus_, [this, &ticker] {
                           return session_.has_client_left()
                                  || bus_.now_ms()
-                                      >= advanced_ms_ + stall_ms_max;
+                                      >= ticker.advanced_ms() + stall_ms_max;
                         }};
-    search.on_searched = [this](uint64_t more) { return note_searched(more); };
+    search.on_searched = [&ticker](uint64_t more) { return ticker.add(more); };
 
     auto plan = EVENTD_CO_TRY(co_await plan_replay(search, through_, query));
     answer summary = boost::json::object{
@@ -221,19 +223,6 @@ private:
       plan.account.filter_errors = 0;
     add_account(*summary, plan.account);
     co_return summary;
-  }
-
-  task<> note_searched(uint64_t more) {
-    constexpr int64_t interval_ms = 1'000;
-    searched_ += more;
-    advanced_ms_ = bus_.now_ms();
-    if (advanced_ms_ < told_ms_ + interval_ms
-        || !prefers(session_.header_list("prefer"), "progress"))
-      co_return;
-    told_ms_ = bus_.now_ms();
-    std::string headers;
-    add_header(headers, "Eventd-Searched", searched_);
-    co_await session_.tell_processing(std::move(headers));
   }
 
   result<void> check(const replay_query& query) {
@@ -320,9 +309,6 @@ private:
   actors::object_ptr through_;
   std::string hash_;
   bool has_created_ = false;
-  uint64_t searched_ = 0;
-  int64_t advanced_ms_ = bus_.now_ms();
-  int64_t told_ms_ = advanced_ms_;
 };
 
 } // namespace

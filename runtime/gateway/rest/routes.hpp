@@ -22,6 +22,7 @@ task<> handle_seek(http_session& session);
 task<> handle_failed(http_session& session);
 task<> handle_replays(http_session& session);
 task<> handle_trace(http_session& session);
+task<> handle_erase(http_session& session);
 task<> handle_scheduled(http_session& session);
 task<> handle_scheduled_event(http_session& session);
 task<> handle_members(http_session& session);
@@ -91,6 +92,10 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    handle_scheduled_event, route_kinds::logs, "events"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/scheduled/send", "POST",
    handle_scheduled_event, route_kinds::logs, "events"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/erase", "POST", handle_erase,
+   route_kinds::logs, "erase"},
+  {"/v1/namespaces/{namespace}/erase", "POST", handle_erase, route_kinds::logs,
+   "erase"},
 
   for_streams({"/v1/namespaces/{namespace}/{resource}/{name}/members", "GET",
                handle_members, route_kinds::groups, "members"}),

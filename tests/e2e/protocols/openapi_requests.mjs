@@ -15,6 +15,7 @@ import { has, until } from '../support/inbox.mjs';
 import { channelRef, event, events } from '../support/scene.mjs';
 import { replaceFile } from '../support/secured.mjs';
 import { publishOnConditions } from './openapi_conditions.mjs';
+import { eraseEvents } from './openapi_erase.mjs';
 
 export const some = (list) => list?.length > 0;
 
@@ -380,6 +381,7 @@ async function changeCluster({ contract, t }) {
 export const scenarios = {
   'publishes and reads': publishAndRead,
   'conditional publishes': publishOnConditions,
+  'erased events': eraseEvents,
   'delayed events': delayEvents,
   'subscriptions, failed events and traces': failEvents,
   'replays': replayEvents,

@@ -1,0 +1,20 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The scenario of openapi_requests.mjs for erasing events.
+
+import { has } from '../support/inbox.mjs';
+import { events } from '../support/scene.mjs';
+
+export async function eraseEvents(scene) {
+  const at = scene.about('channels', 'c');
+  await at.expect(404, 'eraseEventsInNamespace', { body: { subject: 's' } });
+  await at.expect(404, 'eraseEvents', { body: { subject: 's' } });
+  await at.createChannel();
+  await at.expect(202, 'publishEvents', { body: events(3).map((x) => ({ ...x, subject: 's' })) });
+  has(await at.expect(200, 'eraseEvents', { body: { offset: [1] } }), { events: 1, complete: true });
+  has(await at.send('readEvents'), { headers: { 'eventd-erased': '1' } });
+  has(await at.expect(200, 'eraseEventsInNamespace', { body: { subject: 's' } }), { events: 2, logs: [{ name: 'c' }] });
+  for (const id of ['eraseEvents', 'eraseEventsInNamespace'])
+    await at.expect(400, id, { body: {} });
+}
