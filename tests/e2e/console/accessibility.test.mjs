@@ -6,9 +6,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import axe from 'axe-core';
-
-import { Tab, listen, startBrowser } from './tab.mjs';
+import { Tab, findings, listen, startBrowser } from './tab.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { programs } from '../support/pod_programs.mjs';
 import { channelRef, events } from '../support/scene.mjs';
@@ -49,19 +47,6 @@ const viewsOf = (pod) => [
   [`npm/pods/${pod}?tab=log`, 'hello'], ['-/cluster', 'Leader'], ['empty/overview', 'No events flow'], ['npm/nothing', 'no such page'],
 ];
 
-/** Returns what is serious or critical. The second theme has only other colours. */
-const findings = (page) => page.evaluate(async () => {
-  const { axe, document } = globalThis;
-  const found = [];
-  for (const [theme, runOnly] of [['light'], ['dark', ['color-contrast', 'link-in-text-block']]]) {
-    document.documentElement.dataset.theme = theme;
-    const { violations } = await axe.run({ runOnly, resultTypes: ['violations'], preload: false });
-    found.push(...violations.filter((x) => /serious|critical/.test(x.impact))
-      .flatMap((x) => x.nodes.map((y) => `${theme}: ${x.id}: ${y.html}: ${y.failureSummary}`)));
-  }
-  return found;
-});
-
 test('axe-core finds nothing serious on any page or dialog', async (t) => {
   const [browser, admin] = await Promise.all([startBrowser(), startSecured(t, ['--program-dir', programs])]);
   t.after(() => browser.close());
@@ -71,8 +56,6 @@ test('axe-core finds nothing serious on any page or dialog', async (t) => {
   async function check(view, text) {
     await tab.shows(text);
     await tab.page.locator('.loading').first().waitFor({ state: 'detached' });
-    if (await tab.page.evaluate('!globalThis.axe'))
-      await tab.page.evaluate(axe.source);
     found.push(...(await findings(tab.page)).map((x) => `${view}: ${x}`));
   }
   await check('sign-in', 'Sign in');

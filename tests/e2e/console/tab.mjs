@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
+import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
 import { patienceMs, patientServer } from '../support/fixture.mjs';
@@ -31,6 +32,23 @@ export async function listen(t, handler) {
   t.after(() => server.close());
   t.after(() => server.closeAllConnections());
   return `http://127.0.0.1:${server.address().port}`;
+}
+
+/** Returns what axe-core finds serious or critical. The second theme has only other colours. */
+export async function findings(page) {
+  if (await page.evaluate('!globalThis.axe'))
+    await page.evaluate(axe.source);
+  return page.evaluate(async () => {
+    const { axe, document } = globalThis;
+    const found = [];
+    for (const [theme, runOnly] of [['light'], ['dark', ['color-contrast', 'link-in-text-block']]]) {
+      document.documentElement.dataset.theme = theme;
+      const { violations } = await axe.run({ runOnly, resultTypes: ['violations'], preload: false });
+      found.push(...violations.filter((x) => /serious|critical/.test(x.impact))
+        .flatMap((x) => x.nodes.map((y) => `${theme}: ${x.id}: ${y.html}: ${y.failureSummary}`)));
+    }
+    return found;
+  });
 }
 
 /** One tab. It notes all that must never happen, and `close` checks that. */
@@ -67,7 +85,7 @@ export class Tab {
   }
 
   control(name) {
-    const scope = this.page.locator('dialog, main:not(:has(dialog))');
+    const scope = this.page.locator('dialog:not(:has(~ dialog)), main:not(:has(dialog))');
     const options = { name, exact: true };
     return scope.getByRole('button', options).or(scope.getByRole('link', options)).first();
   }

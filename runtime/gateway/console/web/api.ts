@@ -78,6 +78,13 @@ export async function request(path: string, options: Options = {}) {
 export const json = async <T>(path: string, options?: Options): Promise<T> => (
   (await request(path, options)).json());
 
+/** Lets the browser save a file. */
+export function download(content: Blob, name: string) {
+  const href = URL.createObjectURL(content);
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}
+
 /** Returns the texts of the `Warning` headers. They are UTF-8, but a browser reads each byte as a character. */
 export const warningsOf = (answer: Response) => [...answer.headers.get('warning')?.matchAll(/"((?:[^"\\]|\\.)*)"/g) ?? []]
   .map((x) => new TextDecoder().decode(Uint8Array.from(x[1].replace(/\\(.)/g, '$1'), (y) => y.charCodeAt(0))));

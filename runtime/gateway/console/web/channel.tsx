@@ -65,7 +65,7 @@ const Summary = ({ item }: { item: Item }) => <>
   <div class="tiles">
     <Tile label="Storage" value={storageOf(item.figures)} note={item.figures.engine === 'memory' && 'until eventd stops'} />
     <Retention of={item.figures} />
-    <Tile label="Events" value={count(storedEvents(item))} />
+    <Tile label="Events" value={count(storedEvents(item))} note={item.figures.erased && `${count(item.figures.erased)} erased`} />
     <Tile label="Size" value={bytes(item.figures.bytes)} />
     <Tile label="Published" value={perSecond(rateOf(item, 'endOffset'))} />
     {item.figures.dedupSince && <DedupReach of={item.figures} />}
@@ -97,6 +97,7 @@ function Log({ item }: { item: Item }) {
           'Engine': figures.engine, 'Topic': figures.topic, 'Shard': figures.shard,
           'Retention': retentionOf(figures).join(', '),
           'Duplicates dropped': count(figures.duplicates),
+          'Erased events': figures.erased && count(figures.erased),
         }} />
       </Card>
     </div>

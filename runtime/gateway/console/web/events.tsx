@@ -3,14 +3,15 @@
 
 // Browses and follows the events of a channel.
 
-import { useMemo, useRef } from 'preact/hooks';
+import { useMemo, useRef, useState } from 'preact/hooks';
 
 import { type Query, root } from './api';
+import { EraseButton, EraseDialog, type EraseTarget } from './erase_dialog';
 import { count, counted, cut, indented, moment, positionOf, sum } from './format';
 import { type Item, linkTo } from './model';
 import {
   type CloudEvent, type Slice, type StoredEvent, equality, hasIndex, joined, omissions, pageEvents, read, readBackward, readForward,
-  readOn, searchedText,
+  readOn, searchedText, subjectOf,
 } from './reading';
 import { ReplayButton, type Search } from './replay_dialog';
 import { canCall } from './session';
@@ -65,12 +66,13 @@ const columnsOf = (log: Item): Column<StoredEvent>[] => [
 const EventTable = ({ log, events }: { log: Item; events: StoredEvent[] }) => (
   <Table rows={events} columns={columnsOf(log)} linkOf={linkToEvent} keyOf={(x) => `${x.eventdpartition} ${x.eventdoffset}`} />);
 
-/** `trace` is the address of its trace. */
-export function EventDetails({ log, of: x, trace }: { log: Item; of: CloudEvent; trace: string }) {
+/** `trace` is the address of its trace. `children` are more buttons. */
+export function EventDetails({ log, of: x, trace, children }: { log: Item; of: CloudEvent; trace: string; children?: preact.ComponentChildren }) {
   const { data, data_base64: base64, ...attributes } = x;
   return <>
     <div class="row">
       <a class="button primary" href={trace}>Trace this event</a>
+      {children}
       <Copy label="Copy as JSON" text={indented(x)} />
     </div>
     <Facts rows={Object.fromEntries(Object.entries(attributes).map(([name, y]) => (
@@ -80,11 +82,15 @@ export function EventDetails({ log, of: x, trace }: { log: Item; of: CloudEvent;
   </>;
 }
 
-function EventPanel({ log, offset, partition }: { log: Item; offset: string; partition?: string }) {
-  const page = usePoll(`${offset} ${partition}`, () => read(log, { from: offset, limit: 1, partition }), 0);
+function EventPanel({ log, offset, partition, version, onErase }: {
+  log: Item; offset: string; partition?: string; version: number; onErase: (target: EraseTarget) => void;
+}) {
+  const page = usePoll(`${offset} ${partition} ${version}`, () => read(log, { from: offset, limit: 1, partition }), 0);
   const [found] = page.data?.events ?? [];
   const body = useMemo(() => found?.eventdoffset === offset
-    ? <EventDetails log={log} of={found} trace={linkTo(log, { tab: 'trace', offset, partition })} />
+    ? <EventDetails log={log} of={found} trace={linkTo(log, { tab: 'trace', offset, partition })}>
+      <EraseButton log={log} label="Erase event" onClick={() => onErase({ event: found, epoch: page.data!.epoch })} />
+    </EventDetails>
     : <Empty icon="search" title="There is no event at this offset" />, [found]);
   return (
     <Modal title={`Event at offset ${offset}`} look="drawer" onClose={() => go(here({ event: '', in: '' }))}>
@@ -143,7 +149,9 @@ function Paging({ log, of: { slices, follows, skipped }, isStill }: { log: Item;
   const { from, before, filter } = route().query;
   const [x] = slices;
   const matches = sum(slices.map((y) => y.events.length));
-  const told = filter && !from ? `${count(matches)} of ${counted(sum(slices.map((y) => y.to - y.from)), 'event')} ${searchedText(filter) ? 'contain this text' : 'match'}`
+  // A range of offsets also has those of erased events.
+  const searched = `${log.figures.erased ? 'up to ' : ''}${counted(sum(slices.map((y) => y.to - y.from)), 'event')}`;
+  const told = filter && !from ? `${count(matches)} of ${searched} ${searchedText(filter) ? 'contain this text' : 'match'}`
     : slices.length > 1 ? 'Newest events from all partitions. Choose one to see older events.'
       : x.end > x.earliest ? `The log holds offsets ${count(x.earliest)} to ${count(x.end - 1)}` : '';
   const state = isAway() ? 'Not following' : isStill ? 'Updates paused'
@@ -152,7 +160,7 @@ function Paging({ log, of: { slices, follows, skipped }, isStill }: { log: Item;
     <header>
       <span class="muted">{told}</span>
       <div class="row">
-        {skipped && <span class="muted">Skipped {filter && 'up to '}{counted(skipped.count, 'event')} to keep up</span>}
+        {skipped && <span class="muted">Skipped {(filter || log.figures.erased) && 'up to '}{counted(skipped.count, 'event')} to keep up</span>}
         {follows && <span class={isStill ? 'live held' : 'live'}>{state}</span>}
         {(from || before) && <a class="button small" href={at({})}>Newest</a>}
         {slices.length === 1 && <>
@@ -173,9 +181,11 @@ function NoEvents({ log, of: { slices } }: { log: Item; of: Shown }) {
   if (filter && unsearched > 0)
     return (
       <Empty icon="search" title="No matches so far">
-        <p>Not searched yet: {counted(unsearched, 'older event')}.</p>
+        <p>Not searched yet: {log.figures.erased && 'up to '}{counted(unsearched, 'older event')}.</p>
         <a class="button" href={at({ from: 'earliest' })}>Search all</a>
       </Empty>);
+  if (!filter && !from && log.figures.erased)
+    return <Empty icon="search" title="No events on this page"><p>This channel has {counted(log.figures.erased, 'erased event')}.</p></Empty>;
   if (filter || from || before)
     return <Empty icon="search" title={filter ? 'No matches so far' : 'No events from here on yet'} />;
   return (
@@ -240,8 +250,20 @@ function Results({ log }: { log: Item }) {
     </div>);
 }
 
+/** Returns a number that grows whenever the channel reports more erased events. Retention lowers its count. */
+function useErases({ figures: { erased = 0 } }: Item) {
+  const seen = useRef({ erased, times: 0 }).current;
+  [seen.erased, seen.times] = [erased, seen.times + +(erased > seen.erased)];
+  return seen.times;
+}
+
 export function Events({ item: log }: { item: Item }) {
   const { query } = route();
+  const [target, setTarget] = useState<EraseTarget>();
+  const [ownErases, setOwnErases] = useState(0);
+  // The list and the open event keep what they have read, so an erase makes them start afresh.
+  const version = ownErases + useErases(log);
+  const subject = subjectOf(query.filter);
   if (!canCall(log, 'get', 'events'))
     return <Card><Forbidden right="read the events of this channel" /></Card>;
   const partition = query.partition ?? (query.from || query.before ? '0' : '');
@@ -257,10 +279,12 @@ export function Events({ item: log }: { item: Item }) {
       </Field>
       <PartitionField of={log} value={partition} all={partitionsOf(log) <= mergedMax} />
       <Button>Show</Button>
+      {subject && <EraseButton log={log} label="Erase subject" onClick={() => setTarget({ subject })} />}
       <Positions />
     </Form>
-    <Results log={log} />
-    {query.event && <EventPanel log={log} offset={query.event} partition={query.in} />}
+    <Results key={version} log={log} />
+    {query.event && <EventPanel log={log} offset={query.event} partition={query.in} version={version} onErase={setTarget} />}
+    {target && <EraseDialog log={log} target={target} onErased={() => setOwnErases((n) => n + 1)} onClose={() => setTarget(undefined)} />}
   </>;
 }
 

@@ -5,7 +5,7 @@
 
 import { useRef, useState } from 'preact/hooks';
 
-import { json, parseExactly, request } from './api';
+import { download, json, parseExactly, request } from './api';
 import { HeldBy } from './connections';
 import { bytes, count, counted, cut, indented, moment } from './format';
 import { type Holder, type Item, callPath, shownName } from './model';
@@ -75,9 +75,7 @@ function Panel({ item, offset }: { item: Item; offset: string }) {
   const loaded = usePoll<Message>(path, async () => parseExactly(await (await request(path)).text()), 0);
   const saving = useAction();
   async function save() {
-    const href = URL.createObjectURL(await (await request(`${path}/body`)).blob());
-    Object.assign(document.createElement('a'), { href, download: `${item.name}-${offset}.bin` }).click();
-    URL.revokeObjectURL(href);
+    download(await (await request(`${path}/body`)).blob(), `${item.name}-${offset}.bin`);
     return '';
   }
   return (

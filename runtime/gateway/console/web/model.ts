@@ -34,7 +34,7 @@ type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'parti
   | 'filterPassed' | 'filterRejected' | 'filterErrors' | 'events' | 'corruptOffset'
   | 'pending' | 'retrying' | 'refused' | 'messages' | 'unacknowledged' | 'consumers' | 'bindings' | 'acknowledged'
   | 'requeued' | 'dropped' | 'scheduled' | 'members' | 'senders' | 'published'
-  | 'storedEvents' | 'retentionBytes' | 'retentionEvents';
+  | 'storedEvents' | 'retentionBytes' | 'retentionEvents' | 'erased';
 type Texts = 'engine' | 'retentionAge' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
   | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue' | 'type' | 'policy' | 'operatorPolicy' | 'dedupSince' | 'dedupWarning';
 
@@ -99,6 +99,7 @@ const harmless = ['InLine', 'RateLimit', 'MembersBusy'];
 const pauses: Partial<Record<string, string>> = {
   Requested: 'Nothing is delivered until you resume.',
   Gone: 'The subscriber returned 410 Gone. Nothing is delivered until you resume.',
+  NodeFlag: 'Its node runs with --pause-deliveries. Restart the node without that flag to continue.',
   CorruptRecord: 'The next event is corrupt. Seek past it.',
 };
 

@@ -68,6 +68,13 @@ export function equality(attribute: string, text: string) {
   return `${attribute} = ${split === doubled ? `'${split}'` : `CONCAT('${split}')`}`;
 }
 
+/** Returns the subject if the filter is one that `equality` makes for a subject. */
+export function subjectOf(filter = '') {
+  const [, literal = ''] = filter.match(/^subject = (?:CONCAT\()?'(.*)'\)?$/s) ?? [];
+  const subject = literal.replaceAll("', TRIM('\\ '), '", '\\').replaceAll("''", "'");
+  return equality('subject', subject) === filter ? subject : '';
+}
+
 /** A log in an engine such as Kafka has no index. */
 export const hasIndex = ({ figures }: Item) => ['eventd', 'memory'].includes(figures.engine ?? 'eventd');
 

@@ -16,7 +16,7 @@ import { Table } from './table';
 import { Ask, Button, Card, Facts, Field, ObjectLink, Target, Tile, type Values } from './ui';
 
 function Pause({ item, action }: { item: Item; action: Action }) {
-  const verb = item.figures.paused && item.figures.pausedReason !== 'NotReady' ? 'resume' : 'pause';
+  const verb = item.figures.paused && !['NotReady', 'NodeFlag'].includes(item.figures.pausedReason ?? '') ? 'resume' : 'pause';
   const toggle = () => action.run(async () => {
     const answer = await request(callPath(item, verb), { method: 'POST' });
     const through = item.object.spec?.through;
@@ -90,6 +90,7 @@ function Delivery({ item }: { item: Item }) {
           'Filter': filters.length > 0 && `${count(x.filterPassed)} passed, ${count(x.filterRejected)} rejected, ${counted(x.filterErrors, 'error')}`,
           'Last filter error': x.filterLastError,
           'Dead letters': count(x.deadLettered), 'Failed, no dead letter': count(x.givenUp), 'Removed by retention': count(x.skipped),
+          'Erased': x.erased && count(x.erased),
           'Last removal': x.lastLoss && `${moment(x.lastLoss.at)}: ${x.lastLoss.message}`,
         }} />
       </Card>

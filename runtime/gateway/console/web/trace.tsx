@@ -3,7 +3,7 @@
 
 // Where an event went, as a tree.
 
-import { json } from './api';
+import { type ApiError, json } from './api';
 import { amqpNameOf } from './bindings';
 import { PartitionField, historyQuery } from './events';
 import { counted, cut, moment } from './format';
@@ -109,7 +109,9 @@ function Tree({ log }: { log: Item }) {
     query: last?.event?.offset !== undefined ? { offset: last.event.offset, partition: last.event.partition }
       : id ? { id, source } : { offset, partition },
   }), 3000);
-  return <Await of={trace}>{(x) => <Card><ul class="tree"><Stored step={x} /></ul></Card>}</Await>;
+  // An event that was erased meanwhile must not stay on the page.
+  const isGone = [404, 410].includes((trace.error as ApiError)?.status);
+  return <Await of={isGone ? { error: trace.error } : trace}>{(x) => <Card><ul class="tree"><Stored step={x} /></ul></Card>}</Await>;
 }
 
 export function Trace({ item: log }: { item: Item }) {
