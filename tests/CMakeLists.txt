@@ -82,6 +82,7 @@ eventd_test(NAME test_simulation QUICK SOAK
     simulation/workload_archive.cpp
     simulation/workload_backlog.cpp
     simulation/workload_condition.cpp
+    simulation/workload_erase.cpp
     simulation/workload_expiry.cpp
     simulation/workload_filter.cpp
     simulation/workload_group.cpp

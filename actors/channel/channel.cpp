@@ -58,10 +58,7 @@ public:
         return reads_.when_open<log_offset>(
           [this, x](auto& promise) { followers_.await(x, promise); });
       },
-      [this](atom::status) {
-        return reads_.when_leading<channel_status>(
-          [this](auto& promise) { promise.deliver(log_.status()); });
-      },
+      [this](atom::status) { return status(); },
       [this](atom::configure, const channel_settings& x) { configure(x); },
       [this](atom::tick) { tick(); },
       [this](atom::claim, const std::string& uid, uint64_t generation) {
@@ -91,19 +88,29 @@ public:
       [this](atom::append_due, event_batch& events, shared_bytes& command) {
         return append_due(events, command);
       },
-      [this](atom::erase, const erase_request& x) {
-        return reads_.when_leading<erase_answer>(
-          [this, x](auto& promise) { erases_.erase(x, promise); });
-      },
-      [this](atom::erased, const kept_events& x) {
-        return reads_.when_leading<kept_events>(
-          [this, x](auto& promise) { promise.deliver(erases_.last_kept(x)); });
-      },
+      [this](atom::erase, const erase_request& x) { return erase(x); },
+      [this](atom::erased, const kept_events& x) { return last_kept(x); },
     };
   }
 
 private:
   using append_results = std::vector<append_result>;
+
+  caf::result<channel_status> status() {
+    return reads_.when_leading<channel_status>(
+      [this](auto& promise) { promise.deliver(log_.status()); });
+  }
+
+  caf::result<erase_answer> erase(const erase_request& request) {
+    return reads_.when_leading<erase_answer>(
+      [this, request](auto& promise) { erases_.erase(request, promise); });
+  }
+
+  caf::result<kept_events> last_kept(const kept_events& among) {
+    return reads_.when_leading<kept_events>([this, among](auto& promise) {
+      promise.deliver(erases_.last_kept(among));
+    });
+  }
 
   // -- the path of an event ---------------------------------------------------
 

@@ -155,7 +155,8 @@ bool condition_gate::check(pending_append& pending) {
 /// An erased event may have been a conflict, or the request's own.
 bool condition_gate::has_erased_since(const pending_conditions& own) const {
   const auto& search = *own.search;
-  auto end = search.hit() && search.is_over() ? *search.hit() : search.next();
+  auto end
+    = search.hit() && search.is_over() ? *search.hit() + 1 : search.next();
   return !search.is_retry()
          && log_.erased().count({own.requests.front().from, end}) > 0;
 }

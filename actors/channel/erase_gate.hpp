@@ -26,7 +26,7 @@ public:
 
   bool has_keys() const { return !keys_.empty(); }
 
-  /// Gives the events of an append that were erased before their originals.
+  /// Marks the events of an append that repeat an erased one as duplicates.
   /// @pre the dedup cache has just screened the append
   void mark_retries(pending_append& pending) const;
 

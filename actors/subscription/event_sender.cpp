@@ -415,11 +415,10 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
                                  static_cast<uint32_t>(random_() % 1'001));
   note_fate(sent, outcome.receipt, fate);
   const auto* waiting = has_failed ? window_.find(sent.step.offset) : nullptr;
-  if (waiting && waiting->is_postponed) {
+  if (waiting && waiting->is_postponed)
     history_.failures_in_row = 0;
-  } else if (has_failed) {
+  else if (has_failed)
     report_failure(sent, outcome, fate);
-  }
   if (fate == event_fate::dead_lettered)
     ++wiring_.stats->dead_letters;
   if (has_failed && window_.health(delivery_leg::subscriber).seems_down())

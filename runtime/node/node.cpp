@@ -442,6 +442,7 @@ void node::serve() {
     settings_.data_dir, database_.get(), system_.get(), shards_,
     link_ ? link_.handle() : caf::actor{}, map_, reserve_, queues_->members});
   wiring.erasers = [this] { return erasers(); };
+  wiring.erases = [stats = stats_] { return stats->erases.load(); };
   wiring.ready = [this] { return is_ready(); };
   wiring.started = [this] { return has_started(); };
   wiring.is_behind = [map = map_] { return map->is_behind(); };

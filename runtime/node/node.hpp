@@ -111,6 +111,7 @@ private:
   void spawn_disk_actors();
   void make_engines();
   void spawn_services();
+  void watch_services();
   void start_host();
   void spawn_controller();
   void spawn_membership();

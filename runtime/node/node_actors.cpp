@@ -289,7 +289,11 @@ void node::spawn_services() {
   locals_->set_reader(caf::actor_cast<caf::actor>(raft_reader_));
   locals_->set_supervisor(caf::actor_cast<caf::actor>(supervisor_));
   locals_->set_replicas(untyped_handles(shards_));
-  // Whoever waits for one of these would wait for ever.
+  watch_services();
+}
+
+/// Whoever waits for one of these would wait for ever.
+void node::watch_services() {
   watch(supervisor_, "the supervisor");
   watch(directory_, "the directory");
   watch(channel_sender_, "the channel sender");

@@ -3,6 +3,7 @@
 
 #include "tests/simulation/full_audit.hpp"
 
+#include "storage/codec/entry.hpp"
 #include "storage/log/records.hpp"
 
 namespace eventd::tests {
@@ -66,7 +67,12 @@ void full_audit::check_entries(size_t node, uint32_t shard) {
       return fail(" cannot be read: " + read.error().detail);
     const auto& entry = read->at(0);
     std::pair mark{entry.term, std::hash<std::string>{}(*entry.payload)};
-    if (entries_[shard].try_emplace(index, mark).first->second != mark)
+    // A snapshot transfer blanks erased events. Their workload reads the rest.
+    auto events = storage::decode_events_header(*entry.payload);
+    auto has_blanks
+      = storage::holds_events(*entry.payload) && events && events->has_blanks;
+    if (!has_blanks
+        && entries_[shard].try_emplace(index, mark).first->second != mark)
       fail(" differs from the committed one");
     // The node would let a deposed leader overwrite the entry.
     if (entry.term > log.term)

@@ -225,6 +225,7 @@ void full_cluster::start(size_t i) {
   around.election_ms = machines_[i].election_ms;
   around.clock_ahead_ms = machines_[i].clock_ahead_ms;
   around.recent_events = recent_events;
+  around.has_mender = starts_menders;
   around.request = [this, i](uint64_t ticket, const caf::message& what) {
     arrived_.emplace_back([this, i, ticket, what] {
       serve(i, what, [this, i, ticket](caf::message answer) {
@@ -610,6 +611,12 @@ void full_cluster::append_if(size_t i, const std::string& channel,
   ask_channel(i, channel,
               caf::make_message(atom::append_if_v, std::move(events),
                                 std::move(conditions)),
+              unpacked(std::move(then)));
+}
+
+void full_cluster::erase(size_t i, const std::string& channel,
+                         erase_request what, then_with<erase_answer> then) {
+  ask_channel(i, channel, caf::make_message(atom::erase_v, std::move(what)),
               unpacked(std::move(then)));
 }
 

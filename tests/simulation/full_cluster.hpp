@@ -16,6 +16,7 @@
 
 #include "actors/base/errors/error.hpp"
 #include "actors/base/protocol/conditions.hpp"
+#include "actors/base/protocol/erase.hpp"
 #include "actors/base/protocol/inquiry.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/simulation/full_node.hpp"
@@ -44,6 +45,7 @@ public:
   bool may_diverge = false; ///< Otherwise a contradicted node fails the run.
   /// The `index_tuning` of nodes that start from now on.
   size_t recent_events = storage::index_tuning{}.recent_events;
+  bool starts_menders = false;   ///< The same for their MENDER.
   size_t snapshots = 0;          ///< How often a node has caught up by one.
   size_t spilled_deliveries = 0; ///< Of messages that had left their log.
 
@@ -154,6 +156,8 @@ public:
   void append_if(size_t i, const std::string& channel, event_batch events,
                  actors::append_conditions conditions,
                  then_with<std::vector<actors::append_result>> then);
+  void erase(size_t i, const std::string& channel, actors::erase_request what,
+             then_with<actors::erase_answer> then);
   void schedule(size_t i, const std::string& channel, event_batch events,
                 actors::schedule_request what,
                 then_with<actors::schedule_answer> then);

@@ -42,6 +42,10 @@ workload_makers only_conditions(uint64_t) {
   return {make_condition_workload};
 }
 
+workload_makers only_erases(uint64_t) {
+  return {make_erase_workload};
+}
+
 /// Injects faults for some seconds, and then waits until all work is done.
 class full_run {
 public:
@@ -191,6 +195,18 @@ TEST_CASE("no accepted append has missed a conflict, whatever happens",
 TEST_CASE("fresh seeds of conditional appends miss no conflict",
           "[simulation][.soak]") {
   run_mixed_seeds(fresh_seeds(usual_or_long(40, 1'000)), only_conditions);
+}
+
+TEST_CASE("readers get exactly what is not erased, whatever happens",
+          "[simulation][full][slow]") {
+  run_full_seeds({1, 4}, {make_erase_workload});
+  run_mixed_seeds({1, 4}, only_erases);
+}
+
+TEST_CASE("fresh seeds of erases hide exactly their events",
+          "[simulation][.soak]") {
+  run_full_seeds(fresh_seeds(usual_or_long(20, 300)), {make_erase_workload});
+  run_mixed_seeds(fresh_seeds(usual_or_long(20, 700)), only_erases);
 }
 
 TEST_CASE("a deposed leader shows no uncommitted event while it gets a copy",

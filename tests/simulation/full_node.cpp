@@ -18,11 +18,13 @@
 #include "actors/control/controller/controller.hpp"
 #include "actors/control/supervisor/supervisor.hpp"
 #include "actors/group/group_forwarder.hpp"
+#include "actors/log/mender/mender.hpp"
 #include "actors/log/reclaimer/reclaimer.hpp"
 #include "actors/log/replica/replica.hpp"
 #include "actors/log/writer/log_writer.hpp"
 #include "actors/objects/registry/channel_target.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
 #include "storage/raft/server_id.hpp"
 #include "storage/state/identity.hpp"
@@ -144,6 +146,8 @@ full_node::~full_node() {
   end(directory_);
   std::ranges::for_each(shards_, end);
   end(reader_);
+  if (mender_)
+    end(mender_);
   caf::anon_send_exit(indexer_, caf::exit_reason::kill);
   end(reclaimer_);
   end(slow_disk_);
@@ -215,6 +219,19 @@ void full_node::spawn_port() {
     system.next_actor_id(), system.node(), &system, config, std::move(take));
 }
 
+void full_node::spawn_mender() {
+  auto peers = [this] {
+    std::vector<uint64_t> others;
+    for (uint64_t id = 1; id <= around_.nodes; ++id)
+      if (id != id_)
+        others.push_back(id);
+    return others;
+  };
+  mender_ = world_.system.spawn(
+    mender, mender_wiring{database_.get(), forwarding_.locals, forwarding_.link,
+                          writer_, peers, stats_, around_.note, map_});
+}
+
 void full_node::spawn_shards() {
   auto& system = world_.system;
   // Writes take their time at the gate, so the writer's own statistics are
@@ -230,9 +247,11 @@ void full_node::spawn_shards() {
   slow_disk_ = system.spawn(run_write_gate, gate_, writer_);
   reclaimer_ = system.spawn(
     reclaimer, reclaimer_wiring{database_.get(), nullptr, around_.note});
-  reader_ = system.spawn(
-    reader, database_.get(), stats_, mender_actor{}, writer_,
-    std::make_shared<storage::entry_cache>(1 << 20), index_, tail_);
+  if (around_.has_mender)
+    spawn_mender();
+  reader_ = system.spawn(reader, database_.get(), stats_, mender_, writer_,
+                         std::make_shared<storage::entry_cache>(1 << 20),
+                         index_, tail_);
   std::vector<caf::actor> replicas;
   for (uint32_t i = 0; i < full_shards; ++i) {
     storage::raft_driver::options options;
@@ -414,6 +433,16 @@ stored_log full_node::log_of(uint32_t shard) const {
 uint64_t full_node::measure_disk(uint64_t size) {
   free_bytes_ = size - std::min(size, stats_->storage.total());
   return reserve_->free_now();
+}
+
+void full_node::damage_entry(shard_id shard, raft_index index) {
+  storage::write_batch batch{*database_};
+  batch.put(storage::log_family(shard), storage::log_key(index), "damaged");
+  throw_unless(database_->write(batch, false));
+}
+
+void full_node::compact(shard_id shard) {
+  throw_unless(database_->compact(storage::log_family(shard), "", "\xff"));
 }
 
 void full_node::set_disk_full(bool is_full) {

@@ -69,6 +69,7 @@ public:
     unsigned election_ms = 0;
     int64_t clock_ahead_ms = 0;
     size_t recent_events = 0; ///< See `index_tuning`.
+    bool has_mender = false;
   };
 
   /// @param seed is different for each run
@@ -108,6 +109,10 @@ public:
   void set_clock_ahead(int64_t ms) { around_.clock_ahead_ms = ms; }
   /// Moves only the log time of a shard that it leads. @pre it knows the time
   void move_log_time(uint32_t shard, int64_t ms);
+  /// Overwrites an entry of a shard's log.
+  void damage_entry(shard_id shard, raft_index index);
+  /// Rewrites all files of a shard's log, as a reclaim may.
+  void compact(shard_id shard);
   /// Only marks the copy. The tests of MENDER damage real files.
   void set_damaged(uint32_t shard, bool is_damaged) {
     map_->set_damaged(shard_id{shard}, is_damaged);
@@ -152,6 +157,7 @@ private:
   void open(const std::string& directory);
   void spawn_port();
   void open_index(const std::string& directory);
+  void spawn_mender();
   void spawn_shards();
   void spawn_services();
   void spawn_controller();
@@ -191,6 +197,7 @@ private:
   actors::log_writer_actor writer_;
   actors::log_writer_actor slow_disk_;
   actors::reclaimer_actor reclaimer_;
+  actors::mender_actor mender_;
   std::string index_folder_;
   storage::index_ptr index_;
   actors::indexer_actor indexer_;

@@ -71,6 +71,11 @@ std::unique_ptr<workload> make_lookup_workload(full_cluster& cluster);
 /// conflict.
 std::unique_ptr<workload> make_condition_workload(full_cluster& cluster);
 
+/// Erases events while retention trims, files are rewritten, and entries are
+/// damaged. Each read and a Subscription get exactly the events that are not
+/// erased, and in the end no node has the bytes of the others.
+std::unique_ptr<workload> make_erase_workload(full_cluster& cluster);
+
 /// Changes the filter of a Subscription. It applies to all later events.
 std::unique_ptr<workload> make_filter_workload(full_cluster& cluster);
 

@@ -63,18 +63,6 @@ result<json::object> selection_of(const erase_options& options) {
   return selection;
 }
 
-result<std::string> erase_path(tools::http_client& server,
-                               const globals& shared,
-                               const erase_options& options) {
-  if (options.is_for_all)
-    return "/v1/namespaces/" + tools::percent_encoded(shared.scope.ns())
-           + "/erase";
-  auto channel
-    = EVENTD_TRY(tools::find_channel(server, options.channel, shared.scope));
-  auto path = channel.events_path();
-  return path.replace(path.rfind('/'), path.npos, "/erase");
-}
-
 /// A repeat would do no harm, but its receipt would lack the counts.
 result<json::value> post_erase(tools::http_client& server,
                                const std::string& path, json::object selection,
@@ -93,6 +81,31 @@ result<json::value> post_erase(tools::http_client& server,
   if (why == ec::outcome_unknown)
     why.detail += "; the same command finishes the erase";
   return why;
+}
+
+std::string erase_path_of(const tools::channel_name& log) {
+  auto path = log.events_path();
+  return path.replace(path.rfind('/'), path.npos, "/erase");
+}
+
+result<std::string> erase_path(tools::http_client& server,
+                               const globals& shared,
+                               const erase_options& options) {
+  if (options.is_for_all)
+    return "/v1/namespaces/" + tools::percent_encoded(shared.scope.ns())
+           + "/erase";
+  auto all = EVENTD_TRY(
+    tools::parse_name(options.channel, shared.scope, tools::log_kinds));
+  auto channel = tools::find_channel(server, options.channel, shared.scope);
+  if (channel)
+    return erase_path_of(*channel);
+  // A transient queue has no log by which to find it.
+  for (const auto& candidate : all)
+    if (channel.error() == ec::not_found && candidate.plural == "queues"
+        && post_erase(server, erase_path_of(candidate.channel()),
+                      {{"offset", 0}}, /*is_dry_run=*/true))
+      return erase_path_of(candidate.channel());
+  return channel.error();
 }
 
 uint64_t count_at(const json::value& from, const char* name) {
@@ -159,7 +172,7 @@ void print_receipt(std::ostream& out, const json::value& receipt) {
       nodes += (nodes.empty() ? "" : ", ") + text_at(node, {"node"});
   if (!nodes.empty())
     out << "confirmed by node " << nodes
-        << "; the bytes leave its files with its next reclaim, or now with: "
+        << "; the bytes leave the files with the next reclaim, or now with: "
            "eventctl reclaim\n";
   print_list(out, "incomplete", lines_at(receipt, "problems"));
   if (is_dry_run)

@@ -131,6 +131,7 @@ struct node_stats {
   counter undelivered{0};       ///< Events given up without a sink.
   counter events_trimmed{0};    ///< Events hidden by retention.
   counter follower_reads{0};    ///< Events read here, though another leads.
+  counter erases{0};            ///< Confirmed here. Each outdates held events.
   counter dedup_loads{0};       ///< Windows that were read from the log.
   counter dedup_checks{0};      ///< Publishes that waited for a look at disk.
   counter index_bytes{0};       ///< Of the lookup index's files.

@@ -133,8 +133,7 @@ void type_discovery::look(const watched_ptr& x, const channel_actor& log,
         x->next = batch.first_offset + i;
         return create(x, log, batch[i]);
       }
-  x->next = found.next;
-  if (!found.batches.empty() && found.next < found.end)
+  if (std::exchange(x->next, found.next) < found.next && found.next < found.end)
     read(x, log);
 }
 

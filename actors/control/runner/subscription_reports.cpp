@@ -17,12 +17,22 @@ void subscription_reports::update::add(const std::string& what, bool is_bad_too,
   is_bad = is_bad || is_bad_too;
 }
 
+namespace {
+
+/// An Event or a log line cannot be erased, so neither may quote an event.
+std::string quotable(const subscription_status& now, const std::string& error) {
+  return now.oldest.may_quote_events ? "see eventctl describe" : error;
+}
+
+} // namespace
+
 /// Each reason is told once, until the events are on time again.
 void subscription_reports::tell_of_backlog(const subscription_status& now,
                                            entry& x, update& made) {
   const auto& oldest = now.oldest;
   if (!std::exchange(x.filter_fails, oldest.filter_fails) && x.filter_fails)
-    made.add("its filter fails, so events are skipped: " + now.filter_error,
+    made.add("its filter fails, so events are skipped: "
+               + quotable(now, now.filter_error),
              true, "FilterFailed");
   if (!oldest.is_late
       && (oldest.reason <= wait_reason::in_line
@@ -31,7 +41,7 @@ void subscription_reports::tell_of_backlog(const subscription_status& now,
   if (oldest.is_late && oldest.reason > wait_reason::in_line
       && x.told.emplace(oldest.reason, oldest.block).second)
     made.add(std::to_string(oldest.pending)
-               + " event(s) pending: " + oldest.message,
+               + " event(s) pending: " + quotable(now, oldest.message),
              oldest.reason > wait_reason::members_busy
                && now.paused_reason != "Requested",
              "EventsWait");
@@ -65,11 +75,11 @@ subscription_reports::take(const subscription_status& now) {
   if (!is_first && now.given_up > x.given_up)
     made.add(std::to_string(now.given_up - x.given_up)
                + " event(s) failed, see eventctl failed list: "
-               + now.last_error,
+               + quotable(now, now.last_error),
              true, "EventsLost");
   if (now.dead_lettered > x.dead_lettered)
     made.add(std::to_string(now.dead_lettered - x.dead_lettered)
-               + " dead letter(s): " + now.last_error,
+               + " dead letter(s): " + quotable(now, now.last_error),
              true, "DeadLettered");
   // Nothing waits while an attempt is on the wire, so only an event that was
   // delivered shows that the subscriber is back.
@@ -83,7 +93,7 @@ subscription_reports::take(const subscription_status& now) {
                   : "; 'eventctl failed list " + now.namespace_name + '/'
                       + std::string{whole_name(now.name)}
                       + " --retrying -o wide' shows the answer";
-    made.add("cannot deliver: " + now.last_error + hint, true,
+    made.add("cannot deliver: " + quotable(now, now.last_error) + hint, true,
              "DeliveryFailed");
   } else if (x.stuck && !fails && delivers) {
     x.stuck = false;

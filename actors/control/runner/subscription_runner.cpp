@@ -581,9 +581,7 @@ void subscription_runner::take(const subscription_status& report) {
       update.text = "partition " + std::to_string(*i) + ": " + update.text;
     if (!update.text.empty())
       core.note("subscription " + report.namespace_name + "/" + name + ": "
-                  + (report.oldest.may_quote_events
-                       ? update.reason + ", see eventctl describe"
-                       : update.text),
+                  + update.text,
                 update.is_bad);
     // A pause that a user has asked for needs no Event.
     if (update.is_bad || update.reason == "DeliveryResumed")

@@ -168,6 +168,7 @@ private:
   void route(const read_result& read, const permit_ptr& permit) {
     for (const auto& batch : read.batches)
       unreleased_bytes_ += batch.records().size();
+    batches_.withdraw(read.erased.offsets);
     auto next = read.next;
     auto store_ms = skip_store_ms;
     for (const auto& batch : read.batches)

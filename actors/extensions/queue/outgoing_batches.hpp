@@ -3,12 +3,16 @@
 
 #pragma once
 
+#include <algorithm>
+#include <iterator>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "actors/base/protocol/queues.hpp"
 #include "actors/extensions/queue/topology.hpp"
+#include "storage/model/erased_set.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -45,6 +49,22 @@ public:
       lacking_[event.first_offset].push_back(publish.to);
   }
 
+  /// No further attempt sends these messages.
+  void withdraw(const storage::erased_set& erased) {
+    if (erased.empty())
+      return;
+    auto is_erased = [&](log_offset at) { return erased.contains(at); };
+    std::erase_if(lacking_, [&](const auto& x) { return is_erased(x.first); });
+    std::ranges::copy_if(offsets_, std::inserter(withdrawn_, withdrawn_.end()),
+                         is_erased);
+  }
+
+  void remove_withdrawn(queue_request& publish) const {
+    std::erase_if(publish.events, [this](const event_batch& event) {
+      return withdrawn_.contains(event.first_offset);
+    });
+  }
+
   /// Whether no publish of this portion was postponed.
   bool is_complete() const { return is_complete_; }
 
@@ -53,6 +73,8 @@ public:
     for (auto at : std::exchange(offsets_, {}))
       if (!is_complete_)
         lacking_.try_emplace(at);
+    for (auto at : std::exchange(withdrawn_, {}))
+      lacking_.erase(at);
     bytes_ = 0;
     return std::exchange(is_complete_, true);
   }
@@ -60,6 +82,7 @@ public:
 private:
   std::map<std::string, queue_request> by_uid_;
   std::vector<log_offset> offsets_;
+  std::set<log_offset> withdrawn_; ///< Among `offsets_`.
   uint64_t bytes_ = 0;
   bool is_complete_ = true;
   std::map<log_offset, std::vector<target_ptr>> lacking_;

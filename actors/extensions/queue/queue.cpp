@@ -626,6 +626,12 @@ private:
     last_read_ = permit;
     read_events_ = std::min(2 * read_events_, limits::read_ahead_events_max);
     core_.load(from, *read);
+    // The gateway may have died before it told the queue.
+    if (read->erased.version > erased_version_) {
+      erased_version_ = read->erased.version;
+      core_.erase(read->erased.offsets);
+      batches_.withdraw(read->erased.offsets);
+    }
     evict_later();
   }
 
@@ -718,6 +724,7 @@ private:
   queue_inspector inspector_{core_};
   traffic_meter meter_{now_ms()};
   spill_keeper spilled_{*this, core_.line()};
+  raft_index erased_version_;        ///< The newest that a read has shown.
   std::map<uint64_t, lease> leases_; ///< By receiver.
   int64_t leases_due_ms_ = INT64_MAX;
   int64_t used_ms_ = now_ms();

@@ -20,38 +20,77 @@ public:
     : queue_(queue), core_(core), spilled_(spilled), ticket_(ticket) {}
 
   void start(std::shared_ptr<const erase_selection> selection) {
-    selection_ = std::move(selection);
-    if (!selection_)
+    if (!selection)
       return refuse({ec::invalid_request, "an erase needs a selection"});
+    auto selector = event_selector::of(*selection);
+    if (!selector)
+      return refuse(selector.error());
+    selector_.emplace(std::move(*selector));
+    selection_ = std::move(selection);
     if (!queue_.has_log())
-      return erase(channel_status{});
+      return select(0);
     queue_.ask<channel_status>(
       queue_.log_,
       [self = shared_from_this()](const result<channel_status>& log) {
-        log ? self->erase(*log) : self->refuse(log.error());
+        if (!log)
+          return self->refuse(log.error());
+        self->log_ = *log;
+        self->select(0);
       },
       atom::status_v);
   }
 
 private:
+  /// A filter runs on a shared thread, so it pauses after so many bytes.
+  static constexpr size_t turn_bytes = size_t{256} << 10;
+
   void refuse(const failure& why) { queue_.answer(ticket_, why); }
 
-  void erase(const channel_status& log) {
+  /// Returns the first message from this offset on that the log does not have.
+  std::optional<std::pair<uint64_t, event_batch>>
+  next_own(uint64_t from) const {
+    const auto& bodies = core_.line().bodies();
+    if (auto body = bodies.lower_bound(from);
+        !queue_.has_log() && body != bodies.end())
+      return {{body->first, body->second.event}};
+    if (auto spilled = spilled_.all().lower_bound(from);
+        spilled != spilled_.all().end() && spilled->first < log_.earliest.value)
+      return *spilled;
+    return {};
+  }
+
+  void select(uint64_t from) {
+    for (size_t bytes = 0; bytes < turn_bytes;) {
+      auto next = next_own(from);
+      if (!next)
+        return erase();
+      const auto& [offset, message] = *next;
+      if (selector_->selects(message[0], log_offset{offset}))
+        selected_.push_back(offset);
+      bytes += message.records().size();
+      from = offset + 1;
+    }
+    queue_.after(0, [self = shared_from_this(), from] { self->select(from); });
+  }
+
+  void erase() {
     if (queue_.is_resting())
       return refuse({ec::not_leader, "it is moving"});
-    auto selector = event_selector::of(*selection_);
-    if (!selector)
-      return refuse(selector.error());
-    auto selected = select(*selector, log);
-    auto tally = std::make_shared<erase_tally>(selector->take_tally());
+    auto tally = std::make_shared<erase_tally>(selector_->take_tally());
     queue_answer answer{.erased = tally};
-    if (selection_->is_dry_run
-        || (selected.empty() && log.erased.offsets.empty()))
+    auto erased = log_.erased.offsets;
+    if (selection_->is_dry_run || (selected_.empty() && erased.empty()))
       return queue_.answer(ticket_, answer);
     core_.recall();
-    tally->in_flight = core_.erase(log.erased.offsets);
-    for (auto offset : selected)
+    tally->in_flight = core_.erase(erased);
+    // No read will ever show that these are erased.
+    erased.add(storage::ranges_of_offsets(selected_), erased.version());
+    for (const auto& [offset, message] : spilled_.all())
+      if (erased.contains(log_offset{offset}))
+        selected_.push_back(offset);
+    for (auto offset : selected_)
       tally->in_flight += core_.erase(offset, offset + 1);
+    queue_.batches_.withdraw(erased);
     if (!queue_.has_log())
       return queue_.answer(ticket_, answer);
     spilled_.flush(
@@ -61,28 +100,14 @@ private:
       });
   }
 
-  /// Returns the selected messages that the log does not have.
-  std::vector<uint64_t> select(event_selector& selector,
-                               const channel_status& log) const {
-    std::vector<uint64_t> selected;
-    auto look = [&](uint64_t offset, const event_batch& message) {
-      if (selector.selects(message[0], log_offset{offset}))
-        selected.push_back(offset);
-    };
-    if (!queue_.has_log())
-      for (const auto& [offset, body] : core_.line().bodies())
-        look(offset, body.event);
-    for (const auto& [offset, message] : spilled_.all())
-      if (offset < log.earliest.value)
-        look(offset, message);
-    return selected;
-  }
-
   target_actor& queue_;
   queue_core& core_;
   spill_keeper& spilled_;
   const uint64_t ticket_;
   std::shared_ptr<const erase_selection> selection_;
+  std::optional<event_selector> selector_;
+  channel_status log_;
+  std::vector<uint64_t> selected_;
 };
 
 } // namespace eventd::actors

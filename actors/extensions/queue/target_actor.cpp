@@ -333,6 +333,28 @@ void target_actor::queue_batch(queue_request x, uint64_t tries,
           });
 }
 
+/// Leaves out the messages that were erased meanwhile.
+void target_actor::retry_batch(const queue_request& publish, uint64_t tries,
+                               bool is_urgent) {
+  auto go_on = [this, rest = publish, tries,
+                is_urgent](const result<channel_status>& log) mutable {
+    if (!log)
+      return after(limits::owner_retry_ms, [this, rest, tries, is_urgent] {
+        retry_batch(rest, tries, is_urgent);
+      });
+    batches_.withdraw(log->erased.offsets);
+    batches_.remove_withdrawn(rest);
+    if (!rest.events.empty())
+      queue_batch(std::move(rest), tries, is_urgent);
+    else if (--open_batches_ == 0)
+      end_forward();
+  };
+  if (has_log())
+    ask<channel_status>(log_, std::move(go_on), atom::status_v);
+  else
+    go_on(channel_status{});
+}
+
 /// A queue that refuses a message counts that in its own status.
 void target_actor::send_batch(queue_request x, uint64_t tries,
                               permit_ptr permit) {
@@ -348,7 +370,7 @@ void target_actor::send_batch(queue_request x, uint64_t tries,
           || (batches_.is_complete() && !batches_memory_->is_contended()))
         return after(
           backoff<int64_t>(10, 500, tries),
-          [this, x, tries, is_full] { queue_batch(x, tries + 1, !is_full); });
+          [this, x, tries, is_full] { retry_batch(x, tries + 1, !is_full); });
       batches_.postpone(x);
     }
     refused_copies_ += done ? done->refused.size() : 0;

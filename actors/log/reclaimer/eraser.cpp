@@ -64,7 +64,16 @@ result<bool> eraser_state::status(uint64_t ticket) const {
 caf::result<raft_index> eraser_state::await(shard_id shard, raft_index entry) {
   if (shard.value >= wiring_.shards.size())
     return to_caf(failure{ec::invalid_request, "there is no such shard"});
-  return self_->delegate(wiring_.shards[shard.value], atom::await_v, entry);
+  auto promise = self_->make_response_promise<raft_index>();
+  self_
+    ->request(wiring_.shards[shard.value], caf::infinite, atom::await_v, entry)
+    .then(
+      [this, promise](raft_index applied) mutable {
+        ++wiring_.stats->erases;
+        promise.deliver(applied);
+      },
+      [promise](const caf::error& why) mutable { promise.deliver(why); });
+  return promise;
 }
 
 void eraser_state::check_time() {

@@ -46,6 +46,7 @@ public:
   void init(pointer self, eraser_wiring wiring);
   uint64_t request();
   result<bool> status(uint64_t ticket) const;
+  /// Confirms that this node serves no event that this entry has erased.
   caf::result<raft_index> await(shard_id shard, raft_index entry);
 
 private:

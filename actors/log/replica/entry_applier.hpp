@@ -270,10 +270,18 @@ private:
   }
 
   /// READERs and compactions learn it at once. The entry is durable, so a crash
-  /// cannot take it back.
-  void publish_erased(channel_id id) {
-    if (const auto* row = state_.channel(id))
-      wiring_.rules->set_erased(shard_, id, row->erased);
+  /// cannot take it back. They keep what a trim drops until that is written.
+  void publish_erase(channel_id id) {
+    const auto* row = state_.channel(id);
+    if (!row)
+      return;
+    auto erased = row->erased;
+    auto known = wiring_.rules->erased(shard_, id);
+    storage::offset_range trimmed{{}, row->start};
+    if (known.count(trimmed) > erased.count(trimmed))
+      erased.add(known.ranges(trimmed),
+                 std::max(erased.version(), known.version()));
+    wiring_.rules->set_erased(shard_, id, std::move(erased));
   }
 
   void note_command(raft_index index, std::string_view payload) {
@@ -288,11 +296,13 @@ private:
           wiring_.index->feed.note_unrecorded(row->id);
         held_.after_write([this, id = row->id, start = row->start] {
           wiring_.rules->set_channel_start(shard_, id, start);
-          publish_erased(id);
+          auto erased = wiring_.rules->erased(shard_, id);
+          if (!erased.drop_below(start).empty())
+            wiring_.rules->set_erased(shard_, id, std::move(erased));
         });
       }
     } else if (auto* erase = std::get_if<storage::erase_events>(&*command)) {
-      publish_erased(erase->id);
+      publish_erase(erase->id);
     } else if (auto* open = std::get_if<storage::open_channel>(&*command)) {
       if (auto* row = state_.channel(open->id))
         wiring_.rules->set_channel_start(shard_, open->id, row->start);

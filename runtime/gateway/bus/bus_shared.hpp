@@ -73,6 +73,8 @@ struct bus_wiring {
   std::shared_ptr<backup_maker> backups;
   /// Returns the ERASERs of this node and of the other members, by node.
   std::function<std::map<uint64_t, actors::eraser_actor>()> erasers;
+  /// Returns how many erases this node has confirmed.
+  std::function<uint64_t()> erases = [] { return uint64_t{0}; };
   std::vector<actors::shard_actor> replicas; ///< Of this node, by shard.
   std::vector<actors::reader_actor> readers; ///< Of this node.
   std::function<cluster_figures()> figures;

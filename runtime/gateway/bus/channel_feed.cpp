@@ -28,8 +28,8 @@ constexpr size_t encodings_max = 4;
 } // namespace
 
 feed_page::feed_page(actors::read_result read,
-                     std::optional<uint32_t> partition)
-  : read_(std::move(read)), partition_(partition) {
+                     std::optional<uint32_t> partition, uint64_t erases)
+  : read_(std::move(read)), erases_(erases), partition_(partition) {
   for (size_t batch = 0; batch < read_.batches.size(); ++batch) {
     bytes_ += read_.batches[batch].records().size();
     for (size_t i = 0; i < read_.batches[batch].size(); ++i)
@@ -131,11 +131,13 @@ result<void> check_same_log(const result<actors::read_result>& page,
 
 task<result<channel_feed::page_ptr>> channel_feed::read(const feed_place& at) {
   actors::read_request request{at.next, page_events_max, page_bytes_max};
+  auto erases = bus_.shared().wiring.erases();
   auto found = co_await bus_.read(at.channel, request, at.index);
   EVENTD_CO_TRY(check_same_log(found, at.epoch, at.partition));
   if (!found)
     co_return found.error();
-  co_return std::make_shared<feed_page>(std::move(*found), at.partition);
+  co_return std::make_shared<feed_page>(std::move(*found), at.partition,
+                                        erases);
 }
 
 } // namespace eventd::runtime

@@ -24,7 +24,15 @@ class bus;
 /// offsets may have holes.
 class feed_page {
 public:
-  feed_page(actors::read_result read, std::optional<uint32_t> partition);
+  /// A reader without credit keeps its page for this long at most.
+  static constexpr int64_t kept_ms = 1'000;
+
+  /// @param erases `node_stats::erases` before the read began
+  feed_page(actors::read_result read, std::optional<uint32_t> partition,
+            uint64_t erases = 0);
+
+  /// Whether some of its events may have been erased since the read.
+  bool is_outdated(uint64_t erases) const { return erases != erases_; }
 
   const actors::read_result& read() const { return read_; }
   size_t bytes() const { return bytes_; }
@@ -58,6 +66,7 @@ private:
   };
 
   actors::read_result read_;
+  uint64_t erases_;
   std::optional<uint32_t> partition_;
   std::vector<item> items_;
   size_t bytes_ = 0;

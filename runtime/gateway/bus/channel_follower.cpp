@@ -17,10 +17,6 @@ namespace {
 /// More than a connection can ever use, and far from an overflow.
 constexpr uint64_t endless_credit = uint64_t{1} << 62;
 
-/// Without credit, a follower keeps its page this long. After that it reads the
-/// events again.
-constexpr int64_t page_kept_ms = 1'000;
-
 /// The size of a page that a follower reads for itself, because it is behind.
 constexpr uint32_t catch_up_events = 512;
 constexpr uint64_t catch_up_bytes = uint64_t{64} << 10;
@@ -120,12 +116,13 @@ task<result<void>> channel_follower::run_until_failure(downstream& to) {
 task<result<void>> channel_follower::catch_up(downstream& to) {
   actors::read_request request{at_.next, catch_up_events, catch_up_bytes,
                                nullptr,  lookup_,         stop_};
+  auto erases = bus_.shared().wiring.erases();
   auto read = co_await bus_.read(at_.channel, request, at_.index);
   EVENTD_CO_TRY(check_same_log(read, at_.epoch, at_.partition));
   if (!read)
     co_return read.error();
   known_end_ = read->end;
-  feed_page page{std::move(*read), at_.partition};
+  feed_page page{std::move(*read), at_.partition, erases};
   if (!take(to, page))
     co_await send_rest(to, page);
   co_return result<void>{};
@@ -141,6 +138,7 @@ bool channel_follower::take(downstream& to, feed_page& page) {
 }
 
 task<> channel_follower::send_rest(downstream& to, feed_page& page) {
+  auto kept_until_ms = bus_.now_ms() + feed_page::kept_ms;
   while (goes_on(to) && at_.next < page.next()) {
     if (lacks_verdict_) {
       auto has_run = co_await bus_.run_filter(filter_, page.read(), at_.next);
@@ -148,10 +146,13 @@ task<> channel_follower::send_rest(downstream& to, feed_page& page) {
     }
     if (lacks_verdict_ || awaited_bytes_ > 0 || !to.has_room())
       co_return;
-    if (credit_ == 0)
-      co_await wake_.wait_ms(page_kept_ms);
-    if (credit_ == 0)
-      co_return;
+    if (credit_ == 0) {
+      co_await wake_.wait_ms(feed_page::kept_ms);
+      // A node that is cut off hears of no erase.
+      if (credit_ == 0 || page.is_outdated(bus_.shared().wiring.erases())
+          || bus_.now_ms() >= kept_until_ms)
+        co_return;
+    }
     take(to, page);
   }
 }

@@ -15,6 +15,7 @@
 #include "actors/objects/registry/channel_target.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "runtime/base/net/clock.hpp"
+#include "runtime/gateway/bus/channel_feed.hpp"
 #include "runtime/gateway/bus/inquiries.hpp"
 #include "runtime/gateway/bus/log_erase.hpp"
 #include "runtime/gateway/bus/losses.hpp"
@@ -72,7 +73,12 @@ public:
     EVENTD_CO_TRY(co_await find_logs());
     if (is_for_one_log() && logs_.front().refusal)
       co_return *logs_.front().refusal;
-    for (auto pass = 0; pass < erase_passes_max; ++pass) {
+    for (auto pass = 0;; ++pass) {
+      if (pass == erase_passes_max) {
+        problems_.emplace_back("matching events keep arriving; stop their "
+                               "publisher, and erase again");
+        break;
+      }
       auto before = erased_events();
       for (auto& log : logs_)
         if (log_erase one{search_, selector, order_.selection, log};
@@ -154,12 +160,13 @@ private:
   }
 
   task<> confirm() {
-    std::map<shard_id, raft_index> versions;
+    // Any node may hold events from a log in memory.
+    std::map<shard_id, raft_index> versions{{shard_id{}, raft_index{}}};
     for (const auto& log : logs_)
-      if (log.version)
-        versions[log.shard] = std::max(versions[log.shard], *log.version);
+      if (log.version > raft_index{})
+        versions[log.shard] = std::max(versions[log.shard], log.version);
     const auto& erasers = bus_.shared().wiring.erasers;
-    if (versions.empty() || !erasers)
+    if (order_.selection.is_dry_run || !erasers)
       co_return;
     auto began_ms = bus_.now_ms();
     for (const auto& [node, eraser] : erasers()) {
@@ -174,7 +181,8 @@ private:
       co_await search_.on_searched(0);
     }
     // A node that has just been cut off still trusts its leader's last word.
-    auto left_ms = began_ms + actors::read_index::lifetime_ms - bus_.now_ms();
+    auto left_ms = began_ms + actors::read_index::lifetime_ms
+                   + feed_page::kept_ms - bus_.now_ms();
     if (left_ms > 0 && std::ranges::any_of(nodes_, [](const auto& node) {
           return !node.second;
         }))
@@ -273,6 +281,11 @@ private:
     return item;
   }
 
+  bool was_searched(const std::string& url) const {
+    auto target = actors::channel_target_of(url, {});
+    return target && std::ranges::count(logs_, target->key, &erased_log::key);
+  }
+
   void add_followers(boost::json::object& item, const erased_log& log) {
     auto in_flight = log.tally.in_flight;
     boost::json::array all;
@@ -291,7 +304,7 @@ private:
            {std::pair{"subscriber", &answer->subscriber_uri},
             {"reply", &answer->reply_uri},
             {"deadLetter", &answer->dead_letter_uri}})
-        if (!uri->empty())
+        if (!uri->empty() && !was_searched(*uri))
           one[field] = shown(*uri);
       all.push_back(std::move(one));
     }
@@ -300,8 +313,10 @@ private:
     if (in_flight == 0)
       return;
     item["inFlight"] = in_flight;
-    notes_.emplace_back(events_text(in_flight) + " of " + title_of(*log.object)
-                        + " that receivers have not acknowledged yet");
+    notes_.emplace_back(std::to_string(in_flight)
+                        + (in_flight == 1 ? " delivery" : " deliveries")
+                        + " from " + title_of(*log.object)
+                        + " that receivers had not acknowledged yet");
   }
 
   static inline std::atomic<size_t> running{0};

@@ -127,7 +127,8 @@ struct later_publish {
       co_return false;
     actors::read_request first{appended.first, 1, 1};
     auto read = co_await on.read(channel, first);
-    if (!read || read->batches.empty())
+    if (!read || read->batches.empty()
+        || read->batches[0].first_offset != appended.first)
       co_return false;
     auto content = [](const event_view& event) {
       return std::tuple{event.data(), event.type(),

@@ -67,8 +67,7 @@ task<> log_erase::run(bool is_first_pass) {
   // An earlier erase may have ended before it came this far.
   auto has_holes = found_ && found_->status.erased.version.value != 0;
   if (!only_counts_ && has_holes && !found_->status.info.in_memory)
-    log_.version = std::max(log_.version.value_or(raft_index{}),
-                            found_->status.erased.version);
+    log_.version = std::max(log_.version, found_->status.erased.version);
   if (is_queue && (is_first_pass || !only_counts_))
     note(co_await erase_in_queue());
   if (!only_counts_ && (has_erased_ || (has_holes && is_first_pass)))
@@ -104,7 +103,6 @@ task<result<void>> log_erase::erase_delayed() {
       auto gone = EVENTD_CO_TRY(
         co_await erase_scheduled(bus_, log_.key, keys.front(), keys));
       log_.delayed_events += gone.events.size();
-      log_.version = log_.version.value_or(raft_index{});
       for (const auto& event : gone.events) {
         auto whole = std::ranges::lower_bound(page.events, event.key, {},
                                               &actors::listed_event::key);
@@ -210,9 +208,7 @@ task<result<void>> log_erase::commit() {
   auto answer = EVENTD_CO_TRY(co_await std::move(question));
   log_.tally.events += request.offsets.size();
   log_.forgotten_keys += answer.forgotten_keys;
-  if (!found_->status.info.in_memory)
-    log_.version
-      = std::max(log_.version.value_or(raft_index{}), answer.version);
+  log_.version = std::max(log_.version, answer.version);
   co_return result<void>{};
 }
 

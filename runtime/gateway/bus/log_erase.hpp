@@ -36,8 +36,7 @@ struct erased_log {
   std::optional<incarnation> epoch = {}; ///< Of the offsets so far.
   log_offset searched_end = {};
   shard_id shard = {};
-  /// The entry that other nodes must apply. None if they need none.
-  std::optional<raft_index> version = {};
+  raft_index version = {}; ///< The entry that other nodes must apply.
 
   uint64_t all_events() const { return tally.events + delayed_events; }
 };

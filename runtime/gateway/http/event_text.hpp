@@ -56,10 +56,10 @@ void append_sse(std::string& out, std::string_view id, std::string_view name,
 void add_range_notes(std::string& out, const read_account& account,
                      const std::string& filter_warning);
 
-/// Adds the headers or trailers for the events on which its filter has failed.
+/// Adds the headers or trailers for erased events and filter errors.
 void add_omissions(std::string& out, const read_account& account);
 
-/// Appends the event `progress`, if the filter has failed on some events.
+/// Appends the event `progress`, if there are erased events or filter errors.
 void append_omissions(std::string& out, std::string_view id,
                           const search_progress& progress);
 

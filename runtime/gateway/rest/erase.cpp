@@ -145,8 +145,12 @@ task<result<boost::json::object>> erase_for(http_session& session) {
     = EVENTD_CO_TRY(co_await session.read_body(limits::small_body_bytes_max));
   auto query = EVENTD_CO_TRY(parse_erase_query(session.request(), body));
   EVENTD_CO_TRY(check_permissions(session, query));
-  // An erase that has begun goes on without its client.
   auto is_dry_run = query.order.selection.is_dry_run;
+  if (is_dry_run)
+    session.mark_dry_run();
+  else // The node may be killed before it answers.
+    session.caller()->note_change(session.action(), 202, "begun");
+  // An erase that has begun goes on without its client.
   event_search search{session.bus(), [&session, is_dry_run] {
                         return session.shared().draining
                                || (is_dry_run && session.has_client_left());

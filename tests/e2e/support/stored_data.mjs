@@ -7,6 +7,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { run } from './client_tools.mjs';
 import { has, range } from './inbox.mjs';
 import { event } from './scene.mjs';
 
@@ -20,6 +21,13 @@ export const marker = (name) => digest(name, 'base64').replace(/\W/g, '').slice(
 
 /** The text to search for. LZ4 may merge the ends of a marker with the bytes around it. */
 export const markerCore = (name) => marker(name).slice(6, -6);
+
+/** Whether a file in a folder has a marker. */
+export async function isInFiles(path, name, files = '*') {
+  // grep also fails if a file goes away meanwhile.
+  const { stdout } = await run('grep', ['-ral', `--include=${files}`, markerCore(name), path]).catch((x) => x);
+  return stdout !== '';
+}
 
 /** Data with a marker. Its entry is large enough to get a compressed block of its own. */
 export const wholeBlock = (name) => marker(name).padEnd(30_000, '.');

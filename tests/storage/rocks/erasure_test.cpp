@@ -37,6 +37,11 @@ struct erasure_world {
     REQUIRE(node->commit(only, encode(x)));
   }
 
+  void erase(channel_id channel, uint64_t offset) const {
+    commit(
+      erase_events{channel, {{log_offset{offset}, log_offset{offset + 1}}}});
+  }
+
   erasure begin() const {
     commit(put_cursors{});
     REQUIRE(node->move_start(only));
@@ -70,6 +75,12 @@ struct erasure_world {
     return found;
   }
 
+  std::set<std::string> tables_with(const std::string& word) const {
+    auto found = files_with(word);
+    std::erase_if(found, [](const auto& x) { return !x.ends_with(".sst"); });
+    return found;
+  }
+
   tests::temp_dir dir;
   std::string path = dir / "data";
   std::unique_ptr<tests::storage_node> node
@@ -97,6 +108,16 @@ TEST_CASE_METHOD(erasure_world, "an erasure leaves removed data in no file",
     REQUIRE(node->append(only, doomed, {large()}));
     REQUIRE(finish(begin()));
     commit(trim_channel{doomed, log_offset{1}, bytes});
+  }
+  SECTION("an erased event") {
+    REQUIRE(node->append(only, doomed, {"a", text("PRIVATE"), "b"}));
+    erase(doomed, 1);
+  }
+  SECTION("an erased event in an entry that has blanks already") {
+    REQUIRE(node->append(only, doomed, {"a", text("PRIVATE"), large()}));
+    erase(doomed, 0);
+    REQUIRE(finish(begin()));
+    erase(doomed, 1);
   }
   SECTION("an object that was overwritten") {
     commit(put_resource{"s", text("PRIVATE"), 3});
@@ -137,13 +158,34 @@ TEST_CASE_METHOD(erasure_world,
   REQUIRE(node->append(only, kept, {large() + text("STAYS")}));
   commit(close_channel{doomed});
   REQUIRE(db.flush());
-  auto before = files_with("STAYS");
-  std::erase_if(before, [](const auto& x) { return !x.ends_with(".sst"); });
+  auto before = tables_with("STAYS");
   REQUIRE(before.size() == 1);
   REQUIRE_FALSE(files_with("PRIVATE").empty());
   REQUIRE(finish(begin()));
   CHECK(files_with("STAYS") == before);
   CHECK(files_with("PRIVATE").empty());
+}
+
+TEST_CASE_METHOD(erasure_world,
+                 "an erased event costs one rewrite of its own file",
+                 "[storage][erasure]") {
+  for (const auto* word : {"BEFORE", "BESIDE", "BEHIND"}) {
+    REQUIRE(node->append(only, kept, {large() + text(word), "x"}));
+    REQUIRE(finish(begin()));
+  }
+  auto tables = [this] {
+    return std::array{tables_with("BEFORE"), tables_with("BESIDE"),
+                      tables_with("BEHIND")};
+  };
+  auto before = tables();
+  erase(kept, 3);
+  REQUIRE(finish(begin()));
+  auto after = tables();
+  CHECK(after[0] == before[0]);
+  CHECK(after[1] != before[1]);
+  CHECK(after[2] == before[2]);
+  REQUIRE(finish(begin()));
+  CHECK(tables() == after);
 }
 
 TEST_CASE_METHOD(erasure_world, "an erasure waits for those who hold old data",

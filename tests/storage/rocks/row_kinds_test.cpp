@@ -46,6 +46,8 @@ struct every_kind : tests::copying::copy_fixture {
              orders, {}, {{{5}, {'a'}, "soon"}, {{9}, {'b'}, "late"}}}})
       REQUIRE(node->commit(home, encode(x)));
     REQUIRE(node->append(home, orders, {"now"}));
+    REQUIRE(node->commit(
+      home, encode(erase_events{orders, {{log_offset{0}, log_offset{1}}}})));
     REQUIRE(store_peer_boot(node->db(), 2, {1, 1, 1, "0.1.0"}));
     REQUIRE(sync_ledger::open(node->db(), 1, 400));
     REQUIRE(store_identity(node->db(), load_identity(node->db()).value()));
@@ -146,9 +148,9 @@ TEST_CASE_METHOD(
   }
 }
 
-TEST_CASE_METHOD(
-  every_kind, "a snapshot may have only the kinds that released nodes accept",
-  "[storage][row_kinds]") {
+TEST_CASE_METHOD(every_kind,
+                 "a snapshot may have only the kinds that its receivers know",
+                 "[storage][row_kinds]") {
   std::string accepted;
   for (const auto& kind : row_kinds) {
     auto row = *rows_in(node->db(), kind).begin();
@@ -159,7 +161,7 @@ TEST_CASE_METHOD(
     if (rows_of_state(home, bytes))
       accepted += row.first.front();
   }
-  CHECK(accepted == "aknRuwT");
+  CHECK(accepted == "aknxRuwT");
 }
 
 TEST_CASE_METHOD(

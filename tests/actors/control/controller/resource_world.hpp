@@ -102,6 +102,7 @@ struct world_applier {
                             + "'");
   }
   void operator()(const storage::trim_channel&) {}
+  void operator()(const storage::erase_events&) {}
   void operator()(const storage::schedule_events&) {}
   void operator()(const storage::unschedule_events&) {}
 };

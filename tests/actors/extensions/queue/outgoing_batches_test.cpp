@@ -34,4 +34,19 @@ TEST_CASE("a postponed message goes only to targets that lack it", "[queue]") {
   CHECK_FALSE(portion.has_postponed());
 }
 
+TEST_CASE("an erased message is neither sent again nor postponed", "[queue]") {
+  auto full = std::make_shared<route_target>();
+  outgoing_batches portion;
+  portion.add(log_offset{5}, {full}, tests::amqp_message(0));
+  auto publish = portion.take().at("");
+  storage::erased_set erased;
+  erased.add(storage::ranges_of_offsets(std::vector<uint64_t>{5}), {});
+  portion.withdraw(erased);
+  portion.postpone(publish);
+  portion.remove_withdrawn(publish);
+  CHECK(publish.events.empty());
+  portion.finish();
+  CHECK_FALSE(portion.has_postponed());
+}
+
 } // namespace eventd::actors

@@ -25,7 +25,11 @@ struct queue_world {
     while (auto from = core.missing()) {
       REQUIRE(*from < log.size());
       auto end = std::min(*from + read_size, log.size());
-      core.load({log.begin() + *from, log.begin() + end});
+      read_result read;
+      read.batches = {log.begin() + *from, log.begin() + end};
+      read.next = log_offset{end};
+      erased.remove_from(read.batches);
+      core.load(*from, read);
       ++reads;
       due_ms = core.step(now_ms);
     }
@@ -37,6 +41,14 @@ struct queue_world {
       core.add(
         log.emplace_back(tests::amqp_message(log.size(), body, properties)));
     step();
+  }
+
+  /// @returns how many of the messages receivers had
+  uint64_t erase(const std::vector<uint64_t>& offsets) {
+    erased.add(storage::ranges_of_offsets(offsets), erased.version() + 1);
+    auto open = core.erase(erased);
+    step();
+    return open;
   }
 
   /// The receiver attaches in its first request to each core.
@@ -105,6 +117,7 @@ struct queue_world {
   queue_rules rules;
   queue_core core;
   std::vector<event_batch> log;
+  storage::erased_set erased;
   std::set<uint64_t> attached;
   size_t read_size = 1;
   size_t reads = 0;
