@@ -84,26 +84,23 @@ log_offset erased_set::last_kept(offset_range within, uint64_t kept) const {
   return low;
 }
 
+/// The batches of a lookup lie far apart, so it looks at each on its own.
 void erased_set::remove_from(std::vector<event_batch>& batches) const {
-  if (batches.empty())
-    return;
-  auto holes
-    = ranges({batches.front().first_offset, batches.back().end_offset()});
-  if (holes.empty() && std::ranges::none_of(batches, &event_batch::has_blank))
-    return;
-  auto hole = holes.begin();
-  auto is_erased = [&](const event_batch& batch, size_t i) {
-    while (hole != holes.end() && hole->end <= batch.first_offset + i)
-      ++hole;
-    return (hole != holes.end() && hole->first <= batch.first_offset + i)
-           || batch.is_blank(i);
+  auto is_whole = [this](const event_batch& batch) {
+    return !batch.has_blank()
+           && count({batch.first_offset, batch.end_offset()}) == 0;
   };
-  auto whole = std::exchange(batches, {});
-  batches.reserve(whole.size() + holes.size());
-  for (auto& batch : whole) {
+  if (std::ranges::all_of(batches, is_whole))
+    return;
+  for (auto& batch : std::exchange(batches, {})) {
+    auto holes = ranges({batch.first_offset, batch.end_offset()});
+    auto hole = holes.begin();
     size_t first = 0;
     for (size_t i = 0; i < batch.size(); ++i) {
-      if (!is_erased(batch, i))
+      auto at = batch.first_offset + i;
+      if (hole != holes.end() && hole->end <= at)
+        ++hole;
+      if ((hole == holes.end() || at < hole->first) && !batch.is_blank(i))
         continue;
       if (first < i)
         batches.push_back(batch.slice(first, i));

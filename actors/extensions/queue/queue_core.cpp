@@ -605,6 +605,8 @@ std::vector<dead_message> queue_core::take_dead() {
 }
 
 void queue_core::on_dead_lettered(uint64_t unrouted) {
+  // Some may have been erased meanwhile.
+  std::erase_if(burying_, [this](auto at) { return !dying_.contains(at); });
   unrouted = std::min<uint64_t>(unrouted, burying_.size());
   counts_.dead_lettered += burying_.size() - unrouted;
   counts_.dropped += unrouted;

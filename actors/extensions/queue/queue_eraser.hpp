@@ -62,7 +62,7 @@ private:
   void select(uint64_t from) {
     for (size_t bytes = 0; bytes < turn_bytes;) {
       auto next = next_own(from);
-      if (!next)
+      if (!next || next->first >= end_)
         return erase();
       const auto& [offset, message] = *next;
       if (selector_->selects(message[0], log_offset{offset}))
@@ -104,6 +104,7 @@ private:
   queue_core& core_;
   spill_keeper& spilled_;
   const uint64_t ticket_;
+  const uint64_t end_ = core_.line().end(); ///< Publishers may never stop.
   std::shared_ptr<const erase_selection> selection_;
   std::optional<event_selector> selector_;
   channel_status log_;

@@ -326,26 +326,29 @@ void target_actor::queue_batch(queue_request x, uint64_t tries,
   auto demand = hub().demand_of(x, is_urgent ? 0 : queued_bytes_);
   queued_bytes_ += demand.bytes;
   acquire(hub().copies, demand,
-          [this, tries, bytes = demand.bytes,
+          [this, tries, bytes = demand.bytes, asked_ms = now_ms(),
            pending_batch = std::move(x)](permit_ptr permit) mutable {
             queued_bytes_ -= bytes;
-            send_batch(std::move(pending_batch), tries, std::move(permit));
+            if (tries == 0 && now_ms() == asked_ms)
+              send_batch(std::move(pending_batch), tries, std::move(permit));
+            else
+              send_late_batch(pending_batch, tries, permit);
           });
 }
 
-/// Leaves out the messages that were erased meanwhile.
-void target_actor::retry_batch(const queue_request& publish, uint64_t tries,
-                               bool is_urgent) {
+/// Leaves out the messages that were erased while the batch waited.
+void target_actor::send_late_batch(const queue_request& publish, uint64_t tries,
+                                   const permit_ptr& permit) {
   auto go_on = [this, rest = publish, tries,
-                is_urgent](const result<channel_status>& log) mutable {
+                permit](const result<channel_status>& log) mutable {
     if (!log)
-      return after(limits::owner_retry_ms, [this, rest, tries, is_urgent] {
-        retry_batch(rest, tries, is_urgent);
+      return after(limits::owner_retry_ms, [this, rest, tries] {
+        queue_batch(rest, tries + 1, /*is_urgent=*/true);
       });
     batches_.withdraw(log->erased.offsets);
     batches_.remove_withdrawn(rest);
     if (!rest.events.empty())
-      queue_batch(std::move(rest), tries, is_urgent);
+      send_batch(std::move(rest), tries, std::move(permit));
     else if (--open_batches_ == 0)
       end_forward();
   };
@@ -370,7 +373,7 @@ void target_actor::send_batch(queue_request x, uint64_t tries,
           || (batches_.is_complete() && !batches_memory_->is_contended()))
         return after(
           backoff<int64_t>(10, 500, tries),
-          [this, x, tries, is_full] { retry_batch(x, tries + 1, !is_full); });
+          [this, x, tries, is_full] { queue_batch(x, tries + 1, !is_full); });
       batches_.postpone(x);
     }
     refused_copies_ += done ? done->refused.size() : 0;

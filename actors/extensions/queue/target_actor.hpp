@@ -167,8 +167,8 @@ private:
   void turn();
   void run_timers();
   void queue_batch(queue_request x, uint64_t tries, bool is_urgent);
-  void retry_batch(const queue_request& publish, uint64_t tries,
-                   bool is_urgent);
+  void send_late_batch(const queue_request& publish, uint64_t tries,
+                       const permit_ptr& permit);
   void send_batch(queue_request x, uint64_t tries, permit_ptr permit);
   void end_forward();
 

@@ -149,10 +149,11 @@ task<> channel_follower::send_rest(downstream& to, feed_page& page) {
     if (credit_ == 0) {
       co_await wake_.wait_ms(feed_page::kept_ms);
       // A node that is cut off hears of no erase.
-      if (credit_ == 0 || page.is_outdated(bus_.shared().wiring.erases())
-          || bus_.now_ms() >= kept_until_ms)
+      if (credit_ == 0 || bus_.now_ms() >= kept_until_ms)
         co_return;
     }
+    if (page.is_outdated(bus_.shared().wiring.erases()))
+      co_return;
     take(to, page);
   }
 }
