@@ -379,8 +379,7 @@ void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
     EVENTD_DEBUG("subscription {}: offset {} may not have reached its poller",
                  key_, sent.step.offset.value);
     watch_.on_error(describe(sent.url, outcome));
-    reports_.on_change();
-    return;
+    return reports_.on_change();
   }
   if (auto member = outcome.hints.busy_member) {
     host_.team().give_back();

@@ -48,7 +48,8 @@ void add_commands(tools::command app, globals& shared) {
   };
   add("Object commands", {add_create, add_update, add_apply, add_get,
                           add_describe, add_remove, add_logs});
-  add("Event commands", {add_publish, add_read, add_watch, add_scheduled, add_erase});
+  add("Event commands",
+      {add_publish, add_read, add_watch, add_scheduled, add_erase});
   add("Delivery commands", {add_failed, add_trace, add_subscription});
   add("Group commands", {add_members, add_call, add_work, add_drain});
   add("Queue commands", {add_queue_commands});

@@ -257,7 +257,7 @@ struct builder {
       = add(list, "close",
             "Close a connection, and requeue its unacknowledged messages",
             disconnect);
-    for (auto command : {get, close})
+    for (const auto& command : {get, close})
       command
         .add_option("ID", &given->name,
                     "Connection id, from the CONNECTION column")

@@ -348,7 +348,7 @@ void target_actor::send_late_batch(const queue_request& publish, uint64_t tries,
     batches_.withdraw(log->erased.offsets);
     batches_.remove_withdrawn(rest);
     if (!rest.events.empty())
-      send_batch(std::move(rest), tries, std::move(permit));
+      send_batch(std::move(rest), tries, permit);
     else if (--open_batches_ == 0)
       end_forward();
   };

@@ -89,6 +89,7 @@ task<result<void>> log_erase::erase_delayed() {
           keys.push_back(event.key);
     };
     std::vector<event_batch> wholes;
+    wholes.reserve(page.events.size());
     for (const auto& event : page.events)
       wholes.push_back(event.whole);
     co_await bus_.compute(

@@ -118,8 +118,8 @@ test('the eventd.yaml of the package has every option, with a default that works
   const { stdout: config } = await run(join(root, 'tools/debian/default-config'), [eventd]);
   const names = (text, pattern) => [...text.matchAll(pattern)].map((x) => x[1]);
   const flags = names((await run(eventd, ['--help'])).stdout, /^ {2}--([a-z-]+)/gm);
-  assert.deepEqual(names(config, /^# [^-].*\n#?([a-z-]+):/gm),
-    flags.filter((x) => !['config', 'restore', 'restore-only', 'salvage', 'prepare-downgrade', 'version'].includes(x)));
+  const onlyFlags = ['config', 'restore', 'restore-only', 'pause-deliveries', 'salvage', 'prepare-downgrade', 'version'];
+  assert.deepEqual(names(config, /^# [^-].*\n#?([a-z-]+):/gm), flags.filter((x) => !onlyFlags.includes(x)));
   assert.match(config, /^#shards: 8$/m);
   const file = replaceFile(join(newFolder(t), 'eventd.yaml'), config.replace(/^#([a-z-]+: )/gm, '$1'));
   await launch(t, ['--config', file]);

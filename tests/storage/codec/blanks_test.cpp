@@ -23,7 +23,7 @@ TEST_CASE("a blanked entry keeps its size and its other events",
 
   auto blanked = blank_erased(record, header, erased).value();
   CHECK(blanked.size() == record.size());
-  CHECK(decode_record(blanked));
+  CHECK(decode_record(blanked).has_value());
   for (const auto* data : {"one", "two", "six"})
     CHECK((blanked.find(data) == blanked.npos) == (data == std::string{"two"}));
   auto after = blanked.substr(record_header_bytes);

@@ -100,10 +100,16 @@ T with_local_fields(T x) {
     x.earliest_ms = x.removed_until_ms = 1;
     x.dedup = filled<dedup_report>();
   }
+  if constexpr (requires { x.erased.offsets; }) {
+    x.erased = {1, raft_index{1}};
+    x.erased.offsets.add({{{log_offset{1}, log_offset{2}}}}, raft_index{1});
+  }
+  if constexpr (requires { x.erased_version; })
+    x.erased_version = raft_index{1};
   if constexpr (std::is_same_v<T, subscription_status>) {
     // These go in the tail: see translation_test.cpp.
     x.filter_errors = x.filter_passed = x.filter_rejected = 1;
-    x.failed = x.failed_lacking = x.failures_in_row = 1;
+    x.failed = x.failed_lacking = x.failures_in_row = x.erased = 1;
     x.filter_error = "why";
     x.last_status = 401;
     x.oldest = filled<backlog>();
