@@ -131,12 +131,13 @@ public:
     if (turn == retry_turn::longest_due)
       return ready_[queue].begin()->second;
     log_offset best;
-    auto fewest = std::numeric_limits<uint32_t>::max();
+    auto fewest = std::numeric_limits<uint64_t>::max();
     for (auto [due_ms, offset] : ready_[queue]) {
       if (due_ms > now_ms)
         break;
-      auto attempts
-        = turn == retry_turn::newest ? 0U : events_.at(offset).attempts;
+      auto attempts = turn == retry_turn::newest
+                        ? 0
+                        : weighted_attempts(events_.at(offset));
       if (attempts < fewest || (attempts == fewest && offset > best)) {
         fewest = attempts;
         best = offset;
@@ -258,6 +259,11 @@ public:
   }
 
 private:
+  /// An event that got no answer is less likely to be bad than a refused one.
+  static uint64_t weighted_attempts(const tracked_event& event) {
+    return uint64_t{event.attempts} * (event.last_status == 0 ? 1 : 4);
+  }
+
   static tracked_event untried(uint64_t key, int64_t due_ms) {
     tracked_event event;
     event.key = key;

@@ -108,6 +108,20 @@ TEST_CASE("what has met an outage does not wait behind the bad events",
   CHECK(x.taken.size() == 1'005);
 }
 
+TEST_CASE("an unanswered event is retried before those that were refused",
+          "[actors][delivery_window]") {
+  window_world x{plain(64), 40};
+  for (const auto& step : x.send_all())
+    x.answer(step, answered(step.offset == log_offset{20} ? 0 : 500));
+  std::set<log_offset> retried;
+  for (x.now = 60'000; retried.size() < 3; x.now += leg_health::pause_ms)
+    for (const auto& step : x.send_all()) {
+      retried.insert(step.offset);
+      x.answer(step, answered(500));
+    }
+  CHECK(retried.contains(log_offset{20}));
+}
+
 TEST_CASE("retries that hang leave half of the window to new events",
           "[actors][delivery_window]") {
   window_world x{plain(4), 4};
