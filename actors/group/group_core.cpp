@@ -96,6 +96,10 @@ void group_core::ask(const shared_group_request& request, group_reply reply,
       reply(group_answer{});
     },
     [&](const verb::drain& x) { members_.drain(x, std::move(reply)); },
+    [&](const verb::withdraw& x) {
+      jobs_.withdraw(x.subscription);
+      reply(group_answer{});
+    },
     [&](const verb::unknown&) { reply(unknown_verb()); },
   };
   std::visit(handlers, request->verb);

@@ -391,6 +391,19 @@ void job_dispatcher::finish(job_id id, job_update update) {
   }
 }
 
+void job_dispatcher::withdraw(const std::string& subscription) {
+  std::vector<job_id> unsent;
+  for (const auto& [id, open] : jobs_) {
+    const auto* box = outbox_of(open.lease);
+    if (open.order.event
+        && open.order.event->origin.subscription == subscription
+        && (open.token.empty() || (box && open.place > box->sent)))
+      unsent.push_back(id);
+  }
+  for (auto id : unsent)
+    finish(id, {job_update::kind::gone});
+}
+
 void job_dispatcher::expire(job_id id) {
   const auto& x = jobs_.at(id);
   const auto* box = outbox_of(x.lease);

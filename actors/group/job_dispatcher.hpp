@@ -105,6 +105,9 @@ public:
   /// Ends a job, and passes the update to `job_order::tell`.
   void finish(job_id id, job_update update);
 
+  /// Ends the events of a subscription that have not left for a member yet.
+  void withdraw(const std::string& subscription);
+
   void take(const group_verb::take& x, group_reply reply, group_reply push);
   /// @returns whether the answer has ended a job
   bool answer(const group_verb::answer& x, group_reply reply);

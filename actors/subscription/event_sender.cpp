@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "actors/base/budgets/storage_meter.hpp"
@@ -530,6 +531,30 @@ void event_sender::give_up_waiting(int64_t now) {
     none.error = "no answer within the timeout";
     on_answer(attempts_.begin()->first, none);
   }
+}
+
+void event_sender::withdraw_erased(const std::function<void()>& done) {
+  std::set<std::string> urls;
+  for (const auto& [id, sent] : attempts_)
+    if (reader_.erased().contains(sent.step.offset))
+      urls.insert(sent.url);
+  auto open = std::make_shared<size_t>(urls.size() + 1);
+  auto ended = [open, done] {
+    if (--*open == 0)
+      done();
+  };
+  for (const auto& url : urls) {
+    if (auto to = group_target_of(url); to && wiring_.groups)
+      host_
+        .ask(wiring_.groups, atom::call_v,
+             group_request{std::string{to->group},
+                           group_verb::withdraw{name_in_group(spec_, url)}})
+        .then([ended](const group_answer&) { ended(); },
+              [ended](const caf::error&) { ended(); });
+    else
+      ended();
+  }
+  ended();
 }
 
 void event_sender::free_retry_slots() {

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <functional>
 #include <random>
 
 #include "actors/subscription/channel_reader.hpp"
@@ -38,6 +39,9 @@ public:
   /// which is still being read is as large as the last one.
   uint64_t memory() const { return attempt_bytes_ + fetches_ * last_bytes_; }
   result<void> give_up(log_offset offset, std::string_view why);
+  /// Takes erased events back from the groups that still hold them, and then
+  /// calls `done`. If a group does not answer, its attempts stay open.
+  void withdraw_erased(const std::function<void()>& done);
   /// Gives up refused events if their retries hold up newer events.
   void free_retry_slots();
   void on_new_spec() {

@@ -48,6 +48,7 @@ private:
                          const inquiry_request& request);
   inquiry_answer count_erased_attempts() const;
   result<inquiry_answer> change_failures(const inquiry_request& request);
+  void answer_change(inquiry_promise promise, const inquiry_request& request);
 
   subscription_host host_;
   const subscription_wiring& wiring_ = host_.wiring();

@@ -159,6 +159,11 @@ inquiry_answer subscription_state::count_erased_attempts() const {
   answer.dead_letter_uri = spec_.dead_letter_uri;
   for (const auto& [offset, event] : window_.tracked())
     answer.total += reader_.erased().contains(offset) ? 1 : 0;
+  if (history_.state_at(0) == event_state::before_start) {
+    log_offset start{history_.spans.front().end};
+    if (reader_.erased().count({start, std::max(start, reader_.end())}) == 0)
+      answer.state = event_state::before_start;
+  }
   return answer;
 }
 
@@ -190,6 +195,20 @@ subscription_state::change_failures(const inquiry_request& request) {
   return answer;
 }
 
+void subscription_state::answer_change(inquiry_promise promise,
+                                       const inquiry_request& request) {
+  auto done = change_failures(request);
+  if (!done) {
+    promise.deliver(to_caf(done.error()));
+    return;
+  }
+  if (request.verb != inquiry_verb::drop && !paused_reason().empty())
+    done->detail = "delivery is paused, so nothing is sent until you resume it";
+  keeper_.answer_when_durable(promise, *done);
+  reports_.on_change();
+  pump();
+}
+
 caf::result<inquiry_answer>
 subscription_state::inquire(const inquiry_request& request) {
   if (!placed_ && reader_.damage().has_stopped())
@@ -213,21 +232,15 @@ subscription_state::inquire(const inquiry_request& request) {
   auto promise = host_.promise<inquiry_answer>();
   host_.ask_channel(atom::status_v)
     .then(
-      [this, promise, change = request](const channel_status& channel) mutable {
+      [this, promise, change = request](const channel_status& channel) {
         reader_.note_earliest(channel.earliest);
         if (channel.info.epoch == window_.epoch())
           reader_.note_erased(channel.erased.offsets);
-        auto done = change_failures(change);
-        if (!done) {
-          promise.deliver(to_caf(done.error()));
-          return;
-        }
-        if (change.verb != inquiry_verb::drop && !paused_reason().empty())
-          done->detail = "delivery is paused, so nothing is sent until you "
-                         "resume it";
-        keeper_.answer_when_durable(promise, *done);
-        reports_.on_change();
-        pump();
+        if (change.verb == inquiry_verb::forget_erased)
+          sender_.withdraw_erased(
+            [=, this] { answer_change(promise, change); });
+        else
+          answer_change(promise, change);
       },
       [promise](const caf::error& why) mutable { promise.deliver(why); });
   return promise;

@@ -3756,7 +3756,7 @@ components:
           description: The erased events that receivers had not acknowledged yet.
         subscriptions:
           type: array
-          description: Where its events were sent.
+          description: Its present Subscriptions, except those that began after the erased events.
           items:
             $ref: "#/components/schemas/ErasedLogSubscription"
     ErasedLogSubscription:

@@ -78,7 +78,7 @@ result<json::value> post_erase(tools::http_client& server,
   if (answer)
     return parse_answer(answer->body);
   auto why = answer.error();
-  if (why == ec::outcome_unknown)
+  if (!is_dry_run && (why == ec::outcome_unknown || is_retryable(why)))
     why.detail += "; the same command finishes the erase";
   return why;
 }
@@ -166,18 +166,23 @@ void print_receipt(std::ostream& out, const json::value& receipt) {
       << (is_dry_run ? "" : " at " + text_at(receipt, {"time"}))
       << "; searched " << counted(count_at(receipt, "logsSearched"), "log")
       << '\n';
+  if (auto filter = text_at(receipt, {"filter"}); !filter.empty())
+    out << "filter: " << tools::printable(filter) << '\n';
+  if (const auto* offsets = find_at(receipt, {"offsets"}))
+    out << "offsets: " << json::serialize(*offsets) << '\n';
   std::string nodes;
   for (const auto& node : array_at(receipt, {"nodes"}))
     if (is_set(node, "confirmed"))
       nodes += (nodes.empty() ? "" : ", ") + text_at(node, {"node"});
   if (!nodes.empty())
-    out << "confirmed by node " << nodes
+    out << "confirmed by node" << (nodes.find(',') == nodes.npos ? " " : "s ")
+        << nodes
         << "; the bytes leave the files with the next reclaim, or now with: "
            "eventctl reclaim\n";
   print_list(out, "incomplete", lines_at(receipt, "problems"));
   if (is_dry_run)
     return;
-  print_list(out, "may have received them", receivers);
+  print_list(out, "present subscribers that may have received them", receivers);
   print_list(out, "not reached", lines_at(receipt, "notReached"));
 }
 
@@ -218,9 +223,10 @@ exit_code run_erase(const globals& shared, const erase_options& options) {
   auto receipt = post_erase(*server, *path, *selection, options.is_dry_run);
   if (!receipt)
     return tools::report(receipt.error());
-  if (shared.output == "yaml")
+  auto format = format_of(shared);
+  if (format == output_format::yaml)
     std::cout << to_yaml(*receipt);
-  else if (shared.output == "json")
+  else if (format == output_format::json)
     std::cout << to_pretty_json(*receipt);
   else
     print_receipt(std::cout, *receipt);
@@ -237,7 +243,7 @@ void add_erase(tools::command app, const globals& shared) {
     "It shows the counts and asks first. It exits with 6 if the receipt is\n"
     "incomplete, for example because a node is away. Examples:\n"
     "  eventctl erase --all-channels --subject customer-4711 --dry-run\n"
-    "  eventctl erase shop/orders --offset 17 --yes -o json");
+    "  eventctl erase shop/orders --offset 17 --yes >receipt.json");
   command.add_option("CHANNEL", &options->channel, tools::log_name_help)
     .not_empty();
   command.add_flag(

@@ -174,6 +174,10 @@ void each_field(auto& f, group_verb::drain& x) {
   f("member", x.member);
 }
 
+void each_field(auto& f, group_verb::withdraw& x) {
+  f("token", x.subscription);
+}
+
 void each_field(auto&, group_verb::unknown&) {}
 
 /// The verb comes first on the wire. `decode` has read it before the others.

@@ -159,6 +159,12 @@ struct drain {
   member_ref member = {};
 };
 
+/// Returns the events of a Subscription that no member has got yet, because
+/// some of them were erased.
+struct withdraw {
+  std::string subscription = {};
+};
+
 /// A verb of a newer node. The GROUP refuses it.
 struct unknown {
   uint8_t number = UINT8_MAX;
@@ -167,7 +173,7 @@ struct unknown {
 /// Nodes send the position in this list. Add new verbs just before `unknown`.
 using any = std::variant<members, join, renew, leave, take, answer, progress,
                          receipt, call, follow, cancel, kept, forget, end, miss,
-                         room, rest, poll, hang_up, drain, unknown>;
+                         room, rest, poll, hang_up, drain, withdraw, unknown>;
 
 } // namespace group_verb
 

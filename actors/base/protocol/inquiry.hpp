@@ -74,7 +74,8 @@ enum class inquiry_verb : uint8_t {
   retry_period,
   retry_waiting, ///< Ends the backoff of the events that are being retried.
   /// Drops all that it has of erased events. It answers the number of their
-  /// open attempts as `total`, and its URLs.
+  /// open attempts as `total`, and its URLs. The `state` is `before_start` if
+  /// it began after all of them.
   forget_erased,
 };
 

@@ -208,7 +208,10 @@ bool channel_follower::send(downstream& to, feed_page& page) {
     skip_to(end);
     has_skipped_ = true;
   }
-  if (has_skipped_ && !has_ended_ && bus_.now_s() >= told_s_) {
+  // No further page may come that could carry the count of erased events.
+  auto is_last_chance = account_.erased > 0 && at_.next >= page.read().end;
+  if (has_skipped_ && !has_ended_
+      && (bus_.now_s() >= told_s_ || is_last_chance)) {
     told_s_ = bus_.now_s() + 1;
     has_skipped_ = false;
     on_skipped();

@@ -38,7 +38,8 @@ constexpr uint64_t confirmation_timeout_s = 3;
 
 /// What no erase reaches, whatever it has found.
 constexpr std::array beyond_reach{
-  "copies that subscribers, readers and other namespaces have received",
+  "copies that readers, other namespaces and subscribers have received; former "
+  "subscribers are not listed",
   "backups and disk snapshots from before a node's next reclaim",
   "matching events that are published from now on"};
 
@@ -297,6 +298,9 @@ private:
         continue;
       }
       in_flight += answer->total;
+      if (log.all_events() == 0
+          || answer->state == actors::event_state::before_start)
+        continue;
       boost::json::object one{{"kind", object->kind->name},
                               {"name", object->name()}};
       url_view shown{caller_.may_get(*object)};

@@ -77,7 +77,7 @@ result<void> take_erase_parameter(const query_parameter& given,
              : bad_parameter(given, " must be UTF-8");
   if (given.name == "filter")
     return add_filter(query, actors::parse_typed_filter(given.value));
-  if (given.name == "offset")
+  if (given.name == "offset" || given.name == "offsets") // As in a receipt.
     return add_offsets(order.selection.offsets, given);
   if (given.name == "epoch") {
     auto epoch = parse_number(given.value);

@@ -539,6 +539,9 @@ task<> read_job::stream_events() {
   add_headers(headers);
   co_await out.begin(headers);
   out.text = std::move(text_);
+  if (tells_progress_ && account_.erased > 0)
+    append_omissions(out.text, id_before(epoch_, next),
+                     {next.value, {.erased = account_.erased}});
   if (out.text.empty())
     session_.release_answer();
   else

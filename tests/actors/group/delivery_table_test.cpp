@@ -19,6 +19,25 @@ TEST_CASE_METHOD(group_stage, "a deposed leader's events reach no member",
 }
 
 TEST_CASE_METHOD(group_stage,
+                 "a subscription takes back only its unsent events",
+                 "[group]") {
+  join(session_named("a", 2));
+  auto sent = deliver(0);
+  auto token = jobs_of("a").at(0).token;
+  auto in_outbox = deliver(1);
+  auto waiting = deliver(2);
+  auto of_another = request_for(group_mode::exclusive, 3);
+  of_another.origin.subscription = "other";
+  deliver(of_another);
+  ask(group_verb::withdraw{"s"});
+  CHECK(sent->error() == ec::none);
+  CHECK(in_outbox->error() == ec::no_responders);
+  CHECK(waiting->error() == ec::no_responders);
+  CHECK(jobs_of("a").back().origin.offset.value == 3);
+  CHECK(ask(of<group_verb::answer>("a", token))->has_value());
+}
+
+TEST_CASE_METHOD(group_stage,
                  "events take turns as they first came, whatever their age",
                  "[group]") {
   ask(of<group_verb::join>("a"));

@@ -25,6 +25,7 @@ const about = (subject, id, more) => event(id, { subject, ...more });
 const mixed = (data) => range(5).map((id) => id % 2 ? about('jo', id, { data }) : about('al', id));
 const others = withIds(0, 2, 4);
 const jo = { subject: 'jo' };
+const asText = ['--yes', '-o', 'table'];
 
 const erase = (at, selection, path = 'channels/c/erase') => at.http('POST', path, selection);
 const erased = (events, more) => ({ status: 200, body: { complete: true, events, ...more } });
@@ -57,7 +58,7 @@ for (const durability of ['disk', 'memory']) {
     await subscribe(at, sink);
     await until(() => at.get(at.pathOf('Subscription', 's')), { status: { eventd: { delivered: 3, erased: 2 } } });
     has(await erase(at, jo), erased(0));
-    has(await erase(at, { offset: [0, 1] }), erased(1));
+    has(await erase(at, { offsets: [0, 1] }), erased(1));
   });
 }
 
@@ -90,6 +91,47 @@ it('a Subscription drops erased events that it retries or lists as failed', asyn
   await until(() => at.get(at.pathOf('Subscription', 's')), { status: { eventd: { lag: 0, erased: 2 } } });
 });
 
+for (const mode of ['shared', 'exclusive', 'by-key']) {
+  it(`a ${mode} group gives back the erased events that wait for a member`, async (at) => {
+    await at.createChannel();
+    const member = await at.join('m', { credit: 1 });
+    await at.share({ mode });
+    await at.publish([about('al', 0), ...range(20).map((id) => about('jo', id + 1)), about('al', 21)]);
+    const held = await member.next('event');
+    const { body } = await erase(at, jo);
+    member.ack(held);
+    has(body, { events: 20, logs: [{ inFlight: undefined }] });
+    has(await member.next('event'), { event: { id: '21' } });
+  });
+}
+
+it('a redirected receipt is JSON, and names no subscriber that began later', async (at) => {
+  await at.createChannel();
+  const sink = await at.sink();
+  await subscribe(at, sink);
+  await at.publish(mixed());
+  await at.create('Subscription', 'late', { spec: { channel: channelRef('c'), subscriber: sink.to } });
+  await until(() => at.get(at.pathOf('Subscription', 'late')), { status: { eventd: { lag: 0 } } });
+  const { stdout } = await eventctl(at.node, 'erase', at.channel, '--subject', 'jo', '--yes');
+  has(JSON.parse(stdout), { filter: /'jo'/, logs: [{ subscriptions: [{ name: 's' }] }] });
+  has(await erase(at, { subject: 'nobody' }), erased(0, { logs: [{ subscriptions: undefined }] }));
+});
+
+it('server-sent events count all erased events', async (at) => {
+  await at.createChannel();
+  for (const first of range(15))
+    await at.publish(range(100).map((id) => about(id % 2 ? 'jo' : 'al', first * 100 + id)));
+  await erase(at, jo);
+  const leaving = new AbortController();
+  const answer = await fetch(`${at.node.url}/v1/namespaces/${at.namespace}/channels/c/events?from=earliest`,
+    { headers: { accept: 'text/event-stream', prefer: 'progress' }, signal: leaving.signal });
+  let text = '';
+  answer.body.pipeThrough(new TextDecoderStream())
+    .pipeTo(new WritableStream({ write(more) { text += more; } })).catch(() => {});
+  await until(() => [...text.matchAll(/"erased":(\d+)/g)].reduce((sum, x) => sum + Number(x[1]), 0), 750);
+  leaving.abort();
+});
+
 it('a receipt is incomplete if the filter fails or a channel is protected', async (at) => {
   await at.createChannel();
   await at.createChannel('kept', { protect: true });
@@ -98,8 +140,8 @@ it('a receipt is incomplete if the filter fails or a channel is protected', asyn
   has(await erase(at, { filter: 'size > 1' }),
     erased(1, { complete: false, problems: [/has failed on 1 event/] }));
   has(await erase(at, jo, 'channels/kept/erase'), { status: 403, body: { detail: /protected/ } });
-  await assert.rejects(eventctl(at.node, 'erase', '-n', at.namespace, '--all-channels', '--subject', 'jo', '--yes'),
-    { code: 6, stdout: /kept .* protected: not erased/ });
+  await assert.rejects(eventctl(at.node, 'erase', '-n', at.namespace, '--all-channels', '--subject', 'jo', ...asText),
+    { code: 6, stdout: /kept .* protected: not erased[^]*filter: .*'jo'/ });
   has(await at.get('channels/kept/events'), { length: 5 });
 });
 
@@ -138,7 +180,7 @@ test('a queue drops erased messages, also unacknowledged ones', async (t) => {
     for (const text of ['jo1', 'al1', 'jo2', 'al2'])
       await client.post('', name, text, { contentType: 'text/plain' });
     has(await client.one(name), { text: 'jo1' });
-    has(await eventctl(at.node, 'erase', '-n', 'npm', `queue/${name}`, '--filter', "data LIKE 'jo_'", '--yes'),
+    has(await eventctl(at.node, 'erase', '-n', 'npm', `queue/${name}`, '--filter', "data LIKE 'jo_'", ...asText),
       { stdout: /erased 2 events[^]*1 delivery from Queue/ });
     await client.link.close();
     has(texts(await (await at.client()).empty(name)), ['al1', 'al2']);
@@ -234,14 +276,14 @@ async function eraseWithoutThirdNode(t, nodes, ...flags) {
   }
   await stop(away);
   await ledWithout(first, 3);
-  await assert.rejects(command('erase', at.channel, '--subject', 'jo', '--yes'),
+  await assert.rejects(command('erase', at.channel, '--subject', 'jo', ...asText),
     { code: 6, stdout: /erased 2 events[^]*node 3 has not confirmed/ });
   has(await at.on(second).get('channels/c/events'), others);
 
   await away.start();
   has(await at.on(away).get('channels/c/events'), others);
   await settled(first);
-  has(await command('erase', at.channel, '--subject', 'jo', '--yes'), { stdout: /confirmed by node 1, 2, 3/ });
+  has(await command('erase', at.channel, '--subject', 'jo', ...asText), { stdout: /confirmed by nodes 1, 2, 3/ });
   await command('reclaim');
   for (const node of nodes) {
     has(await isInFiles(node.dir, 'private'), false);

@@ -64,6 +64,7 @@ std::vector<std::pair<group_verb::any, std::string>> requests_as_bytes() {
        + "\005fence\0016\011continued\0011"},
     {verb::hang_up{who, "p"}, head("18") + member + "\005token\001p"},
     {verb::drain{who}, head("19") + member},
+    {verb::withdraw{"s"}, head("20") + "\005token\001s"},
     {verb::unknown{99}, head("99")},
   };
 }
