@@ -115,6 +115,7 @@ it('sends a new event soon after the partner is back, although the retries wait'
   await until(() => figures(at), { retrying: 5 });
   const server = patientServer((_, response) => response.end()).listen(port, '127.0.0.1');
   at.t.after(() => server.close().closeAllConnections());
+  await once(server, 'listening');
   await at.publish([event('new')]);
   has(await until(() => figures(at), (x) => x.delivered > 0), { delivered: 1, retrying: 5 });
 });
