@@ -265,3 +265,11 @@ it("no team gets another's stream by choosing a name", async (shared, nats) => {
   await team.make(kind, 'own');
   has(await nats.names(), (all) => all.includes(team.topic) && all.includes(other.topic));
 });
+
+it('a pull asks for no more messages than the server allows', async (shared) => {
+  const nats = await startNats(shared.t, 1, 'limits { max_request_batch: 7 }');
+  const at = await shared.alone(nats.flags, nats);
+  await at.channelIn();
+  await at.publish(events(300));
+  has(await at.read({ limit: 300 }), { body: events(300) });
+});

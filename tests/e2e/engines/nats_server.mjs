@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Debian's nats-server with JetStream on loopback, and the official client.
+// EVENTD_TEST_NATS_SERVER names the program of another version.
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
@@ -18,23 +19,24 @@ import { range, until } from '../support/inbox.mjs';
 const patient = { timeout: 30_000 };
 
 /** `configure(dir)` returns more lines of its configuration. */
-export async function startOne(t, configure = () => '', storage = 0) {
+export async function startOne(t, configure = () => '', storage = 0, settings = '') {
   const ownDir = mkdtempSync(join(tmpdir(), 'eventd-nats-'));
   const file = join(ownDir, 'nats.conf');
   const port = await freePort();
   writeFileSync(file, `listen: "127.0.0.1:${port}"
-    jetstream { store_dir: "${ownDir}"${storage ? `, max_file_store: ${storage}, max_memory_store: 1MB` : ''} }
+    jetstream { store_dir: "${ownDir}"${storage ? `, max_file_store: ${storage}, max_memory_store: 1MB` : ''}
+      ${settings} }
     ${configure(ownDir)}\n`);
-  const server = await startServer(t, 'nats-server', ['-c', file], /Server is ready/, { ownDir });
+  const server = await startServer(t, process.env.EVENTD_TEST_NATS_SERVER ?? 'nats-server', ['-c', file], /Server is ready/, { ownDir });
   return Object.assign(server, { port });
 }
 
 /** Starts a server, or a cluster of several, and returns a client. */
-export async function startNats(t, count = 1) {
+export async function startNats(t, count = 1, jetstreamSettings = '') {
   const links = await Promise.all(range(count).map(async () => `127.0.0.1:${await freePort()}`));
   const routes = JSON.stringify(links.map((x) => `nats://${x}`));
   const servers = await Promise.all(links.map((link, i) => startOne(t, () => count === 1 ? ''
-    : `server_name: n${i}\ncluster { name: test, listen: "${link}", routes: ${routes} }`)));
+    : `server_name: n${i}\ncluster { name: test, listen: "${link}", routes: ${routes} }`, 0, jetstreamSettings)));
   return new Nats(servers, servers.map((x) => `nats://127.0.0.1:${x.port}`)).connect(t);
 }
 

@@ -30,6 +30,7 @@ enum class api_error : uint16_t {
   no_cluster = 10'074,
   off = 10'076,
   headers_too_large = 10'097,
+  duplicate_in_process = 10'158,
 };
 
 inline api_error error_of(const failure& x) {

@@ -133,14 +133,21 @@ result<actors::event_outcome> read_stream_ack(natsMsg* reply,
                    "the stream " + std::string{taker}
                      + " in NATS has taken over the subject of " + stream,
                    because{"TopicRefused"}};
+  auto sequence = number_at(ack, "/seq");
+  auto is_duplicate = value_at(ack, "/duplicate") == true;
+  // A cluster gives one of these answers, depending on its version, while it
+  // replicates the original. PARTITIONER then sends the copy again.
+  if ((is_duplicate && sequence == 0)
+      || static_cast<api_error>(number_at(ack, "/error/err_code"))
+           == api_error::duplicate_in_process)
+    return failure{ec::not_ready,
+                   "NATS is still storing an event with this source and id"};
   if (ack.is_object() && ack.get_object().contains("error"))
     return failure_in_ack(ack, stream);
-  auto sequence = number_at(ack, "/seq");
   if (sequence == 0)
     return failure{ec::timeout,
                    "a client of NATS has answered, not the stream"};
-  const auto* again = ack.get_object().if_contains("duplicate");
-  return actors::event_outcome{ec::none, again != nullptr && *again == true,
+  return actors::event_outcome{ec::none, is_duplicate,
                                log_offset{sequence - 1}};
 }
 

@@ -271,6 +271,8 @@ void reader::start_consumer(const cursor_ptr& x, int tries,
       x->consumer = text_at(*made, "/name");
       if (x->is_dropped)
         return stop_consumer(*x);
+      if (auto limit = number_at(*made, "/config/max_batch"); limit > 0)
+        x->batch_max = limit;
       x->delivered = 0;
       x->pending = number_at(*made, "/num_pending");
       x->is_quiet = !x->follows && x->pending == 0;
@@ -290,6 +292,7 @@ void reader::stop_consumer(cursor& x) {
 }
 
 void reader::pull(const cursor_ptr& x) {
+  x->batch = std::min(x->batch, x->batch_max);
   json::object body{{"batch", x->batch},
                     {"expires", std::chrono::nanoseconds{pull_life}.count()}};
   // A single message may have any size.

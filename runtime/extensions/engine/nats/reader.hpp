@@ -56,8 +56,9 @@ private:
     bool is_stalled = false;        ///< A whole pull has brought nothing.
     std::optional<failure> problem; ///< Why the last consumer was given up.
 
-    uint64_t pull = 0;  ///< The id of the open request, or 0.
-    size_t batch = 256; ///< How many messages a pull asks for.
+    uint64_t pull = 0;           ///< The id of the open request, or 0.
+    size_t batch = 256;          ///< How many messages a pull asks for.
+    size_t batch_max = SIZE_MAX; ///< The server's limit for that.
     size_t pulled = 0;
     size_t pulled_bytes = 0;
   };
