@@ -143,7 +143,7 @@ private:
 
   actors::engine_kind kind_;
   bool is_channel_;
-  cloudevents::draft draft_{cloudevents::origin::reply};
+  cloudevents::draft draft_;
   std::vector<attribute_view> headers_;
   std::vector<known_header> known_;
   std::vector<attribute_view> attributes_;

@@ -8,6 +8,7 @@
 #include "actors/channel/fingerprint.hpp"
 #include "actors/channel/lineage.hpp"
 #include "actors/extensions/queue/carried_message.hpp"
+#include "runtime/base/cloudevents/copy_extensions.hpp"
 #include "runtime/base/cloudevents/media_type.hpp"
 #include "runtime/base/cloudevents/validate.hpp"
 #include "runtime/extensions/engine/message.hpp"
@@ -112,7 +113,9 @@ void add_identity(const message_view& x, claimed_event& event,
 } // namespace
 
 page_builder::page_builder(engine_kind kind, bool is_channel)
-  : kind_(kind), is_channel_(is_channel) {}
+  : kind_(kind), is_channel_(is_channel),
+    draft_(is_channel ? cloudevents::origin::publisher
+                      : cloudevents::origin::reply) {}
 
 void page_builder::add(const message_view& x) {
   if (!add_alike(x)) {
@@ -300,15 +303,17 @@ bool page_builder::add_claimed(const message_view& x, claimed_event& event) {
   auto add_all = [&] {
     draft_.begin(event.version);
     draft_.set_data(event.kind, event.data);
-    return std::all_of(event.attributes.begin(), event.attributes.end(),
-                       [this](const attribute_view& y) {
-                         // A channel returns a valid type as it was published.
-                         return (is_channel_ || y.name != "type"
-                                 || y.value == without_blanks(y.value))
-                                && actors::is_utf8(y.value)
-                                && !cloudevents::is_server_only(y.name)
-                                && draft_.add(y, y.name);
-                       });
+    return std::all_of(
+      event.attributes.begin(), event.attributes.end(),
+      [this](const attribute_view& y) {
+        // A channel returns a valid type as it was published.
+        return (is_channel_ || y.name != "type"
+                || y.value == without_blanks(y.value))
+               && actors::is_utf8(y.value)
+               && (!cloudevents::is_server_only(y.name)
+                   || (is_channel_ && cloudevents::is_dead_letter_mark(y.name)))
+               && draft_.add(y, y.name);
+      });
   };
   if (event.is_renamed || !add_all() || !draft_.write(records_)) {
     event.repair();

@@ -202,7 +202,9 @@ it('a Subscription tries again, and then sends a dead letter', async (at) => {
   });
   await at.publish(events(3));
   has(await sink.take(7), withIds(0, 0, 0, 1, 1, 1, 2));
-  await at.holds('dead', [{ id: '1', knativeerrorcode: (x) => String(x) === '500' }]);
+  await at.holds('dead', [{
+    id: '1', knativeerrorcode: (x) => String(x) === '500', eventddeadsubscription: `${at.namespace}/s`, eventddeadoffset: '1',
+  }]);
   await at.figures({ offset: 3, lag: 0, delivered: 2, deadLettered: 1 });
   has(await at.get('channels/c/trace?id=1'), { subscriptions: [{ state: 'failed', attempts: 3 }] });
   has(await at.http('POST', 'subscriptions/s/failed/retry'), { body: { retried: 1 } });
