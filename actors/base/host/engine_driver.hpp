@@ -110,6 +110,11 @@ public:
   ///   driver that cannot tell may begin at the start instead.
   virtual void fetch(log_offset from, engine_handler<engine_page> then);
 
+  /// The same with a page that is as small as the engine can make it.
+  virtual void fetch_one(log_offset from, engine_handler<engine_page> then) {
+    fetch(from, std::move(then));
+  }
+
   /// The same at the end of the log. It waits up to a few seconds for an event,
   /// and returns as soon as there is one. Only one such call may be open, and
   /// the next is cheap if it continues from `engine_page::next`.

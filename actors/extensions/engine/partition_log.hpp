@@ -150,7 +150,8 @@ private:
   // -- reading: partition_read.cpp
   void read(reader x);
   void answer_read(reader& x, page_cache::hit found);
-  void load(log_offset from);
+  bool is_lone_read(const read_request& what);
+  void load(log_offset from, bool wants_one = false);
   void loaded(log_offset from, bool is_tail, result<engine_page> page);
   void count_flawed(const engine_page& page);
   void await(waiter x);
@@ -199,7 +200,8 @@ private:
   std::vector<reader> blocked_; ///< They wait for a fetch to end.
   std::vector<reader> stalled_; ///< They get an empty answer at the next tick.
   size_t readers_ = 0;          ///< In `loading_`.
-  std::optional<log_offset> tail_; ///< Where `follow` continues.
+  std::optional<log_offset> tail_;        ///< Where `follow` continues.
+  std::optional<log_offset> last_single_; ///< Of the last miss of one event.
   bool is_following_ = false;
   std::vector<waiter> waiters_;
 

@@ -35,7 +35,7 @@ void partition_log::read(reader x) {
   if (readers_ + blocked_.size() + stalled_.size()
       >= limits::channel_waiters_max)
     return refuse(x.answer, {ec::overloaded, "too many readers are waiting"});
-  load(from);
+  load(from, is_lone_read(x.what));
   if (auto page = loading_.find(from); page != loading_.end()) {
     page->second.push_back(std::move(x));
     ++readers_;
@@ -51,8 +51,19 @@ void partition_log::answer_read(reader& x, page_cache::hit found) {
     load(*found.ahead);
 }
 
+/// A retry reads one event. After an outage its neighbours are retried too, and
+/// then a page is cheaper.
+bool partition_log::is_lone_read(const read_request& what) {
+  constexpr uint64_t neighbour_offsets = 16;
+  if (what.events_max > 1)
+    return false;
+  auto last = std::exchange(last_single_, what.from).value_or(what.from);
+  auto distance = std::max(last, what.from) - std::min(last, what.from);
+  return distance == 0 || distance > neighbour_offsets;
+}
+
 /// Begins to get the page at this offset, unless too many are on their way.
-void partition_log::load(log_offset from) {
+void partition_log::load(log_offset from, bool wants_one) {
   auto is_tail = !is_following_ && tail_ == from;
   if (has_ended || loading_.contains(from)
       || (!is_tail && loading_.size() >= limits::partition_fetches_max))
@@ -64,6 +75,8 @@ void partition_log::load(log_offset from) {
   is_following_ = is_following_ || is_tail;
   if (is_tail)
     log_->follow(from, std::move(then));
+  else if (wants_one)
+    log_->fetch_one(from, std::move(then));
   else
     log_->fetch(from, std::move(then));
 }

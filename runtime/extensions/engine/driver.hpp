@@ -44,6 +44,9 @@ struct driver_wiring {
   bool kafka_compresses = true;
 };
 
+/// The three ways in which an `engine_log` reads.
+enum class read_kind : uint8_t { page, one_event, follow };
+
 /// Returns the failure that gives an object the reason `Unreachable`.
 inline failure unreachable(std::string why) {
   return {ec::unreachable, std::move(why), because{"Unreachable"}};

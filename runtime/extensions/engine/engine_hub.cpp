@@ -118,6 +118,11 @@ public:
     log_.call(then, [&](engine_log& x) { x.fetch(from, then); });
   }
 
+  void fetch_one(log_offset from,
+                 engine_handler<actors::engine_page> then) override {
+    log_.call(then, [&](engine_log& x) { x.fetch_one(from, then); });
+  }
+
   void follow(log_offset from,
               engine_handler<actors::engine_page> then) override {
     log_.call(then, [&](engine_log& x) { x.follow(from, then); });

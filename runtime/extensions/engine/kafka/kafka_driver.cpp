@@ -42,8 +42,9 @@ struct kafka_parts {
   std::shared_ptr<cluster> brokers;
   topic_admin admin{*brokers};
   producer writer{*brokers, admin};
-  reader tail{*brokers, true};
-  reader behind{*brokers, false};
+  reader tail{*brokers, read_kind::follow};
+  reader behind{*brokers, read_kind::page};
+  reader singles{*brokers, read_kind::one_event};
   std::mutex mutex;
   std::list<group_member> members;
   std::map<int32_t, job_pool> leader_jobs;
@@ -64,6 +65,11 @@ public:
   void fetch(log_offset from,
              engine_handler<actors::engine_page> then) override {
     parts_.behind.read(target_, from, std::move(then));
+  }
+
+  void fetch_one(log_offset from,
+                 engine_handler<actors::engine_page> then) override {
+    parts_.singles.read(target_, from, std::move(then));
   }
 
   void follow(log_offset from,

@@ -37,7 +37,12 @@ constexpr milliseconds start_time{50};
 /// The most streams that read ahead after a large page. The others stop.
 constexpr size_t busy_streams_max = 12;
 
-settings reader_settings(bool is_tail, const cluster& brokers) {
+/// A broker sends the first batch of records even if it is larger.
+constexpr size_t one_event_fetch_bytes = 4'096;
+
+settings reader_settings(read_kind kind, const cluster& brokers) {
+  auto is_tail = kind == read_kind::follow;
+  auto is_for_one = kind == read_kind::one_event;
   // A fetch counts compressed bytes, and librdkafka expands them all at once.
   auto fetch_bytes = limits::engine_page_bytes / (brokers.compresses ? 4 : 1);
   return {
@@ -51,17 +56,20 @@ settings reader_settings(bool is_tail, const cluster& brokers) {
     {"fetch.error.backoff.ms", "100"},
     {"fetch.max.bytes", "2097152"},
     // These three are for each partition.
-    {"max.partition.fetch.bytes", std::to_string(fetch_bytes)},
+    {"max.partition.fetch.bytes",
+     std::to_string(is_for_one ? one_event_fetch_bytes : fetch_bytes)},
     {"queued.max.messages.kbytes", is_tail ? "256" : "1024"},
-    {"queued.min.messages", is_tail ? "1000" : "4000"},
+    {"queued.min.messages", is_for_one ? "1"
+                            : is_tail  ? "1000"
+                                       : "4000"},
   };
 }
 
 } // namespace
 
-reader::reader(cluster& brokers, bool is_tail)
-  : brokers_(brokers), is_tail_(is_tail),
-    client_(brokers, RD_KAFKA_CONSUMER, reader_settings(is_tail, brokers)) {}
+reader::reader(cluster& brokers, read_kind kind)
+  : brokers_(brokers), kind_(kind),
+    client_(brokers, RD_KAFKA_CONSUMER, reader_settings(kind, brokers)) {}
 
 reader::~reader() {
   {
@@ -209,7 +217,7 @@ std::optional<result<actors::engine_page>> reader::drain(stream& x,
         code = take(x, *record, y);
   }
   // After an error behind some events, the next request meets it again.
-  if (code)
+  if (code || (kind_ == read_kind::one_event && x.next > y.from))
     stop(x);
   else if (has_taken)
     client_.wake();

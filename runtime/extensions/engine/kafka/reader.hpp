@@ -12,13 +12,15 @@ namespace eventd::runtime::engine::kafka {
 
 /// Reads partitions without a consumer group. A broker answers one fetch of a
 /// connection at a time, and holds it back if there is nothing new. So a driver
-/// has one reader for the ends of its logs, and one for all that are behind.
+/// has one reader for the ends of its logs, and one for all that are behind. A
+/// third one fetches single events, because a client has one size for all its
+/// fetches.
 ///
 /// Threads: any. It starts its own with the first call. Only the destructor
 /// blocks.
 class reader {
 public:
-  reader(cluster& brokers, bool is_tail);
+  reader(cluster& brokers, read_kind kind);
   ~reader();
   reader(const reader&) = delete;
   reader& operator=(const reader&) = delete;
@@ -60,7 +62,8 @@ private:
   static void stop(stream& x);
 
   cluster& brokers_;
-  const bool is_tail_;
+  const read_kind kind_;
+  const bool is_tail_ = kind_ == read_kind::follow;
 
   std::mutex mutex_; ///< librdkafka locks it, so never call that with it held.
   std::condition_variable changed_;

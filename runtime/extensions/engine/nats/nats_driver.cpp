@@ -167,12 +167,17 @@ public:
 
   void fetch(log_offset from,
              engine_handler<actors::engine_page> then) override {
-    run(then, [=, x = reader_] { x->read(from, false, then); });
+    run(then, [=, x = reader_] { x->read(from, read_kind::page, then); });
+  }
+
+  void fetch_one(log_offset from,
+                 engine_handler<actors::engine_page> then) override {
+    run(then, [=, x = reader_] { x->read(from, read_kind::one_event, then); });
   }
 
   void follow(log_offset from,
               engine_handler<actors::engine_page> then) override {
-    run(then, [=, x = reader_] { x->read(from, true, then); });
+    run(then, [=, x = reader_] { x->read(from, read_kind::follow, then); });
   }
 
   void bounds(engine_handler<actors::log_bounds> then) override {

@@ -86,7 +86,7 @@ void read_nats_headers(natsMsg* x, std::vector<field>& out) {
 
 } // namespace
 
-void reader::read(log_offset from, bool follows,
+void reader::read(log_offset from, read_kind kind,
                   engine_handler<engine_page> then) {
   cursor_ptr x;
   cursor_ptr oldest;
@@ -99,19 +99,21 @@ void reader::read(log_offset from, bool follows,
       oldest = each;
   }
   if (!x) {
-    if (oldest && cursors_.size() >= kept_cursors_max)
+    auto is_for_one = kind == read_kind::one_event;
+    if (oldest && !is_for_one && cursors_.size() >= kept_cursors_max)
       drop(oldest);
     if (cursors_.size() >= open_cursors_max)
       return then(
         unreachable("too many reads are waiting for the stream " + stream_));
     x = cursors_.emplace_back(std::make_shared<cursor>());
     x->from = x->next = from;
+    x->is_for_one = is_for_one;
     watch(x);
   }
   x->then = std::move(then);
-  x->follows = follows;
+  x->follows = kind == read_kind::follow;
   x->used = clock::now();
-  x->is_quiet = !follows && x->pending == 0;
+  x->is_quiet = !x->follows && x->pending == 0;
   advance(x);
 }
 
@@ -163,7 +165,8 @@ void reader::advance(const cursor_ptr& x) {
     x->from = x->next;
     x->is_due = false;
     // The server works on the next page while the caller works on this one.
-    if (!x->consumer.empty() && x->pull == 0 && x->pending > 0)
+    if (!x->consumer.empty() && x->pull == 0 && x->pending > 0
+        && !x->is_for_one)
       pull(x);
     finish(x, x->page.take_page(x->next));
   }
@@ -174,7 +177,7 @@ void reader::finish(const cursor_ptr& x, result<engine_page> outcome) {
   ++x->turn;
   x->used = clock::now();
   x->is_stalled = false;
-  if (!outcome)
+  if (!outcome || x->is_for_one)
     drop(x);
   if (then)
     then(std::move(outcome));
@@ -292,7 +295,7 @@ void reader::stop_consumer(cursor& x) {
 }
 
 void reader::pull(const cursor_ptr& x) {
-  x->batch = std::min(x->batch, x->batch_max);
+  x->batch = x->is_for_one ? 1 : std::min(x->batch, x->batch_max);
   json::object body{{"batch", x->batch},
                     {"expires", std::chrono::nanoseconds{pull_life}.count()}};
   // A single message may have any size.

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include "runtime/extensions/engine/driver.hpp"
 #include "runtime/extensions/engine/message.hpp"
 #include "runtime/extensions/engine/nats/api.hpp"
 
@@ -18,7 +19,7 @@ public:
   reader(client& to, const actors::topic_plan& plan)
     : client_(to), stream_(plan.name), source_(plan.source) {}
 
-  void read(log_offset from, bool follows,
+  void read(log_offset from, read_kind kind,
             engine_handler<actors::engine_page> then);
   void bounds(engine_handler<actors::log_bounds> then);
   void locate(log_time when, engine_handler<log_offset> then);
@@ -44,9 +45,10 @@ private:
 
     engine_handler<actors::engine_page> then; ///< The read that is open.
     bool follows = false;
-    clock::time_point used; ///< When a read has last begun or ended.
-    uint64_t turn = 0;      ///< Counts the reads that have ended.
-    bool is_asking = false; ///< A call of the API is open.
+    bool is_for_one = false; ///< It reads one message, and is then dropped.
+    clock::time_point used;  ///< When a read has last begun or ended.
+    uint64_t turn = 0;       ///< Counts the reads that have ended.
+    bool is_asking = false;  ///< A call of the API is open.
     bool is_dropped = false;
 
     std::string consumer; ///< Empty if there is none.

@@ -29,6 +29,10 @@ struct fake_topic final : engine, engine_log {
           page.batches.push_back(x);
       then(page);
     }
+    void fetch_one(log_offset from, engine_handler<engine_page> then) override {
+      topic.single_fetches.push_back(from.value);
+      then(engine_page{{topic.stored.at(from.value)}, from + 1});
+    }
     void bounds(engine_handler<log_bounds> then) override {
       if (topic.is_away)
         return then(
@@ -68,6 +72,7 @@ struct fake_topic final : engine, engine_log {
   std::deque<std::pair<event_batch, std::function<void(append_report)>>>
     open_appends;
   std::vector<event_batch> stored;
+  std::vector<uint64_t> single_fetches;
   uint64_t start = 0;
   uint64_t end = 0;
   bool is_away = false;
@@ -287,6 +292,20 @@ TEST_CASE_METHOD(partition_fixture,
     REQUIRE(now.code() == ec::none);
     CHECK(now.value().info.epoch == incarnation{7});
   }
+}
+
+TEST_CASE_METHOD(partition_fixture,
+                 "a retry fetches one event, unless a neighbour was retried",
+                 "[engine]") {
+  for (int id = 0; id < 50; ++id)
+    store(std::to_string(id));
+  for (uint64_t offset : {40, 0, 1, 2, 30}) {
+    auto found = ask<read_result>(atom::read_v,
+                                  read_request{log_offset{offset}, 1, 1'000});
+    REQUIRE(found.code() == ec::none);
+    CHECK(found.value().batches.at(0).first_offset.value == offset);
+  }
+  CHECK(topic->single_fetches == std::vector<uint64_t>{40, 0});
 }
 
 TEST_CASE_METHOD(partition_fixture, "a read of a partition moves over holes",
