@@ -81,6 +81,8 @@ struct log_bounds {
   /// Why the engine has lately refused the events of this node, if it has.
   std::optional<failure> refusal = {};
   int64_t dedup_window_ms = 0; ///< If the engine itself drops duplicates.
+  /// An append that has timed out may lie beyond `end`, and show later.
+  bool may_hide_events = false;
 };
 
 /// All events from the offset that was asked for up to `next`.

@@ -21,6 +21,10 @@ constexpr log_offset unplaced{uint64_t{1} << 63U};
 /// The window is filled backwards, in steps that double from this size.
 constexpr uint64_t first_refill_events = 256;
 
+/// Beyond this, the events of the oldest append that has timed out may be
+/// stored twice.
+constexpr size_t doubts_max = 4'096;
+
 } // namespace
 
 log_time partition_log::now() const {
@@ -63,7 +67,27 @@ void partition_log::take(write x) {
   }
 }
 
+bool partition_log::is_in_doubt(const event_view& event) const {
+  auto known = window_.find(event, now());
+  return known && *known >= unplaced
+         && std::ranges::any_of(doubts_, [&](const doubt& open) {
+              return static_cast<uint32_t>(*known - unplaced
+                                           - open.first_number)
+                     < open.count;
+            });
+}
+
 void partition_log::start(write x) {
+  // The other events wait too, or they would overtake those of their key.
+  for (size_t i = 0; i < x.events.size() && !doubts_.empty(); ++i)
+    if (is_in_doubt(x.events[i])) {
+      write_bytes_ -= x.events.records().size();
+      x.answer.deliver(refuse_all(
+        x.events.size(),
+        {ec::timeout, "Kafka has not yet shown whether it has stored an "
+                      "earlier request with the same events"}));
+      return;
+    }
   auto& open = writes_.emplace_back(std::move(x));
   auto events = sort_out(open);
   if (events.empty())
@@ -97,19 +121,26 @@ event_batch partition_log::sort_out(write& x) {
 void partition_log::written(write& x, append_report report, log_offset seen) {
   auto end = end_;
   auto is_odd = false;
+  auto has_timed_out = false;
   for (size_t i = 0; i < x.sent.size(); ++i) {
     const auto& outcome = x.report.events[x.sent[i]] = report.events.at(i);
     auto is_stored = outcome.code == ec::none;
     auto number = static_cast<uint32_t>(x.first_number + i);
-    window_.correct(number, unplaced + number,
-                    is_stored ? std::optional{outcome.offset} : std::nullopt);
     if (outcome.code == ec::timeout) // It may be there all the same.
-      unread_ = std::min(seen, unread_.value_or(seen));
+      has_timed_out = true;
+    else
+      window_.correct(number, unplaced + number,
+                      is_stored ? std::optional{outcome.offset} : std::nullopt);
     if (is_stored && !outcome.is_duplicate && outcome.offset < seen)
       is_replaced_ = true;
     if (is_stored)
       end = std::max(end, outcome.offset + 1);
     is_odd = is_odd || (!is_stored && !is_refusal(outcome.code));
+  }
+  if (has_timed_out && window_.enabled()) {
+    unread_ = std::min(seen, unread_.value_or(seen));
+    doubts_.push_back({x.first_number, static_cast<uint32_t>(x.sent.size())});
+    forget_doubts(doubts_.size() > doubts_max ? 1 : 0);
   }
   x.report.problem = std::move(report.problem);
   x.is_back = true;
@@ -153,14 +184,30 @@ void partition_log::finish(write& x) {
 
 // -- filling the window -------------------------------------------------------
 
+/// Ends the oldest doubts. An event that no refill has found can be sent again.
+void partition_log::forget_doubts(size_t count) {
+  settled_doubts_ -= std::min(settled_doubts_, count);
+  for (; count > 0 && !doubts_.empty(); --count, doubts_.pop_front())
+    for (uint32_t i = 0; i < doubts_.front().count; ++i) {
+      uint32_t number = doubts_.front().first_number + i;
+      window_.correct(number, unplaced + number, std::nullopt);
+    }
+}
+
 void partition_log::recover() {
   if (std::exchange(is_recovering_, true))
     return;
   has_recovered_ = true;
+  settled_doubts_ = doubts_.size();
   look([this](const result<void>& x) {
     if (!x || !unread_ || !window_.enabled())
       return end_recovery(x);
-    refill_more({*std::exchange(unread_, std::nullopt), end_});
+    auto floor = *unread_;
+    if (may_hide_events_)
+      settled_doubts_ = 0;
+    unread_
+      = settled_doubts_ < doubts_.size() ? std::optional{end_} : std::nullopt;
+    refill_more({floor, end_});
   });
 }
 
@@ -216,6 +263,7 @@ void partition_log::refill_from(refill at, log_offset begin, log_offset from) {
 
 void partition_log::end_recovery(const result<void>& outcome) {
   is_recovering_ = false;
+  forget_doubts(outcome ? settled_doubts_ : 0);
   // The first failure may come from a connection whose login has expired.
   if (!std::exchange(has_write_failed_, !outcome) && !outcome && !has_ended
       && outcome.error() == ec::unreachable)

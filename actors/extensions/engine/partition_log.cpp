@@ -108,6 +108,7 @@ void partition_log::configure(const channel_settings& settings) {
                                        limits::engine_dedup_events_max
                                          / std::max(plan.partitions, 1U))};
   unread_ = log_offset{0};
+  doubts_.clear();
 }
 
 /// A client would take the reason for a field of its request.
@@ -255,6 +256,7 @@ void partition_log::take_bounds(const log_bounds& x,
       [this, verdict](const result<void>&) { end(to_caf(verdict.error())); });
   }
   refusal_ = x.refusal;
+  may_hide_events_ = x.may_hide_events;
   has_update_ = has_update_ || !has_bounds_ || start_ != x.start
                 || engine_window_ms_ != x.dedup_window_ms;
   engine_window_ms_ = x.dedup_window_ms;

@@ -104,6 +104,12 @@ private:
     log_time oldest_time{UINT64_MAX}; ///< Of the events that it has read.
   };
 
+  /// The numbers in the window of an append that has timed out.
+  struct doubt {
+    uint32_t first_number = 0;
+    uint32_t count = 0;
+  };
+
   /// A record by which we recognize the topic.
   struct landmark {
     log_offset offset;
@@ -137,9 +143,11 @@ private:
   // -- appending: partition_append.cpp
   bool may_try_write() const;
   void take(write x);
+  bool is_in_doubt(const event_view& event) const;
   void start(write x);
   event_batch sort_out(write& x);
   void written(write& x, append_report report, log_offset seen);
+  void forget_doubts(size_t count);
   void recover();
   void refill_more(refill at);
   void refill_from(refill at, log_offset begin, log_offset from);
@@ -186,6 +194,11 @@ private:
   dedup_window window_;
   /// The window may lack the events from this offset on.
   std::optional<log_offset> unread_;
+  /// Their events stay in the window without an offset, and are not sent again,
+  /// until the engine shows whether it has them.
+  std::deque<doubt> doubts_;
+  size_t settled_doubts_ = 0;    ///< The open refill decides this many.
+  bool may_hide_events_ = false; ///< As in `log_bounds`.
   bool is_recovering_ = false;
   bool has_recovered_ = false;    ///< It has tried at least once.
   dedup_report dedup_losses_;     ///< The events that a refill has left out.

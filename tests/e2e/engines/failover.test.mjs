@@ -9,11 +9,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { settled, startCluster } from '../support/cluster.mjs';
 import { EngineScene, byKey, ownPrefix } from '../support/engine_scene.mjs';
-import { soakOnly, usualOrLong } from '../support/fixture.mjs';
+import { launch, soakOnly, usualOrLong } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
 import { ownKafkaOnly, startKafkaCluster } from '../support/kafka_server.mjs';
 import { startNats } from './nats_server.mjs';
-import { event } from '../support/scene.mjs';
+import { event, events } from '../support/scene.mjs';
 
 const [loadMs, faultMs, keys] = [usualOrLong(20_000, 60_000), 3_000, 8];
 
@@ -114,4 +114,20 @@ test('on three Kafka brokers, nothing is lost and each key keeps its order',
     const kafka = await startKafkaCluster(t, 3);
     await kafka.create(kafka.topicOf(ownPrefix, 'c'), 6, 3, { 'min.insync.replicas': 2 });
     await survive(t, kafka, victimsOf(kafka.brokers), { numPartitions: 6, replicationFactor: 3 });
+  });
+
+test('a follower of Kafka that stalls doubles no batch',
+  { ...soakOnly, skip: soakOnly.skip || ownKafkaOnly.skip }, async (t) => {
+    const kafka = await startKafkaCluster(t, 2, { 'zookeeper.session.timeout.ms': 30_000, 'replica.lag.time.max.ms': 30_000 });
+    const at = new EngineScene(t, Object.assign(await launch(t, kafka.flags), { engine: kafka }), ownPrefix);
+    await at.channelIn('c', { replicationFactor: 2 });
+    await at.insist(events(1));
+    const follower = kafka.brokers[1 - await kafka.leaderOf(at.topic)].child;
+    follower.kill('SIGSTOP');
+    for (let tries = 0; tries < 2; ++tries)
+      has(await at.offer(events(100, 1)), { status: 503 });
+    follower.kill('SIGCONT');
+    await at.insist(events(100, 1));
+    await at.insist(events(1, 101));
+    has(await readAll(at, 1), events(102));
   });

@@ -33,7 +33,7 @@ async function startJava(t, mainClass, ready, configure) {
 const startZooKeeper = (t) => startJava(t, 'org.apache.zookeeper.server.ZooKeeperServerMain',
   /binding to port/, (dataDir, clientPort) => ({ dataDir, clientPort, clientPortAddress: '127.0.0.1' }));
 
-async function startBroker(t, zooKeeper, id, replicas) {
+async function startBroker(t, zooKeeper, id, replicas, settings) {
   const broker = await startJava(t, 'kafka.Kafka', /\[KafkaServer id=\d+\] started/, (dataDir, port) => ({
     'broker.id': id,
     'listeners': `PLAINTEXT://127.0.0.1:${port}`,
@@ -48,6 +48,7 @@ async function startBroker(t, zooKeeper, id, replicas) {
     'group.initial.rebalance.delay.ms': 0,
     'log.retention.check.interval.ms': 500,
     'log.cleaner.dedupe.buffer.size': 4 << 20,
+    ...settings,
   }));
   // After a kill, a broker refuses to start until ZooKeeper has expired its old session.
   const { start } = broker;
@@ -56,9 +57,9 @@ async function startBroker(t, zooKeeper, id, replicas) {
 }
 
 /** Starts a cluster. Returns its brokers as `startServer` does, each with its `address`. */
-export async function startBrokers(t, count) {
+export async function startBrokers(t, count, settings) {
   const zooKeeper = await startZooKeeper(t);
-  const brokers = await Promise.all(range(count).map((id) => startBroker(t, zooKeeper, id, count)));
+  const brokers = await Promise.all(range(count).map((id) => startBroker(t, zooKeeper, id, count, settings)));
   for (const { address } of brokers) {
     await until(() => run('kcat', ['-b', address, '-L']).then(({ stdout }) => stdout, String),
       new RegExp(` ${count} brokers:`));

@@ -38,8 +38,8 @@ async function connect(t, servers) {
 export const startMock = (t) => connect(t, '');
 
 /** Starts real brokers, and returns a client that has them as `brokers`. */
-export async function startKafkaCluster(t, count) {
-  const brokers = await startBrokers(t, count);
+export async function startKafkaCluster(t, count, settings) {
+  const brokers = await startBrokers(t, count, settings);
   return Object.assign(await connect(t, brokers.map(({ address }) => address).join()), { brokers });
 }
 
@@ -89,6 +89,11 @@ class Kafka {
     const { topics } = JSON.parse(await this.#kcat(['-L', '-J']));
     return Object.fromEntries(topics.filter((x) => x.partitions.every(({ leader }) => leader >= 0))
       .map((x) => [x.topic, x.partitions.length]));
+  }
+
+  /** Returns the id of the broker that leads partition 0. */
+  async leaderOf(topic) {
+    return JSON.parse(await this.#kcat(['-L', '-J', '-t', topic])).topics[0].partitions[0].leader;
   }
 
   async create(topic, partitions = 1, replicas = 1, settings = {}) {

@@ -80,7 +80,16 @@ public:
   void bounds(engine_handler<actors::log_bounds> then) override {
     parts_.jobs_for(*target_).run(
       std::move(then), [&admin = parts_.admin, x = target_] {
-        return admin.bounds(x->plan.name, x->partition);
+        // The end comes second, so that it covers what was hidden until now.
+        auto may_hide = clock::now() < x->doubt_end.load()
+                        && admin.waits_for_followers(x->plan.name, x->partition,
+                                                     x->doubted_broker);
+        if (may_hide && admin.lacks_replicas(x->plan.name, x->partition))
+          x->doubt_end = clock::now() + follower_patience;
+        auto found = admin.bounds(x->plan.name, x->partition);
+        if (found)
+          found->may_hide_events = may_hide;
+        return found;
       });
   }
 

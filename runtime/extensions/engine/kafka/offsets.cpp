@@ -58,6 +58,27 @@ result<actors::log_bounds> topic_admin::bounds(const std::string& topic,
     log_offset{static_cast<uint64_t>(end)}, 0, refusals.find(topic, partition)};
 }
 
+/// A new leader reports no end offset until its followers have all its records
+/// (KIP-207), so it hides nothing.
+bool topic_admin::waits_for_followers(const std::string& topic,
+                                      int32_t partition, int32_t broker) {
+  if (!leaders(topic))
+    return true;
+  auto known = recall(topic);
+  auto index = static_cast<size_t>(partition);
+  return index < known.leaders.size() && known.leaders[index] == broker
+         && (known.replicas[index].in_sync > 1
+             || lacks_replicas(topic, partition));
+}
+
+bool topic_admin::lacks_replicas(const std::string& topic, int32_t partition) {
+  auto known = recall(topic);
+  auto index = static_cast<size_t>(partition);
+  return index < known.replicas.size()
+         && known.replicas[index].in_sync
+              < replicas_needed(known.all, known.replicas[index]);
+}
+
 result<log_offset> topic_admin::locate(const std::string& topic,
                                        int32_t partition, log_time when) {
   // The end comes first. Otherwise we could skip what is stored in between.

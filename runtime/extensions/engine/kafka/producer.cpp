@@ -270,8 +270,10 @@ void producer::take_reports(client& via, rd_kafka_event_t* batch) {
     outcome.partition = static_cast<uint32_t>(std::max(record->partition, 0));
     if (record->partition >= 0)
       x.partition = record->partition;
-    if (!record->err && record == records.front())
+    if (!record->err && record == records.front()) {
       admin_.refusals.forget(to.plan.name, x.partition);
+      to.doubt_end = clock::time_point{};
+    }
     // Some servers refuse gzip. Smaller batches are not compressed.
     if (record->err == RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE
         || record->err == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT)
@@ -292,6 +294,13 @@ void producer::take_reports(client& via, rd_kafka_event_t* batch) {
     } else if (record->err) {
       auto is_lost
         = rd_kafka_message_status(record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
+      if (!is_lost) {
+        auto broker = rd_kafka_message_broker_id(record);
+        to.doubted_broker = broker >= 0
+                              ? broker
+                              : admin_.last_leader(to.plan.name, x.partition);
+        to.doubt_end = clock::now() + follower_patience;
+      }
       fail(via, x, is_lost ? ec::unreachable : ec::timeout, record->err);
     } else if (record->offset >= 0) {
       outcome.offset = log_offset{static_cast<uint64_t>(record->offset)};

@@ -8,6 +8,10 @@
 
 namespace eventd::runtime::engine::kafka {
 
+/// A leader gives up a follower within 1.5 times `replica.lag.time.max.ms`,
+/// which is 30 s by default.
+inline constexpr milliseconds follower_patience{45'000};
+
 /// Where one `engine_log` appends and reads.
 struct log_target {
   log_target(actors::topic_plan topic, std::optional<uint32_t> number);
@@ -22,6 +26,12 @@ struct log_target {
   std::atomic<size_t> appends_open = 0;     ///< Those that librdkafka has.
   std::atomic<size_t> batch_bytes = 0;      ///< Of those appends.
   std::atomic<bool> is_closed = false;
+
+  /// This broker has not answered an append. Until `doubt_end`, it may have the
+  /// records and wait for its followers. A later append that succeeds ends
+  /// that.
+  std::atomic<int32_t> doubted_broker = -1;
+  std::atomic<clock::time_point> doubt_end = {};
 };
 
 /// Appends for all logs of a driver. Threads: any. Only the destructor blocks.

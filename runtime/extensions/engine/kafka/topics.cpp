@@ -224,6 +224,7 @@ topic_admin::known_topic topic_admin::recall(const std::string& topic) {
 result<size_t> topic_admin::batch_limit(const std::string& topic) {
   auto where = leaders(topic);
   auto found = EVENTD_TRY(where ? describe(topic, *where) : where.error());
+  remember(topic, found.all);
   return parse_number(found.all["max.message.bytes"]).value_or(SIZE_MAX);
 }
 

@@ -24,6 +24,12 @@ public:
 
   result<actors::log_bounds> bounds(const std::string& topic,
                                     int32_t partition);
+  /// Whether this broker may still lead the partition, and have followers.
+  bool waits_for_followers(const std::string& topic, int32_t partition,
+                           int32_t broker);
+  /// Whether it had fewer replicas than `min.insync.replicas` at the last look.
+  /// Newer brokers then hide their last records until a follower returns.
+  bool lacks_replicas(const std::string& topic, int32_t partition);
   result<log_offset> locate(const std::string& topic, int32_t partition,
                             log_time when);
   result<std::optional<log_offset>> position_of(const std::string& topic,

@@ -40,7 +40,9 @@ struct fake_topic final : engine, engine_log {
       if (topic.is_missing)
         return then(
           failure{ec::not_found, "it is missing", because{"TopicNotFound"}});
-      then(log_bounds{log_offset{topic.start}, log_offset{topic.end}});
+      then(log_bounds{.start = log_offset{topic.start},
+                      .end = log_offset{topic.end - topic.hidden},
+                      .may_hide_events = topic.may_hide_events});
     }
     fake_topic& topic;
   };
@@ -75,6 +77,8 @@ struct fake_topic final : engine, engine_log {
   std::vector<uint64_t> single_fetches;
   uint64_t start = 0;
   uint64_t end = 0;
+  uint64_t hidden = 0; ///< Events at the end that it does not show yet.
+  bool may_hide_events = false;
   bool is_away = false;
   bool is_missing = false;
 };
@@ -173,6 +177,30 @@ TEST_CASE_METHOD(partition_fixture,
   start();
   CHECK(outcome_of(write("a")).is_duplicate);
   CHECK(topic->open_appends.empty());
+}
+
+TEST_CASE("a partition holds a retry back while the engine may hide its event",
+          "[engine]") {
+  for (auto is_stored : {false, true}) {
+    CAPTURE(is_stored);
+    partition_fixture at;
+    auto first = at.write("a");
+    at.topic->may_hide_events = true;
+    at.topic->hidden = is_stored ? 1 : 0;
+    at.topic->answer(ec::timeout, is_stored);
+    CHECK(at.outcome_of(first).code == ec::timeout);
+    CHECK(at.outcome_of(at.write("a")).code == ec::timeout);
+    CHECK(at.topic->open_appends.empty());
+    at.topic->hidden = 0;
+    at.store("b");
+    at.topic->may_hide_events = false;
+    auto retry = at.write("a");
+    if (!is_stored)
+      at.topic->answer(ec::none, true);
+    CHECK(at.outcome_of(retry).code == ec::none);
+    CHECK(at.outcome_of(retry).is_duplicate == is_stored);
+    CHECK(at.topic->stored.size() == 2);
+  }
 }
 
 TEST_CASE_METHOD(partition_fixture,
