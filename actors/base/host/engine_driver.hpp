@@ -171,7 +171,8 @@ struct topic_state {
   /// The settings with which an own topic keeps more than its plan says, and
   /// their values in the engine. None if the check has not looked.
   std::optional<std::map<std::string, std::string>> keeps_more = {};
-  std::string warning = {}; ///< Which events it would refuse, if only some.
+  /// Which events it would refuse, and which settings have no effect.
+  std::vector<std::string> warnings = {};
 };
 
 /// A driver, or all of them together.

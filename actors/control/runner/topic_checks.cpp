@@ -33,8 +33,7 @@ failure explained(failure why, const topic_plan& plan) {
 }
 
 void add_warnings(const topic_state& x, std::vector<std::string>& all) {
-  if (!x.warning.empty())
-    all.push_back(x.warning);
+  all.insert(all.end(), x.warnings.begin(), x.warnings.end());
   if (!x.keeps_more || x.keeps_more->empty())
     return;
   std::string text = "the topic keeps more than this object asks for, with ";
@@ -180,7 +179,7 @@ void topic_table::take_state(const std::string& key,
       found->keeps_more = before.keeps_more;
     if (before.partitions != found->partitions || before.is_own != found->is_own
         || before.keeps_more != found->keeps_more
-        || before.warning != found->warning
+        || before.warnings != found->warnings
         || before.refusal.has_value() != found->refusal.has_value())
       x.ready = {engine_ready};
     x.state = *found;

@@ -82,7 +82,8 @@ void topic_table::read(const std::string& key) {
     x.warnings.emplace_back(
       "eventd has not created this topic, so it keeps "
       "its settings and partitions, and is never deleted");
-  if (plan.partitions_min > 1 && bound->partitions > plan.partitions_min)
+  if (order && order->names_partitions
+      && bound->partitions > plan.partitions_min)
     x.warnings.push_back("the topic has " + std::to_string(bound->partitions)
                          + " partitions, and Kafka cannot remove any");
   if (order)

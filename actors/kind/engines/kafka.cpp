@@ -290,6 +290,7 @@ void read_kafka_options(topic_draft& draft) {
   auto replicas
     = std::max(draft.count("replicationFactor", kafka_replicas_max),
                draft.count("ReplicationFactor", kafka_replicas_max));
+  draft.made.names_partitions = partitions != 0;
   if (partitions != 0)
     plan.partitions = plan.partitions_min = partitions;
   if (replicas != 0)

@@ -51,6 +51,7 @@ struct topic_order {
   /// The limits of retention that the object itself names, as in
   /// `topic_check::may_shorten`. Defaults and ConfigMaps do not count.
   json::object retention = {};
+  bool names_partitions = false; ///< `plan.partitions_min` is not a default.
 };
 
 /// Returns what the object asks of this engine. An object that only shares its

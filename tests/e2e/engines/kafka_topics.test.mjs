@@ -128,7 +128,21 @@ it('only a change of that limit in the object shortens retention', async (shared
   await at.restart();
   await useServers(kafka.servers);
   await until(() => settingsOf(kafka, at.topic), { ...raised, 'retention.ms': days(1) });
-  await at.reaches(kind, 'c', { EngineSettings: undefined, eventd: { appliedRetention: { 'retention.ms': days(1) } } });
+  await at.reaches(kind, 'c', {
+    why: { EngineSettings: /^Kafka removes only whole segments, so segment.ms=\d+ keeps events beyond retention.ms=\d+$/ },
+    eventd: { appliedRetention: { 'retention.ms': days(1) } },
+  });
+}, realKafkaOnly);
+
+it('segments follow the retention, and settings without effect show', async (at, kafka) => {
+  await at.make(kind, 'c', { spec: { numPartitions: 2 } }, { Ready: true, EngineSettings: undefined });
+  has(await settingsOf(kafka, at.topic), { 'segment.ms': days(1), 'segment.bytes': undefined });
+  await at.patch(kind, 'c', {
+    metadata: { annotations: { 'eventd.dev/retention-bytes': '70000000' } },
+    spec: { retentionDuration: 'PT7M', numPartitions: 1, replicationFactor: 3 },
+  });
+  await until(() => settingsOf(kafka, at.topic), { 'segment.ms': '60000', 'segment.bytes': '10000000' });
+  await at.reaches(kind, 'c', { Ready: true, why: { EngineSettings: /2 partitions.*replication factor is 1, not 3/ } });
 }, realKafkaOnly);
 
 it('a ConfigMap does not shorten the retention of a topic that exists', async (shared, kafka) => {

@@ -4,6 +4,8 @@
 #include "runtime/extensions/engine/kafka/topics.hpp"
 
 #include <algorithm>
+#include <tuple>
+#include <utility>
 
 #include "actors/channel/lineage.hpp"
 #include "storage/model/try.hpp"
@@ -101,6 +103,10 @@ topic_admin::ensure(const actors::topic_plan& plan,
     if (created)
       made.is_own = true;
     found = await_leaders(plan.name, created ? plan.partitions : 1);
+    // Its segments depend on the broker's defaults, which show only now. If
+    // this fails, `assess` warns of them.
+    if (created && found && !plan.is_sink)
+      std::ignore = check_mark(plan, {.applies_settings = true}, *found);
   }
   auto is_small = found && found->size() < plan.partitions_min;
   if (found && !made.is_own
@@ -132,12 +138,21 @@ void topic_admin::assess(const actors::topic_plan& plan,
                          actors::topic_state& made) {
   auto known = recall(plan.name);
   auto wanted = wanted_settings(plan);
-  made.keeps_more = known.all[mark_setting] == mark_of(plan)
-                      ? keep_retention(wanted, known.all, {})
-                      : settings{};
+  auto is_own = known.all[mark_setting] == mark_of(plan);
+  made.keeps_more = is_own ? keep_retention(wanted, known.all, {}) : settings{};
+  if (is_own && !plan.is_sink)
+    made.warnings = segment_warnings(known.all);
   if (is_compacted(known.all))
-    made.warning = "the topic is compacted, so Kafka refuses events without a "
-                   "partitionkey";
+    made.warnings.emplace_back(
+      "the topic is compacted, so Kafka refuses events without a partitionkey");
+  // One replica is the default, which an operator may have raised.
+  if (is_own && plan.replicas > 1 && !known.replicas.empty()
+      && std::cmp_not_equal(known.replicas.front().all, plan.replicas))
+    made.warnings.push_back("the topic's replication factor is "
+                            + std::to_string(known.replicas.front().all)
+                            + ", not " + std::to_string(plan.replicas)
+                            + ": eventd sets it only for a new topic, so use "
+                              "kafka-reassign-partitions.sh");
   for (int32_t i = 0; i < std::ssize(known.replicas) && !made.refusal; ++i) {
     auto x = known.replicas[i];
     auto needed = replicas_needed(known.all, x);
@@ -185,14 +200,28 @@ result<bool> topic_admin::check_mark(const actors::topic_plan& plan,
     return is_own;
   auto wanted = wanted_settings(plan);
   keep_retention(wanted, found.all, how.may_shorten);
-  if (std::ranges::includes(found.all, wanted))
-    return true;
-  // Kafka resets the settings that the request leaves out.
-  wanted.merge(found.own);
-  EVENTD_TRY(alter(plan.name, wanted));
-  wanted.merge(found.all);
-  remember(plan.name, std::move(wanted));
+  auto with_segments = wanted;
+  if (!plan.is_sink)
+    add_segment_limits(with_segments, found.all, found.own);
+  auto applied = apply(plan.name, with_segments, found);
+  // Some providers have their own minimum for segments.
+  if (!applied && applied.error() == ec::invalid_config
+      && with_segments != wanted)
+    applied = apply(plan.name, wanted, found);
+  EVENTD_TRY(applied);
   return true;
+}
+
+result<void> topic_admin::apply(const std::string& topic, settings wanted,
+                                topic_settings present) {
+  if (std::ranges::includes(present.all, wanted))
+    return {};
+  // Kafka resets the settings that the request leaves out.
+  wanted.merge(present.own);
+  EVENTD_TRY(alter(topic, wanted));
+  wanted.merge(present.all);
+  remember(topic, std::move(wanted));
+  return {};
 }
 
 result<std::vector<int32_t>> topic_admin::leaders(const std::string& topic,

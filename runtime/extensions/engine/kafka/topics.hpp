@@ -71,6 +71,8 @@ private:
   result<topic_settings> describe(const std::string& topic,
                                   const std::vector<int32_t>& leaders);
   result<void> alter(const std::string& topic, const settings& all);
+  result<void> apply(const std::string& topic, settings wanted,
+                     topic_settings present);
   void remember(const std::string& topic, settings all);
   known_topic recall(const std::string& topic);
   void assess(const actors::topic_plan& plan, actors::topic_state& made);

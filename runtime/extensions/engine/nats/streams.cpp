@@ -159,6 +159,7 @@ topic_state own_state(const json::value& info, json::object planned,
                       const topic_plan& plan) {
   topic_state made{1, true};
   auto& more = made.keeps_more.emplace();
+  std::string differences;
   limit_duplicate_window(planned);
   for (const auto& x : planned) {
     std::string key{x.key()};
@@ -168,10 +169,12 @@ topic_state own_state(const json::value& info, json::object planned,
     // The server fills in the defaults of lists, objects and zeros.
     else if (plan.options.contains(key) && x.value().is_primitive()
              && x.value() != 0 && x.value() != now)
-      made.warning
-        += (made.warning.empty() ? "unlike this object, the stream has " : ", ")
-           + key + '=' + json::serialize(now);
+      differences
+        += (differences.empty() ? "" : ", ") + key + '=' + json::serialize(now);
   }
+  if (!differences.empty())
+    made.warnings.push_back("unlike this object, the stream has "
+                            + differences);
   return made;
 }
 

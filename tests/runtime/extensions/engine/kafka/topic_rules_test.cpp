@@ -34,6 +34,42 @@ TEST_CASE("a setting that makes a topic keep less needs permission",
   }
 }
 
+TEST_CASE("segments suit the retention, unless somebody else has chosen them",
+          "[engine]") {
+  struct row {
+    std::string wanted_ms;
+    settings own;
+    std::string segment_ms; ///< Empty: it is not set.
+  };
+  const settings ours{{"retention.ms", "700000"}, {"segment.ms", "100000"}};
+  const settings theirs{{"retention.ms", "700000"}, {"segment.ms", "900000"}};
+  for (const auto& [wanted_ms, own, segment_ms] :
+       {row{"700000", {}, "100000"}, row{"2000", {}, "10000"},
+        row{"-1", {}, ""}, row{"140000", ours, "20000"},
+        row{"-1", ours, "604800000"}, row{"140000", theirs, ""}}) {
+    CAPTURE(wanted_ms, own.size());
+    settings wanted{{"retention.ms", wanted_ms}};
+    add_segment_limits(wanted, own, own);
+    CHECK(wanted["segment.ms"] == segment_ms);
+    CHECK(!wanted.contains("segment.bytes"));
+  }
+  CHECK(segment_warnings(ours).empty());
+  CHECK(segment_warnings(theirs).size() == 1);
+  settings raised{{"retention.ms", "-1"}, {"segment.ms", "10000"}};
+  CHECK(segment_warnings(raised).size() == 1);
+  raised["cleanup.policy"] = "compact";
+  CHECK(segment_warnings(raised).empty());
+}
+
+TEST_CASE("a segment holds the largest batch of records", "[engine]") {
+  for (auto is_large : {false, true}) {
+    settings wanted{{"retention.bytes", "1000"}};
+    add_segment_limits(
+      wanted, {{"max.message.bytes", is_large ? "9000000" : "9000"}}, {});
+    CHECK(wanted["segment.bytes"] == (is_large ? "" : "8388608"));
+  }
+}
+
 TEST_CASE("only an older Kafka needs more replicas than there are",
           "[engine]") {
   settings all{{"min.insync.replicas", "2"}};
