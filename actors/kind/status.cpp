@@ -211,6 +211,9 @@ void add_own_conditions(std::vector<condition>& all,
                         const subscription_facts& facts) {
   if (auto x = delivering(facts))
     all.push_back(std::move(*x));
+  if (!facts.broken_order.empty())
+    all.push_back({"OrderKept", condition_status::no, "SeveralPartitions",
+                   facts.broken_order, /*info=*/true});
   if (facts.has_unused_secrets)
     all.push_back({"SecretsSent", condition_status::no, "NoServer",
                    "no token, signature or header is sent, because the events "

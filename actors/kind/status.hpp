@@ -58,6 +58,8 @@ struct subscription_facts {
   std::optional<condition> broker;
   std::optional<condition> dependency;
   bool has_unused_secrets = false; ///< No request to a server has them.
+  std::string
+    broken_order; ///< Why partitions break the order that it asks for.
 };
 
 /// Returns the condition of this type in a status, or an empty object.

@@ -60,10 +60,13 @@ append_report refuse_all(size_t events, const failure& why) {
   return {std::vector<event_outcome>(events, {why.code}), why.detail};
 }
 
-uint32_t partition_of(const event_view& event, uint32_t partitions) {
+uint32_t partition_of(const event_view& event, uint32_t partitions,
+                      bool by_subject) {
   if (partitions == 1)
     return 0;
   auto key = event.find("partitionkey");
+  if (by_subject && (!key || key->value.empty()))
+    key = event.find("subject");
   auto hash = key && !key->value.empty()
                 ? murmur2(key->value)
                 : murmur2(event.source()) ^ murmur2(event.id());

@@ -202,7 +202,9 @@ append_report refuse_all(size_t events, const failure& why);
 
 /// Returns the partition that Kafka's Java client chooses for the event's
 /// `partitionkey`. Without one, a repeated event gets that of its original.
-uint32_t partition_of(const event_view& event, uint32_t partitions);
+/// @param by_subject the `subject` stands in for a missing key, as in a group
+uint32_t partition_of(const event_view& event, uint32_t partitions,
+                      bool by_subject = false);
 
 } // namespace eventd::actors
 

@@ -123,5 +123,7 @@ inline constexpr version strangers = 14;
 inline constexpr version conditions = 14;
 /// Erased events: their command and rows, and the calls about them.
 inline constexpr version erased_events = 14;
+/// Topics in which the subject chooses the partition.
+inline constexpr version subject_partitions = 14;
 
 } // namespace eventd::actors::feature

@@ -280,6 +280,7 @@ channel_actor log_runner::make_partitioner(const log_part* log,
                                            const engine_route& x) {
   partitioner_wiring made;
   made.engines = core.wiring.engines;
+  made.by_subject = log && log->engine->partitions_by_subject;
   if (log && !log->engine->has_offsets())
     made.topic = x.plan;
   if (!x.problem.empty())
@@ -461,6 +462,9 @@ log_runner::advance(const table_row& row, const json::object& document) {
       own["partitions"] = state->partitions;
     if (state && state->is_own && !row.log->opened)
       own["adopted"] = is_true_at(own, "adopted") || !*state->is_own;
+    // The events that are there already may have another mapping.
+    if (is_true_at(own, "adopted"))
+      own.erase("partitionBy");
     topics_.record_retention(key, own);
   }
   if (own == object_at(document, "status.eventd"))

@@ -95,6 +95,24 @@ bool drops_secrets(const source_outlets& node, const subscription_spec& spec) {
   return uri.empty() || group_target_of(uri) || (log && !log->may_be_elsewhere);
 }
 
+/// Returns why the partitions break the order that the spec asks for, or "".
+std::string broken_order_of(const subscription_spec& spec,
+                            const engine_binding& topic) {
+  if (topic.partitions < 2)
+    return {};
+  auto why = "the channel has " + std::to_string(topic.partitions)
+             + " partitions, so only events with the same partitionkey ";
+  if (spec.ordering == delivery_ordering::ordered)
+    return why
+           + (topic.partitions_by_subject ? "or, without one, the same subject "
+                                          : "")
+           + "stay in order";
+  if (spec.ordering == delivery_ordering::by_key && !topic.partitions_by_subject
+      && group_target_of(spec.subscriber_uri))
+    return why + "stay in order; in this topic, the same subject is not enough";
+  return {};
+}
+
 result<subscription_manifest> manifest_to_run(const object_table& table,
                                               const resource_kind& kind,
                                               const json::object& document) {
@@ -537,6 +555,8 @@ subscription_runner::status(const status_frame& in,
   auto space = string_at(document, "metadata.namespace");
   const auto* log = core.table.find_log(space, facts.found.spec.channel);
   facts.channel_opened = log && log->opened;
+  if (log && log->engine)
+    facts.broken_order = broken_order_of(facts.found.spec, *log->engine);
   if (log && log->opened)
     facts.report = last_report(facts.found.spec.uid, *log);
   else

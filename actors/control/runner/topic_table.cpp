@@ -128,6 +128,10 @@ result<json::object> topic_table::bind(const json::object& document,
                     {"owner", string_at(document, "metadata.uid")}};
   if (!order.plan.may_create && !order.plan.is_sink)
     made["adopted"] = true;
+  if (engine == engine_kind::kafka && order.plan.may_create
+      && !order.plan.is_sink
+      && core_.wiring.members.all_speak(feature::subject_partitions))
+    made["partitionBy"] = "subject";
   if (!order.plan.subject.empty())
     made["subject"] = order.plan.subject;
   return made;

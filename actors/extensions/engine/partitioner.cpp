@@ -176,7 +176,7 @@ private:
     auto count = static_cast<uint32_t>(wiring_.partitions.size());
     std::map<uint32_t, std::vector<uint32_t>> parts;
     for (uint32_t i = 0; i < x->events.size(); ++i)
-      parts[partition_of(x->events[i], count)].push_back(i);
+      parts[partition_of(x->events[i], count, wiring_.by_subject)].push_back(i);
     x->report.events.resize(x->events.size());
     x->open = parts.size();
     for (auto& [partition, indexes] : parts)

@@ -25,6 +25,7 @@ struct partitioner_wiring {
   std::optional<failure> refusal;
   caf::actor bridge = {};   ///< A FORWARDER to the BRIDGE, if there is one.
   caf::actor schedule = {}; ///< A FORWARDER to the SCHEDULE. A sink has none.
+  bool by_subject = false;  ///< As in `partition_of`.
 };
 
 /// PARTITIONER stands for a whole channel in an engine, on each node. It splits

@@ -26,12 +26,13 @@ binding_of(const stored_object& x, const json::object& document, bool is_sink) {
     number_at(document, "status.eventd.partitions"), partitions_max);
   const auto& ready
     = stored_condition(object_at(document, "status"), engine_ready);
-  return std::make_unique<engine_binding>(
-    engine_binding{static_cast<engine_kind>(word - engine_words.begin()), x.key,
-                   static_cast<uint32_t>(partitions), is_sink,
-                   status_in(ready) == condition_status::no
-                     ? std::string{string_at(ready, "message")}
-                     : ""});
+  return std::make_unique<engine_binding>(engine_binding{
+    static_cast<engine_kind>(word - engine_words.begin()), x.key,
+    static_cast<uint32_t>(partitions), is_sink,
+    status_in(ready) == condition_status::no
+      ? std::string{string_at(ready, "message")}
+      : "",
+    string_at(document, "status.eventd.partitionBy") == "subject"});
 }
 
 } // namespace

@@ -23,6 +23,7 @@ struct engine_binding {
   bool is_sink = false;
   /// The message of the condition `EngineReady`, if that is false.
   std::string problem = {};
+  bool partitions_by_subject = false; ///< If an event has no `partitionkey`.
 
   /// Whether the engine is the log. A bridge has a log of eventd's, too.
   bool has_offsets() const { return !is_sink && kind != engine_kind::pubsub; }

@@ -4,7 +4,7 @@
 // Topics of Kafka that are replaced or compressed, refuse events, or have an operator's settings.
 
 import { withIds } from '../support/broker_scene.mjs';
-import { ids, idsOf, keyed, ofClass, unavailable, withEngine } from '../support/engine_scene.mjs';
+import { ids, idsOf, keyed, ofClass, refTo, unavailable, withEngine } from '../support/engine_scene.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { realKafkaOnly, startKafka, startMock } from '../support/kafka_server.mjs';
 import { event, events } from '../support/scene.mjs';
@@ -144,6 +144,27 @@ it('segments follow the retention, and settings without effect show', async (at,
   await until(() => settingsOf(kafka, at.topic), { 'segment.ms': '60000', 'segment.bytes': '10000000' });
   await at.reaches(kind, 'c', { Ready: true, why: { EngineSettings: /2 partitions.*replication factor is 1, not 3/ } });
 }, realKafkaOnly);
+
+it('a new topic keeps the order of a subject', async (at, kafka) => {
+  await at.make(kind, 'c', { spec: { numPartitions: 4 } }, { Ready: true, eventd: { partitionBy: 'subject' } });
+  await at.publish(events(60).map((x, i) => ({ ...x, subject: `account-${i % 6}` })));
+  const places = (await kafka.read(at.topic)).map((x) => `${x.headers.ce_subject} ${x.partition}`);
+  has([places.length, new Set(places).size], [60, 6]);
+  await at.share({ mode: 'by-key' }, { channel: refTo(kind, 'c') });
+  await at.reaches('Subscription', 'jobs', { Ready: true, OrderKept: undefined });
+}, realKafkaOnly);
+
+it('an adopted topic keeps its mapping, and warns of the orders that it breaks', async (at, kafka) => {
+  await kafka.create(at.topic, 4);
+  await at.make(kind, 'c', {}, { Ready: true, eventd: { adopted: true, partitionBy: undefined } });
+  for (const [name, settings, why] of [
+    ['keyed', { mode: 'by-key' }, /subject is not enough/], ['ordered', { mode: 'exclusive', ordering: 'ordered' }, /4 partitions/],
+    ['shared', {}, undefined],
+  ]) {
+    await at.share(settings, { channel: refTo(kind, 'c') }, name);
+    await at.reaches('Subscription', name, { Ready: true, why: { OrderKept: why } });
+  }
+});
 
 it('a ConfigMap does not shorten the retention of a topic that exists', async (shared, kafka) => {
   const at = await shared.alone(kafka.flags);
