@@ -243,7 +243,8 @@ void add_figures(json::object& status,
     add_partition(sums, std::move(one["eventd"].get_object()), x.name);
   }
   if (!all.empty())
-    status["eventd"] = std::move(sums);
+    for (auto& sum : sums) // The stored fields stay.
+      ensure_object(status["eventd"])[sum.key()] = std::move(sum.value());
   explain_pause(status);
 }
 

@@ -89,6 +89,7 @@ void subscription_state::load_cursor() {
 
 void subscription_state::start_again(const caf::error& why) {
   starting_ = false;
+  has_start_failed_ = true;
   watch_.on_error(from_caf(why).detail);
   reports_.on_change();
   start_backoff_.on_failure(host_.now_ms());
@@ -153,6 +154,13 @@ void subscription_state::on_cursor(const std::string& bytes,
   begin(anew, false);
 }
 
+/// Whether it has had to wait for its engine or node. Its creation has been
+/// answered by then, so the events at the end may be newer than it is.
+bool subscription_state::is_start_late() const {
+  constexpr int64_t prompt_ms = 1'000;
+  return has_start_failed_ || wiring_.wall_ms() > spec_.start_value + prompt_ms;
+}
+
 void subscription_state::resolve_start(const channel_status& channel) {
   cursor first;
   if (spec_.replay) {
@@ -183,6 +191,8 @@ void subscription_state::resolve_start(const channel_status& channel) {
   };
   switch (spec_.start) {
   case start_kind::latest:
+    if (value > 0 && is_start_late())
+      return locate(log_time{value});
     break;
   case start_kind::earliest:
     first.low = channel.earliest;

@@ -24,6 +24,7 @@ private:
   void load_failures();
   void load_cursor();
   void on_cursor(const std::string& bytes, const channel_status& channel);
+  bool is_start_late() const;
   void resolve_start(const channel_status& channel);
   void begin(const cursor& from, bool is_durable);
   void begin_replay(const cursor& from, bool is_durable,
@@ -72,6 +73,7 @@ private:
   bool is_paused_by_node_ = false; ///< And not by its own spec.
   storage::erased_set erased_at_start_; ///< Until it is placed.
   error_backoff start_backoff_;
+  bool has_start_failed_ = false;
 };
 
 } // namespace eventd::actors

@@ -190,7 +190,9 @@ struct subscription_spec {
   std::string dead_letter_uri; ///< Empty: none.
   delivery_policy delivery;
   start_kind start = start_kind::latest;
-  int64_t start_value = 0; ///< Offset, or time in ms since 1970.
+  /// An offset, or a time in ms since 1970. With `latest` in an engine, it is
+  /// the time of its creation, or 0 if that is not known.
+  int64_t start_value = 0;
   delivery_ordering ordering = delivery_ordering::unordered;
   uint32_t max_in_flight = 32; ///< 0: a Group decides, for each member.
   uint32_t rate = 0;           ///< Requests a second; 0: no limit.

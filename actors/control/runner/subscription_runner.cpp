@@ -20,6 +20,7 @@
 #include "actors/objects/registry/channel_target.hpp"
 #include "actors/objects/registry/registry.hpp"
 #include "actors/objects/store/edit.hpp"
+#include "storage/model/calendar.hpp"
 #include "storage/model/try.hpp"
 #include "storage/model/words.hpp"
 
@@ -113,6 +114,21 @@ std::string broken_order_of(const subscription_spec& spec,
   return {};
 }
 
+/// Returns the part of `status.eventd` that says when and where it has begun.
+json::object start_in_engine(const status_frame& in,
+                             const subscription_spec& spec,
+                             const engine_binding& topic) {
+  auto first = number_at(in.old_status, "eventd.firstPartitions");
+  json::object own{{"firstPartitions", first > 0 && first < topic.partitions
+                                         ? first
+                                         : topic.partitions}};
+  // One that an older eventd has started has no such time.
+  if (spec.start == start_kind::latest && topic.has_offsets()
+      && (first == 0 || spec.start_value > 0))
+    own["startTime"] = to_rfc3339(first == 0 ? in.now_ms : spec.start_value);
+  return own;
+}
+
 result<subscription_manifest> manifest_to_run(const object_table& table,
                                               const resource_kind& kind,
                                               const json::object& document) {
@@ -149,6 +165,10 @@ result<resolved_subscription> resolve(const controller_core& core,
     = resolve(manifest, log ? &log->delivery : nullptr, core.finder(document));
   made.channel_known = known;
   made.channel_exists = log != nullptr;
+  if (made.spec.start == start_kind::latest)
+    made.spec.start_value
+      = parse_rfc3339(string_at(document, "status.eventd.startTime"))
+          .value_or(0);
   if (log && !log->engine && group_target_of(made.spec.subscriber_uri))
     made.spec.retention_age_ms = log->settings.retention_age_ms;
   return made;
@@ -567,12 +587,8 @@ subscription_runner::status(const status_frame& in,
       in.kind.key(space, string_at(document, "metadata.name")),
       start_grace_ticks);
   auto made = status_of(in, facts);
-  if (log && log->opened && log->engine) {
-    auto first = number_at(in.old_status, "eventd.firstPartitions");
-    made["eventd"].emplace_object()["firstPartitions"]
-      = first > 0 && first < log->engine->partitions ? first
-                                                     : log->engine->partitions;
-  }
+  if (log && log->opened && log->engine)
+    made["eventd"] = start_in_engine(in, facts.found.spec, *log->engine);
   return made;
 }
 

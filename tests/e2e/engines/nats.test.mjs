@@ -273,3 +273,24 @@ it('a pull asks for no more messages than the server allows', async (shared) => 
   await at.publish(events(300));
   has(await at.read({ limit: 300 }), { body: events(300) });
 });
+
+it('a Subscription that is created in an outage gets all events since', async (shared) => {
+  const nats = await startNats(shared.t);
+  const at = await shared.alone(nats.flags, nats);
+  const [server] = nats.servers;
+  const sink = await at.sink();
+  await at.channelIn();
+  await at.publish([event('old')]);
+  server.child.kill('SIGKILL');
+  await at.reaches('Channel', 'c', { EngineReady: 'Unreachable' });
+  await at.create('Subscription', 's', { spec: { channel: refTo('Channel', 'c'), subscriber: sink.to } });
+  const { startTime } = (await at.figures({ startTime: Boolean })).eventd;
+  sendSignal(at.node.child, 'SIGKILL');
+  await Promise.all([at.node.ended, server.start()]);
+  await until(() => nats.write(subjectOf(at), JSON.stringify(event('new')), { 'Nats-Msg-Id': 'new' }).catch(String),
+    { seq: 2 });
+  await until(() => Date.now() > Date.parse(startTime) + 1_000, true);
+  await at.node.start();
+  has(await sink.next(), { id: 'new' });
+  await at.figures({ delivered: 1, lag: 0 });
+});
