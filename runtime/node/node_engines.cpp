@@ -90,7 +90,10 @@ result<boost::json::object> parse_engine_settings(std::string_view text) {
 void node::make_engines() {
   settings_.engines.parse_settings = parse_engine_settings;
   engine::driver_wiring wiring;
-  wiring.kafka_compresses = settings_.compresses();
+  if (!settings_.kafka_compression.empty())
+    wiring.kafka_codec = settings_.kafka_compression;
+  else if (!settings_.compresses())
+    wiring.kafka_codec = "none";
   wiring.check_target
     = [guard = gateway_->authority().targets()](
         const std::string& host, const sockaddr& address, bool has_tls) {

@@ -55,8 +55,13 @@ void add_options(CLI::App& app, config& x) {
     ->check(CLI::Range(1u, limits::shards_max))
     ->default_str(std::to_string(limits::shards_default));
   add_setting(app, "--compression", x.compression,
-              "lz4 or none, for stored events; none also for Kafka")
+              "lz4 or none, for stored events")
     ->transform(CLI::IsMember({"lz4", "none"}, CLI::ignore_case));
+  add_setting(app, "--kafka-compression", x.kafka_compression,
+              "gzip, lz4, zstd, snappy or none; default: gzip, or none with "
+              "--compression none")
+    ->transform(CLI::IsMember({"gzip", "lz4", "zstd", "snappy", "none", ""},
+                              CLI::ignore_case));
   // The package's eventd.yaml copies this, so it cannot depend on the machine.
   x.io_threads = 0;
   add_setting(app, "--io-threads", x.io_threads,

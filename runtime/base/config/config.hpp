@@ -70,6 +70,7 @@ struct config {
   bool is_management_local = true;
   std::optional<cluster_config> cluster; ///< None: a node of its own.
 
+  std::string kafka_compression; ///< If empty, it follows `compression`.
   bool compresses() const { return compression != "none"; }
 };
 

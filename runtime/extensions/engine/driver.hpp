@@ -41,7 +41,8 @@ struct driver_wiring {
     check_target;
   /// Calls an HTTP server, and blocks until it has answered.
   std::function<result<actors::http_reply>(actors::http_call)> call;
-  bool kafka_compresses = true;
+  /// KafkaJS and kafka-python need a plugin for every other codec.
+  std::string kafka_codec = "gzip";
 };
 
 /// The three ways in which an `engine_log` reads.

@@ -180,7 +180,10 @@ it('a ConfigMap does not shorten the retention of a topic that exists', async (s
     { Ready: true, why: { EngineSettings: /compacted.*partitionkey/ } });
 }, realKafkaOnly);
 
-for (const [codec, flags] of [['gzip', []], ['uncompressed', ['--compression', 'none']]]) {
+for (const [codec, flags] of [
+  ['gzip', []], ['uncompressed', ['--compression', 'none']],
+  ['snappy', ['--compression', 'none', '--kafka-compression', 'Snappy']],
+]) {
   it(`records are ${codec} with ${flags.join(' ') || 'the defaults'}`, async (shared, kafka) => {
     const at = await shared.alone([...kafka.flags, ...flags]);
     await at.channelIn();

@@ -65,7 +65,7 @@ failure closed();
 class cluster : public std::enable_shared_from_this<cluster> {
 public:
   cluster(actors::engine_access how, const driver_wiring& wiring)
-    : access(std::move(how)), compresses(wiring.kafka_compresses),
+    : access(std::move(how)), codec(wiring.kafka_codec),
       check_target_(wiring.check_target) {
     if (!access.mechanism.empty() && rd_kafka_version() < 0x02'02'00'00)
       sessions.emplace(session_silence);
@@ -86,7 +86,7 @@ public:
                   const char* words = nullptr);
 
   const actors::engine_access access;
-  const bool compresses;
+  const std::string codec;
   std::atomic<bool> is_closing = false;  ///< No more retries or connections.
   std::optional<session_watch> sessions; ///< If logins can expire unnoticed.
 

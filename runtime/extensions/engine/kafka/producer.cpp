@@ -30,10 +30,9 @@ settings producer_settings(size_t batch_bytes, const cluster& brokers) {
                 : max_wait;
   // Kafka checks sizes after compression. A topic with a low limit gets plain
   // records, so that the limit keeps large events from its consumers.
-  auto compresses = brokers.compresses && batch_bytes == full_batch_bytes;
+  auto compresses = batch_bytes == full_batch_bytes;
   return {
-    // KafkaJS and kafka-python need a plugin for every other codec.
-    {"compression.codec", compresses ? "gzip" : "none"},
+    {"compression.codec", compresses ? brokers.codec : "none"},
     {"compression.level", "1"},
     {"acks", "all"},
     {"enable.idempotence", "true"},
@@ -274,7 +273,7 @@ void producer::take_reports(client& via, rd_kafka_event_t* batch) {
       admin_.refusals.forget(to.plan.name, x.partition);
       to.doubt_end = clock::time_point{};
     }
-    // Some servers refuse gzip. Smaller batches are not compressed.
+    // Some servers refuse a codec. Smaller batches are not compressed.
     if (record->err == RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE
         || record->err == RD_KAFKA_RESP_ERR_UNSUPPORTED_FOR_MESSAGE_FORMAT)
       to.refused_bytes = std::min<size_t>(to.refused_bytes, full_batch_bytes);

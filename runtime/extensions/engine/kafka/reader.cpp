@@ -44,7 +44,8 @@ settings reader_settings(read_kind kind, const cluster& brokers) {
   auto is_tail = kind == read_kind::follow;
   auto is_for_one = kind == read_kind::one_event;
   // A fetch counts compressed bytes, and librdkafka expands them all at once.
-  auto fetch_bytes = limits::engine_page_bytes / (brokers.compresses ? 4 : 1);
+  auto fetch_bytes
+    = limits::engine_page_bytes / (brokers.codec == "none" ? 1 : 4);
   return {
     {"isolation.level", "read_committed"},
     {"auto.offset.reset", "error"},
