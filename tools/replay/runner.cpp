@@ -318,6 +318,35 @@ private:
           + typed_.resume + " to start over" + with_another_file(typed_));
   }
 
+  /// A copy of a busy channel is out of date at once, so it names its end.
+  void say_where_copy_ends() {
+    auto is_bounded = token_.bounds.find("--to ") != std::string::npos
+                      || token_.bounds.find("--until ") != std::string::npos;
+    if (!plan_.what.into || typed_.is_dry_run || is_bounded)
+      return;
+    for (size_t i = 0; i < std::max<size_t>(token_.spans.size(), 1); ++i) {
+      auto rest = token_.spans.empty()
+                    ? token_.rest()
+                    : token_.range_of(static_cast<int64_t>(i));
+      auto end = std::exchange(rest.to, {});
+      rest.from = "latest";
+      auto now = source_.open(rest);
+      auto partition = rest.partition
+                         ? " --partition " + std::to_string(*rest.partition)
+                         : "";
+      auto text = "the copy ends at offset " + end;
+      if (rest.partition)
+        text += " of partition " + std::to_string(*rest.partition);
+      if (auto copied = parse_number(end).value_or(0); now && now->end > copied)
+        text += "; " + events_text(now->end - copied)
+                + " came meanwhile, which begin at --from "
+                + tools::start_text({rest.epoch, end}) + partition;
+      else if (!now)
+        text += "; newer events may have come: " + now.error().detail;
+      say(text);
+    }
+  }
+
   /// Explains what may surprise in a replay that has reached its end.
   void add_notes(const counters& all) {
     if (all == counters{} && !plan_.what.filter.takes_all()
@@ -377,6 +406,7 @@ private:
       say_omissions(token_.account, wants_remains());
       return report_stop(outcome.error());
     }
+    say_where_copy_ends();
     add_notes(all);
     auto is_incomplete = say_what_is_left_out();
     if (failures() > 0)

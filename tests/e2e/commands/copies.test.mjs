@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text as textOf } from 'node:stream/consumers';
 import test from 'node:test';
 
 import { stop } from '../amqp/amqp_scene.mjs';
@@ -115,6 +116,21 @@ it('a replay that is resumed after SIGHUP still knows the ids that it has sent',
   has(await first.ended, [6, null]);
   has(await run(line), { code: 0, err: /resumes at offset [1-9]/ });
   has(await endOf(at, 'copy'), 30);
+});
+
+it('a copy names its end, and the events that came meanwhile', async (at) => {
+  await Promise.all([at.createChannel(), at.createChannel('copy')]);
+  await at.publish(range(4).map((id) => event(id)));
+  const line = `replay --server ${at.node.url} --channel ${at.channel} --into copy`;
+  const copying = follow(at.t, line, '--speed 4/s');
+  const said = textOf(copying.child.stderr);
+  await until(() => endOf(at, 'copy'));
+  copying.child.kill('SIGSTOP');
+  await at.publish([event(4), event(5)]);
+  copying.child.kill('SIGCONT');
+  const [, rest] = has(await said, /ends at offset 4; 2 events came meanwhile/).match(/at (--from \S+)/);
+  has(await run(line, rest), { code: 0, err: /ends at offset 6\n/ });
+  has(await endOf(at, 'copy'), 6);
 });
 
 it('dead letters of two Subscriptions stay two, and keep their marks', async (at) => {
