@@ -131,3 +131,13 @@ test('a follower of Kafka that stalls doubles no batch',
     await at.insist(events(1, 101));
     has(await readAll(at, 1), events(102));
   });
+
+test('a NATS cluster takes a batch that repeats an event', soakOnly, async (t) => {
+  const nats = await startNats(t, 3);
+  const at = new EngineScene(t, Object.assign(await launch(t, nats.flags), { engine: nats }), ownPrefix);
+  await at.channelIn();
+  await at.insist(events(1));
+  for (const id of range(20, 1))
+    has(await at.offer([event(id), event(id)]), { status: 202, headers: { 'eventd-duplicates': '1' } });
+  has(await readAll(at, 1), events(21));
+});
