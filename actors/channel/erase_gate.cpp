@@ -97,9 +97,10 @@ void erase_gate::commit(const std::vector<storage::offset_range>& ranges,
           return;
         }
         // It may yet be committed. The next CHANNEL learns that from its shard.
-        promise.deliver(to_caf(
-          failure{ec::not_leader, "the channel is moving to another node"}));
-        host_.stop(why);
+        auto moving = to_caf(
+          failure{ec::not_leader, "the channel is moving to another node"});
+        promise.deliver(moving);
+        host_.stop(moving); // With this reason, it does not count as a crash.
       });
 }
 

@@ -203,6 +203,12 @@ TEST_CASE("readers get exactly what is not erased, whatever happens",
   run_mixed_seeds({1, 4}, only_erases);
 }
 
+TEST_CASE("a channel that loses its leader during an erase has not crashed",
+          "[simulation][full][slow]") {
+  full_run run{98'816'556'269'570, {make_erase_workload}};
+  CHECK(run.cluster.broken() == "");
+}
+
 TEST_CASE("fresh seeds of erases hide exactly their events",
           "[simulation][.soak]") {
   run_full_seeds(fresh_seeds(usual_or_long(20, 300)), {make_erase_workload});
