@@ -7,7 +7,6 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { text as textOf } from 'node:stream/consumers';
 import test from 'node:test';
 
 import { stop } from '../amqp/amqp_scene.mjs';
@@ -120,17 +119,16 @@ it('a replay that is resumed after SIGHUP still knows the ids that it has sent',
 
 it('a copy names its end, and the events that came meanwhile', async (at) => {
   await Promise.all([at.createChannel(), at.createChannel('copy')]);
-  await at.publish(range(4).map((id) => event(id)));
-  const line = `replay --server ${at.node.url} --channel ${at.channel} --into copy`;
-  const copying = follow(at.t, line, '--speed 4/s');
-  const said = textOf(copying.child.stderr);
+  await at.publish(range(60).map((id) => event(id)));
+  const line = `replay --server ${at.node.url} --channel ${at.channel} --into copy --resume ${join(newFolder(at.t), 'token')}`;
+  const first = follow(at.t, line, '--speed 2/s');
   await until(() => endOf(at, 'copy'));
-  copying.child.kill('SIGSTOP');
-  await at.publish([event(4), event(5)]);
-  copying.child.kill('SIGCONT');
-  const [, rest] = has(await said, /ends at offset 4; 2 events came meanwhile/).match(/at (--from \S+)/);
-  has(await run(line, rest), { code: 0, err: /ends at offset 6\n/ });
-  has(await endOf(at, 'copy'), 6);
+  await at.publish([event(60), event(61)]);
+  first.child.kill('SIGHUP');
+  await first.ended;
+  const { err } = has(await run(line), { code: 0, err: /ends at offset 60; 2 events came meanwhile/ });
+  has(await run(line, err.match(/--from \S+/)[0]), { code: 0, err: /ends at offset 62\n/ });
+  has(await endOf(at, 'copy'), 62);
 });
 
 it('dead letters of two Subscriptions stay two, and keep their marks', async (at) => {
