@@ -335,6 +335,9 @@ void full_faults::add(size_t i, int64_t start_ms) {
 
 /// The operator does not check whether the cluster can spare the node.
 void full_faults::remove(size_t i) {
+  // Where entries get damaged, the last node would have the only copy of them.
+  if (cluster_.starts_menders && voters().size() <= 2 + open_removals_)
+    return;
   auto asked = cluster_.any_node();
   if (!cluster_.is_alive(asked))
     asked = cluster_.leader_of(0).value_or(asked);

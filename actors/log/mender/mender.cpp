@@ -228,6 +228,7 @@ void mender_state::begin_round(const key& k) {
   x.nodes = wiring_.peers();
   x.may_change = false;
   x.is_damaged = false;
+  x.reclaimed = x.undecided = 0;
   x.resting = false;
   ask_next(k);
 }
@@ -244,7 +245,8 @@ void mender_state::ask_next(const key& k) {
     if (x.place.index.value == 0 && x.is_gone())
       return end(k, uint64_t{0}, {});
     // Neither a reader of its events nor Raft needs this entry.
-    if (x.is_gone() && x.place.count == 0 && x.term.value == 0)
+    if (x.place.index.value != 0 && x.is_reclaimed() && x.place.count == 0
+        && x.term.value == 0)
       return remove_reclaimed(k);
     end(k, failure{ec::corrupt_record, "no other node has an intact copy"},
         text_of(x.place)
@@ -272,6 +274,10 @@ void mender_state::refused(const key& k, uint64_t node, const failure& why) {
           + (why.detail.empty() ? std::string{name_of(why.code)} : why.detail);
   x.may_change = x.may_change || may_change(why);
   x.is_damaged = x.is_damaged || !(why == ec::not_found);
+  if (why == ec::not_found)
+    ++x.reclaimed;
+  else if (why != ec::conflict)
+    ++x.undecided;
   ask_next(k);
 }
 

@@ -56,12 +56,18 @@ private:
     std::vector<uint64_t> nodes; ///< Not asked yet in this round.
     bool may_change = false;     ///< One could not be asked in this round.
     bool is_damaged = false;     ///< One has it, and not whole, in this round.
+    size_t reclaimed = 0;        ///< Answers of `not_found` in this round.
+    size_t undecided = 0; ///< Other refusals, except by nodes that are behind.
     bool resting = false;        ///< Until the next round.
     std::string why;             ///< Of the last refusal.
     std::vector<caf::typed_response_promise<uint64_t>> promises;
 
     /// Whether all that were asked in this round have answered `not_found`.
     bool is_gone() const { return !may_change && !is_damaged && !why.empty(); }
+
+    /// A node that is behind does not count, because it may be waiting for a
+    /// snapshot transfer that this very entry blocks.
+    bool is_reclaimed() const { return reclaimed > 0 && undecided == 0; }
   };
 
   struct unrepaired {
