@@ -168,7 +168,8 @@ private:
       damage_entry(node, earliest_ + cluster_.roll(end_ - earliest_));
   }
 
-  /// Each entry is damaged once at most, so that a sound copy is left.
+  /// Each entry is damaged once at most, and only if two other nodes have it.
+  /// So an intact copy is left even if one of them loses its disk.
   void damage_entry(size_t node, log_offset at) {
     auto& victim = cluster_.node(node);
     auto row = victim.stored().get(storage::idx_family,
@@ -176,7 +177,12 @@ private:
     if (!row || !*row)
       return;
     auto index = storage::decode_idx_row(**row)->index;
-    if (index < victim.log_of(info_.shard.value).start
+    size_t copies = 0;
+    for (size_t i = 0; i < cluster_.size(); ++i)
+      if (cluster_.is_alive(i)
+          && index < cluster_.node(i).log_of(info_.shard.value).start)
+        ++copies;
+    if (copies >= 3 && index < victim.log_of(info_.shard.value).start
         && damaged_.insert(index).second)
       victim.damage_entry(info_.shard, index);
   }
