@@ -16,6 +16,7 @@
 #include "actors/base/text/debug_log.hpp"
 #include "actors/base/tracing/event_spans.hpp"
 #include "actors/channel/lineage.hpp"
+#include "actors/channel/reader/read_index.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/replay.hpp"
 #include "actors/subscription/retry_policy.hpp"
@@ -124,11 +125,21 @@ void event_sender::send_due(int64_t now) {
   }
 }
 
+/// A leader that was frozen may have a successor, who has erased events since.
+/// Without a lease, the channel has to confirm that it still leads.
+bool event_sender::may_trust_buffer() const {
+  const auto& map = wiring_.map;
+  auto shard = wiring_.info.shard;
+  return !map || !read_index::is_replicated(wiring_.info)
+         || host_.now_us() < map->lease_end_us(shard, map->lead_term(shard));
+}
+
 void event_sender::make_attempt(const delivery_step& step) {
   reports_.on_change();
   if (step.leg == delivery_leg::reply)
     dispatch(step, window_.at(step).reply);
-  else if (auto event = reader_.find(step.offset); !event.empty())
+  else if (auto event = reader_.find(step.offset);
+           !event.empty() && may_trust_buffer())
     dispatch(step, std::move(event));
   else
     fetch(step);

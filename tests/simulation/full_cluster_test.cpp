@@ -209,6 +209,11 @@ TEST_CASE("a channel that loses its leader during an erase has not crashed",
   CHECK(run.cluster.broken() == "");
 }
 
+TEST_CASE("a frozen leader that wakes up retries no erased event",
+          "[simulation][full][slow]") {
+  run_mixed_seeds({195'485'931'667'458, 1}, only_erases);
+}
+
 TEST_CASE("fresh seeds of erases hide exactly their events",
           "[simulation][.soak]") {
   run_full_seeds(fresh_seeds(usual_or_long(20, 300)), {make_erase_workload});
