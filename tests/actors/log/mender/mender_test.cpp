@@ -295,19 +295,24 @@ TEST_CASE_METHOD(
   CHECK(lines.back().ends_with("all other nodes have reclaimed it"));
 }
 
-TEST_CASE_METHOD(mending_reader, "a node that is behind does not keep a reclaimed entry",
+TEST_CASE_METHOD(mending_reader,
+                 "a node that is behind does not keep a reclaimed entry",
                  "[actors][reader][mender]") {
   auto place = damage_record(2);
   place.count = 0; // A snapshot transfer does not know its events.
   ask<raft_index>(replicas[place.shard.value], atom::move_start_v,
                   place.index + 1, true);
   advance(rows_written_ms);
-  peers->answers[2] = [](const damaged_place&) { return failure{ec::conflict}; };
+  peers->answers[2]
+    = [](const damaged_place&) { return failure{ec::conflict}; };
   for (auto other : {ec::conflict, ec::unreachable, ec::not_found}) {
-    peers->answers[3] = [other](const damaged_place&) { return failure{other}; };
+    peers->answers[3]
+      = [other](const damaged_place&) { return failure{other}; };
     auto mended = mend(place);
-    for (int64_t ms = 0; ms < 3 * limits::mend_patience_ms && !mended.answered(); ms += 100)
+    for (int64_t ms = 0;
+         ms < 3 * limits::mend_patience_ms && !mended.answered(); ms += 100)
       advance(100);
-    CHECK(mended.code() == (other == ec::not_found ? ec::none : ec::corrupt_record));
+    CHECK(mended.code()
+          == (other == ec::not_found ? ec::none : ec::corrupt_record));
   }
 }
