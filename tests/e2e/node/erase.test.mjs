@@ -27,7 +27,13 @@ const others = withIds(0, 2, 4);
 const jo = { subject: 'jo' };
 const asText = ['--yes', '-o', 'table'];
 
-const erase = (at, selection, path = 'channels/c/erase') => at.http('POST', path, selection);
+// The tests share a node, which runs only four erases at a time. So these take turns, beside three of eventctl.
+let lastErase = Promise.resolve();
+function erase(at, selection, path = 'channels/c/erase') {
+  const answer = lastErase.then(() => at.http('POST', path, selection));
+  lastErase = answer.catch(() => {});
+  return answer;
+}
 const erased = (events, more) => ({ status: 200, body: { complete: true, events, ...more } });
 const reclaim = async (at) => has(await at.http('POST', '/v1/reclaim'), { status: 200 });
 
