@@ -226,9 +226,7 @@ void mender_state::ask_term(const key& k) {
 void mender_state::begin_round(const key& k) {
   auto& x = works_.at(k);
   x.nodes = wiring_.peers();
-  x.may_change = false;
-  x.is_damaged = false;
-  x.reclaimed = x.undecided = 0;
+  x.round = {};
   x.resting = false;
   ask_next(k);
 }
@@ -236,16 +234,16 @@ void mender_state::begin_round(const key& k) {
 void mender_state::ask_next(const key& k) {
   auto& x = works_.at(k);
   if (x.nodes.empty()) {
-    if (x.may_change && clock_ms(self_) < x.deadline_ms) {
+    if (x.round.may_change && clock_ms(self_) < x.deadline_ms) {
       x.resting = true;
       arm_timer();
       return;
     }
     // A damaged block hides whether there was such a row at all.
-    if (x.place.index.value == 0 && x.is_gone())
+    if (x.place.index.value == 0 && x.round.is_gone())
       return end(k, uint64_t{0}, {});
     // Neither a reader of its events nor Raft needs this entry.
-    if (x.place.index.value != 0 && x.is_reclaimed() && x.place.count == 0
+    if (x.place.index.value != 0 && x.round.is_reclaimed() && x.place.count == 0
         && x.term.value == 0)
       return remove_reclaimed(k);
     end(k, failure{ec::corrupt_record, "no other node has an intact copy"},
@@ -272,12 +270,12 @@ void mender_state::refused(const key& k, uint64_t node, const failure& why) {
   auto& x = works_.at(k);
   x.why = "node " + std::to_string(node) + ": "
           + (why.detail.empty() ? std::string{name_of(why.code)} : why.detail);
-  x.may_change = x.may_change || may_change(why);
-  x.is_damaged = x.is_damaged || !(why == ec::not_found);
+  x.round.may_change = x.round.may_change || may_change(why);
+  ++x.round.all;
   if (why == ec::not_found)
-    ++x.reclaimed;
-  else if (why != ec::conflict)
-    ++x.undecided;
+    ++x.round.reclaimed;
+  else if (why == ec::conflict)
+    ++x.round.behind;
   ask_next(k);
 }
 
@@ -341,7 +339,7 @@ void mender_state::end(const key& k, const result<uint64_t>& answer,
                        const std::string& line) {
   auto done = std::move(works_.extract(k).mapped());
   // If all other nodes have given the entry up, nobody needs it any more.
-  if (answer || done.is_gone()) {
+  if (answer || done.round.is_gone()) {
     unrepaired_.erase(k);
     tell_map();
   }

@@ -49,25 +49,32 @@ public:
 
 private:
   using key = std::tuple<shard_id, raft_index, channel_id, log_offset>;
+
+  /// How the other nodes have refused in one round.
+  struct refusals {
+    size_t all = 0;
+    size_t reclaimed = 0;    ///< These no longer have the entry or row.
+    size_t behind = 0;       ///< These have not applied it yet.
+    bool may_change = false; ///< Another round may end otherwise.
+
+    bool is_gone() const { return reclaimed > 0 && reclaimed == all; }
+
+    /// A node that is behind does not count, because it may be waiting for a
+    /// snapshot transfer that this very entry blocks.
+    bool is_reclaimed() const {
+      return reclaimed > 0 && reclaimed + behind == all;
+    }
+  };
+
   struct work {
     damaged_place place;
     raft_term term;              ///< 0: not known.
     int64_t deadline_ms = 0;     ///< Nobody is asked after it.
     std::vector<uint64_t> nodes; ///< Not asked yet in this round.
-    bool may_change = false;     ///< One could not be asked in this round.
-    bool is_damaged = false;     ///< One has it, and not whole, in this round.
-    size_t reclaimed = 0;        ///< Answers of `not_found` in this round.
-    size_t undecided = 0; ///< Other refusals, except by nodes that are behind.
-    bool resting = false;        ///< Until the next round.
-    std::string why;             ///< Of the last refusal.
+    refusals round;
+    bool resting = false; ///< Until the next round.
+    std::string why;      ///< Of the last refusal.
     std::vector<caf::typed_response_promise<uint64_t>> promises;
-
-    /// Whether all that were asked in this round have answered `not_found`.
-    bool is_gone() const { return !may_change && !is_damaged && !why.empty(); }
-
-    /// A node that is behind does not count, because it may be waiting for a
-    /// snapshot transfer that this very entry blocks.
-    bool is_reclaimed() const { return reclaimed > 0 && undecided == 0; }
   };
 
   struct unrepaired {
