@@ -309,6 +309,27 @@ test('a secured node that was away erases too', soakOnly, async (t) => {
   await eraseWithoutThirdNode(t, nodes, '--kubeconfig', nodes[0].file('admin.kubeconfig'));
 });
 
+test('a leader that was frozen during an erase does not retry the events', soakOnly, async (t) => {
+  const { nodes: [frozen, other] } = await startCluster(t, ['--shards', '1']);
+  const at = new BrokerScene(t, other);
+  const sink = await at.sink(({ subject }) => subject === 'jo' ? 500 : 204);
+  await at.createChannel();
+  await subscribe(at, sink, { delivery: { retry: 100, backoffPolicy: 'linear', backoffDelay: 'PT2S' } });
+  await at.publish([about('al', 0), about('jo', 1)]);
+  await until(() => at.get('subscriptions/s/failed?state=retrying'), { items: withIds(1) });
+  frozen.child.kill('SIGSTOP');
+  await ledWithout(other, 1);
+  has(await erase(at, jo), erased(1, { complete: false }));
+  const attempts = () => sink.all().filter(({ id }) => id === '1').length;
+  const before = attempts();
+
+  frozen.child.kill('SIGCONT');
+  await settled(other);
+  await at.publish([about('al', 2)]);
+  await until(() => pluck(sink.all(), 'id').includes('2'));
+  assert.equal(attempts(), before);
+});
+
 test('a repair from a node that has not reclaimed brings no erased bytes back', alsoInSoak, async (t) => {
   const { nodes: [first, , victim] } = await startCluster(t, ['--shards', '2', '--compression', 'none']);
   const at = new Scene(t, victim);
