@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 #include <vector>
 
 namespace eventd::actors {
@@ -32,7 +33,16 @@ void cluster_clock::hear(uint64_t node, int64_t wall_ms, int64_t agreed_ms,
   auto offset_of = [steady_ms](int64_t time_ms) {
     return std::clamp<int64_t>(time_ms, 0, INT64_MAX / 2) - steady_ms;
   };
-  auto& heard = readings_[node] = {steady_ms, offset_of(wall_ms), {}};
+  auto [found, is_first] = readings_.try_emplace(node);
+  auto& heard = found->second;
+  auto before = std::exchange(heard, {steady_ms, offset_of(wall_ms), {}});
+  // A report that was held up makes its clock look slow. Going by that time,
+  // this node would set timers that fire early.
+  if (auto since_ms = before.lower_since_ms.value_or(steady_ms);
+      !is_first && heard.offset_ms < before.offset_ms
+      && clocks_agree(heard.offset_ms, before.offset_ms)
+      && steady_ms < since_ms + reading_life_ms)
+    heard = {steady_ms, before.offset_ms, {}, since_ms};
   if (agreed_ms != 0)
     heard.agreed_offset_ms = offset_of(agreed_ms);
 }

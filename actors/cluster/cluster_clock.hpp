@@ -46,6 +46,8 @@ private:
     int64_t heard_ms = 0;
     int64_t offset_ms = 0;
     std::optional<int64_t> agreed_offset_ms;
+    /// Since when its reports have had a lower offset than `offset_ms`.
+    std::optional<int64_t> lower_since_ms = {};
   };
 
   std::optional<int64_t> majority_offset_ms(int64_t own_ms,

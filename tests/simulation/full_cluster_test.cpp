@@ -157,6 +157,7 @@ TEST_CASE("no mix of mishaps costs data or the cluster",
           "[simulation][full][slow]") {
   run_mixed_seeds({1, 15});
   run_mixed_seeds({76, 1}); // A full follower, on a busy shard.
+  run_mixed_seeds({194'061'983'023'134, 1}); // A wrong clock, and a pause.
 }
 
 TEST_CASE("fresh seeds of mixed mishaps end well", "[simulation][.soak]") {

@@ -85,6 +85,14 @@ TEST_CASE_METHOD(compared_clocks, "only a majority can set the cluster's time",
 }
 
 TEST_CASE_METHOD(compared_clocks,
+                 "a late report does not set a borrowed clock back",
+                 "[actors][clock]") {
+  REQUIRE(after(1, 7'200, {0, 0}) == 0);
+  CHECK(after(1, 7'200, {-2, -2}) == 0);
+  CHECK(after(3, 7'200, {-2, -2}) == -2); // Their clocks were set.
+}
+
+TEST_CASE_METHOD(compared_clocks,
                  "in a tie, a node learns the time from one that knows it",
                  "[actors][clock]") {
   clock.hear(2, time_ms(-60), time_ms(0), steady_ms);
