@@ -11,6 +11,7 @@
 #include "actors/channel/later_gate.hpp"
 #include "actors/channel/log_trimmer.hpp"
 #include "actors/channel/read_gate.hpp"
+#include "actors/channel/seal_gate.hpp"
 #include "storage/model/try.hpp"
 
 namespace eventd::actors {
@@ -82,9 +83,10 @@ public:
         return append_if_read(batch, is_accepted);
       },
       [this](atom::schedule, event_batch& events, schedule_request& request) {
-        return later_.pass_on(std::move(events), std::move(request));
+        return pass_to_schedule(events, request);
       },
       [this](atom::dedup, event_batch& events) { return find_copies(events); },
+      [this](atom::moved, event_batch& events) { return find_sealed(events); },
       [this](atom::append_due, event_batch& events, shared_bytes& command) {
         return append_due(events, command);
       },
@@ -178,6 +180,8 @@ private:
     auto name = [&] { return info.namespace_name + "/" + info.name; };
     if (host_.settings().is_read_only)
       return host_.refusal_of_writes();
+    if (seal_.is_closed())
+      return seal_gate::refusal();
     if (log_.in_memory()) {
       const auto& settings = host_.settings();
       auto is_full = log_.lacks_memory();
@@ -304,6 +308,7 @@ private:
     propose();
     if (!parked_.empty() && !dedup_.is_loaded())
       place_parked();
+    seal_if_due();
   }
 
   void answer_durable() {
@@ -349,17 +354,30 @@ private:
 
   // -- requests of the SCHEDULE -----------------------------------------------
 
-  caf::result<append_results> find_copies(event_batch& events) {
-    if (!has_dedup_window() && reads_.is_open())
-      return append_results{};
+  caf::result<schedule_answer> pass_to_schedule(event_batch& events,
+                                                schedule_request& request) {
+    if (seal_.is_closed())
+      return to_caf(seal_gate::refusal());
+    return later_.pass_on(std::move(events), std::move(request));
+  }
+
+  static pending_append search_for(event_batch& events) {
     pending_append pending{std::move(events)};
     pending.sizes.assign(pending.batch.size(), 1);
     pending.only_finds = true;
-    return accept_first<append_results>(std::move(pending));
+    return pending;
+  }
+
+  caf::result<append_results> find_copies(event_batch& events) {
+    if (!has_dedup_window() && reads_.is_open())
+      return append_results{};
+    return accept_first<append_results>(search_for(events));
   }
 
   caf::result<append_result> append_due(event_batch& events,
                                         shared_bytes& command) {
+    if (seal_.is_closed())
+      return to_caf(seal_gate::refusal());
     pending_append pending{std::move(events)};
     if (!log_.in_memory())
       if (auto ok = find_room(pending, work_kind::due); !ok)
@@ -377,6 +395,33 @@ private:
     parked_.push_front(std::move(pending));
     place_parked();
     return caf::delegated<Answer>{};
+  }
+
+  // -- moving into an engine --------------------------------------------------
+
+  void seal_if_due() {
+    if (!seal_.is_sealing())
+      return;
+    if (parked_.empty() && is_ready_ && appends_.next_offset() == log_.end())
+      seal_.advance();
+    host_.tick_in(0);
+  }
+
+  void on_sealed() {
+    log_.seal();
+    followers_.wake_for_seal();
+    log_.report();
+  }
+
+  caf::result<append_results> find_sealed(event_batch& events) {
+    if (!seal_.is_sealed())
+      return to_caf(seal_gate::refusal());
+    if (events.empty() || !seal_.is_in_dedup_window())
+      return append_results{};
+    auto pending = search_for(events);
+    pending.reply.bind<append_results>(host_.self());
+    park(std::move(pending)); // Each PARTITIONER has one request open at most.
+    return caf::delegated<append_results>{};
   }
 
   // -- requests of a SOURCE: see `source_sink_actor` --------------------------
@@ -482,7 +527,11 @@ private:
     followers_.wake_for_events();
     if (!reads_.is_open()) {
       log_.start_stamps(place);
-      later_.start(place);
+      seal_.start(place);
+      if (seal_.is_sealed())
+        log_.seal();
+      if (!seal_.is_closed())
+        later_.start(place);
       keeper_.start(place);
       erases_.start(place);
       dedup_.start();
@@ -492,6 +541,7 @@ private:
     log_.report();
     host_.tick_in();
     place_parked();
+    seal_if_due();
   }
 
   void stop(const caf::error& why) {
@@ -522,8 +572,10 @@ private:
     dedup_.configure();
     trimmer_.configure();
     later_.configure();
+    seal_.configure();
     host_.tick_in();
     place_parked();
+    seal_if_due();
   }
 
   void note_consumed(log_offset end) {
@@ -537,6 +589,7 @@ private:
     if (!host_.take_due_ticks(now_ms))
       return;
     followers_.wake_for_deadline(now_ms);
+    seal_if_due();
     if (now_ms >= housekeeping_due_ms_)
       do_housekeeping(now_ms);
     host_.tick_in(followers_.next_deadline_ms(next_housekeeping_ms(now_ms))
@@ -599,6 +652,7 @@ private:
                                readmit(std::move(x));
                              }};
   erase_gate erases_{host_, log_};
+  seal_gate seal_{host_, later_, [this] { on_sealed(); }};
   source_claims claims_;
   read_gate reads_{host_};
   log_followers followers_{host_, log_};

@@ -43,6 +43,9 @@ using channel_whole_actor = channel_self_actor::extend_with<
     caf::replies_to<atom::copy, bool, event_batch>::with<append_result>,
     // From its SCHEDULE: for each event, whether the dedup window has it.
     caf::replies_to<atom::dedup, event_batch>::with<std::vector<append_result>>,
+    // From a PARTITIONER: the same, once the log is sealed. The answer is empty
+    // if the window has passed the seal.
+    caf::replies_to<atom::moved, event_batch>::with<std::vector<append_result>>,
     // From its SCHEDULE: an append of due events, which were counted when they
     // were scheduled. The command goes into the same entry.
     caf::replies_to<atom::append_due, event_batch,

@@ -22,6 +22,7 @@ public:
   log_offset start() const { return start_; }
   log_offset end() const { return end_; }
   bool empty() const { return start_ == end_; }
+  bool is_sealed() const { return is_sealed_; }
   bool in_memory() const { return memory_.has_value(); }
   const storage::erased_set& erased() const { return erased_.offsets; }
   uint64_t bytes() const {
@@ -63,6 +64,8 @@ public:
   }
 
   // -- changes ----------------------------------------------------------------
+
+  void seal() { is_sealed_ = true; }
 
   void continue_at(const channel_place& place) {
     if (std::exchange(start_, place.start) != place.start)
@@ -168,6 +171,7 @@ public:
     status.dedup = dedup_state();
     status.removed_until_ms = removed_until_.value;
     status.erased = erased_;
+    status.is_sealed = is_sealed_;
     if (!empty())
       status.earliest_ms
         = (memory_ ? memory_->start_time() : start_time_).value;
@@ -356,6 +360,7 @@ private:
   uint64_t duplicates_ = 0;
   size_t lookups_ = 0;
   std::optional<uint64_t> corrupt_offset_;
+  bool is_sealed_ = false;
   bool is_reported_ = false; ///< While it is false, a tick is on its way.
 };
 

@@ -47,6 +47,17 @@ public:
                                   std::move(events), std::move(request));
   }
 
+  /// Lets the SCHEDULE finish its requests and end. No append may be parked.
+  void stop(const std::function<void()>& then) {
+    may_have_waiting_ = false;
+    if (!schedule_)
+      return then();
+    auto ending = caf::actor_cast<caf::actor>(std::exchange(schedule_, {}));
+    host_.ask(ending, atom::stop_v)
+      .then([then](bool) { then(); },
+            [this](const caf::error& why) { host_.stop(why); });
+  }
+
   bool needs_check(const pending_append& pending) const {
     return may_have_waiting_ && !pending.is_checked && !pending.batch.empty();
   }

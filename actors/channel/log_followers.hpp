@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "actors/base/protocol/partition.hpp"
 #include "actors/channel/committed_log.hpp"
 #include "actors/channel/event_index.hpp"
 
@@ -35,6 +36,10 @@ public:
   }
 
   void await(const await_request& request, promise_of<log_offset>& promise) {
+    if (log_.is_sealed() && !request.knows_seal && request.seen >= log_.end()) {
+      promise.deliver(to_caf(end_of_sealed_log(log_.end())));
+      return;
+    }
     auto is_indexed = keep_indexed(request.wanted.get());
     auto next
       = is_indexed ? index_.first(*request.wanted, request.seen) : request.seen;
@@ -71,6 +76,21 @@ public:
     auto has_lost = [this](const waiter& x) { return is_lost(x.needed); };
     wake_waiters(has_lost);
     wake_sleepers(has_lost);
+  }
+
+  /// Each reader either gets the last events, or hears that none will follow.
+  void wake_for_seal() {
+    auto tell = [this](waiter& reader) {
+      if (reader.seen < log_.end())
+        reader.promise.deliver(log_.end());
+      else
+        reader.promise.deliver(to_caf(end_of_sealed_log(log_.end())));
+    };
+    std::ranges::for_each(waiters_, tell);
+    waiters_.clear();
+    for (auto& [id, sleeper] : std::exchange(sleepers_, {}))
+      tell(sleeper);
+    sleepers_by_key_.clear();
   }
 
   void wake_for_deadline(int64_t now_ms) {

@@ -15,12 +15,11 @@ namespace {
 
 static_assert(limits::shards_max <= 64, "a set of shards is one number");
 
-/// Each kind has four bits of a penalty. A newer version's kinds are the worst.
+/// Each kind has four bits of a penalty.
 uint64_t weight_of(const node_fault& fault, shard_id shard) {
   if ((fault.shards & bit_of(shard)) == 0)
     return 0;
-  auto place = std::min(static_cast<size_t>(fault.kind), fault_kinds);
-  return std::clamp<uint64_t>(fault.count, 1, 15) << (4 * place);
+  return std::clamp<uint64_t>(fault.count, 1, 15) << (4 * rank_of(fault.kind));
 }
 
 std::vector<uint64_t> voting_nodes(const shard_status& shard) {
@@ -120,8 +119,9 @@ size_t most_linked(const std::vector<uint64_t>& nodes,
 
 std::string_view reason_of(fault_kind kind) {
   constexpr std::array<std::string_view, fault_kinds + 1> words{
-    "unproven",  "cordoned",     "clock",       "damaged",  "link",   "behind",
-    "disk-full", "disk-stalled", "rolled-back", "diverged", "unknown"};
+    "unproven",    "cordoned", "clock",     "damaged",
+    "link",        "behind",   "disk-full", "disk-stalled",
+    "rolled-back", "diverged", "engine",    "unknown"};
   return words[std::min(static_cast<size_t>(kind), fault_kinds)];
 }
 

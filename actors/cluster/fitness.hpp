@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -19,7 +20,8 @@ namespace eventd::actors {
 /// A copy that lacks more entries has not caught up.
 inline constexpr uint64_t caught_up_lag_max = 1'000;
 
-/// Each is worse than all before it together. The values are on the wire.
+/// Each is worse than all of a lower `rank_of` together. The values are on the
+/// wire.
 enum class fault_kind : uint8_t {
   unproven, ///< It has just started, or a fault has come back recently.
   cordoned,
@@ -31,8 +33,24 @@ enum class fault_kind : uint8_t {
   stalled_disk,
   rolled_back,
   diverged,
+  engine,
 };
-inline constexpr size_t fault_kinds = 10;
+inline constexpr size_t fault_kinds = 11;
+
+/// That is their order above, except that `engine` follows `clock`. A newer
+/// version's kinds are the worst.
+constexpr size_t rank_of(fault_kind kind) {
+  auto place = static_cast<size_t>(
+    kind == fault_kind::engine ? fault_kind::clock : kind);
+  return std::min(kind > fault_kind::clock ? place + 1 : place, fault_kinds);
+}
+
+/// Whether this node reaches an engine that the operator has configured.
+struct engine_reach {
+  std::string name;         ///< The same on all nodes: "Kafka (flag)".
+  uint64_t shards = 0;      ///< Their leaders need it.
+  std::string problem = {}; ///< Empty if it has just answered.
+};
 
 /// Returns the word that the API and the metrics use.
 std::string_view reason_of(fault_kind kind);
@@ -87,6 +105,7 @@ struct node_report {
   int64_t agreed_ms = 0; ///< The cluster's time; 0: it does not know that.
   int64_t election_ms = 0;
   node_usage usage = {};
+  std::vector<std::string> engines = {}; ///< Those that have just answered it.
 };
 
 void each_field(auto& f, namespace_traffic& x) {
@@ -127,6 +146,7 @@ void each_field(auto& f, node_report& x) {
   f("agreed", x.agreed_ms);
   f("election", x.election_ms);
   f("usage", x.usage);
+  f("engine", x.engines);
 }
 
 /// All that one node knows about the fitness of the cluster's nodes.

@@ -47,7 +47,7 @@ bool is_safe_to_repeat(caf::atom_value verb) {
   return verb == atom::read::value || verb == atom::locate::value
          || verb == atom::await::value || verb == atom::status::value
          || verb == atom::append_if::value || verb == atom::erase::value
-         || verb == atom::erased::value;
+         || verb == atom::erased::value || verb == atom::moved::value;
 }
 
 /// Returns 0 if no node can take the message now.

@@ -325,6 +325,8 @@ void membership_state::check_fitness(const std::vector<shard_status>& shards) {
   facts.is_disk_full = wiring_.reserve->low();
   facts.free_bytes = wiring_.reserve->last_free();
   facts.usage = wiring_.usage();
+  if (auto engines = map.engines())
+    facts.engines = *engines;
   facts.is_serving = !map.unserved() && !map.is_catching_up();
   facts.is_stopping = is_stopping_;
   facts.is_cordoned = is_cordoned(

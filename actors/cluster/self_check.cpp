@@ -68,6 +68,9 @@ const node_report& self_check::check(const node_facts& facts) {
   own.free_bytes = facts.free_bytes;
   own.election_ms = facts.election_ms;
   own.usage = facts.usage;
+  for (const auto& engine : facts.engines)
+    if (engine.problem.empty())
+      own.engines.push_back(engine.name);
   for (auto& seen : find_faults(facts))
     own.faults.push_back(follow(std::move(seen)));
   own.faults.push_back(probation());
@@ -106,6 +109,7 @@ std::vector<node_fault> self_check::find_faults(const node_facts& facts) {
     find_missing_links(),
     {fault_kind::damage, facts.damaged_shards,
      "its replica of " + list_of_shards(facts.damaged_shards) + " is damaged"},
+    find_missing_engines(facts),
     find_clock_skew(facts),
     fault_if(facts.is_cordoned, fault_kind::cordoned, "it is cordoned"),
   };
@@ -169,6 +173,23 @@ node_fault self_check::find_missing_links() {
   return fault;
 }
 
+/// An engine that no node reaches is down, which is not the fault of this one.
+node_fault self_check::find_missing_engines(const node_facts& facts) const {
+  node_fault fault{fault_kind::engine};
+  for (const auto& engine : facts.engines) {
+    auto other = std::ranges::find_if(fitness_.reports, [&](const auto& x) {
+      return std::ranges::count(x.second.engines, engine.name) > 0;
+    });
+    if (engine.problem.empty() || other == fitness_.reports.end())
+      continue;
+    fault.shards |= engine.shards;
+    fault.message += (fault.count++ > 0 ? "; " : "")
+                     + ("it cannot reach " + engine.name) + ", but node "
+                     + std::to_string(other->first) + " can: " + engine.problem;
+  }
+  return fault;
+}
+
 node_fault self_check::find_lag(const node_facts& facts) {
   node_fault fault{fault_kind::behind};
   if (peers_.empty())
@@ -203,7 +224,7 @@ node_fault self_check::follow(node_fault seen) {
   // A cordon is no accident, a stall has lasted for seconds by definition, and
   // the worse faults are proven.
   if (seen.kind == fault_kind::cordoned
-      || seen.kind >= fault_kind::stalled_disk) {
+      || rank_of(seen.kind) >= rank_of(fault_kind::stalled_disk)) {
     seen.is_lasting = true;
     return seen;
   }

@@ -38,6 +38,7 @@ struct node_facts {
   bool knows_time = true;
   int64_t election_ms = 0;
   node_usage usage = {};
+  std::vector<engine_reach> engines = {};
 };
 
 /// Finds a node's own faults, by comparing it with the reports of the others.
@@ -72,6 +73,7 @@ private:
   std::vector<node_fault> find_faults(const node_facts& facts);
   node_fault find_clock_skew(const node_facts& facts);
   node_fault find_missing_links();
+  node_fault find_missing_engines(const node_facts& facts) const;
   node_fault find_lag(const node_facts& facts);
   /// Returns the fault as it is reported; without shards if it is not.
   node_fault follow(node_fault seen);

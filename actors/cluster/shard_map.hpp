@@ -19,6 +19,7 @@
 namespace eventd::actors {
 
 struct cluster_fitness;
+struct engine_reach;
 
 /// Whether this node is one of its cluster's, as far as it knows.
 enum class belonging : uint8_t {
@@ -176,6 +177,16 @@ public:
     fitness_ = std::move(x);
   }
 
+  /// Returns what CONTROLLER has found last; null before.
+  std::shared_ptr<const std::vector<engine_reach>> engines() const {
+    std::lock_guard guard{fitness_mutex_};
+    return engines_;
+  }
+  void set_engines(std::shared_ptr<const std::vector<engine_reach>> x) {
+    std::lock_guard guard{fitness_mutex_};
+    engines_ = std::move(x);
+  }
+
   /// How far the copy of a snapshot has come, which the log does not show.
   uint64_t copied(shard_id x) const { return copied_[x.value]; }
   void set_copied(shard_id x, raft_index to) { copied_[x.value] = to.value; }
@@ -216,6 +227,7 @@ private:
     = std::vector<std::atomic<uint64_t>>(shards_);
   mutable std::mutex fitness_mutex_;
   std::shared_ptr<const cluster_fitness> fitness_;
+  std::shared_ptr<const std::vector<engine_reach>> engines_;
   std::atomic<belonging> place_{belonging::member};
 };
 

@@ -43,4 +43,11 @@ struct subscription_manifest {
   group_mode mode = group_mode::shared; ///< If the subscriber is a Group.
 };
 
+/// Where a log's object records that it has moved into an engine.
+inline constexpr const char* moved_at = "status.eventd.movedAt";
+
+inline bool has_moved(const json::object& document) {
+  return find_path(document, moved_at) != nullptr;
+}
+
 } // namespace eventd::actors

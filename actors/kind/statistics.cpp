@@ -86,19 +86,23 @@ int badness_of(std::string_view word) {
 /// a text the first one counts, unless it is the "OK" of `delivery`.
 void add_partition(json::object& sums, json::object own,
                    std::string_view name) {
-  auto partition = partition_in(name).value_or(0);
+  auto partition = partition_in(name); // The sealed log has none.
+  auto label = [partition](json::value& item) {
+    if (partition)
+      item.get_object()["partition"] = *partition;
+  };
   for (auto& [key, x] : own) {
     auto [sum, is_new] = sums.emplace(key, x);
     if (x.is_array()) {
       auto& all
         = is_new ? sum->value().emplace_array() : sum->value().get_array();
       for (auto& item : x.get_array()) {
-        item.get_object()["partition"] = partition;
+        label(item);
         all.push_back(item);
       }
     } else if (x.is_object()) {
       if (is_new || tells_more(x.get_object(), sum->value().get_object()))
-        (sum->value() = x).get_object()["partition"] = partition;
+        label(sum->value() = x);
     } else if (!is_new && x.is_number()) {
       sum->value() = number_at(sums, key) + number_at(own, key);
     } else if (x == true
@@ -109,7 +113,11 @@ void add_partition(json::object& sums, json::object own,
     }
   }
   own.erase("lastGivenUp");
-  own["partition"] = partition;
+  if (!partition) {
+    sums["sealed"] = std::move(own);
+    return;
+  }
+  own["partition"] = *partition;
   auto list = sums.emplace("byPartition", json::array{}).first;
   list->value().get_array().push_back(std::move(own));
 }
@@ -232,16 +240,24 @@ void add_figures(json::object& status, std::span<const channel_status> all) {
     }
     add_partition(ensure_object(status["eventd"]), std::move(own), x.info.name);
   }
+  if (auto& sums = ensure_object(status["eventd"]); sums.contains("sealed")) {
+    sums.erase("bytes"); // They would be those of the sealed log alone.
+    sums.erase("durability");
+  }
 }
 
 void add_figures(json::object& status,
                  std::span<const subscription_status> all) {
   json::object sums;
+  std::string position;
   for (const auto& x : all) {
+    add_to_position(position, x.name, x.low);
     json::object one;
     add_figures(one, x);
     add_partition(sums, std::move(one["eventd"].get_object()), x.name);
   }
+  if (all.size() > 1 && std::ranges::all_of(all, &subscription_status::ready))
+    sums["position"] = position;
   if (!all.empty())
     for (auto& sum : sums) // The stored fields stay.
       ensure_object(status["eventd"])[sum.key()] = std::move(sum.value());

@@ -148,7 +148,7 @@ void channel_reader::await_end(bool wants_events) {
       awaiting_ = false;
     look_again_ms_ = host_.now_ms() + look_interval_ms;
   };
-  await_request wait{end_, await_ms, awaited_};
+  await_request wait{end_, await_ms, awaited_, {}, is_sealed_};
   if (window_.low() < end_)
     wait.needed = std::max(window_.low(), earliest_);
   if (failures_.size() > 0)
@@ -171,9 +171,12 @@ void channel_reader::await_end(bool wants_events) {
         else
           go_on();
       },
-      [this, heard](const caf::error&) {
+      [this, heard](const caf::error& why) {
         heard();
-        read_backoff_.on_failure(host_.now_ms());
+        if (from_caf(why).reason == log_has_moved)
+          is_sealed_ = true;
+        else
+          read_backoff_.on_failure(host_.now_ms());
         host_.pump();
       });
 }

@@ -22,6 +22,8 @@ public:
 
   /// The last known end of the channel, or the end of the replay.
   log_offset end() const { return end_; }
+  /// Whether `end` is final, because the channel has moved.
+  bool is_sealed() const { return is_sealed_; }
   log_offset earliest() const { return earliest_; }
   const subscription_filter& filter() const { return filter_; }
   subscription_filter& filter() { return filter_; }
@@ -111,6 +113,7 @@ private:
   /// Grows when the read position jumps. Answers to older reads are ignored.
   uint64_t read_turn_ = 0;
   bool awaiting_ = false;
+  bool is_sealed_ = false;
   /// The events that the open wait is for. Null means any event.
   std::shared_ptr<const event_interest> awaited_;
   uint64_t await_turn_ = 0;   ///< Grows when a wait is given up.

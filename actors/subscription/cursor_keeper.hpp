@@ -29,6 +29,9 @@ public:
 
   /// Whether the position in the channel is durable.
   bool is_ready() const { return ready_; }
+  bool has_stored_all() const {
+    return commits_.durable() >= window_.version();
+  }
   bool is_seeking() const { return seeking_.has_value(); }
   bool is_full() const {
     return pending_answers_.size() >= pending_answers_max;

@@ -28,7 +28,10 @@ void subscription_state::pump() {
   } else if (keeper_.is_ready() && spec_.is_complete) {
     sender_.free_retry_slots();
     failures_.resend(now);
-    sender_.send_due(now);
+    if (!seal_wait_.holds_back())
+      sender_.send_due(now);
+    else if (!spec_.paused && window_.low() < reader_.end())
+      seal_wait_.ask(now);
     reader_.read_on(now);
     sender_.ask_for_room(now);
   }
@@ -199,6 +202,11 @@ void subscription_state::resolve_start(const channel_status& channel) {
     break;
   case start_kind::offset:
     first.low = std::clamp(log_offset{value}, channel.earliest, channel.end);
+    if (first.low.value < value && partition_in(spec_.channel))
+      watch_.on_error("its start is offset " + std::to_string(value)
+                      + ", but the partition ends at "
+                      + std::to_string(channel.end.value)
+                      + ", so it begins there");
     break;
   case start_kind::time:
     return locate(log_time{value});
@@ -339,6 +347,7 @@ void subscription_state::seek_in(const channel_status& channel,
     return refuse(ec::offset_out_of_range,
                   " is no part of the replay, which ends at ", range->end);
   reader_.seek(channel, offset);
+  seal_wait_.begin_again();
   placed_ = true;
   keeper_.answer_when_durable(promise, offset);
   reports_.on_change();

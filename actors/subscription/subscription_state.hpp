@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/subscription/event_sender.hpp"
+#include "actors/subscription/seal_wait.hpp"
 
 namespace eventd::actors {
 
@@ -37,6 +38,7 @@ private:
   void drop_replayed();
   void pump();
   std::string_view paused_reason() const;
+  bool has_passed_seal() const;
   subscription_status status() const;
   void report_changes(int64_t now);
   void date_oldest();
@@ -65,6 +67,7 @@ private:
                         failures_, watch_, reports_};
   event_sender sender_{host_,  spec_,    window_, history_, failures_,
                        watch_, reports_, reader_, keeper_};
+  seal_wait seal_wait_{host_, spec_};
 
   bool starting_ = false; ///< It is loading the cursor and the channel's end.
   bool placed_ = false;   ///< `window_` has a position in the channel.

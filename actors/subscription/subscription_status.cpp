@@ -17,6 +17,17 @@ std::string_view subscription_state::paused_reason() const {
   return reader_.damage().has_stopped() ? "CorruptRecord" : "";
 }
 
+/// Without an order, an event that waits for its retry holds nothing up. With
+/// one, a crash must not bring old events back after newer ones.
+bool subscription_state::has_passed_seal() const {
+  if (!placed_ || !(reader_.is_sealed() || spec_.replay))
+    return false;
+  if (window_.low() >= reader_.end() && keeper_.has_stored_all())
+    return true;
+  return spec_.ordering == delivery_ordering::unordered
+         && window_.frontier() >= reader_.end();
+}
+
 subscription_status subscription_state::status() const {
   subscription_status report;
   report.uid = spec_.uid;
@@ -62,6 +73,12 @@ subscription_status subscription_state::status() const {
     report.oldest.pending,
     reader_.erased().count({window_.read_position(), reader_.end()}));
   report.oldest.open_since_seek = window_.in_flight() - window_.orphans();
+  report.has_passed_seal = has_passed_seal();
+  if (seal_wait_.holds_back() && report.oldest.reason != wait_reason::none
+      && !report.paused) {
+    report.oldest.reason = wait_reason::in_line;
+    report.oldest.message = "the events from before the move go first";
+  }
   // The group holds these events, but no member works on them.
   if (report.oldest.reason == wait_reason::no_members)
     report.waiting += std::exchange(report.in_flight, 0);

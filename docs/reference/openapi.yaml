@@ -330,7 +330,9 @@ paths:
             type: string
         - name: partition
           in: query
-          description: The partition to read. Required if there are several, except for server-sent events.
+          description: >-
+            The partition to read. Required if there are several, except for server-sent events. To
+            read the log from before a move into an engine, give an offset without a partition.
           schema:
             type: integer
             format: int32
@@ -366,6 +368,21 @@ paths:
               $ref: "#/components/headers/EarliestOffset"
             Eventd-End-Offset:
               $ref: "#/components/headers/EndOffset"
+            Eventd-Partition:
+              description: >-
+                The log that has answered, `sealed` or `0`, if the channel has moved into an engine
+                and the read names none.
+              schema:
+                type: string
+            Eventd-Partitions:
+              description: The number of that channel's partitions, which follow its sealed log.
+              schema:
+                type: integer
+                format: int32
+            Warning:
+              description: The answer is from a sealed log, and newer events are in an engine.
+              schema:
+                type: string
             Eventd-Removed:
               description: >-
                 The range begins before the earliest event, and retention has removed at most this
@@ -2661,6 +2678,86 @@ paths:
       responses:
         "200":
           $ref: "#/components/responses/EraseReceipt"
+        "400":
+          $ref: "#/components/responses/BadRequest"
+        "404":
+          $ref: "#/components/responses/NotFound"
+        default:
+          $ref: "#/components/responses/Error"
+
+  /v1/namespaces/{namespace}/{resource}/{name}/move:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
+      - $ref: "#/components/parameters/LogResource"
+      - $ref: "#/components/parameters/Name"
+    post:
+      tags:
+        - Maintenance
+      operationId: moveChannel
+      summary: Move a channel into Kafka or NATS
+      description: >-
+        Seals the channel's log, and stores all later events in the engine. It cannot be undone, and
+        is safe to repeat. A channel or engine that is not suitable gets 409, and nothing changes.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required:
+                - to
+              properties:
+                to:
+                  type: string
+                  enum:
+                    - kafka
+                    - nats
+                partitions:
+                  type: integer
+                  format: int32
+                  minimum: 1
+                  maximum: 1024
+                replicas:
+                  type: integer
+                  format: int32
+                  minimum: 1
+                dryRun:
+                  type: boolean
+            example:
+              to: kafka
+              partitions: 12
+              dryRun: true
+      responses:
+        "200":
+          description: The channel has moved, or in a dry run can move.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  dryRun:
+                    type: boolean
+                  engine:
+                    type: string
+                  topic:
+                    type: string
+                  partitions:
+                    type: integer
+                    format: int32
+                  replicas:
+                    type: integer
+                    format: int32
+                  movedAt:
+                    type: string
+                    format: date-time
+                  wasMoved:
+                    type: boolean
+                    description: An earlier request has moved it.
+                  losses:
+                    type: array
+                    description: What the channel can no longer do, one sentence each.
+                    items:
+                      type: string
         "400":
           $ref: "#/components/responses/BadRequest"
         "404":

@@ -21,22 +21,44 @@ namespace eventd::storage {
 
 namespace {
 
-/// Refuses a channel whose events are in an engine. Its row is empty.
-result<void> refuse_engine(const std::map<std::string, resource_row>& objects,
-                           const channel_row& channel) {
-  for (const auto& [key, row] : objects) {
-    auto engine = own_status_of(*row.document, "engine");
-    auto is_kafka = engine == R"("kafka")";
-    if ((is_kafka || engine == R"("jetstream")")
-        && parse_number(own_status_of(*row.document, "id")) == channel.id.value)
-      return failure{
-        ec::invalid_request,
-        "the events of " + channel.namespace_name + "/" + channel.name
-          + " are in " + (is_kafka ? "Kafka" : "NATS JetStream")
-          + ", not in the data directory: start the node, and read "
-            "them with --server"};
-  }
+using object_rows = std::map<std::string, resource_row>;
+
+/// Returns a member of `status.eventd` of the channel's object, as JSON.
+std::string_view status_of(const object_rows& objects,
+                           const channel_row& channel, std::string_view name) {
+  for (const auto& [key, row] : objects)
+    if (parse_number(own_status_of(*row.document, "id")) == channel.id.value)
+      return own_status_of(*row.document, name);
   return {};
+}
+
+/// The shards of a channel's partitions have an empty row of it, too.
+bool is_at_home(const object_rows& objects, const channel_row& channel,
+                shard_id shard) {
+  return parse_number(status_of(objects, channel, "shard"))
+           .value_or(shard.value)
+         == shard.value;
+}
+
+/// Returns an empty text unless an engine has the channel's newest events.
+std::string engine_of(const object_rows& objects, const channel_row& channel) {
+  auto engine = status_of(objects, channel, "engine");
+  return engine == R"("kafka")"       ? "Kafka"
+         : engine == R"("jetstream")" ? "NATS JetStream"
+                                      : "";
+}
+
+/// Refuses a channel that has all its events in an engine. Its row is empty.
+result<void> refuse_engine(const object_rows& objects,
+                           const channel_row& channel) {
+  auto engine = engine_of(objects, channel);
+  if (engine.empty() || !status_of(objects, channel, "movedAt").empty())
+    return {};
+  return failure{ec::invalid_request,
+                 "the events of " + channel.namespace_name + "/" + channel.name
+                   + " are in " + engine
+                   + ", not in the data directory: start the node, and read "
+                     "them with --server"};
 }
 
 /// Reads a channel from the remains of a database.
@@ -116,7 +138,7 @@ result<bool> offline_reader::impl::find(shard_id shard) {
   if (shard.value == 0)
     objects = state.resources();
   for (const auto& [id, x] : state.channels())
-    if (is_wanted(x))
+    if (is_wanted(x) && is_at_home(objects, x, shard))
       row = x;
   if (row.name.empty())
     return false;
@@ -167,7 +189,8 @@ result<void> offline_reader::impl::rescue(const failure& why) {
       if (channel.row.namespace_name == salvaged_namespace)
         nameless += ' ' + channel.row.namespace_name + '/' + channel.row.name;
       // A deleted channel of this name may be back, with a lower id.
-      if (is_wanted(channel.row) && id > x->channel.row.id) {
+      if (is_wanted(channel.row) && id > x->channel.row.id
+          && is_at_home(home->resources, channel.row, i)) {
         x->shard = i;
         x->channel = channel;
       }
@@ -183,7 +206,8 @@ result<void> offline_reader::impl::rescue(const failure& why) {
   x->channel.row = row;
   rescued = std::move(x);
   damage = why.detail;
-  return refuse_engine(home->resources, row);
+  objects = std::move(home->resources);
+  return refuse_engine(objects, row);
 }
 
 offline_reader::offline_reader(std::unique_ptr<impl> x) : impl_(std::move(x)) {}
@@ -214,6 +238,9 @@ log_offset offline_reader::earliest() const {
 }
 log_offset offline_reader::end() const {
   return impl_->row.end;
+}
+std::string offline_reader::moved_to() const {
+  return engine_of(impl_->objects, impl_->row);
 }
 const erased_set& offline_reader::erased() const {
   return impl_->row.erased;

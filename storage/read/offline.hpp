@@ -34,6 +34,8 @@ public:
   incarnation epoch() const;
   log_offset earliest() const;
   log_offset end() const;
+  /// Returns the engine that has the later events, or an empty text.
+  std::string moved_to() const;
   /// `read` returns these events too, unless they are blank already.
   const erased_set& erased() const;
 

@@ -45,8 +45,8 @@ bool has_topic(std::string_view document) {
     });
 }
 
-/// Whether an object has annotations that versions before 0.14 cannot read, or
-/// is a Parallel whose branches they would mix up.
+/// Whether an object has annotations that versions before 0.14 cannot read, a
+/// sealed log that they would overlook, or branches that they would mix up.
 bool has_newer_retention(std::string_view document) {
   for (std::string_view key :
        {R"("eventd.dev/retention-age":")", R"("eventd.dev/dedup-window":")"})
@@ -55,6 +55,7 @@ bool has_newer_retention(std::string_view document) {
         && !document.substr(at + key.size()).starts_with('P'))
       return true;
   return document.find(R"("eventd.dev/protect":)") != document.npos
+         || document.find(R"("movedAt":")") != document.npos
          || document.find(R"("branchNumbers":[)") != document.npos;
 }
 

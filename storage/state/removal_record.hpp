@@ -50,4 +50,11 @@ inline std::string erased_keys_row(channel_id channel) {
   return std::string{erased_keys_prefix} + std::to_string(channel.value);
 }
 
+inline constexpr std::string_view seal_prefix = "sealed/";
+
+/// Names the cursor row that a log has once its channel has moved.
+inline std::string seal_row(channel_id channel) {
+  return std::string{seal_prefix} + std::to_string(channel.value);
+}
+
 } // namespace eventd::storage

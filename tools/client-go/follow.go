@@ -99,6 +99,7 @@ type follower struct {
 	channel, path string
 	onEvent       func(Event, Position) error
 	omissions     omissions
+	hasMoved      bool // The next id has the epoch of the partitions.
 }
 
 func (f *follower) place() (path, lastID string) {
@@ -125,17 +126,18 @@ func (f *follower) take(b block) error {
 		f.omissions.noteProgress(b.data)
 	}
 	if b.id == "" {
+		f.hasMoved = f.hasMoved || b.name == "moved"
 		return nil
 	}
 	// eventd does not refuse an old position in a channel that is in memory. It
 	// begins again, and only the epoch shows that.
 	before, _, _ := strings.Cut(string(f.After), ":")
-	if f.After != "" && !strings.HasPrefix(b.id, before+":") {
+	if f.After != "" && !f.hasMoved && !strings.HasPrefix(b.id, before+":") {
 		if err := f.gap(0, "epoch"); err != nil {
 			return err
 		}
 	}
-	f.After = Position(b.id)
+	f.After, f.hasMoved = Position(b.id), false
 	if b.name != "" || len(b.data) == 0 {
 		return nil
 	}

@@ -114,10 +114,20 @@ func (r reader) get(ctx context.Context, query url.Values) (answer, error) {
 func (r reader) ranges(ctx context.Context) ([]url.Values, error) {
 	whole, a, err := r.rangeOf(ctx, url.Values{})
 	var problem struct{ Partitions int }
-	if err == nil || a.decode(&problem) != nil || problem.Partitions < 1 {
+	if err == nil {
+		problem.Partitions, _ = strconv.Atoi(a.header.Get("Eventd-Partitions"))
+	}
+	if err != nil && a.decode(&problem) != nil || problem.Partitions < 1 {
 		return []url.Values{whole}, err
 	}
 	var all []url.Values
+	// A channel that has moved has its older events in a sealed log.
+	sealed, _, err := r.rangeOf(ctx, url.Values{"partition": {"sealed"}})
+	if err == nil {
+		all = append(all, sealed)
+	} else if statusOf(err) != 400 {
+		return nil, err
+	}
 	for i := 0; i < problem.Partitions; i++ {
 		one, _, err := r.rangeOf(ctx, url.Values{"partition": {strconv.Itoa(i)}})
 		if err != nil {
@@ -160,6 +170,9 @@ func (r reader) read(
 			return 0, err
 		}
 		if !query.Has("to") {
+			if header.Get("Eventd-Partition") == "sealed" {
+				return 0, &Gap{r.channel, 0, "epoch"}
+			}
 			endAt(query, header)
 			removed, _ = strconv.ParseInt(header.Get("Eventd-Removed"), 10, 64)
 		}

@@ -3,8 +3,10 @@
 
 #include "tools/client/event_stream.hpp"
 
+#include <algorithm>
 #include <cstring>
 
+#include "actors/base/protocol/partition.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/problem.hpp"
 
@@ -27,7 +29,13 @@ std::string event_range::query() const {
                    {"last", last ? std::to_string(*last) : ""},
                    {"wait", wait_s ? std::to_string(*wait_s) : ""},
                    {"filter", filter},
-                   {"partition", partition ? std::to_string(*partition) : ""}});
+                   {"partition", partition ? partition_word(*partition) : ""}});
+}
+
+uint32_t partitions_after_move(const http_answer& answer) {
+  return static_cast<uint32_t>(std::min<uint64_t>(
+    parse_number(answer.header("Eventd-Partitions")).value_or(0),
+    actors::partitions_max));
 }
 
 runtime::read_account account_in(const http_answer& answer) {
@@ -49,7 +57,9 @@ result<stream_position> event_stream::open(const channel_name& channel,
                          parse_number(answer->header("Eventd-Earliest-Offset")),
                          parse_number(answer->header("Eventd-End-Offset")),
                          account_in(*answer),
-                         answer->header("Preference-Applied") == "exact"};
+                         answer->header("Preference-Applied") == "exact",
+                         partitions_after_move(*answer),
+ answer->header("Eventd-Partition") == "sealed"};
 }
 
 result<http_answer> event_stream::open(const http_request& what) {

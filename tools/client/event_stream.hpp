@@ -13,6 +13,14 @@
 
 namespace eventd::tools {
 
+/// Stands for the sealed log of a channel that has moved into an engine.
+inline constexpr int64_t sealed_log = -1;
+
+/// Returns "sealed" or the number.
+inline std::string partition_word(int64_t partition) {
+  return partition == sealed_log ? "sealed" : std::to_string(partition);
+}
+
 /// Which events of a channel are wanted: the parameters of `GET …/events`.
 struct event_range {
   std::string from = {};  ///< earliest, latest, an offset or RFC 3339.
@@ -37,7 +45,13 @@ struct stream_position {
   runtime::read_account account = {}; ///< Without filter errors.
   /// The server tells what it leaves out, and marks lines for exact copies.
   bool is_exact = false;
+  uint32_t moved_to = 0; ///< See `partitions_after_move`.
+  bool is_sealed = false; ///< The answer is from the log before that move.
 };
+
+/// Returns the number of partitions if the channel has moved, and the read has
+/// named none of its logs. Its answer then covers only one. Otherwise 0.
+uint32_t partitions_after_move(const http_answer& answer);
 
 /// Returns what the headers of a read say about the beginning of its range.
 runtime::read_account account_in(const http_answer& answer);

@@ -23,8 +23,9 @@ void add_partition_flag(command to, std::optional<int64_t>& out,
 /// server does not answer. Blocking: one request.
 uint32_t count_partitions(http_client& server, const channel_name& channel);
 
-/// The offsets that a range covers in one partition.
+/// The offsets that a range covers in one partition, or in the sealed log.
 struct partition_span {
+  int64_t partition = 0;
   std::string epoch = {};
   uint64_t first = 0;
   uint64_t end = 0;
@@ -38,8 +39,8 @@ struct partition_span {
   }
 
   /// Returns the range with its start in this partition.
-  event_range start_of(event_range range, size_t partition) const {
-    range.partition = static_cast<int64_t>(partition);
+  event_range start_of(event_range range) const {
+    range.partition = partition;
     range.from = from();
     range.epoch = epoch;
     return range;
@@ -52,6 +53,7 @@ struct partition_span {
 };
 
 /// Finds `from` and `to` of the range in each partition, as they are now.
+/// If the channel has moved, the sealed log comes first, and has the offsets.
 /// Blocking: up to two requests for each partition.
 /// @errors `ec::invalid_request` if one of them is an offset; the server's
 result<std::vector<partition_span>> find_spans(http_client& server,

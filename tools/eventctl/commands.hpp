@@ -47,6 +47,7 @@ void add_watch(tools::command app, const globals& shared);
 
 /// Adds `erase`, which erases single events, and prints a receipt.
 void add_erase(tools::command app, const globals& shared);
+void add_move(tools::command app, const globals& shared);
 
 /// Adds `members`, which lists the members of a group, or watches them change.
 void add_members(tools::command app, const globals& shared);

@@ -146,8 +146,9 @@ void print_receipt(std::ostream& out, const json::value& receipt) {
   std::vector<table_row> rows{{"KIND", "NAME", "EVENTS", "DELAYED", "NOTE"}};
   std::vector<std::string> receivers;
   for (const auto& log : array_at(receipt, {"logs"})) {
-    auto note = is_set(log, "protected")         ? "protected: not erased"
-                : find_at(log, {"engine"})       ? "in an engine: not searched"
+    auto note = is_set(log, "protected")   ? "protected: not erased"
+                : is_set(log, "moved")     ? "searched only up to its move"
+                : find_at(log, {"engine"}) ? "in an engine: not searched"
                 : find_at(log, {"filterErrors"}) ? "the filter has failed"
                                                  : "";
     rows.push_back({text_at(log, {"kind"}), text_at(log, {"name"}),

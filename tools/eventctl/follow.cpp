@@ -48,7 +48,7 @@ failure print_stream(tools::event_stream& stream, const follower& who,
         again.reset();
       if (!line.empty())
         continue;
-      if (event.name == "error")
+      if (event.name == "error" || event.name == "moved")
         return tools::failure_of(500, event.data);
       if (auto whole = std::exchange(event, {}); !whole.id.empty())
         who.print(whole);

@@ -66,6 +66,13 @@ result<void> follow_one(tools::event_stream& stream,
   return failure{done.error().code, words};
 }
 
+tools::event_range whole_partition(const tools::event_range& like,
+                                   size_t partition) {
+  return tools::partition_span{.partition = static_cast<int64_t>(partition),
+                               .is_from_earliest = true}
+    .start_of(like);
+}
+
 /// Follows each partition on a thread of its own, also those that are added
 /// later. The first failure ends them all.
 result<void> follow_partitions(tools::http_client& server,
@@ -88,8 +95,7 @@ result<void> follow_partitions(tools::http_client& server,
     if (ticks % ticks_between_counts == 0)
       partitions = tools::count_partitions(server, channel);
     while (ranges.size() < partitions)
-      ranges.push_back(tools::partition_span{.is_from_earliest = true}.start_of(
-        ranges.front(), ranges.size()));
+      ranges.push_back(whole_partition(ranges.front(), ranges.size()));
     while (threads.size() < ranges.size())
       threads.emplace_back(follow, ranges[threads.size()]);
   }
@@ -109,13 +115,17 @@ result<void> follow_events(tools::event_stream& stream,
   if (partitions == 0)
     return done;
   std::vector<tools::event_range> ranges;
-  if (range.epoch.empty()) {
+  if (done.error().field == actors::log_has_moved) {
+    ranges.push_back(whole_partition(range, 0));
+  } else if (range.epoch.empty()) {
     auto spans = tools::find_spans(stream.client(), channel, range, partitions);
     if (!spans)
       return spans.error();
     for (const auto& x : *spans) {
       say_omissions({x.is_from_earliest ? 0 : x.removed});
-      ranges.push_back(x.start_of(range, ranges.size()));
+      // The server has refused the range, so the sealed log has none of it.
+      if (x.partition != tools::sealed_log)
+        ranges.push_back(x.start_of(range));
     }
   } else {
     // The channel had one partition when we began.

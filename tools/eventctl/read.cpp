@@ -90,12 +90,13 @@ private:
     = std::chrono::steady_clock::now();
 };
 
-/// Prints one partition after the other, up to where each ends now.
-result<void> print_partitions(tools::event_stream& stream,
+/// Prints one partition after the other, up to where each ends now. Returns the
+/// position in the last one.
+result<tools::start_place> print_partitions(tools::event_stream& stream,
                               const tools::channel_name& channel,
                               tools::event_range range, uint32_t partitions,
                               event_printer& printer) {
-  if (range.wait_s.value_or(0) > 0)
+  if (range.wait_s.value_or(0) > 0 && partitions > 1)
     return failure{ec::invalid_request,
                    channel.text() + " has " + std::to_string(partitions)
                      + " partitions, and --wait works in one only: name it "
@@ -103,9 +104,11 @@ result<void> print_partitions(tools::event_stream& stream,
   auto spans = tools::find_spans(stream.client(), channel, range, partitions);
   if (!spans)
     return spans.error();
+  tools::start_place position;
   for (size_t i = 0; i < spans->size() && range.limit != 0; ++i) {
-    auto one = (*spans)[i].start_of(range, i);
-    one.to = std::to_string((*spans)[i].end);
+    auto one = (*spans)[i].start_of(range);
+    if (one.partition == tools::sealed_log || one.wait_s.value_or(0) == 0)
+      one.to = std::to_string((*spans)[i].end);
     auto begun = stream.open(channel, one);
     auto events = begun ? printer.print(stream, *begun) : begun.error();
     if (!events)
@@ -114,8 +117,9 @@ result<void> print_partitions(tools::event_stream& stream,
       += std::max((*spans)[i].removed, begun->account.removed);
     if (range.limit)
       *range.limit -= *events;
+    position = {begun->epoch, stream.client().final_field("Eventd-Next-Offset")};
   }
-  return {};
+  return position;
 }
 
 /// Prints the answer that was opened. Returns the position after it.
@@ -141,8 +145,11 @@ result<uint64_t> keep_last(tools::event_stream& stream,
     empty.from = place;
     empty.to = "earliest";
     empty.wait_s = {};
-    EVENTD_TRY(
+    auto answer = EVENTD_TRY(
       stream.client().call({.target = channel.events_path() + empty.query()}));
+    if (tools::partitions_after_move(answer) > 0)
+      return failure{ec::invalid_request,
+                     channel.text() + " has moved, so --last needs --partition"};
     return parse_number(stream.client().final_field("Eventd-Next-Offset"))
       .value_or(0);
   };
@@ -173,7 +180,7 @@ result<uint64_t> keep_last(tools::event_stream& stream,
 }
 
 /// Prints what the options select, and returns the position after it. That is
-/// empty with --follow, and for several partitions.
+/// empty with --follow.
 result<tools::start_place> print_selection(tools::event_stream& stream,
                                            const tools::channel_name& channel,
                                            tools::event_range range,
@@ -207,21 +214,22 @@ result<tools::start_place> print_selection(tools::event_stream& stream,
     return tools::start_place{};
   }
   auto begun = stream.open(channel, range);
-  if (begun)
+  // The position in an only partition is that of the whole channel.
+  auto is_whole = begun && begun->moved_to == 1 && !begun->is_sealed;
+  if (begun && (begun->moved_to == 0 || is_whole))
     return print_answer(stream, *begun, output);
-  auto partitions = begun.error().partitions;
-  if (range.partition || partitions == 0)
+  auto partitions = begun ? begun->moved_to : begun.error().partitions;
+  if (!begun && (range.partition || partitions == 0))
     return begun.error();
-  if (!x.position_file.empty())
+  if (!x.position_file.empty() && partitions > 1)
     return failure{ec::invalid_config,
                    "each partition of " + channel.text()
                      + " has its own position, so --position-file needs "
                        "--partition"};
   event_printer printer{output};
-  auto done = print_partitions(stream, channel, range, partitions, printer);
+  auto position = print_partitions(stream, channel, range, partitions, printer);
   say_omissions(printer.account);
-  EVENTD_TRY(done);
-  return tools::start_place{};
+  return position;
 }
 
 /// Does nothing without a path.

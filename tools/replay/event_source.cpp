@@ -46,31 +46,32 @@ result<std::string> from_of_last(event_source& source,
 
 } // namespace
 
+result<void> visit_line(std::string_view line, bool is_exact,
+                        std::string& buffer, const event_visitor& visitor) {
+  if (tools::interrupted())
+    return interruption();
+  if (auto progress = runtime::search_progress::parse(line))
+    return visitor.on_progress ? visitor.on_progress(*progress)
+                               : result<void>{};
+  buffer.clear();
+  auto marks = EVENTD_TRY(tools::append_unmarked(buffer, line, !is_exact));
+  auto offset = marks.offset;
+  if (!offset)
+    return failure{ec::invalid_event, "an event has no eventdoffset"};
+  if (visitor.repeats && is_exact)
+    visitor.repeats->look_at(buffer, marks);
+  return visitor.on_event({buffer, *offset, marks.time, marks.trace});
+}
+
 result<void> for_each_event(event_source& source,
                             const event_visitor& visitor) {
   for (std::string event;;) {
     auto page = EVENTD_TRY(source.next_page());
     if (page.empty())
       return {};
-    while (!page.empty()) {
-      if (tools::interrupted())
-        return interruption();
-      auto line = take_word(page, '\n');
-      if (auto progress = runtime::search_progress::parse(line)) {
-        EVENTD_TRY(visitor.on_progress ? visitor.on_progress(*progress)
-                                       : result<void>{});
-        continue;
-      }
-      event.clear();
-      auto marks
-        = EVENTD_TRY(tools::append_unmarked(event, line, !source.is_exact()));
-      auto offset = marks.offset;
-      if (!offset)
-        return failure{ec::invalid_event, "an event has no eventdoffset"};
-      if (visitor.repeats && source.is_exact())
-        visitor.repeats->look_at(event, marks);
-      EVENTD_TRY(visitor.on_event({event, *offset, marks.time, marks.trace}));
-    }
+    while (!page.empty())
+      EVENTD_TRY(
+        visit_line(take_word(page, '\n'), source.is_exact(), event, visitor));
   }
 }
 

@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "runtime/gateway/bus/read_account.hpp"
@@ -47,6 +48,9 @@ public:
   /// Sentences about damage, and what it has to skip.
   virtual std::vector<std::string> losses() const { return {}; }
 
+  /// Returns the engine that has later events, if it reads only a sealed log.
+  virtual std::string moved_to() const { return {}; }
+
   /// Ends the read, and counts the events that wait for their time. Returns 0
   /// if it cannot tell.
   virtual uint64_t count_scheduled() { return 0; }
@@ -61,6 +65,9 @@ std::unique_ptr<event_source> make_online_source(const options& from,
 /// @errors `ec::data_dir_in_use`: the node runs.
 result<std::unique_ptr<event_source>> make_offline_source(const options& from);
 
+/// A partition, `tools::sealed_log`, or 0 if there is no choice; and an offset.
+using event_place = std::pair<int64_t, uint64_t>;
+
 struct stored_event {
   std::string_view json; ///< Without the server's marks.
   uint64_t offset = 0;
@@ -70,6 +77,7 @@ struct stored_event {
   // The runner adds these for its target.
   std::string_view epoch = {};
   std::optional<int64_t> partition = {}; ///< Of a channel in an engine.
+  int64_t log = 0;                       ///< As in `event_place`.
 };
 
 struct event_visitor {
@@ -77,6 +85,11 @@ struct event_visitor {
   std::function<result<void>(const runtime::search_progress&)> on_progress = {};
   tools::repeat_marker* repeats = nullptr;
 };
+
+/// Visits one event or progress line.
+/// @param buffer holds the event during the visit
+result<void> visit_line(std::string_view line, bool is_exact,
+                        std::string& buffer, const event_visitor& visitor);
 
 /// Visits each line of the open read, until an error or a signal.
 result<void> for_each_event(event_source& source, const event_visitor& visitor);

@@ -46,7 +46,7 @@ class event_target {
 public:
   virtual ~event_target() = default;
 
-  /// Begins a run of rising offsets, and forgets the `missing` ones before it.
+  /// Begins a run of events, and forgets the `missing` ones before it.
   /// The events of a retry have failed before, so their failures do not show
   /// that the target is broken.
   virtual void begin_pass(bool /*is_retry*/) {}
@@ -66,7 +66,7 @@ public:
 
   /// Returns the events of this pass that are on their way, and with --resume
   /// also those that were given up.
-  virtual std::vector<uint64_t> missing() const { return {}; }
+  virtual std::vector<event_place> missing() const { return {}; }
 
   /// Bytes in the output file, for the resume token; 0 where there is none.
   virtual uint64_t output_bytes() const { return 0; }

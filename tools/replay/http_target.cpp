@@ -64,6 +64,7 @@ struct delivery {
 
   struct entry {
     uint64_t offset;
+    int64_t log;
     size_t begin; ///< In `joined`.
     size_t size;
     header_list headers; ///< For a sink.
@@ -83,8 +84,8 @@ struct delivery {
   void add(const stored_event& event, header_list headers) {
     if (!joined.empty())
       joined.push_back(',');
-    entries.push_back(
-      {event.offset, joined.size(), event.json.size(), std::move(headers)});
+    entries.push_back({event.offset, event.log, joined.size(),
+                       event.json.size(), std::move(headers)});
     joined.append(event.json);
   }
 };
@@ -168,13 +169,13 @@ public:
     return refused_from_;
   }
 
-  std::vector<uint64_t> missing() const override {
+  std::vector<event_place> missing() const override {
     std::lock_guard lock{mutex_};
-    auto offsets = refused_;
+    auto places = refused_;
     for (const auto& x : open_)
       for (auto i = x.settled; i < x.entries.size(); ++i)
-        offsets.push_back(x.entries[i].offset);
-    return offsets;
+        places.emplace_back(x.entries[i].log, x.entries[i].offset);
+    return places;
   }
 
 private:
@@ -205,15 +206,18 @@ private:
   }
 
   void give_up(delivery& x, const std::string& why) {
+    auto log = x.entries[x.settled].log;
     auto offset = x.entries[x.settled++].offset;
     ++given_up_in_a_row_;
     // A sink that has taken nothing may have refused sound events.
     if (done_.events == 0)
       refused_from_ = std::min(offset, refused_from_.value_or(offset));
     if (!options_.typed.resume.empty())
-      refused_.push_back(offset);
+      refused_.emplace_back(log, offset);
     if (++done_.failures <= printed_failures_max)
-      say("not delivered: offset " + std::to_string(offset) + ": " + why);
+      say("not delivered: offset " + std::to_string(offset)
+          + (log != 0 ? " of partition " + tools::partition_word(log) : "")
+          + ": " + why);
   }
 
   /// Notes the answer for the first event that is not settled.
@@ -427,8 +431,8 @@ private:
   mutable std::mutex mutex_; ///< Guards the members below.
   std::condition_variable has_work_;
   std::condition_variable has_changed_;
-  std::list<delivery> open_; ///< By offset.
-  std::vector<uint64_t> refused_;
+  std::list<delivery> open_; ///< In the order of the replay.
+  std::vector<event_place> refused_;
   std::optional<uint64_t> refused_from_; ///< If nothing was taken since.
   counters done_;
   std::optional<failure> stop_;

@@ -70,6 +70,8 @@ public:
     return page_;
   }
 
+  std::string moved_to() const override { return channel_->moved_to(); }
+
   std::vector<std::string> losses() const override {
     if (ahead_.valid())
       ahead_.wait();

@@ -35,6 +35,9 @@ public:
                             std::vector<event_batch>& out)
     = 0;
 
+  /// Returns the engine that has the later events, or an empty text.
+  virtual std::string moved_to() const { return {}; }
+
   /// `read` returns these events too.
   virtual storage::erased_set erased() const { return {}; }
 

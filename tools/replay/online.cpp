@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "actors/base/object/document.hpp"
+#include "actors/base/protocol/partition.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
@@ -78,6 +79,8 @@ private:
                                true};
   }
 
+  bool has_started() const { return was_open_ || resumes_; }
+
   result<source_span> open_once(const tools::event_range& range) {
     range_ = range;
     // The server must not count filter errors beyond the end.
@@ -96,7 +99,9 @@ private:
     auto begun = begin();
     if (!begun)
       return begun.error();
-    auto [epoch, earliest, end, account, is_exact] = *begun;
+    auto [epoch, earliest, end, account, is_exact, moved_to, is_sealed] = *begun;
+    if (moved_to > 0 && !has_started())
+      return actors::needs_partition(moved_to);
     if (!earliest || !end)
       return failure{ec::internal, "the server's answer has no offsets"};
     range_.epoch = epoch;
@@ -121,6 +126,8 @@ private:
       {.target = options_.channel.events_path() + nothing.query()});
     if (!answer)
       return answer.error();
+    if (auto count = tools::partitions_after_move(*answer); count > 0 && !has_started())
+      return actors::needs_partition(count);
     located_ = tools::account_in(*answer);
     auto offset = server.final_field("Eventd-Next-Offset");
     if (!parse_number(offset))
@@ -131,10 +138,9 @@ private:
   result<tools::stream_position> begin() {
     auto begun = stream_.open(options_.channel, range_);
     is_exact_ = is_exact_ && (!begun || begun->is_exact);
-    auto has_started = was_open_ || resumes_;
     // Partitions that were added since the start have nothing in our range.
     if (begun || range_.partition || begun.error().partitions == 0
-        || !has_started)
+        || !has_started())
       return begun;
     range_.partition = 0;
     return begin();

@@ -62,7 +62,7 @@ result<void> open_range(plan& x, const tools::event_range& range) {
   return {};
 }
 
-/// Fixes the range in each partition, and opens the first.
+/// Opens the range, or else fixes it in each partition.
 result<void> open_new(plan& x) {
   const auto& what = x.what;
   tools::event_range range{what.from, what.to, what.epoch};
@@ -78,8 +78,12 @@ result<void> open_new(plan& x) {
   auto spans = EVENTD_TRY(
     tools::find_spans(server, what.channel, range, opened.error().partitions));
   server.close();
-  x.token.spans = std::move(spans);
-  return open_range(x, x.token.range_of(0));
+  for (const auto& span : spans) {
+    x.token.spans.push_back({span, span.first});
+    x.token.account.removed += span.removed;
+  }
+  x.source = make_online_source(what, /*resumes=*/true);
+  return {};
 }
 
 result<void> plan_anew(plan& x) {
@@ -93,8 +97,6 @@ result<void> plan_anew(plan& x) {
     tools::http_client server{x.what.server.address};
     tools::mention_queue(server, x.what.typed.channel, *found);
   }
-  for (const auto& span : x.token.spans)
-    x.token.account.removed += span.removed;
   if (x.token.spans.empty()) {
     x.token.account = x.span.account;
     x.token.first = x.span.first;
@@ -110,13 +112,19 @@ result<void> plan_the_rest(plan& x) {
       x.what.channel = name.channel();
   EVENTD_TRY(find_into(x.what, false));
   EVENTD_TRY(check_matches(x.token, x.what));
-  auto text = "resumes at offset " + std::to_string(x.token.next);
+  auto is_merged = !x.token.spans.empty();
+  auto text = is_merged ? "resumes in all partitions"
+                        : "resumes at offset " + std::to_string(x.token.next);
   if (x.token.partition)
     text += " of partition " + std::to_string(*x.token.partition);
   if (!x.token.missing.empty())
     text += ", but first sends " + events_text(x.token.missing.size())
             + " that did not arrive";
   say(text);
+  if (is_merged) {
+    x.source = make_online_source(x.what, /*resumes=*/true);
+    return {};
+  }
   auto opened = open_range(x, x.token.rest());
   if (!opened && opened.error() == ec::offset_trimmed)
     say("to send the events that are left, remove " + x.what.typed.resume

@@ -3,6 +3,7 @@
 
 #include "tools/replay/resume_token.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -58,22 +59,43 @@ struct token_reader {
   }
 };
 
-void read_partitions(const token_reader& in, resume_token& out) {
-  auto partition = in.number_at("partition");
-  out.partition = static_cast<int64_t>(partition);
-  auto spans = in.find("spans");
+int64_t partition_at(const token_reader& in) {
+  const auto* word = in.find("partition");
+  return word && *word == "sealed"
+           ? tools::sealed_log
+           : static_cast<int64_t>(in.number_at("partition"));
+}
+
+json::value partition_json(int64_t partition) {
+  return partition == tools::sealed_log ? json::value("sealed")
+                                        : json::value(partition);
+}
+
+/// Before version 4, a replay read its partitions one after the other.
+void read_partitions(const token_reader& in, bool is_merged, resume_token& out) {
+  if (!is_merged)
+    out.partition = partition_at(in);
+  const auto* spans = in.find("spans");
   if (spans == nullptr || !spans->is_array()) {
     in.bad = "spans";
     return;
   }
   for (const auto& x : spans->get_array()) {
-    token_reader span{x, in.bad};
-    out.spans.push_back({span.string_at("epoch"), span.number_at("first"),
-                         span.number_at("end"),
-                         span.string_at("from") == "earliest"});
+    token_reader item{x, in.bad};
+    auto partition = is_merged ? partition_at(item) : std::ssize(out.spans);
+    tools::partition_span span{partition, item.string_at("epoch"),
+                               item.number_at("first"), item.number_at("end"),
+                               item.string_at("from") == "earliest"};
+    auto next = is_merged                    ? item.number_at("next")
+                : partition < out.partition  ? span.end
+                : partition == out.partition ? out.next
+                                             : span.first;
+    out.spans.push_back({std::move(span), next});
   }
-  if (!out.spans.empty() && partition >= out.spans.size())
+  if (!out.spans.empty() && out.partition >= std::ssize(out.spans))
     in.bad = "partition";
+  if (!out.spans.empty())
+    out.partition.reset();
 }
 
 std::string partition_text(std::optional<int64_t> x) {
@@ -86,13 +108,15 @@ void read_missing(const token_reader& in, resume_token& out) {
     in.bad = "missing";
     return;
   }
-  auto last = static_cast<uint64_t>(out.partition.value_or(0));
   for (const auto& x : list->get_array()) {
     token_reader place{x, in.bad};
-    auto partition = out.spans.empty() ? last : place.number_at("partition");
-    if (partition > last)
+    auto log = out.spans.empty() ? out.partition.value_or(0) : partition_at(place);
+    if (!out.spans.empty()
+        && std::ranges::none_of(out.spans, [log](const open_span& each) {
+             return each.span.partition == log;
+           }))
       in.bad = "missing";
-    out.missing.emplace(partition, place.number_at("offset"));
+    out.missing.emplace(log, place.number_at("offset"));
   }
 }
 
@@ -127,12 +151,29 @@ tools::event_range resume_token::rest() const {
           .partition = partition};
 }
 
-tools::event_range resume_token::range_of(int64_t number) const {
-  const auto& span = spans.at(static_cast<size_t>(number));
-  return {.from = span.from(),
-          .to = std::to_string(span.end),
-          .epoch = span.epoch,
-          .partition = number};
+std::vector<tools::event_range> resume_token::sent() const {
+  std::vector<tools::event_range> all;
+  for (const auto& [span, at] : spans)
+    all.push_back(span.start_of({.to = std::to_string(at)}));
+  if (spans.empty() && first)
+    all.push_back({.from = std::to_string(*first),
+                   .to = std::to_string(next),
+                   .epoch = epoch,
+                   .partition = partition});
+  return all;
+}
+
+std::vector<tools::event_range> resume_token::rests() const {
+  if (spans.empty())
+    return {rest()};
+  std::vector<tools::event_range> all;
+  all.reserve(spans.size());
+  for (const auto& [span, at] : spans)
+    all.push_back({.from = std::to_string(at),
+                   .to = std::to_string(span.end),
+                   .epoch = span.epoch,
+                   .partition = span.partition});
+  return all;
 }
 
 void resume_token::enter(std::optional<int64_t> number,
@@ -166,11 +207,14 @@ std::string to_json(const resume_token& x) {
     out["filter_error"] = x.account.filter_error;
     out["memory_since"] = x.account.memory_since;
   }
-  if (x.partition) {
+  if (x.partition)
     out["partition"] = *x.partition;
+  if (x.partition || !x.spans.empty()) {
     auto& spans = out["spans"].emplace_array();
-    for (const auto& span : x.spans)
-      spans.push_back(json::object{{"epoch", span.epoch},
+    for (const auto& [span, next] : x.spans)
+      spans.push_back(json::object{{"partition", partition_json(span.partition)},
+                                   {"epoch", span.epoch},
+                                   {"next", next},
                                    {"from", span.from()},
                                    {"first", span.first},
                                    {"end", span.end}});
@@ -181,10 +225,12 @@ std::string to_json(const resume_token& x) {
     for (auto [partition, offset] : x.missing) {
       json::object place{{"offset", offset}};
       if (!x.spans.empty())
-        place["partition"] = partition;
+        place["partition"] = partition_json(partition);
       missing.push_back(std::move(place));
     }
   }
+  if (!x.spans.empty())
+    out["version"] = 4;
   return json::serialize(out);
 }
 
@@ -196,9 +242,9 @@ result<resume_token> token_from_json(std::string_view text) {
   std::string bad;
   token_reader in{parsed, bad};
   auto version = in.number_at("version");
-  if (version < 1 || version > 3)
+  if (version < 1 || version > 4)
     return failure{ec::invalid_config,
-                   "the resume token is not of version 1, 2 or 3"};
+                   "the resume token is not of version 1 to 4"};
   resume_token x;
   x.source = in.string_at("source");
   x.channel = in.string_at("channel");
@@ -221,9 +267,9 @@ result<resume_token> token_from_json(std::string_view text) {
   if (in.find("removed"))
     x.account = {in.number_at("removed"), in.number_at("filter_errors"),
                  in.string_at("filter_error"), in.string_at("memory_since")};
-  if (version == 2 || in.find("partition"))
-    read_partitions(in, x);
-  if (version == 3)
+  if (version == 2 || version == 4 || in.find("partition"))
+    read_partitions(in, /*is_merged=*/version == 4, x);
+  if (version == 3 || (version == 4 && in.find("missing")))
     read_missing(in, x);
   if (!bad.empty())
     return failure{ec::invalid_config, "the resume token has no valid " + bad,
@@ -259,9 +305,8 @@ result<void> check_matches(const resume_token& token, const options& now) {
     return differs("channel", token.channel, now.channel.text());
   if (token.filter != now.filter.text())
     return differs("filter", token.filter, std::string{now.filter.text()});
-  if (auto asked = token.spans.empty() ? token.partition : std::nullopt;
-      asked != now.typed.partition)
-    return differs("partition", partition_text(asked),
+  if (token.partition != now.typed.partition)
+    return differs("partition", partition_text(token.partition),
                    partition_text(now.typed.partition));
   if (token.source != source
       && !(now.typed.data_dir.empty()

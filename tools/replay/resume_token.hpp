@@ -10,21 +10,18 @@
 #include <vector>
 
 #include "storage/model/error.hpp"
-#include "tools/client/partitions.hpp"
 #include "tools/replay/event_source.hpp"
 #include "tools/replay/event_target.hpp"
+#include "tools/replay/merged_read.hpp"
 
 namespace eventd::replay {
-
-/// A partition, or 0 if the channel has none, and an offset.
-using event_place = std::pair<int64_t, uint64_t>;
 
 /// Where a replay that was interrupted goes on. On disk it is one JSON object:
 /// {"version":1,"source":"http://…","channel":"default/orders","epoch":"3",
 ///  "next":1200,"to":"5000","target":"file:a.ndjson","output_bytes":48000,
 ///  "events":1200,"bytes":48000,"failures":0}
-/// A token that names a partition has version 2, and one with missing events
-/// has version 3, so that older tools refuse them.
+/// A token that names a partition has version 2, one with missing events has
+/// version 3, and one with `spans` has version 4, so that older tools refuse them.
 struct resume_token {
   std::string source = {};     ///< Server URL or data directory.
   std::string channel = {};    ///< NAMESPACE/NAME.
@@ -36,8 +33,9 @@ struct resume_token {
   counters done = {};          ///< Its failures are those that `missing` lacks.
   std::string filter = "TRUE"; ///< Older tokens do not have it.
   std::optional<int64_t> partition = {}; ///< Of `epoch`, `next` and `to`.
-  /// All partitions as they were at the first start. Empty if one is read.
-  std::vector<tools::partition_span> spans = {};
+  /// All logs as they were at the first start. If it has any, they replace
+  /// `epoch`, `next`, `to` and `partition`.
+  std::vector<open_span> spans = {};
   /// The events before `next` that have failed, or were on their way.
   std::set<event_place> missing = {};
   /// The flags that chose the range, as typed. Older tokens do not have it.
@@ -49,8 +47,10 @@ struct resume_token {
 
   /// Returns the range from `next` on.
   tools::event_range rest() const;
-  /// Returns the whole range in one of the `spans`.
-  tools::event_range range_of(int64_t number) const;
+  /// Returns the range that has been sent, for each log.
+  std::vector<tools::event_range> sent() const;
+  /// Returns the range from `next` on, for each log.
+  std::vector<tools::event_range> rests() const;
   /// Moves to the start of a read.
   void enter(std::optional<int64_t> number, const source_span& span);
 

@@ -31,7 +31,7 @@ constexpr int64_t token_interval_ms = 3'000;
 /// A token names each event that has failed. Past this, the replay stops.
 constexpr size_t missing_events_max = 1'000'000;
 
-/// One replay while it runs. A pass reads a range of one partition. The first
+/// One replay while it runs. A pass reads the rest of its range. The first
 /// passes send the events that the token names as missing.
 class replay_run {
 public:
@@ -58,8 +58,8 @@ private:
       const auto& span = plan_.span;
       auto total
         = token_.missing.size() + std::max(span.end, span.first) - span.first;
-      for (auto i = next_partition(); i < token_.spans.size(); ++i)
-        total += token_.spans[i].size();
+      for (const auto& [each, next] : token_.spans)
+        total += std::max(each.end, next) - next;
       total_ = total;
     }
     // The first token fixes the range: a later "--since 1h" would be another.
@@ -83,9 +83,7 @@ private:
     return !typed_.resume.empty() && !typed_.is_dry_run;
   }
 
-  size_t next_partition() const {
-    return static_cast<size_t>(token_.partition.value_or(0)) + 1;
-  }
+  bool is_merged() const { return !token_.spans.empty(); }
 
   uint64_t failures() const {
     return token_.done.failures + target_->done().failures;
@@ -108,112 +106,108 @@ private:
     return source_.open(range);
   }
 
+  /// A merged read opens its pieces itself.
+  result<void> open_the_rest() {
+    if (!is_merged())
+      EVENTD_TRY(source_.open(token_.rest()));
+    return {};
+  }
+
   /// Reads what the earlier runs have sent, to know which ids are repeats.
   result<void> recall_ids() {
-    if (!plan_.resumes || !repeats() || !source_.is_exact()
-        || (token_.spans.empty() && !token_.first))
+    auto sent = token_.sent();
+    if (!plan_.resumes || !repeats() || !source_.is_exact() || sent.empty())
       return {};
     auto show = [this](const auto&) {
       if (display_.is_due())
         display_.show("reading the ids that were sent before");
       return result<void>{};
     };
-    auto last = token_.spans.empty() ? 0 : token_.partition.value_or(0);
-    for (int64_t i = 0; i <= last; ++i) {
-      auto range = token_.spans.empty() ? token_.rest() : token_.range_of(i);
-      if (token_.first)
-        range.from = std::to_string(*token_.first);
-      if (i == last)
-        range.to = std::to_string(token_.next);
-      auto opened = open_remains(range);
-      EVENTD_TRY(opened ? for_each_event(source_, {show, show, repeats()})
-                        : opened.error());
+    for (const auto& range : sent) {
+      EVENTD_TRY(open_remains(range));
+      EVENTD_TRY(for_each_event(source_, {show, show, repeats()}));
     }
-    auto opened = source_.open(token_.rest());
-    return opened ? result<void>{} : opened.error();
+    return open_the_rest();
   }
 
   result<void> send_missing() {
     if (token_.missing.empty())
       return {};
-    for (int64_t i = 0; i <= token_.partition.value_or(0); ++i)
-      EVENTD_TRY(send_missing_of(i));
-    auto opened = source_.open(token_.rest());
-    return opened ? result<void>{} : opened.error();
+    for (const auto& range : token_.rests())
+      EVENTD_TRY(send_missing_of(range));
+    return open_the_rest();
   }
 
-  result<void> send_missing_of(int64_t partition) {
+  result<void> send_missing_of(tools::event_range range) {
     auto& missing = token_.missing;
-    std::set<event_place> unseen{missing.lower_bound({partition, 0}),
-                                 missing.lower_bound({partition + 1, 0})};
+    auto log = range.partition.value_or(0);
+    std::set<event_place> unseen{missing.lower_bound({log, 0}),
+                                 missing.lower_bound({log + 1, 0})};
     if (unseen.empty())
       return {};
-    auto range
-      = token_.spans.empty() ? token_.rest() : token_.range_of(partition);
     range.from = std::to_string(unseen.begin()->second);
     range.to = std::to_string(unseen.rbegin()->second + 1);
     EVENTD_TRY(open_remains(range));
-    auto sent = pass(partition, true, [&](const stored_event& x) {
-      if (unseen.erase({partition, x.offset}) == 0)
+    log_ = {range.partition, range.epoch};
+    auto visit = [&](const stored_event& x) {
+      if (unseen.erase({log, x.offset}) == 0)
         return result<void>{};
       auto taken = send(x);
       if (taken)
-        missing.erase({partition, x.offset});
+        missing.erase({log, x.offset});
       return taken;
-    });
-    if (!sent)
-      return sent;
+    };
+    auto show = [this](const auto&) { return tell(); };
+    EVENTD_TRY(pass(/*is_retry=*/true, [&] {
+      return for_each_event(source_, {visit, show, repeats()});
+    }));
     for (const auto& gone : unseen)
       token_.done.failures += missing.erase(gone);
     return {};
   }
 
   result<void> send_the_rest() {
-    auto visit = [this](const stored_event& x) {
+    auto* next = &token_.next; // In the log of the present line.
+    auto visit = [&](const stored_event& x) {
       auto taken = send(x);
-      if (taken) {
-        skip(token_.next, x.offset);
-        token_.next = x.offset + 1;
-      }
+      if (taken)
+        skip(std::exchange(*next, x.offset + 1), x.offset);
       return taken;
     };
-    for (;;) {
-      auto sent = pass(token_.partition.value_or(0), false, visit);
-      auto number = next_partition();
-      if (!sent)
-        return sent;
-      auto end = parse_number(token_.to).value_or(token_.next);
-      skip(std::exchange(token_.next, end), end);
-      if (number >= token_.spans.size())
-        return {};
-      auto range = token_.range_of(static_cast<int64_t>(number));
-      auto opened = EVENTD_TRY(source_.open(range));
-      token_.enter(range.partition, opened);
-      skip(token_.spans[number].first, token_.next);
-      token_.account.removed
-        += token_.next - std::min(token_.next, token_.spans[number].first);
-    }
+    auto note = [&](const runtime::search_progress& progress) {
+      token_.account.add(progress.account);
+      *next = std::max(*next, progress.next);
+      return tell();
+    };
+    event_visitor lines{visit, note, repeats()};
+    auto enter = [&](open_span& at) {
+      if (std::exchange(next, &at.next) != &at.next)
+        log_ = {at.span.partition, at.span.epoch};
+    };
+    auto skip_to = [&](uint64_t offset, bool is_removed) {
+      skip(*next, offset);
+      token_.account.removed += is_removed ? offset - *next : 0;
+    };
+    log_ = {token_.partition, token_.epoch};
+    EVENTD_TRY(pass(/*is_retry=*/false, [&] {
+      return is_merged()
+               ? read_merged(source_, token_.spans, {enter, lines, skip_to})
+               : for_each_event(source_, lines);
+    }));
+    auto end = parse_number(token_.to).value_or(token_.next);
+    skip(std::exchange(token_.next, end), end);
+    return {};
   }
 
-  result<void>
-  pass(int64_t partition, bool is_retry,
-       const std::function<result<void>(const stored_event&)>& visit) {
+  result<void> pass(bool is_retry, const std::function<result<void>()>& read) {
     add_missing(token_);
-    partition_ = partition;
     target_->begin_pass(is_retry);
     pacer_ = pacer{typed_.is_dry_run ? speed{} : plan_.what.speed};
     paced_since_ = steady::now();
     pass_first_ = token_.next;
-    auto note = [&](const runtime::search_progress& progress) {
-      if (!is_retry) {
-        token_.account.add(progress.account);
-        token_.next = std::max(token_.next, progress.next);
-      }
-      return tell();
-    };
-    auto read = for_each_event(source_, {visit, note, repeats()});
+    auto outcome = read();
     auto finished = target_->finish();
-    return read ? finished : read;
+    return outcome ? finished : outcome;
   }
 
   /// The total counts offsets, until they turn out to have no event.
@@ -231,10 +225,10 @@ private:
     } else if (typed_.output.empty() || ++written_ % events_per_look == 0) {
       EVENTD_TRY(tell());
     }
-    x.epoch
-      = token_.spans.empty() ? token_.epoch : token_.spans.at(partition_).epoch;
-    if (token_.partition)
-      x.partition = partition_;
+    x.epoch = log_.epoch;
+    x.log = log_.partition.value_or(0);
+    if (x.log != tools::sealed_log)
+      x.partition = log_.partition;
     return target_->take(x);
   }
 
@@ -255,6 +249,14 @@ private:
   }
 
   double searched_part() const {
+    double done = 0;
+    double all = 0;
+    for (const auto& [span, next] : token_.spans) {
+      done += static_cast<double>(std::max(next, span.first) - span.first);
+      all += static_cast<double>(span.size());
+    }
+    if (all > 0)
+      return done / all;
     auto end = parse_number(token_.to).value_or(0);
     return token_.next >= end ? 1
                               : static_cast<double>(token_.next - pass_first_)
@@ -282,8 +284,8 @@ private:
   }
 
   void add_missing(resume_token& token) const {
-    for (auto offset : target_->missing())
-      token.missing.emplace(partition_, offset);
+    for (auto place : target_->missing())
+      token.missing.insert(place);
   }
 
   result<void> save() {
@@ -324,10 +326,9 @@ private:
                       || token_.bounds.find("--until ") != std::string::npos;
     if (!plan_.what.into || typed_.is_dry_run || is_bounded)
       return;
-    for (size_t i = 0; i < std::max<size_t>(token_.spans.size(), 1); ++i) {
-      auto rest = token_.spans.empty()
-                    ? token_.rest()
-                    : token_.range_of(static_cast<int64_t>(i));
+    for (auto rest : token_.rests()) {
+      if (rest.partition == tools::sealed_log)
+        continue;
       auto end = std::exchange(rest.to, {});
       rest.from = "latest";
       auto now = source_.open(rest);
@@ -384,8 +385,13 @@ private:
     auto is_unknown = !source_.is_exact();
     if (is_unknown)
       say(server_cannot_tell);
+    auto engine = source_.moved_to();
+    if (!engine.empty())
+      say("note: these are only the events from before the channel's move; "
+          "the later ones are in "
+          + engine + ", so read them with --server");
     return say_omissions(token_.account, wants_remains()) || is_short
-           || is_unknown;
+           || is_unknown || !engine.empty();
   }
 
   exit_code conclude(const result<void>& outcome) {
@@ -437,6 +443,10 @@ private:
   std::string how_to_resume() const {
     if (keeps_token())
       return "the same command continues from " + typed_.resume;
+    if (is_merged())
+      return "each partition has stopped at its own offset; with --resume "
+             "FILE, a replay can continue from there"
+             + with_another_file(typed_);
     auto next = std::to_string(target_->first_open().value_or(token_.next));
     auto words
       = "continue with --from " + tools::start_text({token_.epoch, next});
@@ -447,10 +457,6 @@ private:
       words += " in place of --since or --last";
     if (!typed_.until.empty())
       words += ", without --until";
-    if (next_partition() < token_.spans.size())
-      words += ", and then with each later --partition up to "
-               + std::to_string(token_.spans.size() - 1)
-               + "; with --resume, one command does all of that";
     if (!typed_.into.empty())
       words += ". If the log has an id twice, only --resume copies both across "
                "a stop";
@@ -464,7 +470,11 @@ private:
   resume_token& token_;
   event_source& source_;
   std::unique_ptr<event_target> target_;
-  int64_t partition_ = 0; ///< Of this pass.
+  /// The log that the present event comes from.
+  struct {
+    std::optional<int64_t> partition;
+    std::string epoch;
+  } log_;
   uint64_t pass_first_ = 0;
   tools::repeat_marker repeats_;
   pacer pacer_{speed{}};

@@ -20,6 +20,7 @@ public:
   log_offset start() const override { return reader_->earliest(); }
   log_offset end() const override { return reader_->end(); }
 
+  std::string moved_to() const override { return reader_->moved_to(); }
   storage::erased_set erased() const override { return reader_->erased(); }
 
   result<log_offset> locate(log_time when) override {

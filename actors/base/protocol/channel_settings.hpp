@@ -54,6 +54,9 @@ struct channel_settings {
   bool may_be_stale = false;
   /// It is being deleted, but a finalizer still needs its events. Never sent.
   bool is_read_only = false;
+  /// The channel has moved into an engine, so its own log is to be sealed.
+  /// Never sent.
+  bool has_moved = false;
 
   /// For how long the channel remembers an event, for anybody's appends.
   int64_t longest_window_ms() const {

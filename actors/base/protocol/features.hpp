@@ -125,5 +125,11 @@ inline constexpr version conditions = 14;
 inline constexpr version erased_events = 14;
 /// Topics in which the subject chooses the partition.
 inline constexpr version subject_partitions = 14;
+/// Channels that move into an engine, and their sealed logs.
+inline constexpr version moved_logs = 14;
+/// A start with an offset for each partition.
+inline constexpr version start_offsets = 14;
+/// Reports of the engines that a node reaches, and the fault `engine`.
+inline constexpr version engine_reports = 14;
 
 } // namespace eventd::actors::feature

@@ -71,6 +71,7 @@ struct channel_place {
   bool has_fingerprint_log = false;
   storage::erased_set erased;
   std::string erased_keys; ///< The row of `actors::erased_keys`.
+  std::string seal;        ///< The row of `actors::seal_gate`.
 };
 
 /// Where retention puts a channel's start.

@@ -4,11 +4,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
+
+#include <caf/actor.hpp>
 
 #include "actors/base/protocol/attempt_purpose.hpp"
 #include "actors/base/protocol/backlog.hpp"
@@ -122,6 +125,10 @@ struct channel_status {
   /// When the last event before `earliest` was stored; 0: unknown.
   uint64_t removed_until_ms = 0;
   erased_report erased = {};
+  bool is_sealed = false; ///< `end` is final.
+  /// Set if the channel has moved, and this is its old log: the number of its
+  /// partitions. The PARTITIONER adds it.
+  uint32_t partitions = 0;
 };
 
 /// Waits until the channel's end is beyond `seen`, or `wait_ms` have passed.
@@ -133,6 +140,8 @@ struct await_request {
   std::shared_ptr<const event_interest> wanted = nullptr;
   /// The wait also ends if retention removes this offset. Never sent either.
   std::optional<log_offset> needed = {};
+  /// Otherwise a wait at the end of a sealed log fails. Never sent either.
+  bool knows_seal = false;
 };
 
 // -- subscriptions ------------------------------------------------------------
@@ -207,6 +216,12 @@ struct subscription_spec {
   std::optional<replay_spec> replay = {};
   /// Of the channel, if members can postpone events. 0: none, or not known.
   int64_t retention_age_ms = 0;
+  /// For `start_kind::offset`, if it names partitions. May have the
+  /// `sealed_partition`.
+  std::map<uint32_t, uint64_t> start_offsets = {};
+  /// In a partition of a channel that has moved: the SUBSCRIPTION of the sealed
+  /// log, which goes first.
+  caf::actor predecessor = {};
 };
 
 /// Why an event is dead-lettered: the `knativeerror…` extensions.
@@ -311,6 +326,8 @@ struct subscription_status {
   int32_t last_status = 0; ///< Of the last of these; 0: no answer.
   backlog oldest = {};     ///< Nodes before version 5 do not tell it.
   uint64_t erased = 0;     ///< Erased before their delivery, since it started.
+  /// Its log is sealed, and no longer holds up the partitions.
+  bool has_passed_seal = false;
 };
 
 } // namespace eventd::actors

@@ -48,7 +48,7 @@ struct object_request {
   std::string plural;
   std::string namespace_name;
   std::string name;
-  std::string subresource; ///< "status", or empty.
+  std::string subresource; ///< "status", "move", or empty.
   std::string body;        ///< JSON, where the verb has one.
   patch_kind patch = patch_kind::manifest;
   std::string field_manager; ///< Empty: fields get no manager.

@@ -15,11 +15,15 @@
 /// Each partition of a channel in an engine is a log of its own, and has a
 /// SUBSCRIPTION for each Subscription. Their names and uids are those of the
 /// objects, with a space and the number: "orders 3". No user can write such a
-/// name, and none is shown one. Pure.
+/// name, and none is shown one. A channel that has moved into an engine also
+/// keeps its own log, which is sealed, under the plain names. Pure.
 namespace eventd::actors {
 
 /// The most partitions of one channel. eventd refuses a topic with more.
 inline constexpr uint32_t partitions_max = 1'024;
+
+/// Stands for the sealed log where a partition's number is expected.
+inline constexpr uint32_t sealed_partition = UINT32_MAX;
 
 inline std::string partition_name(std::string_view whole, uint32_t partition) {
   return std::string{whole} + ' ' + std::to_string(partition);
@@ -37,6 +41,16 @@ inline std::optional<uint32_t> partition_in(std::string_view name) {
   if (!number)
     return {};
   return static_cast<uint32_t>(*number);
+}
+
+/// Adds the offset in one log to a position such as "sealed=40,0=12,1=7", which
+/// `eventd.dev/start` takes.
+inline void add_to_position(std::string& position, std::string_view log,
+                            log_offset offset) {
+  auto partition = partition_in(log);
+  position += (position.empty() ? "" : ",")
+              + (partition ? std::to_string(*partition) : "sealed") + '='
+              + std::to_string(offset.value);
 }
 
 /// The id of a partition exists only in memory. Its cursors are stored under
@@ -64,6 +78,22 @@ inline failure needs_partition(uint32_t partitions) {
                "partition"};
   made.partitions = partitions;
   return made;
+}
+
+/// The `reason` of `end_of_sealed_log`.
+inline constexpr const char* log_has_moved = "Moved";
+
+/// The error for a reader that wants more than a sealed log has.
+/// @param partitions 0 if their number is not known
+inline failure end_of_sealed_log(log_offset end, uint32_t partitions = 0) {
+  failure why{ec::epoch_mismatch,
+              "the channel has moved into an engine at offset "
+                + std::to_string(end.value) + ": to go on, read "
+                + (partitions == 1 ? "partition 0" : "each of its partitions")
+                + " from the earliest event, without the old epoch",
+              because{log_has_moved}};
+  why.partitions = partitions;
+  return why;
 }
 
 } // namespace eventd::actors

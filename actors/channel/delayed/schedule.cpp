@@ -13,6 +13,7 @@
 #include "actors/channel/delayed/schedule_impl.hpp"
 #include "actors/channel/timer_mark.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/state/removal_record.hpp"
 
 namespace eventd::actors {
 
@@ -55,6 +56,11 @@ caf::behavior schedule_impl::make_behavior() {
       in_engine_.set_window(settings.topic ? settings.topic->dedup_window_ms
                                            : 0);
     },
+    [this](atom::stop) {
+      stopped_ = make_response_promise();
+      turn();
+      return caf::delegated<bool>{};
+    },
   };
 }
 
@@ -93,6 +99,13 @@ void schedule_impl::turn() {
   while (!is_busy_ && begin_round()) {
   }
   is_turning_ = false;
+  if (stopped_.pending() && !is_busy_) {
+    totals_ = {}; // The next SCHEDULE reports them.
+    report_ms_ = 0;
+    report();
+    std::exchange(stopped_, {}).deliver(true);
+    return quit();
+  }
   report();
   sleep();
 }
@@ -107,7 +120,9 @@ bool schedule_impl::begin_round() {
   if (queue_.empty() && !entered_ && !releases && (is_synced_ || !may_work))
     return false;
   is_busy_ = true;
-  if (!is_synced_)
+  if (wiring_.awaits_seal)
+    look_for_seal();
+  else if (!is_synced_)
     sync();
   else if (entered_)
     remove_entered();
@@ -126,15 +141,29 @@ void schedule_impl::end_round() {
   turn();
 }
 
+void schedule_impl::look_for_seal() {
+  auto go_on = [this](const result<std::string>& row) {
+    if (!row || row->empty())
+      return fail_sync({ec::not_ready, "the channel is moving into an engine"});
+    wiring_.awaits_seal = false;
+    end_round();
+  };
+  ask_for<std::string>(*this, go_on, wiring_.shard, atom::cursor_v,
+                       storage::seal_row(id_));
+}
+
+void schedule_impl::fail_sync(const failure& why) {
+  queue_bytes_ = 0;
+  for (auto& item : std::exchange(queue_, {}))
+    item.promise.deliver(to_caf(why));
+  entered_.reset();
+  hold_back(why);
+}
+
 void schedule_impl::sync() {
   store_->sync([this](const result<channel_place>& place) {
-    if (!place) {
-      queue_bytes_ = 0;
-      for (auto& item : std::exchange(queue_, {}))
-        item.promise.deliver(to_caf(place.error()));
-      entered_.reset();
-      return hold_back(place.error());
-    }
+    if (!place)
+      return fail_sync(place.error());
     if (std::exchange(term_, place->term) != place->term) {
       // Another node may have removed events, or added others.
       cursor_.reset();
@@ -455,7 +484,8 @@ schedule_actor spawn_schedule(caf::actor_system& system,
 // -- events that are due ------------------------------------------------------
 
 bool schedule_impl::is_due() {
-  if (totals_.count == 0 || is_at_engine_ || !knows_time(wiring_.map.get()))
+  if (totals_.count == 0 || is_at_engine_ || stopped_.pending()
+      || !knows_time(wiring_.map.get()))
     return false;
   if (cursor_.has_skipped() && clock_ms(this) >= rewind_ms_)
     cursor_.rewind();

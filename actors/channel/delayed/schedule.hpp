@@ -33,11 +33,15 @@ struct schedule_wiring {
   std::function<int64_t()> wall_ms;
   std::shared_ptr<storage::disk_reserve> reserve; ///< Null: never low.
   std::shared_ptr<const shard_map> map;           ///< Null: alone.
+  /// The channel has moved. Its rows belong to the SCHEDULE of the old log
+  /// until that log is sealed.
+  bool awaits_seal = false;
 };
 
 /// SCHEDULE keeps the delayed events of one channel, and appends each when
 /// it is due. Besides `schedule_actor`, it takes `configure` with the channel's
-/// settings. Thread: scheduler. Blocking: never.
+/// settings, and `stop`, which it answers with true when it has served all
+/// earlier requests. Thread: scheduler. Blocking: never.
 schedule_actor spawn_schedule(caf::actor_system& system,
                               schedule_wiring wiring);
 

@@ -45,6 +45,8 @@ private:
   bool begin_round();
   void end_round();
   void sync();
+  void look_for_seal();
+  void fail_sync(const failure& why);
   void serve();
   bool answer_at_once(queued& item);
   void publish(const schedule_page& waiting);
@@ -96,6 +98,7 @@ private:
   bool is_releasing_ = false; ///< In this round.
   bool has_released_ = false; ///< In the last round, so requests come next.
 
+  caf::response_promise stopped_; ///< Pending once it is asked to stop.
   std::deque<queued> queue_;
   size_t queue_bytes_ = 0;
   std::vector<schedule_job> jobs_;              ///< Of this round.

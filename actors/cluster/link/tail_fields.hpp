@@ -59,6 +59,7 @@ void each_field(auto& f, channel_status& x) {
   f("scheduled", x.scheduled);
   f("earliest", x.earliest_ms);
   f("removed", x.removed_until_ms);
+  f("sealed", x.is_sealed);
 }
 
 void each_field(auto& f, subscription_status& x) {
@@ -71,6 +72,7 @@ void each_field(auto& f, subscription_status& x) {
   f("inRow", x.failures_in_row);
   f("status", x.last_status);
   f("oldest", x.oldest);
+  f("passedSeal", x.has_passed_seal);
   f("erased", x.erased);
 }
 

@@ -191,6 +191,7 @@ constexpr auto call_forms = std::to_array<call_form>({
    feature::erased_events,
    as_text<kept_events>,
    as_text<kept_events>},
+  {{call_target::channel, atom::moved::value}, feature::moved_logs},
   {{call_target::eraser, atom::await::value}, feature::erased_events},
   {{call_target::channel, atom::produce::value},
    feature::engines,

@@ -127,7 +127,7 @@ result<void> check_log(const object_table& table, const resource_kind& kind,
   // An engine keeps whatever age its topic has, until the object names one.
   auto limits_of = [&](const resource_kind& of, const json::object& document) {
     auto limits = retention_of(of, document);
-    if (deciding->log && deciding->log->engine
+    if (deciding->log && !deciding->log->has_own_log()
         && deciding->log->engine->has_offsets() && !names_an_age(document))
       limits.age_ms = 0;
     return limits;

@@ -291,8 +291,10 @@ private:
       pending += status->oldest.pending
                  + (std::max(channel->end, status->end) - status->end);
       failed += status->failed;
-      position
-        += (position.empty() ? "" : ", ") + std::to_string(status->low.value);
+      if (logs.size() > 1)
+        add_to_position(position, log.name, status->low);
+      else
+        position = std::to_string(status->low.value);
     }
     out.is_bad = pending + failed > 0;
     out.stays = fate == backlog_fate::loses_channel;
@@ -318,9 +320,7 @@ private:
     if (const auto* log = log_of(object);
         !log || ended_logs_.contains(log->info.id))
       return {};
-    if (logs.size() > 1)
-      return "; its partitions were at the offsets " + position;
-    return " at offset " + position
+    return (logs.size() > 1 ? "" : " at offset " + position)
            + "; to continue from there, create it with the annotation "
              "eventd.dev/start: \""
            + position + '"';

@@ -24,6 +24,10 @@ result<void> fit_members(const member_versions& members,
   if (!annotation_of(document, accept_replies_key).empty())
     return members.all_speak(feature::strangers,
                              std::string{accept_replies_key});
+  if (annotation_of(document, "eventd.dev/start").find('=') != std::string::npos
+      && !annotation_of(document, "eventd.dev/start").starts_with("group:"))
+    return members.all_speak(feature::start_offsets,
+                             "a start with an offset for each partition");
   if (kind.name == "WebhookSource" && find_path(document, "spec.partitionKey"))
     return members.all_speak(feature::strangers, "spec.partitionKey");
   for (auto key : {"eventd.dev/headers-secret", "eventd.dev/delivery-profile"})

@@ -35,6 +35,7 @@ struct pending_change {
   bool is_stored = false;    ///< Its write has succeeded.
   bool keeps_answer = false; ///< It shows the object as it was first stored.
   bool is_binding = false;   ///< A client's bind or unbind.
+  bool is_move = false;      ///< It moves a log into an engine.
   uint64_t end_tick = 0;     ///< From this tick on, a failure is answered.
   /// The rows of bindings to remove once the object is written.
   std::vector<std::string> spare_rows = {};

@@ -137,8 +137,9 @@ term_task<> reconciler::run(pending_change change, answer then) {
     co_await from_callback(
       [&](auto resume) { lock.waiting.emplace_back(resume); });
 
-  auto done
-    = co_await (change.is_binding ? edit_binding(change) : edit_object(change));
+  auto done = co_await (change.is_binding ? edit_binding(change)
+                        : change.is_move  ? move_log(change)
+                                          : edit_object(change));
   if (done)
     finish_response(change);
   else if (!change.is_stored)
@@ -166,6 +167,19 @@ term_task<> reconciler::edit_binding(pending_change& change) {
   if (change.is_stored)
     log_object_change(change.verb, change.key, {});
   co_return co_await take_effect(change);
+}
+
+term_task<> reconciler::move_log(pending_change& change) {
+  auto planned = EVENTD_CO_TRY(co_await core_.runner_of(*change.kind)
+                                 ->plan_move(change.key, change.request));
+  change.plan = [planned](const stored_document&) { return planned; };
+  change.end_tick = ticks + effect_ticks;
+  auto done = co_await edit_object(change);
+  if (change.is_stored)
+    record(change.key, false, "Moved",
+           "it has moved to the topic "
+             + std::string{string_at(planned.document, "status.eventd.topic")});
+  co_return done;
 }
 
 /// Plans the change, stores it, and waits until it is in effect.
@@ -196,6 +210,9 @@ term_task<> reconciler::edit_object(pending_change& change) {
   auto is_marked = row && row->deleting;
   auto is_due = is_due_for_removal(row);
   EVENTD_CO_TRY(co_await guard_events(change, current.document, *planned));
+  if (auto* its_runner
+      = planned->created ? core_.runner_of(*change.kind) : nullptr)
+    EVENTD_CO_TRY(co_await its_runner->admit(*change.kind, *planned));
   response.warnings = planned->warnings;
   response.created = change.is_new = planned->created;
   if (request.dry_run) {
@@ -330,6 +347,16 @@ result<void> reconciler::read_request(object_request request,
     = EVENTD_TRY(find_kind(request.group, request.version, request.plural));
   EVENTD_TRY(core_.wiring.members.all_speak(kind->since));
   change.kind = kind;
+  change.is_move
+    = request.subresource == "move" && kind->role == kind_role::log;
+  if (change.is_move) {
+    EVENTD_TRY(core_.wiring.members.all_speak(feature::moved_logs,
+                                              "how to move a channel"));
+    change.key = kind->key(request.namespace_name, request.name);
+    change.scope.emplace().everywhere = true; // Each node routes its publishes.
+    change.request = std::move(request);
+    return {};
+  }
   auto may_create = !request.subresource.empty()
                     && request.subresource == change.kind->create_subresource;
   if (may_create)

@@ -76,6 +76,7 @@ private:
   // -- changes
   term_task<> run(pending_change change, answer then);
   term_task<> edit_binding(pending_change& change);
+  term_task<> move_log(pending_change& change);
   term_task<> edit_object(pending_change& change);
   term_task<> store(pending_change& change, edit planned);
   void note_stored(pending_change& change) const;

@@ -9,6 +9,7 @@
 #include "actors/base/object/metadata.hpp"
 #include "actors/base/protocol/partition.hpp"
 #include "actors/channel/delayed/schedule.hpp"
+#include "actors/control/runner/log_move.hpp"
 #include "actors/extensions/engine/bridge.hpp"
 #include "actors/extensions/engine/partitioner.hpp"
 #include "actors/kind/core/core.hpp"
@@ -79,7 +80,7 @@ void log_runner::changed(const stored_object& x, const table_row& before) {
   topics_.read(x.key);
   auto name = x.kind->run_name(x.name());
   const auto* log = core.table.find_readable_log(x.namespace_name(), name);
-  if (before.log && !before.log->engine
+  if (before.log && before.log->has_own_log()
       && (!log || before.log->info.id != log->info.id))
     shut(before.log->info);
   route(x.namespace_name(), name);
@@ -214,7 +215,8 @@ void log_runner::open(const log_part& log) {
     settings.retrying = retrying_sources_of(log);
     if (settings.copies != copy_policy::retained)
       settings.subscriptions = subscriptions_of(log);
-    if (log.engine)
+    settings.has_moved = log.has_moved();
+    if (log.engine && partition_in(info.name))
       settings.topic = topics_.plan_of(log.engine->key);
     auto [known, fresh] = open_.try_emplace(info.id, info.shard, settings);
     if (!fresh && known->second.second == settings)
@@ -245,6 +247,9 @@ void log_runner::route(std::string_view namespace_name,
            {},           log->opened, {}};
     if (log->opened)
       now.partitions = log->partitions(core.replicas.size());
+    std::erase_if(now.partitions, [](const channel_info& sealed) {
+      return !partition_in(sealed.name);
+    });
     // A partition knows best whether it can reach its engine.
     if (!log->opened
         || !(log->engine->has_offsets()
@@ -306,6 +311,11 @@ channel_actor log_runner::make_partitioner(const log_part* log,
                                                 {},
                                                 false});
   }
+  if (log && log->has_moved() && x.is_open)
+    made.sealed = make_forwarder(core.self->system(), core.wiring.forwarding,
+                                 call_address{.kind = call_target::channel,
+                                              .shard = log->info.shard,
+                                              .key = x.id.value});
   if (!x.partitions.empty())
     made.schedule = make_forwarder(core.self->system(), core.wiring.forwarding,
                                    call_address{0,
@@ -472,18 +482,28 @@ log_runner::advance(const table_row& row, const json::object& document) {
   auto partitions = static_cast<uint32_t>(number_at(own, "partitions"));
   auto next = document;
   ensure_object(next["status"])["eventd"] = std::move(own);
-  EVENTD_CO_TRY(co_await open_on_shards(*row.log, partitions));
+  const auto& engine = row.log->engine;
+  EVENTD_CO_TRY(co_await open_on_shards(row.log->info, !engine ? 1
+                                                       : engine->is_sink
+                                                         ? 0
+                                                         : partitions));
   co_return std::move(next);
 }
 
+term_task<edit> log_runner::plan_move(std::string key, object_request request) {
+  auto planned = EVENTD_CO_TRY(
+    co_await plan_log_move(core, topics_, key, std::move(request)));
+  const auto* row = core.table.find(key);
+  if (planned.is_ready && row && row->log)
+    EVENTD_CO_TRY(co_await open_on_shards(row->log->info, planned.partitions));
+  co_return std::move(planned.change);
+}
+
 /// Each shard that has a partition knows the log, so that it keeps its cursors.
-term_task<> log_runner::open_on_shards(const log_part& log,
-                                       uint32_t partitions) {
-  const auto& x = log.info;
+term_task<> log_runner::open_on_shards(const channel_info& x, uint32_t count) {
   auto shards = core.replicas.size();
-  size_t count = !log.engine ? 1 : log.engine->is_sink ? 0 : partitions;
   task_group proposals;
-  for (size_t i = 0; i < std::min(count, shards); ++i)
+  for (size_t i = 0; i < std::min<size_t>(count, shards); ++i)
     proposals.add(
       core.propose(shard_id{(x.shard.value + i) % shards},
                    storage::open_channel{x.id, x.epoch, x.namespace_name,
@@ -560,7 +580,7 @@ term_task<> log_runner::close_on_shards(const log_part& log) {
   // `log` is part of the table, which may change while the task is suspended.
   auto id = log.info.id;
   auto shards = core.place_of(log).shards;
-  auto is_in_engine = static_cast<bool>(log.engine);
+  auto has_own_log = log.has_own_log();
   task_group shutdowns;
   for (const auto& x : log.partitions(core.replicas.size()))
     shutdowns.add(ignore_not_found(core.request(
@@ -568,7 +588,7 @@ term_task<> log_runner::close_on_shards(const log_part& log) {
   EVENTD_CO_TRY(co_await shutdowns.join());
   task_group proposals;
   // The fingerprints go first, so that they never outlive their channel.
-  if (!is_in_engine
+  if (has_own_log
       && core.wiring.stats->channel_ids_end < storage::fingerprinted_ids_end)
     for (auto shard : shards)
       proposals.add(core.propose(

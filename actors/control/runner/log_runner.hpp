@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/control/runner/engine_probes.hpp"
 #include "actors/control/runner/report_reader.hpp"
 #include "actors/control/runner/runner.hpp"
 #include "actors/control/runner/topic_table.hpp"
@@ -24,12 +25,14 @@ public:
   void changed(const stored_object& x, const table_row& before) override;
   void reports(const object_query& what,
                const statistics_handler& then) override;
+  void tick() override { probes_.tick(); }
   void end() override { routes_.clear(); }
 
   result<void> prepare(const resource_kind& kind,
                        json::object& document) override;
   term_task<std::optional<json::object>>
   advance(const table_row& row, const json::object& document) override;
+  term_task<edit> plan_move(std::string key, object_request request) override;
   bool is_waiting(const std::string& key) override {
     return topics_.is_checking(key);
   }
@@ -85,10 +88,11 @@ private:
                                      const json::object& document,
                                      const channel_manifest& wanted) const;
   result<void> give_log(json::object& document, json::object own);
-  term_task<> open_on_shards(const log_part& log, uint32_t partitions);
+  term_task<> open_on_shards(const channel_info& log, uint32_t count);
   term_task<> close_on_shards(const log_part& log);
 
   topic_table topics_;
+  engine_probes probes_{core, topics_};
   /// What runs here: on which shard, and how.
   std::map<channel_id, std::pair<shard_id, channel_settings>> open_;
   std::map<std::string, engine_route> routes_; ///< By "namespace/name".

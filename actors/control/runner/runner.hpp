@@ -19,6 +19,7 @@
 #include "actors/base/clock/actor_time.hpp"
 #include "actors/control/runner/core.hpp"
 #include "actors/kind/status.hpp"
+#include "actors/objects/store/edit.hpp"
 
 namespace eventd::actors {
 
@@ -81,6 +82,11 @@ public:
 
   // -- on the leader of shard 0, for the reconciler ---------------------------
 
+  /// Checks a new object against what runs elsewhere, and may add warnings.
+  virtual term_task<> admit(const resource_kind& /*kind*/, edit& /*planned*/) {
+    co_return {};
+  }
+
   /// Adds what only the server can decide to a new object, or refuses it.
   virtual result<void> prepare(const resource_kind& /*kind*/,
                                json::object& /*document*/) {
@@ -93,6 +99,13 @@ public:
   virtual term_task<std::optional<json::object>>
   advance(const table_row& /*row*/, const json::object& /*document*/) {
     co_return std::nullopt;
+  }
+
+  /// Prepares an engine for the events of a log, and returns the edit that
+  /// moves them there. The object is locked until that is stored.
+  virtual term_task<edit> plan_move(std::string /*key*/,
+                                    object_request /*request*/) {
+    co_return failure{ec::invalid_request, "only a Channel or Broker can move"};
   }
 
   /// Whether another system is about to tell if the object works. The answer to

@@ -96,37 +96,17 @@ bool drops_secrets(const source_outlets& node, const subscription_spec& spec) {
   return uri.empty() || group_target_of(uri) || (log && !log->may_be_elsewhere);
 }
 
-/// Returns why the partitions break the order that the spec asks for, or "".
-std::string broken_order_of(const subscription_spec& spec,
-                            const engine_binding& topic) {
-  if (topic.partitions < 2)
-    return {};
-  auto why = "the channel has " + std::to_string(topic.partitions)
-             + " partitions, so only events with the same partitionkey ";
-  if (spec.ordering == delivery_ordering::ordered)
-    return why
-           + (topic.partitions_by_subject ? "or, without one, the same subject "
-                                          : "")
-           + "stay in order";
-  if (spec.ordering == delivery_ordering::by_key && !topic.partitions_by_subject
-      && group_target_of(spec.subscriber_uri))
-    return why + "stay in order; in this topic, the same subject is not enough";
-  return {};
-}
-
-/// Returns the part of `status.eventd` that says when and where it has begun.
-json::object start_in_engine(const status_frame& in,
-                             const subscription_spec& spec,
-                             const engine_binding& topic) {
-  auto first = number_at(in.old_status, "eventd.firstPartitions");
-  json::object own{{"firstPartitions", first > 0 && first < topic.partitions
-                                         ? first
-                                         : topic.partitions}};
-  // One that an older eventd has started has no such time.
-  if (spec.start == start_kind::latest && topic.has_offsets()
-      && (first == 0 || spec.start_value > 0))
-    own["startTime"] = to_rfc3339(first == 0 ? in.now_ms : spec.start_value);
-  return own;
+subscription_spec spec_to_follow(const controller_core& core,
+                                 const subscription_run& run) {
+  auto spec = run.spec;
+  if (run.sealed_shard)
+    spec.predecessor = make_forwarder(
+      core.self->system(), core.wiring.forwarding,
+      call_address{.kind = call_target::subscription,
+                   .shard = *run.sealed_shard,
+                   .name = spec.namespace_name + '/'
+                           + std::string{whole_name(spec.name)}});
+  return spec;
 }
 
 result<subscription_manifest> manifest_to_run(const object_table& table,
@@ -161,6 +141,8 @@ result<resolved_subscription> resolve(const controller_core& core,
       ec::invalid_resource,
       "eventd.dev/start names a consumer group, but the events of '" + to.name
         + "' are not in Kafka or NATS"};
+  if (log)
+    EVENTD_TRY(check_start(manifest.spec, *log, document));
   auto made
     = resolve(manifest, log ? &log->delivery : nullptr, core.finder(document));
   made.channel_known = known;
@@ -169,7 +151,7 @@ result<resolved_subscription> resolve(const controller_core& core,
     made.spec.start_value
       = parse_rfc3339(string_at(document, "status.eventd.startTime"))
           .value_or(0);
-  if (log && !log->engine && group_target_of(made.spec.subscriber_uri))
+  if (log && log->has_own_log() && group_target_of(made.spec.subscriber_uri))
     made.spec.retention_age_ms = log->settings.retention_age_ms;
   return made;
 }
@@ -251,40 +233,6 @@ subscription_runner::sent_for(const std::string& uid) const {
   return found;
 }
 
-std::vector<subscription_runner::part>
-subscription_runner::parts_of(const subscription_spec& spec,
-                              const log_part& log,
-                              const json::object& document) const {
-  auto all = log.partitions(core.replicas.size());
-  auto ranges = ranges_of(document);
-  size_t senders = std::ranges::count_if(
-    ranges, [](const auto& x) { return x.second.from < x.second.end; });
-  senders = senders > 0 ? senders : all.size();
-  auto first = number_at(document, "status.eventd.firstPartitions");
-  std::vector<part> made;
-  for (uint32_t i = 0; i < all.size(); ++i) {
-    auto& x = made.emplace_back(part{spec, all[i].shard}).spec;
-    // The range of a partition that the Replay does not name is empty.
-    if (auto& replay = x.replay)
-      replay
-        = replay_spec{ranges[i], log.engine ? partition_name(replay->through, i)
-                                            : replay->through};
-    if (!log.engine)
-      break;
-    x.uid = partition_name(spec.uid, i);
-    x.name = partition_name(spec.name, i);
-    x.channel = all[i].name;
-    if (spec.rate > 0)
-      x.rate = std::max<uint32_t>(spec.rate / senders, 1);
-    if (number_at(document, "spec.parallel") > 0)
-      x.max_in_flight = std::max<uint32_t>(spec.max_in_flight / senders, 1);
-    // All events of a partition that was added are newer than the object.
-    if (first > 0 && i >= first && x.start != start_kind::time)
-      x.start = start_kind::earliest;
-  }
-  return made;
-}
-
 std::vector<std::string>
 subscription_runner::replays_of(const stored_object& x) const {
   return core.table.users_of(x.key, replay_kind.key(x.namespace_name(), ""));
@@ -310,20 +258,21 @@ void subscription_runner::refresh(const std::string& key) {
   }
   const auto& spec = found->spec;
   const auto* log = core.table.find_log(spec.namespace_name, spec.channel);
-  std::vector<part> parts;
+  std::vector<subscription_run> parts;
   if (found->channel_exists && log && log->opened)
-    parts = parts_of(spec, *log, *document);
-  std::erase_if(parts, [this](const part& x) { return !leads(x.shard); });
+    parts = runs_of(spec, *log, *document, core.replicas.size());
+  std::erase_if(parts,
+                [this](const subscription_run& x) { return !leads(x.shard); });
   // The others have ended with their logs.
   for (const auto& uid : sent_for(spec.uid))
-    if (std::ranges::none_of(parts,
-                             [&](const part& x) { return x.spec.uid == uid; }))
+    if (std::ranges::none_of(
+          parts, [&](const subscription_run& x) { return x.spec.uid == uid; }))
       sent_.erase(uid);
   for (const auto& x : parts)
     send(x, found->ok());
 }
 
-void subscription_runner::send(const part& x, bool is_resolved) {
+void subscription_runner::send(const subscription_run& x, bool is_resolved) {
   auto mark = is_resolved ? mark_of(x.spec) : held;
   auto known = sent_.find(x.spec.uid);
   auto is_running = known != sent_.end();
@@ -334,7 +283,7 @@ void subscription_runner::send(const part& x, bool is_resolved) {
   // It only pauses, because ending it would remove its cursor.
   if (mark == held && is_running)
     return core.self->send(supervisor, atom::pause_v, x.spec.uid);
-  auto spec = x.spec;
+  auto spec = spec_to_follow(core, x);
   if (mark == held) {
     spec.paused = true;
     spec.subscriber_uri.clear(); // So that no other node can resume it.
@@ -424,12 +373,14 @@ void subscription_runner::find_actor(const stored_object& x,
       failure{ec::not_ready, "the subscription's channel is not open yet"}));
   auto all = log->partitions(core.replicas.size());
   auto i = partition_in(name);
-  if (i.value_or(0) >= all.size() || (i && !log->engine))
+  auto index = i ? *i + (log->has_own_log() ? 1 : 0) : 0;
+  if (index >= all.size())
     return fail(
       to_caf(failure{ec::not_found, "the subscription has no such partition"}));
   call_address to{.kind = call_target::subscription,
-                  .shard = all[i.value_or(0)].shard,
-                  .name = log->engine && !i ? partition_name(name, 0) : name};
+                  .shard = all[index].shard,
+                  .name
+                  = i || log->has_own_log() ? name : partition_name(name, 0)};
   if (stage_of(to.shard) < lead_stage::behind) {
     promise.deliver(caf::actor_cast<subscription_actor>(make_forwarder(
       core.self->system(), core.wiring.forwarding, std::move(to))));
@@ -454,6 +405,41 @@ std::string subscription_runner::key_of(const std::string& namespace_name,
     if (core.table.find(key))
       return key;
   return keys.empty() ? "" : keys.front();
+}
+
+/// If the engine does not answer, each partition checks its offset later.
+term_task<> subscription_runner::admit(const resource_kind& kind,
+                                       edit& planned) {
+  constexpr std::chrono::seconds timeout{2};
+  if (annotation_of(planned.document, "eventd.dev/start").empty())
+    co_return {};
+  auto found = resolve(core, kind, planned.document);
+  if (!found)
+    co_return found.error().field == start_field ? found.error()
+                                                 : result<void>{};
+  const auto& spec = found->spec;
+  const auto* log = core.table.find_log(spec.namespace_name, spec.channel);
+  if (spec.start != start_kind::offset || !log || !log->opened || !log->engine
+      || !log->engine->has_offsets()
+      || (log->has_moved() && spec.start_offsets.empty()))
+    co_return {};
+  std::vector<log_offset> ends(log->engine->partitions);
+  for (uint32_t i = 0; i < ends.size(); ++i) {
+    auto partition = co_await core.request<channel_actor>(
+      core.wiring.directory, timeout, atom::lookup_v,
+      partition_name(spec.namespace_name + '/' + spec.channel, i));
+    if (!partition)
+      co_return {};
+    auto status = co_await core.request<channel_status>(*partition, timeout,
+                                                        atom::status_v);
+    if (!status)
+      co_return {};
+    ends[i] = status->end;
+  }
+  if (auto warning = EVENTD_CO_TRY(check_start_offsets(spec, ends));
+      !warning.empty())
+    planned.warnings.push_back(std::move(warning));
+  co_return {};
 }
 
 result<void> subscription_runner::prepare(const resource_kind& kind,
@@ -488,7 +474,7 @@ placement subscription_runner::where(const stored_object& x) const {
 }
 
 /// A subscription is held while it waits for an object that it refers to.
-std::vector<subscription_runner::part>
+std::vector<subscription_run>
 subscription_runner::running_parts(const std::string& key,
                                    bool also_held) const {
   const auto* row = core.table.find_live(key);
@@ -501,7 +487,7 @@ subscription_runner::running_parts(const std::string& key,
   const auto* log = log_of(*row->object);
   if (!log || !log->opened)
     return {};
-  return parts_of(found->spec, *log, *document);
+  return runs_of(found->spec, *log, *document, core.replicas.size());
 }
 
 /// Without its engine it cannot find its place, and its status says so.
@@ -529,7 +515,7 @@ void subscription_runner::follow_again(const std::string& key) {
   for (const auto& x : running_parts(key, false))
     core.self
       ->request(core.supervisors.at(x.shard.value), max_wait, atom::follow_v,
-                x.spec)
+                spec_to_follow(core, x))
       .then([](const subscription_actor&) {}, [](const caf::error&) {});
 }
 
@@ -541,8 +527,9 @@ subscription_runner::last_report(const std::string& uid,
     return reports_.last(uid);
   subscription_status made;
   made.ready = true;
-  for (uint32_t i = 0; i < log.engine->partitions; ++i) {
-    auto x = reports_.last(partition_name(uid, i));
+  for (const auto& each : log.partitions(core.replicas.size())) {
+    auto i = partition_in(each.name);
+    auto x = reports_.last(i ? partition_name(uid, *i) : uid);
     made.ready = made.ready && x && x->ready;
     if (x && x->paused && !std::exchange(made.paused, true))
       made.paused_reason = x->paused_reason;
@@ -587,7 +574,8 @@ subscription_runner::status(const status_frame& in,
       in.kind.key(space, string_at(document, "metadata.name")),
       start_grace_ticks);
   auto made = status_of(in, facts);
-  if (log && log->opened && log->engine)
+  if (log && log->opened && log->engine
+      && (in.old_status.empty() || !predates_move(*log, document)))
     made["eventd"] = start_in_engine(in, facts.found.spec, *log->engine);
   return made;
 }

@@ -15,6 +15,7 @@
 #include "actors/control/runner/report_reader.hpp"
 #include "actors/control/runner/runner.hpp"
 #include "actors/control/runner/subscription_reports.hpp"
+#include "actors/control/runner/subscription_runs.hpp"
 
 namespace eventd::actors {
 
@@ -40,6 +41,7 @@ public:
   void rest(shard_id shard, answer_counter& pending) override;
   void reports(const object_query& what,
                const statistics_handler& then) override;
+  term_task<> admit(const resource_kind& kind, edit& planned) override;
   result<void> prepare(const resource_kind& kind,
                        json::object& document) override;
   placement where(const stored_object& x) const override;
@@ -74,12 +76,6 @@ private:
     shard_id shard;
   };
 
-  /// One SUBSCRIPTION: an object has one for each partition of its log.
-  struct part {
-    subscription_spec spec;
-    shard_id shard;
-  };
-
   void refresh(const std::string& key) override;
   std::vector<std::string> replays_of(const stored_object& x) const;
   void take_over(const table_row& row) override;
@@ -93,10 +89,9 @@ private:
   void unfollow(const stored_object& x);
   void take(const subscription_status& report);
   const log_part* log_of(const stored_object& x) const;
-  std::vector<part> parts_of(const subscription_spec& spec, const log_part& log,
-                             const json::object& document) const;
-  std::vector<part> running_parts(const std::string& key, bool also_held) const;
-  void send(const part& x, bool is_resolved);
+  std::vector<subscription_run> running_parts(const std::string& key,
+                                              bool also_held) const;
+  void send(const subscription_run& x, bool is_resolved);
   std::vector<std::string> sent_for(const std::string& uid) const;
   std::optional<subscription_status> last_report(const std::string& uid,
                                                  const log_part& log) const;

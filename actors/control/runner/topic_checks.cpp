@@ -55,6 +55,15 @@ void topic_table::poll() {
     begin_check(key);
 }
 
+void topic_table::note_working(const std::string& key, std::string uid,
+                               topic_state state) {
+  checks_[key] = {.uid = std::move(uid),
+                  .plan = nullptr,
+                  .applied = nullptr,
+                  .state = std::move(state),
+                  .ready = {engine_ready, condition_status::yes}};
+}
+
 bool topic_table::is_checking(const std::string& key) {
   auto x = topics_.find(key);
   if (x == topics_.end() || !x->second.plan || !core_.table.find_live(key)

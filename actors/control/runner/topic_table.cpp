@@ -95,7 +95,8 @@ void topic_table::read(const std::string& key) {
     stored_condition(object_at(*document, "status"), engine_ready), "reason");
   x.needs_attempt = may_take_events(reason);
   x.may_adopt = plan.access.is_guarded || is_trusted(*document);
-  x.has_settings = manifest->engine == bound->kind;
+  x.origin = string_at(stored, "origin");
+  x.has_settings = manifest->engine == bound->kind || bound->moved_epoch;
   auto is_same
     = before && before.mapped().plan && *before.mapped().plan == plan;
   x.plan = is_same ? before.mapped().plan
@@ -112,8 +113,7 @@ std::vector<std::string> topic_table::users_of(const std::string& key) const {
 
 result<json::object> topic_table::bind(const json::object& document,
                                        engine_kind engine) const {
-  std::set<std::string> asked;
-  auto order = EVENTD_TRY(order_of(document, engine, asked));
+  auto order = EVENTD_TRY(order_of(document, engine));
   auto all = core_.wiring.members.all_speak(
     feature::engines, "channels in " + std::string{title_of(engine)});
   if (!all)

@@ -44,7 +44,25 @@ public:
     return topics_.at(key).needs_attempt;
   }
 
+  /// Returns what the object asks of this engine.
+  result<topic_order> order_of(const json::object& document,
+                               engine_kind engine) const {
+    std::set<std::string> asked;
+    return order_of(document, engine, asked);
+  }
+
+  /// Calls `visit` with the key, origin and plan of each log in an engine.
+  void each_plan(const auto& visit) const {
+    for (const auto& [key, x] : topics_)
+      if (x.plan)
+        visit(key, x.origin, *x.plan);
+  }
+
   // -- on the leader of shard 0: topic_checks.cpp
+
+  /// Notes that a topic has just worked, so that its object stays ready when it
+  /// moves there.
+  void note_working(const std::string& key, std::string uid, topic_state state);
 
   /// Returns the members of `status.eventd` that give the object its engine.
   /// @errors why it cannot have it now
@@ -79,6 +97,7 @@ public:
 private:
   struct topic {
     std::string uid;
+    std::string origin;                     ///< As in `topic_order`.
     std::set<std::string> asked;            ///< The keys that it has looked up.
     std::shared_ptr<const topic_plan> plan; ///< Null if it has no engine yet.
     std::vector<std::string> warnings;

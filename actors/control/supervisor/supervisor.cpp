@@ -83,6 +83,11 @@ schedule_actor spawn_schedule_beside(const caf::actor& log,
   return schedule;
 }
 
+/// The name of a channel that has moved leads to its PARTITIONER.
+bool is_sealed_log(const channel_info& info, const channel_settings& settings) {
+  return settings.has_moved && !partition_in(info.name);
+}
+
 /// A subscription with a damaged cursor gets no position until somebody seeks.
 bool has_started(const subscription_status& x) {
   return x.ready || x.paused_reason == "CorruptRecord";
@@ -112,7 +117,8 @@ spawned_child supervisor_state::spawn(channel_child& x) {
   start_schedule(x);
   if (wiring_.locals)
     wiring_.locals->set_channel(x.info.id, actor);
-  self_->send(wiring_.directory, atom::route_v, label_of(x.info), x.actor);
+  if (!is_sealed_log(x.info, x.settings))
+    self_->send(wiring_.directory, atom::route_v, label_of(x.info), x.actor);
   for (const auto& uid : x.subscriptions)
     subscription_actors_.start(uid);
   return {actor, "channel " + label_of(x.info)};
@@ -209,6 +215,8 @@ supervisor_state::open(const channel_info& info,
   auto& x = found->second;
   auto has_new_topic = x.settings.topic != settings.topic;
   x.settings = settings;
+  if (is_sealed_log(info, settings))
+    self_->send(wiring_.directory, atom::unroute_v, label_of(info));
   if (fresh) {
     x.info = info;
     by_name_[label_of(info)] = info.id;
@@ -430,7 +438,7 @@ void supervisor_state::start_schedule(channel_child& x) {
      wiring_.shards.at(x.info.shard.value),
      wiring_.readers.at(next_reader_++ % wiring_.readers.size()),
      wiring_.directory, supervisor_node_actor{self_}, wiring_.stats,
-     wiring_.wall_ms, wiring_.reserve, wiring_.map});
+     wiring_.wall_ms, wiring_.reserve, wiring_.map, x.settings.has_moved});
   tie_to_log(made, "schedule", x.actor);
   x.schedule = caf::actor_cast<caf::actor>(made);
   caf::anon_send(x.schedule, atom::configure_v, x.settings);
@@ -465,6 +473,9 @@ std::string supervisor_state::report_key(const subscription_spec& x) {
 caf::result<subscription_actor>
 supervisor_state::lookup(const std::string& name) const {
   auto found = subscription_reports_.with_prefix(name + ' ');
+  std::erase_if(found, [&name](const subscription_status& x) {
+    return partition_in(x.name) != partition_in(name);
+  });
   if (found.empty()) // CONTROLLER asks only for those that exist.
     return to_caf(failure{ec::not_ready, "subscription "
                                            + std::string{whole_name(name)}

@@ -11,7 +11,10 @@
 #include "actors/base/errors/error.hpp"
 #include "actors/base/host/driver_call.hpp"
 #include "actors/base/protocol/conditions.hpp"
+#include "actors/base/protocol/erase.hpp"
 #include "actors/base/protocol/partition.hpp"
+#include "actors/extensions/engine/sealed_check.hpp"
+#include "storage/codec/key.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -52,14 +55,14 @@ public:
       [this](atom::read, const read_request& x) { pass(atom::read_v, x); },
       [this](atom::await, const await_request& x) { pass(atom::await_v, x); },
       [this](atom::locate, log_time x) { pass(atom::locate_v, x); },
-      [this](atom::status) { pass(atom::status_v); },
+      [this](atom::status) { status(); },
+      [this](atom::erase, const erase_request& x) { erase(atom::erase_v, x); },
+      [this](atom::erased, const kept_events& x) { erase(atom::erased_v, x); },
       [this](atom::check) { probe(); },
       [this](atom::schedule, event_batch& events, schedule_request& x) {
         pass_to_schedule(std::move(events), std::move(x));
       },
-      [](atom::claim, const std::string&, uint64_t) {
-        return to_caf(failure{ec::not_found, "the channel is in an engine"});
-      },
+      [this](atom::claim, const std::string&, uint64_t) { refuse_claim(); },
       [](atom::append_if, const event_batch&, const append_conditions&) {
         return to_caf(
           failure{ec::invalid_request,
@@ -70,6 +73,7 @@ public:
         for (auto& x : std::exchange(waiting_, {}))
           send_part(std::move(x));
       },
+      [this](atom::moved) { sealed_.ask(); },
     };
   }
 
@@ -95,7 +99,9 @@ private:
   void pass(Ts... xs) {
     auto answer = make_response_promise();
     const auto& all = wiring_.partitions;
-    if (all.size() == 1)
+    if (wiring_.sealed)
+      answer.delegate(wiring_.sealed, std::move(xs)...);
+    else if (all.size() == 1)
       answer.delegate(all.front(), std::move(xs)...);
     else if (!all.empty())
       answer.deliver(
@@ -105,6 +111,41 @@ private:
         ec::invalid_request, "a sink takes events, but cannot be read"}));
     else
       answer.deliver(to_caf(wiring_.refusal.value_or(ec::not_ready)));
+  }
+
+  void status() {
+    if (!wiring_.sealed)
+      return pass(atom::status_v);
+    auto answer = make_response_promise();
+    request(wiring_.sealed, caf::infinite, atom::status_v)
+      .then(
+        [this, answer](channel_status& sealed) mutable {
+          sealed.partitions = static_cast<uint32_t>(wiring_.partitions.size());
+          answer.deliver(std::move(sealed));
+        },
+        [answer](const caf::error& why) mutable { answer.deliver(why); });
+  }
+
+  void erase(auto verb, const auto& what) {
+    if (wiring_.sealed)
+      return pass(verb, what);
+    make_response_promise().deliver(
+      to_caf(failure{ec::invalid_request, "the channel is in an engine"}));
+  }
+
+  /// The source then reads its position from the old log's shard, which is
+  /// final only after the seal.
+  void refuse_claim() {
+    auto refuse
+      = [answer = make_response_promise()](const auto& found) mutable {
+          answer.deliver(
+            to_caf(found ? failure{ec::not_found, "the channel is in an engine"}
+                         : found.error()));
+        };
+    if (sealed_.is_needed())
+      sealed_.check({}, steady_ms() + limits::owner_patience_ms, refuse);
+    else
+      refuse(result<void>{});
   }
 
   /// Events can begin to wait while the engine is away.
@@ -167,18 +208,36 @@ private:
         x->report = std::move(report);
         answer(*x);
       });
+    } else if (sealed_.is_needed()) {
+      sealed_.check(x->events, x->end_ms, [this, x](const auto& found) {
+        if (found)
+          split(x, *found);
+        else
+          x->answer.deliver(to_caf(found.error()));
+      });
     } else {
-      split(x);
+      split(x, {});
     }
   }
 
-  void split(const std::shared_ptr<job>& x) {
+  /// @param sealed what the sealed log says of each event; may be empty
+  void split(const std::shared_ptr<job>& x,
+             std::span<const append_result> sealed) {
     auto count = static_cast<uint32_t>(wiring_.partitions.size());
     std::map<uint32_t, std::vector<uint32_t>> parts;
-    for (uint32_t i = 0; i < x->events.size(); ++i)
-      parts[partition_of(x->events[i], count, wiring_.by_subject)].push_back(i);
     x->report.events.resize(x->events.size());
+    for (uint32_t i = 0; i < x->events.size(); ++i)
+      if (i < sealed.size() && sealed[i].duplicates > 0)
+        x->report.events[i]
+          = {ec::none, /*is_duplicate=*/true,
+             sealed[i].has_offset ? sealed[i].first : storage::no_offset,
+             sealed_partition};
+      else
+        parts[partition_of(x->events[i], count, wiring_.by_subject)].push_back(
+          i);
     x->open = parts.size();
+    if (parts.empty())
+      answer(*x);
     for (auto& [partition, indexes] : parts)
       send_part({x, partition, std::move(indexes)});
   }
@@ -246,6 +305,11 @@ private:
   const partitioner_wiring wiring_;
   std::unique_ptr<engine_log> log_;
   std::vector<part> waiting_; ///< They have found no leader.
+  sealed_check sealed_{
+    *this, wiring_.sealed, [this] {
+      delayed_send(this, std::chrono::milliseconds(limits::owner_retry_ms),
+                   atom::moved_v);
+    }};
 };
 
 } // namespace
@@ -272,8 +336,11 @@ append_result sum_of(std::span<const event_outcome> events,
       continue;
     }
     if (made.stored == 0 && (!x.is_duplicate || made.duplicates == 0)) {
-      made.first = x.offset;
-      made.partition = x.partition;
+      made.has_offset = x.offset != storage::no_offset;
+      made.first = made.has_offset ? x.offset : log_offset{};
+      made.partition = x.partition == sealed_partition
+                         ? std::nullopt
+                         : std::optional{x.partition};
     }
     ++(x.is_duplicate ? made.duplicates : made.stored);
   }

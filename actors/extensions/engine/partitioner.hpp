@@ -26,6 +26,7 @@ struct partitioner_wiring {
   caf::actor bridge = {};   ///< A FORWARDER to the BRIDGE, if there is one.
   caf::actor schedule = {}; ///< A FORWARDER to the SCHEDULE. A sink has none.
   bool by_subject = false;  ///< As in `partition_of`.
+  caf::actor sealed = {};   ///< A FORWARDER to the CHANNEL, if it has moved.
 };
 
 /// PARTITIONER stands for a whole channel in an engine, on each node. It splits
@@ -34,7 +35,8 @@ struct partitioner_wiring {
 /// events may be stored.
 ///
 /// It passes `read`, `locate`, `await` and `status` to the only partition, or
-/// else fails with `needs_partition`. It answers `probe` with true when no
+/// else fails with `needs_partition`. If the channel has moved, it passes them
+/// and the erases to the sealed log. It answers `probe` with true when no
 /// partition or BRIDGE has trouble with its engine.
 /// Thread: scheduler. Blocking: never.
 channel_actor spawn_partitioner(caf::actor_system& system,

@@ -299,6 +299,11 @@ void read_kafka_options(topic_draft& draft) {
     plan.options.erase("retention.ms");
   if (draft.has_annotation("eventd.dev/retention-bytes"))
     plan.options.erase("retention.bytes");
+  // A ConfigMap must not take away what the channel has kept so far.
+  if (has_moved(draft.document))
+    for (const auto* key :
+         {"retention.ms", "retention.bytes", "cleanup.policy"})
+      plan.options.erase(key);
   if (const auto* x = draft.option("retentionDuration")) {
     auto ms = parse_duration(x->is_string() ? x->get_string().subview() : "");
     if (ms)

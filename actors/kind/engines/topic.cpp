@@ -208,6 +208,9 @@ result<topic_order> read_topic(engine_kind engine, const json::object& document,
     return failure{ec::not_found, missing};
   if (!missing.empty())
     plan.problem = missing;
+  plan.replicas = std::max(
+    plan.replicas,
+    static_cast<uint32_t>(number_at(document, "status.eventd.replicas")));
   engines::note_retention(draft);
   draft.made.origin = in.origin.value_or(draft.made.origin);
   auto topic = string_at(document, "status.eventd.topic");

@@ -103,10 +103,12 @@ reference through_of(const json::object& replay) {
   return replay_parts::reference_at(replay, "spec.through");
 }
 
-std::map<uint32_t, replay_range> ranges_of(const json::object& replay) {
-  std::map<uint32_t, replay_range> found;
+replay_ranges ranges_of(const json::object& replay) {
+  replay_ranges found;
   for (const auto* x : objects_at(replay, "spec.ranges"))
-    found[number_at(*x, "partition")]
+    found[x->contains("partition")
+            ? std::optional<uint32_t>{number_at(*x, "partition")}
+            : std::nullopt]
       = {incarnation{number_at(*x, "epoch")}, log_offset{number_at(*x, "from")},
          log_offset{number_at(*x, "to")}};
   return found;

@@ -23,8 +23,10 @@ extern const resource_kind replay_kind;
 /// Returns the Subscription or Trigger of a Replay.
 reference through_of(const json::object& replay);
 
-/// Returns the ranges by partition. eventd's own log is the partition 0.
-std::map<uint32_t, replay_range> ranges_of(const json::object& replay);
+/// By partition. The range in eventd's own log has none.
+using replay_ranges = std::map<std::optional<uint32_t>, replay_range>;
+
+replay_ranges ranges_of(const json::object& replay);
 
 /// Returns the manifest of `through`, with the names, the filter and the pace
 /// of the Replay. The caller sets the range of each partition.

@@ -183,7 +183,8 @@ void show_retention(const resource_kind& kind, json::object& document) {
                                : find_path(document, "status.conditions");
   if (!has_log)
     return;
-  if (!find_path(document, "status.eventd.engine") || names_an_age(document))
+  if (!find_path(document, "status.eventd.engine") || has_moved(document)
+      || names_an_age(document))
     show_retention(document, retention_of(kind, document));
 }
 

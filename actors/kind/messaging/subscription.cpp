@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "actors/kind/messaging/subscription.hpp"
+#include "actors/base/protocol/partition.hpp"
 
 #include <algorithm>
 #include <array>
@@ -43,6 +44,24 @@ constexpr shapes::spec_and_status
 
 constexpr auto short_names = std::to_array<std::string_view>({"sub"});
 
+/// Reads "0=12,1=7" or "sealed=40,0=3". Returns nothing for a mistake.
+std::map<uint32_t, uint64_t> read_start_offsets(std::string_view text) {
+  std::map<uint32_t, uint64_t> offsets;
+  while (!text.empty()) {
+    auto item = take_word(text, ',');
+    while (item.starts_with(' '))
+      item.remove_prefix(1);
+    auto name = take_word(item, '=');
+    auto partition = name == "sealed" ? sealed_partition
+                                      : parse_number(name).value_or(INT64_MAX);
+    auto offset = parse_number(item).value_or(UINT64_MAX);
+    if ((partition >= partitions_max && name != "sealed") || offset > INT64_MAX
+        || !offsets.emplace(partition, offset).second)
+      return {};
+  }
+  return offsets;
+}
+
 } // namespace subscription_parts
 
 void read_start(annotation_reader& own, subscription_spec& made) {
@@ -62,6 +81,14 @@ void read_start(annotation_reader& own, subscription_spec& made) {
       own.refuse("start",
                  "must have the name of a consumer group after "
                  "'group:': 1 to 255 characters, without spaces, '*' and '>'");
+    return;
+  }
+  if (text->find('=') != std::string::npos) {
+    made.start = start_kind::offset;
+    made.start_offsets = subscription_parts::read_start_offsets(*text);
+    if (made.start_offsets.empty())
+      own.refuse("start", "must name each partition once with its offset, as "
+                          "in 0=12,1=7");
     return;
   }
   if (auto offset = parse_number(*text);

@@ -79,6 +79,7 @@ public:
         if (!request.is_for_schedule)
           answer.erased_keys
             = state.cursor_of(storage::erased_keys_row(request.channel));
+        answer.seal = state.cursor_of(storage::seal_row(request.channel));
         answer.scheduled = row->scheduled;
         answer.shard_scheduled_bytes = state.scheduled_bytes();
         if (request.is_for_schedule)

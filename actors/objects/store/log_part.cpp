@@ -8,6 +8,7 @@
 
 #include "actors/base/protocol/partition.hpp"
 #include "actors/kind/status.hpp"
+#include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
 
@@ -26,13 +27,19 @@ binding_of(const stored_object& x, const json::object& document, bool is_sink) {
     number_at(document, "status.eventd.partitions"), partitions_max);
   const auto& ready
     = stored_condition(object_at(document, "status"), engine_ready);
-  return std::make_unique<engine_binding>(engine_binding{
+  auto made = std::make_unique<engine_binding>(engine_binding{
     static_cast<engine_kind>(word - engine_words.begin()), x.key,
     static_cast<uint32_t>(partitions), is_sink,
     status_in(ready) == condition_status::no
       ? std::string{string_at(ready, "message")}
       : "",
     string_at(document, "status.eventd.partitionBy") == "subject"});
+  if (has_moved(document)) {
+    made->moved_epoch
+      = incarnation{number_at(document, "status.eventd.partitionEpoch")};
+    made->moved_ms = parse_rfc3339(string_at(document, moved_at)).value_or(0);
+  }
+  return made;
 }
 
 } // namespace
@@ -51,7 +58,10 @@ std::vector<channel_info> log_part::partitions(size_t shards) const {
     made[i].shard = shard_id{(info.shard.value + i) % shards};
     if (engine->has_offsets())
       made[i].id = partition_id(info.id, i);
+    made[i].epoch = engine->moved_epoch.value_or(info.epoch);
   }
+  if (has_moved())
+    made.insert(made.begin(), info);
   return made;
 }
 

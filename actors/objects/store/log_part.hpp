@@ -24,6 +24,9 @@ struct engine_binding {
   /// The message of the condition `EngineReady`, if that is false.
   std::string problem = {};
   bool partitions_by_subject = false; ///< If an event has no `partitionkey`.
+  /// Set if the channel has moved here: the first epoch of its partitions.
+  std::optional<incarnation> moved_epoch = {};
+  int64_t moved_ms = 0;
 
   /// Whether the engine is the log. A bridge has a log of eventd's, too.
   bool has_offsets() const { return !is_sink && kind != engine_kind::pubsub; }
@@ -39,7 +42,11 @@ struct log_part {
   std::unique_ptr<const engine_binding>
     engine; ///< Null: eventd has the events.
 
-  /// Returns the logs that run for it: itself, or its partitions.
+  /// Whether it has moved into an engine. `info` is then its sealed log.
+  bool has_moved() const { return engine && engine->moved_epoch; }
+  bool has_own_log() const { return !engine || has_moved(); }
+
+  /// Returns the logs that run for it: its own, and then its partitions.
   std::vector<channel_info> partitions(size_t shards) const;
 };
 

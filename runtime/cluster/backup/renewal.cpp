@@ -48,6 +48,7 @@ using cursor_table = std::map<std::string, storage::put_cursors::row>;
 bool goes_with_events(std::string_view row) {
   return row.starts_with("position/") || row.starts_with("clock/")
          || row.starts_with("partition ")
+         || row.starts_with(storage::seal_prefix)
          || row.starts_with(storage::removal_record::row_prefix)
          || row.starts_with(storage::erased_keys_prefix);
 }
@@ -163,7 +164,8 @@ private:
                         .channel(channel_id{id});
     // An engine gives no offset again, and a channel in memory gets a new epoch
     // at each start.
-    if ((engine.empty() || engine == "pubsub") && row && !row->in_memory) {
+    if ((engine.empty() || engine == "pubsub" || actors::has_moved(document))
+        && row && !row->in_memory) {
       moved_.insert(epoch);
       own["epoch"] = epoch + now_ms_;
     }

@@ -173,7 +173,7 @@ private:
         || !actors::annotation_of(x, actors::exchange_key("type")).empty())
       subscribers_[log].push_back(text("metadata.uid"));
     if (auto engine = text("status.eventd.engine");
-        engine == "kafka" || engine == "jetstream")
+        (engine == "kafka" || engine == "jetstream") && !actors::has_moved(x))
       in_engines_.insert(id);
   }
 
@@ -251,7 +251,8 @@ private:
     for (auto& [name, row] : shard.cursors)
       if (auto x = shard.channels.find(row.channel);
           x != shard.channels.end() && !x->second.row.in_memory
-          && !in_engines_.contains(row.channel))
+          && !in_engines_.contains(row.channel)
+          && name.find(' ') == name.npos) // It is not that of a partition.
         row.cursor = moved_cursor_row(
           row, x->second,
           shard.cursors.contains(actors::aside_row_prefix + name));

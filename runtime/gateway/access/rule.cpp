@@ -87,7 +87,8 @@ std::map<std::string, rule_list> make_built_in_roles() {
     if (kind->role == actors::kind_role::log)
       made["admin"].push_back({{"create"},
                                {std::string{kind->group}},
-                               {std::string{kind->plural} + "/erase"}});
+                               {std::string{kind->plural} + "/erase",
+                                std::string{kind->plural} + "/move"}});
   }
   return made;
 }

@@ -174,11 +174,23 @@ task<result<actors::channel_status>> bus::status_of(std::string channel) {
 
 task<result<found_log>> bus::find_log(std::string channel,
                                       std::optional<uint32_t> partition) {
-  auto key = partition ? actors::partition_name(channel, *partition) : channel;
+  auto wants_sealed = partition == actors::sealed_partition;
+  auto key = partition && !wants_sealed
+               ? actors::partition_name(channel, *partition)
+               : channel;
   auto status = co_await status_of(key);
-  if (partition && !status && status.error() == ec::not_found) {
+  if (wants_sealed
+      && (status ? status->partitions == 0 && !status->is_sealed
+                 : status.error().partitions > 0))
+    co_return failure{ec::invalid_request,
+                      "the channel has not moved, so it has no sealed log",
+                      "partition"};
+  if (key != channel && !status && status.error() == ec::not_found) {
     status = co_await status_of(channel);
-    auto count = status ? 1 : status.error().partitions;
+    if (status && *partition < status->partitions)
+      co_return failure{ec::not_ready, "the partition is not running yet"};
+    auto count
+      = status ? std::max(status->partitions, 1U) : status.error().partitions;
     if (count > 0 && *partition >= count)
       co_return actors::needs_partition(count);
     if (count > 1)
@@ -191,11 +203,40 @@ task<result<found_log>> bus::find_log(std::string channel,
     co_return status.error();
   found_log log{std::move(key), *status,
                 actors::partition_in(status->info.name)};
+  log.moved_to = partition ? 0 : status->partitions;
   const auto& map = shared_.wiring.map;
   if (map && !map->is_own(status->info.shard) && !shared_.wiring.readers.empty()
       && actors::read_index::is_replicated(status->info))
     log.index = std::make_shared<actors::read_index>(*status, now_ms());
   co_return log;
+}
+
+task<result<found_log>> bus::find_start(std::string channel,
+                                        std::optional<uint32_t> partition,
+                                        position from,
+                                        std::optional<uint64_t> epoch) {
+  auto log = EVENTD_CO_TRY(co_await find_log(channel, partition));
+  auto has_epoch = [epoch](const found_log& x) {
+    return epoch == x.status.info.epoch.value;
+  };
+  // Before it has moved, the channel was its own partition 0.
+  if (epoch && partition && log.partition == 0U && !has_epoch(log))
+    if (auto sealed = co_await find_log(channel, actors::sealed_partition);
+        sealed && has_epoch(*sealed))
+      co_return sealed;
+  if (log.moved_to == 0 || has_epoch(log))
+    co_return log;
+  if (!epoch) {
+    auto first = EVENTD_CO_TRY(co_await find_offset(log.key, log.status, from));
+    if (from.what == position::kind::offset || first < log.status.end
+        || !log.status.is_sealed)
+      co_return log;
+  }
+  if (log.moved_to > 1)
+    co_return actors::needs_partition(log.moved_to);
+  auto only = EVENTD_CO_TRY(co_await find_log(channel, 0));
+  only.moved_to = 1;
+  co_return only;
 }
 
 task<actors::read_result>

@@ -50,6 +50,9 @@ struct found_log {
   std::optional<uint32_t> partition; ///< None if the log is not in an engine.
   /// Null unless another node leads, and this one has a copy.
   std::shared_ptr<actors::read_index> index = nullptr;
+  /// The number of partitions, if the channel has moved and the reader has
+  /// named none of its logs. Otherwise 0.
+  uint32_t moved_to = 0;
 };
 
 /// The interface of a node for all protocols. Each I/O thread has one bus. It
@@ -161,10 +164,19 @@ public:
   task<result<actors::channel_status>> status_of(std::string channel);
 
   /// Finds the log to read. A reader that names no partition gets the channel's
-  /// own key, so its reads fail as soon as there is a second partition.
+  /// own key, so its reads fail as soon as there is a second partition. If the
+  /// channel has moved, that key leads to the sealed log.
   /// @errors those of `ask_channel`; `actors::needs_partition`
   task<result<found_log>> find_log(std::string channel,
                                    std::optional<uint32_t> partition);
+
+  /// Finds the log in which a read begins. In a channel that has moved, an
+  /// offset belongs to the sealed log, unless its epoch or partition says
+  /// otherwise.
+  task<result<found_log>> find_start(std::string channel,
+                                     std::optional<uint32_t> partition,
+                                     position from,
+                                     std::optional<uint64_t> epoch);
 
   /// With the `index` of `find_log`, it tries this node's copy first.
   task<result<actors::read_result>>

@@ -51,7 +51,11 @@ task<result<void>> channel_follower::open(position from,
                                           std::optional<uint64_t> epoch,
                                           std::optional<uint32_t> partition) {
   std::string whole{actors::whole_name(at_.channel)};
-  auto log = EVENTD_CO_TRY(co_await bus_.find_log(whole, partition));
+  auto log
+    = EVENTD_CO_TRY(co_await bus_.find_start(whole, partition, from, epoch));
+  named_ = partition;
+  if (log.partition && log.moved_to > 0)
+    second_partition_ = actors::partition_name(whole, 1);
   const auto& status = log.status;
   auto next = EVENTD_CO_TRY(co_await bus_.find_offset(log.key, status, from));
   gap_ = epoch && *epoch != status.info.epoch.value ? "epoch"
@@ -92,6 +96,8 @@ bool channel_follower::goes_on(const downstream& to) const {
 task<result<void>> channel_follower::run_until_failure(downstream& to) {
   auto on_page = [this, &to](feed_page& page) { return take(to, page); };
   while (goes_on(to)) {
+    if (misses_a_partition())
+      co_return failure{ec::epoch_mismatch, "partitions were added"};
     if (credit_ == 0) {
       co_await wake_.wait();
     } else if (!to.has_room()) {
@@ -134,7 +140,12 @@ bool channel_follower::take(downstream& to, feed_page& page) {
     return false;
   auto is_done = send(to, page);
   to.flush();
-  return is_done && credit_ > 0 && goes_on(to) && to.has_room();
+  return is_done && credit_ > 0 && goes_on(to) && to.has_room()
+         && !misses_a_partition();
+}
+
+bool channel_follower::misses_a_partition() const {
+  return !second_partition_.empty() && bus_.known(second_partition_);
 }
 
 task<> channel_follower::send_rest(downstream& to, feed_page& page) {
@@ -221,12 +232,34 @@ bool channel_follower::send(downstream& to, feed_page& page) {
   return true;
 }
 
+task<result<void>> channel_follower::follow_move() {
+  auto sealed = EVENTD_CO_TRY(co_await bus_.status_of(at_.channel));
+  if (sealed.partitions == 0)
+    co_return failure{ec::not_ready, "this node has not heard of the move yet"};
+  if (named_ ? *named_ != 0 : sealed.partitions > 1)
+    co_return actors::end_of_sealed_log(sealed.end, sealed.partitions);
+  auto named = named_;
+  EVENTD_CO_TRY(co_await open({position::kind::earliest}, {}, 0));
+  named_ = named;
+  if (!named)
+    second_partition_
+      = actors::partition_name(actors::whole_name(at_.channel), 1);
+  gap_ = at_.next.value > 0 ? "trimmed" : "";
+  if (!has_ended_)
+    gap_.empty() ? on_moved() : on_gap();
+  co_return result<void>{};
+}
+
 task<result<void>> channel_follower::recover(failure why) {
-  if (why == ec::offset_trimmed || why == ec::epoch_mismatch
-      || why == ec::offset_out_of_range) {
+  if (why.reason == actors::log_has_moved) {
+    auto moved = co_await follow_move();
+    if (moved)
+      co_return moved;
+    why = moved.error();
+  } else if (why == ec::offset_trimmed || why == ec::epoch_mismatch
+             || why == ec::offset_out_of_range) {
     position from{position::kind::offset, at_.next.value};
-    auto named = actors::partition_in(at_.channel);
-    auto found = co_await open(from, at_.epoch.value, named);
+    auto found = co_await open(from, at_.epoch.value, named_);
     if (found && !gap_.empty() && !has_ended_)
       on_gap();
     if (found)

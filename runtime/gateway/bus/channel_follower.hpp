@@ -22,6 +22,8 @@ public:
   /// Events were lost, and `gap` says why. The follower goes on unless this
   /// function calls `end`.
   std::function<void()> on_gap = [] {};
+  /// The channel has moved, and the follower goes on in its only partition.
+  std::function<void()> on_moved = [] {};
   /// The follower has skipped holes or filtered events before `place().next`.
   std::function<void()> on_skipped = [] {};
   /// No event has come for `limits::heartbeat_ms`.
@@ -47,7 +49,8 @@ public:
 
   /// Sends events until it has ended or the connection closes. It waits through
   /// failovers, and jumps over gaps.
-  /// @errors `ec::not_found`, `ec::corrupt_record`
+  /// @errors `ec::not_found`, `ec::corrupt_record`;
+  ///   `actors::end_of_sealed_log` if the channel moves to several partitions
   task<result<void>> run(downstream& to);
 
   /// The same, but it returns the first failure. This suits clients that
@@ -79,6 +82,8 @@ private:
   task<result<void>> catch_up(downstream& to);
   task<> send_rest(downstream& to, feed_page& page);
   task<result<void>> recover(failure why);
+  task<result<void>> follow_move();
+  bool misses_a_partition() const;
 
   bus& bus_;
   feed_place at_;
@@ -96,6 +101,10 @@ private:
   uint64_t told_s_ = 0;        ///< When `on_skipped` may be called again.
   size_t awaited_bytes_ = 0;   ///< The memory that the next event needs.
   bool lacks_verdict_ = false; ///< The next event needs a `filter_job`.
+  /// The partition that the client has named, if it has.
+  std::optional<uint32_t> named_;
+  /// The key of partition 1, while partition 0 is all that a moved channel has.
+  std::string second_partition_;
   bool has_skipped_ = false;
   bool has_ended_ = false;
 };

@@ -43,11 +43,14 @@ constexpr std::array beyond_reach{
   "backups and disk snapshots from before a node's next reclaim",
   "matching events that are published from now on"};
 
-std::string engine_of(const actors::stored_object& object) {
+void note_engine(const actors::stored_object& object, erased_log& log) {
   auto document = actors::parse_document(object.document());
-  std::string engine{
-    document ? actors::string_at(*document, "status.eventd.engine") : ""};
-  return engine == "eventd" || engine == "memory" ? "" : engine;
+  if (!document)
+    return;
+  if (auto engine = actors::string_at(*document, "status.eventd.engine");
+      engine != "eventd" && engine != "memory")
+    log.engine = engine;
+  log.has_moved = actors::has_moved(*document);
 }
 
 std::string events_text(uint64_t count) {
@@ -122,7 +125,7 @@ private:
         auto& log = by_key.try_emplace(key, object, key).first->second;
         log.epoch = order_.epoch;
         if (log.engine.empty())
-          log.engine = engine_of(*object);
+          note_engine(*object, log);
         if (is_protected(*object))
           log.refusal
             = refusal_by_protection(*object, "its events cannot be erased");
@@ -146,13 +149,15 @@ private:
       return {};
     if (log.problem)
       return *log.problem;
-    if (!log.engine.empty() && log.engine != "pubsub")
+    if (!log.has_own_log())
       return failure{ec::invalid_request, in_engine(log)};
     return {};
   }
 
   static std::string in_engine(const erased_log& log) {
-    return title_of(*log.object) + " has its events in "
+    return title_of(*log.object)
+           + (log.has_moved ? " has the events since its move in "
+                            : " has its events in ")
            + (log.engine == "kafka"       ? "Kafka"
               : log.engine == "jetstream" ? "NATS JetStream"
               : log.engine == "pubsub"    ? "Pub/Sub too"
@@ -258,6 +263,8 @@ private:
       item["epoch"] = log.epoch->value;
     if (!log.engine.empty()) {
       item["engine"] = log.engine;
+      if (log.has_moved)
+        item["moved"] = true;
       problems_.emplace_back(in_engine(log));
     }
     if (log.refusal && log.all_events() > 0) {

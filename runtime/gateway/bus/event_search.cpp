@@ -68,11 +68,12 @@ logs_to_search(bus& on, const std::string& channel,
                std::optional<uint32_t> partition) {
   auto one = co_await on.find_log(channel, partition);
   std::vector<found_log> all;
+  auto count = one ? one->moved_to : one.error().partitions;
   if (one)
     all.push_back(std::move(*one));
-  else if (partition || one.error().partitions == 0)
+  else if (partition || count == 0)
     co_return one.error();
-  for (uint32_t i = 0; !one && i < one.error().partitions; ++i) {
+  for (uint32_t i = 0; i < count; ++i) {
     auto part = EVENTD_CO_TRY(co_await on.find_log(channel, i));
     all.push_back(std::move(part));
   }

@@ -40,8 +40,10 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
   auto log = status.namespace_name + '/' + status.channel;
   std::vector<subscription_part> all;
   all.push_back({first, log});
-  for (uint32_t i = 1; actors::partition_in(log) && i < actors::partitions_max;
-       ++i) {
+  auto is_partition = actors::partition_in(log).has_value();
+  if (!is_partition && !on.known(actors::partition_name(log, 0)))
+    co_return all;
+  for (uint32_t i = is_partition ? 1 : 0; i < actors::partitions_max; ++i) {
     auto name = actors::partition_name(key, i);
     auto other = co_await asks.ask(catalog, actors::atom::lookup_v, name);
     if (!other && other.error() == ec::not_found)
@@ -51,6 +53,20 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
     all.push_back({*other, actors::partition_name(actors::whole_name(log), i)});
   }
   co_return all;
+}
+
+result<size_t> choose_part(const std::vector<subscription_part>& parts,
+                           std::optional<uint64_t> partition, bool has_offset) {
+  size_t sealed
+    = parts.size() > 1 && !actors::partition_in(parts.front().log) ? 1 : 0;
+  auto count = static_cast<uint32_t>(parts.size() - sealed);
+  if (sealed > 0
+      && partition.value_or(actors::sealed_partition)
+           == actors::sealed_partition)
+    return size_t{0};
+  if (partition ? *partition >= count : count > 1 && has_offset)
+    return actors::needs_partition(count);
+  return size_t{partition.value_or(0) + sealed};
 }
 
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,

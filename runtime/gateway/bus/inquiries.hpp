@@ -32,6 +32,12 @@ task<result<actors::object_list>> find_subscription(bus& on, std::string key,
 task<result<std::vector<subscription_part>>> find_parts(bus& on,
                                                         std::string key);
 
+/// Returns the index of the part that a request names, or else of the first. An
+/// offset without a partition belongs to the sealed log, if there is one.
+/// @errors `actors::needs_partition`
+result<size_t> choose_part(const std::vector<subscription_part>& parts,
+                           std::optional<uint64_t> partition, bool has_offset);
+
 /// Asks the SUBSCRIPTION with this key once. It does not wait for a leader.
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
                                              actors::inquiry_request request);

@@ -42,8 +42,7 @@ void log_erase::note(const result<void>& outcome) {
 task<> log_erase::run(bool is_first_pass) {
   const auto& queues = bus_.shared().wiring.queue_view;
   auto is_queue = queues && log_.object->kind == &actors::queue_kind;
-  auto is_own = log_.engine.empty() || log_.engine == "pubsub";
-  if (is_own && (!is_queue || queues->has_log(*log_.object))) {
+  if (log_.has_own_log() && (!is_queue || queues->has_log(*log_.object))) {
     auto found = co_await bus_.find_log(log_.key, std::nullopt);
     if (!found)
       co_return note(found.error());

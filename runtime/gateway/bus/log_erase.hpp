@@ -24,6 +24,7 @@ struct erased_log {
   actors::object_ptr object;
   std::string key;
   std::string engine = {}; ///< Set if an engine has its events, or copies.
+  bool has_moved = false;  ///< Its older events are in a sealed log.
   /// Set if it is protected. Its events are then only counted.
   std::optional<failure> refusal = {};
 
@@ -38,6 +39,9 @@ struct erased_log {
   shard_id shard = {};
   raft_index version = {}; ///< The entry that other nodes must apply.
 
+  bool has_own_log() const {
+    return engine.empty() || engine == "pubsub" || has_moved;
+  }
   uint64_t all_events() const { return tally.events + delayed_events; }
 };
 

@@ -9,6 +9,7 @@
 
 #include "actors/base/filter/typed_filter.hpp"
 #include "actors/base/object/duration.hpp"
+#include "actors/base/protocol/partition.hpp"
 #include "runtime/base/net/url.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
@@ -99,9 +100,12 @@ result<void> take(const query_parameter& param, read_query& out) {
       return bad(param, "a number");
     out.epoch = number;
   } else if (param.name == "partition") {
-    if (!number || *number > UINT32_MAX)
+    if (param.value == "sealed")
+      out.partition = actors::sealed_partition;
+    else if (number && *number < actors::sealed_partition)
+      out.partition = static_cast<uint32_t>(*number);
+    else
       return bad(param, "the number of a partition");
-    out.partition = static_cast<uint32_t>(*number);
   } else {
     return unknown_parameter(param);
   }

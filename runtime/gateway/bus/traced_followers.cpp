@@ -19,7 +19,7 @@ std::optional<actors::subscription_spec>
 replay_with(const found_event& at, const actors::stored_object& replay,
             const std::vector<traced_follower>& all) {
   auto document = actors::parse_document(replay.document()).value();
-  auto range = actors::ranges_of(document)[at.partition.value_or(0)];
+  auto range = actors::ranges_of(document)[at.partition];
   auto offset = at.event.first_offset;
   if (range.epoch != at.epoch || offset < range.from || offset >= range.end)
     return {};

@@ -148,7 +148,7 @@ void add_page_headers(std::string& out, std::string_view origin) {
     "Allow, Retry-After, Eventd-Offset, Eventd-Count, "
     "Eventd-Duplicates, Eventd-Epoch, Eventd-Earliest-Offset, "
     "Eventd-End-Offset, Eventd-Next-Offset, Eventd-Member, "
-    "Eventd-Kept-Number, Eventd-Partition, Location, "
+    "Eventd-Kept-Number, Eventd-Partition, Eventd-Partitions, Location, "
     "Preference-Applied, Eventd-Deliver-At, Eventd-Replaced, Eventd-Removed, "
     "Eventd-Memory-Since, Eventd-Filter-Errors, Eventd-Filter-Error, "
     "Eventd-Filter-Warning, Eventd-Id, Eventd-Open-Deliveries, Warning");

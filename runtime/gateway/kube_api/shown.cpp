@@ -47,15 +47,17 @@ void add_partitions_of_log(json::object& document, channel_id id,
       all.push_back(found->second);
   if (all.empty())
     return;
-  actors::add_figures(ensure_object(document["status"]), all);
   actors::add_dedup_reach(document, all, wall_ms());
+  if (auto sealed = statistics.channels.find(id);
+      sealed != statistics.channels.end())
+    all.insert(all.begin(), sealed->second);
+  actors::add_figures(ensure_object(document["status"]), all);
 }
 
-void add_partitions_of_subscription(
-  json::object& document, const std::string& uid,
-  const actors::object_statistics& statistics) {
+void add_figures_of_subscription(json::object& document, const std::string& uid,
+                                 const actors::object_statistics& statistics) {
   std::vector<actors::subscription_status> all;
-  for (auto x = statistics.subscriptions.upper_bound(uid);
+  for (auto x = statistics.subscriptions.lower_bound(uid);
        x != statistics.subscriptions.end()
        && actors::whole_name(x->first) == uid;
        ++x)
@@ -64,7 +66,9 @@ void add_partitions_of_subscription(
   std::sort(all.begin(), all.end(), [](const auto& x, const auto& y) {
     return actors::partition_in(x.uid) < actors::partition_in(y.uid);
   });
-  if (!all.empty())
+  if (all.size() == 1 && all.front().uid == uid)
+    actors::add_figures(ensure_object(document["status"]), all.front());
+  else if (!all.empty())
     actors::add_figures(ensure_object(document["status"]), all);
 }
 
@@ -84,7 +88,7 @@ void add_figures(json::object& document, kind_role role,
   if (role == kind_role::log) {
     channel_id id{actors::number_at(document, "status.eventd.id")};
     if (auto found = statistics.channels.find(id);
-        found != statistics.channels.end()) {
+        found != statistics.channels.end() && !actors::has_moved(document)) {
       actors::add_figures(ensure_object(document["status"]), found->second);
       actors::add_dedup_reach(document, {&found->second, 1}, wall_ms());
     } else {
@@ -95,11 +99,7 @@ void add_figures(json::object& document, kind_role role,
     add_statistics_of_queue(document, statistics); // Those of a QueuePolicy.
   } else if (role == kind_role::subscription) {
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
-    if (auto found = statistics.subscriptions.find(uid);
-        found != statistics.subscriptions.end())
-      actors::add_figures(ensure_object(document["status"]), found->second);
-    else
-      add_partitions_of_subscription(document, uid, statistics);
+    add_figures_of_subscription(document, uid, statistics);
   } else if (role == kind_role::source || role == kind_role::group) {
     const auto& all
       = role == kind_role::group ? statistics.groups : statistics.sources;
@@ -116,8 +116,8 @@ bool has_all_reports(const json::object& replay,
   std::string uid{actors::string_at(replay, "metadata.uid")};
   return std::ranges::all_of(actors::ranges_of(replay), [&](const auto& x) {
     const auto& all = statistics.subscriptions;
-    auto report = all.find(
-      all.contains(uid) ? uid : actors::partition_name(uid, x.first));
+    auto report
+      = all.find(x.first ? actors::partition_name(uid, *x.first) : uid);
     return report != all.end() && report->second.ready;
   });
 }

@@ -128,10 +128,8 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
     EVENTD_CO_TRY(check_reader(session, parts));
   if (!parts)
     co_return parts.error();
-  auto count = static_cast<uint32_t>(parts->size());
-  if (query.partition ? *query.partition >= count : count > 1 && query.offset)
-    co_return actors::needs_partition(count);
-  auto chosen = query.partition.value_or(0);
+  auto chosen = EVENTD_CO_TRY(
+    choose_part(*parts, query.partition, query.offset.has_value()));
   if (verb == inquiry_verb::list && query.is_about_waiting)
     verb = inquiry_verb::list_waiting;
   else if (query.is_about_waiting && !query.offset)
@@ -139,8 +137,8 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
   else if (query.since_ms || query.until_ms)
     verb = inquiry_verb::retry_period;
   std::vector<failed_step> steps;
-  for (uint32_t i = 0; i < count; ++i) {
-    if (query.partition && i != chosen && !query.from)
+  for (size_t i = 0; i < parts->size(); ++i) {
+    if ((query.partition || query.offset) && i != chosen && !query.from)
       continue;
     failed_step step{key, actors::partition_in((*parts)[i].log), {verb}};
     step.what.is_only_waiting = query.is_about_waiting;
@@ -151,7 +149,7 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
       step.what.until_ms = query.until_ms.value_or(INT64_MAX);
     }
     if (step.partition)
-      step.key = actors::partition_name(key, i);
+      step.key = actors::partition_name(key, *step.partition);
     if (i == chosen)
       step.what.first = query.offset.value_or(query.from.value_or(0));
     // The partitions before a page are asked only for their totals.

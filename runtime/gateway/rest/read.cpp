@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/base/protocol/partition.hpp"
 #include "actors/channel/event_hasher.hpp"
 #include "runtime/base/net/status.hpp"
 #include "runtime/gateway/bus/channel_follower.hpp"
@@ -76,8 +77,10 @@ public:
   task<> run();
 
 private:
+  task<result<found_log>> find_log();
   task<result<void>> resolve();
-  task<result<void>> skip_to_last(const found_log& log, uint32_t count);
+  task<result<uint64_t>> skip_to_last(const found_log& log, uint32_t count);
+  task<result<void>> check_nothing_sealed();
   task<result<bool>> next_piece();
   task<result<bool>> retry_with_memory(size_t bytes);
   task<bool> take_all(const actors::read_result& read);
@@ -88,6 +91,7 @@ private:
   task<> stream_lines();
   task<> stream_events();
   void tell_place(std::string& out, log_offset next);
+  task<failure> explained(failure why);
   task<> fail(const failure& why);
   void add_headers(std::string& out);
   void tell_progress();
@@ -111,6 +115,7 @@ private:
   int64_t told_ms_ = bus_.now_ms();
   std::string channel_; ///< As `found_log::key`.
   std::optional<uint32_t> partition_;
+  uint32_t moved_to_ = 0; ///< As in `found_log`.
   std::shared_ptr<actors::read_index> index_;
   incarnation epoch_;
   log_offset earliest_;
@@ -128,12 +133,22 @@ private:
   bool resumes_;              ///< An EventSource has sent its last id.
 };
 
+/// The newest events of a channel that has moved are in its engine.
+task<result<found_log>> read_job::find_log() {
+  auto is_newest = query_.last && !query_.to && !query_.epoch
+                   && query_.from.what != position::kind::offset;
+  return bus_.find_start(
+    channel_, query_.partition,
+    is_newest ? position{position::kind::latest} : query_.from, query_.epoch);
+}
+
 task<result<void>> read_job::resolve() {
-  auto log = EVENTD_CO_TRY(co_await bus_.find_log(channel_, query_.partition));
+  auto log = EVENTD_CO_TRY(co_await find_log());
   const auto& status = log.status;
   channel_ = log.key;
   partition_ = log.partition;
   index_ = log.index;
+  moved_to_ = log.moved_to;
   epoch_ = status.info.epoch;
   earliest_ = status.earliest;
   end_ = status.end;
@@ -163,6 +178,11 @@ task<result<void>> read_job::resolve() {
                       earliest_.value};
   if (next_ > end_)
     co_return beyond_the_end(next_, end_);
+  // An empty answer would look like a channel in which nothing happens.
+  if (status.is_sealed && next_ == end_ && !query_.to
+      && format_ != read_format::sse
+      && query_.partition != actors::sealed_partition)
+    co_return actors::end_of_sealed_log(end_, status.partitions);
   account_.removed
     = removed_from_range(begin, next_, earliest_, status.removed_until_ms);
   account_.memory_since = memory_since(begin, status.info);
@@ -178,19 +198,37 @@ task<result<void>> read_job::resolve() {
     left_ = *query_.limit;
   else if (format_ == read_format::batch)
     left_ = 1'000 + query_.last.value_or(0);
-  if (query_.last)
-    co_return co_await skip_to_last(log, *query_.last);
-  co_return result<void>{};
+  if (!query_.last)
+    co_return result<void>{};
+  auto found = EVENTD_CO_TRY(co_await skip_to_last(log, *query_.last));
+  if (found == *query_.last || moved_to_ == 0 || !partition_ || query_.epoch)
+    co_return result<void>{};
+  co_return co_await check_nothing_sealed();
 }
 
-task<result<void>> read_job::skip_to_last(const found_log& log,
-                                          uint32_t count) {
+/// Fails if the last matches may begin before the channel's move.
+task<result<void>> read_job::check_nothing_sealed() {
+  std::string whole{actors::whole_name(channel_)};
+  auto sealed = EVENTD_CO_TRY(co_await bus_.status_of(whole));
+  auto from
+    = EVENTD_CO_TRY(co_await bus_.find_offset(whole, sealed, query_.from));
+  if (from >= sealed.end)
+    co_return result<void>{};
+  auto why = actors::needs_partition(moved_to_);
+  why.detail = "the channel has moved, and the last events may lie on both "
+               "sides of that: name the partition sealed or 0";
+  co_return why;
+}
+
+/// Returns the number of matches that it has found.
+task<result<uint64_t>> read_job::skip_to_last(const found_log& log,
+                                              uint32_t count) {
   // Events that come meanwhile would make the answer longer than was asked.
   if (query_.wait_ms == 0 && format_ != read_format::sse)
     stop_ = std::min(stop_, end_);
   auto end = std::min(stop_, end_);
   if (next_ >= end)
-    co_return result<void>{};
+    co_return uint64_t{0};
   auto deadline_ms = bus_.now_ms() + last_search_ms_max;
   event_search search{
     bus_, [this, deadline_ms] { return bus_.now_ms() >= deadline_ms; }};
@@ -202,7 +240,7 @@ task<result<void>> read_job::skip_to_last(const found_log& log,
     next_ = found.first;
   if (found.count == count)
     account_ = {};
-  co_return result<void>{};
+  co_return found.count;
 }
 
 /// Reads one more piece into `text_`, and returns whether there was one.
@@ -392,9 +430,32 @@ void read_job::add_headers(std::string& out) {
   add_header(out, "Eventd-Epoch", epoch_.value);
   add_header(out, "Eventd-Earliest-Offset", earliest_.value);
   add_header(out, "Eventd-End-Offset", end_.value);
+  if (moved_to_ > 0) {
+    add_header(out, "Eventd-Partition", partition_ ? "0" : "sealed");
+    add_header(out, "Eventd-Partitions", uint64_t{moved_to_});
+  }
+  if (moved_to_ > 0 && !partition_ && format_ != read_format::sse)
+    add_header(out, "Warning",
+               R"(299 - ")" + actors::end_of_sealed_log(end_, moved_to_).detail
+                 + '"');
   add_range_notes(out, account_, query_.filter_warning);
   if (is_exact_)
     add_header(out, "Preference-Applied", "exact");
+}
+
+/// A CHANNEL that ends a wait at its seal does not know the partitions.
+task<failure> read_job::explained(failure why) {
+  if (why.reason != actors::log_has_moved)
+    co_return why;
+  auto sealed = co_await find_owner<actors::channel_status>(
+    [this]() -> task<result<actors::channel_status>> {
+      auto status = co_await bus_.status_of(channel_);
+      if (status && status->partitions == 0)
+        co_return failure{ec::not_ready};
+      co_return status;
+    });
+  co_return sealed ? actors::end_of_sealed_log(sealed->end, sealed->partitions)
+                   : why;
 }
 
 task<> read_job::fail(const failure& why) {
@@ -427,6 +488,10 @@ task<> read_job::run() {
       co_return co_await stream_partitions(session_, ok.error().partitions);
     co_return co_await fail(ok.error());
   }
+  // This also tells the reader when partitions are added.
+  if (format_ == read_format::sse && moved_to_ == 1 && partition_ && !query_.to
+      && !query_.last && (resumes_ || !query_.epoch))
+    co_return co_await stream_partitions(session_, 1);
   if (next_ < end_)
     if (auto ok = co_await session_.reserve_answer(); !ok)
       co_return co_await session_.fail_as_node(ok.error());
@@ -444,7 +509,7 @@ task<> read_job::run() {
     if (waits) {
       auto more = co_await wait_for_more(query_.wait_ms);
       if (!more && more.error() != ec::shutting_down)
-        co_return co_await fail(more.error());
+        co_return co_await fail(co_await explained(more.error()));
       if (more && *more)
         if (auto ok = co_await fill_page(); !ok)
           co_return co_await fail(ok.error());
@@ -554,6 +619,13 @@ task<> read_job::stream_events() {
   session_.when_client_leaves({});
   if (left_ > 0)
     tell_errors();
+  if (!done)
+    done = co_await explained(done.error());
+  if (!done && done.error().reason == actors::log_has_moved
+      && done.error().partitions > 0 && !query_.partition) {
+    tell_place(out.text, next);
+    co_return co_await stream_after_move(session_, out, done.error(), left_);
+  }
   std::string trailer;
   if (done || done.error() == ec::shutting_down)
     add_header(trailer, "Eventd-Next-Offset", next.value);

@@ -4,11 +4,13 @@
 // Server-sent events of all partitions of a channel. An id lists the position
 // in each partition, "3:41,5:-1", so that an EventSource resumes in all.
 
+#include <algorithm>
 #include <deque>
 
 #include "actors/base/protocol/partition.hpp"
 #include "runtime/base/net/status.hpp"
 #include "runtime/gateway/bus/channel_follower.hpp"
+#include "runtime/gateway/bus/problem.hpp"
 #include "runtime/gateway/http/event_stream.hpp"
 #include "runtime/gateway/rest/routes.hpp"
 #include "storage/model/try.hpp"
@@ -51,7 +53,8 @@ struct merged_events final : downstream {
     room.notify();
   }
 
-  task<result<void>> open(http_session& session, uint32_t partitions);
+  task<result<void>> open(http_session& session, uint32_t partitions,
+                          read_query query, std::string_view last_ids);
   task<> follow(size_t partition);
   task<> end_after_stored(bus& on);
 
@@ -69,16 +72,19 @@ struct merged_events final : downstream {
 };
 
 task<result<void>> merged_events::open(http_session& session,
-                                       uint32_t partitions) {
-  auto query = parse_read_query(session.request().query).value();
-  if (query.from.what == position::kind::offset || query.to || query.epoch
-      || query.last || partitions > merged_partitions_max)
+                                       uint32_t partitions, read_query query,
+                                       std::string_view last_ids) {
+  // An EventSource reconnects with its first URL, which may be from before a
+  // move.
+  auto has_offset
+    = query.from.what == position::kind::offset || query.epoch || query.last;
+  if ((has_offset && last_ids.empty()) || query.to
+      || partitions > merged_partitions_max)
     co_return actors::needs_partition(partitions);
   left = query.limit ? *query.limit : UINT64_MAX;
   tells_by_event = !session.header("sec-fetch-mode").empty();
   tells_progress = prefers(session.header_list("prefer"), "progress");
   std::string key{session.request().key};
-  auto last_ids = session.header("last-event-id");
   // A partition that the id lacks was added after the reader's last event.
   auto start = last_ids.empty() ? query.from : position{};
   read_account account;
@@ -139,16 +145,11 @@ task<> merged_events::end_after_stored(bus& on) {
   }
 }
 
-} // namespace
-
-task<> stream_partitions(http_session& session, uint32_t partitions) {
+task<> send_merged(http_session& session, event_stream& out,
+                   std::shared_ptr<merged_events> all) {
   auto& on = session.bus();
-  auto all = std::make_shared<merged_events>(on.context());
-  if (auto ok = co_await all->open(session, partitions); !ok)
-    co_return co_await session.fail(ok.error());
+  auto partitions = static_cast<uint32_t>(all->followers.size());
   auto added = actors::partition_name(session.request().key, partitions);
-  event_stream out{session};
-  co_await out.begin(all->headers);
   for (size_t i = 0; i < partitions; ++i)
     spawn(on.context(), all->follow(i), all);
   session.when_client_leaves(
@@ -173,6 +174,43 @@ task<> stream_partitions(http_session& session, uint32_t partitions) {
   if (!done && done.error() != ec::shutting_down)
     append_stream_error(out.text, done.error(), http_status(done.error().code));
   co_await out.end();
+}
+
+} // namespace
+
+task<> stream_partitions(http_session& session, uint32_t partitions) {
+  auto all = std::make_shared<merged_events>(session.bus().context());
+  auto query = parse_read_query(session.request().query).value();
+  if (auto ok = co_await all->open(session, partitions, std::move(query),
+                                   session.header("last-event-id"));
+      !ok)
+    co_return co_await session.fail(ok.error());
+  event_stream out{session};
+  co_await out.begin(all->headers);
+  co_await send_merged(session, out, all);
+}
+
+task<> stream_after_move(http_session& session, event_stream& out,
+                         failure moved, uint64_t left) {
+  auto all = std::make_shared<merged_events>(session.bus().context());
+  read_query query;
+  query.from = {position::kind::earliest};
+  query.filter = parse_read_query(session.request().query)->filter;
+  auto ok = co_await all->open(session, moved.partitions, std::move(query), {});
+  all->left = left;
+  if (ok && std::ranges::any_of(all->followers, [](const auto& follower) {
+        return follower.place().next.value > 0;
+      }))
+    ok = failure{ec::offset_trimmed,
+                 "retention has removed the first events after the move"};
+  out.text += "event: moved\ndata: "
+              + problem_json(moved, http_status(moved.code)) + "\n\n";
+  if (!ok) {
+    append_stream_error(out.text, ok.error(), http_status(ok.error().code));
+    co_return co_await out.end();
+  }
+  all->text.insert(0, std::exchange(out.text, {}));
+  co_await send_merged(session, out, all);
 }
 
 } // namespace eventd::runtime

@@ -62,19 +62,30 @@ public:
     auto key = spec_.namespace_name + '/' + spec_.channel;
     auto logs = EVENTD_CO_TRY(
       co_await logs_to_search(search_.on, key, query_.partition));
-    if (logs.size() > 1 && query_.needs_one_log())
-      co_return actors::needs_partition(logs.size());
-    for (const auto& log : logs)
+    // A caller that asks for the earliest event knows older ones are gone.
+    auto wants_remains
+      = query_.from.what == position::kind::earliest && !query_.last;
+    auto moved_to = logs.front().moved_to;
+    // An offset without a partition belongs to the sealed log.
+    if (moved_to > 0 && query_.to.what == position::kind::offset)
+      logs.resize(1);
+    if (logs.size() > 1
+        && (moved_to > 0 ? query_.last.has_value() : query_.needs_one_log()))
+      co_return actors::needs_partition(moved_to > 0 ? moved_to : logs.size());
+    for (const auto& log : logs) {
       EVENTD_CO_TRY(co_await add_range(log));
-    if (logs.size() > std::min(query_.rate.value_or(UINT64_MAX),
-                               query_.parallel.value_or(UINT64_MAX)))
+      if (moved_to > 0 && query_.from.what == position::kind::offset)
+        query_.from = {position::kind::earliest};
+      if (moved_to > 0)
+        query_.epoch.reset();
+    }
+    if (logs.size() - (moved_to > 0 ? 1 : 0)
+        > std::min(query_.rate.value_or(UINT64_MAX),
+                   query_.parallel.value_or(UINT64_MAX)))
       warn(
         "each partition sends at least one event at a time, and one a second");
     auto& spec = plan_.document["spec"].get_object();
     spec["ranges"] = std::move(ranges_);
-    // A caller that asks for the earliest event knows older ones are gone.
-    auto wants_remains
-      = query_.from.what == position::kind::earliest && !query_.last;
     if (plan_.account.removed > 0 && !wants_remains
         && search_.on.shared().wiring.members.all_speak(
           actors::feature::replay_accounts, "this count"))
@@ -167,7 +178,7 @@ private:
   static inline std::atomic<size_t> running{0};
 
   const event_search& search_;
-  const replay_query& query_;
+  replay_query query_;
   const bool has_room_ = running++ < replay_plans_max;
   actors::subscription_spec spec_;
   boost::json::array ranges_;

@@ -16,6 +16,11 @@ task<> handle_read(http_session& session);
 
 /// Sends all partitions as server-sent events, for a read that names none.
 task<> stream_partitions(http_session& session, uint32_t partitions);
+
+/// Goes on with them in a stream that has reached the end of a sealed log.
+/// @param left the events that it may still send
+task<> stream_after_move(http_session& session, class event_stream& out,
+                         failure moved, uint64_t left);
 task<> handle_pause(http_session& session);
 task<> handle_resume(http_session& session);
 task<> handle_seek(http_session& session);
@@ -23,6 +28,7 @@ task<> handle_failed(http_session& session);
 task<> handle_replays(http_session& session);
 task<> handle_trace(http_session& session);
 task<> handle_erase(http_session& session);
+task<> handle_channel_move(http_session& session);
 task<> handle_scheduled(http_session& session);
 task<> handle_scheduled_event(http_session& session);
 task<> handle_members(http_session& session);
@@ -94,6 +100,8 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    handle_scheduled_event, route_kinds::logs, "events"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/erase", "POST", handle_erase,
    route_kinds::logs, "erase"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/move", "POST",
+   handle_channel_move, route_kinds::logs, "move"},
   {"/v1/namespaces/{namespace}/erase", "POST", handle_erase, route_kinds::logs,
    "erase"},
 

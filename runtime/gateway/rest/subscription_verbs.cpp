@@ -134,15 +134,16 @@ task<result<std::vector<seek_step>>> seek(http_session& session,
   auto& on = session.bus();
   auto parts = EVENTD_CO_TRY(
     co_await find_parts(on, std::string{session.request().key}));
-  auto count = static_cast<uint32_t>(parts.size());
-  if (query.partition ? *query.partition >= count
-                      : count > 1 && query.to.what == position::kind::offset)
-    co_return actors::needs_partition(count);
+  auto is_offset = query.to.what == position::kind::offset;
+  auto chosen = EVENTD_CO_TRY(choose_part(parts, query.partition, is_offset));
   std::vector<seek_step> all;
-  for (uint32_t i = 0; i < count; ++i)
-    if (query.partition.value_or(i) == i)
+  for (size_t i = 0; i < parts.size(); ++i)
+    if (!query.partition || i == chosen)
       all.push_back({parts[i]});
   for (auto& step : all) {
+    // All partitions come after an offset in the sealed log.
+    if (is_offset && &step != &all.front())
+      query.to = {position::kind::earliest};
     auto log = EVENTD_CO_TRY(co_await on.status_of(step.log));
     auto offset
       = EVENTD_CO_TRY(co_await on.find_offset(step.log, log, query.to));
@@ -161,7 +162,9 @@ task<result<std::vector<seek_step>>> seek(http_session& session,
       failure why = offset.error();
       if (i > 0)
         why.detail
-          += "; only the partitions below " + std::to_string(i) + " were moved";
+          += "; only the partitions below "
+             + std::to_string(actors::partition_in(step.log).value_or(0))
+             + " were moved";
       co_return why;
     }
     step.to = *offset;

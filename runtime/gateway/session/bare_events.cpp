@@ -37,11 +37,10 @@ failure gap_of(const channel_follower& x) {
 }
 
 task<> send_bare(websocket_ptr socket, channel_follower& x) {
-  auto epoch
-    = R"({"eventdepoch":")" + std::to_string(x.place().epoch.value) + "\",";
   x.on_event = [&](feed_page& page, size_t i) {
     socket->send_shared(page, i, "bare", [&] {
-      return std::string{epoch}.append(page.json(i), 1);
+      auto epoch = std::to_string(x.place().epoch.value);
+      return (R"({"eventdepoch":")" + epoch + "\",").append(page.json(i), 1);
     });
   };
   x.on_gap = [&] { close_for(*socket, gap_of(x)); };

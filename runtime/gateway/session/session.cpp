@@ -290,6 +290,10 @@ task<result<void>> v1_session::subscribe(stream& x, read_query query) {
   };
   tell_place("granted");
   follower.on_gap = [&] { tell_place("gap"); };
+  follower.on_moved = [&] {
+    query.epoch = at.epoch.value; // Nothing is lost, so it has recovered.
+    tell_place("granted");
+  };
   follower.on_event =
     [&, form = "sid " + std::to_string(*x.tag.sid)](feed_page& page, size_t i) {
       socket_->send_shared(

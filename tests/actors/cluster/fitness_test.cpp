@@ -95,6 +95,20 @@ TEST_CASE_METHOD(reporting_nodes, "leads spread over fit nodes",
   CHECK(leaders_after(0) == "123123");
 }
 
+TEST_CASE_METHOD(reporting_nodes,
+                 "a node that alone lacks an engine gives up the shards that "
+                 "need it",
+                 "[actors][fitness]") {
+  for (auto id : ids)
+    facts[id].engines = {{"Kafka (flag)", bit_of(shard_id{2}), "timed out"}};
+  CHECK(leaders_after(5) == "123123");
+  facts[1].engines[0].problem.clear();
+  CHECK(leaders_after(5) == "121123");
+  // A full disk is worse.
+  facts[1].is_disk_full = true;
+  CHECK(leaders_after(5)[2] != '1');
+}
+
 TEST_CASE_METHOD(reporting_nodes, "only a lasting fault costs a node its leads",
                  "[actors][fitness]") {
   std::string why;

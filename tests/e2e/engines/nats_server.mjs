@@ -140,6 +140,10 @@ class Nats {
     return all;
   }
 
+  async leaderServerOf(name) {
+    return this.servers[(await this.streams.info(name)).cluster.leader.slice('n'.length)];
+  }
+
   /** Changes a stream as an operator does. */
   async edit(name, changes) {
     return this.streams.update(name, { ...(await this.streams.info(name)).config, ...changes });

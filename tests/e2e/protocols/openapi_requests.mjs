@@ -15,7 +15,7 @@ import { has, until } from '../support/inbox.mjs';
 import { channelRef, event, events } from '../support/scene.mjs';
 import { replaceFile } from '../support/secured.mjs';
 import { publishOnConditions } from './openapi_conditions.mjs';
-import { eraseEvents } from './openapi_erase.mjs';
+import { eraseEvents, moveChannel } from './openapi_erase.mjs';
 
 export const some = (list) => list?.length > 0;
 
@@ -382,6 +382,7 @@ export const scenarios = {
   'publishes and reads': publishAndRead,
   'conditional publishes': publishOnConditions,
   'erased events': eraseEvents,
+  'a move into an engine': moveChannel,
   'delayed events': delayEvents,
   'subscriptions, failed events and traces': failEvents,
   'replays': replayEvents,

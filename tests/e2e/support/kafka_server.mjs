@@ -96,6 +96,10 @@ class Kafka {
     return JSON.parse(await this.#kcat(['-L', '-J', '-t', topic])).topics[0].partitions[0].leader;
   }
 
+  async leaderServerOf(topic) {
+    return this.brokers[await this.leaderOf(topic)];
+  }
+
   async create(topic, partitions = 1, replicas = 1, settings = {}) {
     await this.ask('create', topic, partitions, replicas, ...Object.entries(settings).flat());
     if (!this.isMock)

@@ -67,12 +67,30 @@ TEST_CASE("older tools refuse a token with missing events",
   token.missing = {{0, 7}, {0, 119}};
   CHECK(to_json(token).starts_with(R"({"version":3,)"));
   CHECK(token_from_json(to_json(token)).value() == token);
-  token.partition = 1;
-  token.spans = {{"2", 0, 200}, {"3", 0, 500}};
+  token.spans = {{{tools::sealed_log, "1", 0, 9}, 9},
+                 {{0, "2", 0, 200}, 150},
+                 {{1, "3", 0, 500}, 120}};
+  token.missing.emplace(tools::sealed_log, 7);
   token.missing.emplace(1, 7);
+  CHECK(to_json(token).starts_with(R"({"version":4,)"));
   CHECK(token_from_json(to_json(token)).value() == token);
   token.missing.emplace(2, 7);
   CHECK_FALSE(token_from_json(to_json(token)).has_value());
+}
+
+TEST_CASE("a token of 0.13 has read its partitions in turn",
+          "[replay][resume]") {
+  auto token = token_from_json(
+    R"({"version":2,"source":"s","channel":"a/b","epoch":"3","next":4,)"
+    R"("to":"9","target":"t","output_bytes":0,"events":0,"bytes":0,)"
+    R"("failures":0,"partition":1,"spans":[)"
+    R"({"epoch":"3","from":"1","first":1,"end":8},)"
+    R"({"epoch":"3","from":"2","first":2,"end":9},)"
+    R"({"epoch":"3","from":"3","first":3,"end":7}]})");
+  CHECK(token.value().spans
+        == std::vector<open_span>{
+          {{0, "3", 1, 8}, 8}, {{1, "3", 2, 9}, 4}, {{2, "3", 3, 7}, 3}});
+  CHECK_FALSE(token->partition);
 }
 
 TEST_CASE("a token continues its own range only", "[replay][resume]") {

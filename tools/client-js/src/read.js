@@ -60,6 +60,8 @@ function readerOf(session, channel, options) {
       const page = await get(
         { ...range, ...!range.from && last !== undefined && { last } });
       const from = header(page, 'next-offset');
+      if (!range.epoch && page.headers.get('eventd-partition') === 'sealed')
+        throw problem(410, 'epoch_mismatch', `${channel} has moved into an engine; use read`);
       range.to ??= header(page, 'end-offset');
       range.epoch ??= header(page, 'epoch');
       note(...['warning', 'errors', 'error']
@@ -86,8 +88,14 @@ export async function* read(session, channel, options = {}) {
   // Note where each partition ends, before the caller can add events.
   const latest = { from: 'latest', limit: 1 };
   const whole = await get(latest);
-  const count = whole.error?.partitions;
+  const count = whole.error?.partitions ?? +whole.headers?.get('eventd-partitions');
   const ranges = [];
+  // A channel that has moved into an engine has its older events in a sealed log.
+  const sealed = count && await get({ ...latest, partition: 'sealed' });
+  if (sealed && sealed.error?.status !== 400) {
+    ranges.push({ partition: 'sealed',
+      to: header(sealed, 'end-offset'), epoch: header(sealed, 'epoch') });
+  }
   for (let partition = 0; partition < (count || 1); ++partition) {
     const head = count ? await get({ ...latest, partition }) : whole;
     ranges.push({ ...count && { partition },

@@ -25,6 +25,7 @@ class Events(Stream[Event]):
             raise ValueError(f"{position!r} is not the position of a follower")
         super().__init__(cluster, request, silence, position)
         self._on_gap = on_gap
+        self._has_moved = False
         self._omissions = Omissions(request.path)
 
     async def open(self) -> None:
@@ -40,8 +41,11 @@ class Events(Stream[Event]):
 
     async def _take(self, message: Message) -> Event | None:
         if b"id" not in message:
+            self._has_moved |= message.get(b"event") == b"moved"
             return None
         old, self.position = self.position, message[b"id"].decode()
+        if self._has_moved:  # The partitions have another epoch.
+            old, self._has_moved = self.position, False
         if message.get(b"event") == b"progress":
             progress = json.loads(message[b"data"])["eventdprogress"]
             self._omissions.note_errors(progress.get("filterErrors"),

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from ._cluster import Attempts, Cluster
 from ._condition import Condition
-from ._errors import Error, error_of
+from ._errors import Error, Gap, error_of
 from ._event import Event
 from ._node import Answer, Request
 from ._omissions import Omissions
@@ -46,7 +46,7 @@ class History:
 class _Range:
     """The unread events of one partition."""
 
-    partition: int | None = None
+    partition: int | str | None = None
     epoch: int | None = None  # The first page tells what is not known yet.
     end: int | None = None
     next: int | str = "earliest"
@@ -81,12 +81,20 @@ class Reading:
     async def open(self) -> None:
         """Notes where each partition ends now."""
         try:
-            self._ranges.append(await self._range_of(None))
+            whole, count = await self._range_of(None)
         except Error as error:
-            if not error.problem.get("partitions"):
+            if not (count := error.problem.get("partitions", 0)):
                 raise
-            for partition in range(error.problem["partitions"]):
-                self._ranges.append(await self._range_of(partition))
+        if not count:
+            self._ranges.append(whole)
+            return
+        try:  # A channel that has moved has its older events in a sealed log.
+            self._ranges.append((await self._range_of("sealed"))[0])
+        except Error as error:
+            if error.status != 400:
+                raise
+        for partition in range(count):
+            self._ranges.append((await self._range_of(partition))[0])
 
     async def next(self) -> list[Event] | None:
         """Returns None after the last page. Other pages may be empty."""
@@ -106,6 +114,9 @@ class Reading:
                 raise error
         self._omissions.note_headers(answer.headers)
         if unread.end is None:
+            if answer.headers.get("eventd-partition") == "sealed":
+                raise Gap("epoch_mismatch", 410,
+                          "the channel has moved into an engine; use read")
             unread.epoch = _number(answer, "epoch")
             unread.end = _number(answer, "end-offset")
             self._removed = int(answer.headers.get("eventd-removed", 0))
@@ -114,11 +125,14 @@ class Reading:
             self._ranges.popleft()
         return [Event.from_dict(x) for x in answer.json()]
 
-    async def _range_of(self, partition: int | None) -> _Range:
+    async def _range_of(self,
+                        partition: int | str | None) -> tuple[_Range, int]:
+        """Also returns the number of partitions if the channel has moved."""
         answer = await self._get(
             {"partition": partition, "from": "latest", "limit": 1})
-        return _Range(partition, _number(answer, "epoch"),
-                      _number(answer, "end-offset"))
+        return (_Range(partition, _number(answer, "epoch"),
+                       _number(answer, "end-offset")),
+                int(answer.headers.get("eventd-partitions", 0)))
 
     async def _get(self, query: dict[str, int | str | None]) -> Answer:
         return await self._cluster.ask(

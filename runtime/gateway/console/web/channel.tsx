@@ -94,7 +94,9 @@ function Log({ item }: { item: Item }) {
       <Card title="Log">
         <Facts rows={{
           'Address': object.status?.address?.url && <code>{object.status.address.url}</code>,
-          'Engine': figures.engine, 'Topic': figures.topic, 'Shard': figures.shard,
+          'Engine': figures.engine, 'Topic': figures.topic, 'Moved': figures.movedAt && moment(figures.movedAt),
+          'Events from before the move': figures.sealed && count(figures.sealed.storedEvents),
+          'Shard': figures.shard,
           'Retention': retentionOf(figures).join(', '),
           'Duplicates dropped': count(figures.duplicates),
           'Erased events': figures.erased && count(figures.erased),

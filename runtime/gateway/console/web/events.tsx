@@ -24,11 +24,16 @@ const mergedMax = 16;
 
 export const partitionsOf = ({ figures }: Item) => figures.partitions ?? figures.byPartition?.length ?? 1;
 
-export const PartitionField = ({ of, value, all }: { of: Item; value?: string; all?: boolean }) => (
-  partitionsOf(of) < 2 ? null : (
+/** An offset without a partition belongs to the sealed log of a channel that has moved. */
+const hasSeveralLogs = (item: Item) => partitionsOf(item) > 1 || !!item.figures.sealed;
+
+/** @param sealed the value that stands for the sealed log */
+export const PartitionField = ({ of, value, all, sealed = 'sealed' }: { of: Item; value?: string; all?: boolean; sealed?: string }) => (
+  !hasSeveralLogs(of) ? null : (
     <Field label="Partition">
       <select name="partition">
         {all && <option value="">All</option>}
+        {of.figures.sealed && <option value={sealed} {...{ defaultSelected: value === 'sealed' }}>Before the move</option>}
         {Array.from({ length: partitionsOf(of) }, (_, i) => <option {...{ defaultSelected: String(i) === value }}>{i}</option>)}
       </select>
     </Field>));
@@ -54,7 +59,7 @@ const previews = new WeakMap<StoredEvent, string>();
 const previewOf = (x: StoredEvent) => previews.get(x) ?? previews.set(x, cut(textOf(x), 200)).get(x);
 
 const columnsOf = (log: Item): Column<StoredEvent>[] => [
-  ...partitionsOf(log) > 1 ? [{ title: 'Partition', cell: (x: StoredEvent) => x.eventdpartition }] : [],
+  ...hasSeveralLogs(log) ? [{ title: 'Partition', cell: (x: StoredEvent) => x.eventdpartition ?? 'sealed' }] : [],
   { title: 'Offset', cell: (x) => <a href={linkToEvent(x)}>{x.eventdoffset}</a> },
   { title: 'Stored', cell: (x) => <span class="muted">{moment(x.eventdtime)}</span>, look: 'extra' },
   { title: 'Type', cell: (x) => <span class="tag">{cut(x.type, 40)}</span> },
@@ -116,7 +121,7 @@ async function showFrom(log: Item, { from, filter, partition = '0', follow }: Va
 
 async function showNewest(log: Item, { before, filter, partition }: Values, last?: Shown): Promise<Shown> {
   const merges = !partition && !before && partitionsOf(log) <= mergedMax;
-  const slices = await Promise.all((merges ? [...Array(partitionsOf(log)).keys()] : [partition ?? 0]).map((x, i) => (
+  const slices = await Promise.all((merges ? [...Array(partitionsOf(log)).keys(), ...log.figures.sealed?.storedEvents ? ['sealed'] : []] : [partition ?? 0]).map((x, i) => (
     readBackward(log, { filter, partition: x }, before ? +before : Infinity, last?.slices[i]))));
   const all = slices.flatMap((x) => x.events);
   if (slices.length > 1)
@@ -135,7 +140,7 @@ async function showNewest(log: Item, { before, filter, partition }: Values, last
 /** A search from a position covers the rest of the log. Any other covers only the offsets that it has read. */
 function searchOf(log: Item, [x, ...others]: Slice[]): Search {
   const { from, filter: typed, partition = '0' } = route().query;
-  const [isOnlyPage, isPartitioned] = [!from || from === 'latest', partitionsOf(log) > 1];
+  const [isOnlyPage, isPartitioned] = [!from || from === 'latest', hasSeveralLogs(log) && partition !== 'sealed'];
   const bounds = isOnlyPage ? { from: Math.max(x.from, x.earliest), to: x.to } : { from, to: x.end };
   const notes = [
     isOnlyPage && x.from > x.earliest && 'This covers only the events on this page. To replay older ones, search from a time',

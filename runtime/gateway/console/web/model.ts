@@ -36,7 +36,8 @@ type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'parti
   | 'requeued' | 'dropped' | 'scheduled' | 'members' | 'senders' | 'published'
   | 'storedEvents' | 'retentionBytes' | 'retentionEvents' | 'erased';
 type Texts = 'engine' | 'retentionAge' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
-  | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue' | 'type' | 'policy' | 'operatorPolicy' | 'dedupSince' | 'dedupWarning';
+  | 'delivery' | 'message' | 'nextDeliverAt' | 'overdue' | 'type' | 'policy' | 'operatorPolicy' | 'dedupSince' | 'dedupWarning'
+  | 'movedAt';
 
 export interface Client { connection: string; connectionName: string; user: string; address: string; node: number }
 export interface Holder extends Client { tag: string; channel: number; unacknowledged: number; heldSince?: string }
@@ -53,6 +54,8 @@ export interface Figures
   oldestUnrouted?: Figures['oldestWaiting'];
   lastLoss?: { at: string; message: string };
   byPartition?: Figures[];
+  /** The log from before a move into an engine. */
+  sealed?: Figures;
 }
 
 export interface Metadata {

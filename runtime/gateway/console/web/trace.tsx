@@ -125,7 +125,7 @@ export function Trace({ item: log }: { item: Item }) {
       <Field label="Event id" isWide><input name="id" defaultValue={id} /></Field>
       <Field label="Source"><input name="source" defaultValue={source} placeholder="any" /></Field>
       <Field label="Or offset"><input name="offset" inputMode="numeric" defaultValue={offset} /></Field>
-      <PartitionField of={log} value={partition} />
+      <PartitionField of={log} value={partition} sealed="" />
       <Button>Trace</Button>
     </Form>
     {id || offset ? <Tree log={log} /> : (
