@@ -2688,7 +2688,15 @@ paths:
   /v1/namespaces/{namespace}/{resource}/{name}/move:
     parameters:
       - $ref: "#/components/parameters/Namespace"
-      - $ref: "#/components/parameters/LogResource"
+      - name: resource
+        in: path
+        required: true
+        description: The plural of the kind.
+        schema:
+          type: string
+          enum:
+            - channels
+            - brokers
       - $ref: "#/components/parameters/Name"
     post:
       tags:

@@ -19,7 +19,8 @@ namespace eventd::runtime {
 inline const router& all_routes(bool has_amqp = false) {
   auto make = [](const http_route* other_api) {
     // A WebSocket on a channel's events has the path of a read, so it is first.
-    return router{{session_routes, rest_routes, queues_routes, kube_routes,
+    // A queue's `move` is about messages, and goes before that of other logs.
+    return router{{session_routes, queues_routes, rest_routes, kube_routes,
                    rancher::rancher_routes, serving_routes, console_routes},
                   {handle_service, handle_no_object, handle_no_channel,
                    handle_nothing, handle_root, other_api}};

@@ -176,6 +176,16 @@ option option::between(int64_t least, int64_t most) const {
   return option{parser_->check(CLI::Range(least, most))};
 }
 
+option option::between_or(const std::string& word, int64_t least, int64_t most) const {
+  auto convert = [word, least, range = CLI::Range(least, most)](std::string& text) {
+    if (ascii::lower(text) != word)
+      return range(text);
+    text = std::to_string(least - 1);
+    return std::string{};
+  };
+  return option{parser_->transform(CLI::Validator{convert, "N|" + word})};
+}
+
 option option::unsigned_between(uint64_t least, uint64_t most) const {
   return option{parser_->check(CLI::Range(least, most))};
 }

@@ -42,6 +42,8 @@ public:
   option in_seconds() const;
   option one_of(const std::vector<std::string>& words) const;
   option between(int64_t least, int64_t most) const;
+  /// As `between`, but `word` is taken too, and stands for `least - 1`.
+  option between_or(const std::string& word, int64_t least, int64_t most) const;
   option unsigned_between(uint64_t least, uint64_t most) const;
   option positive() const;
   option not_negative() const;

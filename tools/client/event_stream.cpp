@@ -48,8 +48,8 @@ result<stream_position> event_stream::open(const channel_name& channel,
                                            const std::string& accept) {
   http_request request{
     "GET", channel.events_path() + range.query(), {{"Accept", accept}}};
-  if (is_exact_)
-    request.headers.emplace_back("Prefer", "exact, progress");
+  request.headers.emplace_back("Prefer", is_exact_ ? "exact, progress, sealed"
+                                                   : "sealed");
   auto answer = open(request);
   if (!answer)
     return answer.error();

@@ -56,8 +56,9 @@ result<partition_span> find_span(http_client& server,
 
 void add_partition_flag(command to, std::optional<int64_t>& out,
                         const std::string& about) {
+  static_assert(sealed_log == -1);
   to.add_option("--partition", &out, about)
-    .between(0, actors::partitions_max - 1);
+    .between_or("sealed", 0, actors::partitions_max - 1);
 }
 
 uint32_t count_partitions(http_client& server, const channel_name& channel) {

@@ -19,6 +19,11 @@ namespace eventd::tools {
 void add_partition_flag(command to, std::optional<int64_t>& out,
                         const std::string& about);
 
+/// For the routes in which an offset without a partition is of the sealed log.
+inline std::string partition_or_none(std::optional<int64_t> partition) {
+  return partition >= 0 ? std::to_string(*partition) : "";
+}
+
 /// Asks for the number of partitions. Returns 0 if there is only one, or if the
 /// server does not answer. Blocking: one request.
 uint32_t count_partitions(http_client& server, const channel_name& channel);

@@ -72,11 +72,12 @@ result<json::value> request_change(failed_run& run, const failed_options& which,
   auto answer = EVENTD_TRY(run.server.call(
     {.method = is_retry ? "POST" : "DELETE",
      .target = run.owner.path() + (is_retry ? "/retry" : "")
-               + tools::query_of({{"offset", number(which.offset)},
-                                  {"state", state},
-                                  {"since", which.since},
-                                  {"until", which.until},
-                                  {"partition", number(which.partition)}})}));
+               + tools::query_of(
+                 {{"offset", number(which.offset)},
+                  {"state", state},
+                  {"since", which.since},
+                  {"until", which.until},
+                  {"partition", tools::partition_or_none(which.partition)}})}));
   return parse_answer(answer.body);
 }
 

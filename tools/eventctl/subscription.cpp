@@ -143,7 +143,7 @@ tools::command add_follower(tools::command app, const globals& shared,
                    : tools::parse_ago("--since", *since, runtime::wall_ms());
     if (!place)
       return tools::report(place.error());
-    auto number = *partition ? std::to_string(**partition) : "";
+    auto number = *partition ? tools::partition_word(**partition) : "";
     return act(shared, kind, *name, "seek",
                tools::query_of({{"to", *place}, {"partition", number}}),
                "goes on from " + *place

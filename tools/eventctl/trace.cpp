@@ -147,12 +147,13 @@ exit_code run_trace(const globals& shared, const trace_options& x) {
   auto path = channel->events_path();
   path.replace(path.rfind('/'), path.npos, "/trace");
   auto number = [](auto n) { return n ? std::to_string(*n) : ""; };
-  auto found
-    = fetch(*server, path
-                       + tools::query_of({{"id", x.id},
-                                          {"source", x.source},
-                                          {"offset", number(x.offset)},
-                                          {"partition", number(x.partition)}}));
+  auto found = fetch(
+    *server, path
+               + tools::query_of(
+                 {{"id", x.id},
+                  {"source", x.source},
+                  {"offset", number(x.offset)},
+                  {"partition", tools::partition_or_none(x.partition)}}));
   if (!found) {
     auto why = found.error();
     if (why.partitions > 1)

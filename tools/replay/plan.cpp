@@ -116,7 +116,7 @@ result<void> plan_the_rest(plan& x) {
   auto text = is_merged ? "resumes in all partitions"
                         : "resumes at offset " + std::to_string(x.token.next);
   if (x.token.partition)
-    text += " of partition " + std::to_string(*x.token.partition);
+    text += " of partition " + tools::partition_word(*x.token.partition);
   if (!x.token.missing.empty())
     text += ", but first sends " + events_text(x.token.missing.size())
             + " that did not arrive";

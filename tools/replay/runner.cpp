@@ -451,7 +451,7 @@ private:
     auto words
       = "continue with --from " + tools::start_text({token_.epoch, next});
     if (token_.partition)
-      words += " --partition " + std::to_string(*token_.partition);
+      words += " --partition " + tools::partition_word(*token_.partition);
     words += " --to " + token_.to;
     if (typed_.last || !typed_.since.empty())
       words += " in place of --since or --last";

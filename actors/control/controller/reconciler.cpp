@@ -172,7 +172,13 @@ term_task<> reconciler::edit_binding(pending_change& change) {
 term_task<> reconciler::move_log(pending_change& change) {
   auto planned = EVENTD_CO_TRY(co_await core_.runner_of(*change.kind)
                                  ->plan_move(change.key, change.request));
-  change.plan = [planned](const stored_document&) { return planned; };
+  // An earlier request that timed out may have moved it in the meantime.
+  change.plan = [planned](const stored_document& now) {
+    return now.document
+               && !string_at(*now.document, "status.eventd.movedAt").empty()
+             ? edit{edit_action::none, *now.document}
+             : planned;
+  };
   change.end_tick = ticks + effect_ticks;
   auto done = co_await edit_object(change);
   if (change.is_stored)

@@ -40,7 +40,7 @@ public:
     replicas_ = static_cast<uint32_t>(number_at(order, "replicas"));
   }
 
-  term_task<planned_move> run() {
+  term_task<edit> run(shard_opener open) {
     const auto* row = core_.table.find_live(key_);
     if (!row || !row->log)
       co_return failure{ec::not_found, "there is no such channel"};
@@ -52,17 +52,24 @@ public:
         co_return refusal(
           fmt::format("it is already in {}, with {} partition(s)",
                       title_of(engine->kind), engine->partitions));
-      co_return planned_move{{edit_action::none, document_}};
+      co_return edit{edit_action::none, document_};
     }
     EVENTD_CO_TRY(check_log(*row));
     EVENTD_CO_TRY(plan(*row));
-    EVENTD_CO_TRY(check_subscriptions(*row));
+    EVENTD_CO_TRY(check_subscriptions());
+    auto info = row->log->info;
     EVENTD_CO_TRY(co_await check_for_old_topic());
-    if (!is_dry_run_)
+    if (!is_dry_run_) {
       EVENTD_CO_TRY(co_await create_topic());
-    co_return planned_move{{edit_action::put, document_, false, losses()},
-                           partitions_,
-                           !is_dry_run_};
+      EVENTD_CO_TRY(co_await open(info, partitions_));
+      // The engine may have been slow, and Subscriptions may have come since.
+      if (auto ok = check_subscriptions(); !ok) {
+        co_await remove_topic();
+        co_return ok.error();
+      }
+      own_status()["movedAt"] = to_rfc3339(core_.now());
+    }
+    co_return edit{edit_action::put, document_, false, losses()};
   }
 
 private:
@@ -127,12 +134,15 @@ private:
     return {};
   }
 
-  result<void> check_subscriptions(const table_row& row) const {
-    for (const auto& key : core_.users_of(*row.object)) {
+  result<void> check_subscriptions() const {
+    const auto* row = core_.table.find_live(key_);
+    if (!row || !row->log)
+      return failure{ec::not_found, "there is no such channel"};
+    for (const auto& key : core_.users_of(*row->object)) {
       const auto* user = core_.table.find_live(key);
       auto document = document_in(user);
       if (partitions_ < 2 || !user || !document
-          || user->follows != row.log->info.name)
+          || user->follows != row->log->info.name)
         continue;
       if (auto found = resolve(core_, *user->object->kind, *document);
           found && found->spec.ordering == delivery_ordering::ordered)
@@ -181,6 +191,13 @@ private:
     co_return {};
   }
 
+  term_task<bool> remove_topic() const {
+    return from_callback<bool>([&](auto then) {
+      core_.wiring.engines->remove(order_.plan,
+                                   answer_in<bool>(*core_.self, then));
+    });
+  }
+
   term_task<> create_topic() {
     auto& topic = order_.plan;
     // The channel may have had three copies, and Kafka's default is one.
@@ -195,9 +212,7 @@ private:
       state = co_await ensure(topic);
     }
     if (auto why = state ? state->refusal : state.error()) {
-      co_await from_callback<bool>([&](auto then) {
-        core_.wiring.engines->remove(topic, answer_in<bool>(*core_.self, then));
-      });
+      co_await remove_topic();
       co_return refusal(why->detail);
     }
     if (guesses)
@@ -217,15 +232,16 @@ private:
                   engine),
       "a batch is no longer stored atomically, and extensions become strings",
       "after a crash, a source may publish its last events again; only the "
-      "dedup window drops them"};
+      "dedup window drops them",
+      "the dedup window is not extended for the retries of webhooks",
+      "eventd's clients before 0.14 read only the new events"};
     if (partitions_ > 1)
       all.push_back(fmt::format(
         "only events with the same partitionkey, or else subject, stay in "
         "order; a reader that uses offsets has to read {} partitions",
         partitions_));
     if (engine_ == engine_kind::kafka)
-      all.emplace_back("the dedup window holds a fixed number of events, and "
-                       "is not extended for the retries of webhooks");
+      all.emplace_back("the dedup window holds a fixed number of events");
     if (!is_dry_run_ && order_.plan.replicas == 1)
       all.emplace_back("the topic has only one replica");
     all.insert(all.end(), order_.warnings.begin(), order_.warnings.end());
@@ -246,11 +262,11 @@ private:
 
 } // namespace
 
-term_task<planned_move> plan_log_move(const controller_core& core,
-                                      topic_table& topics, std::string key,
-                                      object_request request) {
+term_task<edit> plan_log_move(const controller_core& core, topic_table& topics,
+                              std::string key, object_request request,
+                              shard_opener open) {
   log_mover mover{core, topics, std::move(key), request};
-  co_return co_await mover.run();
+  co_return co_await mover.run(std::move(open));
 }
 
 } // namespace eventd::actors

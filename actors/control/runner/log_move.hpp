@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "actors/control/runner/topic_table.hpp"
@@ -10,18 +11,16 @@
 
 namespace eventd::actors {
 
-struct planned_move {
-  edit change; ///< Its warnings say what the channel loses.
-  uint32_t partitions = 0;
-  bool is_ready = false; ///< The topic exists, and the edit is to be stored.
-};
+/// Makes a log known to the shards of so many partitions.
+using shard_opener = std::function<term_task<>(const channel_info&, uint32_t)>;
 
 /// Checks that a log can move into an engine, and creates its topic unless it
 /// is a dry run. The request's body has `engine`, and may have `partitions` and
-/// `replicas`. Storing the edit is what moves the log (decision 76).
+/// `replicas`. Storing the edit is what moves the log (decision 76). Its
+/// warnings say what the channel loses.
 /// @errors `ec::conflict` if the log or the engine is not suitable
-term_task<planned_move> plan_log_move(const controller_core& core,
-                                      topic_table& topics, std::string key,
-                                      object_request request);
+term_task<edit> plan_log_move(const controller_core& core, topic_table& topics,
+                              std::string key, object_request request,
+                              shard_opener open);
 
 } // namespace eventd::actors

@@ -491,12 +491,10 @@ log_runner::advance(const table_row& row, const json::object& document) {
 }
 
 term_task<edit> log_runner::plan_move(std::string key, object_request request) {
-  auto planned = EVENTD_CO_TRY(
-    co_await plan_log_move(core, topics_, key, std::move(request)));
-  const auto* row = core.table.find(key);
-  if (planned.is_ready && row && row->log)
-    EVENTD_CO_TRY(co_await open_on_shards(row->log->info, planned.partitions));
-  co_return std::move(planned.change);
+  return plan_log_move(core, topics_, std::move(key), std::move(request),
+                       [this](const channel_info& x, uint32_t count) {
+                         return open_on_shards(x, count);
+                       });
 }
 
 /// Each shard that has a partition knows the log, so that it keeps its cursors.

@@ -407,10 +407,18 @@ std::string subscription_runner::key_of(const std::string& namespace_name,
   return keys.empty() ? "" : keys.front();
 }
 
+term_task<log_offset> subscription_runner::end_of(std::string log) {
+  constexpr std::chrono::seconds timeout{2};
+  auto found = EVENTD_CO_TRY(co_await core.request<channel_actor>(
+    core.wiring.directory, timeout, atom::lookup_v, log));
+  auto status = EVENTD_CO_TRY(
+    co_await core.request<channel_status>(found, timeout, atom::status_v));
+  co_return status.end;
+}
+
 /// If the engine does not answer, each partition checks its offset later.
 term_task<> subscription_runner::admit(const resource_kind& kind,
                                        edit& planned) {
-  constexpr std::chrono::seconds timeout{2};
   if (annotation_of(planned.document, "eventd.dev/start").empty())
     co_return {};
   auto found = resolve(core, kind, planned.document);
@@ -420,21 +428,21 @@ term_task<> subscription_runner::admit(const resource_kind& kind,
   const auto& spec = found->spec;
   const auto* log = core.table.find_log(spec.namespace_name, spec.channel);
   if (spec.start != start_kind::offset || !log || !log->opened || !log->engine
-      || !log->engine->has_offsets()
-      || (log->has_moved() && spec.start_offsets.empty()))
+      || !log->engine->has_offsets())
     co_return {};
+  auto channel = spec.namespace_name + '/' + spec.channel;
   std::vector<log_offset> ends(log->engine->partitions);
+  if (log->has_moved()) {
+    if (auto end = co_await end_of(channel))
+      EVENTD_CO_TRY(check_sealed_start(spec, *end));
+    if (spec.start_offsets.empty())
+      co_return {};
+  }
   for (uint32_t i = 0; i < ends.size(); ++i) {
-    auto partition = co_await core.request<channel_actor>(
-      core.wiring.directory, timeout, atom::lookup_v,
-      partition_name(spec.namespace_name + '/' + spec.channel, i));
-    if (!partition)
+    auto end = co_await end_of(partition_name(channel, i));
+    if (!end)
       co_return {};
-    auto status = co_await core.request<channel_status>(*partition, timeout,
-                                                        atom::status_v);
-    if (!status)
-      co_return {};
-    ends[i] = status->end;
+    ends[i] = *end;
   }
   if (auto warning = EVENTD_CO_TRY(check_start_offsets(spec, ends));
       !warning.empty())

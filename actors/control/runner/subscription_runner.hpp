@@ -71,6 +71,7 @@ public:
   report_reader<subscription_status, atom::subs> reader;
 
 private:
+  term_task<log_offset> end_of(std::string log);
   struct sent_spec {
     uint64_t mark = 0; ///< A hash of the spec.
     shard_id shard;

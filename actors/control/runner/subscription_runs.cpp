@@ -21,20 +21,23 @@ uint64_t first_partitions_of(const json::object& document) {
   return number_at(document, "status.eventd.firstPartitions");
 }
 
-/// Makes the start of a whole Subscription that of one log. A log that a list
-/// of offsets leaves out is read from its earliest event.
+/// Makes the start of a whole Subscription that of one log. A partition that a
+/// list of offsets leaves out is read from its earliest event. The sealed log
+/// lies before all that a list names, so it is skipped.
 void narrow_start(subscription_spec& spec, const log_part& log,
-                  std::optional<uint32_t> partition) {
+                  std::optional<uint32_t> partition, bool is_older) {
   auto offsets = std::exchange(spec.start_offsets, {});
-  if (auto own
-      = offsets.find(partition.value_or(log.engine ? sealed_partition : 0));
-      own != offsets.end())
+  auto own = offsets.find(partition.value_or(sealed_partition));
+  // Before a move, the channel's own log was its partition 0.
+  if (own == offsets.end() && !partition && (!log.engine || is_older))
+    own = offsets.find(0);
+  if (own != offsets.end())
     spec.start_value = static_cast<int64_t>(own->second);
+  else if (!partition && (!offsets.empty() || spec.start == start_kind::group))
+    spec.start = start_kind::latest;
   else if (spec.start == start_kind::offset
            && (!offsets.empty() || (partition && log.has_moved())))
     spec.start = start_kind::earliest;
-  else if (spec.start == start_kind::group && !partition)
-    spec.start = start_kind::latest;
 }
 
 } // namespace
@@ -56,7 +59,7 @@ std::vector<subscription_run> runs_of(const subscription_spec& spec,
     auto& part = parts.emplace_back(subscription_run{spec, each.shard});
     auto& own = part.spec;
     auto partition = partition_in(each.name);
-    narrow_start(own, log, partition);
+    narrow_start(own, log, partition, is_older);
     // The range of a log that the Replay does not name is empty.
     if (auto& replay = own.replay)
       replay
@@ -100,6 +103,23 @@ result<void> check_start(const subscription_spec& spec, const log_part& log,
                                     "has only {}",
                                     partition, count));
   return {};
+}
+
+result<void> check_sealed_start(const subscription_spec& spec, log_offset end) {
+  auto named = spec.start_offsets.find(sealed_partition);
+  auto offset = named != spec.start_offsets.end() ? named->second
+                : spec.start_offsets.empty()
+                  ? static_cast<uint64_t>(spec.start_value)
+                  : 0;
+  if (offset <= end.value)
+    return {};
+  return failure{
+    ec::invalid_resource,
+    fmt::format(
+      "eventd.dev/start has the offset {}, but the channel moved at "
+      "offset {}; for later events, name the partitions, as in 0=12,1=7",
+      offset, end.value),
+    start_field};
 }
 
 result<std::string> check_start_offsets(const subscription_spec& spec,

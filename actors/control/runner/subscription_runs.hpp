@@ -37,6 +37,9 @@ inline constexpr const char* start_field
 result<void> check_start(const subscription_spec& spec, const log_part& log,
                          const json::object& document);
 
+/// Refuses an offset beyond the `end` of a moved channel's sealed log.
+result<void> check_sealed_start(const subscription_spec& spec, log_offset end);
+
 /// Refuses a new Subscription's start beyond the ends of the partitions.
 /// Returns a warning, or an empty text. @pre there is a partition
 result<std::string> check_start_offsets(const subscription_spec& spec,

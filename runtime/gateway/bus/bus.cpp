@@ -185,6 +185,8 @@ task<result<found_log>> bus::find_log(std::string channel,
     co_return failure{ec::invalid_request,
                       "the channel has not moved, so it has no sealed log",
                       "partition"};
+  if (wants_sealed && status && !status->is_sealed)
+    co_return failure{ec::not_ready, "the channel is moving into an engine"};
   if (key != channel && !status && status.error() == ec::not_found) {
     status = co_await status_of(channel);
     if (status && *partition < status->partitions)
@@ -222,7 +224,7 @@ task<result<found_log>> bus::find_start(std::string channel,
   // Before it has moved, the channel was its own partition 0.
   if (epoch && partition && log.partition == 0U && !has_epoch(log))
     if (auto sealed = co_await find_log(channel, actors::sealed_partition);
-        sealed && has_epoch(*sealed))
+        sealed ? has_epoch(*sealed) : sealed.error() == ec::not_ready)
       co_return sealed;
   if (log.moved_to == 0 || has_epoch(log))
     co_return log;

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "actors/base/protocol/partition.hpp"
 #include "actors/channel/event_hasher.hpp"
 #include "runtime/base/net/status.hpp"
@@ -78,6 +80,7 @@ public:
 
 private:
   task<result<found_log>> find_log();
+  result<void> check_reader_of(const found_log& log) const;
   task<result<void>> resolve();
   task<result<uint64_t>> skip_to_last(const found_log& log, uint32_t count);
   task<result<void>> check_nothing_sealed();
@@ -142,8 +145,33 @@ task<result<found_log>> read_job::find_log() {
     is_newest ? position{position::kind::latest} : query_.from, query_.epoch);
 }
 
+/// Refuses a read of a moved channel whose answer would be misunderstood.
+result<void> read_job::check_reader_of(const found_log& log) const {
+  if (log.moved_to == 0 || format_ == read_format::sse || query_.partition
+      || query_.epoch || query_.last)
+    return {};
+  // Its next offset, sent without a partition, would be one of the sealed log.
+  if (log.partition) {
+    auto why = actors::needs_partition(log.moved_to);
+    why.detail = "the channel has moved into an engine: name the partition 0";
+    return why;
+  }
+  if (format_ == read_format::batch || query_.to || query_.limit
+      || prefers(session_.header_list("prefer"), "sealed"))
+    return {};
+  // It would take the sealed log for the whole channel. Given the number of
+  // partitions, an older `replay` would do the same with those.
+  return failure{
+    ec::epoch_mismatch,
+    fmt::format("the channel has moved into an engine at offset {}: read it "
+                "with partition=sealed and then each of its {} partition(s), "
+                "or with replay or eventctl 0.14 or newer",
+                log.status.end.value, log.moved_to)};
+}
+
 task<result<void>> read_job::resolve() {
   auto log = EVENTD_CO_TRY(co_await find_log());
+  EVENTD_CO_TRY(check_reader_of(log));
   const auto& status = log.status;
   channel_ = log.key;
   partition_ = log.partition;

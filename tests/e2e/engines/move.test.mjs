@@ -138,6 +138,10 @@ moved('an old position keeps its meaning, and a read at the seal is told', async
   has(await at.read({ partition: 'sealed', last: 1 }), { body: withIds(23) });
   has(await at.read({ last: 1 }), partitions > 1 ? { status: 400 } : { body: withIds(47) });
   has(await at.read({ last: 30 }), { status: 400, body: { partitions } });
+  has(await at.read({ from: 'latest' }), { status: 400, body: { partitions } });
+  const whole = await fetch(`${at.node.url}/v1/namespaces/${at.channel.replace('/', '/channels/')}/events`,
+    { headers: { accept: 'application/x-ndjson' } });
+  has(await whole.json(), { status: 410, detail: /partition=sealed/, partitions: undefined });
 });
 
 it('live readers follow the move, or else are told', async (at, engine) => {
@@ -175,6 +179,8 @@ moved('the tools and the client read both the sealed log and the partitions', as
   for (const list of [await read('--from', '20'), await at.replay('--from', '20')])
     has(sortedIds(list), ids(28, 20));
   has(idsOf(await at.replay('--from', '20', '--to', '22')), ids(2, 20));
+  for (const tool of [read, (...words) => at.replay(...words)])
+    has(idsOf(await tool('--partition', 'sealed', '--last', '2')), ids(2, 22));
 });
 
 moved('a Subscription starts, seeks and replays across the seal', async (at) => {
@@ -195,6 +201,14 @@ moved('a Subscription starts, seeks and replays across the seal', async (at) => 
   const again = await at.follow({ start: position, ...byKeyOf });
   has(sortedIds(await again.take(4)), ids(4, 48));
   await again.none();
+});
+
+moved('a start in the partitions skips the sealed log, and one beyond it is refused', async (at) => {
+  const sink = await at.follow({ start: '0=0', ...byKeyOf });
+  has(sortedIds(await sink.take(24)), ids(24, 24));
+  await sink.none();
+  for (const start of ['25', 'sealed=25,0=0'])
+    await assert.rejects(at.follow({ name: 'far', start, ...byKeyOf }), /moved at offset 24/);
 });
 
 it('a move that is refused, or a dry run, changes nothing', async (at, engine) => {
@@ -244,7 +258,7 @@ moved('the sealed log can be erased from, and retention empties it', async (at, 
   has(await at.replay(), { length: 47 });
   await at.patch('Channel', 'c', { metadata: { annotations: { 'eventd.dev/retention-age': 'PT1S' } } });
   await at.reaches('Channel', 'c', { eventd: { sealed: { storedEvents: 0 } } });
-  has(await at.read(), partitionsIn(engine) > 1 ? { status: 400 } : { status: 200, headers: { 'eventd-partition': '0' } });
+  has(await at.read(), { status: 400, body: { partitions: partitionsIn(engine) } });
   await at.remove('Channel', 'c');
   await until(() => at.object('channels/c'), { status: 404 });
   await at.createChannel();

@@ -12,6 +12,8 @@ using tools::exit_code;
 TEST_CASE("read fixes the end of all partitions before it reads the first",
           "[eventctl][partitions]") {
   fake_server server{[](const fake_server::request& x) -> fake_server::reply {
+    if (x.target().find("partition=sealed") != std::string::npos)
+      return {fake_server::answer(400, R"({"field":"partition"})")};
     if (x.target().find("partition=") == std::string::npos)
       return {
         fake_server::answer(400, R"({"field":"partition","partitions":2})")};
@@ -22,9 +24,9 @@ TEST_CASE("read fixes the end of all partitions before it reads the first",
   CHECK(tests::run_command(server, {"read", "a/channel/b"}).code
         == exit_code::ok);
   auto seen = server.seen();
-  REQUIRE(seen.size() == 5);
-  CHECK(seen[3].ends_with("?from=earliest&to=5&epoch=3&partition=0"));
-  CHECK(seen[4].ends_with("?from=earliest&to=5&epoch=3&partition=1"));
+  REQUIRE(seen.size() == 6);
+  CHECK(seen[4].ends_with("?from=earliest&to=5&epoch=3&partition=0"));
+  CHECK(seen[5].ends_with("?from=earliest&to=5&epoch=3&partition=1"));
   for (const auto* verb : {"read", "watch"}) {
     auto refused = tests::run_command(server, {verb, "a/b", "--from", "2"});
     CHECK(refused.code == exit_code::refused);

@@ -42,6 +42,8 @@ struct two_partitions {
     auto has = [&x](const char* text) {
       return x.target().find(text) != std::string::npos;
     };
+    if (has("partition=sealed"))
+      return {fake_server::answer(400, R"({"field":"partition"})")};
     if (!has("partition="))
       return {
         fake_server::answer(400, R"({"field":"partition","partitions":2})")};

@@ -96,7 +96,7 @@ bool fully_set(const T& x, const T& fresh = {}) {
   } else if constexpr (std::is_same_v<T, shared_call>
                        || is_optional<T>::value) {
     return x && fully_set(*x);
-  } else if constexpr (is_shared<T>) {
+  } else if constexpr (is_shared<T> || std::is_same_v<T, caf::actor>) {
     return !x;
   } else if constexpr (std::is_same_v<T, resolved_destination>) {
     return x.index() != fresh.index();

@@ -74,7 +74,10 @@ T with_local_fields(T x) {
     x.delivery = with_local_fields(x.delivery);
     x.replay = replay_spec{filled<replay_range>(), "through"};
     x.retention_age_ms = 1;
+    x.start_offsets = {{0, 1}};
   }
+  if constexpr (requires { x.knows_seal; })
+    x.knows_seal = true;
   if constexpr (requires { x.wants_more; })
     x.wants_more = true;
   if constexpr (requires { x.needed; })
@@ -83,7 +86,7 @@ T with_local_fields(T x) {
     x.keep_from = log_offset{1};
     x.copies = copy_policy::none;
     x.subscriptions = {"uid"};
-    x.is_dedup_window_set = x.may_be_stale = x.is_read_only = true;
+    x.is_dedup_window_set = x.may_be_stale = x.is_read_only = x.has_moved = true;
     x.retrying = filled<retrying_sources>();
   }
   if constexpr (requires { x.lookup_end; })
@@ -99,6 +102,8 @@ T with_local_fields(T x) {
     x.scheduled = filled<schedule_report>(); // These go in the tail.
     x.earliest_ms = x.removed_until_ms = 1;
     x.dedup = filled<dedup_report>();
+    x.is_sealed = true;
+    x.partitions = 1;
   }
   if constexpr (requires { x.erased.offsets; }) {
     x.erased = {1, raft_index{1}};
@@ -112,6 +117,7 @@ T with_local_fields(T x) {
     x.failed = x.failed_lacking = x.failures_in_row = x.erased = 1;
     x.filter_error = "why";
     x.last_status = 401;
+    x.has_passed_seal = true;
     x.oldest = filled<backlog>();
   }
   if constexpr (is_vector<T>::value)
