@@ -4128,6 +4128,16 @@ components:
           type: integer
           format: int64
           description: The pending events that it has passed over, if any.
+        sealed:
+          type: object
+          description: The move in the sealed log of a channel that is now in an engine.
+          properties:
+            offset:
+              type: integer
+              format: int64
+            previousOffset:
+              type: integer
+              format: int64
         partitions:
           type: array
           description: Only for a log in an engine.

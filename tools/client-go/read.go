@@ -45,8 +45,32 @@ func (c *Client) Read(
 		return invalid("Read needs a function for the events")
 	}
 	ranges, err := r.ranges(ctx)
+	if err == nil && r.last != 0 && ranges[0].Get("partition") == "sealed" {
+		err = r.readLacking(ctx, ranges[0], ranges[1:], each)
+		ranges = ranges[1:]
+	}
 	for i := 0; err == nil && i < len(ranges); i++ {
 		_, err = r.read(ctx, ranges[i], each)
+	}
+	return err
+}
+
+// readLacking reads those of the last matches that the partitions lack from the
+// sealed log.
+func (r reader) readLacking(
+	ctx context.Context, sealed url.Values, partitions []url.Values,
+	each func(Event) error,
+) (err error) {
+	rest := r
+	count := func(Event) error { rest.last--; return nil }
+	for _, partition := range partitions {
+		query, _ := url.ParseQuery(partition.Encode())
+		if _, err = r.read(ctx, query, count); err != nil {
+			return err
+		}
+	}
+	if rest.last > 0 {
+		_, err = rest.read(ctx, sealed, each)
 	}
 	return err
 }

@@ -155,7 +155,8 @@ bool warn_of_lacking(const json::value& list) {
 }
 
 std::string failed_table(const json::array& items, bool is_wide) {
-  auto has_partitions = find_at(items.front(), {"partition"}) != nullptr;
+  auto has_partitions = std::ranges::any_of(
+    items, [](const auto& x) { return find_at(x, {"partition"}) != nullptr; });
   auto has_next = is_waiting(items.front());
   std::vector<table_row> rows;
   auto add_row = [&](std::string partition, table_row row, table_row wide) {
@@ -173,7 +174,8 @@ std::string failed_table(const json::array& items, bool is_wide) {
     {"SOURCE", "ANSWER"});
   for (const auto& item : items) {
     auto at = parse_rfc3339(text_at(item, {"at"}));
-    add_row(text_at(item, {"partition"}),
+    auto partition = text_at(item, {"partition"});
+    add_row(partition.empty() ? "sealed" : partition,
             {text_at(item, {"offset"}), text_at(item, {"id"}),
              text_at(item, {"type"}),
              at ? short_age(runtime::wall_ms() - *at) : "<unknown>",

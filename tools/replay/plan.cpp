@@ -72,8 +72,9 @@ result<void> open_new(plan& x) {
     return opened;
   if (what.typed.last)
     return failure{ec::invalid_request,
-                   "the partitions of " + what.channel.text()
-                     + " have no common order, so --last needs --partition"};
+                   what.channel.text()
+                     + " has several logs, each with its own order, so --last "
+                       "needs --partition"};
   tools::http_client server{what.server.address};
   auto spans = EVENTD_TRY(
     tools::find_spans(server, what.channel, range, opened.error().partitions));

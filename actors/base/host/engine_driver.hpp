@@ -173,6 +173,7 @@ struct topic_state {
   std::optional<std::map<std::string, std::string>> keeps_more = {};
   /// Which events it would refuse, and which settings have no effect.
   std::vector<std::string> warnings = {};
+  uint32_t replicas = 0; ///< 0 if the engine does not tell.
 };
 
 /// A driver, or all of them together.

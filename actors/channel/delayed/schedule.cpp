@@ -104,7 +104,7 @@ void schedule_impl::turn() {
     report_ms_ = 0;
     report();
     std::exchange(stopped_, {}).deliver(true);
-    return quit();
+    return quit(caf::exit_reason::user_shutdown); // Any other ends the CHANNEL.
   }
   report();
   sleep();

@@ -148,7 +148,8 @@ private:
           found && found->spec.ordering == delivery_ordering::ordered)
         return refusal(fmt::format(
           "{} is ordered, and {} partitions keep only the order of each key; "
-          "use one partition, or set its eventd.dev/ordering to by-key",
+          "use one partition, or give the events a partitionkey and set its "
+          "eventd.dev/ordering to by-key",
           title_of(*user->object), partitions_));
     }
     return {};
@@ -215,8 +216,9 @@ private:
       co_await remove_topic();
       co_return refusal(why->detail);
     }
-    if (guesses)
-      own_status()["replicas"] = topic.replicas;
+    // An earlier attempt may have created the topic.
+    if (state->replicas > 0)
+      own_status()["replicas"] = topic.replicas = state->replicas;
     topics_.note_working(key_, topic.owner, *state);
     co_return {};
   }
@@ -237,13 +239,17 @@ private:
       "eventd's clients before 0.14 read only the new events"};
     if (partitions_ > 1)
       all.push_back(fmt::format(
-        "only events with the same partitionkey, or else subject, stay in "
-        "order; a reader that uses offsets has to read {} partitions",
+        "only events with the same partitionkey, or else subject, share a "
+        "partition and its order; a reader that uses offsets has to read {} "
+        "partitions",
         partitions_));
     if (engine_ == engine_kind::kafka)
       all.emplace_back("the dedup window holds a fixed number of events");
     if (!is_dry_run_ && order_.plan.replicas == 1)
       all.emplace_back("the topic has only one replica");
+    if (is_dry_run_ && replicas_ == 0)
+      all.emplace_back("if the engine has fewer than three servers, the events "
+                       "may have fewer than three copies");
     all.insert(all.end(), order_.warnings.begin(), order_.warnings.end());
     return all;
   }

@@ -204,8 +204,13 @@ task<result<void>> read_job::resolve() {
     co_return failure{ec::offset_trimmed,
                       "the events before the earliest offset are gone",
                       earliest_.value};
-  if (next_ > end_)
-    co_return beyond_the_end(next_, end_);
+  if (next_ > end_) {
+    auto why = beyond_the_end(next_, end_);
+    if (status.is_sealed)
+      why.detail
+        += ", where the channel moved; later events are in its partitions";
+    co_return why;
+  }
   // An empty answer would look like a channel in which nothing happens.
   if (status.is_sealed && next_ == end_ && !query_.to
       && format_ != read_format::sse

@@ -206,6 +206,9 @@ std::string seek_answer(const std::vector<seek_step>& all) {
     answer["skipped"] = skipped;
   if (removed > 0)
     answer["removed"] = removed;
+  if (!partitions.empty() && !actors::partition_in(all.front().log))
+    answer["sealed"] = {{"offset", all.front().to.value},
+                        {"previousOffset", all.front().from.value}};
   if (!partitions.empty())
     answer["partitions"] = std::move(partitions);
   return boost::json::serialize(answer);

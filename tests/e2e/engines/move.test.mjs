@@ -5,6 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
 import { withIds } from '../support/broker_scene.mjs';
 import { eventctl, run, startClient, startProgram } from '../support/client_tools.mjs';
@@ -20,6 +21,7 @@ import { startNats } from './nats_server.mjs';
 const nats = withEngine('a move to NATS', startNats);
 const kafka = withEngine('a move to Kafka', startKafka);
 
+const pythonClient = fileURLToPath(new URL('../../../tools/client-python', import.meta.url));
 const partitionsIn = ({ name }) => name === 'kafka' ? 4 : 1;
 const ask = (at, more, path = 'channels/c') => at.http('POST', `${path}/move`,
   { to: at.engine.name === 'kafka' ? 'kafka' : 'nats', partitions: partitionsIn(at.engine), ...more });
@@ -71,6 +73,8 @@ it('without an order, an old event that is retried holds nothing up', async (at)
   await at.publish(keyed(24, 24));
   await until(() => new Set(idsOf(sink.all())).size, 48);
   await until(() => at.get('subscriptions/s/failed'), { items: [{ id: '1', partition: undefined }, { id: '30', partition: (x) => x >= 0 }] });
+  has(await eventctl(at.node, 'failed', 'list', at.channel.replace('/c', '/s'), '-o', 'table'),
+    { stdout: /^PARTITION.*\nsealed +1 .*\n\d +\d+ +30 / });
   has(await at.http('POST', 'subscriptions/s/failed/retry?offset=1'), { body: { retried: 1 } });
   await until(() => sink.all({ id: '1' }), { length: 2 });
   for (const id of [2, 40])
@@ -79,6 +83,7 @@ it('without an order, an old event that is retried holds nothing up', async (at)
 
 it('publishers under load lose nothing, and store nothing twice', async (at) => {
   const sink = await at.follow({ start: 'latest', ...byKeyOf });
+  await publishLater(at, [event('later')], 'PT1H'); // Then a SCHEDULE has to end too.
   let isOver = false;
   const sent = [];
   const publishers = Promise.all(range(4).map(async (key) => {
@@ -181,6 +186,21 @@ moved('the tools and the client read both the sealed log and the partitions', as
   has(idsOf(await at.replay('--from', '20', '--to', '22')), ids(2, 20));
   for (const tool of [read, (...words) => at.replay(...words)])
     has(idsOf(await tool('--partition', 'sealed', '--last', '2')), ids(2, 22));
+});
+
+moved('the last matches come from the sealed log only if the partitions lack them', async (at) => {
+  const filter = "id IN ('3', '4', '30')";
+  const python = `import eventd, json, sys
+with eventd.Client(sys.argv[1]) as client:
+    print(json.dumps([x.id for x in client.read(sys.argv[2], filter=sys.argv[3], last=int(sys.argv[4]))]))`;
+  for (const wanted of [['30'], ['4', '30']]) {
+    const all = [];
+    for await (const x of startClient(at.t, [at.node.url]).read(at.channel, { filter, last: wanted.length }))
+      all.push(x.id);
+    assert.deepEqual(all, wanted);
+    const { stdout } = await run('env', [`PYTHONPATH=${pythonClient}`, 'python3', '-Bc', python, at.node.url, at.channel, filter, String(wanted.length)]);
+    assert.deepEqual(JSON.parse(stdout), wanted);
+  }
 });
 
 moved('a Subscription starts, seeks and replays across the seal', async (at) => {

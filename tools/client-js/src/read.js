@@ -45,7 +45,6 @@ function header(outcome, name) {
  * @param {ReadOptions} options
  */
 function readerOf(session, channel, options) {
-  const { last } = options;
   const filter = filterOf(options);
   const note = omissionsOf(session, channel);
   const get = (/** @type {Message} */ query) => repeat(session,
@@ -55,7 +54,7 @@ function readerOf(session, channel, options) {
    * Moves `range.from` to the end, which the first page tells if necessary.
    * @param {Message} range
    */
-  async function* pages(range) {
+  async function* pages(range, last = options.last) {
     for (let stalls = 0; !(+range.from >= +range.to);) {
       const page = await get(
         { ...range, ...!range.from && last !== undefined && { last } });
@@ -101,8 +100,18 @@ export async function* read(session, channel, options = {}) {
     ranges.push({ ...count && { partition },
       to: header(head, 'end-offset'), epoch: header(head, 'epoch') });
   }
+  // The sealed log adds only those of the last matches that the partitions lack.
+  let lacking = options.last;
+  if (lacking && ranges[0].partition === 'sealed') {
+    for (const range of ranges.slice(1)) {
+      for await (const page of pages({ ...range }))
+        lacking -= page.json.length;
+    }
+    if (lacking <= 0)
+      ranges.shift();
+  }
   for (const range of ranges) {
-    for await (const page of pages(range))
+    for await (const page of pages(range, range.partition === 'sealed' ? lacking : undefined))
       yield* page.json;
   }
 }

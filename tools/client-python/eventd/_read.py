@@ -6,7 +6,7 @@
 import re
 from collections import deque
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ._cluster import Attempts, Cluster
 from ._condition import Condition
@@ -50,6 +50,7 @@ class _Range:
     epoch: int | None = None  # The first page tells what is not known yet.
     end: int | None = None
     next: int | str = "earliest"
+    last: int | None = None  # If it differs from that of the whole read.
 
 
 class Reading:
@@ -88,22 +89,37 @@ class Reading:
         if not count:
             self._ranges.append(whole)
             return
+        for partition in range(count):
+            self._ranges.append((await self._range_of(partition))[0])
         try:  # A channel that has moved has its older events in a sealed log.
-            self._ranges.append((await self._range_of("sealed"))[0])
+            sealed, _ = await self._range_of("sealed")
         except Error as error:
             if error.status != 400:
                 raise
-        for partition in range(count):
-            self._ranges.append((await self._range_of(partition))[0])
+            return
+        if self._last:  # It adds only the matches that the partitions lack.
+            sealed.last = self._last - await self._count()
+        if sealed.last is None or sealed.last > 0:
+            self._ranges.appendleft(sealed)
+
+    async def _count(self) -> int:
+        """Returns the number of unread events, which stay unread."""
+        unread = deque(map(replace, self._ranges))
+        count = 0
+        while (page := await self.next()) is not None:
+            count += len(page)
+        self._ranges = unread
+        return count
 
     async def next(self) -> list[Event] | None:
         """Returns None after the last page. Other pages may be empty."""
         if not self._ranges:
             return None
         unread = self._ranges[0]
+        last = unread.last or self._last
         query = {"partition": unread.partition, "epoch": unread.epoch,
                  "from": unread.next, "to": unread.end,
-                 "last": self._last if unread.next == "earliest" else None}
+                 "last": last if unread.next == "earliest" else None}
         attempts = Attempts(self._cluster, self._cluster.timeout)
         # An engine may have nothing to give for a while.
         while _number(answer := await self._get(query),

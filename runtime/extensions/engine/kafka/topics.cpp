@@ -145,6 +145,8 @@ void topic_admin::assess(const actors::topic_plan& plan,
   if (is_compacted(known.all))
     made.warnings.emplace_back(
       "the topic is compacted, so Kafka refuses events without a partitionkey");
+  if (!known.replicas.empty())
+    made.replicas = static_cast<uint32_t>(known.replicas.front().all);
   // One replica is the default, which an operator may have raised.
   if (is_own && plan.replicas > 1 && !known.replicas.empty()
       && std::cmp_not_equal(known.replicas.front().all, plan.replicas))
