@@ -3,8 +3,6 @@
 
 #include "actors/channel/seal_gate.hpp"
 
-#include <fmt/format.h>
-
 #include "storage/model/words.hpp"
 #include "storage/state/removal_record.hpp"
 
@@ -34,7 +32,8 @@ void seal_gate::store() {
   const auto& info = host_.info();
   auto now = host_.time().log;
   cursor_commit row{storage::seal_row(info.id), info.id,
-                    fmt::format("{} {}", info.epoch.value, now.value),
+                    std::to_string(info.epoch.value) + ' '
+                      + std::to_string(now.value),
                     /*urgent=*/true};
   // CAF 0.17 needs an untyped handle for an answer without a value.
   host_.ask(caf::actor_cast<caf::actor>(host_.shard()), atom::commit_v, row)

@@ -70,8 +70,8 @@ json::array replicas_of(const shard_status& x) {
 bool is_impaired(uint64_t node, shard_id shard,
                  const cluster_fitness& fitness) {
   return std::ranges::any_of(fitness.faults_of(node), [&](const node_fault& x) {
-    return rank_of(x.kind) >= rank_of(fault_kind::damage) && x.is_lasting && !x.is_over
-           && (x.shards & bit_of(shard)) != 0;
+    return rank_of(x.kind) >= rank_of(fault_kind::damage) && x.is_lasting
+           && !x.is_over && (x.shards & bit_of(shard)) != 0;
   });
 }
 

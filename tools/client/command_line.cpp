@@ -176,8 +176,10 @@ option option::between(int64_t least, int64_t most) const {
   return option{parser_->check(CLI::Range(least, most))};
 }
 
-option option::between_or(const std::string& word, int64_t least, int64_t most) const {
-  auto convert = [word, least, range = CLI::Range(least, most)](std::string& text) {
+option option::between_or(const std::string& word, int64_t least,
+                          int64_t most) const {
+  CLI::Range range{least, most};
+  auto convert = [word, least, range](std::string& text) {
     if (ascii::lower(text) != word)
       return range(text);
     text = std::to_string(least - 1);

@@ -59,7 +59,7 @@ result<stream_position> event_stream::open(const channel_name& channel,
                          account_in(*answer),
                          answer->header("Preference-Applied") == "exact",
                          partitions_after_move(*answer),
- answer->header("Eventd-Partition") == "sealed"};
+                         answer->header("Eventd-Partition") == "sealed"};
 }
 
 result<http_answer> event_stream::open(const http_request& what) {

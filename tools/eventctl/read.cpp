@@ -93,9 +93,10 @@ private:
 /// Prints one partition after the other, up to where each ends now. Returns the
 /// position in the last one.
 result<tools::start_place> print_partitions(tools::event_stream& stream,
-                              const tools::channel_name& channel,
-                              tools::event_range range, uint32_t partitions,
-                              event_printer& printer) {
+                                            const tools::channel_name& channel,
+                                            tools::event_range range,
+                                            uint32_t partitions,
+                                            event_printer& printer) {
   if (range.wait_s.value_or(0) > 0 && partitions > 1)
     return failure{ec::invalid_request,
                    channel.text() + " has " + std::to_string(partitions)
@@ -117,7 +118,8 @@ result<tools::start_place> print_partitions(tools::event_stream& stream,
       += std::max((*spans)[i].removed, begun->account.removed);
     if (range.limit)
       *range.limit -= *events;
-    position = {begun->epoch, stream.client().final_field("Eventd-Next-Offset")};
+    position
+      = {begun->epoch, stream.client().final_field("Eventd-Next-Offset")};
   }
   return position;
 }
@@ -149,7 +151,8 @@ result<uint64_t> keep_last(tools::event_stream& stream,
       stream.client().call({.target = channel.events_path() + empty.query()}));
     if (tools::partitions_after_move(answer) > 0)
       return failure{ec::invalid_request,
-                     channel.text() + " has moved, so --last needs --partition"};
+                     channel.text()
+                       + " has moved, so --last needs --partition"};
     return parse_number(stream.client().final_field("Eventd-Next-Offset"))
       .value_or(0);
   };

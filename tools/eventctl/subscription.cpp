@@ -35,7 +35,8 @@ std::string note_on_skip(const boost::json::value& moved) {
   if (skipped.empty())
     return {};
   std::string back;
-  if (auto sealed = text_at(moved, {"sealed", "previousOffset"}); !sealed.empty())
+  if (auto sealed = text_at(moved, {"sealed", "previousOffset"});
+      !sealed.empty())
     back = "--to " + sealed + " --partition sealed";
   for (const auto& each : array_at(moved, {"partitions"}))
     back.append(back.empty() ? "--to " : ", --to ")

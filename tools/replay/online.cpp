@@ -99,7 +99,8 @@ private:
     auto begun = begin();
     if (!begun)
       return begun.error();
-    auto [epoch, earliest, end, account, is_exact, moved_to, is_sealed] = *begun;
+    auto [epoch, earliest, end, account, is_exact, moved_to, is_sealed]
+      = *begun;
     if (moved_to > 0 && !has_started())
       return actors::needs_partition(moved_to);
     if (!earliest || !end)
@@ -126,7 +127,8 @@ private:
       {.target = options_.channel.events_path() + nothing.query()});
     if (!answer)
       return answer.error();
-    if (auto count = tools::partitions_after_move(*answer); count > 0 && !has_started())
+    if (auto count = tools::partitions_after_move(*answer);
+        count > 0 && !has_started())
       return actors::needs_partition(count);
     located_ = tools::account_in(*answer);
     auto offset = server.final_field("Eventd-Next-Offset");

@@ -72,7 +72,8 @@ json::value partition_json(int64_t partition) {
 }
 
 /// Before version 4, a replay read its partitions one after the other.
-void read_partitions(const token_reader& in, bool is_merged, resume_token& out) {
+void read_partitions(const token_reader& in, bool is_merged,
+                     resume_token& out) {
   if (!is_merged)
     out.partition = partition_at(in);
   const auto* spans = in.find("spans");
@@ -110,7 +111,8 @@ void read_missing(const token_reader& in, resume_token& out) {
   }
   for (const auto& x : list->get_array()) {
     token_reader place{x, in.bad};
-    auto log = out.spans.empty() ? out.partition.value_or(0) : partition_at(place);
+    auto log
+      = out.spans.empty() ? out.partition.value_or(0) : partition_at(place);
     if (!out.spans.empty()
         && std::ranges::none_of(out.spans, [log](const open_span& each) {
              return each.span.partition == log;
@@ -212,12 +214,13 @@ std::string to_json(const resume_token& x) {
   if (x.partition || !x.spans.empty()) {
     auto& spans = out["spans"].emplace_array();
     for (const auto& [span, next] : x.spans)
-      spans.push_back(json::object{{"partition", partition_json(span.partition)},
-                                   {"epoch", span.epoch},
-                                   {"next", next},
-                                   {"from", span.from()},
-                                   {"first", span.first},
-                                   {"end", span.end}});
+      spans.push_back(
+        json::object{{"partition", partition_json(span.partition)},
+                     {"epoch", span.epoch},
+                     {"next", next},
+                     {"from", span.from()},
+                     {"first", span.first},
+                     {"end", span.end}});
   }
   if (!x.missing.empty()) {
     out["version"] = 3;

@@ -21,7 +21,8 @@ namespace eventd::replay {
 ///  "next":1200,"to":"5000","target":"file:a.ndjson","output_bytes":48000,
 ///  "events":1200,"bytes":48000,"failures":0}
 /// A token that names a partition has version 2, one with missing events has
-/// version 3, and one with `spans` has version 4, so that older tools refuse them.
+/// version 3, and one with `spans` has version 4, so that older tools refuse
+/// them.
 struct resume_token {
   std::string source = {};     ///< Server URL or data directory.
   std::string channel = {};    ///< NAMESPACE/NAME.

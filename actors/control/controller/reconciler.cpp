@@ -216,9 +216,8 @@ term_task<> reconciler::edit_object(pending_change& change) {
   auto is_marked = row && row->deleting;
   auto is_due = is_due_for_removal(row);
   EVENTD_CO_TRY(co_await guard_events(change, current.document, *planned));
-  if (auto* its_runner
-      = planned->created ? core_.runner_of(*change.kind) : nullptr)
-    EVENTD_CO_TRY(co_await its_runner->admit(*change.kind, *planned));
+  if (auto* owner = core_.runner_of(*change.kind); owner && planned->created)
+    EVENTD_CO_TRY(co_await owner->admit(*change.kind, *planned));
   response.warnings = planned->warnings;
   response.created = change.is_new = planned->created;
   if (request.dry_run) {

@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "actors/base/protocol/partition.hpp"
 #include "actors/channel/event_hasher.hpp"
 #include "runtime/base/net/status.hpp"
@@ -81,6 +79,7 @@ public:
 private:
   task<result<found_log>> find_log();
   result<void> check_reader_of(const found_log& log) const;
+  result<void> check_start(const actors::channel_status& status) const;
   task<result<void>> resolve();
   task<result<uint64_t>> skip_to_last(const found_log& log, uint32_t count);
   task<result<void>> check_nothing_sealed();
@@ -161,12 +160,32 @@ result<void> read_job::check_reader_of(const found_log& log) const {
     return {};
   // It would take the sealed log for the whole channel. Given the number of
   // partitions, an older `replay` would do the same with those.
-  return failure{
-    ec::epoch_mismatch,
-    fmt::format("the channel has moved into an engine at offset {}: read it "
-                "with partition=sealed and then each of its {} partition(s), "
-                "or with replay or eventctl 0.14 or newer",
-                log.status.end.value, log.moved_to)};
+  return failure{ec::epoch_mismatch,
+                 "the channel has moved into an engine at offset "
+                   + std::to_string(log.status.end.value)
+                   + ": read it with partition=sealed and then each of its "
+                   + std::to_string(log.moved_to)
+                   + " partition(s), or with replay or eventctl 0.14 or newer"};
+}
+
+result<void> read_job::check_start(const actors::channel_status& status) const {
+  if (next_ < earliest_)
+    return failure{ec::offset_trimmed,
+                   "the events before the earliest offset are gone",
+                   earliest_.value};
+  if (next_ > end_) {
+    auto why = beyond_the_end(next_, end_);
+    if (status.is_sealed)
+      why.detail
+        += ", where the channel moved; later events are in its partitions";
+    return why;
+  }
+  // An empty answer would look like a channel in which nothing happens.
+  if (status.is_sealed && next_ == end_ && !query_.to
+      && format_ != read_format::sse
+      && query_.partition != actors::sealed_partition)
+    return actors::end_of_sealed_log(end_, status.partitions);
+  return {};
 }
 
 task<result<void>> read_job::resolve() {
@@ -200,22 +219,7 @@ task<result<void>> read_job::resolve() {
                       "epoch"};
   auto from = EVENTD_CO_TRY(co_await bus_.find_offset(channel_, status, begin));
   next_ = from;
-  if (next_ < earliest_)
-    co_return failure{ec::offset_trimmed,
-                      "the events before the earliest offset are gone",
-                      earliest_.value};
-  if (next_ > end_) {
-    auto why = beyond_the_end(next_, end_);
-    if (status.is_sealed)
-      why.detail
-        += ", where the channel moved; later events are in its partitions";
-    co_return why;
-  }
-  // An empty answer would look like a channel in which nothing happens.
-  if (status.is_sealed && next_ == end_ && !query_.to
-      && format_ != read_format::sse
-      && query_.partition != actors::sealed_partition)
-    co_return actors::end_of_sealed_log(end_, status.partitions);
+  EVENTD_CO_TRY(check_start(status));
   account_.removed
     = removed_from_range(begin, next_, earliest_, status.removed_until_ms);
   account_.memory_since = memory_since(begin, status.info);

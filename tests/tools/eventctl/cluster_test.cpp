@@ -154,8 +154,8 @@ TEST_CASE("a command line that is not understood is told in the user's words",
            "apply, get, describe, delete, logs, publish, read, watch, "
            "scheduled, erase, failed, trace, subscription, trigger, members, "
            "call, work, drain, connections, consumers, messages, purge, "
-           "cluster, move, backup, reclaim, log-level, kubeconfig, help, version, "
-           "completion");
+           "cluster, move, backup, reclaim, log-level, kubeconfig, help, "
+           "version, completion");
   CHECK(refusal_of({"sub", "stop", "billing"})
         == "eventctl: 'stop' is not a command; there are pause, resume, seek");
   CHECK(refusal_of({"publish", "default/orders", "--typ", "a"})

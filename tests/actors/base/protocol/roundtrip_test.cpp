@@ -86,7 +86,8 @@ T with_local_fields(T x) {
     x.keep_from = log_offset{1};
     x.copies = copy_policy::none;
     x.subscriptions = {"uid"};
-    x.is_dedup_window_set = x.may_be_stale = x.is_read_only = x.has_moved = true;
+    x.is_dedup_window_set = x.may_be_stale = x.is_read_only = true;
+    x.has_moved = true;
     x.retrying = filled<retrying_sources>();
   }
   if constexpr (requires { x.lookup_end; })
