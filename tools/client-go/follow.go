@@ -74,7 +74,7 @@ func (c *Client) Follow(
 		options.From = "latest"
 	}
 	f := follower{options, c, channel, path + "/events?", onEvent,
-		c.newOmissions(channel)}
+		c.newOmissions(channel), false}
 	s := c.newStream(options.Silence)
 	s.place, s.take = f.place, f.take
 	s.prefer, s.begin = "progress", f.begin

@@ -180,8 +180,8 @@ option option::between_or(const std::string& word, int64_t least,
                           int64_t most) const {
   CLI::Range range{least, most};
   auto convert = [word, least, range](std::string& text) {
-    if (ascii::lower(text) != word)
-      return range(text);
+    if (ascii::lower(text) != word) // An empty value has an error of its own.
+      return text.empty() ? text : range(text);
     text = std::to_string(least - 1);
     return std::string{};
   };

@@ -233,8 +233,7 @@ private:
                   "confirms a publish before it syncs to disk",
                   engine),
       "a batch is no longer stored atomically, and extensions become strings",
-      "after a crash, a source may publish its last events again; only the "
-      "dedup window drops them",
+      "after a crash, only the dedup window drops the events a source repeats",
       "the dedup window is not extended for the retries of webhooks",
       "eventd's clients before 0.14 read only the new events"};
     if (partitions_ > 1)

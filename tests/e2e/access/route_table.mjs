@@ -65,6 +65,7 @@ export const table = [
   [`POST ${v1}/channels/c/scheduled/send?id=missing&source=s`, 404, 'edit', [publish, 'delete channels/events c']],
   [`GET ${v1}/channels/c/scheduled/event?id=missing&source=s`, 404, 'view', 'get channels/events c'],
   [`POST ${v1}/channels/c/erase?subject=nobody`, 200, 'right', 'create channels/erase', {}],
+  [`POST ${v1}/channels/c/move?to=kafka&dryRun=true`, 409, 'right', 'create channels/move', {}],
   [`POST ${v1}/erase?subject=nobody&dryRun=true`, 200, 'right',
     ['create channels/erase', 'create brokers/erase', 'create queues/erase'], {}],
   [`POST ${v1}/queues/missing/purge`, 404, 'edit', 'create queues/consumers missing'],

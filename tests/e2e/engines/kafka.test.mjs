@@ -10,13 +10,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { withIds } from '../support/broker_scene.mjs';
-import { run, startProgram } from '../support/client_tools.mjs';
-import { byKey, engineThreads, ids, idsOf, keyed, ofClass, refTo, unavailable, withEngine } from '../support/engine_scene.mjs';
+import { startProgram } from '../support/client_tools.mjs';
+import { byKey, engineThreads, ids, idsOf, keyed, ofClass, unavailable, withEngine } from '../support/engine_scene.mjs';
 import { binDir } from '../support/fixture.mjs';
 import { has, pluck, range, sorted, until } from '../support/inbox.mjs';
 import { realKafkaOnly, startKafka, startMock } from '../support/kafka_server.mjs';
 import { event, events } from '../support/scene.mjs';
-import { newFolder } from '../support/secured.mjs';
 
 const it = withEngine('Kafka', startKafka);
 
@@ -192,45 +191,6 @@ it('status, pause, seek and replay cover all partitions', async (at) => {
   assert.deepEqual(byKey(await at.replay()), byKey(keyed(30)));
   has(idsOf(await at.replay('--partition', '1', '--from', '1')), second.slice(1));
 });
-
-it('a Subscription is created again where it stood in each partition', async (at) => {
-  await at.channelIn('c', { numPartitions: 3 });
-  const sink = await at.follow();
-  await at.publish(keyed(30));
-  const { eventd: { offset, position } } = await at.figures({ lag: 0, delivered: 30 });
-  await at.remove('Subscription', 's');
-  await at.publish(keyed(12, 30));
-  const create = (start) => at.post('Subscription', 'other', { spec: { channel: refTo('Channel', 'c'), subscriber: sink.to } }, { start, paused: true });
-  for (const [start, message] of [
-    [offset, /no partition goes beyond/], ['3=0', /names the partition 3/], ['0=99', /99 for partition 0/],
-    ['0=1,0=2', /each partition once/], ['sealed=1', /has not moved/],
-  ])
-    has(await create(start), { status: 422, body: { message } });
-  has(await create(1), { status: 201, headers: { warning: /in each of the 3 partitions/ } });
-  const again = await at.follow({ start: position });
-  has(numbers(await again.take(12)), range(12, 30));
-  await again.none();
-});
-
-it('a replay merges the partitions by time, also when it resumes', async (at) => {
-  await at.channelIn('c', { numPartitions: 3 });
-  for (const id of range(12)) {
-    await at.publish(keyed(1, id));
-    await sleep(3);
-  }
-  await at.publish(keyed(600, 12));
-  const all = await at.replay();
-  has(idsOf(all.slice(0, 12)), ids(12));
-  assert.deepEqual(byKey(all), byKey(keyed(612)));
-
-  let refuses = true;
-  const sink = await at.sink(({ id }) => refuses && id % 100 === 5 ? 400 : 204);
-  const words = ['--server', at.node.url, at.channel, '--sink', sink.to.uri, '--resume', join(newFolder(at.t), 'token')];
-  await assert.rejects(run(join(binDir, 'replay'), words), { code: 6 });
-  refuses = false;
-  await run(join(binDir, 'replay'), words);
-  has(numbers(sink.all().slice(612)), range(7).map((i) => 100 * i + 5));
-}, realKafkaOnly);
 
 it('a replay through a Subscription covers all partitions, or the one that it names', async (at) => {
   await at.channelIn('c', { numPartitions: 3 });

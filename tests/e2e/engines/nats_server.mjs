@@ -37,7 +37,13 @@ export async function startNats(t, count = 1, jetstreamSettings = '') {
   const routes = JSON.stringify(links.map((x) => `nats://${x}`));
   const servers = await Promise.all(links.map((link, i) => startOne(t, () => count === 1 ? ''
     : `server_name: n${i}\ncluster { name: test, listen: "${link}", routes: ${routes} }`, 0, jetstreamSettings)));
-  return new Nats(servers, servers.map((x) => `nats://127.0.0.1:${x.port}`)).connect(t);
+  const nats = await new Nats(servers, servers.map((x) => `nats://127.0.0.1:${x.port}`)).connect(t);
+  if (count > 1) {
+    // The last server may join long after a leader is elected.
+    await until(() => nats.streams.add({ name: 'ALL', num_replicas: count }).catch((why) => why), { config: Boolean });
+    await until(() => nats.streams.delete('ALL').catch((why) => why.api_error?.code === 404));
+  }
+  return nats;
 }
 
 /**

@@ -7,7 +7,7 @@
 import { batchHeaders, publishedOf } from './http.js';
 import { stringify } from './json.js';
 import {
-  EventdError, complete, mistake, outcomeUnknown, problem,
+  EventdError, complete, mistake, outcomeUnknown, ownHeader, problem,
 } from './messages.js';
 import { partsOf, pathOf } from './nodes.js';
 import { omissionsOf } from './omissions.js';
@@ -34,9 +34,9 @@ export async function publishIf(session, channel, condition, events, options) {
     more: { ...batchHeaders, 'eventd-if-unchanged-from': unchangedFrom,
       ...bytes && { 'eventd-conflict-filter': bytes } },
   }, options);
-  const { error, isRepeat, headers } = outcome;
+  const { error, isRepeat } = outcome;
   if (!error) {
-    omissionsOf(session, channel)(headers?.get('eventd-filter-warning'));
+    omissionsOf(session, channel)(ownHeader(outcome, 'filter-warning'));
     const { op, ...published } = publishedOf(outcome);
     return published;
   }

@@ -8,7 +8,7 @@
 /** @import { Outcome } from './nodes.js' */
 import { now, pauseMs } from './connection.js';
 import { stringify } from './json.js';
-import { base64Of, mistake } from './messages.js';
+import { base64Of, mistake, ownHeader } from './messages.js';
 import { Nodes, groupPath, partsOf, pathOf } from './nodes.js';
 import { Poller } from './poller.js';
 
@@ -27,7 +27,7 @@ function callPath({ op, id, group, data, member, holder, all, ...fields }) {
 
 /** @type {(outcome: Outcome) => Promise<Message>} */
 async function resultOf({ headers, body, json }) {
-  const result = { op: 'result', member: headers?.get('eventd-member') };
+  const result = { op: 'result', member: ownHeader({ headers }, 'member') };
   if (json !== undefined || !body?.size)
     return { ...result, data: json };
   const contentType = headers?.get('content-type');
@@ -38,14 +38,14 @@ async function resultOf({ headers, body, json }) {
 }
 
 /** @type {(outcome: Outcome) => Message} */
-export function publishedOf({ headers }) {
+export function publishedOf(outcome) {
   const [offset, count, duplicates, due, replaced]
     = ['offset', 'count', 'duplicates', 'deliver-at', 'replaced']
-      .map((x) => headers?.get(`eventd-${x}`));
-  return { op: 'published', ...offset && { offset: Number(offset) },
+      .map((x) => ownHeader(outcome, x));
+  return { op: 'published', ...offset && { offset: +offset },
     ...due && { deliverAt: Date.parse(due) },
-    ...replaced && { replaced: Number(replaced) },
-    count: Number(count), duplicates: Number(duplicates) };
+    ...replaced && { replaced: +replaced },
+    count: +count, duplicates: +duplicates };
 }
 
 export const batchHeaders

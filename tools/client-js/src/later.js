@@ -30,12 +30,12 @@ export function whenOf({ deliverAt, delayMs } = {}) {
   const ms = typeof deliverAt === 'string'
     && !/^[-\d]{10}[T ][\d:.]+(Z|[+-]\d\d:\d\d)$/i.test(deliverAt)
     ? NaN : new Date(deliverAt ?? NaN).getTime();
-  if (Number.isNaN(ms))
+  if (isNaN(ms))
     throw mistake('deliverAt must be a valid time with a zone');
   // Date drops what is below a millisecond, which would make the event early.
   const isCut = typeof deliverAt === 'number' ? deliverAt > ms
     : /\.\d{3}0*[1-9]/.test(`${deliverAt}`);
-  return { deliverAt: Math.max(ms + Number(isCut), 0) };
+  return { deliverAt: Math.max(isCut ? ms + 1 : ms, 0) };
 }
 
 /** Takes the answer for events that should wait. @param {any} published */

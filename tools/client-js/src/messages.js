@@ -18,7 +18,7 @@ export class EventdError extends Error {
     if (field)
       this.field = field;
     if (offset)
-      this.offset = Number(offset);
+      this.offset = +offset;
     if (member)
       Object.assign(this, { member, code, memberStatus });
   }
@@ -53,7 +53,7 @@ export function checked(outcome) {
 export function failureOf(error) {
   const status = error?.eventdStatus;
   return {
-    status: /^[45]\d\d$/.test(status) ? Number(status) : 500,
+    status: /^[45]\d\d$/.test(status) ? +status : 500,
     // eventd stores no more than this, and refuses half of a surrogate pair.
     message: String(error?.message ?? error)
       .replace(/^(.{512}).{8,}(.{505})$/s, '$1 [...] $2')
@@ -126,3 +126,9 @@ export const complete = (event) => ({
   source: ownSource,
   ...plain(event),
 });
+
+/**
+ * Returns the header `Eventd-NAME` of an answer.
+ * @type {(outcome: { headers?: Headers }, name: string) => any}
+ */
+export const ownHeader = (outcome, name) => outcome.headers?.get(`eventd-${name}`);

@@ -7,7 +7,7 @@
 /** @import { Session } from './session.js' */
 /** @import { ReadOptions } from '../types.js' */
 import { sleep } from './connection.js';
-import { checked, problem } from './messages.js';
+import { checked, ownHeader, problem } from './messages.js';
 import { channelPath } from './nodes.js';
 import { omissionsOf } from './omissions.js';
 import { repeat } from './repeat.js';
@@ -33,7 +33,7 @@ const filterOf = ({ subject, filter }) => subject === undefined ? filter
 
 /** @type {(outcome: Message, name: string) => string} */
 function header(outcome, name) {
-  const value = checked(outcome).headers.get(`eventd-${name}`);
+  const value = ownHeader(checked(outcome), name);
   if (!value)
     throw problem(502, 'invalid_answer', `the answer has no ${name}`);
   return value;
@@ -59,12 +59,12 @@ function readerOf(session, channel, options) {
       const page = await get(
         { ...range, ...!range.from && last !== undefined && { last } });
       const from = header(page, 'next-offset');
-      if (!range.epoch && page.headers.get('eventd-partition') === 'sealed')
-        throw problem(410, 'epoch_mismatch', `${channel} has moved into an engine; use read`);
+      if (!range.epoch && ownHeader(page, 'partition') === 'sealed')
+        throw problem(410, 'epoch_mismatch', 'the channel has moved; use read');
       range.to ??= header(page, 'end-offset');
       range.epoch ??= header(page, 'epoch');
       note(...['warning', 'errors', 'error']
-        .map((x) => page.headers?.get(`eventd-filter-${x}`)));
+        .map((x) => ownHeader(page, `filter-${x}`)));
       yield page;
       stalls = from === range.from ? stalls + 1 : 0;
       if (stalls > stallsMax)
@@ -87,31 +87,29 @@ export async function* read(session, channel, options = {}) {
   // Note where each partition ends, before the caller can add events.
   const latest = { from: 'latest', limit: 1 };
   const whole = await get(latest);
-  const count = whole.error?.partitions ?? +whole.headers?.get('eventd-partitions');
+  const count = whole.error?.partitions ?? ownHeader(whole, 'partitions');
+  /** @type {Message[]} */
   const ranges = [];
-  // A channel that has moved into an engine has its older events in a sealed log.
-  const sealed = count && await get({ ...latest, partition: 'sealed' });
-  if (sealed && sealed.error?.status !== 400) {
-    ranges.push({ partition: 'sealed',
-      to: header(sealed, 'end-offset'), epoch: header(sealed, 'epoch') });
-  }
-  for (let partition = 0; partition < (count || 1); ++partition) {
-    const head = count ? await get({ ...latest, partition }) : whole;
-    ranges.push({ ...count && { partition },
-      to: header(head, 'end-offset'), epoch: header(head, 'epoch') });
-  }
-  // The sealed log adds only those of the last matches that the partitions lack.
-  let lacking = options.last;
-  if (lacking && ranges[0].partition === 'sealed') {
-    for (const range of ranges.slice(1)) {
+  // A channel that has moved into an engine has its older events in a sealed log,
+  // which adds only those of the last matches that the partitions lack.
+  let { last = NaN } = options;
+  for (let i = count ? -1 : 0; i < (count || 1); ++i) {
+    const log = count && { partition: i < 0 ? 'sealed' : i };
+    const head = log ? await get({ ...latest, ...log }) : whole;
+    if (i < 0 && head.error?.status === 400)
+      continue;
+    const range = { ...log, to: header(head, 'end-offset'), epoch: header(head, 'epoch') };
+    if (last > 0 && ranges[0]?.partition === 'sealed') {
       for await (const page of pages({ ...range }))
-        lacking -= page.json.length;
+        last -= page.json.length;
     }
-    if (lacking <= 0)
-      ranges.shift();
+    ranges.push(range);
   }
   for (const range of ranges) {
-    for await (const page of pages(range, range.partition === 'sealed' ? lacking : undefined))
+    const lacking = range.partition === 'sealed' ? last : NaN;
+    if (lacking <= 0)
+      continue;
+    for await (const page of pages(range, lacking || undefined))
       yield* page.json;
   }
 }
@@ -127,9 +125,9 @@ export async function history(session, channel, options = {}) {
   const range = {};
   const events = [];
   let removed;
-  for await (const { json, headers } of pages(range)) {
-    events.push(...json);
-    removed ??= Number(headers?.get('eventd-removed'));
+  for await (const page of pages(range)) {
+    events.push(...page.json);
+    removed ??= +ownHeader(page, 'removed');
   }
   return {
     // A later page may have events that were published during the first.

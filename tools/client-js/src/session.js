@@ -50,7 +50,7 @@ export class Session {
     }, (connected, url, why) => {
       // Over HTTP, no request or stream depends on a connection.
       for (const id of options.poll ? [] : [...this.#tasks.keys()])
-        this.#tasks.get(id)?.[connected ? 'start' : 'lose']();
+        this.#tasks.get(id)?.[connected ? 'start' : /* @__KEY__ */ 'lose']();
       this.tell(options.onStatus, connected, url, why);
     });
     // Some requests have no message on a WebSocket.

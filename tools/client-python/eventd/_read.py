@@ -104,7 +104,7 @@ class Reading:
 
     async def _count(self) -> int:
         """Returns the number of unread events, which stay unread."""
-        unread = deque(map(replace, self._ranges))
+        unread = deque(replace(x) for x in self._ranges)
         count = 0
         while (page := await self.next()) is not None:
             count += len(page)
