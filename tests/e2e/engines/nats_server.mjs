@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Debian's nats-server with JetStream on loopback, and the official client.
-// EVENTD_TEST_NATS_SERVER names the program of another version.
+// The soak uses 2.10 or newer, and EVENTD_TEST_NATS_SERVER names any other version.
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
 import { connect, credsAuthenticator, headers, nkeys } from 'nats';
 
@@ -17,6 +18,9 @@ import { freePort } from '../support/fixture.mjs';
 import { range, until } from '../support/inbox.mjs';
 
 const patient = { timeout: 30_000 };
+const installer = fileURLToPath(new URL('../../../tools/install/nats', import.meta.url));
+const program = process.env.EVENTD_TEST_NATS_SERVER
+  ?? (process.env.TEST_SOAK === '1' ? execFileSync(installer, { encoding: 'utf8' }).trim() : 'nats-server');
 
 /** `configure(dir)` returns more lines of its configuration. */
 export async function startOne(t, configure = () => '', storage = 0, settings = '') {
@@ -27,7 +31,7 @@ export async function startOne(t, configure = () => '', storage = 0, settings = 
     jetstream { store_dir: "${ownDir}"${storage ? `, max_file_store: ${storage}, max_memory_store: 1MB` : ''}
       ${settings} }
     ${configure(ownDir)}\n`);
-  const server = await startServer(t, process.env.EVENTD_TEST_NATS_SERVER ?? 'nats-server', ['-c', file], /Server is ready/, { ownDir });
+  const server = await startServer(t, program, ['-c', file], /Server is ready/, { ownDir });
   return Object.assign(server, { port });
 }
 
