@@ -274,6 +274,19 @@ it('a pull asks for no more messages than the server allows', async (shared) => 
   has(await at.read({ limit: 300 }), { body: events(300) });
 });
 
+it('a long read has each event once, also where their size changes', async (at) => {
+  await at.channelIn();
+  let count = 0;
+  for (const [batches, each, bytes] of [[20, 1_000, 10], [2, 1_000, 700], [12, 100, 8_000], [10, 1_000, 10]]) {
+    for (let i = 0; i < batches; ++i)
+      await at.publish(Array.from({ length: each }, () => event(count++, { data: 'x'.repeat(bytes) })));
+  }
+  const answer = await fetch(`${at.node.url}/v1/namespaces/${at.namespace}/channels/c/events`,
+    { headers: { accept: 'application/x-ndjson' } });
+  const lines = (await answer.text()).trim().split('\n');
+  has({ count: lines.length, misplaced: lines.findIndex((x, i) => JSON.parse(x).id !== String(i)) }, { count, misplaced: -1 });
+});
+
 it('a Subscription that is created in an outage gets all events since', async (shared) => {
   const nats = await startNats(shared.t);
   const at = await shared.alone(nats.flags, nats);

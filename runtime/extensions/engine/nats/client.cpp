@@ -21,8 +21,18 @@ constexpr milliseconds redial_pause{250};
 /// How long a thread sleeps if nothing wakes it.
 constexpr milliseconds idle_pause{1'000};
 
+/// libnats passes each message through three threads. While a consumer has a
+/// backlog of this many, we let messages collect, so that the threads switch
+/// once for many of them.
+constexpr uint64_t backlog_messages = 1'024;
+constexpr std::chrono::microseconds collecting_time{500};
+
 /// The most requests that are open. Further ones fail.
 constexpr size_t open_requests_max = 65'536;
+
+/// libnats frees messages on a thread of its own. Destroying them one by one
+/// would wake that thread for each, so we collect up to this many.
+constexpr size_t written_messages_max = 128;
 
 std::string random_inbox() {
   std::random_device random;
@@ -122,8 +132,9 @@ void client::run_loop() {
     auto messages = std::exchange(received_, {});
     auto tasks = std::exchange(tasks_, {});
     lock.unlock();
-    for (auto& x : messages)
-      receive(std::exchange(x, {}).get());
+    for (const auto& x : messages)
+      receive(x.get());
+    messages.clear(); // All at once: see `written_messages_max`.
     for (auto& x : tasks)
       x();
     while (!timers_.empty() && timers_.begin()->first <= now)
@@ -185,6 +196,8 @@ void client::receive(natsMsg* x) {
       take_token(rest);
     delivery made{x, take_token(rest), take_token(rest), take_token(rest),
                   take_token(rest)};
+    has_backlog_.store(made.pending >= backlog_messages,
+                       std::memory_order_relaxed);
     // The copy lets a listener remove itself.
     if (auto found = listeners.find(name); found != listeners.end())
       std::function{found->second}(made);
@@ -257,6 +270,8 @@ void client::run_sender() {
   for (uint64_t number = 1;; ++number) {
     auto began = clock::now();
     if (auto made = connect()) {
+      max_payload_
+        = static_cast<size_t>(natsConnection_GetMaxPayload(made->get()));
       post([this, number] {
         away_.reset();
         connection_number_ = number;
@@ -317,6 +332,8 @@ void client::serve(connection_ptr connection, uint64_t number) {
         lock.unlock();
         if (wakes)
           self->wakes_loop_.notify_one();
+        if (more <= 1 && self->has_backlog_.exchange(false))
+          std::this_thread::sleep_for(collecting_time);
       };
   auto on_end = [](void* closure) {
     auto* self = static_cast<client*>(closure);
@@ -370,6 +387,7 @@ void client::write_calls(natsConnection* connection, uint64_t number) {
 bool client::write(natsConnection* connection, call& x) {
   auto prefix = inbox_ + std::to_string(x.id) + '.';
   std::string reply_to;
+  std::vector<message_ptr> written;
   for (auto i = x.taken++; i < x.what.count; i = x.taken++) {
     reply_to.assign(prefix).append(std::to_string(i));
     auto made = x.what.make(i, reply_to.c_str());
@@ -386,6 +404,10 @@ bool client::write(natsConnection* connection, call& x) {
       return false;
     if (!made)
       post([this, id = x.id, i, why = made.error()] { answer(id, i, why); });
+    else
+      written.push_back(std::move(*made));
+    if (written.size() == written_messages_max)
+      written.clear();
   }
   return true;
 }

@@ -75,6 +75,9 @@ public:
   /// Grows with each new connection.
   uint64_t connection_number() const { return connection_number_; }
 
+  /// Returns the limit of the server that was last connected, or 0.
+  size_t max_payload() const { return max_payload_; }
+
   /// Who gets the deliveries of a consumer, by "STREAM.CONSUMER".
   std::map<std::string, std::function<void(const delivery&)>, std::less<>>
     listeners;
@@ -110,6 +113,8 @@ private:
   dialer dialer_;
   const std::string inbox_; ///< How all reply subjects begin.
   std::atomic<bool> lacks_permission_ = false;
+  std::atomic<size_t> max_payload_ = 0;
+  std::atomic<bool> has_backlog_ = false; ///< As the last delivery has said.
 
   std::multimap<clock::time_point, task> timers_;
   std::set<std::pair<clock::time_point, uint64_t>> deadlines_; ///< Of calls.

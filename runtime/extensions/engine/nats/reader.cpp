@@ -286,6 +286,7 @@ void reader::start_consumer(const cursor_ptr& x, int tries,
 }
 
 void reader::stop_consumer(cursor& x) {
+  client_.forget(std::exchange(x.early_pull, 0));
   end_pull(x);
   x.is_stalled = false;
   if (x.consumer.empty())
@@ -296,6 +297,10 @@ void reader::stop_consumer(cursor& x) {
 
 void reader::pull(const cursor_ptr& x) {
   x->batch = x->is_for_one ? 1 : std::min(x->batch, x->batch_max);
+  x->pull = send_pull(x);
+}
+
+uint64_t reader::send_pull(const cursor_ptr& x) {
   json::object body{{"batch", x->batch},
                     {"expires", std::chrono::nanoseconds{pull_life}.count()}};
   // A single message may have any size.
@@ -310,11 +315,17 @@ void reader::pull(const cursor_ptr& x) {
       };
   what.on_reply
     = [this, x](size_t, const result<natsMsg*>& reply) { on_status(x, reply); };
-  x->pull = client_.send(std::move(what));
+  return client_.send(std::move(what));
 }
 
 /// The server replies to a pull only if it ends before its batch is full.
 void reader::on_status(const cursor_ptr& x, const result<natsMsg*>& reply) {
+  if (x->early_pull != 0 || x->late_pull != 0) {
+    // Nobody knows how many messages the other request will still bring.
+    x->may_overlap = false;
+    stop_consumer(*x);
+    return advance(x);
+  }
   auto is_empty = x->pulled == 0;
   end_pull(*x);
   auto said = reply ? header_of(*reply, "Description") : "";
@@ -336,6 +347,13 @@ void reader::on_status(const cursor_ptr& x, const result<natsMsg*>& reply) {
 }
 
 void reader::end_pull(cursor& x) {
+  client_.forget(std::exchange(x.late_pull, 0));
+  if (x.early_pull != 0) {
+    x.late_pull = std::exchange(x.pull, std::exchange(x.early_pull, 0));
+    x.pulled = x.pulled_bytes = 0;
+    x.is_due = x.page.size() > 0;
+    return;
+  }
   client_.forget(std::exchange(x.pull, 0));
   // The next pull should end by its count. If it meets its limit of bytes
   // exactly, it ends in silence, and we would take the consumer for dead.
@@ -344,6 +362,18 @@ void reader::end_pull(cursor& x) {
                                    / x.pulled_bytes,
                                  1, pull_messages_max);
   x.pulled = x.pulled_bytes = 0;
+}
+
+/// After a third of a pull, says whether to send the next one, so that the
+/// server does not idle between them. Both must end by their count.
+bool reader::should_overlap(const cursor& x) {
+  constexpr auto third = limits::engine_page_bytes / 3;
+  auto is_well_sized
+    = x.pulled_bytes <= third * 9 / 8
+      && (x.pulled_bytes >= third / 2
+          || x.batch >= std::min(pull_messages_max, x.batch_max));
+  return x.may_overlap && x.then && !x.is_due && x.pulled > 1
+         && x.pending >= 2 * x.batch && is_well_sized;
 }
 
 void reader::on_delivery(const cursor_ptr& x, const delivery& got) {
@@ -370,7 +400,9 @@ void reader::on_delivery(const cursor_ptr& x, const delivery& got) {
   x->pulled_bytes += message.body.size() + 128;
   for (const auto& each : headers_)
     x->pulled_bytes += each.name.size() + each.value.size() + 4;
-  if (++x->pulled >= x->batch) {
+  if (++x->pulled == x->batch / 3 && should_overlap(*x))
+    x->early_pull = send_pull(x);
+  if (x->pulled >= x->batch) {
     end_pull(*x);
     advance(x);
   } else if (is_first || got.pending == 0) {

@@ -58,7 +58,14 @@ private:
     bool is_stalled = false;        ///< A whole pull has brought nothing.
     std::optional<failure> problem; ///< Why the last consumer was given up.
 
-    uint64_t pull = 0;           ///< The id of the open request, or 0.
+    uint64_t pull = 0; ///< The id of the open request, or 0.
+    /// The next request, if it was sent before `pull` has ended.
+    uint64_t early_pull = 0;
+    /// The request before `pull`. The server serves open requests in turn, so
+    /// it may still be open there.
+    uint64_t late_pull = 0;
+    /// False once an overlapping pull has ended early, as on a slow link.
+    bool may_overlap = true;
     size_t batch = 256;          ///< How many messages a pull asks for.
     size_t batch_max = SIZE_MAX; ///< The server's limit for that.
     size_t pulled = 0;
@@ -76,8 +83,10 @@ private:
   void start_consumer(const cursor_ptr& x, int tries, clock::time_point end);
   void stop_consumer(cursor& x);
   void pull(const cursor_ptr& x);
+  uint64_t send_pull(const cursor_ptr& x);
   void on_status(const cursor_ptr& x, const result<natsMsg*>& reply);
   void end_pull(cursor& x);
+  static bool should_overlap(const cursor& x);
   void on_delivery(const cursor_ptr& x, const delivery& got);
   void drop(cursor_ptr x);
 
