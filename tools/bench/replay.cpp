@@ -3,7 +3,6 @@
 
 #include "tools/bench/commands.hpp"
 
-#include <algorithm>
 #include <memory>
 
 #include "tools/bench/measurement.hpp"
@@ -50,8 +49,9 @@ exit_code measure(const replay_flags& x) {
     if (lines->empty())
       break;
     out.bytes += lines->size();
-    out.events
-      += static_cast<uint64_t>(std::count(lines->begin(), lines->end(), '\n'));
+    // `std::count` is slower, and runs on cores that the server shares.
+    for (size_t at = 0; (at = lines->find('\n', at) + 1) != 0;)
+      ++out.events;
   }
   out.seconds = static_cast<double>(steady_ns() - begin) / 1e9;
   out.server_end = sample_process(x.pid);

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <random>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,7 +21,7 @@ namespace {
 
 constexpr auto usage
   = "engine-client kafka|nats create|publish|read|delete SERVERS TOPIC EVENTS "
-    "IN_FLIGHT BODY_BYTES";
+    "IN_FLIGHT BODY_BYTES KAFKA_CODEC";
 constexpr int max_wait_ms = 30'000;
 
 struct job {
@@ -28,7 +29,35 @@ struct job {
   const char* topic = ""; ///< For NATS: the subject.
   size_t events = 0;
   size_t in_flight = 0;
-  std::string body = {};
+  size_t body_bytes = 0;
+  const char* codec = "none";
+};
+
+/// Makes the data of eventd-bench's events. A codec finds no repeats in them.
+class body_maker {
+public:
+  explicit body_maker(size_t bytes) : filler_(size_t{4} << 20, ' ') {
+    constexpr auto letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                             "abcdefghijklmnopqrstuvwxyz0123456789-_";
+    std::mt19937_64 random{std::random_device{}()};
+    std::ranges::generate(filler_, [&] { return letters[random() % 64]; });
+    fill_bytes_
+      = std::min(bytes - std::min(bytes, body_.size()), size_t{1} << 20);
+    body_.insert(fill_begin, fill_bytes_, ' ');
+  }
+
+  /// The result changes with the next call.
+  std::string& next() {
+    at_ = at_ + 2 * fill_bytes_ > filler_.size() ? 0 : at_ + fill_bytes_;
+    return body_.replace(fill_begin, fill_bytes_, filler_, at_, fill_bytes_);
+  }
+
+private:
+  static constexpr size_t fill_begin = 9;
+  std::string body_ = R"({"fill":""})";
+  std::string filler_;
+  size_t fill_bytes_ = 0;
+  size_t at_ = 0;
 };
 
 void require(bool holds, const char* otherwise) {
@@ -110,6 +139,8 @@ rd_kafka_t* connect_kafka(const job& x, rd_kafka_type_t type, size_t* open) {
     set("acks", "all");
     set("enable.idempotence", "true");
     set("linger.ms", "1");
+    set("compression.codec", x.codec);
+    set("compression.level", "1"); // As eventd does.
     set("message.timeout.ms", "30000");
     rd_kafka_conf_set_opaque(conf, open);
     rd_kafka_conf_set_dr_msg_cb(
@@ -155,9 +186,10 @@ void change_topic(rd_kafka_t* client, const job& x, bool creates) {
   rd_kafka_queue_destroy(queue);
 }
 
-void publish_kafka(rd_kafka_t* client, job& x, size_t& open) {
+void publish_kafka(rd_kafka_t* client, const job& x, size_t& open) {
   auto* topic = rd_kafka_topic_new(client, x.topic, nullptr);
   require(topic != nullptr, "the name of the topic is not valid");
+  body_maker bodies{x.body_bytes};
   auto send = [&](size_t events) {
     for (size_t n = 0; n < events; ++n, ++open) {
       while (open >= x.in_flight)
@@ -168,9 +200,10 @@ void publish_kafka(rd_kafka_t* client, job& x, size_t& open) {
       rd_kafka_header_add(headers, "ce_source", -1, "/eventd-bench", -1);
       rd_kafka_header_add(headers, "ce_type", -1, "dev.eventd.bench", -1);
       rd_kafka_header_add(headers, "content-type", -1, "application/json", -1);
+      auto& body = bodies.next();
       check(rd_kafka_producev(
         client, RD_KAFKA_VTYPE_RKT, topic, RD_KAFKA_VTYPE_MSGFLAGS,
-        RD_KAFKA_MSG_F_COPY, RD_KAFKA_VTYPE_VALUE, x.body.data(), x.body.size(),
+        RD_KAFKA_MSG_F_COPY, RD_KAFKA_VTYPE_VALUE, body.data(), body.size(),
         RD_KAFKA_VTYPE_HEADERS, headers, RD_KAFKA_VTYPE_END));
     }
     check(rd_kafka_flush(client, max_wait_ms));
@@ -223,7 +256,7 @@ void read_kafka(rd_kafka_t* client, const job& x) {
   rd_kafka_topic_destroy(topic);
 }
 
-void run_kafka(std::string_view verb, job& x) {
+void run_kafka(std::string_view verb, const job& x) {
   size_t open = 0;
   auto* client = connect_kafka(
     x, verb == "read" ? RD_KAFKA_CONSUMER : RD_KAFKA_PRODUCER, &open);
@@ -239,11 +272,13 @@ void run_kafka(std::string_view verb, job& x) {
 // -- NATS ---------------------------------------------------------------------
 
 void publish_nats(jsCtx* stream, const job& x) {
+  body_maker bodies{x.body_bytes};
   stopwatch watch;
   for (size_t n = 0; n < x.events; ++n) {
     natsMsg* message = nullptr;
-    check(natsMsg_Create(&message, x.topic, nullptr, x.body.data(),
-                         static_cast<int>(x.body.size())));
+    const auto& body = bodies.next();
+    check(natsMsg_Create(&message, x.topic, nullptr, body.data(),
+                         static_cast<int>(body.size())));
     auto id = id_of(n);
     check(natsMsgHeader_Set(message, "ce-specversion", "1.0"));
     check(natsMsgHeader_Set(message, "ce-id", id.c_str()));
@@ -286,7 +321,7 @@ void read_nats(jsCtx* stream, const job& x) {
   natsSubscription_Destroy(reader);
 }
 
-void run_nats(std::string_view verb, job& x) {
+void run_nats(std::string_view verb, const job& x) {
   natsConnection* link = nullptr;
   check(natsConnection_ConnectTo(&link, x.servers));
   jsOptions how;
@@ -316,17 +351,15 @@ void run_nats(std::string_view verb, job& x) {
 } // namespace
 
 int main(int argc, char** argv) {
-  require(argc == 8, usage);
+  require(argc == 9, usage);
   std::string_view engine = argv[1];
   std::string_view verb = argv[2];
   auto number = [argv](int i) { return std::strtoul(argv[i], nullptr, 10); };
-  job x{argv[3], argv[4], number(5), number(6), R"({"fill":""})"};
+  job x{argv[3], argv[4], number(5), number(6), number(7), argv[8]};
   require((engine == "kafka" || engine == "nats") && x.in_flight > 0
             && (verb == "create" || verb == "publish" || verb == "read"
                 || verb == "delete"),
           usage);
-  if (number(7) > x.body.size())
-    x.body.insert(x.body.size() - 2, number(7) - x.body.size(), 'x');
   if (engine == "kafka")
     run_kafka(verb, x);
   else
