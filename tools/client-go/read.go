@@ -169,7 +169,7 @@ func (r reader) rangeOf(
 	query.Set("limit", "1")
 	a, err := r.get(ctx, query)
 	query.Del("limit")
-	query.Set("from", "earliest")
+	query.Del("from")
 	endAt(query, a.header)
 	return query, a, err
 }

@@ -77,6 +77,7 @@ result<void> take(const query_parameter& param, read_query& out) {
       out.from = *at;
     else
       out.to = *at;
+    out.has_from = out.has_from || param.name == "from";
     return {};
   }
   if (param.name == "filter") {

@@ -76,6 +76,7 @@ struct read_query {
   std::string filter_warning = {};
   /// Begins with the last so many matches. 1 to `limits::read_events_max`.
   std::optional<uint32_t> last = {};
+  bool has_from = false; ///< The query names `from`.
 };
 
 /// Returns what is probably a mistake in a filter, or else "".

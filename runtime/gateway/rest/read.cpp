@@ -13,6 +13,7 @@
 #include "runtime/gateway/http/event_stream.hpp"
 #include "runtime/gateway/http/event_text.hpp"
 #include "runtime/gateway/http/http_session.hpp"
+#include "runtime/gateway/rest/moved_read.hpp"
 #include "runtime/gateway/rest/routes.hpp"
 #include "storage/model/try.hpp"
 
@@ -78,11 +79,10 @@ public:
 
 private:
   task<result<found_log>> find_log();
-  result<void> check_reader_of(const found_log& log) const;
+  task<result<void>> check_reader(const found_log& log);
   result<void> check_start(const actors::channel_status& status) const;
   task<result<void>> resolve();
   task<result<uint64_t>> skip_to_last(const found_log& log, uint32_t count);
-  task<result<void>> check_nothing_sealed();
   task<result<bool>> next_piece();
   task<result<bool>> retry_with_memory(size_t bytes);
   task<bool> take_all(const actors::read_result& read);
@@ -93,7 +93,6 @@ private:
   task<> stream_lines();
   task<> stream_events();
   void tell_place(std::string& out, log_offset next);
-  task<failure> explained(failure why);
   task<> fail(const failure& why);
   void add_headers(std::string& out);
   void tell_progress();
@@ -144,28 +143,15 @@ task<result<found_log>> read_job::find_log() {
     is_newest ? position{position::kind::latest} : query_.from, query_.epoch);
 }
 
-/// Refuses a read of a moved channel whose answer would be misunderstood.
-result<void> read_job::check_reader_of(const found_log& log) const {
-  if (log.moved_to == 0 || format_ == read_format::sse || query_.partition
-      || query_.epoch || query_.last)
-    return {};
-  // Its next offset, sent without a partition, would be one of the sealed log.
-  if (log.partition) {
-    auto why = actors::needs_partition(log.moved_to);
-    why.detail = "the channel has moved into an engine: name the partition 0";
-    return why;
-  }
-  if (format_ == read_format::batch || query_.to || query_.limit
-      || prefers(session_.header_list("prefer"), "sealed"))
-    return {};
-  // It would take the sealed log for the whole channel. Given the number of
-  // partitions, an older `replay` would do the same with those.
-  return failure{ec::epoch_mismatch,
-                 "the channel has moved into an engine at offset "
-                   + std::to_string(log.status.end.value)
-                   + ": read it with partition=sealed and then each of its "
-                   + std::to_string(log.moved_to)
-                   + " partition(s), or with replay or eventctl 0.14 or newer"};
+task<result<void>> read_job::check_reader(const found_log& log) {
+  auto knows_seal = prefers(session_.header_list("prefer"), "sealed");
+  if (knows_seal || !log.partition || !is_read_of_old_client(query_, format_))
+    co_return check_reader_of(log, query_, format_, knows_seal);
+  failure why{ec::invalid_request,
+              "the channel has moved into an engine, and this read would miss "
+              "its older events: upgrade the client to 0.14 or newer, or read "
+              "partition=sealed first and send Prefer: sealed"};
+  co_return co_await check_nothing_sealed(bus_, channel_, query_.from, why);
 }
 
 result<void> read_job::check_start(const actors::channel_status& status) const {
@@ -190,7 +176,7 @@ result<void> read_job::check_start(const actors::channel_status& status) const {
 
 task<result<void>> read_job::resolve() {
   auto log = EVENTD_CO_TRY(co_await find_log());
-  EVENTD_CO_TRY(check_reader_of(log));
+  EVENTD_CO_TRY(co_await check_reader(log));
   const auto& status = log.status;
   channel_ = log.key;
   partition_ = log.partition;
@@ -240,21 +226,11 @@ task<result<void>> read_job::resolve() {
   auto found = EVENTD_CO_TRY(co_await skip_to_last(log, *query_.last));
   if (found == *query_.last || moved_to_ == 0 || !partition_ || query_.epoch)
     co_return result<void>{};
-  co_return co_await check_nothing_sealed();
-}
-
-/// Fails if the last matches may begin before the channel's move.
-task<result<void>> read_job::check_nothing_sealed() {
-  std::string whole{actors::whole_name(channel_)};
-  auto sealed = EVENTD_CO_TRY(co_await bus_.status_of(whole));
-  auto from
-    = EVENTD_CO_TRY(co_await bus_.find_offset(whole, sealed, query_.from));
-  if (from >= sealed.end)
-    co_return result<void>{};
   auto why = actors::needs_partition(moved_to_);
   why.detail = "the channel has moved, and the last events may lie on both "
                "sides of that: name the partition sealed or 0";
-  co_return why;
+  std::string whole{actors::whole_name(channel_)};
+  co_return co_await check_nothing_sealed(bus_, whole, query_.from, why);
 }
 
 /// Returns the number of matches that it has found.
@@ -480,21 +456,6 @@ void read_job::add_headers(std::string& out) {
     add_header(out, "Preference-Applied", "exact");
 }
 
-/// A CHANNEL that ends a wait at its seal does not know the partitions.
-task<failure> read_job::explained(failure why) {
-  if (why.reason != actors::log_has_moved)
-    co_return why;
-  auto sealed = co_await find_owner<actors::channel_status>(
-    [this]() -> task<result<actors::channel_status>> {
-      auto status = co_await bus_.status_of(channel_);
-      if (status && status->partitions == 0)
-        co_return failure{ec::not_ready};
-      co_return status;
-    });
-  co_return sealed ? actors::end_of_sealed_log(sealed->end, sealed->partitions)
-                   : why;
-}
-
 task<> read_job::fail(const failure& why) {
   if (lacks_memory_)
     co_return co_await session_.fail_as_node(why);
@@ -546,7 +507,8 @@ task<> read_job::run() {
     if (waits) {
       auto more = co_await wait_for_more(query_.wait_ms);
       if (!more && more.error() != ec::shutting_down)
-        co_return co_await fail(co_await explained(more.error()));
+        co_return co_await fail(
+          co_await explain_seal(bus_, channel_, more.error()));
       if (more && *more)
         if (auto ok = co_await fill_page(); !ok)
           co_return co_await fail(ok.error());
@@ -657,7 +619,7 @@ task<> read_job::stream_events() {
   if (left_ > 0)
     tell_errors();
   if (!done)
-    done = co_await explained(done.error());
+    done = co_await explain_seal(bus_, channel_, done.error());
   if (!done && done.error().reason == actors::log_has_moved
       && done.error().partitions > 0 && !query_.partition) {
     tell_place(out.text, next);

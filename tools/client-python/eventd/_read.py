@@ -49,7 +49,7 @@ class _Range:
     partition: int | str | None = None
     epoch: int | None = None  # The first page tells what is not known yet.
     end: int | None = None
-    next: int | str = "earliest"
+    next: int | None = None  # Without it, a read starts at the earliest event.
     last: int | None = None  # If it differs from that of the whole read.
 
 
@@ -119,7 +119,7 @@ class Reading:
         last = unread.last or self._last
         query = {"partition": unread.partition, "epoch": unread.epoch,
                  "from": unread.next, "to": unread.end,
-                 "last": last if unread.next == "earliest" else None}
+                 "last": last if unread.next is None else None}
         attempts = Attempts(self._cluster, self._cluster.timeout)
         # An engine may have nothing to give for a while.
         while _number(answer := await self._get(query),
