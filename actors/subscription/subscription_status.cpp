@@ -77,7 +77,7 @@ subscription_status subscription_state::status() const {
   if (seal_wait_.holds_back() && report.oldest.reason != wait_reason::none
       && !report.paused) {
     report.oldest.reason = wait_reason::in_line;
-    report.oldest.message = "the events from before the move go first";
+    report.oldest.message = seal_wait_.reason();
   }
   // The group holds these events, but no member works on them.
   if (report.oldest.reason == wait_reason::no_members)

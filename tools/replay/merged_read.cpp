@@ -43,6 +43,7 @@ public:
       }
       buffer_.clear();
       auto marks = EVENTD_TRY(tools::append_unmarked(buffer_, line));
+      // An event without a time directly follows its predecessor in the span.
       return std::optional{parse_rfc3339(marks.time).value_or(0)};
     }
   }
