@@ -42,8 +42,9 @@ inline constexpr data_feature deployment_feature{
 inline constexpr data_feature retention_feature{
   32, 14,
   "the annotation eventd.dev/protect, durations such as forever or 30d in "
-  "annotations, moved branches of a Parallel, erased events, or fingerprints "
-  "of removed events that a dedup window needs"};
+  "annotations, channels that have moved into an engine, moved branches of a "
+  "Parallel, erased events, or fingerprints of removed events that a dedup "
+  "window needs"};
 
 inline constexpr std::array data_features{
   later_feature, source_feature,     queue_feature,

@@ -72,7 +72,9 @@ result<tools::http_answer> send_object(creation& x, const char* method,
       why.field = flag;
     if (why == ec::immutable_field)
       why.detail += "; only a new " + x.what.name + " can have this setting";
-    if (why == ec::already_exists)
+    if (why == ec::already_exists && why.detail.ends_with("being deleted"))
+      why.detail += "; 'eventctl describe' shows what it waits for";
+    else if (why == ec::already_exists)
       why.detail += "; to change it, use 'eventctl update " + x.what.singular
                     + "' with the same flags";
     return why;

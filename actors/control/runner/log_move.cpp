@@ -58,6 +58,7 @@ public:
     EVENTD_CO_TRY(plan(*row));
     EVENTD_CO_TRY(check_subscriptions());
     auto info = row->log->info;
+    limits_size_ = row->log->settings.limits_size();
     EVENTD_CO_TRY(co_await check_for_old_topic());
     if (!is_dry_run_) {
       EVENTD_CO_TRY(co_await create_topic());
@@ -163,10 +164,24 @@ private:
     });
   }
 
+  /// While the engine deletes a topic, it may list the topic and still refuse
+  /// to read it. So may a broker that has just started, so only the list
+  /// counts.
+  term_task<> check_for_old_topic() const {
+    constexpr int tries = 20;
+    for (int i = 0; i < tries; ++i) {
+      auto checked = co_await check_listed_topic();
+      if (checked || checked.error().reason != "TopicNotFound")
+        co_return checked;
+    }
+    co_return refusal("an older '" + order_.plan.name
+                      + "' seems to be in deletion there; try again");
+  }
+
   /// A move that was cut short may have left an empty topic, which will do. One
   /// with events belongs to another copy of this channel, such as the one from
   /// whose backup it was restored.
-  term_task<> check_for_old_topic() const {
+  term_task<> check_listed_topic() const {
     auto topic = order_.plan;
     topic.may_create = false;
     topic.partitions_min = 1;
@@ -181,6 +196,8 @@ private:
       auto bounds = co_await from_callback<log_bounds>([&](auto then) {
         log->bounds(answer_in<log_bounds>(*core_.self, then));
       });
+      if (!bounds && bounds.error().reason == "TopicNotFound")
+        co_return bounds.error();
       if (!bounds)
         co_return refusal(bounds.error().detail);
       is_usable = bounds->end == log_offset{};
@@ -219,6 +236,8 @@ private:
     // An earlier attempt may have created the topic.
     if (state->replicas > 0)
       own_status()["replicas"] = topic.replicas = state->replicas;
+    order_.warnings.insert(order_.warnings.end(), state->warnings.begin(),
+                           state->warnings.end());
     topics_.note_working(key_, topic.owner, *state);
     co_return {};
   }
@@ -235,13 +254,23 @@ private:
       "a batch is no longer stored atomically, and extensions become strings",
       "after a crash, only the dedup window drops the events a source repeats",
       "the dedup window is not extended for the retries of webhooks",
-      "eventd's clients before 0.14 read only the new events"};
+      "eventd's clients before 0.14 get an error from `read`, until retention "
+      "has removed the old events"};
     if (partitions_ > 1)
       all.push_back(fmt::format(
         "only events with the same partitionkey, or else subject, share a "
         "partition and its order; a reader that uses offsets has to read {} "
         "partitions",
         partitions_));
+    all.push_back(fmt::format(
+      "events larger than {} are refused; a delayed one then stays overdue "
+      "until you raise that limit or cancel the event",
+      engine_ == engine_kind::kafka ? "the topic's max.message.bytes (2 MiB)"
+                                    : "NATS' max_payload (1 MiB by default)"));
+    if (limits_size_)
+      all.emplace_back("a limit on the number or size of events applies to the "
+                       "old and the new ones separately, so old events can "
+                       "outlast newer ones");
     if (engine_ == engine_kind::kafka)
       all.emplace_back("the dedup window holds a fixed number of events");
     if (!is_dry_run_ && order_.plan.replicas == 1)
@@ -260,6 +289,7 @@ private:
   engine_kind engine_ = engine_kind::none;
   uint32_t partitions_ = 0; ///< 0 until `plan`, if the request names none.
   uint32_t replicas_ = 0;   ///< As requested.
+  bool limits_size_ = false;
   std::string title_;
   json::object document_;
   topic_order order_;

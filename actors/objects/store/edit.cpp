@@ -154,7 +154,8 @@ result<void> check_state(const resource_kind& kind,
     return makes_new && !is_status ? result<void>{} : missing(kind, request);
   if (request.verb == object_verb::create)
     return failure{ec::already_exists,
-                   named(kind, request) + " exists already"};
+                   named(kind, request) + " exists already"
+                     + (is_deleting(*old) ? ", and is being deleted" : "")};
   if (is_deleting(*old) && (is_manifest(request) || !has_finalizers(*old)))
     return conflicting(named(kind, request)
                        + " is being deleted; try again when it is gone");

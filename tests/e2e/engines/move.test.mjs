@@ -4,11 +4,12 @@
 // A channel moves from eventd's log into NATS, or into four partitions of Kafka.
 
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
+import { go } from '../clients/go_tools.mjs';
 import { withIds } from '../support/broker_scene.mjs';
-import { eventctl, run, startClient, startProgram } from '../support/client_tools.mjs';
+import { eventctl, root, run, startClient, startProgram } from '../support/client_tools.mjs';
 import { byKey, ids, idsOf, keyed, withEngine } from '../support/engine_scene.mjs';
 import { binDir } from '../support/fixture.mjs';
 import { has, range, until } from '../support/inbox.mjs';
@@ -16,12 +17,12 @@ import { realKafkaOnly, startKafka } from '../support/kafka_server.mjs';
 import { cancel, publishLater, scheduled } from '../support/later.mjs';
 import { channelRef, event, events } from '../support/scene.mjs';
 import { newFolder } from '../support/secured.mjs';
-import { startNats } from './nats_server.mjs';
+import { startNats, startOne } from './nats_server.mjs';
 
 const nats = withEngine('a move to NATS', startNats);
 const kafka = withEngine('a move to Kafka', startKafka);
 
-const pythonClient = fileURLToPath(new URL('../../../tools/client-python', import.meta.url));
+const pythonClient = join(root, 'tools/client-python');
 const partitionsIn = ({ name }) => name === 'kafka' ? 4 : 1;
 const ask = (at, more, path = 'channels/c') => at.http('POST', `${path}/move`,
   { to: at.engine.name === 'kafka' ? 'kafka' : 'nats', partitions: partitionsIn(at.engine), ...more });
@@ -149,6 +150,15 @@ moved('an old position keeps its meaning, and a read at the seal is told', async
   has(await whole.json(), { status: 410, detail: /partition=sealed/, partitions: undefined });
 });
 
+moved('the read of a client before 0.14 is refused, and misses nothing silently', async (at) => {
+  const { headers } = await at.read({ partition: 0, from: 'latest', limit: 1 });
+  const range = { partition: 0, epoch: headers['eventd-epoch'], to: headers['eventd-end-offset'] };
+  has(await at.read({ ...range, from: 'earliest' }), { status: 400, body: { detail: /upgrade the client/, partitions: undefined } });
+  has(await at.read(range), { status: 200 });
+  await at.patch('Channel', 'c', { metadata: { annotations: { 'eventd.dev/retention-age': 'PT1S' } } });
+  await until(() => at.read({ ...range, from: 'earliest' }), { status: 200 });
+});
+
 it('live readers follow the move, or else are told', async (at, engine) => {
   const poll = at.read({ from: 24, wait: 50 });
   const source = at.listen('channels/c/events?from=20');
@@ -203,6 +213,21 @@ with eventd.Client(sys.argv[1]) as client:
   }
 });
 
+moved('the Go client reads both logs', async (at) => {
+  const program = join(newFolder(at.t), 'main.go');
+  writeFileSync(program, `package main
+import ("context"; "fmt"; "eventd.dev/eventd")
+func main() {
+  client, _ := eventd.New(eventd.Config{URLs: []string{"${at.node.url}"}, Namespace: "${at.namespace}"})
+  for _, last := range []int{0, 2, 1} {
+    options := eventd.ReadOptions{Filter: "id IN ('3', '4', '30')", Last: last}
+    err := client.Read(context.Background(), "c", options, func(e eventd.Event) error { fmt.Print(e.ID, " "); return nil })
+    fmt.Println(err)
+  }
+}`);
+  has(await go(join(root, 'tools/client-go'), ['run', program]), { stdout: '3 4 30 <nil>\n4 30 <nil>\n30 <nil>\n' });
+});
+
 moved('a Subscription starts, seeks and replays across the seal', async (at) => {
   const late = await at.follow({ name: 'late', start: 'latest', ...byKeyOf });
   const sink = await at.follow({ start: '12', ...byKeyOf });
@@ -248,6 +273,24 @@ it('a move that is refused, or a dry run, changes nothing', async (at, engine) =
   await at.reaches('Channel', 'c', { eventd: { engine: 'eventd', movedAt: undefined } });
   has(await at.offer(events(1, 24)), { status: 202, headers: { 'eventd-offset': '24' } });
   has((await (engine.names?.() ?? engine.topics().then(Object.keys))).includes(at.topic), false);
+});
+
+always('a channel that was deleted and created again can move at once', async (at) => {
+  for (let round = 0; round < 3; ++round) {
+    await at.createChannel();
+    await move(at);
+    await at.publish(keyed(4));
+    await at.remove('Channel', 'c');
+    await until(() => at.object('channels/c'), { status: 404 });
+  }
+});
+
+nats('a move names the limits that change', async (shared) => {
+  const { port } = await startOne(shared.t, () => 'max_payload: 4096');
+  const at = await shared.alone(['--nats-url', `nats://127.0.0.1:${port}`]);
+  await at.create('Channel', 'c', { metadata: { annotations: { 'eventd.dev/retention-events': '3' } } });
+  await at.insist(events(1));
+  has((await move(at)).losses.join('\n'), /stays overdue[^]*separately[^]*more than 4096 bytes/);
 });
 
 kafka('a Kafka that cannot create the topic is a refusal', async (at, { isMock }) => {

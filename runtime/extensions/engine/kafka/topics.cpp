@@ -94,6 +94,19 @@ topic_admin::topic_admin(cluster& brokers)
 result<actors::topic_state>
 topic_admin::ensure(const actors::topic_plan& plan,
                     const actors::topic_check& how) {
+  // While Kafka deletes a topic, some of its answers still name it.
+  for (auto end = clock::now() + max_wait;;) {
+    auto state = try_to_ensure(plan, how);
+    if (state || !plan.may_create || state.error() != ec::not_found
+        || clock::now() >= end || brokers_.is_closing)
+      return state;
+    std::this_thread::sleep_for(milliseconds{250});
+  }
+}
+
+result<actors::topic_state>
+topic_admin::try_to_ensure(const actors::topic_plan& plan,
+                           const actors::topic_check& how) {
   actors::topic_state made;
   auto found = leaders(plan.name);
   if (!found && found.error() == ec::not_found && plan.may_create) {
@@ -102,6 +115,9 @@ topic_admin::ensure(const actors::topic_plan& plan,
       return created.error();
     if (created)
       made.is_own = true;
+    else if (found = leaders(plan.name);
+             !found && found.error() == ec::not_found)
+      return found.error();
     found = await_leaders(plan.name, created ? plan.partitions : 1);
     // Its segments depend on the broker's defaults, which show only now. If
     // this fails, `assess` warns of them.

@@ -75,6 +75,8 @@ private:
                      topic_settings present);
   void remember(const std::string& topic, settings all);
   known_topic recall(const std::string& topic);
+  result<actors::topic_state> try_to_ensure(const actors::topic_plan& plan,
+                                            const actors::topic_check& how);
   void assess(const actors::topic_plan& plan, actors::topic_state& made);
   result<bool> check_mark(const actors::topic_plan& plan,
                           const actors::topic_check& how,

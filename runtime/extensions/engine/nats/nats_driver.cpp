@@ -17,6 +17,9 @@ namespace eventd::runtime::engine::nats {
 
 namespace {
 
+/// The default limit of NATS for a message, and that of eventd for an event.
+constexpr size_t usual_payload = size_t{1} << 20U;
+
 /// Names go into the lines of NATS' protocol, so they are checked first.
 result<void> check_nats_names(const actors::topic_plan& plan) {
   if (!is_valid_name(plan.name))
@@ -224,12 +227,16 @@ public:
     auto finish = [this, plan, then](const result<checked_stream>& x) {
       if (!x)
         return then(x.error());
-      health_.check(
-        plan, x->info,
-        [state = x->state, then](std::optional<failure> why) mutable {
-          state.refusal = std::move(why);
-          then(std::move(state));
-        });
+      auto state = x->state;
+      if (auto most = client_.max_payload(); most > 0 && most < usual_payload)
+        state.warnings.push_back("NATS refuses events of more than "
+                                 + std::to_string(most)
+                                 + " bytes (max_payload)");
+      health_.check(plan, x->info,
+                    [state, then](std::optional<failure> why) mutable {
+                      state.refusal = std::move(why);
+                      then(std::move(state));
+                    });
     };
     client_.post([=, this] { ensure_stream(client_, plan, how, finish); });
   }
