@@ -8,6 +8,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 import { build } from 'esbuild';
 
+// The program runs on the --transform-runtime of a node, which may be Debian 12's Node 18. So @types/node stays at 18, too.
 const bundle = async (entry, options) => (await build({
   entryPoints: [entry], write: false, bundle: true, target: 'node18', legalComments: 'none', ...options,
 })).outputFiles[0].text;

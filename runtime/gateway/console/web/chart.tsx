@@ -55,7 +55,7 @@ export function Chart({ title, history, lines, format = compact }: {
 }) {
   const box = useRef<HTMLDivElement>(null);
   const values = useRef<(HTMLElement | null)[]>([]);
-  const plot = useRef<uPlot>();
+  const plot = useRef<uPlot>(null);
   useEffect(() => {
     const tell = ({ cursor, data }: uPlot) => values.current.forEach((element, i) => (
       element?.replaceChildren(format(data[i + 1]?.[cursor.idx ?? data[0].length - 1] ?? undefined))));

@@ -3,7 +3,7 @@
 
 // Edits and creates objects, with a form or as YAML. Both show the same draft.
 
-import { CORE_SCHEMA, dump, load } from 'js-yaml';
+import { dump, load } from 'js-yaml';
 
 import { type ApiError, json, request, warningsOf } from './api';
 import { type Item, type Kind, type Manifest, itemOf, linkTo, pathOf } from './model';
@@ -27,7 +27,7 @@ function textOf({ status, ...object }: Manifest) {
 }
 
 function parse(text: string) {
-  const object = load(text, { schema: CORE_SCHEMA }) as Manifest | undefined;
+  const object = load(text) as Manifest | null;
   if (!object?.metadata || typeof object.metadata !== 'object')
     throw new Error('The manifest needs metadata with a name.');
   return object;

@@ -3,7 +3,7 @@
 
 // The graph of a namespace. It is laid out again only when its shape changes.
 
-import dagre from '@dagrejs/dagre';
+import { Graph as Layout, layout } from '@dagrejs/dagre';
 import { useMemo } from 'preact/hooks';
 
 import { alternateOf, amqpRef, bindingsOf, deadLettersOf } from './bindings';
@@ -131,7 +131,7 @@ function graphOf(items: Item[]) {
 
 function layOut({ boxes, arrows }: Graph, rankdir: 'LR' | 'TB') {
   const nodesep = boxes.size > 20 || rankdir === 'TB' ? 16 : 52;
-  const plan = new dagre.graphlib.Graph({ multigraph: true })
+  const plan = new Layout({ multigraph: true })
     .setGraph({ rankdir, nodesep, edgesep: 20, ranksep: 24, marginx: 16, marginy: 24 });
   for (const [key, box] of boxes)
     plan.setNode(key, { width: widthOf(box), height: boxHeight });
@@ -139,7 +139,7 @@ function layOut({ boxes, arrows }: Graph, rankdir: 'LR' | 'TB') {
     const bend = arrows.some((y) => y !== x && y.from === x.from) ? 24 : 0;
     plan.setEdge(x.from, x.to, { width: (x.label ? 64 : 38) + bend, height: 24 + bend, labelpos: 'c' }, String(i));
   });
-  dagre.layout(plan);
+  layout(plan);
   return plan;
 }
 
@@ -186,7 +186,7 @@ function Edge({ arrow, plan, name }: { arrow: Arrow; plan: Plan; name: string })
     </g>);
 }
 
-const Node = ({ box, at }: { box: Box; at: dagre.Node }) => (
+const Node = ({ box, at }: { box: Box; at: { x: number; y: number; width: number } }) => (
   <a href={box.href} class={`box ${box.tone} is-${box.icon}`}>
     <g transform={`translate(${at.x - at.width / 2} ${at.y - boxHeight / 2})`}>
       <title>{box.title ?? `${box.note} ${box.name}`}</title>
