@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 
+import { newTimer } from '../../../tools/client-js/src/waiting.js';
 import { becomes, startClient } from '../support/client_tools.mjs';
 
 /** A client that was greeted. `say` answers the stream that it opened last. */
@@ -225,4 +226,10 @@ test('a refused partition or offset ends the subscription', async (t) => {
     await assert.rejects(stream.ready, { status: 400 });
     assert.deepEqual(ends, [400]);
   }
+});
+
+test('a deadline that has passed gives Node no negative delay to warn about', async (t) => {
+  const { mock } = t.mock.method(globalThis, 'setTimeout');
+  await new Promise((resolve) => newTimer()(resolve, -9));
+  assert.equal(mock.calls[0].arguments[1], 0);
 });

@@ -94,7 +94,7 @@ export class Request {
       this.#why = answer.detail;
       this.#setTimer(() => this.start(), Math.min(
         this.#session.link.pauseMs(this.#failures++),
-        Math.max(this.#began + this.#timeoutMs - now(), 0)));
+        this.#began + this.#timeoutMs - now()));
     } else if (op === 'error') {
       this.#settle(Promise.reject(new EventdError(answer)));
     } else if (['result', 'published', 'acked'].includes(op)) {

@@ -5,15 +5,16 @@
 
 /**
  * Returns a `setTimeout` whose every call cancels the previous one. A call
- * without an action only cancels.
+ * without an action only cancels. A negative delay counts as 0, because Node
+ * would print a warning.
  * @returns {(action?: () => void, ms?: number) => void}
  */
 export function newTimer() {
   let id = 0;
-  return (action, ms) => {
+  return (action, ms = 0) => {
     clearTimeout(id);
     if (action)
-      id = setTimeout(action, ms);
+      id = setTimeout(action, Math.max(ms, 0));
   };
 }
 
