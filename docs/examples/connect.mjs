@@ -6,7 +6,6 @@
 // connection, so you can replace a token while they run.
 
 import { readFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 
 import { connect } from '../../tools/client-js/src/client.js';
 
@@ -14,7 +13,6 @@ const servers = process.env.EVENTD_SERVER ?? 'http://127.0.0.1:8080';
 const tokenFile = process.env.EVENTD_TOKEN_FILE;
 
 export const client = connect(servers.split(','), {
-  WebSocket: globalThis.WebSocket ?? createRequire(import.meta.url)('ws'),
   token: tokenFile && (() => readFile(tokenFile, 'utf8')),
   onStatus: (up, url, why) => up || console.error(`waiting for ${url}`, why ?? ''),
 });

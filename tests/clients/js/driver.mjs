@@ -6,16 +6,14 @@
 
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 
 import { connect } from '../../../tools/client-js/src/client.js';
 
 const { urls, namespace, tokenFile, poll } = JSON.parse(process.argv[2]);
 const fullName = (channel) => channel.includes('/') ? channel : `${namespace}/${channel}`;
-const require = createRequire(new URL('../../e2e/', import.meta.url));
 const client = connect(urls, {
-  ...poll ? { poll } : { WebSocket: require('ws') },
+  poll,
   token: tokenFile && (() => readFile(tokenFile, 'utf8')),
   onStatus: (...status) => console.error(...status),
 });

@@ -9,7 +9,7 @@ import test from 'node:test';
 
 import { startBrowser } from '../console/tab.mjs';
 import {
-  becomes, eventctl, modules, startClient, startProgram, startProxy,
+  becomes, eventctl, startClient, startProgram, startProxy,
 } from '../support/client_tools.mjs';
 import { alsoInSoak, freePort, notInSoak, soakOnly, startNode } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
@@ -22,7 +22,7 @@ const markup = '<b>bold</b>';
 
 const startExample = (t, node, file, ...words) =>
   startProgram(t, process.execPath, [`docs/examples/${file}`, ...words],
-    { EVENTD_SERVER: node.url, NODE_PATH: modules, ...node.env });
+    { EVENTD_SERVER: node.url, ...node.env });
 
 /** Applies the examples' rights and a manifest or two. */
 async function prepare(admin, ...files) {

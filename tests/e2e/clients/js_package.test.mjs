@@ -47,8 +47,7 @@ test('the package is small and typed, and runs its README', async (t) => {
 
   const node = await startNode(t);
   await eventctl(node, 'apply', '-f', 'docs/examples/demo/channel.yaml');
-  for (const name of ['ws', 'cloudevents'])
-    symlinkSync(join(modules, name), join(cwd, 'node_modules', name));
+  symlinkSync(join(modules, 'cloudevents'), join(cwd, 'node_modules/cloudevents'));
   const [, example] = installed('README.md').match(/```js\n(.*?)```/s);
   writeFileSync(join(cwd, 'use.js'), example.replace(/http:[^']*/, node.url));
   assert.equal(await here(process.execPath, 'use.js'), 'hello\n42\n');

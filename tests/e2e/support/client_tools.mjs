@@ -39,6 +39,7 @@ export function startClient(t, urls, options) {
   const errors = [];
   const states = [];
   const client = connect(urls, {
+    // Users of Node 18 pass this one. The scenarios and the examples use the global WebSocket.
     WebSocket,
     retryMsMax: 50,
     onError: (error) => errors.push(error),
