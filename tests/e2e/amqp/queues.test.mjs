@@ -5,8 +5,7 @@
 
 import { randomBytes } from 'node:crypto';
 
-import defs from 'amqplib/lib/defs.js';
-
+import defs from '../node_modules/amqplib/lib/defs.js';
 import { has, range, until } from '../support/inbox.mjs';
 
 import { deadTo, numbered, texts, withAmqp } from './amqp_scene.mjs';

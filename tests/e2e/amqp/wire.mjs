@@ -6,7 +6,8 @@
 
 import { connect } from 'node:net';
 
-import defs from 'amqplib/lib/defs.js';
+// amqplib does not export its table of methods.
+import defs from '../node_modules/amqplib/lib/defs.js';
 
 import { Inbox, has } from '../support/inbox.mjs';
 

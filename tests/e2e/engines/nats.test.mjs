@@ -242,8 +242,9 @@ it('a Subscription starts where a durable consumer has stopped', async (at, nats
   await at.channelIn();
   await at.publish(events(5));
   await nats.consumers.add(at.topic, { durable_name: 'old', ack_policy: 'explicit' });
+  const consumer = await nats.jetstream.consumers.get(at.topic, 'old');
   for (let i = 0; i < 3; ++i)
-    await (await nats.client.jetstream().pull(at.topic, 'old')).ackAck();
+    await (await consumer.next()).ackAck();
   const sink = await at.follow({ start: 'group:old' });
   has(await sink.take(2), withIds(3, 4));
 });

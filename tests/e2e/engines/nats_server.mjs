@@ -10,7 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { connect, credsAuthenticator, headers, nkeys } from 'nats';
+import { jetstream, jetstreamManager } from '@nats-io/jetstream';
+import { connect, credsAuthenticator, headers, nkeys } from '@nats-io/transport-node';
 
 import { startServer } from '../../../tools/bench/launcher.mjs';
 
@@ -45,7 +46,7 @@ export async function startNats(t, count = 1, jetstreamSettings = '') {
   if (count > 1) {
     // The last server may join long after a leader is elected.
     await until(() => nats.streams.add({ name: 'ALL', num_replicas: count }).catch((why) => why), { config: Boolean });
-    await until(() => nats.streams.delete('ALL').catch((why) => why.api_error?.code === 404));
+    await until(() => nats.streams.delete('ALL').catch((why) => why.status === 404));
   }
   return nats;
 }
@@ -133,9 +134,9 @@ class Nats {
     });
     t.after(() => this.client.close());
     // A cluster has to elect a leader first.
-    const manager = await until(() => this.client.jetstreamManager().catch((why) => why),
+    const manager = await until(() => jetstreamManager(this.client).catch((why) => why),
       { streams: Boolean });
-    return Object.assign(this, { streams: manager.streams, consumers: manager.consumers });
+    return Object.assign(this, { jetstream: jetstream(this.client), streams: manager.streams, consumers: manager.consumers });
   }
 
   topicOf(namespace, name, kind) {
@@ -186,7 +187,7 @@ class Nats {
     const all = headers();
     for (const [name, value] of Object.entries(fields))
       all.set(name, value);
-    return this.client.jetstream().publish(subject, Buffer.from(body),
+    return this.jetstream.publish(subject, Buffer.from(body),
       Object.keys(fields).length > 0 ? { headers: all } : {});
   }
 

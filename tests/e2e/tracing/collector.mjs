@@ -7,7 +7,8 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 
-import root from '@opentelemetry/otlp-transformer/build/src/generated/root.js';
+// This is an old @opentelemetry/otlp-transformer. The latest one cannot decode a request.
+import root from 'otlp-definitions/build/src/generated/root.js';
 
 import { launch, patientServer } from '../support/fixture.mjs';
 import { Inbox } from '../support/inbox.mjs';

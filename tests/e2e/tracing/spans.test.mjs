@@ -7,9 +7,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { ROOT_CONTEXT, propagation, trace } from '@opentelemetry/api';
+import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-proto';
 import { resourceFromAttributes } from '@opentelemetry/resources';
-import { NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
+import { SimpleSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 
 import { AmqpScene, asExchange, launchAmqp } from '../amqp/amqp_scene.mjs';
 import { run, startClient } from '../support/client_tools.mjs';
@@ -44,11 +45,11 @@ async function subscribe(at, spec, settings) {
 
 test('a publisher and a worker with the official SDK form one trace on three secured nodes', async (t) => {
   const collector = await startCollector(t);
-  const provider = new NodeTracerProvider({
+  const provider = new TracerProvider({
     resource: resourceFromAttributes({ 'service.name': 'shop' }),
-    spanProcessors: [new SimpleSpanProcessor(new OTLPTraceExporter({ url: `${collector.url}/v1/traces` }))],
+    spanProcessors: [new SimpleSpanProcessor({ exporter: new OTLPTraceExporter({ url: `${collector.url}/v1/traces` }) })],
   });
-  provider.register();
+  propagation.setGlobalPropagator(new W3CTraceContextPropagator());
   const tracer = provider.getTracer('shop');
   const { nodes } = await startSecuredCluster(t, [], collector.launch({}, launchChecking));
   const [first, second, third] = nodes.map((node) => new User(t, node));

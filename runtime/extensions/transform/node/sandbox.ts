@@ -63,7 +63,7 @@ export function compile(isReply: boolean, text: string) {
     expression.registerFunction('indexOf', (x: string | undefined, part: string) => x?.indexOf(part), '<ss:n>');
     compiled.set(isReply, { source, expression });
   } catch (why) {
-    throw new Error(explain(isReply, source, why));
+    throw new Error(explain(isReply, source, why), { cause: why });
   }
 }
 
