@@ -7,14 +7,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 import { startCluster } from '../e2e/support/cluster.mjs';
 import { binDir, freePort, inFolder, inTime, kubeconfig, launch } from '../e2e/support/fixture.mjs';
 
 import { difference, stepsOf } from './steps.mjs';
 
-export const here = fileURLToPath(new URL('.', import.meta.url));
+export const here = import.meta.dirname;
 
 export const read = (file) => stepsOf(readFileSync(join(here, file), 'utf8'));
 

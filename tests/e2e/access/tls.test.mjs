@@ -52,7 +52,7 @@ it('its own certificate is for this machine and its public name', async (at) => 
   for (const servername of ['localhost', hostname(), 'events.example'])
     await shakeHands(at, { servername });
   await assert.rejects(shakeHands(at, { servername: 'other.example' }), /altnames/);
-  await assert.rejects(shakeHands(at, { ca: undefined }), /certificate/);
+  await assert.rejects(shakeHands(at, { ca: tls.rootCertificates }), /certificate/);
   const { validTo } = new X509Certificate(textOf(at.node.file('ca.crt')));
   has(Math.round((new Date(validTo) - Date.now()) / 86_400_000 / 365), 10);
 });

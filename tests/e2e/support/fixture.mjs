@@ -11,7 +11,6 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 import {
@@ -38,9 +37,8 @@ export const soakOnly = { ...alsoInSoak, skip: !isSoak && 'tools/soak runs it' }
 /** The options of a subtest that tools/soak need not repeat with its parent. */
 export const notInSoak = { skip: Boolean(alsoInSoak.only) && 'tools/test runs it' };
 
-const here = fileURLToPath(new URL('.', import.meta.url));
 export const binDir
-  = process.env.EVENTD_BIN_DIR ?? join(here, '../../../build/dev/bin');
+  = process.env.EVENTD_BIN_DIR ?? join(import.meta.dirname, '../../../build/dev/bin');
 
 export const bearer = (token) => token ? { authorization: `Bearer ${token}` } : {};
 

@@ -8,22 +8,20 @@ import { chmodSync, cpSync, existsSync, readFileSync, renameSync, writeFileSync 
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import tls from 'node:tls';
+import { setDefaultCACertificates } from 'node:tls';
 
 import { startCluster } from './cluster.mjs';
 import { bearer, inFolder, inTime, launch } from './fixture.mjs';
 import { fits, has, until } from './inbox.mjs';
 import { Scene, onOneNode } from './scene.mjs';
 
-// Node 18 cannot add an authority once it runs, and `fetch` takes none. But all
-// clients connect through this function. They still verify the certificate.
-const authorities = [];
-const { connect } = tls;
-tls.connect = (options, ...more) => connect({ ca: authorities, ...options }, ...more);
+const authorities = new Set();
 
 export const textOf = (file) => readFileSync(file, 'utf8');
-export const trust = (file) => authorities.push(textOf(file));
 export const newFolder = (t) => inFolder(t, (dir) => dir);
+
+/** Makes all TLS clients of this process trust the CA in a file, `fetch` included. */
+export const trust = (file) => setDefaultCACertificates([...authorities.add(textOf(file))]);
 
 /** Runs `use(seconds)` with a short life, and a longer one if the machine was too slow. */
 export async function briefly(use) {
