@@ -16,11 +16,13 @@ import { has, range, until } from '../support/inbox.mjs';
 import { event } from '../support/scene.mjs';
 
 const script = join(binDir, '../runtime/transform/out/transform.cjs');
+// Users run it on Debian's Node, which is older than ours. transforms.test.mjs runs it on ours.
+const runtime = process.env.EVENTD_TEST_TRANSFORM_RUNTIME ?? ['/usr/bin/node', process.execPath].find(existsSync);
 
 const run = (t, files, port, flags = []) => inFolder(t, (dir) => {
   for (const [name, content] of Object.entries(files))
     writeFileSync(join(dir, name), content);
-  const child = spawn(process.execPath, [...flags, script], { env: { PORT: port, TRANSFORM_DIR: dir } });
+  const child = spawn(runtime, [...flags, script], { env: { PORT: port, TRANSFORM_DIR: dir } });
   t.after(() => child.kill());
   return child;
 });
