@@ -272,11 +272,8 @@ for (const kind of ['RoleBinding', 'ServiceAccount']) {
 
 it('update-secret takes a new token of the same user, and no other', async (at) => {
   const user = await at.account('u');
-  for (const [token, code] of [[await at.tokenFor('u'), 200], ['wrong', 403], [at.token, 530]]) {
-    has(await at.codeOf((ch) => new Promise((resolve, reject) => {
-      ch.link.on('close', reject).updateSecret(Buffer.from(token), 'renewal').then(resolve);
-    }), user), code);
-  }
+  for (const [token, code] of [[await at.tokenFor('u'), 200], ['wrong', 403], [at.token, 530]])
+    has(await at.codeOf((ch) => ch.link.updateSecret(Buffer.from(token), 'renewal'), user), code);
 });
 
 it('the audit log has changes and refusals, but no messages', async (at, admin) => {
