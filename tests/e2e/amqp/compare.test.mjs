@@ -72,7 +72,7 @@ class Side {
 
   async #ask(channel, name, fields) {
     const answer = await this.wire.ask(channel, name, fields);
-    assert.equal(answer.channel, channel, answer.replyText);
+    assert.equal(answer.channel, channel, answer.replyText ?? answer.op);
     if (answer.op === 'ChannelClose')
       this.wire.send(method(channel, 'ChannelCloseOk'));
     if (answer.op.startsWith('ChannelClose'))
