@@ -1,18 +1,20 @@
-cmake_minimum_required(VERSION 3.24)
+cmake_minimum_required(VERSION 4.4)
 project(eventd VERSION 0.14.0 LANGUAGES C CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_C_STANDARD 11)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/tools/cmake)
+include(eventd_compiler)
 
 option(EVENTD_WARNINGS_AS_ERRORS "Treat warnings as errors" ON)
 option(EVENTD_UNITY "Compile several sources as one" ON)
 set(EVENTD_PROFILE "" CACHE STRING
-  "For tools/build-with-profile: generate, or the path of a profile")
+  "For tools/build-with-profile: generate or use")
 set(EVENTD_SANITIZE "" CACHE STRING "Sanitizers: address,undefined or thread")
 
 # Without the sloppiness, ccache stores nothing that uses a precompiled header.

@@ -57,10 +57,7 @@ endif()
 
 add_executable(eventd)
 target_link_libraries(eventd PRIVATE eventd_main)
-foreach(option
-    # The way of an event is mostly short calls, so more inlining pays.
-    --lto-O3 -mllvm=-inline-threshold=800 -mllvm=-import-instr-limit=300
-    # With these, fewer pages of the program are in memory.
-    --icf=safe -zpack-relative-relocs -zkeep-text-section-prefix)
-  target_link_options(eventd PRIVATE $<${eventd_has_lto}:LINKER:${option}>)
-endforeach()
+set_target_properties(eventd PROPERTIES EVENTD_LTO ON)
+# With these, fewer pages of the program are in memory.
+target_link_options(eventd PRIVATE
+  $<$<CONFIG:Release>:LINKER:--icf=safe LINKER:-zkeep-text-section-prefix>)

@@ -47,6 +47,11 @@ jobs:
         with:
           persist-credentials: false
       - run: tools/setup
+      # tools/install/toolchain gets GCC, CMake and Node.js with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          generate-run-shell: false
       # The slow checks need the history, to start with the latest changes.
       - uses: actions/checkout@v5
         with:
@@ -89,6 +94,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          generate-run-shell: false
       - run: .ci/build-release "$GITHUB_REF_NAME" ${{ matrix.also }}
       - uses: actions/upload-artifact@v4
         with:
@@ -131,6 +140,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          generate-run-shell: false
       - id: pages
         uses: actions/configure-pages@v5
       - run: tools/docs --base "$BASE_PATH"

@@ -62,8 +62,7 @@ struct channel_wiring {
   std::shared_ptr<const shard_map> map;           ///< Null: alone.
   /// Starts the SCHEDULE for this CHANNEL. Null if it cannot have one.
   schedule_actor (*spawn_schedule)(const caf::actor& log, const channel_info&,
-                                   const channel_wiring&)
-    = nullptr;
+                                   const channel_wiring&) = nullptr;
   /// Returns the first offset that the owner of a stored cursor still needs.
   log_offset (*first_needed)(std::string_view cursor, incarnation) = nullptr;
   storage::index_ptr index = nullptr; ///< The READER's index; may be null.

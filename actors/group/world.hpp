@@ -43,11 +43,9 @@ public:
   virtual void store(group_rows rows, answer_to_group<void> then) = 0;
 
   virtual void post_event(delivery_request what,
-                          answer_to_group<delivery_outcome> then)
-    = 0;
+                          answer_to_group<delivery_outcome> then) = 0;
   virtual void post_call(const std::string& token, http_call what,
-                         answer_to_group<http_reply> then)
-    = 0;
+                         answer_to_group<http_reply> then) = 0;
   virtual void stop_call(const std::string& token) = 0;
 
   virtual void warn(const std::string& line) = 0;

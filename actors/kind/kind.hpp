@@ -138,14 +138,12 @@ struct resource_kind {
   /// These read what the runner needs. Each is set for one role only.
   result<channel_manifest> (*read_log)(const json::object& document) = nullptr;
   result<subscription_manifest> (*read_subscription)(
-    const json::object& document)
-    = nullptr;
+    const json::object& document) = nullptr;
   /// Returns what a source has to do. `read_sink` reads where its events go.
   /// @errors `ec::invalid_resource`, which the source shows in its conditions.
   ///   It has a `reason`, such as "SecretNotFound"
   result<std::shared_ptr<const source_plan>> (*read_source)(
-    const json::object& document, const source_context& in)
-    = nullptr;
+    const json::object& document, const source_context& in) = nullptr;
   bool takes_webhooks = false;
   /// For how long the senders of a source repeat a webhook that has not got its
   /// success. If it is not 0, the source lets them retry instead of waiting.
@@ -171,13 +169,11 @@ struct resource_kind {
   /// Returns the status of an object that depends on nothing else. If null, the
   /// object has no status.
   computed_status (*judge)(const json::object& document,
-                           const service_map& services)
-    = nullptr;
+                           const service_map& services) = nullptr;
   /// Returns the URL that takes events for this object. If null, others cannot
   /// send to it.
   resolution (*address)(const json::object& document,
-                        const service_map& services)
-    = nullptr;
+                        const service_map& services) = nullptr;
 
   /// A request with this subresource may create an object although the kind
   /// `is_derived`. Optional.

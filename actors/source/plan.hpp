@@ -267,8 +267,7 @@ class local_tokens {
 public:
   virtual ~local_tokens() = default;
   virtual std::string of_account(std::string_view namespace_name,
-                                 std::string_view name) const
-    = 0;
+                                 std::string_view name) const = 0;
   /// Returns a token that can only publish to the log with this key.
   virtual std::string for_sink(const std::string& key) const = 0;
 };

@@ -38,7 +38,6 @@ struct due_key {
   /// Returns the lowest key that is higher than this one.
   due_key after() const { return {due_ms, index, item + 1}; }
 
-  // NOLINTNEXTLINE(modernize-use-nullptr): a false alarm of clang-tidy 14
   auto operator<=>(const due_key&) const = default;
 };
 

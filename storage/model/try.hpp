@@ -16,19 +16,37 @@
 ///
 /// Use it as a whole statement or initialiser, so that its return is easy to
 /// see.
-#define EVENTD_TRY(...) EVENTD_TRY_WITH(return, __VA_ARGS__)
-
-/// The same in a coroutine, where C++ needs another keyword.
-#define EVENTD_CO_TRY(...) EVENTD_TRY_WITH(co_return, __VA_ARGS__)
-
-// NOLINTBEGIN(bugprone-macro-parentheses): `keyword` is no expression.
-#define EVENTD_TRY_WITH(keyword, ...)                                          \
+#define EVENTD_TRY(...)                                                        \
   __extension__({                                                              \
-    auto eventd_tried = (__VA_ARGS__);                                         \
-    if (!eventd_tried) [[unlikely]]                                            \
-      keyword std::move(eventd_tried).error();                                 \
+    EVENTD_LEAVE_ON_ERROR(return, eventd_tried, __VA_ARGS__);                  \
     ::eventd::take_value(eventd_tried);                                        \
   })
+
+/// The same in a coroutine. These two are statements, because GCC cannot
+/// compile a `co_await` in a statement expression (its bug 115851).
+///
+///     EVENTD_CO_ASSIGN(auto page, co_await read_page());
+///     EVENTD_CO_TRY(co_await send(page));
+#define EVENTD_CO_TRY(...)                                                     \
+  do {                                                                         \
+    EVENTD_LEAVE_ON_ERROR(co_return, eventd_tried, __VA_ARGS__);               \
+  } while (false)
+
+#define EVENTD_CO_ASSIGN(target, ...)                                          \
+  EVENTD_CO_ASSIGN_FROM(EVENTD_TRIED_AT(__LINE__), target, __VA_ARGS__)
+
+#define EVENTD_TRIED_AT(line) EVENTD_TRIED_NAME(line)
+#define EVENTD_TRIED_NAME(line) eventd_tried_##line
+
+// NOLINTBEGIN(bugprone-macro-parentheses): these are no expressions.
+#define EVENTD_CO_ASSIGN_FROM(name, target, ...)                               \
+  EVENTD_LEAVE_ON_ERROR(co_return, name, __VA_ARGS__);                         \
+  target = std::move(*name)
+
+#define EVENTD_LEAVE_ON_ERROR(keyword, name, ...)                              \
+  auto name = (__VA_ARGS__);                                                   \
+  if (!name) [[unlikely]]                                                      \
+  keyword std::move(name).error()
 // NOLINTEND(bugprone-macro-parentheses)
 
 namespace eventd {

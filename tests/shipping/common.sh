@@ -53,7 +53,7 @@ bare_debian() {
 # loaded by another one, and bundled.
 has_licences() {
   local name
-  for name in raft rocksdb cli11 protozero openssl cyrus-sasl2; do
+  for name in raft rocksdb cli11 protozero openssl cyrus-sasl2 gcc; do
     prints "  $name=[0-9]" cat "$1/copyright"
     prints Copyright cat "$1/licences/$name.txt"
   done

@@ -82,7 +82,7 @@ std::vector<pid_t> processes_of(const std::string& words) {
     for (auto& c : line)
       c = c == '\0' ? ' ' : c;
     if (line.ends_with(words + ' '))
-      found.push_back(std::atoi(x.path().filename().c_str()));
+      found.push_back(std::stoi(x.path().filename()));
   }
   return found;
 }

@@ -58,7 +58,7 @@ public:
         sent_ns.resize(plan_.batch, steady_ns());
         EVENTD_CO_TRY(co_await send(link, kind, missing));
       }
-      auto news = EVENTD_CO_TRY(co_await link.read());
+      EVENTD_CO_ASSIGN(auto news, co_await link.read());
       if (news.stored > sent_ns.size())
         co_return failure{ec::io_error, "more answers than requests"};
       for (size_t i = 0; i < news.stored; ++i, sent_ns.pop_front())
@@ -126,7 +126,7 @@ private:
   /// Waits for the event with this number, which must be the next that comes.
   step receive(peer_link& link, uint64_t number) {
     for (;;) {
-      auto news = EVENTD_CO_TRY(co_await link.read());
+      EVENTD_CO_ASSIGN(auto news, co_await link.read());
       if (news.events.empty())
         continue;
       auto id = events_.id_of(number);

@@ -15,16 +15,10 @@ target_compile_options(eventd_rules INTERFACE
   $<$<NOT:$<CONFIG:Release>>:-fno-omit-frame-pointer>
   $<$<NOT:$<CONFIG:Dev>>:-fstack-protector-strong>
   $<$<BOOL:${EVENTD_WARNINGS_AS_ERRORS}>:-Werror>
-  # GCC 12 warns wrongly of its own std::string and std::variant at -O1 and
-  # -O2, and of the operator delete of Asio's coroutine frames.
-  $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-restrict -Wno-maybe-uninitialized
-    -Wno-stringop-overflow $<$<CONFIG:Release>:-Wno-stringop-overread>
-    -Wno-array-bounds
-    -Wno-mismatched-new-delete
-    # It takes the sources in a unit for headers.
-    -Wno-subobject-linkage>
-  # Clang 19 warns of what std::stable_sort calls inside GCC 12's library.
-  $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>
+  # GCC takes the sources in a unit for headers, and warns of the alternative
+  # that a variant does not hold.
+  $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage
+    -Wno-maybe-uninitialized>
   # ccache can store a precompiled header only if that has no date.
   "$<$<COMPILE_LANG_AND_ID:CXX,Clang>:SHELL:-Xclang -fno-pch-timestamp>")
 target_compile_definitions(eventd_rules INTERFACE

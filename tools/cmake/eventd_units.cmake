@@ -29,22 +29,28 @@ function(eventd_unity target)
     UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
 endfunction()
 
-set(eventd_has_lto $<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>)
-# The tests link several variants of eventd, so the linker keeps its results.
+# Link-time optimisation takes minutes, so only a program with the property
+# EVENTD_LTO gets it. The others use the machine code in the same objects.
 target_link_options(eventd_rules INTERFACE
-  $<${eventd_has_lto}:LINKER:--thinlto-cache-dir=${CMAKE_BINARY_DIR}/lto>)
+  $<$<CONFIG:Release>:$<IF:$<BOOL:$<TARGET_PROPERTY:EVENTD_LTO>>,-flto=auto,-fno-lto>>)
 
 # eventd_hot(TARGET): the build type Dev optimises it too, which takes the
 # compiler twice as long. In Release, the linker optimises such targets together.
 function(eventd_hot target)
   target_compile_options(${target} PRIVATE
     $<$<CONFIG:Dev>:-O1>
-    $<${eventd_has_lto}:-flto=thin>)
+    # The way of an event is mostly short calls, so more inlining pays.
+    $<$<CONFIG:Release>:-flto -ffat-lto-objects --param=inline-unit-growth=100
+      --param=max-inline-insns-auto=60 --param=max-inline-insns-single=200
+      --param=early-inlining-insns=14>)
+  set(counts ${CMAKE_BINARY_DIR}/profile)
   if(EVENTD_PROFILE STREQUAL "generate")
-    target_compile_options(${target} PRIVATE -fprofile-generate)
+    target_compile_options(${target} PRIVATE
+      -fprofile-generate=${counts} -fprofile-update=atomic)
     target_link_options(eventd_rules INTERFACE -fprofile-generate)
   elseif(EVENTD_PROFILE)
-    target_compile_options(${target} PRIVATE -fprofile-use=${EVENTD_PROFILE})
+    target_compile_options(${target} PRIVATE
+      -fprofile-use=${counts} -fprofile-partial-training -Wno-missing-profile)
   endif()
 endfunction()
 
@@ -95,7 +101,7 @@ target_precompile_headers(eventd_headers_test PRIVATE
 # spawned without any, as test doubles often are; it then reads nothing.
 # AddressSanitizer still reports any read through null.
 target_compile_options(eventd_headers_test PUBLIC -U_GLIBCXX_ASSERTIONS
-  -fno-sanitize=null)
+  -D_GLIBCXX_NO_ASSERTIONS -fno-sanitize=null)
 # A needless std::move does no harm in a test.
 target_compile_options(eventd_headers_test PUBLIC -Wno-pessimizing-move)
 # An exception then fails the whole test case, and a CHECK needs no try block.

@@ -77,6 +77,7 @@ findings check_all(const tree& files, std::string_view layers,
   take(check_licence(files));
   take(check_listed(files));
   take(check_tests(files));
+  take(check_awaits(files));
   take(check_tables(files));
   take(check_links(files));
   take(check_examples(files));

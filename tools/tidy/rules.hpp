@@ -41,6 +41,9 @@ findings check_layers(const tree& files, std::string_view layers);
 /// is that of a class if at least half of its code belongs to that class.
 findings check_shape(const tree& files);
 
+/// Rule "await": an expression with `co_await` has no `?:`, `&&` or `||`.
+findings check_awaits(const tree& files);
+
 /// Rule "licence": two lines on top of each source say whose it is.
 findings check_licence(const tree& files);
 

@@ -103,8 +103,7 @@ public:
 
   /// Events are stored in the order of the calls.
   virtual void append(event_batch events,
-                      std::function<void(append_report)> then)
-    = 0;
+                      std::function<void(append_report)> then) = 0;
 
   /// Reads what is known to be there. Several fetches may be open. The page
   /// has `next == from` only if the engine does not show that offset yet.
@@ -184,8 +183,7 @@ public:
   /// Creates the topic if it is missing and the plan allows that, lets it grow
   /// to `partitions_min`, and checks that it can be used.
   virtual void ensure(topic_plan plan, topic_check how,
-                      engine_handler<topic_state> then)
-    = 0;
+                      engine_handler<topic_state> then) = 0;
 
   /// Deletes the topic if it has the mark of its owner. Returns whether it did.
   virtual void remove(topic_plan plan, engine_handler<bool> then) = 0;

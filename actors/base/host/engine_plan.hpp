@@ -47,7 +47,6 @@ struct engine_access {
   /// The text of a credentials file of NATS, or of a key file of Google Cloud.
   std::string key_file;
 
-  // NOLINTNEXTLINE(modernize-use-nullptr): a false alarm of clang-tidy 14
   auto operator<=>(const engine_access&) const = default;
 };
 

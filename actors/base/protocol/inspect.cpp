@@ -82,10 +82,6 @@ struct optional_field {
   }
 };
 
-/// clang-tidy 14 does not deduce it of the aggregate.
-template <class T>
-optional_field(std::optional<T>&) -> optional_field<T>;
-
 EVENTD_FIELDS_IN_ORDER(channel_info) {
   return f(x.id, x.epoch, x.shard, x.namespace_name, x.name, x.in_memory);
 }

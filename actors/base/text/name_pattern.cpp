@@ -4,10 +4,9 @@
 #include "actors/base/text/name_pattern.hpp"
 
 #include <array>
-#include <bit>
 #include <string>
 
-#define PCRE2_CODE_UNIT_WIDTH 8
+#define PCRE2_CODE_UNIT_WIDTH 8 // NOLINT(readability-identifier-naming)
 #include <pcre2.h>
 
 namespace eventd::actors {
@@ -17,7 +16,7 @@ namespace {
 constexpr uint32_t match_heap_kib_max = 1'024;
 
 PCRE2_SPTR pcre_text(std::string_view x) {
-  return std::bit_cast<PCRE2_SPTR>(x.empty() ? "" : x.data());
+  return reinterpret_cast<PCRE2_SPTR>(x.empty() ? "" : x.data());
 }
 
 /// PCRE's own limit begins anew at each position of the name.

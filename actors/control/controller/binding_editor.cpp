@@ -40,9 +40,11 @@ term_task<binding_step> binding_editor::change_binding(pending_change& change) {
   auto to = queues_.target_at(change.key);
   if (!to)
     co_return binding_step::answer; // As if it had gone just after the change.
-  auto writes = EVENTD_CO_TRY(queues_.rows().plan(
-    *to, change.request,
-    core_.wiring.members.all_speak(feature::binding_rows).has_value()));
+  EVENTD_CO_ASSIGN(
+    auto writes,
+    queues_.rows().plan(
+      *to, change.request,
+      core_.wiring.members.all_speak(feature::binding_rows).has_value()));
   if (writes.patch) {
     change.request = std::move(*writes.patch);
     change.spare_rows = std::move(writes.spare_rows);

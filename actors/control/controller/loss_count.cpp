@@ -147,9 +147,10 @@ private:
 
   template <class Answer>
   term_task<Answer> ask_log(channel_info log, auto... message) const {
-    auto actor = EVENTD_CO_TRY(co_await core_.request<channel_actor>(
-      core_.wiring.directory, loss_count_timeout, atom::lookup_v,
-      log.namespace_name + '/' + log.name));
+    EVENTD_CO_ASSIGN(auto actor,
+                     co_await core_.request<channel_actor>(
+                       core_.wiring.directory, loss_count_timeout,
+                       atom::lookup_v, log.namespace_name + '/' + log.name));
     co_return co_await core_.request<Answer>(caf::actor_cast<caf::actor>(actor),
                                              loss_count_timeout, message...);
   }
@@ -189,8 +190,9 @@ private:
 
   term_task<uint64_t> messages_in(target_ptr queue) const {
     queue_request trace{.to = std::move(queue), .verb = queue_verb::trace};
-    auto answer = EVENTD_CO_TRY(co_await core_.request<queue_answer>(
-      core_.wiring.queues->forwarder, loss_count_timeout, atom::call_v, trace));
+    EVENTD_CO_ASSIGN(auto answer, co_await core_.request<queue_answer>(
+                                    core_.wiring.queues->forwarder,
+                                    loss_count_timeout, atom::call_v, trace));
     const auto& report = answer.report();
     co_return report.ready + report.open + report.held_letters;
   }
@@ -277,9 +279,9 @@ private:
     auto logs = partitions_of(object);
     for (const auto& log : logs) {
       auto partition = partition_in(log.name);
+      auto name = partition ? partition_name(key, *partition) : key;
       auto actor = co_await core_.request<subscription_actor>(
-        controller_actor{core_.self}, loss_count_timeout, atom::lookup_v,
-        partition ? partition_name(key, *partition) : key);
+        controller_actor{core_.self}, loss_count_timeout, atom::lookup_v, name);
       if (!actor)
         co_return {};
       auto status = co_await core_.request<subscription_status>(

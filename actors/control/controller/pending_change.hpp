@@ -55,8 +55,7 @@ public:
   /// Begins to remove these objects, and reconciles their owner again if that
   /// fails.
   virtual void remove_spare(const std::string& owner_key,
-                            std::vector<std::string> keys)
-    = 0;
+                            std::vector<std::string> keys) = 0;
 
   /// Both reconcile the object again at the next second. `fail` also shows the
   /// problem in its status.

@@ -137,9 +137,10 @@ term_task<> reconciler::run(pending_change change, answer then) {
     co_await from_callback(
       [&](auto resume) { lock.waiting.emplace_back(resume); });
 
-  auto done = co_await (change.is_binding ? edit_binding(change)
-                        : change.is_move  ? move_log(change)
-                                          : edit_object(change));
+  auto editing = change.is_binding ? edit_binding(change)
+                 : change.is_move  ? move_log(change)
+                                   : edit_object(change);
+  auto done = co_await std::move(editing);
   if (done)
     finish_response(change);
   else if (!change.is_stored)
@@ -159,7 +160,7 @@ term_task<> reconciler::run_part(pending_change part) {
 }
 
 term_task<> reconciler::edit_binding(pending_change& change) {
-  auto next = EVENTD_CO_TRY(co_await bindings_.change_binding(change));
+  EVENTD_CO_ASSIGN(auto next, co_await bindings_.change_binding(change));
   if (next == binding_step::answer)
     co_return {};
   if (next == binding_step::edit_object)
@@ -170,8 +171,8 @@ term_task<> reconciler::edit_binding(pending_change& change) {
 }
 
 term_task<> reconciler::move_log(pending_change& change) {
-  auto planned = EVENTD_CO_TRY(co_await core_.runner_of(*change.kind)
-                                 ->plan_move(change.key, change.request));
+  EVENTD_CO_ASSIGN(auto planned, co_await core_.runner_of(*change.kind)
+                                   ->plan_move(change.key, change.request));
   // An earlier request that timed out may have moved it in the meantime.
   change.plan = [planned](const stored_document& now) {
     return now.document

@@ -113,8 +113,7 @@ public:
   virtual void pump() = 0;
   /// Records a Kubernetes Event about an object.
   virtual void record(const std::string& key, bool is_bad, std::string reason,
-                      std::string message)
-    = 0;
+                      std::string message) = 0;
   /// Whether a change of this object is in progress.
   virtual bool is_busy(const std::string& key) const = 0;
 

@@ -45,7 +45,7 @@ public:
     if (!row || !row->log)
       co_return failure{ec::not_found, "there is no such channel"};
     title_ = title_of(*row->object);
-    document_ = EVENTD_CO_TRY(document_in(row));
+    EVENTD_CO_ASSIGN(document_, document_in(row));
     if (const auto& engine = row->log->engine) {
       if (!row->log->has_moved() || engine->kind != engine_
           || (partitions_ != 0 && partitions_ != engine->partitions))
@@ -254,8 +254,8 @@ private:
       "a batch is no longer stored atomically, and extensions become strings",
       "after a crash, only the dedup window drops the events a source repeats",
       "the dedup window is not extended for the retries of webhooks",
-      "eventd's clients before 0.14 get an error from `read`, until retention "
-      "has removed the old events"};
+      ("eventd's clients before 0.14 get an error from `read`, until retention "
+       "has removed the old events")};
     if (partitions_ > 1)
       all.push_back(fmt::format(
         "only events with the same partitionkey, or else subject, share a "

@@ -483,10 +483,8 @@ log_runner::advance(const table_row& row, const json::object& document) {
   auto next = document;
   ensure_object(next["status"])["eventd"] = std::move(own);
   const auto& engine = row.log->engine;
-  EVENTD_CO_TRY(co_await open_on_shards(row.log->info, !engine ? 1
-                                                       : engine->is_sink
-                                                         ? 0
-                                                         : partitions));
+  auto logs = !engine ? 1 : engine->is_sink ? 0 : partitions;
+  EVENTD_CO_TRY(co_await open_on_shards(row.log->info, logs));
   co_return std::move(next);
 }
 

@@ -409,10 +409,11 @@ std::string subscription_runner::key_of(const std::string& namespace_name,
 
 term_task<log_offset> subscription_runner::end_of(std::string log) {
   constexpr std::chrono::seconds timeout{2};
-  auto found = EVENTD_CO_TRY(co_await core.request<channel_actor>(
-    core.wiring.directory, timeout, atom::lookup_v, log));
-  auto status = EVENTD_CO_TRY(
-    co_await core.request<channel_status>(found, timeout, atom::status_v));
+  EVENTD_CO_ASSIGN(auto found,
+                   co_await core.request<channel_actor>(
+                     core.wiring.directory, timeout, atom::lookup_v, log));
+  EVENTD_CO_ASSIGN(auto status, co_await core.request<channel_status>(
+                                  found, timeout, atom::status_v));
   co_return status.end;
 }
 
@@ -444,8 +445,8 @@ term_task<> subscription_runner::admit(const resource_kind& kind,
       co_return {};
     ends[i] = *end;
   }
-  if (auto warning = EVENTD_CO_TRY(check_start_offsets(spec, ends));
-      !warning.empty())
+  EVENTD_CO_ASSIGN(auto warning, check_start_offsets(spec, ends));
+  if (!warning.empty())
     planned.warnings.push_back(std::move(warning));
   co_return {};
 }

@@ -109,8 +109,10 @@ protected:
     if (target_->exchange && target_->exchange->keeps_no_copies)
       return ask<append_result>(log, std::move(note), atom::copy_v, is_accepted,
                                 std::move(events));
-    ask<append_result>(log, std::move(note),
-                       is_accepted ? atom::pass_on::value : atom::append::value,
+    if (is_accepted)
+      return ask<append_result>(log, std::move(note), atom::pass_on::value,
+                                std::move(events));
+    ask<append_result>(log, std::move(note), atom::append::value,
                        std::move(events));
   }
 

@@ -288,8 +288,8 @@ void read_kafka_options(topic_draft& draft) {
          .value_or(0),
        partitions_max))});
   auto replicas
-    = std::max(draft.count("replicationFactor", kafka_replicas_max),
-               draft.count("ReplicationFactor", kafka_replicas_max));
+    = std::max({draft.count("replicationFactor", kafka_replicas_max),
+                draft.count("ReplicationFactor", kafka_replicas_max)});
   draft.made.names_partitions = partitions != 0;
   if (partitions != 0)
     plan.partitions = plan.partitions_min = partitions;

@@ -18,7 +18,7 @@ namespace {
 
 /// Returns the first quote, backslash or control character from `at` on, or
 /// `end`. Every x86-64 and arm64 can compare 16 bytes at once.
-[[gnu::always_inline]] const char* skip_plain(const char* at, const char* end) {
+const char* skip_plain(const char* at, const char* end) {
   static_assert(std::endian::native == std::endian::little);
   using sixteen_bytes [[gnu::vector_size(16)]] = unsigned char;
   for (; end - at >= 16; at += 16) {
@@ -101,13 +101,13 @@ constexpr char plain_escape(char c) {
 
 } // namespace
 
-[[gnu::always_inline]] bool json_reader::fail(const char* problem) {
+bool json_reader::fail(const char* problem) {
   if (problem_ == nullptr)
     problem_ = problem;
   return false;
 }
 
-[[gnu::always_inline]] void json_reader::skip_space() {
+void json_reader::skip_space() {
   while (at_ != end_ && *at_ <= ' '
          && (*at_ == ' ' || *at_ == '\n' || *at_ == '\r' || *at_ == '\t'))
     ++at_;
@@ -118,7 +118,7 @@ bool json_reader::at_end() {
   return at_ == end_ || fail("has bytes after its end");
 }
 
-[[gnu::always_inline]] bool json_reader::open(char bracket) {
+bool json_reader::open(char bracket) {
   skip_space();
   if (at_ == end_)
     return fail("ends too early");
@@ -133,7 +133,7 @@ bool json_reader::at_end() {
   return true;
 }
 
-[[gnu::always_inline]] bool json_reader::next(char bracket) {
+bool json_reader::next(char bracket) {
   if (failed())
     return false;
   skip_space();
@@ -155,7 +155,7 @@ bool json_reader::at_end() {
   return true;
 }
 
-[[gnu::always_inline]] bool json_reader::read_name(json_value& x) {
+bool json_reader::read_name(json_value& x) {
   skip_space();
   if (!skip_string(x))
     return false;
@@ -170,7 +170,7 @@ bool json_reader::at_end() {
   return next('}') && read_name(x.name) && read_value(x.value);
 }
 
-[[gnu::always_inline]] bool json_reader::reach_value() {
+bool json_reader::reach_value() {
   skip_space();
   return at_ != end_ || fail("ends too early");
 }
@@ -181,7 +181,7 @@ bool json_reader::read_value(json_value& x) {
   return opens_container(*at_) ? read_container(x) : read_scalar(x);
 }
 
-[[gnu::always_inline]] bool json_reader::read_scalar(json_value& x) {
+bool json_reader::read_scalar(json_value& x) {
   switch (*at_) {
   case '"':
     return skip_string(x);
@@ -197,9 +197,9 @@ bool json_reader::read_value(json_value& x) {
 }
 
 /// It works on a copy of the reader, which the compiler can keep in registers.
-/// For that, every step must be inlined. Clang's `flatten` inlines only the
-/// direct calls.
-[[gnu::noinline]] bool json_reader::read_container(json_value& x) {
+/// For that, every step must be inlined.
+[[gnu::flatten, gnu::noinline]] bool
+json_reader::read_container(json_value& x) {
   auto in = *this;
   auto ok = in.skip_container();
   x.kind = *at_ == '{' ? json_kind::object : json_kind::array;
@@ -209,7 +209,7 @@ bool json_reader::read_value(json_value& x) {
   return ok;
 }
 
-[[gnu::always_inline]] bool json_reader::skip_container() {
+bool json_reader::skip_container() {
   std::bitset<deepest + 1> is_object; // By depth.
   auto outside = depth_;
   json_value ignored;
@@ -228,8 +228,8 @@ bool json_reader::read_value(json_value& x) {
   return false;
 }
 
-[[gnu::always_inline]] bool
-json_reader::skip_word(std::string_view word, json_kind kind, json_value& x) {
+bool json_reader::skip_word(std::string_view word, json_kind kind,
+                            json_value& x) {
   if (static_cast<size_t>(end_ - at_) < word.size()
       || std::string_view{at_, word.size()} != word)
     return fail("has an unknown word");
@@ -238,7 +238,7 @@ json_reader::skip_word(std::string_view word, json_kind kind, json_value& x) {
   return true;
 }
 
-[[gnu::always_inline]] bool json_reader::skip_number(json_value& x) {
+bool json_reader::skip_number(json_value& x) {
   const auto* begin = at_;
   auto has = [&](char c) { return at_ != end_ && *at_ == c; };
   auto skip_digits = [&] {
@@ -273,7 +273,7 @@ json_reader::skip_word(std::string_view word, json_kind kind, json_value& x) {
   return true;
 }
 
-[[gnu::always_inline]] bool json_reader::skip_string(json_value& x) {
+bool json_reader::skip_string(json_value& x) {
   if (at_ == end_ || *at_ != '"')
     return fail(at_ == end_ ? "ends too early" : "lacks a quoted name");
   const auto* begin = at_++;
@@ -297,7 +297,7 @@ json_reader::skip_word(std::string_view word, json_kind kind, json_value& x) {
   return true;
 }
 
-[[gnu::always_inline]] bool json_reader::skip_escape() {
+bool json_reader::skip_escape() {
   if (at_ == end_)
     return fail("ends inside a string");
   auto c = *at_++;

@@ -139,7 +139,7 @@ task<result<actors::folder_listing>> file_reads::scan(actors::await_change what,
     made.files = holder ? holder->list(what, look) : look();
     return made;
   };
-  auto made = EVENTD_CO_TRY(co_await work_.run(path, std::move(work)));
+  EVENTD_CO_ASSIGN(auto made, co_await work_.run(path, std::move(work)));
   watch_.listed(path, std::move(made.watches), made.took);
   if (made.files)
     made.files->version = version;
@@ -245,7 +245,7 @@ task<result<actors::file_piece>> file_reads::read(actors::read_file what,
         reader->use(holder->find(device, inode));
       return reader->step();
     };
-    auto is_done = EVENTD_CO_TRY(co_await work_.run(folder, std::move(step)));
+    EVENTD_CO_ASSIGN(auto is_done, co_await work_.run(folder, std::move(step)));
     if (is_done)
       co_return reader->take();
   }

@@ -169,7 +169,7 @@ client::open_stream(const http_url& url, std::string request,
                     std::shared_ptr<const actors::http_trust> trust) {
   if (closed_)
     co_return failure{ec::unreachable, "the client is closed"};
-  auto to = EVENTD_CO_TRY(way_to(url, trust.get()));
+  EVENTD_CO_ASSIGN(auto to, way_to(url, trust.get()));
   auto text = std::make_shared<const std::string>(
     request_for(url, to, std::move(request)));
   auto end = deadline::clock::now() + std::chrono::milliseconds{timeout_ms};

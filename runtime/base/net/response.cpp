@@ -88,11 +88,15 @@ void end_response(std::string& out, std::string_view body, bool keep_alive,
     out += body;
 }
 
+void begin_chunk(std::string& out, size_t bytes) {
+  append_number(out, bytes, 16);
+  out += "\r\n";
+}
+
 void append_chunk(std::string& out, std::string_view bytes) {
   if (bytes.empty())
     return;
-  append_number(out, bytes.size(), 16);
-  out += "\r\n";
+  begin_chunk(out, bytes.size());
   // Otherwise the last two bytes would double the buffer, and copy the chunk.
   out.reserve(out.size() + bytes.size() + 2);
   out += bytes;

@@ -31,6 +31,9 @@ void add_header(std::string& out, std::string_view name, uint64_t value);
 void end_response(std::string& out, std::string_view body, bool keep_alive,
                   bool head_only = false);
 
+/// The line that precedes a chunk of this size. CRLF follows the chunk.
+void begin_chunk(std::string& out, size_t bytes);
+
 /// A chunk of a chunked body. An empty one would end the body and is left out.
 void append_chunk(std::string& out, std::string_view bytes);
 

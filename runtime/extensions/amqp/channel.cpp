@@ -103,9 +103,10 @@ outcome<> channel::set_option(const method& x) {
 
 task<outcome<>> channel::on_exchange(const method& x) {
   EVENTD_CO_TRY(check_permission(client_, x));
-  auto done = co_await (x.id == exchange_declare  ? objects_.declare_exchange(x)
-                        : x.id == exchange_delete ? objects_.delete_exchange(x)
-                                                  : objects_.bind(x));
+  auto change = x.id == exchange_declare  ? objects_.declare_exchange(x)
+                : x.id == exchange_delete ? objects_.delete_exchange(x)
+                                          : objects_.bind(x);
+  auto done = co_await std::move(change);
   co_return !done ? done
                   : reply(x, x.id == exchange_declare  ? exchange_declare_ok
                              : x.id == exchange_delete ? exchange_delete_ok
@@ -142,10 +143,11 @@ task<outcome<>> channel::on_queue(method& x) {
     co_return co_await empty_queue(x);
   if (x.id == basic_consume && x.queue == actors::reply_queue)
     co_return co_await receiving_.consume_replies(x);
-  auto queue
-    = EVENTD_CO_TRY(objects_.find_queue(x.queue, "create", "consumers"));
-  co_return co_await (x.id == basic_get ? receiving_.get(x, queue)
-                                        : receiving_.consume(x, queue));
+  EVENTD_CO_ASSIGN(auto queue,
+                   objects_.find_queue(x.queue, "create", "consumers"));
+  if (x.id == basic_get)
+    co_return co_await receiving_.get(x, queue);
+  co_return co_await receiving_.consume(x, queue);
 }
 
 task<outcome<>> channel::declare(const method& x) {
@@ -154,7 +156,7 @@ task<outcome<>> channel::declare(const method& x) {
   auto named = x;
   named.queue = name;
   EVENTD_CO_TRY(check_permission(client_, named));
-  auto found = EVENTD_CO_TRY(co_await objects_.declare_queue(x, name));
+  EVENTD_CO_ASSIGN(auto found, co_await objects_.declare_queue(x, name));
   last_queue_ = name;
   co_return reply(x, queue_declare_ok, name, static_cast<uint32_t>(found.count),
                   static_cast<uint32_t>(found.report().consumers));
@@ -163,7 +165,7 @@ task<outcome<>> channel::declare(const method& x) {
 /// As from RabbitMQ, delete-ok comes before the basic.cancel that it causes.
 task<outcome<>> channel::empty_queue(const method& x) {
   receiving_.delay_cancels(true);
-  auto count = EVENTD_CO_TRY(co_await objects_.empty_queue(x));
+  EVENTD_CO_ASSIGN(auto count, co_await objects_.empty_queue(x));
   auto done = reply(x, x.id == queue_purge ? queue_purge_ok : queue_delete_ok,
                     static_cast<uint32_t>(count));
   receiving_.delay_cancels(false);

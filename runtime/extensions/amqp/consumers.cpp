@@ -162,8 +162,8 @@ task<outcome<>> consumers::consume(const method& x, actors::target_ptr queue) {
     co_return refusal{reply_code::not_allowed,
                       "attempt to reuse consumer tag '" + tag + "'"};
   auto arguments = read_consumer_arguments(client_, x.table);
-  auto made = EVENTD_CO_TRY(arguments ? add_receiver(std::move(queue))
-                                      : arguments.error());
+  EVENTD_CO_ASSIGN(auto made, arguments ? add_receiver(std::move(queue))
+                                        : arguments.error());
   auto& own = *made;
   own.is_consumer = true;
   own.shown_tag = tag;
@@ -231,8 +231,8 @@ task<outcome<>> consumers::get(const method& x, actors::target_ptr queue) {
   auto found = std::ranges::find_if(receivers_, [&](const auto& y) {
     return !y->is_consumer && y->target->uid == queue->uid;
   });
-  auto made
-    = EVENTD_CO_TRY(found == receivers_.end() ? add_receiver(queue) : *found);
+  EVENTD_CO_ASSIGN(auto made,
+                   found == receivers_.end() ? add_receiver(queue) : *found);
   auto& own = *made;
   own.no_ack = x.no_ack;
   own.is_getting = true;

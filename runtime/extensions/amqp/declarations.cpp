@@ -212,8 +212,8 @@ task<outcome<>> declarations::remove_abandoned() {
 
 task<outcome<>> declarations::remove(target_ptr x) {
   client_.losses.used(*x);
-  auto done = co_await remove_only(std::move(x));
-  co_return done ? co_await remove_abandoned() : done;
+  EVENTD_CO_TRY(co_await remove_only(std::move(x)));
+  co_return co_await remove_abandoned();
 }
 
 // -- exchanges ----------------------------------------------------------------
@@ -302,7 +302,7 @@ task<outcome<>> declarations::declare_exchange(const method& x) {
   auto found = find_exchange(x.exchange);
   if (x.passive)
     co_return found ? outcome<>{} : found.error();
-  auto wanted = EVENTD_CO_TRY(exchange_of(x));
+  EVENTD_CO_ASSIGN(auto wanted, exchange_of(x));
   if (found && client_.is_in_cluster())
     client_.losses.declared_again(*found);
   if (found)
@@ -311,8 +311,8 @@ task<outcome<>> declarations::declare_exchange(const method& x) {
     co_return refusal{reply_code::access_refused,
                       "exchange name '" + wanted.name
                         + "' contains reserved prefix 'amq.*'"};
-  ok = co_await check_shared_log(client_, wanted.name);
-  co_return ok ? co_await ensure_exchange(wanted) : ok;
+  EVENTD_CO_TRY(co_await check_shared_log(client_, wanted.name));
+  co_return co_await ensure_exchange(wanted);
 }
 
 /// The queues and exchanges that have yet to leave an exchange.
@@ -416,20 +416,18 @@ task<outcome<>> declarations::bind(const method& x) {
                                     : actors::binding_verb::unbind,
                               {std::string{x.exchange}, std::string{x.key},
                                actors::table_to_json(x.table)}};
-  outcome<> done;
   if (!binds) {
     if (to)
-      done = co_await edit_bindings(*to, edit);
-    co_return done ? co_await remove_abandoned() : done;
+      EVENTD_CO_TRY(co_await edit_bindings(*to, edit));
+    co_return co_await remove_abandoned();
   }
-  for (const auto& each : {find_exchange(x.exchange), to})
-    if (done)
-      done = each ? co_await realize(*each) : each.error();
-  if (!done)
-    co_return done;
-  done = co_await edit_bindings(*to, edit);
+  for (const auto& each : {find_exchange(x.exchange), to}) {
+    EVENTD_CO_ASSIGN(auto target, each);
+    EVENTD_CO_TRY(co_await realize(target));
+  }
+  auto done = co_await edit_bindings(*to, edit);
   // An auto-delete exchange may have lost its last binding just before.
-  auto source = EVENTD_CO_TRY(find_exchange(x.exchange));
+  EVENTD_CO_ASSIGN(auto source, find_exchange(x.exchange));
   client_.losses.used(*source);
   co_return done;
 }

@@ -95,8 +95,8 @@ task<outcome<>> handshake::log_in(login given) {
 }
 
 task<outcome<>> handshake::start(const method& x) {
-  auto given = decode_login(x.type, x.secret);
-  EVENTD_CO_TRY(given ? co_await log_in(*given) : given.error());
+  EVENTD_CO_ASSIGN(auto given, decode_login(x.type, x.secret));
+  EVENTD_CO_TRY(co_await log_in(given));
   auto properties = actors::table_to_json(x.table);
   auto can = actors::object_at(properties, "capabilities");
   client_.hears_cancel = can["consumer_cancel_notify"] == true;

@@ -112,11 +112,10 @@ task<> outlets::run(outlet& x) {
     auto is_large
       = bytes_of_item(batch.events.back()) > limits::amqp_large_bytes;
     // A repeat goes first, because it has to arrive within the dedup window.
+    auto waiting_bytes = tries > 0 && !x.is_blocked ? 0 : queued_bytes_;
     if (is_fan_out || (is_large && client_.is_in_cluster()))
-      permit = co_await acquire(
-        client_.hub().copies,
-        client_.hub().demand_of(
-          batch, tries > 0 && !x.is_blocked ? 0 : queued_bytes_));
+      permit = co_await acquire(client_.hub().copies,
+                                client_.hub().demand_of(batch, waiting_bytes));
     auto done = co_await client_.bus().asks().ask(
       client_.hub().forwarder, actors::atom::call_v, std::move(batch));
     permit = nullptr;

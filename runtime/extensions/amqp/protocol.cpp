@@ -45,10 +45,13 @@ public:
   task<> run() override {
     boost::system::error_code ignored; // Heartbeats may be off.
     socket_->raw().set_option(net::socket_base::keep_alive{true}, ignored);
-    if (co_await greet())
-      do
-        co_await take_frames();
-      while (!is_over_ && co_await read());
+    auto has_input = co_await greet();
+    while (has_input) {
+      co_await take_frames();
+      if (is_over_)
+        break;
+      has_input = co_await read();
+    }
     begin_closing();
     listed_.remove();
     channels_.clear();
@@ -189,8 +192,8 @@ private:
     if (!is_busy_ && input_.size() == 0 && input_.capacity() > quiet_read_bytes)
       input_.shrink_to_fit();
     is_reading_ = true;
-    auto [failed, bytes] = co_await socket_->async_read_some(
-      input_.prepare(is_busy_ ? busy_read_bytes : read_bytes_), frameless);
+    auto space = input_.prepare(is_busy_ ? busy_read_bytes : read_bytes_);
+    auto [failed, bytes] = co_await socket_->async_read_some(space, frameless);
     is_reading_ = false;
     if (failed)
       log_read_error("AMQP", failed);

@@ -220,12 +220,16 @@ task<outcome<>> declarations::remove_as_lost(target_ptr queue) {
 }
 
 task<outcome<>> declarations::remove_if_lost(target_ptr queue) {
-  if (!queue || queue->node() == 0 || !co_await is_lost(queue))
+  if (!queue || queue->node() == 0)
+    co_return outcome<>{};
+  if (!co_await is_lost(queue))
     co_return outcome<>{};
   auto ok = queue->queue.value().connection.empty()
               ? check(queue_kind, queue->spec().name, "create")
               : check_exclusive(true);
-  co_return ok ? co_await remove_as_lost(queue) : ok;
+  if (!ok)
+    co_return ok;
+  co_return co_await remove_as_lost(queue);
 }
 
 task<outcome<queue_answer>>
@@ -242,7 +246,7 @@ declarations::declare_once(const method& x, const std::string& name) {
   if (!x.passive && ok)
     ok = co_await change(
       [&](const auto&) { return plan_queue(x, name, *arguments); });
-  auto found = EVENTD_CO_TRY(ok ? find_queue(name, "get") : ok.error());
+  EVENTD_CO_ASSIGN(auto found, ok ? find_queue(name, "get") : ok.error());
   EVENTD_CO_TRY(x.passive ? ok : compare(*found, x, *arguments));
   // A reader must not keep the queue of another client from expiring.
   auto verb = client_.owns(*found) || client_.is_writer()
@@ -287,7 +291,11 @@ task<outcome<uint64_t>> declarations::empty_queue(const method& x) {
                                              : actors::queue_verb::purge,
                              .if_unused = x.if_unused,
                              .if_empty = x.if_empty};
-  auto answer = found ? co_await ask(what) : found.error();
+  outcome<actors::queue_answer> answer;
+  if (found)
+    answer = co_await ask(what);
+  else
+    answer = found.error();
   if (!answer && deletes && answer.error().code == reply_code::not_found)
     co_return uint64_t{0};
   if (!answer)
@@ -327,7 +335,8 @@ task<> declarations::release_some() {
                                 exclusive_.extract(exclusive_.begin()).value());
     for (uint64_t tries = 0; found && client_.owns(*found); ++tries) {
       auto removal = found->is_lost() ? remove_as_lost(found) : remove(found);
-      if (co_await std::move(removal) || client_.shared().draining)
+      auto removed = co_await std::move(removal);
+      if (removed || client_.shared().draining)
         break;
       co_await session::pause(tries);
     }

@@ -22,13 +22,11 @@ public:
   virtual void state_demand(const receiver& x, actors::receiver_sync& out) = 0;
   /// @returns false if the client cannot take it now
   virtual bool deliver(receiver& x, const actors::queue_delivery& what,
-                       uint64_t ready)
-    = 0;
+                       uint64_t ready) = 0;
   /// Adds the offsets that the client has got from it and not settled, and the
   /// time of each delivery.
   virtual void list_open(const receiver& x, std::vector<uint64_t>& offsets,
-                         std::vector<uint64_t>& times_ms) const
-    = 0;
+                         std::vector<uint64_t>& times_ms) const = 0;
   virtual void ended(receiver& x) = 0;
 };
 

@@ -131,8 +131,9 @@ task<> session::resume_receivers() {
     }
     resumed_bytes_ = bytes;
     charge_output();
-    co_await sleep_ms(is_memory_short() ? crowded_resume_pause_ms
-                                        : resume_pause_ms);
+    auto pause_ms
+      = is_memory_short() ? crowded_resume_pause_ms : resume_pause_ms;
+    co_await sleep_ms(pause_ms);
     resumed_bytes_ = 0;
     charge_output();
   }

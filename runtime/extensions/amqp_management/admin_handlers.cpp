@@ -32,7 +32,8 @@ task<result<rows>> find_users(call& request, std::string_view list) {
     administrator, name.empty() ? on_kind("list", actors::user_kind)
                                 : on_kind("get", actors::user_kind, "",
                                           actors::object_name_for(name)));
-  auto users = ok ? co_await request.users(name) : ok.error();
+  EVENTD_CO_TRY(ok);
+  auto users = co_await request.users(name);
   if (!users || (users->empty() && !name.empty()))
     co_return users ? no_such_object() : users.error();
   rows items;
@@ -85,12 +86,12 @@ task<result<rows>> find_policies(call& request, bool is_operator) {
   const auto& kind = actors::queue_policy_kind;
   auto name = request.part("name");
   auto visible = request.hosts_for(kind);
-  auto all = EVENTD_CO_TRY(
-    visible
-      ? co_await request.documents(
-          kind, request.host ? request.host->space : "",
-          name.empty() ? "" : actors::policy_object_name(name, is_operator))
-      : visible.error());
+  if (!visible)
+    co_return visible.error();
+  auto space = request.host ? request.host->space : "";
+  auto object
+    = name.empty() ? "" : actors::policy_object_name(name, is_operator);
+  EVENTD_CO_ASSIGN(auto all, co_await request.documents(kind, space, object));
   rows items;
   co_await request.bus().compute(all.size() * limits::pattern_bytes_max, [&] {
     for (const auto& document : all) {
@@ -130,9 +131,10 @@ task<result<rows>> rows_to_export(call& request, std::string_view list) {
       items->push_back({show_vhost(host)});
     co_return items;
   }
-  items = co_await request.collect(list == "queues"      ? listed::queues
-                                   : list == "exchanges" ? listed::exchanges
-                                                         : listed::bindings);
+  auto what = list == "queues"      ? listed::queues
+              : list == "exchanges" ? listed::exchanges
+                                    : listed::bindings;
+  items = co_await request.collect(what);
   if (items)
     std::erase_if(*items, is_implicit);
   co_return items;
@@ -183,23 +185,26 @@ result<void> check_definitions(const call& request, std::string_view verb) {
 
 answering get_vhosts(call& request) {
   auto sees_all = request.has_tag(monitoring);
-  auto visible = request.hosts_for(actors::queue_kind, sees_all);
-  auto queues = visible ? co_await request.collect(listed::queues, sees_all)
-                        : visible.error();
-  auto sums = EVENTD_CO_TRY(queues ? co_await add_up(request, *queues)
-                                   : queues.error());
+  EVENTD_CO_ASSIGN(auto visible,
+                   request.hosts_for(actors::queue_kind, sees_all));
+  EVENTD_CO_ASSIGN(auto queues,
+                   co_await request.collect(listed::queues, sees_all));
+  EVENTD_CO_ASSIGN(auto sums, co_await add_up(request, queues));
   rows items;
-  for (const auto* host : *visible) {
+  for (const auto* host : visible) {
     items.push_back({show_vhost(*host)});
     add_figures(items.back().fields, sums[host]);
   }
-  co_return co_await (request.host ? request.send_first(items)
-                                   : request.send_list(std::move(items)));
+  if (request.host)
+    co_return co_await request.send_first(items);
+  co_return co_await request.send_list(std::move(items));
 }
 
 answering put_vhost(call& request) {
   auto entry = co_await request.read(vhost_shape);
-  auto is_new = entry ? co_await request.put_vhost(*entry) : entry.error();
+  if (!entry)
+    co_return entry.error();
+  auto is_new = co_await request.put_vhost(*entry);
   // As in RabbitMQ, its creator gets all permissions there.
   if (is_new && *is_new && request.has_tag(administrator)) {
     json::object all{{"user", to_stored(request.user())},
@@ -230,20 +235,21 @@ answering delete_vhost(call& request) {
 
 answering get_users(call& request) {
   auto list = request.part("list");
-  auto items = EVENTD_CO_TRY(co_await find_users(request, list));
+  EVENTD_CO_ASSIGN(auto items, co_await find_users(request, list));
   auto is_one
     = request.path.contains("user")
       && (list == "users"
           || (request.host && (list == "permissions" || items.empty())));
-  co_return co_await (is_one ? request.send_first(items)
-                             : request.send_list(std::move(items)));
+  if (is_one)
+    co_return co_await request.send_first(items);
+  co_return co_await request.send_list(std::move(items));
 }
 
 answering put_user(call& request) {
   auto fields = user_shape;
   // Or a script that sets a password would take the user's tags away.
   std::ranges::find(fields, "tags", &member::key)->fallback = {};
-  auto entry = EVENTD_CO_TRY(co_await request.read(fields));
+  EVENTD_CO_ASSIGN(auto entry, co_await request.read(fields));
   co_return co_await request.confirm(co_await request.edit_user(
     request.part("name"), [&](amqp_user& user, bool is_new) {
       return request.set_login(user, is_new, entry);
@@ -258,8 +264,9 @@ answering delete_user(call& request) {
 }
 
 answering put_permission(call& request) {
-  auto entry = EVENTD_CO_TRY(co_await request.read(
-    request.part("list") == "permissions" ? permission_shape : topic_shape));
+  const auto& fields
+    = request.part("list") == "permissions" ? permission_shape : topic_shape;
+  EVENTD_CO_ASSIGN(auto entry, co_await request.read(fields));
   co_return co_await request.confirm(co_await store_permission(request, entry));
 }
 
@@ -283,15 +290,15 @@ answering delete_permission(call& request) {
 // -- policies -----------------------------------------------------------------
 
 answering get_policies(call& request) {
-  auto items
-    = EVENTD_CO_TRY(co_await find_policies(request, is_for_operator(request)));
-  co_return co_await (request.path.contains("name")
-                        ? request.send_first(items)
-                        : request.send_list(std::move(items)));
+  EVENTD_CO_ASSIGN(auto items,
+                   co_await find_policies(request, is_for_operator(request)));
+  if (request.path.contains("name"))
+    co_return co_await request.send_first(items);
+  co_return co_await request.send_list(std::move(items));
 }
 
 answering put_policy(call& request) {
-  auto entry = EVENTD_CO_TRY(co_await request.read(policy_shape));
+  EVENTD_CO_ASSIGN(auto entry, co_await request.read(policy_shape));
   co_return co_await request.confirm(
     co_await request.put_policy(entry, is_for_operator(request)));
 }
@@ -301,9 +308,9 @@ answering delete_policy(call& request) {
   auto found = co_await find_policies(request, is_operator);
   if (!found || found->empty())
     co_return found ? no_such_object() : found.error();
+  auto tag = is_operator ? administrator : policymaker;
   co_return co_await request.confirm(co_await request.remove(
-    is_operator ? administrator : policymaker, actors::queue_policy_kind,
-    request.host->space,
+    tag, actors::queue_policy_kind, request.host->space,
     actors::policy_object_name(request.part("name"), is_operator)));
 }
 
@@ -323,7 +330,7 @@ answering get_definitions(call& request) {
   for (const auto& list : definition_lists) {
     if (request.host && !list.is_in_vhost)
       continue;
-    auto items = EVENTD_CO_TRY(co_await rows_to_export(request, list.key));
+    EVENTD_CO_ASSIGN(auto items, co_await rows_to_export(request, list.key));
     text.append(",\"").append(list.key).append("\":[");
     for (const auto* comma = ""; const auto& item : items) {
       auto entry = exported(item, list);
@@ -338,10 +345,9 @@ answering get_definitions(call& request) {
 }
 
 answering post_definitions(call& request) {
-  auto ok = check_definitions(request, "create");
-  auto body = EVENTD_CO_TRY(
-    ok ? co_await request.session.read_body(limits::definitions_bytes_max)
-       : ok.error());
+  EVENTD_CO_TRY(check_definitions(request, "create"));
+  EVENTD_CO_ASSIGN(auto body, co_await request.session.read_body(
+                                limits::definitions_bytes_max));
   result<definitions> given;
   co_await request.bus().compute(16 * body.size(), [&] {
     given = read_definitions(body, request.part("vhost"));
@@ -352,15 +358,17 @@ answering post_definitions(call& request) {
     request.caller().permit_all_names();
   auto report = co_await import_definitions(request, *given);
   co_await request.bus().compute(body.size(), [&] { given = definitions{}; });
-  if (!report || report->left_out.empty())
-    co_return report ? co_await request.confirm(false) : report.error();
+  if (!report)
+    co_return report.error();
+  if (report->left_out.empty())
+    co_return co_await request.confirm(false);
   json::object answer;
   if (!report->broken.empty())
     answer = {{"error", "bad_request"}, {"reason", report->broken}};
   answer["left_out"]
     = json::array(report->left_out.begin(), report->left_out.end());
-  co_await request.session.answer_json(json::serialize(answer),
-                                       report->broken.empty() ? 200 : 400);
+  unsigned status = report->broken.empty() ? 200 : 400;
+  co_await request.session.answer_json(json::serialize(answer), status);
   co_return result<void>{};
 }
 

@@ -119,8 +119,8 @@ result<void> backend::check(std::string_view tag,
 task<result<std::vector<json::object>>>
 backend::documents(const actors::resource_kind& kind, std::string space,
                    std::string name) {
-  auto found = EVENTD_CO_TRY(
-    co_await bus().find_objects({&kind, std::move(space), std::move(name)}));
+  EVENTD_CO_ASSIGN(auto found, co_await bus().find_objects(
+                                 {&kind, std::move(space), std::move(name)}));
   size_t bytes = 0;
   for (const auto& x : found.objects)
     bytes += x->document().size();
@@ -150,7 +150,7 @@ task<result<bool>> backend::edit(std::string_view tag,
                                  document_change change) {
   const auto& kind = *which.kind;
   for (uint64_t tries = 1;; ++tries) {
-    auto found = EVENTD_CO_TRY(co_await bus().find_objects(which));
+    EVENTD_CO_ASSIGN(auto found, co_await bus().find_objects(which));
     auto current = found.objects.empty() ? nullptr : found.objects[0];
     json::object before{{"apiVersion", kind.api_version()},
                         {"kind", kind.name},
@@ -196,14 +196,14 @@ task<result<void>> backend::remove(std::string_view tag,
   request.verb = actors::object_verb::remove;
   request.name = name;
   auto what = on_kind("delete", kind, space, name);
-  auto ok = check(tag, what);
-  co_return ok ? co_await store(request, what) : ok;
+  EVENTD_CO_TRY(check(tag, what));
+  co_return co_await store(request, what);
 }
 
 // -- virtual hosts ------------------------------------------------------------
 
 task<result<void>> backend::load_hosts(std::string space) {
-  auto spaces = EVENTD_CO_TRY(co_await documents(namespace_kind, "", space));
+  EVENTD_CO_ASSIGN(auto spaces, co_await documents(namespace_kind, "", space));
   hosts.clear();
   for (const auto& document : spaces) {
     auto host = read_vhost(document);
@@ -212,8 +212,9 @@ task<result<void>> backend::load_hosts(std::string space) {
   if (hosts.contains(space) && hosts[space].is_named
       && !is_closed_to_amqp(space))
     co_return result<void>{};
-  auto policies = EVENTD_CO_TRY(co_await bus().find_objects(
-    {&actors::queue_policy_kind, space, "", false}));
+  EVENTD_CO_ASSIGN(auto policies,
+                   co_await bus().find_objects(
+                     {&actors::queue_policy_kind, space, "", false}));
   if (auto rights = shared().authority.now().rights)
     for (auto [key, name] : rights->vhosts())
       if (space.empty() || key == space)
@@ -292,7 +293,7 @@ task<result<bool>> backend::put_vhost(const json::object& entry) {
 }
 
 task<result<void>> backend::revoke_all(const vhost& host) {
-  auto all = EVENTD_CO_TRY(co_await users());
+  EVENTD_CO_ASSIGN(auto all, co_await users());
   auto revoke = [&](amqp_user& user) {
     auto is_here = [&](const auto& x) {
       return namespace_of_vhost(x.vhost) == host.space;
@@ -322,7 +323,8 @@ task<result<void>> backend::delete_vhost(const vhost& host) {
         *target->object, "its virtual host cannot be deleted");
   // First, so that its clients declare nothing again.
   EVENTD_CO_TRY(co_await revoke_all(host));
-  auto policies = EVENTD_CO_TRY(
+  EVENTD_CO_ASSIGN(
+    auto policies,
     co_await bus().find_objects({&actors::queue_policy_kind, host.space, ""}));
   auto targets = hub().routes.targets(host.space);
   auto ok = co_await for_each_index(
@@ -355,8 +357,9 @@ task<result<void>> backend::delete_vhost(const vhost& host) {
 // -- users and policies -------------------------------------------------------
 
 task<result<std::vector<amqp_user>>> backend::users(std::string_view name) {
-  auto found = EVENTD_CO_TRY(co_await documents(
-    actors::user_kind, "", name.empty() ? "" : actors::object_name_for(name)));
+  auto object = name.empty() ? "" : actors::object_name_for(name);
+  EVENTD_CO_ASSIGN(auto found,
+                   co_await documents(actors::user_kind, "", object));
   std::vector<amqp_user> all;
   co_await bus().compute(found.size() * user_steps, [&] {
     for (const auto& document : found)
@@ -398,9 +401,10 @@ task<result<void>> backend::set_login(amqp_user& user, bool is_new,
     co_return result<void>{};
   auto text
     = [&](std::string_view key) { return std::string{string_at(entry, key)}; };
-  auto hash = EVENTD_CO_TRY(co_await shared().authority.passwords.hash_for(
-    {text("password"), text("password_hash"), text("hashing_algorithm")},
-    user.password_hash));
+  EVENTD_CO_ASSIGN(auto hash, co_await shared().authority.passwords.hash_for(
+                                {text("password"), text("password_hash"),
+                                 text("hashing_algorithm")},
+                                user.password_hash));
   user.password_hash = hash;
   co_return result<void>{};
 }
@@ -438,9 +442,9 @@ task<result<bool>> backend::put_policy(const json::object& entry,
     &actors::queue_policy_kind, namespace_of_vhost(bytes_at(entry, "vhost")),
     actors::policy_object_name(bytes_at(entry, "name"), is_operator)};
   json::object stored;
+  auto tag = is_operator ? administrator : policymaker;
   auto done = co_await edit(
-    is_operator ? administrator : policymaker, which,
-    [&](json::object& document, bool is_new) -> task<result<void>> {
+    tag, which, [&](json::object& document, bool is_new) -> task<result<void>> {
       if (!is_new
           && actors::is_true_at(document, "spec.operator") != is_operator)
         co_return failure{ec::conflict, "its object belongs to another policy"};
@@ -464,8 +468,8 @@ amqp::local_client backend::connect(std::string_view host) const {
 task<result<void>> backend::declare(amqp::method_id what,
                                     const json::object& entry) const {
   using actors::is_true_at;
-  auto table
-    = EVENTD_CO_TRY(encode_table(actors::object_at(entry, "arguments")));
+  EVENTD_CO_ASSIGN(auto table,
+                   encode_table(actors::object_at(entry, "arguments")));
   if (table.size() > limits::amqp_frame_bytes_max)
     co_return failure{ec::invalid_request,
                       "the arguments do not fit into a frame"};

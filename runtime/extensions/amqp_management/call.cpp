@@ -139,7 +139,9 @@ task<result<rows>> call::collect(listed what, bool sees_all) {
   auto visible = hosts_for(what == listed::exchanges ? actors::channel_kind
                                                      : actors::queue_kind,
                            sees_all);
-  auto ok = visible ? co_await keep(0) : visible.error();
+  if (!visible)
+    co_return visible.error();
+  auto ok = co_await keep(0);
   if (!ok)
     co_return ok.error();
   // The bindings of an exchange are a part of its Channel.
@@ -226,9 +228,11 @@ answering call::show_each(std::span<const row> items, row_handler take) {
     ok = co_await inspect(
       some.first(reports.size()), 0,
       [&](size_t i, const auto& report) { reports[i] = report; });
-    for (size_t i = 0; ok && i < some.size(); ++i)
-      ok = co_await take(reports.empty() ? show(some[i])
-                                         : show_live(some[i], reports[i]));
+    for (size_t i = 0; ok && i < some.size(); ++i) {
+      auto fields
+        = reports.empty() ? show(some[i]) : show_live(some[i], reports[i]);
+      ok = co_await take(std::move(fields));
+    }
     co_await net::post(bus().context(), use_task);
   }
   co_return ok;
@@ -271,8 +275,8 @@ answering call::send_list(rows items) {
   if (option("sort_reverse") == "true")
     std::ranges::reverse(items);
   if (is_paged) {
-    auto head = EVENTD_CO_TRY(
-      cut_page(items, total, option("page"), option("page_size")));
+    EVENTD_CO_ASSIGN(
+      auto head, cut_page(items, total, option("page"), option("page_size")));
     unsent_ = json::serialize(head);
     unsent_.back() = ',';
     unsent_ += R"("items":)";
@@ -284,7 +288,10 @@ answering call::send_list(rows items) {
       std::exchange(comma, ",")
       + json::serialize(with_columns(std::move(fields))));
   });
-  co_return ok ? co_await finish(is_paged ? "]}" : "]") : ok;
+  if (!ok)
+    co_return ok;
+  const auto* end = is_paged ? "]}" : "]";
+  co_return co_await finish(end);
 }
 
 // -- the answer ---------------------------------------------------------------
@@ -326,7 +333,10 @@ answering call::confirm(result<bool> is_new, std::string location) {
   auto& head = begin(*is_new ? 201 : 204);
   if (!location.empty())
     add_header(head, "Location", location);
-  co_await (*is_new ? session.finish({}) : session.finish_without_body());
+  if (*is_new)
+    co_await session.finish({});
+  else
+    co_await session.finish_without_body();
   co_return result<void>{};
 }
 
@@ -353,7 +363,9 @@ answering call::write(std::string_view text) {
     begin(200);
     is_open = co_await session.begin_stream();
   }
-  if (is_open && co_await session.write(std::exchange(unsent_, {})))
+  if (is_open)
+    is_open = co_await session.write(std::exchange(unsent_, {}));
+  if (is_open)
     co_return result<void>{};
   co_return failure{ec::unreachable, "the client has gone"};
 }
@@ -362,8 +374,10 @@ answering call::finish(std::string_view text) {
   unsent_ += text;
   if (session.status() == 0) {
     begin(200);
-    co_await (session.method() == "HEAD" ? session.finish_without_body()
-                                         : session.finish(unsent_));
+    if (session.method() == "HEAD")
+      co_await session.finish_without_body();
+    else
+      co_await session.finish(unsent_);
   } else if (co_await session.write(unsent_)) {
     co_await session.end_stream();
   }

@@ -33,7 +33,7 @@ constexpr int64_t uptake_ms_max = 3'000;
 task<result<void>> await_users(backend& to) {
   auto end_ms = to.bus().now_ms() + uptake_ms_max;
   for (uint64_t tries = 0; to.shared().options.access.has_amqp; ++tries) {
-    auto stored = EVENTD_CO_TRY(co_await to.users());
+    EVENTD_CO_ASSIGN(auto stored, co_await to.users());
     auto rights = to.shared().authority.now().rights;
     auto is_known = [&](const amqp_user& user) {
       auto known = rights->login(user.name);
@@ -255,16 +255,17 @@ private:
       auto done = co_await to_.put_vhost(entry);
       co_return done ? result<void>{} : done.error();
     }
-    auto host = EVENTD_CO_TRY(host_of(entry));
+    EVENTD_CO_ASSIGN(auto host, host_of(entry));
     if (list == "queues")
       co_return co_await add_queue(host->space, entry);
     if (list == "exchanges")
       co_return co_await add_exchange(host->space, entry);
-    if (list == "bindings")
-      co_return co_await to_.declare(entry.at("destination_type") == "queue"
-                                       ? method_id::queue_bind
-                                       : method_id::exchange_bind,
-                                     entry);
+    if (list == "bindings") {
+      auto id = entry.at("destination_type") == "queue"
+                  ? method_id::queue_bind
+                  : method_id::exchange_bind;
+      co_return co_await to_.declare(id, entry);
+    }
     auto done = co_await to_.put_policy(entry, list == "parameters");
     co_return done ? result<void>{} : done.error();
   }
@@ -307,8 +308,9 @@ private:
       if (kind->role != actors::kind_role::log || kind->has_own_names
           || is_there())
         continue;
-      auto found = EVENTD_CO_TRY(co_await to_.bus().find_objects(
-        {kind, space, actors::object_name_for(name), false}));
+      EVENTD_CO_ASSIGN(auto found,
+                       co_await to_.bus().find_objects(
+                         {kind, space, actors::object_name_for(name), false}));
       if (!found.objects.empty() && !actors::read_target(found.objects[0]))
         co_return failure{ec::conflict,
                           "a " + std::string{kind->name}
@@ -452,7 +454,7 @@ private:
 /// `before` if none has changed, which saves a slow hash for each user.
 task<result<std::string>>
 digest_of_logins(backend& to, const definitions& given, std::string before) {
-  auto stored = EVENTD_CO_TRY(co_await to.users());
+  EVENTD_CO_ASSIGN(auto stored, co_await to.users());
   std::string text = given.is_seed ? "seed" : ""; // It may have been skipped.
   for (const auto& entry : given.lists.at("users")) {
     text += json::serialize(entry);

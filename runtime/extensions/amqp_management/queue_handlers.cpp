@@ -137,10 +137,10 @@ result<amqp::method> settlement_of(const json::object& wanted) {
 } // namespace
 
 answering list_targets(call& request) {
-  auto items = EVENTD_CO_TRY(co_await request.collect(
-    is_about_queue(request)               ? listed::queues
-    : request.part("list") == "exchanges" ? listed::exchanges
-                                          : listed::bindings));
+  auto what = is_about_queue(request)               ? listed::queues
+              : request.part("list") == "exchanges" ? listed::exchanges
+                                                    : listed::bindings;
+  EVENTD_CO_ASSIGN(auto items, co_await request.collect(what));
   co_return co_await request.send_list(std::move(items));
 }
 
@@ -165,12 +165,12 @@ answering get_target(call& request) {
 
 answering put_target(call& request) {
   auto is_queue = is_about_queue(request);
-  auto entry = EVENTD_CO_TRY(
-    co_await request.read(is_queue ? shape{queue_shape} : exchange_shape));
+  auto fields = is_queue ? shape{queue_shape} : exchange_shape;
+  EVENTD_CO_ASSIGN(auto entry, co_await request.read(fields));
   auto is_new = !find_target(request, request.part("name"));
-  auto ok = co_await request.declare(
-    is_queue ? method_id::queue_declare : method_id::exchange_declare, entry);
-  co_return ok ? co_await request.confirm(is_new) : ok;
+  auto id = is_queue ? method_id::queue_declare : method_id::exchange_declare;
+  EVENTD_CO_TRY(co_await request.declare(id, entry));
+  co_return co_await request.confirm(is_new);
 }
 
 answering delete_target(call& request) {
@@ -179,13 +179,14 @@ answering delete_target(call& request) {
   if (!find_target(request, name))
     co_return no_such_object();
   auto client = request.connect(request.host->name);
-  co_return co_await request.confirm(co_await client.run(
-    {.id = is_about_queue(request) ? method_id::queue_delete
-                                   : method_id::exchange_delete,
-     .queue = name,
-     .exchange = name,
-     .if_unused = request.option("if-unused") == "true",
-     .if_empty = request.option("if-empty") == "true"}));
+  auto id = is_about_queue(request) ? method_id::queue_delete
+                                    : method_id::exchange_delete;
+  co_return co_await request.confirm(
+    co_await client.run({.id = id,
+                         .queue = name,
+                         .exchange = name,
+                         .if_unused = request.option("if-unused") == "true",
+                         .if_empty = request.option("if-empty") == "true"}));
 }
 
 answering purge_queue(call& request) {
@@ -198,21 +199,20 @@ answering purge_queue(call& request) {
 // -- bindings -----------------------------------------------------------------
 
 answering get_bindings(call& request) {
-  auto found = EVENTD_CO_TRY(co_await find_bindings(request));
-  co_return co_await (request.path.contains("key")
-                        ? request.send_first(found)
-                        : request.send_list(std::move(found)));
+  EVENTD_CO_ASSIGN(auto found, co_await find_bindings(request));
+  if (request.path.contains("key"))
+    co_return co_await request.send_first(found);
+  co_return co_await request.send_list(std::move(found));
 }
 
 answering post_binding(call& request) {
   auto is_queue = is_about_queue(request);
   request.path["destination_type"] = is_queue ? "queue" : "exchange";
   auto entry = co_await request.read(binding_shape);
-  EVENTD_CO_TRY(
-    entry
-      ? co_await request.declare(
-          is_queue ? method_id::queue_bind : method_id::exchange_bind, *entry)
-      : entry.error());
+  if (!entry)
+    co_return entry.error();
+  auto id = is_queue ? method_id::queue_bind : method_id::exchange_bind;
+  EVENTD_CO_TRY(co_await request.declare(id, *entry));
   // The key must be that of the arguments as they are stored.
   auto table = encode_table(actors::object_at(*entry, "arguments")).value();
   auto key = properties_key(
@@ -227,19 +227,19 @@ answering delete_binding(call& request) {
   auto found = co_await find_bindings(request);
   if (!found || found->empty())
     co_return found ? no_such_object() : found.error();
-  co_return co_await request.confirm(co_await request.declare(
-    is_about_queue(request) ? method_id::queue_unbind
-                            : method_id::exchange_unbind,
-    show(found->front())));
+  auto id = is_about_queue(request) ? method_id::queue_unbind
+                                    : method_id::exchange_unbind;
+  co_return co_await request.confirm(
+    co_await request.declare(id, show(found->front())));
 }
 
 // -- messages -----------------------------------------------------------------
 
 answering publish_message(call& request) {
   auto entry = co_await request.read(publish_shape);
-  auto properties = EVENTD_CO_TRY(
-    entry ? encode_properties(actors::object_at(*entry, "properties"))
-          : entry.error());
+  EVENTD_CO_ASSIGN(auto properties, entry ? encode_properties(actors::object_at(
+                                              *entry, "properties"))
+                                          : entry.error());
   std::optional<std::string> body{string_at(*entry, "payload")};
   if (auto encoding = string_at(*entry, "payload_encoding");
       encoding != "string") {
@@ -251,16 +251,19 @@ answering publish_message(call& request) {
       ec::invalid_request,
       "payload_encoding must be string or base64, and fit the payload"};
   auto client = request.connect(request.host->name);
-  auto is_routed = EVENTD_CO_TRY(co_await client.publish(
-    {request.part("source"), bytes_at(*entry, "routing_key"), properties,
-     std::move(*body)}));
+  EVENTD_CO_ASSIGN(auto is_routed,
+                   co_await client.publish({request.part("source"),
+                                            bytes_at(*entry, "routing_key"),
+                                            properties, std::move(*body)}));
   co_return co_await request.send({{"routed", is_routed}});
 }
 
 answering get_messages(call& request) {
   auto wanted = co_await request.read(get_shape);
   auto settlement = wanted ? settlement_of(*wanted) : wanted.error();
-  auto ok = settlement ? co_await request.keep(0) : settlement.error();
+  if (!settlement)
+    co_return settlement.error();
+  auto ok = co_await request.keep(0);
   if (!ok)
     co_return ok;
   auto client = request.connect(request.host->name);
@@ -268,7 +271,7 @@ answering get_messages(call& request) {
   for (auto left
        = std::min(actors::number_at(*wanted, "count"), got_messages_max);
        ok && left > 0 && text.size() < got_bytes_max; --left) {
-    auto got = EVENTD_CO_TRY(co_await client.get(request.part("name")));
+    EVENTD_CO_ASSIGN(auto got, co_await client.get(request.part("name")));
     if (!got)
       break;
     const auto& message = got.value();
@@ -285,7 +288,9 @@ answering get_messages(call& request) {
     ok = co_await client.run(*settlement);
   if (ok)
     ok = co_await client.run({.id = method_id::channel_close});
-  co_return ok ? co_await request.finish("]") : ok;
+  if (!ok)
+    co_return ok;
+  co_return co_await request.finish("]");
 }
 
 } // namespace eventd::runtime::management

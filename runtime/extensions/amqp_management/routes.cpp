@@ -221,7 +221,7 @@ answering serve(http_session& session) {
   if (request.caller().account() && !request.has_tag(any_tag))
     co_return request.caller().refuse(session.action(),
                                       {ec::forbidden, "Not management user"});
-  auto found = EVENTD_CO_TRY(find_route(request));
+  EVENTD_CO_ASSIGN(auto found, find_route(request));
   const auto& way = *found;
   if (way.method != "GET")
     ok = session.admit_change();
@@ -229,7 +229,9 @@ answering serve(http_session& session) {
     ok = co_await enter_host(request, way);
   else if (ok && std::ranges::count(without_hosts, way.answer) == 0)
     ok = co_await request.load_hosts();
-  co_return ok ? co_await way.answer(request) : ok;
+  if (!ok)
+    co_return ok;
+  co_return co_await way.answer(request);
 }
 
 std::pair<unsigned, std::string_view> status_and_word(const failure& why) {

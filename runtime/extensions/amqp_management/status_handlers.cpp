@@ -112,12 +112,13 @@ add_up(call& request, const rows& queues) {
 answering get_overview(call& request) {
   auto exchanges
     = co_await request.collect(listed::exchanges, request.has_tag(monitoring));
+  if (!exchanges)
+    co_return exchanges.error();
   auto queues
-    = exchanges
-        ? co_await request.collect(listed::queues, request.has_tag(monitoring))
-        : exchanges;
-  auto sums = EVENTD_CO_TRY(queues ? co_await add_up(request, *queues)
-                                   : queues.error());
+    = co_await request.collect(listed::queues, request.has_tag(monitoring));
+  if (!queues)
+    co_return queues.error();
+  EVENTD_CO_ASSIGN(auto sums, co_await add_up(request, *queues));
   uint64_t connections = 0;
   uint64_t channels = 0;
   co_await each_connection(request, [&](const auto& x) {
@@ -172,8 +173,8 @@ answering get_feature_flags(call& request) {
 
 answering get_consumers(call& request) {
   auto sees_all = !request.host && request.has_tag(monitoring);
-  auto queues
-    = EVENTD_CO_TRY(co_await request.collect(listed::queues, sees_all));
+  EVENTD_CO_ASSIGN(auto queues,
+                   co_await request.collect(listed::queues, sees_all));
   rows items;
   auto ok = co_await request.inspect(
     queues, limits::listed_clients_max, [&](size_t i, const auto& report) {
@@ -187,7 +188,9 @@ answering get_consumers(call& request) {
     });
   if (ok)
     ok = co_await request.keep(items.size() * client_row_bytes);
-  co_return ok ? co_await request.send_list(std::move(items)) : ok;
+  if (!ok)
+    co_return ok;
+  co_return co_await request.send_list(std::move(items));
 }
 
 answering get_connections(call& request) {
@@ -200,9 +203,9 @@ answering get_connections(call& request) {
     ok = co_await request.keep(items.size() * client_row_bytes);
   if (!ok)
     co_return ok;
-  co_return co_await (request.path.contains("name")
-                        ? request.send_first(items)
-                        : request.send_list(std::move(items)));
+  if (request.path.contains("name"))
+    co_return co_await request.send_first(items);
+  co_return co_await request.send_list(std::move(items));
 }
 
 answering close_connections(call& request) {
@@ -236,10 +239,11 @@ answering delete_connection(call& request) {
   if (!is_own(request, *found))
     ok = request.check(administrator, what);
   std::string reason{request.session.header("x-reason")};
+  if (reason.empty())
+    reason = "Closed via management plugin";
   if (ok)
-    ok = co_await close_connection(
-      request.bus(), found->space, found->client.connection,
-      reason.empty() ? "Closed via management plugin" : reason);
+    ok = co_await close_connection(request.bus(), found->space,
+                                   found->client.connection, reason);
   if (ok)
     request.caller().note_change(what, 204, "by the management API");
   co_return co_await request.confirm(ok);

@@ -38,7 +38,7 @@ task<result<image_pin>> container_runtime::find_image(std::string name,
                                                       std::string image) {
   words command{"image", "inspect", "--format={{.Id}} {{.RepoDigests}}", "--",
                 name};
-  auto output = EVENTD_CO_TRY(co_await call(std::move(command)));
+  EVENTD_CO_ASSIGN(auto output, co_await call(std::move(command)));
   auto at = name.find('@');
   auto wanted
     = repository_of_image(image) + (at == name.npos ? "@" : name.substr(at));
@@ -74,7 +74,7 @@ container_runtime::pull_with(instance& x, std::string name, std::string login) {
   }
   // With another configuration, docker forgets where its engine is.
   words ask{"context", "inspect", "--format={{.Endpoints.docker.Host}}"};
-  auto engine = EVENTD_CO_TRY(co_await call(ask));
+  EVENTD_CO_ASSIGN(auto engine, co_await call(ask));
   for (auto line : actors::split_at(engine, "\n"))
     if (line.starts_with("unix://"))
       command.insert(command.begin(), "--host=" + std::string{line});

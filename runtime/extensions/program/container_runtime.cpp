@@ -29,7 +29,6 @@ namespace {
 /// For each command but `pull`.
 constexpr std::chrono::minutes runtime_timeout{1};
 
-/// A list in braces must not be part of a co_await expression for GCC 12.
 template <class... Ts>
 std::vector<std::string> runtime_words(const Ts&... xs) {
   return {std::string{xs}...};
@@ -118,8 +117,8 @@ task<result<std::string>> container_runtime::run_tool(std::string program,
 task<result<std::string>> container_runtime::inspect(const instance& x,
                                                      std::string fields) {
   auto format = "--format=value=" + fields;
-  auto output = EVENTD_CO_TRY(
-    co_await call(runtime_words("container", "inspect", format, x.name)));
+  EVENTD_CO_ASSIGN(auto output, co_await call(runtime_words(
+                                  "container", "inspect", format, x.name)));
   // The output may also have warnings.
   for (auto line : actors::split_at(output, "\n"))
     if (take_word(line, '=') == "value")
@@ -147,9 +146,9 @@ task<result<void>> container_runtime::prepare() {
 }
 
 task<result<void>> container_runtime::detect() {
-  auto version = EVENTD_CO_TRY(co_await call(runtime_words("--version")));
-  auto info = EVENTD_CO_TRY(
-    co_await call(runtime_words("info", "--format=" + facts_format(version))));
+  EVENTD_CO_ASSIGN(auto version, co_await call(runtime_words("--version")));
+  EVENTD_CO_ASSIGN(auto info, co_await call(runtime_words(
+                                "info", "--format=" + facts_format(version))));
   facts_ = facts_of(version, info);
   auto& options = facts_.options;
   options.push_back("--label=" + machine_label());
@@ -204,7 +203,7 @@ task<result<void>> container_runtime::remove_listed(words list, words remove,
   constexpr int tries_max = 3;
   result<void> done;
   for (int i = 0; i < tries_max; ++i) {
-    auto names = EVENTD_CO_TRY(co_await call(list));
+    EVENTD_CO_ASSIGN(auto names, co_await call(list));
     auto command = remove;
     for (auto name : actors::split_at(names, " \t\n"))
       if (chosen(name))
@@ -278,7 +277,7 @@ task<result<void>> container_runtime::create_connected(instance& x) {
 
 task<result<void>> container_runtime::create(instance& x,
                                              const container_setting& setting) {
-  auto command = EVENTD_CO_TRY(make_container_command(x.what, setting));
+  EVENTD_CO_ASSIGN(auto command, make_container_command(x.what, setting));
   EVENTD_CO_TRY(
     co_await write_private_files(work_, x.directory, command.files));
   while (x.secrets < command.secrets) {
@@ -298,9 +297,10 @@ task<result<void>> container_runtime::attach(instance& x) {
   auto command = runtime_words("start", "--attach", x.name);
   if (facts_.is_podman) // Its own warnings would be in the container's log.
     command.insert(command.begin() + 1, "--log-level=fatal");
-  auto child = EVENTD_CO_TRY(child_process::watch(
-    context_.get_executor(), start_tool(program_, command, x.directory),
-    x.changed));
+  EVENTD_CO_ASSIGN(
+    auto child, child_process::watch(context_.get_executor(),
+                                     start_tool(program_, command, x.directory),
+                                     x.changed));
   x.child = child;
   auto until = wakeup::clock::now() + runtime_timeout;
   auto has_exited = [&] { return x.has_exited(); };

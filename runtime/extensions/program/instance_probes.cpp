@@ -200,8 +200,8 @@ public:
     auto ends = [&] { return is_over(x); };
     // Hardly any process could answer at the moment of its start.
     auto is_early = self.goal_ == purpose::liveness && probe.delay_ms == 0;
-    co_await x.changed->wait_for(
-      ends, x.started_at + ms{is_early ? probe.period_ms : probe.delay_ms});
+    auto delay = ms{is_early ? probe.period_ms : probe.delay_ms};
+    co_await x.changed->wait_for(ends, x.started_at + delay);
     self.begin_ = clock::now();
     while (!ends()) {
       auto next = clock::now() + ms{probe.period_ms};

@@ -13,7 +13,7 @@ namespace eventd::runtime {
 task<result<actors::target_ptr>> look_up_queue(bus& on, std::string space,
                                                std::string name) {
   actors::object_query query{&actors::queue_kind, space, name};
-  auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
+  EVENTD_CO_ASSIGN(auto found, co_await on.find_objects(query));
   const auto& hub = on.shared().wiring.queues;
   auto target
     = found.objects.empty() ? nullptr : actors::read_target(found.objects[0]);

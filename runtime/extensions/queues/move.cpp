@@ -130,7 +130,7 @@ private:
     actors::queue_request request{order_.from, actors::queue_verb::peek};
     request.sync.id = on_.shared().wiring.queues->new_receiver();
     request.peek = order_.which;
-    auto claimed = EVENTD_CO_TRY(co_await call_queue(on_, request));
+    EVENTD_CO_ASSIGN(auto claimed, co_await call_queue(on_, request));
     outcome_.left = claimed.count;
     // A message that dies again at once must not move a second time.
     order_.which.before = order_.which.before.value_or(claimed.end);
@@ -185,12 +185,12 @@ private:
 
   /// Takes the stored ones out of `events`.
   task<result<void>> offer(const std::string& name, copies& events) {
-    auto queue = EVENTD_CO_TRY(co_await find_target(name));
+    EVENTD_CO_ASSIGN(auto queue, co_await find_target(name));
     auto count = events.size();
     for (auto pauses = 0; !events.empty() && !is_late();) {
       actors::queue_request request{queue, actors::queue_verb::offer, events};
       request.events.resize(std::min(count, events.size()));
-      auto answer = EVENTD_CO_TRY(co_await call_queue(on_, request));
+      EVENTD_CO_ASSIGN(auto answer, co_await call_queue(on_, request));
       auto stored = take_stored(events, request.events.size(), answer.refused);
       outcome_.targets[name].moved += stored;
       outcome_.moved += stored;

@@ -67,7 +67,7 @@ task<result<actors::target_ptr>> queue_of(http_session& session) {
 
 task<result<actors::queue_answer>>
 ask(http_session& session, actors::queue_verb verb, actors::peek_query query) {
-  auto queue = EVENTD_CO_TRY(co_await queue_of(session));
+  EVENTD_CO_ASSIGN(auto queue, co_await queue_of(session));
   actors::queue_request request{.to = queue, .verb = verb, .peek = query};
   co_return co_await call_queue(session.bus(), request);
 }
@@ -123,7 +123,7 @@ object message_to_json(const actors::peeked_message& peeked,
 }
 
 task<result<object>> list_messages(http_session& session) {
-  auto given = EVENTD_CO_TRY(parse(session, {"limit", "skip"}));
+  EVENTD_CO_ASSIGN(auto given, parse(session, {"limit", "skip"}));
   actors::peek_query query{given.numbers["limit"].value_or(page_default),
                            given.numbers["skip"].value_or(0)};
   if (query.skip >= limits::peek_depth_max)
@@ -132,8 +132,8 @@ task<result<object>> list_messages(http_session& session) {
                         + std::to_string(limits::peek_depth_max)
                         + " messages; name a later one by its offset",
                       "skip"};
-  auto found
-    = EVENTD_CO_TRY(co_await ask(session, actors::queue_verb::peek, query));
+  EVENTD_CO_ASSIGN(auto found,
+                   co_await ask(session, actors::queue_verb::peek, query));
   object page;
   auto& items = page["items"].emplace_array();
   for (const auto& message : found.messages)
@@ -147,15 +147,16 @@ task<result<object>> list_messages(http_session& session) {
 
 task<result<actors::queue_answer>> find_message(http_session& session) {
   auto given = parse(session, {});
-  auto offset = EVENTD_CO_TRY(
-    given ? number_in({"offset", std::string{session.request().item}})
-          : given.error());
+  EVENTD_CO_ASSIGN(
+    auto offset, given
+                   ? number_in({"offset", std::string{session.request().item}})
+                   : given.error());
   actors::peek_query query{.count = 1, .only = offset};
   co_return co_await ask(session, actors::queue_verb::peek, query);
 }
 
 task<result<object>> show_message(http_session& session) {
-  auto found = EVENTD_CO_TRY(co_await find_message(session));
+  EVENTD_CO_ASSIGN(auto found, co_await find_message(session));
   auto item = message_to_json(found.messages.front(), single_body_bytes);
   for (const auto& holder : found.report().receivers)
     item["holder"] = actors::receiver_to_json(holder);
@@ -166,8 +167,8 @@ task<result<object>> purge(http_session& session) {
   if (auto query = session.request().query; !query.empty())
     co_return failure{ec::invalid_request, "this request takes no parameter",
                       std::string{query}};
-  auto done
-    = EVENTD_CO_TRY(co_await ask(session, actors::queue_verb::purge, {}));
+  EVENTD_CO_ASSIGN(auto done,
+                   co_await ask(session, actors::queue_verb::purge, {}));
   co_return object{{"purged", done.count}};
 }
 
@@ -200,13 +201,13 @@ object move_to_json(const move_outcome& done) {
 }
 
 task<result<object>> run_move(http_session& session) {
-  auto given
-    = EVENTD_CO_TRY(parse(session, {"offset", "before"}, {"all", "to"}));
+  EVENTD_CO_ASSIGN(auto given,
+                   parse(session, {"offset", "before"}, {"all", "to"}));
   auto only = given.numbers["offset"];
   if (given.texts["all"] != (only ? "" : "true"))
     co_return failure{ec::invalid_request, "name either an offset or all=true",
                       "offset"};
-  auto from = EVENTD_CO_TRY(co_await queue_of(session));
+  EVENTD_CO_ASSIGN(auto from, co_await queue_of(session));
   move_order order{from,
                    actors::from_stored(given.texts["to"]),
                    {.before = given.numbers["before"], .only = only}};
@@ -227,11 +228,11 @@ task<result<object>> run_move(http_session& session) {
 // -- clients ------------------------------------------------------------------
 
 task<result<object>> list_consumers(http_session& session) {
-  auto given = EVENTD_CO_TRY(parse(session, {"limit"}));
+  EVENTD_CO_ASSIGN(auto given, parse(session, {"limit"}));
   actors::peek_query query{std::min(given.numbers["limit"].value_or(UINT64_MAX),
                                     limits::listed_clients_max)};
-  auto found
-    = EVENTD_CO_TRY(co_await ask(session, actors::queue_verb::inspect, query));
+  EVENTD_CO_ASSIGN(auto found,
+                   co_await ask(session, actors::queue_verb::inspect, query));
   boost::json::array items;
   for (const auto& x : found.report().receivers) {
     auto item = actors::receiver_to_json(x);
@@ -265,8 +266,8 @@ object connection_to_json(const actors::connection_report& x) {
 }
 
 task<result<object>> list_connections(http_session& session) {
-  auto given
-    = EVENTD_CO_TRY(parse(session, {"limit"}, {"after", "connection"}));
+  EVENTD_CO_ASSIGN(auto given,
+                   parse(session, {"limit"}, {"after", "connection"}));
   actors::connection_query query{
     std::string{session.request().namespace_name}, given.texts["connection"],
     given.texts["after"], given.numbers["limit"].value_or(0)};
@@ -285,7 +286,7 @@ task<result<object>> list_connections(http_session& session) {
 }
 
 task<result<object>> disconnect(http_session& session) {
-  auto given = EVENTD_CO_TRY(parse(session, {}, {"reason"}));
+  EVENTD_CO_ASSIGN(auto given, parse(session, {}, {"reason"}));
   std::string space{session.request().namespace_name};
   std::string id{session.request().name};
   auto reason = actors::readable(given.texts["reason"]);

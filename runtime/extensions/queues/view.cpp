@@ -34,8 +34,9 @@ public:
   report_of(bus& on, const queue_ref& queue,
             uint64_t timeout_s) const override {
     actors::queue_request request{queue.target};
-    auto answer = EVENTD_CO_TRY(co_await on.asks().ask_within(
-      timeout_s, hub_->forwarder, actors::atom::call_v, request));
+    EVENTD_CO_ASSIGN(auto answer, co_await on.asks().ask_within(
+                                    timeout_s, hub_->forwarder,
+                                    actors::atom::call_v, request));
     co_return answer.report();
   }
 
@@ -52,7 +53,8 @@ public:
       co_return failure{ec::not_ready, "the queue is not running"};
     request.selection
       = std::make_shared<const actors::erase_selection>(std::move(selection));
-    auto answer = EVENTD_CO_TRY(
+    EVENTD_CO_ASSIGN(
+      auto answer,
       co_await on.asks().ask(hub_->forwarder, actors::atom::call_v, request));
     co_return answer.erased ? *answer.erased : actors::erase_tally{};
   }

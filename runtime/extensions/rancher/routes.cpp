@@ -75,8 +75,8 @@ page show_schemas(http_session&, const project& in) {
 }
 
 page list_projects(http_session& session, const project& in) {
-  auto found = EVENTD_CO_TRY(
-    co_await find_objects(session, actors::namespace_kind, "list", ""));
+  EVENTD_CO_ASSIGN(auto found, co_await find_objects(
+                                 session, actors::namespace_kind, "list", ""));
   json::array all;
   for (const auto& x : found.objects)
     all.push_back(root_at(in.api_url + "/projects/" + std::string{x->name()},
@@ -124,18 +124,18 @@ page publish(http_session& session, const project& in) {
     body = decoded(*body, memory);
   if (!body)
     co_return body.error();
-  auto x = EVENTD_CO_TRY(read_event(*body));
+  EVENTD_CO_ASSIGN(auto x, read_event(*body));
   if (x.id.empty())
     x.id = actors::new_token();
   if (x.time_ms == 0)
     x.time_ms = options.wall_ms();
   if (auto to = read_reply_name(x.name))
     co_return co_await pass_reply(session, x, *to);
-  auto name = EVENTD_CO_TRY(read_name(x.name));
+  EVENTD_CO_ASSIGN(auto name, read_name(x.name));
   auto key = in.name + '/' + channel_for(name.group);
   EVENTD_CO_TRY(session.caller()->check(access::on_events("create", key)));
-  auto channel
-    = EVENTD_CO_TRY(co_await provide_channel(on, in.name, name.group));
+  EVENTD_CO_ASSIGN(auto channel,
+                   co_await provide_channel(on, in.name, name.group));
   auto event = cloud_event_of(x, name.type);
   EVENTD_CO_TRY(co_await on.publish(channel, event));
   co_return echo_of(x);
@@ -157,7 +157,7 @@ page change_handler(http_session& session, const project& in,
   request.verb = actors::object_verb::patch;
   request.patch = actors::patch_kind::merge;
   request.name = channel_for(group);
-  auto done = EVENTD_CO_TRY(co_await session.bus().change_object(request));
+  EVENTD_CO_ASSIGN(auto done, co_await session.bus().change_object(request));
   session.caller()->note_change(on_handler("patch", in, request.name), 200,
                                 "an external handler");
   co_return handler_text(done.body, in);
@@ -170,7 +170,7 @@ page create_handler(http_session& session, const project& in) {
     body = decoded(*body, memory);
   if (!body)
     co_return body.error();
-  auto x = EVENTD_CO_TRY(read_handler(*body));
+  EVENTD_CO_ASSIGN(auto x, read_handler(*body));
   auto name = channel_for(x.group);
   for (const auto* verb : {"create", "patch"})
     EVENTD_CO_TRY(session.caller()->check(on_handler(verb, in, name)));
@@ -189,7 +189,8 @@ bool is_listed(const json::object& handler, const parameters& query) {
 }
 
 page list_handlers(http_session& session, const project& in) {
-  auto found = EVENTD_CO_TRY(
+  EVENTD_CO_ASSIGN(
+    auto found,
     co_await find_objects(session, actors::subscription_kind, "list", in.name));
   json::array all;
   turn_meter turn;
@@ -205,16 +206,19 @@ page list_handlers(http_session& session, const project& in) {
 page show_handler(http_session& session, const project& in) {
   auto name = channel_for(session.request().name);
   const auto* verb = session.method() == "GET" ? "get" : "patch";
-  auto found = EVENTD_CO_TRY(co_await find_objects(
-    session, actors::subscription_kind, verb, in.name, name));
+  EVENTD_CO_ASSIGN(auto found,
+                   co_await find_objects(session, actors::subscription_kind,
+                                         verb, in.name, name));
   if (found.objects.empty())
     co_return handler_text("", in);
   co_return handler_text(found.objects.front()->document(), in);
 }
 
 page act_on_handler(http_session& session, const project& in) {
-  auto patch = EVENTD_CO_TRY(patch_for_action(
-    session.method() == "DELETE" ? "remove" : value_of(in.query, "action")));
+  EVENTD_CO_ASSIGN(auto patch,
+                   patch_for_action(session.method() == "DELETE"
+                                      ? "remove"
+                                      : value_of(in.query, "action")));
   EVENTD_CO_TRY(co_await show_handler(session, in));
   co_return co_await change_handler(session, in, session.request().name, patch);
 }

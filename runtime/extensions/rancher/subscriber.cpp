@@ -86,8 +86,8 @@ private:
 };
 
 task<result<void>> subscriber::open(const http_session& session) {
-  auto in = EVENTD_CO_TRY(project_of(session));
-  auto wanted = EVENTD_CO_TRY(read_wanted(in.query));
+  EVENTD_CO_ASSIGN(auto in, project_of(session));
+  EVENTD_CO_ASSIGN(auto wanted, read_wanted(in.query));
   space_ = in.name;
   wanted_ = std::move(wanted);
   auto fans_out
@@ -246,7 +246,7 @@ task<result<void>> subscriber::open_changes(std::string version) {
   // Any small query will do, because each answer has the version of the whole
   // store.
   actors::object_query what{&actors::namespace_kind, "", space_};
-  auto now = EVENTD_CO_TRY(co_await bus_.find_objects(what));
+  EVENTD_CO_ASSIGN(auto now, co_await bus_.find_objects(what));
   auto after = version.empty() ? now.version : parse_number(version);
   if (!after || *after > now.version)
     co_return failure{

@@ -84,8 +84,8 @@ task<> refuse_for_sink(http_session& session,
     co_return co_await session.fail_as_node(why);
   // A redirect is not followed, and means nothing without its Location.
   auto is_error = outcome->status >= 400 && outcome->status <= 599;
-  co_await session.fail(why, is_error ? static_cast<unsigned>(outcome->status)
-                                      : 502);
+  auto status = is_error ? static_cast<unsigned>(outcome->status) : 502;
+  co_await session.fail(why, status);
 }
 
 task<> answer_for_sink(http_session& session,

@@ -134,7 +134,7 @@ task<result<uint64_t>> access_updater::load_objects() {
     queries.push_back({kind, "", ""});
   std::vector<actors::object_list> lists;
   for (const auto& what : queries) {
-    auto found = EVENTD_CO_TRY(co_await bus_.find_objects(what));
+    EVENTD_CO_ASSIGN(auto found, co_await bus_.find_objects(what));
     lists.push_back(std::move(found));
   }
   parts_.clear();
@@ -164,7 +164,8 @@ task<> access_updater::follow_changes(uint64_t version) {
   for (;;) {
     // The lists were read at different moments. They fit together only with the
     // changes between them, so the first round does not wait.
-    auto found = co_await follower.next(has_new_parts_ ? 0 : policy_wait_ms);
+    auto wait_ms = has_new_parts_ ? 0 : policy_wait_ms;
+    auto found = co_await follower.next(wait_ms);
     if (found) {
       for (const auto& x : *found)
         take(x.after ? *x.after : *x.before, x.after);

@@ -108,7 +108,7 @@ task<> issuer_keys::refresh(issuer& x) {
 
 task<result<json::object>> issuer_keys::fetch(const issuer& x,
                                               std::string address) {
-  auto url = EVENTD_CO_TRY(parse_safe_url(address));
+  EVENTD_CO_ASSIGN(auto url, parse_safe_url(address));
   auto how = std::make_shared<actors::http_trust>();
   how->ca = node_.now().trusted->issuer_ca;
   how->also_system = true;
@@ -119,8 +119,8 @@ task<result<json::object>> issuer_keys::fetch(const issuer& x,
   add_header(request, "Accept", "*/*");
   end_request(request);
   byte_budget own{limits::answer_bytes_max};
-  auto answer = EVENTD_CO_TRY(
-    co_await client_.exchange(url, request, issuer_timeout_ms, own, how));
+  EVENTD_CO_ASSIGN(auto answer, co_await client_.exchange(
+                                  url, request, issuer_timeout_ms, own, how));
   if (answer->status != 200)
     co_return failure{ec::unreachable,
                       address + " answers " + std::to_string(answer->status)};

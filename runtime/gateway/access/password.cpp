@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
@@ -40,7 +39,7 @@ constexpr uint64_t scrypt_cost = 16'384;
 constexpr uint64_t scrypt_block_size = 8;
 
 unsigned char* writable_bytes(std::string& x) {
-  return std::bit_cast<unsigned char*>(x.data());
+  return reinterpret_cast<unsigned char*>(x.data());
 }
 
 /// Returns all that comes before the key, or zeros if the hash is not valid.

@@ -22,7 +22,6 @@ struct route_right {
   std::string name; ///< Empty: all objects of the kind.
   std::string route = {};
 
-  // NOLINTNEXTLINE(modernize-use-nullptr): a false alarm of clang-tidy 14
   auto operator<=>(const route_right&) const = default;
 
   action in(std::string_view space) const {

@@ -306,7 +306,7 @@ task<> append_joiner::send_conditional(group_ptr batch) {
 }
 
 task<append_joiner::outcome> append_joiner::ask_with_conditions(group& batch) {
-  auto route = EVENTD_CO_TRY(co_await bus_.look_up(batch.key));
+  EVENTD_CO_ASSIGN(auto route, co_await bus_.look_up(batch.key));
   auto stored = co_await bus_.asks().ask(
     caf::actor_cast<actors::conditional_actor>(route.channel),
     actors::atom::append_if_v, batch.message.events, batch.conditions);

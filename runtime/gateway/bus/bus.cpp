@@ -217,7 +217,7 @@ task<result<found_log>> bus::find_start(std::string channel,
                                         std::optional<uint32_t> partition,
                                         position from,
                                         std::optional<uint64_t> epoch) {
-  auto log = EVENTD_CO_TRY(co_await find_log(channel, partition));
+  EVENTD_CO_ASSIGN(auto log, co_await find_log(channel, partition));
   auto has_epoch = [epoch](const found_log& x) {
     return epoch == x.status.info.epoch.value;
   };
@@ -229,14 +229,15 @@ task<result<found_log>> bus::find_start(std::string channel,
   if (log.moved_to == 0 || has_epoch(log))
     co_return log;
   if (!epoch) {
-    auto first = EVENTD_CO_TRY(co_await find_offset(log.key, log.status, from));
+    EVENTD_CO_ASSIGN(auto first,
+                     co_await find_offset(log.key, log.status, from));
     if (from.what == position::kind::offset || first < log.status.end
         || !log.status.is_sealed)
       co_return log;
   }
   if (log.moved_to > 1)
     co_return actors::needs_partition(log.moved_to);
-  auto only = EVENTD_CO_TRY(co_await find_log(channel, 0));
+  EVENTD_CO_ASSIGN(auto only, co_await find_log(channel, 0));
   only.moved_to = 1;
   co_return only;
 }
@@ -308,7 +309,7 @@ task<result<log_offset>> bus::find_offset(std::string channel,
 task<result<log_offset>> bus::wait_for_events(std::string_view channel,
                                               log_offset next,
                                               int64_t wait_ms) {
-  auto route = EVENTD_CO_TRY(co_await look_up(channel));
+  EVENTD_CO_ASSIGN(auto route, co_await look_up(channel));
   auto timeout_s
     = static_cast<uint64_t>(wait_ms) / 1'000 + limits::ask_timeout_s;
   actors::await_request request{next, wait_ms};

@@ -51,13 +51,13 @@ task<result<void>> channel_follower::open(position from,
                                           std::optional<uint64_t> epoch,
                                           std::optional<uint32_t> partition) {
   std::string whole{actors::whole_name(at_.channel)};
-  auto log
-    = EVENTD_CO_TRY(co_await bus_.find_start(whole, partition, from, epoch));
+  EVENTD_CO_ASSIGN(auto log,
+                   co_await bus_.find_start(whole, partition, from, epoch));
   named_ = partition;
   if (log.partition && log.moved_to > 0)
     second_partition_ = actors::partition_name(whole, 1);
   const auto& status = log.status;
-  auto next = EVENTD_CO_TRY(co_await bus_.find_offset(log.key, status, from));
+  EVENTD_CO_ASSIGN(auto next, co_await bus_.find_offset(log.key, status, from));
   gap_ = epoch && *epoch != status.info.epoch.value ? "epoch"
          : next < status.earliest                   ? "trimmed"
                                                     : "";
@@ -233,7 +233,7 @@ bool channel_follower::send(downstream& to, feed_page& page) {
 }
 
 task<result<void>> channel_follower::follow_move() {
-  auto sealed = EVENTD_CO_TRY(co_await bus_.status_of(at_.channel));
+  EVENTD_CO_ASSIGN(auto sealed, co_await bus_.status_of(at_.channel));
   if (sealed.partitions == 0)
     co_return failure{ec::not_ready, "this node has not heard of the move yet"};
   if (named_ ? *named_ != 0 : sealed.partitions > 1)

@@ -73,7 +73,8 @@ public:
                         "too many erases are running on this node"};
     EVENTD_CO_TRY(bus_.shared().wiring.members.all_speak(
       actors::feature::erased_events, "how to erase events"));
-    auto selector = EVENTD_CO_TRY(actors::event_selector::of(order_.selection));
+    EVENTD_CO_ASSIGN(auto selector,
+                     actors::event_selector::of(order_.selection));
     EVENTD_CO_TRY(co_await find_logs());
     if (is_for_one_log() && logs_.front().refusal)
       co_return *logs_.front().refusal;
@@ -117,7 +118,7 @@ private:
         continue;
       actors::object_query query{kind, order_.namespace_name,
                                  std::string{wanted.name}};
-      auto found = EVENTD_CO_TRY(co_await bus_.find_objects(query));
+      EVENTD_CO_ASSIGN(auto found, co_await bus_.find_objects(query));
       for (const auto& object : found.objects) {
         auto key = run_key(*kind, order_.namespace_name, object->name());
         if (is_for_one_log() && key != order_.log_key)

@@ -74,7 +74,7 @@ logs_to_search(bus& on, const std::string& channel,
   else if (partition || count == 0)
     co_return one.error();
   for (uint32_t i = 0; i < count; ++i) {
-    auto part = EVENTD_CO_TRY(co_await on.find_log(channel, i));
+    EVENTD_CO_ASSIGN(auto part, co_await on.find_log(channel, i));
     all.push_back(std::move(part));
   }
   co_return all;
@@ -125,7 +125,7 @@ task<result<void>> event_search::each(const found_log& in, log_offset from,
 task<result<found_event>>
 event_search::at(std::string channel, uint64_t offset,
                  std::optional<uint32_t> partition) const {
-  auto log = EVENTD_CO_TRY(co_await on.find_log(channel, partition));
+  EVENTD_CO_ASSIGN(auto log, co_await on.find_log(channel, partition));
   log_offset first{offset};
   std::optional<found_event> found;
   event_visitor keep
@@ -145,7 +145,7 @@ event_search::at(std::string channel, uint64_t offset,
 task<result<found_event>>
 event_search::by_id(std::string channel, std::string id, std::string source,
                     std::optional<uint32_t> partition) const {
-  auto logs = EVENTD_CO_TRY(co_await logs_to_search(on, channel, partition));
+  EVENTD_CO_ASSIGN(auto logs, co_await logs_to_search(on, channel, partition));
   std::optional<found_event> found;
   auto is_trimmed = false;
   auto lookup = actors::lookup_of(storage::column::id, id);
@@ -188,7 +188,7 @@ event_search::last_matching(const found_log& in, log_offset from,
     actors::kept_events among{from, end, most};
     auto question = on.ask_channel<actors::kept_events, actors::erasing_actor>(
       in.key, actors::atom::erased_v, among);
-    auto kept = EVENTD_CO_TRY(co_await std::move(question));
+    EVENTD_CO_ASSIGN(auto kept, co_await std::move(question));
     co_return matching_events{kept.count, kept.first};
   }
   if (auto count = std::min(most, end - from); !filter && !in.partition)

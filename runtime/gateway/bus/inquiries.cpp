@@ -34,9 +34,10 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
                                                         std::string key) {
   auto& asks = on.asks();
   const auto& catalog = on.shared().wiring.catalog;
-  auto first
-    = EVENTD_CO_TRY(co_await asks.ask(catalog, actors::atom::lookup_v, key));
-  auto status = EVENTD_CO_TRY(co_await asks.ask(first, actors::atom::status_v));
+  EVENTD_CO_ASSIGN(auto first,
+                   co_await asks.ask(catalog, actors::atom::lookup_v, key));
+  EVENTD_CO_ASSIGN(auto status,
+                   co_await asks.ask(first, actors::atom::status_v));
   auto log = status.namespace_name + '/' + status.channel;
   std::vector<subscription_part> all;
   all.push_back({first, log});
@@ -71,8 +72,9 @@ result<size_t> choose_part(const std::vector<subscription_part>& parts,
 
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
                                              actors::inquiry_request request) {
-  auto actor = EVENTD_CO_TRY(co_await on.asks().ask(
-    on.shared().wiring.catalog, actors::atom::lookup_v, key));
+  EVENTD_CO_ASSIGN(auto actor,
+                   co_await on.asks().ask(on.shared().wiring.catalog,
+                                          actors::atom::lookup_v, key));
   co_return co_await on.asks().ask(actor, actors::atom::inquire_v, request);
 }
 

@@ -44,7 +44,7 @@ task<result<schedule_answer>> ask_schedule_once(bus& on, std::string channel,
                                                 schedule_request request,
                                                 has_left_check has_left,
                                                 event_batch events = {}) {
-  auto route = EVENTD_CO_TRY(co_await on.look_up(channel));
+  EVENTD_CO_ASSIGN(auto route, co_await on.look_up(channel));
   const auto& members = on.shared().wiring.members;
   auto known = members.all_speak(actors::feature::timers,
                                  "how to replace, get or send a delayed event");
@@ -90,8 +90,8 @@ struct later_publish {
   }
 
   task<result<actors::append_result>> attempt() {
-    auto answer = EVENTD_CO_TRY(
-      co_await ask_schedule_once(on, channel, what, has_left, events));
+    EVENTD_CO_ASSIGN(auto answer, co_await ask_schedule_once(on, channel, what,
+                                                             has_left, events));
     if (answer.cancelled_ms != 0) {
       // The next attempt checks the client again, whatever the clocks say.
       what.seen_ms = answer.cancelled_ms;
@@ -197,7 +197,7 @@ task<result<listed_event>> cancel_scheduled(bus& on, std::string channel,
   request.verb = schedule_verb::find;
   // An attempt whose answer is lost may have removed the event. Looking first
   // tells that case from one in which the event was never pending.
-  auto before = EVENTD_CO_TRY(co_await ask_schedule(on, channel, request));
+  EVENTD_CO_ASSIGN(auto before, co_await ask_schedule(on, channel, request));
   request.verb = schedule_verb::cancel;
   if (before.events.empty())
     co_return co_await explain_absence(on, channel, request, before,
@@ -293,7 +293,7 @@ find_scheduled(bus& on, std::string channel, std::string source, std::string id,
                            id};
   std::set<std::string> tried;
   do {
-    auto page = EVENTD_CO_TRY(co_await ask_schedule(on, channel, request));
+    EVENTD_CO_ASSIGN(auto page, co_await ask_schedule(on, channel, request));
     auto found = std::ranges::find(page.events, id, &listed_event::id);
     if (found != page.events.end())
       co_return std::move(*found);

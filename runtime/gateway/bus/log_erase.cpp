@@ -79,8 +79,8 @@ task<result<void>> log_erase::erase_delayed() {
   for (due_key from;;) {
     if (search_.is_over())
       co_return failure{ec::shutting_down, "the search was cut short"};
-    auto page
-      = EVENTD_CO_TRY(co_await erase_scheduled(bus_, log_.key, from, {}));
+    EVENTD_CO_ASSIGN(auto page,
+                     co_await erase_scheduled(bus_, log_.key, from, {}));
     std::vector<due_key> keys;
     std::function<void()> select = [&] {
       for (const auto& event : page.events)
@@ -100,8 +100,8 @@ task<result<void>> log_erase::erase_delayed() {
     log_.tally.add(tally);
     // New events may push some of the keys off the page.
     while (!only_counts_ && !keys.empty()) {
-      auto gone = EVENTD_CO_TRY(
-        co_await erase_scheduled(bus_, log_.key, keys.front(), keys));
+      EVENTD_CO_ASSIGN(auto gone, co_await erase_scheduled(bus_, log_.key,
+                                                           keys.front(), keys));
       log_.delayed_events += gone.events.size();
       for (const auto& event : gone.events) {
         auto whole = std::ranges::lower_bound(page.events, event.key, {},
@@ -121,7 +121,7 @@ task<result<void>> log_erase::erase_delayed() {
 
 task<result<void>> log_erase::erase_stored() {
   // Delayed events may have become due since the pass began.
-  auto now = EVENTD_CO_TRY(co_await bus_.status_of(log_.key));
+  EVENTD_CO_ASSIGN(auto now, co_await bus_.status_of(log_.key));
   auto end = now.end;
   auto ranges = storage::ranges_of_offsets(selection_.offsets);
   if (ranges.empty())
@@ -155,9 +155,9 @@ task<result<void>> log_erase::erase_range(storage::offset_range range) {
   auto lookup = actors::lookup_of(filter);
   for (uint64_t damaged = 0; from < range.end;) {
     is_full = false;
-    auto done
-      = co_await search_.each(*found_, from, range.end, look, lookup,
-                              filter.takes_all() ? nullptr : &filter, &is_full);
+    const auto* wanted = filter.takes_all() ? nullptr : &filter;
+    auto done = co_await search_.each(*found_, from, range.end, look, lookup,
+                                      wanted, &is_full);
     auto tally = selector_.take_tally();
     // Otherwise they count when they are committed.
     tally.events = only_counts_ ? tally.events : 0;
@@ -205,7 +205,7 @@ task<result<void>> log_erase::commit() {
   has_erased_ = has_erased_ || !request.offsets.empty();
   auto question = bus_.ask_channel<actors::erase_answer, actors::erasing_actor>(
     log_.key, actors::atom::erase_v, request);
-  auto answer = EVENTD_CO_TRY(co_await std::move(question));
+  EVENTD_CO_ASSIGN(auto answer, co_await std::move(question));
   log_.tally.events += request.offsets.size();
   log_.forgotten_keys += answer.forgotten_keys;
   log_.version = std::max(log_.version, answer.version);
@@ -219,7 +219,8 @@ task<result<void>> log_erase::erase_in_queue() {
   selection.is_dry_run = only_counts_;
   const auto& queues = *bus_.shared().wiring.queue_view;
   auto attempt = [&] { return queues.erase_in(bus_, log_.object, selection); };
-  auto tally = EVENTD_CO_TRY(co_await find_owner<actors::erase_tally>(attempt));
+  EVENTD_CO_ASSIGN(auto tally,
+                   co_await find_owner<actors::erase_tally>(attempt));
   // A queue in memory is searched whole in each pass.
   if (tally.filter_errors > 0 && log_.tally.filter_errors > 0 && !found_)
     tally.filter_errors = 0;
@@ -228,10 +229,10 @@ task<result<void>> log_erase::erase_in_queue() {
 }
 
 task<result<void>> log_erase::tell_followers() {
-  auto subscriptions = EVENTD_CO_TRY(co_await followers_of(bus_, log_.key));
+  EVENTD_CO_ASSIGN(auto subscriptions, co_await followers_of(bus_, log_.key));
   actors::object_query query{&actors::replay_kind,
                              std::string{log_.object->namespace_name()}, ""};
-  auto replays = EVENTD_CO_TRY(co_await bus_.find_objects(query));
+  EVENTD_CO_ASSIGN(auto replays, co_await bus_.find_objects(query));
   log_.followers.clear();
   for (const auto& [object, spec, key, answer] : subscriptions) {
     log_.followers.push_back({object});

@@ -16,7 +16,7 @@ constexpr uint64_t watch_slack_s = 5;
 } // namespace
 
 task<result<object_follower::changes>> object_follower::list() {
-  auto found = EVENTD_CO_TRY(co_await bus_.find_objects(what_));
+  EVENTD_CO_ASSIGN(auto found, co_await bus_.find_objects(what_));
   version_ = found.version;
   changes all;
   for (auto& x : found.objects)

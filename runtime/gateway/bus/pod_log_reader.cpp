@@ -120,12 +120,12 @@ task<result<std::string>> pod_log_reader::begin(std::string namespace_name,
     co_return failure{ec::overloaded,
                       "too many requests are waiting for groups and logs"};
   actors::object_query pod_query{&actors::pod_kind, namespace_name, name};
-  auto found = EVENTD_CO_TRY(co_await bus_.find_objects(pod_query));
+  EVENTD_CO_ASSIGN(auto found, co_await bus_.find_objects(pod_query));
   if (found.objects.empty())
     co_return failure{ec::not_found,
                       "there is no Pod '" + namespace_name + '/' + name + "'"};
-  auto pod
-    = EVENTD_CO_TRY(actors::parse_document(found.objects.front()->document()));
+  EVENTD_CO_ASSIGN(auto pod,
+                   actors::parse_document(found.objects.front()->document()));
   EVENTD_CO_TRY(check_process(pod, query_));
   workload_ = actors::workload_of(pod);
   query_.what.pod = name;
@@ -154,8 +154,7 @@ task<result<std::string>> pod_log_reader::next() {
 
 /// Repeats the request while the workload's shard has no leader.
 task<result<actors::log_answer>> pod_log_reader::ask() {
-  // GCC 12 warns if the frame of a coroutine holds a lambda itself.
-  std::function<task<result<actors::log_answer>>()> attempt = [this] {
+  auto attempt = [this] {
     return bus_.asks().wait_for(limits::ask_timeout_s,
                                 bus_.shared().wiring.groups,
                                 actors::atom::read_v, workload_, query_.what);

@@ -65,8 +65,7 @@ public:
   /// Sends `queue_verb::erase` once.
   virtual task<result<actors::erase_tally>>
   erase_in(bus& on, actors::object_ptr queue,
-           actors::erase_selection selection) const
-    = 0;
+           actors::erase_selection selection) const = 0;
 
   /// Returns the queue whose log has the event, or all queues that its exchange
   /// leads to. Those that match come first.
@@ -75,10 +74,10 @@ public:
 
   /// Returns what has become of the event in one queue.
   /// @param may_read whether the log of the dead letters may be searched
-  virtual task<queue_fate>
-  fate_in(const event_search& search, const traced_queue& queue,
-          const found_event& at, const log_check& may_read) const
-    = 0;
+  virtual task<queue_fate> fate_in(const event_search& search,
+                                   const traced_queue& queue,
+                                   const found_event& at,
+                                   const log_check& may_read) const = 0;
 };
 
 } // namespace eventd::runtime

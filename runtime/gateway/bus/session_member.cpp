@@ -57,7 +57,7 @@ task<result<actors::group_mark>>
 session_member::join(std::string previous_lease) {
   actors::group_request joining{group_,
                                 group_verb::join{member_, previous_lease}};
-  auto answer = EVENTD_CO_TRY(co_await bus_.ask_group(std::move(joining)));
+  EVENTD_CO_ASSIGN(auto answer, co_await bus_.ask_group(std::move(joining)));
   is_member_ = true;
   renewed_ms_ = bus_.now_ms();
   if (!leaving_.empty())

@@ -118,7 +118,7 @@ private:
 
   task<result<boost::json::object>> scheduled_node(std::string key,
                                                    actors::listed_event event) {
-    auto followers = EVENTD_CO_TRY(co_await followers_of(bus_, key));
+    EVENTD_CO_ASSIGN(auto followers, co_await followers_of(bus_, key));
     auto node = scheduled_trace(key, event);
     for (const auto& follower : followers)
       add_scheduled_fate(node, *follower.object, event);
@@ -128,7 +128,7 @@ private:
   task<result<boost::json::object>> node_of(const found_event& found,
                                             size_t depth) {
     ++events_;
-    auto followers = EVENTD_CO_TRY(co_await followers_of(bus_, found.log));
+    EVENTD_CO_ASSIGN(auto followers, co_await followers_of(bus_, found.log));
     EVENTD_CO_TRY(co_await add_replays(bus_, followers, found));
     fates_ += followers.size();
     // Asks for the states first, because the searches may use up the time.
@@ -330,7 +330,7 @@ private:
       co_return failure{
         ec::overloaded,
         "the trace ends here, because it is too large or too slow"};
-    auto node = EVENTD_CO_TRY(co_await node_of(found, from.depth + 1));
+    EVENTD_CO_ASSIGN(auto node, co_await node_of(found, from.depth + 1));
     node["via"] = via;
     steps.push_back(std::move(node));
     co_return result<void>{};
@@ -359,8 +359,8 @@ private:
 task<result<std::string>> trace_event(bus& on, std::string channel,
                                       trace_query query, trace_reader reader) {
   tracer one{on, std::move(reader)};
-  auto tree
-    = EVENTD_CO_TRY(co_await one.run(std::move(channel), std::move(query)));
+  EVENTD_CO_ASSIGN(auto tree,
+                   co_await one.run(std::move(channel), std::move(query)));
   co_return boost::json::serialize(tree);
 }
 

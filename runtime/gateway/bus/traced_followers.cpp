@@ -45,7 +45,7 @@ followers_of(bus& on, const std::string& log) {
     if (kind->role != actors::kind_role::subscription || kind->is_derived)
       continue;
     actors::object_query query{kind, std::string{named.namespace_name}, ""};
-    auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
+    EVENTD_CO_ASSIGN(auto found, co_await on.find_objects(query));
     for (const auto& object : found.objects) {
       if (object->document().find(quoted) == std::string::npos)
         continue;
@@ -66,7 +66,7 @@ task<result<void>> add_replays(bus& on, std::vector<traced_follower>& all,
                                const found_event& at) {
   actors::object_query query{&actors::replay_kind,
                              at.log.substr(0, at.log.find('/')), ""};
-  auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
+  EVENTD_CO_ASSIGN(auto found, co_await on.find_objects(query));
   for (const auto& replay : found.objects) {
     co_await net::post(co_await net::this_coro::executor, use_task);
     if (auto spec = replay_with(at, *replay, all))

@@ -15,7 +15,7 @@ task<result<T>>
 delivery_proofs::read(const std::string& space, const std::string& name,
                       result<T> (*take)(const boost::json::object&)) {
   actors::object_query what{&actors::secret_kind, space, name, false};
-  auto found = EVENTD_CO_TRY(co_await find_object_(what));
+  EVENTD_CO_ASSIGN(auto found, co_await find_object_(what));
   result<T> made = failure{ec::not_found, "does not exist"};
   if (!found.objects.empty())
     made = take(actors::parse_document(found.objects[0]->document()).value());
@@ -36,8 +36,8 @@ delivery_proofs::find(const actors::delivery_request& request) {
   delivery_proof made;
   made.now_s = wall_ms_() / 1'000;
   if (!names.headers.empty()) {
-    auto headers
-      = EVENTD_CO_TRY(co_await read(space, names.headers, read_secret_headers));
+    EVENTD_CO_ASSIGN(auto headers,
+                     co_await read(space, names.headers, read_secret_headers));
     made.headers = std::move(headers);
   }
   if (!names.token.empty()) {
@@ -46,13 +46,13 @@ delivery_proofs::find(const actors::delivery_request& request) {
                         "the Secret '" + names.headers
                           + "' sets Authorization, and so does "
                             "eventd.dev/token-secret; remove one of them"};
-    auto token = EVENTD_CO_TRY(
-      co_await read(space, names.token, access::delivery_token));
+    EVENTD_CO_ASSIGN(auto token,
+                     co_await read(space, names.token, access::delivery_token));
     made.token = token;
   }
   if (!names.signing.empty()) {
-    auto keys = EVENTD_CO_TRY(
-      co_await read(space, names.signing, access::webhook_keys::read));
+    EVENTD_CO_ASSIGN(auto keys, co_await read(space, names.signing,
+                                              access::webhook_keys::read));
     made.keys = keys;
   }
   known_[key] = made;

@@ -177,6 +177,9 @@ public:
   task<bool> begin_stream();
   task<bool> write(std::string_view bytes);
 
+  /// Like `write`, but it does not copy the piece.
+  task<bool> write_owned(std::string bytes);
+
   /// Ends the stream. `trailer` may hold header lines. Without this call, the
   /// client sees that the answer was cut off.
   task<> end_stream(std::string_view trailer = {});
@@ -249,6 +252,8 @@ private:
   result<void> authorize();
   void check_again();
   task<bool> receive();
+  void before_send(size_t bytes);
+  void after_send(bool has_failed);
   task<> send();
   task<> send_when_audited();
   task<bool> send_piece();

@@ -1,6 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <array>
 #include <chrono>
 #include <functional>
 #include <utility>
@@ -167,23 +168,31 @@ task<bool> http_session::send_piece() {
   co_return !is_broken_;
 }
 
-task<> http_session::send() {
-  if (output_.size() > small_answer_bytes_max
-      && !hold_answer(output_.size(), answer_stage::sending)) {
+void http_session::before_send(size_t bytes) {
+  if (bytes > small_answer_bytes_max
+      && !hold_answer(bytes, answer_stage::sending)) {
     worker_.note_slow_client(caller_->address());
     close();
   }
   slow_from_s_ = worker_.now_s() + slow_client_s + 1;
   set_deadline(bounds().idle_timeout_s);
-  auto writing = net::async_write(*socket_, net::buffer(output_), frameless);
-  auto [failed, n] = co_await std::move(writing);
+}
+
+void http_session::after_send(bool has_failed) {
   deadline_s_ = slow_from_s_ = 0;
   output_.clear();
   if (output_.capacity() > limits::read_chunk_bytes_max)
     output_.shrink_to_fit();
-  is_broken_ = failed.failed();
+  is_broken_ = has_failed;
   if (is_broken_)
     keep_alive_ = false;
+}
+
+task<> http_session::send() {
+  before_send(output_.size());
+  auto writing = net::async_write(*socket_, net::buffer(output_), frameless);
+  auto [failed, n] = co_await std::move(writing);
+  after_send(failed.failed());
 }
 
 std::string http_session::base_url() const {
@@ -251,6 +260,29 @@ task<bool> http_session::write(std::string_view bytes) {
   else
     output_ += bytes;
   return send_piece();
+}
+
+task<bool> http_session::write_owned(std::string bytes) {
+  if (bytes.size() <= small_answer_bytes_max)
+    co_return co_await write(bytes);
+  // A slow client must not hold the room that was reserved for a larger page.
+  if (bytes.capacity() > 2 * bytes.size())
+    bytes.shrink_to_fit();
+  std::string_view end = speaks_chunked() ? "\r\n" : "";
+  if (speaks_chunked())
+    begin_chunk(output_, bytes.size());
+  before_send(bytes.size());
+  std::array<net::const_buffer, 3> parts{net::buffer(output_),
+                                         net::buffer(bytes), net::buffer(end)};
+  // By default, Asio gives the kernel only 64 KiB at a time.
+  auto at_once = [](const boost::system::error_code& failed, size_t) {
+    return failed ? 0 : SIZE_MAX;
+  };
+  auto writing = net::async_write(*socket_, parts, at_once, frameless);
+  auto [failed, n] = co_await std::move(writing);
+  after_send(failed.failed());
+  release_answer();
+  co_return !is_broken_;
 }
 
 task<> http_session::end_stream(std::string_view trailer) {

@@ -153,7 +153,7 @@ task<result<actors::object_ptr>> find_beside(http_session& session,
     co_return actors::object_ptr{};
   actors::object_query what{
     &kind, std::string{session.request().namespace_name}, std::move(name)};
-  auto found = EVENTD_CO_TRY(co_await session.bus().find_objects(what));
+  EVENTD_CO_ASSIGN(auto found, co_await session.bus().find_objects(what));
   co_return found.objects.empty() ? actors::object_ptr{} : found.objects[0];
 }
 
@@ -172,7 +172,8 @@ task<result<void>> check_copied_token(http_session& session,
   auto secret = actors::parse_document(preview).value();
   secret.erase("data");
   auto name = access::account_to_fill(secret);
-  auto account = EVENTD_CO_TRY(
+  EVENTD_CO_ASSIGN(
+    auto account,
     co_await find_beside(session, actors::service_account_kind, name));
   // The right for the named account covers only that account's own tokens.
   if (!account
@@ -190,7 +191,8 @@ task<result<actors::object_response>>
 change_after_preview(http_session& session, actors::object_request change) {
   actors::object_ptr current;
   if (change.verb != actors::object_verb::create) {
-    auto found = EVENTD_CO_TRY(
+    EVENTD_CO_ASSIGN(
+      auto found,
       co_await find_beside(session, *session.request().kind, change.name));
     current = found;
     change.version_wanted = std::to_string(current ? current->version : 0);
@@ -233,14 +235,15 @@ task<result<std::string>> add_token_to(boost::json::object& secret,
   if (!caller.may(what))
     co_return access::cannot(caller.who(), what);
   std::string name{what.name};
-  auto account = EVENTD_CO_TRY(
+  EVENTD_CO_ASSIGN(
+    auto account,
     co_await find_beside(session, actors::service_account_kind, name));
   if (!account)
     co_return "create the ServiceAccount '" + name + "' before the Secret";
   name = session.request().name;
-  auto current
-    = EVENTD_CO_TRY(co_await find_beside(session, actors::secret_kind, name));
-  auto key = EVENTD_CO_TRY(co_await await_signing_key(session));
+  EVENTD_CO_ASSIGN(auto current,
+                   co_await find_beside(session, actors::secret_kind, name));
+  EVENTD_CO_ASSIGN(auto key, co_await await_signing_key(session));
   auto token = access::token_for_secret(key, *account, current.get(),
                                         node.options.wall_ms());
   access::fill_secret(secret, token, what.namespace_name,
@@ -257,9 +260,9 @@ change_secret(http_session& session, actors::object_request change) {
   if (account.empty())
     co_return co_await change_checked(session, change);
   auto what = creating_token(session, account);
-  auto problem = EVENTD_CO_TRY(co_await add_token_to(*secret, session, what));
+  EVENTD_CO_ASSIGN(auto problem, co_await add_token_to(*secret, session, what));
   change.body = boost::json::serialize(*secret);
-  auto done = EVENTD_CO_TRY(co_await change_checked(session, change));
+  EVENTD_CO_ASSIGN(auto done, co_await change_checked(session, change));
   if (problem.empty()) // A dry run returns the token, too.
     session.caller()->note_change(what, 201, "for a Secret");
   if (auto stored = actors::parse_document(done.body);

@@ -58,7 +58,7 @@ result<void> scale_as_patch(actors::object_request& change) {
 
 task<result<std::string>> read_scale(http_session& session) {
   auto query = query_of(session.request(), {});
-  auto found = EVENTD_CO_TRY(co_await session.bus().find_objects(query));
+  EVENTD_CO_ASSIGN(auto found, co_await session.bus().find_objects(query));
   if (found.objects.empty())
     co_return failure{ec::not_found, "there is no Deployment '"
                                        + query.namespace_name + '/' + query.name
@@ -67,13 +67,13 @@ task<result<std::string>> read_scale(http_session& session) {
 }
 
 task<result<std::string>> change_scale(http_session& session) {
-  auto body
-    = EVENTD_CO_TRY(co_await session.read_body(limits::manifest_bytes_max));
+  EVENTD_CO_ASSIGN(auto body,
+                   co_await session.read_body(limits::manifest_bytes_max));
   auto change = co_await parse_change(session, body);
   EVENTD_CO_TRY(change ? scale_as_patch(*change) : change.error());
   if (change->dry_run)
     session.mark_dry_run();
-  auto answer = EVENTD_CO_TRY(co_await change_if_allowed(session, *change));
+  EVENTD_CO_ASSIGN(auto answer, co_await change_if_allowed(session, *change));
   co_return scale_of(answer.body, answer.version);
 }
 

@@ -90,7 +90,7 @@ task<result<actors::object_list>> find_page(bus& on, actors::object_query query,
     query.limit = std::max<uint64_t>(query.limit, selected_at_once);
   std::unordered_set<actors::object_ptr> refused;
   for (;; query.limit *= 2) {
-    auto found = EVENTD_CO_TRY(co_await on.find_objects(query));
+    EVENTD_CO_ASSIGN(auto found, co_await on.find_objects(query));
     co_await keep_selected(found.objects, options, refused);
     if (found.remaining == 0 || found.objects.size() >= options.limit)
       co_return found;
@@ -189,7 +189,9 @@ task<> write_list(http_session& session, const api_request& request,
     co_await turn.count(x->document().size());
     if (text.size() < piece_bytes)
       continue;
-    if (!std::exchange(streams, true) && !co_await session.begin_stream())
+    if (!streams)
+      streams = co_await session.begin_stream();
+    if (!streams)
       co_return;
     auto writing = session.write(std::exchange(text, {}));
     if (!co_await std::move(writing))

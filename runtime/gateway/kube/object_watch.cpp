@@ -45,7 +45,6 @@ public:
 
   task<> run() {
     // If the version is too old, the client gets an error instead of a stream.
-    // GCC 12 would destroy the result of a conditional expression twice.
     result<object_follower::changes> begun;
     if (options_.version)
       begun = co_await follower_.next(0);
@@ -100,8 +99,7 @@ private:
     auto wait_s = std::min(static_cast<uint64_t>(left), bookmark_s);
     auto found = co_await follower_.next(wait_s * 1'000);
     if (!found) {
-      // After any other error, the client can resume at its version. This is no
-      // function of its own, because GCC 12 miscompiles that coroutine.
+      // After any other error, the client can resume at its version.
       if (found.error() == ec::offset_trimmed) {
         text_ = R"({"type":"ERROR","object":)";
         text_ += status_json(found.error(), 410, session_.request());

@@ -115,7 +115,7 @@ task<result<json::object>> token_status(http_session& session,
   actors::object_query query{&actors::service_account_kind,
                              std::string{what.namespace_name},
                              std::string{what.name}};
-  auto found = EVENTD_CO_TRY(co_await session.bus().find_objects(query));
+  EVENTD_CO_ASSIGN(auto found, co_await session.bus().find_objects(query));
   if (found.objects.empty())
     co_return failure{ec::not_found,
                       "serviceaccounts \"" + query.name + "\" not found"};
@@ -131,8 +131,8 @@ task<result<json::object>> token_status(http_session& session,
 /// The answer repeats the question, with a status.
 task<result<json::object>> answer_review(http_session& session,
                                          const review& what) {
-  auto body
-    = EVENTD_CO_TRY(co_await session.read_body(limits::manifest_bytes_max));
+  EVENTD_CO_ASSIGN(auto body,
+                   co_await session.read_body(limits::manifest_bytes_max));
   result<json::object> made;
   if (session.header("content-type").starts_with(protobuf_media_type))
     made = decode_protobuf(body);
@@ -155,7 +155,7 @@ task<result<json::object>> answer_review(http_session& session,
     x["status"] = user_status(session.caller()->who());
     break;
   case review_topic::token:
-    auto status = EVENTD_CO_TRY(co_await token_status(session, spec));
+    EVENTD_CO_ASSIGN(auto status, co_await token_status(session, spec));
     x["status"] = status;
   }
   co_return made;

@@ -122,7 +122,7 @@ task<result<void>> report_progress(group_question& question) {
 
 task<result<void>> show_kept(group_question& question) {
   group_verb::any verb = group_verb::kept{};
-  auto answer = EVENTD_CO_TRY(co_await question.ask(std::move(verb)));
+  EVENTD_CO_ASSIGN(auto answer, co_await question.ask(std::move(verb)));
   call_outcome kept{200, std::move(answer.kept)};
   co_return co_await answer_outcome(question.session, kept, answer.kept_number);
 }

@@ -66,7 +66,7 @@ result<member_change> parse_node(std::string_view body) {
 task<result<member_change>> read_change(http_session& session) {
   auto name = session.request().name;
   if (name.empty()) {
-    auto body = EVENTD_CO_TRY(co_await session.read_body(node_bytes_max));
+    EVENTD_CO_ASSIGN(auto body, co_await session.read_body(node_bytes_max));
     co_return parse_node(body);
   }
   auto node = parse_node_id(name);
@@ -95,7 +95,7 @@ task<result<cluster_view>> carry_out(http_session& session) {
   if (session.method() == "GET")
     co_return co_await session.bus().asks().ask(cluster,
                                                 actors::atom::status_v);
-  auto wanted = EVENTD_CO_TRY(co_await read_change(session));
+  EVENTD_CO_ASSIGN(auto wanted, co_await read_change(session));
   auto done = co_await find_owner<cluster_view>([&] {
     return session.bus().asks().wait_for(change_timeout_s, cluster,
                                          actors::atom::change_v, wanted);

@@ -141,9 +141,9 @@ result<void> check_permissions(http_session& session,
 }
 
 task<result<boost::json::object>> erase_for(http_session& session) {
-  auto body
-    = EVENTD_CO_TRY(co_await session.read_body(limits::small_body_bytes_max));
-  auto query = EVENTD_CO_TRY(parse_erase_query(session.request(), body));
+  EVENTD_CO_ASSIGN(auto body,
+                   co_await session.read_body(limits::small_body_bytes_max));
+  EVENTD_CO_ASSIGN(auto query, parse_erase_query(session.request(), body));
   EVENTD_CO_TRY(check_permissions(session, query));
   auto is_dry_run = query.order.selection.is_dry_run;
   if (is_dry_run)

@@ -128,8 +128,8 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
     EVENTD_CO_TRY(check_reader(session, parts));
   if (!parts)
     co_return parts.error();
-  auto chosen = EVENTD_CO_TRY(
-    choose_part(*parts, query.partition, query.offset.has_value()));
+  EVENTD_CO_ASSIGN(auto chosen, choose_part(*parts, query.partition,
+                                            query.offset.has_value()));
   if (verb == inquiry_verb::list && query.is_about_waiting)
     verb = inquiry_verb::list_waiting;
   else if (query.is_about_waiting && !query.offset)

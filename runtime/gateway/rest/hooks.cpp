@@ -87,8 +87,8 @@ ask_sources(http_session& session, const actors::hook_request& head,
   }
   // A node may lag, and GitHub does not send a webhook a second time.
   for (const auto& source : sources) {
-    auto fresh = EVENTD_CO_TRY(
-      co_await asks.ask(wiring.store, actors::atom::find_v, source));
+    EVENTD_CO_ASSIGN(auto fresh, co_await asks.ask(
+                                   wiring.store, actors::atom::find_v, source));
     if (has_live_source(fresh))
       co_return failure{ec::not_ready, "the source is not running"};
   }

@@ -46,8 +46,10 @@ void item_list::add(const boost::json::object& item) {
 
 task<> item_list::end(result<boost::json::object> rest) {
   auto has_begun = session_.status() != 0;
-  if (!rest && !has_begun)
-    co_return co_await session_.fail(rest.error(), lacks_memory_ ? 503 : 0);
+  if (!rest && !has_begun) {
+    auto status = lacks_memory_ ? 503U : 0U;
+    co_return co_await session_.fail(rest.error(), status);
+  }
   if (!rest) {
     session_.worker().warn_rarely("a list was cut off", rest.error().detail);
     co_return session_.cut_answer();

@@ -59,8 +59,8 @@ task<result<const actors::resource_kind*>> kind_of_log(http_session& session) {
   for (const auto& key : actors::keys_of(
          actors::kind_role::log, space, request.kind->run_name(request.name))) {
     const auto* kind = actors::kind_of_key(key);
-    auto found = EVENTD_CO_TRY(co_await session.bus().find_objects(
-      {kind, space, std::string{request.name}}));
+    EVENTD_CO_ASSIGN(auto found, co_await session.bus().find_objects(
+                                   {kind, space, std::string{request.name}}));
     if (!found.objects.empty())
       co_return kind;
   }
@@ -87,9 +87,9 @@ std::string answer_of(const actors::object_response& response,
 
 task<result<std::string>> move_for(http_session& session) {
   const auto& request = session.request();
-  auto body
-    = EVENTD_CO_TRY(co_await session.read_body(limits::small_body_bytes_max));
-  auto parameters = EVENTD_CO_TRY(parameters_of(request.query, body));
+  EVENTD_CO_ASSIGN(auto body,
+                   co_await session.read_body(limits::small_body_bytes_max));
+  EVENTD_CO_ASSIGN(auto parameters, parameters_of(request.query, body));
   boost::json::object order;
   auto is_dry_run = false;
   for (const auto& given : parameters)
@@ -102,14 +102,14 @@ task<result<std::string>> move_for(http_session& session) {
     session.mark_dry_run();
   EVENTD_CO_TRY(session.shared().wiring.members.all_speak(
     actors::feature::moved_logs, "how to move a channel"));
-  const auto* kind = EVENTD_CO_TRY(co_await kind_of_log(session));
+  EVENTD_CO_ASSIGN(const auto* kind, co_await kind_of_log(session));
   auto change
     = creation_of(*kind, request.namespace_name, boost::json::serialize(order));
   change.verb = actors::object_verb::patch;
   change.name = request.name;
   change.subresource = "move";
   change.dry_run = is_dry_run;
-  auto response = EVENTD_CO_TRY(co_await session.bus().change_object(change));
+  EVENTD_CO_ASSIGN(auto response, co_await session.bus().change_object(change));
   if (!is_dry_run && !response.warnings.empty())
     spdlog::info("channel {} has moved to {}", request.key,
                  actors::string_at(order, "engine"));

@@ -44,8 +44,8 @@ task<result<void>> check_nothing_sealed(bus& via, std::string channel,
     co_return result<void>{}; // It has never moved.
   if (!sealed)
     co_return sealed.error();
-  auto first = EVENTD_CO_TRY(
-    co_await via.find_offset(sealed->key, sealed->status, from));
+  EVENTD_CO_ASSIGN(auto first,
+                   co_await via.find_offset(sealed->key, sealed->status, from));
   co_return first >= sealed->status.end ? result<void>{} : why;
 }
 

@@ -105,7 +105,7 @@ std::string taken_json(const actors::group_answer& answer,
 
 task<result<void>> take_for_poller(group_question& question) {
   auto& session = question.session;
-  auto poll = EVENTD_CO_TRY(poll_of(question));
+  EVENTD_CO_ASSIGN(auto poll, poll_of(question));
   auto hang_up = [&] {
     session.bus().tell_group(
       {question.group, group_verb::hang_up{question.ref(), poll.id}});
@@ -216,7 +216,7 @@ task<std::vector<result<void>>> post_all(group_question& question,
 }
 
 task<result<void>> ack_for_poller(group_question& question) {
-  auto posted = EVENTD_CO_TRY(read_posted(question.body.bytes));
+  EVENTD_CO_ASSIGN(auto posted, read_posted(question.body.bytes));
   auto outcomes = co_await post_all(question, std::move(posted.verbs));
   constexpr std::string_view acked = R"({"op":"acked"})";
   // If the group was not reached at all, the client should try another node.

@@ -9,6 +9,7 @@
 #include "runtime/gateway/bus/channel_follower.hpp"
 #include "runtime/gateway/bus/event_search.hpp"
 #include "runtime/gateway/bus/read_account.hpp"
+#include "runtime/gateway/bus/read_ahead.hpp"
 #include "runtime/gateway/bus/read_query.hpp"
 #include "runtime/gateway/http/event_stream.hpp"
 #include "runtime/gateway/http/event_text.hpp"
@@ -18,8 +19,8 @@
 #include "storage/model/try.hpp"
 
 /// GET …/events: reads as one page, as lines or as server-sent events. A
-/// reader holds one piece of text in memory. The node reads the next piece only
-/// after it has sent that one.
+/// reader holds one piece of text in memory. The node formats the next piece
+/// only after it has sent that one.
 namespace eventd::runtime {
 
 namespace {
@@ -83,6 +84,10 @@ private:
   result<void> check_start(const actors::channel_status& status) const;
   task<result<void>> resolve();
   task<result<uint64_t>> skip_to_last(const found_log& log, uint32_t count);
+  std::optional<actors::read_request> request_at(log_offset from,
+                                                 uint64_t left) const;
+  std::optional<actors::read_request>
+  request_after(const actors::read_result& piece) const;
   task<result<bool>> next_piece();
   task<result<bool>> retry_with_memory(size_t bytes);
   task<bool> take_all(const actors::read_result& read);
@@ -118,6 +123,7 @@ private:
   std::optional<uint32_t> partition_;
   uint32_t moved_to_ = 0; ///< As in `found_log`.
   std::shared_ptr<actors::read_index> index_;
+  std::optional<read_ahead> log_; ///< Set by `resolve`.
   incarnation epoch_;
   log_offset earliest_;
   log_offset end_;
@@ -175,12 +181,13 @@ result<void> read_job::check_start(const actors::channel_status& status) const {
 }
 
 task<result<void>> read_job::resolve() {
-  auto log = EVENTD_CO_TRY(co_await find_log());
+  EVENTD_CO_ASSIGN(auto log, co_await find_log());
   EVENTD_CO_TRY(co_await check_reader(log));
   const auto& status = log.status;
   channel_ = log.key;
   partition_ = log.partition;
   index_ = log.index;
+  log_.emplace(bus_, channel_, index_);
   moved_to_ = log.moved_to;
   epoch_ = status.info.epoch;
   earliest_ = status.earliest;
@@ -203,15 +210,16 @@ task<result<void>> read_job::resolve() {
                       "epoch is "
                         + std::to_string(epoch_.value),
                       "epoch"};
-  auto from = EVENTD_CO_TRY(co_await bus_.find_offset(channel_, status, begin));
+  EVENTD_CO_ASSIGN(auto from,
+                   co_await bus_.find_offset(channel_, status, begin));
   next_ = from;
   EVENTD_CO_TRY(check_start(status));
   account_.removed
     = removed_from_range(begin, next_, earliest_, status.removed_until_ms);
   account_.memory_since = memory_since(begin, status.info);
   if (query_.to) {
-    auto to
-      = EVENTD_CO_TRY(co_await bus_.find_offset(channel_, status, *query_.to));
+    EVENTD_CO_ASSIGN(auto to,
+                     co_await bus_.find_offset(channel_, status, *query_.to));
     EVENTD_CO_TRY(check_end(to, end_));
     stop_ = to;
     if (query_.to->what == position::kind::offset)
@@ -223,7 +231,7 @@ task<result<void>> read_job::resolve() {
     left_ = 1'000 + query_.last.value_or(0);
   if (!query_.last)
     co_return result<void>{};
-  auto found = EVENTD_CO_TRY(co_await skip_to_last(log, *query_.last));
+  EVENTD_CO_ASSIGN(auto found, co_await skip_to_last(log, *query_.last));
   if (found == *query_.last || moved_to_ == 0 || !partition_ || query_.epoch)
     co_return result<void>{};
   auto why = actors::needs_partition(moved_to_);
@@ -246,8 +254,8 @@ task<result<uint64_t>> read_job::skip_to_last(const found_log& log,
   event_search search{
     bus_, [this, deadline_ms] { return bus_.now_ms() >= deadline_ms; }};
   const auto* filter = query_.filter.takes_all() ? nullptr : &query_.filter;
-  auto found = EVENTD_CO_TRY(
-    co_await search.last_matching(log, next_, end, filter, count));
+  EVENTD_CO_ASSIGN(
+    auto found, co_await search.last_matching(log, next_, end, filter, count));
   // Otherwise the read passes the whole range, and so reports filter errors.
   if (found.count == count || found.account.filter_errors == 0)
     next_ = found.first;
@@ -256,20 +264,41 @@ task<result<uint64_t>> read_job::skip_to_last(const found_log& log,
   co_return found.count;
 }
 
+/// Returns none if the read ends there.
+/// @param left how many events may still be sent
+std::optional<actors::read_request> read_job::request_at(log_offset from,
+                                                         uint64_t left) const {
+  if (left == 0 || from >= stop_ || (enough_ && from >= *enough_))
+    return {};
+  auto events_max
+    = std::min<uint64_t>({query_.filter.takes_all() ? left : stop_.value,
+                          stop_ - from, limits::read_events_max});
+  return actors::read_request{.from = from,
+                              .events_max = static_cast<uint32_t>(events_max),
+                              .bytes_max = limits::read_chunk_bytes_max,
+                              .lookup = lookup_,
+                              .lookup_end = stop_};
+}
+
+/// Returns the request that will follow this piece, if that is known already.
+std::optional<actors::read_request>
+read_job::request_after(const actors::read_result& piece) const {
+  if (!query_.filter.takes_all() || format_ == read_format::sse
+      || piece.next <= next_ || piece.next >= piece.end)
+    return {};
+  auto left = left_;
+  for (const auto& batch : piece.batches)
+    left -= std::min<uint64_t>(left, batch.size());
+  return request_at(piece.next, left);
+}
+
 /// Reads one more piece into `text_`, and returns whether there was one.
 task<result<bool>> read_job::next_piece() {
   lacks_memory_ = false;
-  if (is_full() || (enough_ && next_ >= *enough_))
+  auto request = request_at(next_, left_);
+  if (!request)
     co_return false;
-  actors::read_request request;
-  request.from = next_;
-  request.events_max = static_cast<uint32_t>(
-    std::min<uint64_t>({query_.filter.takes_all() ? left_ : stop_.value,
-                        stop_ - next_, limits::read_events_max}));
-  request.bytes_max = limits::read_chunk_bytes_max;
-  request.lookup = lookup_;
-  request.lookup_end = stop_;
-  auto page = co_await bus_.read(channel_, request, index_);
+  auto page = co_await log_->read(std::move(*request));
   EVENTD_CO_TRY(check_same_log(page, epoch_, partition_));
   if (!page) {
     // Retention ran between the lookup and the read, so "earliest" advances.
@@ -289,6 +318,8 @@ task<result<bool>> read_job::next_piece() {
     page->batches.clear();
     co_return co_await retry_with_memory(bytes);
   }
+  if (auto following = request_after(*page))
+    co_await log_->prefetch(std::move(*following));
   auto moved = page->next > next_;
   auto [first, left] = std::pair{next_, left_};
   auto is_taken = co_await take_all(*page);
@@ -539,7 +570,7 @@ task<> read_job::stream_lines() {
   std::string trailer;
   while (more && *more) {
     auto is_empty = text_.empty();
-    auto writing = session_.write(std::exchange(text_, {}));
+    auto writing = session_.write_owned(std::exchange(text_, {}));
     if (!co_await std::move(writing))
       co_return;
     trailer.clear();

@@ -70,7 +70,7 @@ task<result<bool>> await_erasure(http_session& session,
 }
 
 task<result<boost::json::object>> run_reclaim(http_session& session) {
-  auto query = EVENTD_CO_TRY(parse_reclaim_query(session.request().query));
+  EVENTD_CO_ASSIGN(auto query, parse_reclaim_query(session.request().query));
   const auto& shared = session.shared();
   if (!shared.wiring.erasers)
     co_return failure{ec::not_found, "this node has no data directory"};
@@ -85,8 +85,8 @@ task<result<boost::json::object>> run_reclaim(http_session& session) {
       = co_await session.bus().asks().ask(erasers[node], actors::atom::erase_v);
   if (!ticket)
     co_return ticket.error();
-  auto is_done = EVENTD_CO_TRY(
-    co_await await_erasure(session, erasers[node], *ticket, query.wait_s));
+  EVENTD_CO_ASSIGN(auto is_done, co_await await_erasure(session, erasers[node],
+                                                        *ticket, query.wait_s));
   boost::json::object answer{
     {"node", node}, {"ticket", *ticket}, {"done", is_done}};
   auto& nodes = answer["nodes"].emplace_array();
@@ -102,7 +102,8 @@ task<> handle_reclaim(http_session& session) {
   if (!answer)
     co_return co_await session.fail_as_node(answer.error());
   result<std::string> text = boost::json::serialize(*answer);
-  co_await session.answer_json(text, answer->at("done").as_bool() ? 200 : 202);
+  unsigned status = answer->at("done").as_bool() ? 200 : 202;
+  co_await session.answer_json(text, status);
 }
 
 } // namespace eventd::runtime

@@ -60,8 +60,8 @@ public:
                         "too many replays are being counted on this node"};
     EVENTD_CO_TRY(read(through));
     auto key = spec_.namespace_name + '/' + spec_.channel;
-    auto logs = EVENTD_CO_TRY(
-      co_await logs_to_search(search_.on, key, query_.partition));
+    EVENTD_CO_ASSIGN(
+      auto logs, co_await logs_to_search(search_.on, key, query_.partition));
     // A caller that asks for the earliest event knows older ones are gone.
     auto wants_remains
       = query_.from.what == position::kind::earliest && !query_.last;
@@ -136,14 +136,15 @@ private:
     auto to = co_await search_.on.find_offset(log.key, log.status, query_.to);
     if (!from || !to)
       co_return from ? to.error() : from.error();
-    auto range = EVENTD_CO_TRY(range_in(log.status, query_, *from, *to));
+    EVENTD_CO_ASSIGN(auto range, range_in(log.status, query_, *from, *to));
     auto removed
       = removed_from_range(query_.from, range.from, log.status.earliest,
                            log.status.removed_until_ms);
     if (counts()) {
-      auto found = EVENTD_CO_TRY(co_await search_.last_matching(
-        log, range.from, range.end, spec_.filter.get(),
-        query_.last.value_or(UINT64_MAX)));
+      EVENTD_CO_ASSIGN(auto found,
+                       co_await search_.last_matching(
+                         log, range.from, range.end, spec_.filter.get(),
+                         query_.last.value_or(UINT64_MAX)));
       plan_.matching += found.count;
       plan_.account.add(found.account);
       if (found.count == query_.last) {

@@ -118,7 +118,7 @@ public:
     EVENTD_CO_TRY(co_await find_through());
     if (starts)
       co_return co_await start();
-    auto found = EVENTD_CO_TRY(co_await list(std::string{request_.item}));
+    EVENTD_CO_ASSIGN(auto found, co_await list(std::string{request_.item}));
     if (request_.item.empty())
       co_return boost::json::object{
         {"items", boost::json::array(found.begin(), found.end())}};
@@ -142,8 +142,9 @@ private:
     if (request_.kind == &replay_kind)
       co_return failure{ec::invalid_request,
                         "a replay goes through a Subscription or a Trigger"};
-    auto found = EVENTD_CO_TRY(co_await find_subscription(
-      bus_, std::string{request_.key}, /*with_statistics=*/false));
+    EVENTD_CO_ASSIGN(auto found,
+                     co_await find_subscription(bus_, std::string{request_.key},
+                                                /*with_statistics=*/false));
     through_ = found.objects[0];
     co_return result<void>{};
   }
@@ -189,8 +190,9 @@ private:
 
   task<answer> start() {
     auto body = co_await session_.read_body(limits::small_body_bytes_max);
-    auto query = EVENTD_CO_TRY(
-      body ? parse_replay_query(request_.query, *body, now_ms_) : body.error());
+    EVENTD_CO_ASSIGN(auto query,
+                     body ? parse_replay_query(request_.query, *body, now_ms_)
+                          : body.error());
     EVENTD_CO_TRY(check(query));
     hash_ = std::to_string(
       actors::lineage_hash(/*seed=*/0, {request_.key, request_.query, *body}));
@@ -207,7 +209,7 @@ private:
                         }};
     search.on_searched = [&ticker](uint64_t more) { return ticker.add(more); };
 
-    auto plan = EVENTD_CO_TRY(co_await plan_replay(search, through_, query));
+    EVENTD_CO_ASSIGN(auto plan, co_await plan_replay(search, through_, query));
     answer summary = boost::json::object{
       {"dryRun", true},
       {"matching", plan.matching},
@@ -268,11 +270,13 @@ private:
     if (!all)
       co_return;
     auto count = all->size();
-    for (const auto& replay : *all)
-      if (count >= actors::replays_max && string_at(replay, "state") == "done"
-          && number_at(replay, "failed") == 0
-          && co_await remove(string_at(replay, "name")))
+    for (const auto& replay : *all) {
+      if (count < actors::replays_max || string_at(replay, "state") != "done"
+          || number_at(replay, "failed") != 0)
+        continue;
+      if (co_await remove(string_at(replay, "name")))
         --count;
+    }
   }
 
   task<answer> create(const std::string& name, boost::json::object replay) {

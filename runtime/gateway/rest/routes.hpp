@@ -5,6 +5,7 @@
 
 #include <array>
 
+#include "runtime/gateway/http/event_stream.hpp"
 #include "runtime/gateway/http/router.hpp"
 
 /// eventd's own routes: events, groups, hooks, the cluster and its health.
@@ -19,7 +20,7 @@ task<> stream_partitions(http_session& session, uint32_t partitions);
 
 /// Goes on with them in a stream that has reached the end of a sealed log.
 /// @param left the events that it may still send
-task<> stream_after_move(http_session& session, class event_stream& out,
+task<> stream_after_move(http_session& session, event_stream& out,
                          failure moved, uint64_t left);
 task<> handle_pause(http_session& session);
 task<> handle_resume(http_session& session);

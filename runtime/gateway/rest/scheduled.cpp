@@ -86,8 +86,8 @@ task<result<boost::json::object>> scheduled_page(bus& on, item_list& items,
   size_t reads = 0;
   do {
     EVENTD_CO_TRY(co_await items.make_room(query.limit));
-    auto part = EVENTD_CO_TRY(
-      co_await list_scheduled(on, channel, query.from, query.limit));
+    EVENTD_CO_ASSIGN(
+      auto part, co_await list_scheduled(on, channel, query.from, query.limit));
     for (const auto& event : part.events) {
       boost::json::object item;
       add_scheduled(item, event);
@@ -109,7 +109,7 @@ task<result<actors::listed_event>> act_on_named(http_session& session,
   std::string key{session.request().key};
   if (verb == actors::schedule_verb::send)
     EVENTD_CO_TRY(session.caller()->check(access::on_events("delete", key)));
-  auto query = EVENTD_CO_TRY(parse_scheduled_query(text, /*names_one=*/true));
+  EVENTD_CO_ASSIGN(auto query, parse_scheduled_query(text, /*names_one=*/true));
   actors::schedule_request request{verb, {}, {}, 0, query.source, query.id};
   has_left_check has_left = [&session] { return session.has_client_hung_up(); };
   co_return co_await act_on_scheduled(session.bus(), key, request, has_left);

@@ -132,10 +132,10 @@ uint64_t skipped_by(const actors::subscription_status& before, log_offset to) {
 task<result<std::vector<seek_step>>> seek(http_session& session,
                                           seek_query query) {
   auto& on = session.bus();
-  auto parts = EVENTD_CO_TRY(
-    co_await find_parts(on, std::string{session.request().key}));
+  EVENTD_CO_ASSIGN(auto parts,
+                   co_await find_parts(on, std::string{session.request().key}));
   auto is_offset = query.to.what == position::kind::offset;
-  auto chosen = EVENTD_CO_TRY(choose_part(parts, query.partition, is_offset));
+  EVENTD_CO_ASSIGN(auto chosen, choose_part(parts, query.partition, is_offset));
   std::vector<seek_step> all;
   for (size_t i = 0; i < parts.size(); ++i)
     if (!query.partition || i == chosen)
@@ -144,9 +144,9 @@ task<result<std::vector<seek_step>>> seek(http_session& session,
     // All partitions come after an offset in the sealed log.
     if (is_offset && &step != &all.front())
       query.to = {position::kind::earliest};
-    auto log = EVENTD_CO_TRY(co_await on.status_of(step.log));
-    auto offset
-      = EVENTD_CO_TRY(co_await on.find_offset(step.log, log, query.to));
+    EVENTD_CO_ASSIGN(auto log, co_await on.status_of(step.log));
+    EVENTD_CO_ASSIGN(auto offset,
+                     co_await on.find_offset(step.log, log, query.to));
     step.to = offset;
     step.removed = removed_from_range(query.to, step.to, log.earliest,
                                       log.removed_until_ms);

@@ -320,8 +320,8 @@ task<result<void>> client_connection::try_password(std::string user,
     problem = only_loopback;
   else
     attempt.stored = account->user.password_hash;
-  auto is_right = EVENTD_CO_TRY(co_await shared().authority.passwords.check(
-    std::move(attempt), shared().draining));
+  EVENTD_CO_ASSIGN(auto is_right, co_await shared().authority.passwords.check(
+                                    std::move(attempt), shared().draining));
   co_return is_right ? caller_->log_in(account)
                      : access::unknown_caller(problem);
 }

@@ -48,8 +48,7 @@ public:
   /// Returns what to tell a client that is one too many, in a few bytes.
   /// @param heard what it has sent in its first moments, which may be nothing
   virtual std::string refusal(io_worker& worker, std::string_view heard,
-                              const failure& why)
-    = 0;
+                              const failure& why) = 0;
 
   /// Returns the URLs by which a delivery may name a listener at `here`.
   virtual std::vector<std::string> urls_of(const tcp::endpoint& /*here*/,

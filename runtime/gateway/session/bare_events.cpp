@@ -50,7 +50,7 @@ task<> send_bare(websocket_ptr socket, channel_follower& x) {
 
 task<result<std::shared_ptr<channel_follower>>>
 open_bare(http_session& session) {
-  auto query = EVENTD_CO_TRY(parse_read_query(session.request().query));
+  EVENTD_CO_ASSIGN(auto query, parse_read_query(session.request().query));
   if (query.to || query.limit || query.last || query.wait_ms > 0)
     co_return failure{
       ec::invalid_request,

@@ -310,7 +310,7 @@ task<result<void>> v1_session::subscribe(stream& x, read_query query) {
 
 task<result<void>> v1_session::join(stream& x, std::string previous_lease) {
   auto& member = *x.member;
-  auto mark = EVENTD_CO_TRY(co_await member.join(std::move(previous_lease)));
+  EVENTD_CO_ASSIGN(auto mark, co_await member.join(std::move(previous_lease)));
   send(server_message{"joined", x.tag}
          .string("member", member.settings().id)
          .string("lease", member.settings().lease)
@@ -332,7 +332,7 @@ task<result<void>> v1_session::join(stream& x, std::string previous_lease) {
 
 task<result<void>> v1_session::watch(stream& x, member_watch members) {
   while (!x.has_ended) {
-    auto notes = EVENTD_CO_TRY(co_await members.next());
+    EVENTD_CO_ASSIGN(auto notes, co_await members.next());
     size_t bytes = 0;
     for (const auto& note : notes)
       bytes += note.json.size();

@@ -423,8 +423,10 @@ task<websocket_ptr> accept_websocket(http_session& session,
     session.hand_over(made);
     co_return made;
   }
-  std::string_view hint = "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n";
-  co_await session.fail(why, status, status == 426 ? hint : "");
+  std::string_view hint;
+  if (status == 426)
+    hint = "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n";
+  co_await session.fail(why, status, hint);
   co_return nullptr;
 }
 

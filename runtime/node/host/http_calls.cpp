@@ -140,8 +140,8 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
   if (!url)
     co_return failure{ec::invalid_request,
                       "'" + what.url + "': " + url.error().detail};
-  auto token = EVENTD_CO_TRY(read_token(what.token_file));
-  auto request = EVENTD_CO_TRY(to_wire(what, *url, token));
+  EVENTD_CO_ASSIGN(auto token, read_token(what.token_file));
+  EVENTD_CO_ASSIGN(auto request, to_wire(what, *url, token));
   byte_budget of_request{proxied_.bytes_max()};
   auto& own = what.is_proxied ? of_request : reader.held;
   held_bytes sent{what.is_proxied ? proxied_ : held_, own};
@@ -173,9 +173,10 @@ task<result<actors::http_reply>>
 http_calls::exchange(const actors::http_call& what, const http_url& url,
                      std::string request, byte_budget& own) {
   auto& caller = what.is_proxied ? instances_ : client_;
-  auto answer = EVENTD_CO_TRY(co_await caller.exchange(
-    url, std::move(request), checked_timeout(what.timeout_ms), own,
-    trust_of(what), {.is_once = what.is_once}));
+  EVENTD_CO_ASSIGN(auto answer,
+                   co_await caller.exchange(
+                     url, std::move(request), checked_timeout(what.timeout_ms),
+                     own, trust_of(what), {.is_once = what.is_once}));
   auto& content = answer->content;
   // For a source, the status of an error is enough.
   if (answer->body_dropped && (what.is_proxied || answer->status / 100 == 2))
@@ -194,8 +195,10 @@ task<result<actors::http_reply>>
 http_calls::open(const actors::http_call& what, const http_url& url,
                  std::string request, std::unique_ptr<client_stream>& stream) {
   auto& caller = what.is_proxied ? instances_ : client_;
-  auto opened = EVENTD_CO_TRY(co_await caller.open_stream(
-    url, std::move(request), checked_timeout(what.timeout_ms), trust_of(what)));
+  EVENTD_CO_ASSIGN(auto opened,
+                   co_await caller.open_stream(url, std::move(request),
+                                               checked_timeout(what.timeout_ms),
+                                               trust_of(what)));
   stream = std::move(opened);
   co_return reply_of(stream->status(), stream->fields());
 }

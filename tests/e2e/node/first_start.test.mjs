@@ -54,13 +54,24 @@ test('a data directory of another user gets the command that fixes it', async (t
   const user = process.getuid() === 0 ? { uid: 10001, gid: 10002 } : {};
   const [uid, gid] = [user.uid ?? process.getuid(), user.gid ?? process.getgid()];
   copyFileSync(join(binDir, 'eventd'), join(folder, 'eventd'));
+  const { stdout: libraries } = await run('ldd', [join(binDir, 'eventd')]);
+  copyFileSync(libraries.match(/libstdc\+\+\S* => (.*) \(/)[1], join(folder, 'libstdc++.so.6'));
+  const options = { ...user, env: { ...process.env, LD_LIBRARY_PATH: folder } };
   chmodSync(folder, 0o555);
   for (const [dir, flags, cure] of [
     [folder, [], `chown -R ${uid}:${gid} ${folder} `],
     [folder, ['--tls'], `chown -R ${uid}:${gid} ${folder} `],
     [`${folder}/new`, [], `install -d -m 700 -o ${uid} -g ${gid} ${folder}/new `],
   ])
-    await assert.rejects(run(join(folder, 'eventd'), ['--listen', '127.0.0.1:0', '--data-dir', dir, ...flags], user),
+    await assert.rejects(run(join(folder, 'eventd'), ['--listen', '127.0.0.1:0', '--data-dir', dir, ...flags], options),
       { code: 2, stderr: RegExp(cure) });
   chmodSync(folder, 0o700);
+});
+
+test('no program loads libraries from the current directory', async () => {
+  for (const name of ['eventd', 'eventctl', 'replay', 'eventd-bench']) {
+    const { stdout } = await run('readelf', ['--dynamic', join(binDir, name)]);
+    for (const folder of stdout.match(/\(R(?:UN)?PATH\).*\[(.*)\]/)[1].split(':'))
+      assert.match(folder, /^(\/|\$ORIGIN\/)/, name);
+  }
 });

@@ -48,7 +48,8 @@ TEST_CASE("a time is understood as people copy it", "[model][calendar]") {
   constexpr int64_t second = 1'767'323'045'000; // 2026-01-02T03:04:05Z
   constexpr int64_t hour = 3'600'000;
   for (const char* text : {
-         "2026-01-02T03:04:05Z", "2026-01-02t03:04:05z",
+         "2026-01-02T03:04:05Z",
+         "2026-01-02t03:04:05z",
          "2026-01-02T04:04:05+0100",                 // date +%FT%T%z
          "2026-01-02 04:04:05+01:00",                // date --rfc-3339=seconds
          "2026-01-02 03:04:05.000000+00:00",         // Python, str

@@ -307,3 +307,29 @@ TEST_CASE("an exception silences one finding and must be needed",
                          "width storage/a.cpp: a table\n"))
         == "exception tools/tidy/exceptions.txt:3\n");
 }
+
+TEST_CASE("an expression that awaits may not branch", "[tools][tidy]") {
+  auto check = [](const std::string& statement) {
+    return places(
+      check_awaits({{"a.cpp", "task<> f() {\n  " + statement + "\n}\n"}}));
+  };
+  for (const auto* wrong :
+       {"co_return ok ? co_await g() : ok;",
+        "co_await (ok ? g(x) : h(std::move(x)));",
+        "while (ok && co_await g()) {}", "CHECK(co_await g());",
+        "if (co_await g() || ok) co_return;", "co_await g({.id = ok ? 1 : 2});",
+        "co_await g(ok ? 1 : 2, [] { h(); });",
+        "co_await g([] { h(); }, ok ? 1 : 2);",
+        "h([] -> task<> { x = ok ? co_await g() : 0; });"}) {
+    CAPTURE(wrong);
+    CHECK(check(wrong) == "await a.cpp:2\n");
+  }
+  for (const auto* right :
+       {"if (a && b) co_await g();", "for (; a || b; ++i) co_await g();",
+        "auto&& x = co_await g(\"?\"); // a || b",
+        "co_await g([&] { return a || b; });",
+        "if (a) { x = a ? 1 : 2; } co_await g();"}) {
+    CAPTURE(right);
+    CHECK(check(right) == "");
+  }
+}

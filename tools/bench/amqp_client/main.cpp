@@ -218,8 +218,9 @@ int main(int argc, char** argv) {
   namespace client = amqp_client;
   client::require(argc == 7 || argc == 8, client::usage);
   auto number = [&](int i) { return std::strtoul(argv[i], nullptr, 10); };
-  client::job x{argv[2], std::atoi(argv[3]), number(4), number(5), number(6)};
-  x.server = argc == 8 ? std::atoi(argv[7]) : 0;
+  client::job x{argv[2], static_cast<int>(number(3)), number(4), number(5),
+                number(6)};
+  x.server = argc == 8 ? static_cast<int>(number(7)) : 0;
   client::require(x.count > 0 && x.open > 0, "COUNT and OPEN must be above 0");
   client::require(x.body_bytes >= client::body_bytes_min
                     && x.body_bytes <= client::body_bytes_max,

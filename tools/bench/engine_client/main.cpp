@@ -37,8 +37,8 @@ struct job {
 class body_maker {
 public:
   explicit body_maker(size_t bytes) : filler_(size_t{4} << 20, ' ') {
-    constexpr auto letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                             "abcdefghijklmnopqrstuvwxyz0123456789-_";
+    static constexpr auto letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                                    "abcdefghijklmnopqrstuvwxyz0123456789-_";
     std::mt19937_64 random{std::random_device{}()};
     std::ranges::generate(filler_, [&] { return letters[random() % 64]; });
     fill_bytes_

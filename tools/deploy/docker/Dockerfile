@@ -7,11 +7,18 @@
 
 # Or debian:12-slim, whose archive runs on more systems.
 ARG BASE=debian:13-slim
+# It installs GCC, CMake and Node.js, of which Debian's versions are too old.
+ARG MICROMAMBA=mambaorg/micromamba:2
+
+FROM ${MICROMAMBA} AS micromamba
 
 FROM ${BASE} AS toolchain
 WORKDIR /src
+COPY --from=micromamba /bin/micromamba /usr/bin/
 COPY tools/setup tools/setup
-RUN tools/setup package
+COPY tools/install/toolchain tools/install/toolchain
+ENV EVENTD_TOOLCHAIN=/opt/toolchain PATH=/opt/toolchain/bin:$PATH
+RUN tools/setup package && tools/install/toolchain
 
 FROM toolchain AS source
 COPY . .

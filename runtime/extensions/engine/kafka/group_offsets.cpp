@@ -138,8 +138,7 @@ result<bool> group_offsets::commit(client& member, const offset_map& offsets) {
   offset_list list{rd_kafka_topic_partition_list_new(1)};
   for (const auto& [key, offset] : offsets)
     rd_kafka_topic_partition_list_add(list.get(), key.first.c_str(), key.second)
-      ->offset
-      = offset;
+      ->offset = offset;
   owned<rd_kafka_queue_t> queue{rd_kafka_queue_new(member.get())};
   auto code = rd_kafka_commit_queue(member.get(), list.get(), queue.get(),
                                     nullptr, nullptr);

@@ -14,8 +14,7 @@ offset_list list_of(const std::string& topic, int32_t partition,
                     int64_t offset) {
   offset_list made{rd_kafka_topic_partition_list_new(1)};
   rd_kafka_topic_partition_list_add(made.get(), topic.c_str(), partition)
-    ->offset
-    = offset;
+    ->offset = offset;
   return made;
 }
 

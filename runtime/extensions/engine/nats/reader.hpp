@@ -34,7 +34,7 @@ public:
 
 private:
   /// A place in the stream, with what was read ahead from there.
-  struct cursor {
+  struct cursor {    // NOLINT(*.Padding): there are few, so group by topic
     log_offset from; ///< Where `page` begins.
     log_offset next; ///< Where it ends.
     page_builder page{actors::engine_kind::jetstream, true};

@@ -46,8 +46,7 @@ class publisher : public worker {
 public:
   using worker::worker;
   virtual void append(event_batch events,
-                      std::function<void(actors::append_report)> then)
-    = 0;
+                      std::function<void(actors::append_report)> then) = 0;
   /// Why the server has refused the last event, if that was a short time ago.
   virtual std::optional<failure> refusal() = 0;
 };

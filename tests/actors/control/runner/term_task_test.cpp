@@ -33,9 +33,11 @@ struct term_task_fixture {
   }
 
   term_task<> in_sequence(size_t count, bool is_immediate = false) {
-    for (size_t i = 0; i < count; ++i)
-      if (auto ok = co_await (is_immediate ? immediate() : request()); !ok)
+    for (size_t i = 0; i < count; ++i) {
+      auto step = is_immediate ? immediate() : request();
+      if (auto ok = co_await std::move(step); !ok)
         co_return ok;
+    }
     co_return {};
   }
 

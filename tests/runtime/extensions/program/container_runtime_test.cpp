@@ -48,7 +48,7 @@ struct container_world : tests::program_world {
   int shell(const std::string& lines) const {
     auto all
       = "cd " + files.root + "; I=" + image + "; (" + lines + ") > said 2>&1";
-    return std::system(all.c_str());
+    return std::system(all.c_str()); // NOLINT(bugprone-command-processor)
   }
 
   bool can_limit(const std::string& controller) const {

@@ -5,6 +5,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/print.hpp"
+
 using namespace eventd;
 using namespace eventd::runtime;
 

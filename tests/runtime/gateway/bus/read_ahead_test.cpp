@@ -1,0 +1,104 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/gateway/bus/read_ahead.hpp"
+
+#include <thread>
+
+#include "tests/runtime/gateway/bus/bus_fixture.hpp"
+
+using namespace eventd;
+using namespace eventd::runtime;
+using namespace std::chrono_literals;
+
+namespace {
+
+/// The channel has one event at a prefetch, and two afterwards. So the size of
+/// a piece shows when it was read.
+struct read_ahead_fixture : tests::bus_fixture {
+  void prefetch_and_publish(read_ahead& reader) {
+    REQUIRE(publish("a"));
+    run(prefetch(reader));
+    REQUIRE(publish("b")); // The bus handles its answers in order.
+  }
+
+  task<bool> prefetch(read_ahead& reader) const {
+    co_await reader.prefetch(request);
+    co_return true;
+  }
+
+  size_t events_read(read_ahead& reader) {
+    return run(reader.read(request)).value().batches.size();
+  }
+
+  void wait_for_free_memory() {
+    run_until([this] { return pool.used() == 0; });
+  }
+
+  actors::read_request request{log_offset{0}, 10, 1'000};
+  byte_budget& pool = shared.budget(memory_pool::responses);
+};
+
+} // namespace
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "a prefetched piece takes memory until it is read once",
+                 "[bus]") {
+  read_ahead reader{bus, "prod/orders", nullptr, 1h};
+  prefetch_and_publish(reader);
+  CHECK(pool.used() > 0);
+  CHECK(events_read(reader) == 1);
+  wait_for_free_memory();
+  CHECK(events_read(reader) == 2);
+}
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "a prefetched piece does not answer another request",
+                 "[bus]") {
+  read_ahead reader{bus, "prod/orders", nullptr, 1h};
+  prefetch_and_publish(reader);
+  request.from = log_offset{1};
+  CHECK(run(reader.read(request))->batches.at(0)[0].id() == "b");
+  wait_for_free_memory();
+}
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "a slow reader gets a fresh piece, and pins no memory",
+                 "[bus]") {
+  read_ahead reader{bus, "prod/orders", nullptr, 1ms};
+  prefetch_and_publish(reader);
+  wait_for_free_memory();
+  CHECK(events_read(reader) == 2);
+}
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "nothing is prefetched for a reader that was slow", "[bus]") {
+  read_ahead reader{bus, "prod/orders", nullptr, 1ms};
+  REQUIRE(publish("a"));
+  events_read(reader);
+  std::this_thread::sleep_for(2ms);
+  events_read(reader);
+  run(prefetch(reader));
+  CHECK(pool.used() == 0);
+}
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "nothing is prefetched while memory is scarce", "[bus]") {
+  byte_budget::charge others{pool};
+  others.set(pool.bytes_max() / 8);
+  read_ahead reader{bus, "prod/orders", nullptr, 1h};
+  prefetch_and_publish(reader);
+  CHECK(pool.used() == others.bytes());
+  CHECK(!pool.was_short_lately());
+  CHECK(events_read(reader) == 2);
+}
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "a reader that leaves frees its prefetched piece", "[bus]") {
+  {
+    read_ahead reader{bus, "prod/orders", nullptr, 1h};
+    prefetch_and_publish(reader);
+    CHECK(pool.used() > 0);
+  }
+  wait_for_free_memory();
+}
