@@ -33,6 +33,10 @@ endfunction()
 # EVENTD_LTO gets it. The others use the machine code in the same objects.
 target_link_options(eventd_rules INTERFACE
   $<$<CONFIG:Release>:$<IF:$<BOOL:$<TARGET_PROPERTY:EVENTD_LTO>>,-flto=auto,-fno-lto>>)
+# mold would list its temporary objects as inputs, so each build would link anew.
+if(CMAKE_BUILD_TYPE STREQUAL Release)
+  set(CMAKE_LINK_DEPENDS_USE_LINKER OFF)
+endif()
 
 # eventd_hot(TARGET): the build type Dev optimises it too, which takes the
 # compiler twice as long. In Release, the linker optimises such targets together.
