@@ -17,7 +17,7 @@ WORKDIR /src
 COPY --from=micromamba /bin/micromamba /usr/bin/
 COPY tools/setup tools/setup
 COPY tools/install/toolchain tools/install/toolchain
-ENV EVENTD_TOOLCHAIN=/opt/toolchain PATH=/opt/toolchain/bin:$PATH
+ENV TOOLCHAIN_DIR=/opt/toolchain PATH=/opt/toolchain/bin:$PATH
 RUN tools/setup package && tools/install/toolchain
 
 FROM toolchain AS source
