@@ -3,7 +3,6 @@
 
 #include "runtime/gateway/bus/pod_log_reader.hpp"
 
-#include <functional>
 #include <utility>
 
 #include "actors/kind/workloads/pod.hpp"
