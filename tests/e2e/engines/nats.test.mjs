@@ -6,6 +6,7 @@
 import { withIds } from '../support/broker_scene.mjs';
 import { eventctl } from '../support/client_tools.mjs';
 import { idsOf, ofClass, refTo, unavailable, withEngine } from '../support/engine_scene.mjs';
+import { alsoInSoak } from '../support/fixture.mjs';
 import { has, pluck, until } from '../support/inbox.mjs';
 import { newCredentials, startNats, startSecuredNats } from './nats_server.mjs';
 import { event, events } from '../support/scene.mjs';
@@ -274,6 +275,23 @@ it('a pull asks for no more messages than the server allows', async (shared) => 
   await at.publish(events(300));
   has(await at.read({ limit: 300 }), { body: events(300) });
 });
+
+// NATS 2.10 also answers a pull that is complete, which is no reason to give up the consumer.
+it('a long read needs only one consumer', async (at, nats) => {
+  await at.channelIn();
+  for (let i = 0; i < 16; ++i)
+    await at.publish(Array.from({ length: 500 }, (_, n) => event(500 * i + n, { data: 'x'.repeat(2_000) })));
+  // A busy machine may let a pull expire, so one such read is enough.
+  await until(async () => {
+    const created = nats.client.subscribe(`$JS.API.CONSUMER.CREATE.${at.topic}`);
+    await nats.client.flush();
+    const answer = await fetch(`${at.node.url}/v1/namespaces/${at.namespace}/channels/c/events`,
+      { headers: { accept: 'application/x-ndjson' } });
+    const lines = (await answer.text()).trim().split('\n').length;
+    await created.drain();
+    return { lines, consumers: created.getReceived() };
+  }, { lines: 8_000, consumers: 1 });
+}, alsoInSoak);
 
 it('a long read has each event once, also where their size changes', async (at) => {
   await at.channelIn();

@@ -318,8 +318,15 @@ uint64_t reader::send_pull(const cursor_ptr& x) {
   return client_.send(std::move(what));
 }
 
-/// The server replies to a pull only if it ends before its batch is full.
+/// The server replies to a pull that ends before its batch is full. From NATS
+/// 2.10 on, it also replies to a full one. That has ended here by its count,
+/// unless messages were lost.
 void reader::on_status(const cursor_ptr& x, const result<natsMsg*>& reply) {
+  auto said = reply ? header_of(*reply, "Description") : "";
+  if (x->late_pull != 0 && said == "Batch Completed") {
+    x->late_pull = 0;
+    return;
+  }
   if (x->early_pull != 0 || x->late_pull != 0) {
     // Nobody knows how many messages the other request will still bring.
     x->may_overlap = false;
@@ -328,7 +335,6 @@ void reader::on_status(const cursor_ptr& x, const result<natsMsg*>& reply) {
   }
   auto is_empty = x->pulled == 0;
   end_pull(*x);
-  auto said = reply ? header_of(*reply, "Description") : "";
   if (reply && header_of(*reply, "Status") == "408") {
     x->is_quiet = x->is_stalled = is_empty;
     x->problem.reset();
@@ -365,15 +371,16 @@ void reader::end_pull(cursor& x) {
 }
 
 /// After a third of a pull, says whether to send the next one, so that the
-/// server does not idle between them. Both must end by their count.
+/// server does not idle between them. Both must end by their count. The page
+/// grows meanwhile, so this stops when nobody takes it.
 bool reader::should_overlap(const cursor& x) {
   constexpr auto third = limits::engine_page_bytes / 3;
   auto is_well_sized
     = x.pulled_bytes <= third * 9 / 8
       && (x.pulled_bytes >= third / 2
           || x.batch >= std::min(pull_messages_max, x.batch_max));
-  return x.may_overlap && x.then && !x.is_due && x.pulled > 1
-         && x.pending >= 2 * x.batch && is_well_sized;
+  return x.may_overlap && x.page.bytes() < limits::engine_page_bytes
+         && x.pulled > 1 && x.pending >= 2 * x.batch && is_well_sized;
 }
 
 void reader::on_delivery(const cursor_ptr& x, const delivery& got) {
