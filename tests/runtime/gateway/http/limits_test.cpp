@@ -1,11 +1,15 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <algorithm>
+#include <chrono>
 #include <cstdio>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <catch2/catch_test_macros.hpp>
+#include <sys/ioctl.h>
 
 #include "tests/runtime/node/gateway_fixture.hpp"
 
@@ -282,26 +286,38 @@ TEST_CASE("limits of time are those that the gateway was told",
 
 namespace {
 
+/// Sends bytes, and returns whether the server's side has acknowledged them.
+/// Even on loopback, a packet may be overtaken by one of another connection.
+bool deliver(raw_socket& client, const std::string& bytes) {
+  if (!client.is_silent())
+    return false;
+  client.send(bytes);
+  auto end = std::chrono::steady_clock::now() + std::chrono::seconds{30};
+  for (int unacknowledged = 0; client.is_silent();) {
+    REQUIRE(::ioctl(client.fd(), TIOCOUTQ, &unacknowledged) == 0);
+    if (unacknowledged == 0)
+      return true;
+    REQUIRE(std::chrono::steady_clock::now() < end);
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  }
+  return false;
+}
+
 /// Sends pieces of a body, one in each second after the one it begins in.
 /// Others are served meanwhile.
 /// @returns whether it may go on behind the last one's second
 bool may_go_on(gateway_fixture& node, const std::string& head,
                const std::vector<std::string>& pieces) {
   auto client = node.connect();
-  client.send(head);
-  node.settle();
-  auto goes_on = [&] {
+  REQUIRE(deliver(client, head));
+  auto goes_on_with = [&](const std::string& piece) {
+    node.settle();
     node.pass_seconds(1);
     node.settle(); // Who is cut leaves a turn later.
-    return client.is_silent();
+    return deliver(client, piece);
   };
-  for (const auto& piece : pieces) {
-    if (!goes_on())
-      return false;
-    client.send(piece);
-    node.settle();
-  }
-  return goes_on();
+  // A closed connection refuses the last byte, even if its FIN is late.
+  return std::ranges::all_of(pieces, goes_on_with) && goes_on_with("1");
 }
 
 std::string known_length_head() {
