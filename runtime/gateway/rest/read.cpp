@@ -418,9 +418,10 @@ void read_job::tell_place(std::string& out, log_offset next) {
 /// Reads until the page is full, or until it reaches the end or the limit.
 task<result<void>> read_job::fill_page() {
   bool any = false;
+  auto is_filtered = !query_.filter.takes_all();
+  auto tells_progress = is_filtered && format_ != read_format::batch;
   auto end_ms
-    = bus_.now_ms()
-      + (format_ == read_format::batch ? page_ms_max : progress_interval_ms);
+    = bus_.now_ms() + (tells_progress ? progress_interval_ms : page_ms_max);
   for (size_t i = 0;
        i < filtered_pieces_max && text_.size() < limits::read_bytes_max; ++i) {
     auto more = co_await next_piece();
@@ -432,7 +433,7 @@ task<result<void>> read_job::fill_page() {
     }
     if (!*more || !session_.may_extend_answer(text_.size())
         || (is_costly_ && session_.has_client_left())
-        || (!query_.filter.takes_all() && bus_.now_ms() >= end_ms))
+        || ((is_filtered || text_.size() > 1) && bus_.now_ms() >= end_ms))
       break;
     any = true;
     // If a large page grew in steps, the heap would keep each smaller buffer.

@@ -21,7 +21,7 @@ const bytesPerMs = 5_000;
  */
 async function slowLink(t, peer) {
   const [id, host, port] = peer.split(/[=:]/);
-  const relay = new Worker(new URL('./slow_link.mjs', import.meta.url),
+  const relay = new Worker(new URL('../support/slow_link.mjs', import.meta.url),
     { workerData: { host, port, bytesPerMs } });
   t.after(() => relay.terminate());
   const [relayPort] = await once(relay, 'message');

@@ -3,6 +3,9 @@
 
 // Channels and Brokers in JetStream, beyond channel_contract.test.mjs.
 
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+
 import { withIds } from '../support/broker_scene.mjs';
 import { eventctl } from '../support/client_tools.mjs';
 import { idsOf, ofClass, refTo, unavailable, withEngine } from '../support/engine_scene.mjs';
@@ -292,6 +295,23 @@ it('a long read needs only one consumer', async (at, nats) => {
     return { lines, consumers: created.getReceived() };
   }, { lines: 8_000, consumers: 1 });
 }, alsoInSoak);
+
+it('on a slow link, pulls stay small, and a page ends in time', async (shared, nats) => {
+  const relay = new Worker(new URL('../support/slow_link.mjs', import.meta.url),
+    { workerData: { host: '127.0.0.1', port: nats.servers[0].port, bytesPerMs: 200, slowsAnswers: true } });
+  shared.t.after(() => relay.terminate());
+  const [port] = await once(relay, 'message');
+  const at = await shared.alone(['--nats-url', `nats://127.0.0.1:${port}`]);
+  await at.channelIn();
+  // The link needs 17 s for these, and 3 s for 70 of them.
+  for (let i = 0; i < 4; ++i)
+    await at.publish(Array.from({ length: 100 }, (_, n) => event(100 * i + n, { data: 'x'.repeat(8_000) })));
+  const batches = [];
+  nats.client.subscribe(`$JS.API.CONSUMER.MSG.NEXT.${at.topic}.*`, { callback: (_, x) => batches.push(x.json().batch) });
+  await nats.client.flush();
+  has(await at.read({ limit: 400 }), { status: 200, body: (x) => x.length > 0 && x.length < 400 });
+  has(batches, (x) => x.length > 0 && Math.max(...x) < 70);
+});
 
 it('a long read has each event once, also where their size changes', async (at) => {
   await at.channelIn();

@@ -22,6 +22,10 @@ constexpr milliseconds pull_life{1'500};
 constexpr milliseconds pull_grace{1'000};
 constexpr size_t pull_messages_max = 4'096;
 
+/// How long the messages of a pull should take. All requests share one
+/// connection, so on a slow link, larger pulls would let the others time out.
+constexpr milliseconds pull_time{500};
+
 /// How long a page waits for more messages, if the consumer has announced some.
 constexpr milliseconds page_fill_time{20};
 
@@ -298,6 +302,7 @@ void reader::stop_consumer(cursor& x) {
 void reader::pull(const cursor_ptr& x) {
   x->batch = x->is_for_one ? 1 : std::min(x->batch, x->batch_max);
   x->pull = send_pull(x);
+  x->pulled_since = clock::now();
 }
 
 uint64_t reader::send_pull(const cursor_ptr& x) {
@@ -357,30 +362,47 @@ void reader::end_pull(cursor& x) {
   if (x.early_pull != 0) {
     x.late_pull = std::exchange(x.pull, std::exchange(x.early_pull, 0));
     x.pulled = x.pulled_bytes = 0;
+    x.pulled_since = clock::now();
     x.is_due = x.page.size() > 0;
     return;
   }
   client_.forget(std::exchange(x.pull, 0));
+  if (x.pulled > 0)
+    x.batch = next_batch(x);
+  x.pulled = x.pulled_bytes = 0;
+}
+
+size_t reader::next_batch(const cursor& x) {
   // The next pull should end by its count. If it meets its limit of bytes
   // exactly, it ends in silence, and we would take the consumer for dead.
-  if (x.pulled_bytes > 0)
-    x.batch = std::clamp<size_t>(limits::engine_page_bytes * x.pulled
-                                   / x.pulled_bytes,
-                                 1, pull_messages_max);
-  x.pulled = x.pulled_bytes = 0;
+  auto by_size = limits::engine_page_bytes * x.pulled / x.pulled_bytes;
+  auto took
+    = std::max<clock::duration>(clock::now() - x.pulled_since, milliseconds{1});
+  auto by_time = static_cast<size_t>(pull_time * x.pulled / took);
+  // The time may be that of a round trip, or of waiting for new messages.
+  if (took < pull_time || x.pending == 0)
+    by_time = std::max(by_time, 2 * x.pulled);
+  return std::clamp<size_t>(std::min(by_size, by_time), 1, pull_messages_max);
 }
 
 /// After a third of a pull, says whether to send the next one, so that the
 /// server does not idle between them. Both must end by their count. The page
-/// grows meanwhile, so this stops when nobody takes it.
-bool reader::should_overlap(const cursor& x) {
+/// grows meanwhile, so this stops when nobody takes it. Several readers keep
+/// the server busy anyway, and larger pages would push each other out of the
+/// cache.
+bool reader::should_overlap(const cursor& x) const {
+  auto is_alone = std::ranges::none_of(cursors_, [&x](const cursor_ptr& y) {
+    return y.get() != &x && y->pending > 0;
+  });
+  auto is_quick = clock::now() - x.pulled_since < pull_time / 3;
   constexpr auto third = limits::engine_page_bytes / 3;
   auto is_well_sized
     = x.pulled_bytes <= third * 9 / 8
       && (x.pulled_bytes >= third / 2
           || x.batch >= std::min(pull_messages_max, x.batch_max));
-  return x.may_overlap && x.page.bytes() < limits::engine_page_bytes
-         && x.pulled > 1 && x.pending >= 2 * x.batch && is_well_sized;
+  return x.may_overlap && is_alone && is_quick
+         && x.page.bytes() < limits::engine_page_bytes && x.pulled > 1
+         && x.pending >= 2 * x.batch && is_well_sized;
 }
 
 void reader::on_delivery(const cursor_ptr& x, const delivery& got) {

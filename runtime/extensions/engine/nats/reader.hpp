@@ -66,10 +66,11 @@ private:
     uint64_t late_pull = 0;
     /// False once an overlapping pull has ended early, as on a slow link.
     bool may_overlap = true;
-    size_t batch = 256;          ///< How many messages a pull asks for.
+    size_t batch = 16;           ///< How many messages a pull asks for.
     size_t batch_max = SIZE_MAX; ///< The server's limit for that.
     size_t pulled = 0;
     size_t pulled_bytes = 0;
+    clock::time_point pulled_since;
   };
   using cursor_ptr = std::shared_ptr<cursor>;
 
@@ -86,7 +87,8 @@ private:
   uint64_t send_pull(const cursor_ptr& x);
   void on_status(const cursor_ptr& x, const result<natsMsg*>& reply);
   void end_pull(cursor& x);
-  static bool should_overlap(const cursor& x);
+  static size_t next_batch(const cursor& x);
+  bool should_overlap(const cursor& x) const;
   void on_delivery(const cursor_ptr& x, const delivery& got);
   void drop(cursor_ptr x);
 

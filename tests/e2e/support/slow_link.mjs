@@ -2,14 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // A worker thread that relays connections to `host` and `port`, and posts its own port.
-// All connections together carry `bytesPerMs` in that direction.
+// All connections together carry `bytesPerMs` in that direction, or back if `slowsAnswers` is set.
 
 import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 
-const { host, port, bytesPerMs } = workerData;
+const { host, port, bytesPerMs, slowsAnswers } = workerData;
 let freeAt = 0;
 
 async function* throttle(chunks) {
@@ -22,6 +22,7 @@ async function* throttle(chunks) {
 
 const server = createServer({ noDelay: true }, (near) => {
   const far = connect({ host, port, noDelay: true });
-  pipeline(near, throttle, far).catch(() => near.destroy());
-  pipeline(far, near).catch(() => far.destroy());
+  const [from, to] = slowsAnswers ? [far, near] : [near, far];
+  pipeline(from, throttle, to).catch(() => from.destroy());
+  pipeline(to, from).catch(() => to.destroy());
 }).listen(0, host, () => parentPort.postMessage(server.address().port));
