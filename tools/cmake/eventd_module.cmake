@@ -48,6 +48,10 @@ endif()
 if(EVENTD_SANITIZE STREQUAL "thread")
   target_compile_definitions(eventd_rules INTERFACE
     BOOST_ASIO_DISABLE_FENCED_BLOCK)
+  # GCC also warns of the fence in Asio's reference counts. A fence that the
+  # sanitizer does not see can cause a false report, but cannot hide a race.
+  target_compile_options(eventd_rules INTERFACE
+    $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-tsan>)
 endif()
 
 # RocksDB is linked in where it can be: a quarter of it is never called, and the
