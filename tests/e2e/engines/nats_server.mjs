@@ -44,8 +44,18 @@ export async function startNats(t, count = 1, jetstreamSettings = '') {
     : `server_name: n${i}\ncluster { name: test, listen: "${link}", routes: ${routes} }`, 0, jetstreamSettings)));
   const nats = await new Nats(servers, servers.map((x) => `nats://127.0.0.1:${x.port}`)).connect(t);
   if (count > 1) {
-    // The last server may join long after a leader is elected.
-    await until(() => nats.streams.add({ name: 'ALL', num_replicas: count }).catch((why) => why), { config: Boolean });
+    // The last server may join long after a leader is elected. Rarely it never does,
+    // so the servers are restarted in turn, which makes them announce themselves again.
+    let [turn, restartAt] = [0, Date.now() + 12_000];
+    await until(async () => {
+      if (Date.now() > restartAt) {
+        const server = servers[turn++ % count];
+        server.child.kill('SIGKILL');
+        await server.ended.then(() => server.start());
+        restartAt = Date.now() + 12_000;
+      }
+      return nats.streams.add({ name: 'ALL', num_replicas: count }).catch((why) => why);
+    }, { config: Boolean });
     await until(() => nats.streams.delete('ALL').catch((why) => why.status === 404));
   }
   return nats;
