@@ -233,6 +233,11 @@ void partition_log::refill_more(refill at) {
 /// Reads the events from `begin` up to `at.top`. It has come as far as `from`.
 void partition_log::refill_from(refill at, log_offset begin, log_offset from) {
   auto take_page = [this, at, begin, from](result<engine_page> x) mutable {
+    // The window would lack the rest, and take its retries for new events.
+    if (x && x->next <= from)
+      x = failure{ec::unreachable,
+                  std::string{title_of(settings_.topic->access.kind)}
+                    + " does not show its latest events yet"};
     if (!x) {
       unread_ = std::min(at.floor, unread_.value_or(at.floor));
       return end_recovery(
@@ -253,7 +258,7 @@ void partition_log::refill_from(refill at, log_offset begin, log_offset from) {
         window_.add(batch[i], batch.first_offset + i,
                     std::min(batch.stored_at, time));
     }
-    if (x->next > from && x->next < at.top)
+    if (x->next < at.top)
       return refill_from(at, begin, x->next);
     at.top = begin;
     refill_more(at);

@@ -23,6 +23,8 @@ struct fake_topic final : engine, engine_log {
       topic.append(std::move(x), std::move(then));
     }
     void fetch(log_offset from, engine_handler<engine_page> then) override {
+      if (topic.is_lagging)
+        return then(engine_page{{}, from});
       engine_page page{{}, log_offset{topic.end}};
       for (const auto& x : topic.stored)
         if (x.first_offset >= from)
@@ -79,6 +81,7 @@ struct fake_topic final : engine, engine_log {
   uint64_t end = 0;
   uint64_t hidden = 0; ///< Events at the end that it does not show yet.
   bool may_hide_events = false;
+  bool is_lagging = false; ///< A fetch finds nothing, even before the end.
   bool is_away = false;
   bool is_missing = false;
 };
@@ -201,6 +204,21 @@ TEST_CASE("a partition holds a retry back while the engine may hide its event",
     CHECK(at.outcome_of(retry).is_duplicate == is_stored);
     CHECK(at.topic->stored.size() == 2);
   }
+}
+
+TEST_CASE_METHOD(partition_fixture,
+                 "a retry waits until a fetch shows the first attempt",
+                 "[engine]") {
+  auto first = write("a");
+  topic->is_lagging = true;
+  topic->answer(ec::timeout, true);
+  CHECK(outcome_of(first).code == ec::timeout);
+  write("a");
+  CHECK(topic->open_appends.empty());
+  topic->is_lagging = false;
+  auto retry = write("a");
+  CHECK(outcome_of(retry).is_duplicate);
+  CHECK(topic->stored.size() == 1);
 }
 
 TEST_CASE_METHOD(partition_fixture,
