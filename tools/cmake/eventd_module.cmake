@@ -19,6 +19,8 @@ target_compile_options(eventd_rules INTERFACE
   # that a variant does not hold.
   $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage
     -Wno-maybe-uninitialized>
+  # The macros of CAF and Catch2 use __COUNTER__.
+  $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-c2y-extensions>
   # ccache can store a precompiled header only if that has no date.
   "$<$<COMPILE_LANG_AND_ID:CXX,Clang>:SHELL:-Xclang -fno-pch-timestamp>")
 target_compile_definitions(eventd_rules INTERFACE
