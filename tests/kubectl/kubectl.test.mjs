@@ -51,7 +51,7 @@ test('it does not matter how a manifest was saved',
 /** What each `sleep` of the tutorial waits for, in their order. */
 const tutorialWaits = [
   "soon has 1 kubectl get subscription billing -o jsonpath='{.status.eventd.delivered}'",
-  'soon has DeliveryFailed kubectl describe subscription billing',
+  'soon has Failing kubectl get subscription billing',
   'soon has DeliveryResumed kubectl describe subscription billing',
 ];
 
@@ -61,6 +61,7 @@ function readTutorial(url, sinkPort) {
   const page = readFileSync(join(here, '../../docs/tutorial/knative.md'), 'utf8')
     .replaceAll('127.0.0.1:8080', new URL(url).host)
     .replaceAll('127.0.0.1:9101', `127.0.0.1:${sinkPort}`)
+    .replace(/RefNotFound .*/, 'RefNotFound ...') // Statistics may be a second old.
     .replace(/^eventd-bench sink .*&$/gm, (line) => `${line}\nsoon listens ${sinkPort}`)
     .replace(/^kill \$!$/gm, (line) => `${line} && { wait $! 2>/dev/null || true; }`)
     .replace(/^sleep \d+$/gm, () => waits.shift() ?? assert.fail('a sleep has no wait'));
@@ -74,10 +75,10 @@ test('every command of the tutorial prints what the page says', async (t) => {
   await play(t, shell, readTutorial(server.url, await freePort()));
 });
 
-/** Plays the tutorial about functions, with `container` in place of its image. */
+/** Plays Knative's walk-through of 2019, with `container` in place of its image. */
 async function playFunction(t, flags, container) {
   const { url } = await startNode(t, flags);
-  const page = readFileSync(join(here, '../../docs/tutorial/function.md'), 'utf8')
+  const page = readFileSync(join(here, 'walk_through.md'), 'utf8')
     .replaceAll('127.0.0.1:8080', new URL(url).host)
     .replace(/image: .*/, container)
     .replace(/^pod=/m, 'soon has Running kubectl get pods\n$&')

@@ -62,8 +62,20 @@ test('the tutorial about webhooks receives, fails, fixes and replays', async (t)
   await playPage(t, node, read('tutorial/webhooks.md')
     .replaceAll('127.0.0.1:8080', new URL(node.url).host)
     .replace(/\b9101\b/g, port)
+    // A replay's name is random, and the service may print before eventctl does.
+    .replace(/^(subscription.*(created|again)|billing-\w+)\n/gm, '')
+    .replace(/^booked .*/gm, '...\n$&\n...')
+    .replace(/\$!; sleep 1$/gm, () => `$!; soon listens ${port}`)
     .replace(/^kill \$billing$/m, '$&; wait $billing 2>/dev/null')
     .replace(/^sleep \d+$/gm, () => waits.shift()));
+});
+
+test('the tutorial about functions starts a Service, and sends it only paid orders', async (t) => {
+  const node = await launch(t, ['--program-dir', join(root, 'docs/examples/services')]);
+  await playPage(t, node, read('tutorial/function.md')
+    .replace(/^(eventd --|ready ).*\n/gm, '')
+    .replaceAll('127.0.0.1:8080', new URL(node.url).host)
+    .replace(/^sleep 1\n(.*)/m, 'soon has order $1\n$1'));
 });
 
 test('the first screen of the README publishes, delivers and replays', async (t) => {
@@ -73,8 +85,8 @@ test('the first screen of the README publishes, delivers and replays', async (t)
   const waits = [`soon eventctl get namespaces; soon listens ${sinkPort}`, 'soon has \'"delivered": 1\' eventctl get subscription billing -o json'];
   const shell = await startShell(t, { kubectl: 'current', url, config: '', env: { EVENTD_LISTEN: `127.0.0.1:${port}`, KUBECONFIG: '' } });
   const [step] = stepsOfPage(section.replace(/\b8080\b/g, port).replace(/\b9101\b/g, sinkPort).replace(/^sleep \d+$/gm, () => waits.shift()));
-  // The id is random. The subscriber may print before curl does, so curl's line waits in a file.
+  // The subscriber may print before curl does, so curl's line waits in a file.
   const command = step.command.replace(/^(curl .*)\n(.*)/m, '$1 -s >answer\n$2\ncat answer');
-  const [answer, delivery, stored] = step.output.replace(/\b[0-9a-f]{8}-\.\.\./g, '...').split('\n');
+  const [answer, delivery, stored] = step.output.split('\n');
   await play(t, shell, [{ command, output: ['...', delivery, answer, stored, '...'].join('\n') }]);
 });
