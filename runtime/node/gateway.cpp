@@ -20,6 +20,7 @@
 #include "runtime/base/threads/thread_setup.hpp"
 #include "runtime/extensions/serving/routes.hpp"
 #include "runtime/gateway/access/access_updater.hpp"
+#include "runtime/gateway/delivery/delivery_switch.hpp"
 #include "runtime/gateway/server/worker.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/try.hpp"
@@ -63,11 +64,14 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
   std::unique_ptr<gateway> self{new gateway(std::move(options))};
   EVENTD_TRY(self->open_checks());
   std::vector<io_worker*> peers;
+  std::vector<actors::dispatcher_actor> dispatchers;
   for (unsigned i = 0; i < n_workers; ++i) {
     self->workers_.push_back(
       std::make_unique<io_worker>(system, self->shared_));
     peers.push_back(self->workers_.back().get());
+    dispatchers.push_back(peers.back()->bus().asks().dispatcher());
   }
+  self->dispatcher_ = make_delivery_switch(system, std::move(dispatchers));
   const auto& x = self->shared_.options;
   for (const auto& spec : x.listeners) {
     auto& made
@@ -86,8 +90,6 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
   }
   if (!x.web.public_url.empty())
     self->shared_.own_urls.push_back(x.web.public_url);
-  for (auto* worker : peers)
-    worker->set_peers(peers);
   for (auto* worker : peers)
     self->threads_.emplace_back([worker] {
       set_up_thread("eventd.io");
@@ -154,10 +156,6 @@ void gateway::listen() {
     for (auto& x : listeners_)
       x->start();
   });
-}
-
-actors::dispatcher_actor gateway::dispatcher() const {
-  return workers_[0]->bus().asks().dispatcher();
 }
 
 template <class Target>

@@ -47,7 +47,7 @@ public:
 
   /// Makes deliveries over HTTP; valid until the gateway is destroyed, and
   /// answers `ec::shutting_down` from `drain` on.
-  actors::dispatcher_actor dispatcher() const;
+  actors::dispatcher_actor dispatcher() const { return dispatcher_; }
 
   /// Returns what the CHANNEL SENDER needs. Stop that actor before the gateway
   /// is destroyed.
@@ -126,6 +126,7 @@ private:
   const std::shared_ptr<lifetime> lifetime_ = std::make_shared<lifetime>();
   server_shared shared_;
   std::vector<std::unique_ptr<io_worker>> workers_;
+  actors::dispatcher_actor dispatcher_;
   // On the first worker's context:
   std::vector<std::unique_ptr<listener>> listeners_;
   std::unique_ptr<access_updater> updater_;

@@ -6,7 +6,6 @@
 #include <functional>
 
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>
 
 #include "actors/base/text/debug_log.hpp"
@@ -45,7 +44,7 @@ io_worker::io_worker(caf::actor_system& system, server_shared& shared)
   : shared_(shared), work_(context_.get_executor()),
     timer_(context_.get_executor()),
     bus_(system, context_, shared,
-         std::bind_front(&io_worker::on_deliver, this)),
+         std::bind_front(&dispatcher::deliver, &dispatcher_)),
     dispatcher_(context_, dispatcher_options_of(shared, bus_.asks())) {}
 
 void io_worker::run() {
@@ -145,21 +144,6 @@ void io_worker::stop() {
   dispatcher_.close();
   bus_.close();
   work_.reset();
-}
-
-void io_worker::on_deliver(actors::delivery_request&& request,
-                           delivery_promise promise) {
-  auto index = peers_.size() < 2
-                 ? 0
-                 : std::hash<std::string>{}(request.target) % peers_.size();
-  if (peers_.empty() || peers_[index] == this)
-    return dispatcher_.deliver(std::move(request), std::move(promise));
-  // One target, one worker: its connections are shared by all subscriptions.
-  net::post(peers_[index]->context_,
-            [peer = peers_[index], request = std::move(request),
-             promise = std::move(promise)]() mutable {
-              peer->dispatcher_.deliver(std::move(request), std::move(promise));
-            });
 }
 
 } // namespace eventd::runtime

@@ -8,7 +8,6 @@
 #include <set>
 #include <string_view>
 #include <unordered_set>
-#include <vector>
 
 #include <boost/asio/executor_work_guard.hpp>
 
@@ -39,9 +38,6 @@ public:
   /// A second passes: what is late by now is closed.
   void pass_second();
 
-  /// Workers that deliveries are spread over, by target. Call before `run`.
-  void set_peers(std::vector<io_worker*> peers) { peers_ = std::move(peers); }
-
   /// Lets the protocol make a connection, and runs that until it ends.
   void adopt(wire_protocol& protocol, accepted_socket socket);
   void enter(client_connection* x) { connections_.insert(x); }
@@ -67,13 +63,11 @@ public:
 
 private:
   bool may_log(std::string_view topic);
-  void on_deliver(actors::delivery_request&& request, delivery_promise promise);
   task<> count_seconds();
   void dismiss_clients();
 
   server_shared& shared_;
   std::unordered_set<client_connection*> connections_;
-  std::vector<io_worker*> peers_;
   std::map<std::string_view, uint64_t> silent_until_s_; ///< By topic.
   static constexpr size_t warned_subjects_max = 32;
   std::set<std::pair<std::string_view, std::string>> warned_; ///< This minute.
