@@ -152,10 +152,12 @@ uint64_t trim_heap(uint64_t memory_bytes) {
     heap.GetNumericProperty("generic.heap_size", &all);
     return all - unmapped;
   };
-  auto is_tight = measure() > memory_bytes / 2;
+  auto bytes = measure();
+  auto is_tight = bytes > memory_bytes / 2;
   heap.SetNumericProperty("tcmalloc.aggressive_memory_decommit", is_tight);
-  if (is_tight)
-    heap.ReleaseFreeMemory();
+  if (!is_tight)
+    return bytes;
+  heap.ReleaseFreeMemory();
   return measure();
 }
 
@@ -182,17 +184,31 @@ void report_memory(uint64_t bytes) {
                  bytes >> 20);
 }
 
+/// Returns whether one of the signals has come within this time. Nothing else
+/// ends the wait early, not even a SIGCONT.
+bool took_within(const sigset_t& signals, std::chrono::nanoseconds timeout) {
+  using std::chrono::steady_clock;
+  for (auto end = steady_clock::now() + timeout; timeout.count() > 0;
+       timeout = end - steady_clock::now()) {
+    auto [seconds, rest] = std::div(timeout.count(), std::nano::den);
+    timespec left{seconds, rest};
+    if (sigtimedwait(&signals, nullptr, &left) > 0)
+      return true;
+  }
+  return false;
+}
+
 /// Watches the heap until a signal comes.
 void serve_until(const sigset_t& signals, eventd::actors::node_memory& memory) {
   using namespace std::chrono_literals;
   // A node can allocate about this much in a second.
   constexpr uint64_t safe_headroom_bytes = uint64_t{1} << 30;
-  constexpr timespec second{1, 0};
-  constexpr timespec moment{0, 50'000'000};
+  constexpr auto second = 1'000ms;
+  constexpr auto moment = 50ms;
   auto next_return = std::chrono::steady_clock::now();
   auto next_warning = next_return;
   auto has_warned = false;
-  for (auto pause = moment; sigtimedwait(&signals, nullptr, &pause) < 0;) {
+  for (auto pause = moment; !took_within(signals, pause);) {
     auto now = std::chrono::steady_clock::now();
     if (now >= next_return) {
       next_return = now + 1s;
@@ -216,9 +232,7 @@ void serve_until(const sigset_t& signals, eventd::actors::node_memory& memory) {
 
 /// Waits for one of the signals, for a moment.
 bool took(const sigset_t& signals) {
-  constexpr long moment_ns = 5'000'000;
-  timespec moment{0, moment_ns};
-  return sigtimedwait(&signals, nullptr, &moment) > 0;
+  return took_within(signals, std::chrono::milliseconds{5});
 }
 
 /// Waits for a signal while the node cannot serve. That may last for ever, and

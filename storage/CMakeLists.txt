@@ -5,6 +5,8 @@ eventd_module(NAME storage
 
 # Debian builds RocksDB for any processor of an architecture, so its CRC32C may
 # not use the instruction. Where RocksDB is linked in, it calls ours instead.
-set(extend _ZN7rocksdb6crc32c6ExtendEjPKcm)
-target_link_options(eventd_storage INTERFACE
-  LINKER:--wrap=${extend},--undefined=__wrap_${extend})
+foreach(function 6ExtendEjPKcm 13Crc32cCombineEjjm)
+  set(symbol _ZN7rocksdb6crc32c${function})
+  target_link_options(eventd_storage INTERFACE
+    LINKER:--wrap=${symbol},--undefined=__wrap_${symbol})
+endforeach()

@@ -16,10 +16,29 @@ namespace eventd::runtime {
 
 namespace {
 
+using digit_buffer = std::array<char, 24>;
+
+std::string_view digits_of(uint64_t x, digit_buffer& text, int base = 10) {
+  return {text.data(),
+          std::to_chars(text.data(), text.data() + text.size(), x, base).ptr};
+}
+
 void append_number(std::string& out, uint64_t x, int base = 10) {
-  std::array<char, 24> text{};
-  auto end = std::to_chars(text.data(), text.data() + text.size(), x, base).ptr;
-  out += std::string_view{text.data(), end};
+  digit_buffer text{};
+  out += digits_of(x, text, base);
+}
+
+/// Grows the text once for the whole line, because its parts are short.
+void append_field(std::string& out, std::string_view name,
+                  std::string_view value) {
+  auto begin = out.size();
+  auto size = begin + name.size() + value.size() + 4;
+  out.resize_and_overwrite(size, [&](char* text, size_t) {
+    auto* at = std::ranges::copy(name, text + begin).out;
+    at = std::ranges::copy(value, std::copy_n(": ", 2, at)).out;
+    std::copy_n("\r\n", 2, at);
+    return size;
+  });
 }
 
 } // namespace
@@ -57,25 +76,20 @@ void begin_response(std::string& out, unsigned status, std::string_view date) {
   out += phrase;
   out += "\r\n";
   if (!date.empty())
-    out.append("Date: ").append(date).append("\r\n");
+    append_field(out, "Date", date);
 }
 
 bool add_header(std::string& out, std::string_view name,
                 std::string_view value) {
   if (!is_token(name) || !is_safe_value(value))
     return false;
-  out += name;
-  out += ": ";
-  out += value;
-  out += "\r\n";
+  append_field(out, name, value);
   return true;
 }
 
 void add_header(std::string& out, std::string_view name, uint64_t value) {
-  out += name;
-  out += ": ";
-  append_number(out, value);
-  out += "\r\n";
+  digit_buffer text{};
+  append_field(out, name, digits_of(value, text));
 }
 
 void end_response(std::string& out, std::string_view body, bool keep_alive,
