@@ -44,6 +44,25 @@ const char* skip_plain(const char* at, const char* end) {
   return at;
 }
 
+/// Passes members of the form `,"name":"value"` that have no escapes, and
+/// returns where the first other one begins. Most of a webhook's JSON has
+/// this form, which needs few of the checks of `json_reader`.
+const char* skip_plain_members(const char* at, const char* end) {
+  auto is_at = [end](const char* place, std::string_view text) {
+    return std::string_view{place, end}.starts_with(text);
+  };
+  while (is_at(at, R"(,")")) {
+    const auto* name_end = skip_plain(at + 2, end);
+    if (!is_at(name_end, R"(":")"))
+      break;
+    const auto* value_end = skip_plain(name_end + 3, end);
+    if (!is_at(value_end, R"(")"))
+      break;
+    at = value_end + 1;
+  }
+  return at;
+}
+
 /// The number that four hexadecimal digits stand for. @pre they are digits
 uint32_t four_digits(const char* at) {
   uint32_t x = 0;
@@ -220,6 +239,8 @@ bool json_reader::skip_container() {
       is_object[depth_] = c == '{';
     } else if (!read_scalar(ignored)) {
       return false;
+    } else if (is_object[depth_]) {
+      at_ = skip_plain_members(at_, end_);
     }
     while (!next(is_object[depth_] ? '}' : ']'))
       if (failed() || depth_ == outside)

@@ -136,8 +136,8 @@ void append_json_string(std::string& out, std::string_view text) {
 }
 
 /// Name and value in one piece, because most of them are short.
-bool json_object_writer::plain_string(std::string_view name,
-                                      std::string_view value) {
+[[gnu::flatten]] bool json_object_writer::plain_string(std::string_view name,
+                                                       std::string_view value) {
   constexpr size_t long_value = 1'024;
   if (value.size() > long_value || !is_plain_ascii(name)
       || !is_plain_ascii(value))
@@ -146,16 +146,19 @@ bool json_object_writer::plain_string(std::string_view name,
   auto comma = size_t{first_ ? 0U : 1U};
   first_ = false;
   // `,"name":"value"`
-  out_.resize(begin + comma + 5 + name.size() + value.size());
-  auto* at = out_.data() + begin;
-  if (comma != 0)
-    *at++ = ',';
-  *at++ = '"';
-  at = std::copy(name.begin(), name.end(), at);
-  for (auto c : {'"', ':', '"'})
-    *at++ = c;
-  at = std::copy(value.begin(), value.end(), at);
-  *at = '"';
+  auto size = begin + comma + 5 + name.size() + value.size();
+  out_.resize_and_overwrite(size, [&](char* text, size_t) {
+    auto* at = text + begin;
+    if (comma != 0)
+      *at++ = ',';
+    *at++ = '"';
+    at = std::copy(name.begin(), name.end(), at);
+    for (auto c : {'"', ':', '"'})
+      *at++ = c;
+    at = std::copy(value.begin(), value.end(), at);
+    *at = '"';
+    return size;
+  });
   return true;
 }
 

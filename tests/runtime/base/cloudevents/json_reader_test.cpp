@@ -99,6 +99,26 @@ TEST_CASE("each byte of a string is checked, wherever it stands",
   SUCCEED();
 }
 
+TEST_CASE("a run of members with strings is checked like a single member",
+          "[runtime][cloudevents]") {
+  const std::string member = R"("a name of some length":"and a long value")";
+  const std::string spice{"\"\\,:{}[] \n\0x1", 13};
+  for (size_t at = 0; at < member.size(); ++at)
+    for (auto c : spice) {
+      auto edited = member;
+      edited[at] = c;
+      CAPTURE(edited);
+      auto run = R"({"a":"b",)" + edited + R"(,"c":"d"})";
+      boost::system::error_code error;
+      boost::json::parse(run, error);
+      CHECK(is_json_text(run, 8) == !error.failed());
+    }
+  auto whole = R"({"a":"b",)" + member + '}';
+  for (size_t size = 0; size < whole.size(); ++size)
+    CHECK_FALSE(is_json_text(std::string_view{whole}.substr(0, size), 8));
+  CHECK_FALSE(is_json_text(R"(["a","b":"c"])", 8));
+}
+
 TEST_CASE("members stand where they stand in the text",
           "[runtime][cloudevents]") {
   json_reader in{R"( { "a" : [1, 2] , "b\n":"x" , "c":-5 } )", 8};
