@@ -194,8 +194,8 @@ inline constexpr size_t bridge_asks_max = 65'536;
 /// actor that died with it. Past it: `ec::timeout`. Unit: s.
 inline constexpr uint64_t ask_timeout_s = 30;
 
-/// Events that one read for the gateway takes into memory. A stream fetches at
-/// most one such piece ahead. Past it: the rest comes with the next read.
+/// Events that one read for the gateway takes into memory. Past it: the rest
+/// comes with the next read. `read_ahead` may fetch more while memory is free.
 inline constexpr uint64_t read_chunk_bytes_max = size_t{256} << 10;
 
 /// Silence in an event stream until a comment keeps it open. Unit: ms.

@@ -143,14 +143,17 @@ failure channel_reader::missing(log_offset at, log_offset end, failure why) {
   return why;
 }
 
-bool channel_reader::is_worth_caching(const idx_place& place) const {
+bool channel_reader::is_worth_caching(const idx_place& place,
+                                      uint64_t count) const {
+  if (count == place.row.count && place.row.bytes <= uncached_bytes_max_)
+    return false;
   return !is_scattered_ || place.row.bytes > walked_entry_bytes_max;
 }
 
 result<event_batch> channel_reader::load_part(const idx_place& place,
                                               log_offset from, log_offset end,
                                               bool may_walk) {
-  auto entry = load_entry(place, may_walk);
+  auto entry = load_entry(place, may_walk, is_worth_caching(place, end - from));
   if (!entry)
     return entry;
   auto part = entry->slice(from - place.first, end - place.first);
@@ -160,7 +163,8 @@ result<event_batch> channel_reader::load_part(const idx_place& place,
 }
 
 result<event_batch> channel_reader::load_entry(const idx_place& place,
-                                               bool may_walk) {
+                                               bool may_walk,
+                                               bool fills_caches) {
   auto* cache = place.row.bytes >= cached_entry_bytes_min ? cache_ : nullptr;
   entry_cache::key key{place.row.shard, place.row.index};
   if (auto record = cache ? cache->find(key) : nullptr)
@@ -169,15 +173,17 @@ result<event_batch> channel_reader::load_entry(const idx_place& place,
       return cached;
   auto walks = may_walk && place.row.bytes <= walked_entry_bytes_max;
   auto walked = walks ? walk_to_entry(place) : std::nullopt;
-  result<event_batch> batch = walked ? std::move(*walked) : read_entry(place);
-  if (cache && batch && is_worth_caching(place))
+  result<event_batch> batch
+    = walked ? std::move(*walked) : read_entry(place, fills_caches);
+  if (cache && batch && fills_caches)
     cache->add(key, batch->buffer());
   return batch;
 }
 
-result<event_batch> channel_reader::read_entry(const idx_place& place) {
+result<event_batch> channel_reader::read_entry(const idx_place& place,
+                                               bool fills_cache) {
   auto record = from_.get(log_family(place.row.shard), log_key(place.row.index),
-                          is_worth_caching(place));
+                          fills_cache);
   if (!record) {
     // RocksDB's own block checksums speak before ours.
     if (record.error() == ec::corrupt_store)

@@ -61,6 +61,12 @@ public:
   /// far apart, caching costs more than reading them again.
   void expect_scattered_reads() { is_scattered_ = true; }
 
+  /// Keeps entries of up to this size out of the caches, if a read takes them
+  /// whole. A replay needs each only once, and would evict what others need.
+  void expect_one_pass(uint64_t entry_bytes_max) {
+    uncached_bytes_max_ = entry_bytes_max;
+  }
+
   /// First offset from `first` on stored at or after a wall time; `end` if none
   /// below it is.
   /// @pre between them wall times never go back: see `clock_steps`
@@ -79,13 +85,15 @@ public:
   result<std::optional<idx_place>> last_place();
 
 private:
-  bool is_worth_caching(const idx_place& place) const;
+  /// @param count how many of the entry's events the read takes
+  bool is_worth_caching(const idx_place& place, uint64_t count) const;
   /// Returns some events of an entry, and checks their records.
   result<event_batch> load_part(const idx_place& place, log_offset from,
                                 log_offset end, bool may_walk);
   /// Tries the cache, then `walk_to_entry` if `may_walk`, then `read_entry`.
-  result<event_batch> load_entry(const idx_place& place, bool may_walk);
-  result<event_batch> read_entry(const idx_place& place);
+  result<event_batch> load_entry(const idx_place& place, bool may_walk,
+                                 bool fills_caches);
+  result<event_batch> read_entry(const idx_place& place, bool fills_cache);
   /// The same by `log_`. None: `read_entry` must do it, and say what is wrong.
   std::optional<event_batch> walk_to_entry(const idx_place& place);
   result<event_batch> open_entry(const idx_place& place, std::string record);
@@ -108,6 +116,7 @@ private:
   std::string label_;
   entry_cache* cache_;
   bool is_scattered_ = false;
+  uint64_t uncached_bytes_max_ = 0;
   cursor idx_;
   std::optional<cursor> log_;
   /// Its rows below are as good as removed; beyond all offsets where there is

@@ -24,10 +24,6 @@ constexpr size_t key_tail_bytes = 8;
 constexpr uint8_t kind_removed = 0;
 constexpr uint8_t kind_value = 1;
 
-/// The largest page size of any system. The page cache drops a page only if the
-/// range covers all of it.
-constexpr uint64_t page_bytes_max = uint64_t{64} << 10;
-
 /// Reads the number that follows `label`, and moves `text` past it.
 template <class T>
 bool take_number(std::string_view& text, std::string_view label, T& x) {
@@ -185,10 +181,9 @@ std::optional<patch> patch_for(rocksdb::Env& env, const rocksdb::Status& why,
   if (!env.NewRandomAccessFile(x->table, &file, {}).ok())
     return {};
   // The bit may have flipped only in memory, while the disk is right. So drop
-  // the cached pages, and neither check nor write them back.
-  auto first = x->offset / page_bytes_max * page_bytes_max;
-  (void)file->InvalidateCache(first,
-                              x->offset + x->size - first + 2 * page_bytes_max);
+  // the cached pages, and neither check nor write them back. The kernel keeps a
+  // large folio that a range covers only in part, so this names the whole file.
+  (void)file->InvalidateCache(0, 0);
   std::string buffer(x->size + block_trailer_bytes, '\0');
   rocksdb::Slice bytes;
   if (!file->Read(x->offset, buffer.size(), &bytes, buffer.data()).ok()

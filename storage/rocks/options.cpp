@@ -128,6 +128,9 @@ rocksdb::DBOptions database_options(const database::options& settings) {
   x.wal_recovery_mode = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
   x.track_and_verify_wals_in_manifest = true;
   x.paranoid_checks = true;
+  // This lets the kernel read ahead when it sees a replay. Otherwise each entry
+  // would wait for the disk.
+  x.advise_random_on_open = false;
   x.recycle_log_file_num = 0; // The recovery mode does not allow it.
   x.max_total_wal_size = wal_bytes_max;
   x.db_write_buffer_size = settings.memtables_bytes;

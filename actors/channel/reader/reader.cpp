@@ -66,6 +66,9 @@ result<read_result> reader_state::read(const stored_read_request& x) {
     what.from = std::min(erased.skip(what.from), x.end);
   storage::channel_reader log{*database, x.channel.shard, x.channel.id,
                               channel_label(x.channel), entries.get()};
+  // Subscriptions and queues ask for less, and often read the same entries.
+  if (!what.lookup && what.bytes_max > limits::read_ahead_bytes_max)
+    log.expect_one_pass(what.bytes_max);
   auto next = index_reader{index.get(), log, x.channel.id, tail.get()}.read(
     what, x.end, y.batches, applied, x.needs_index);
   if (!next)

@@ -66,4 +66,22 @@ TEST_CASE_METHOD(reader_fixture,
   CHECK(data_at(101) == "error");
 }
 
+TEST_CASE_METHOD(reader_fixture,
+                 "a replay caches only the entries that it may need again",
+                 "[storage][entry_cache]") {
+  REQUIRE(node->append(shard, channel, {std::string(5'000, 'x'), "second"}));
+  auto is_cached_after = [&](uint32_t events, uint64_t entry_bytes_max) {
+    entry_cache cache{1 << 20};
+    storage::channel_reader from{node->db(), shard, channel, "c1", &cache};
+    from.expect_one_pass(entry_bytes_max);
+    std::vector<event_batch> out;
+    REQUIRE(from.read(log_offset{100}, log_offset{102}, events, 1, out));
+    REQUIRE(out.at(0).size() == events);
+    return cache.find({shard, index_of(100)}) != nullptr;
+  };
+  CHECK_FALSE(is_cached_after(2, 10'000));
+  CHECK(is_cached_after(1, 10'000));
+  CHECK(is_cached_after(2, 4'000)); // All readers share one that is so large.
+}
+
 } // namespace eventd::tests::channels
