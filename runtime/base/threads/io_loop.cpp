@@ -57,7 +57,11 @@ public:
     return true;
   }
 
-  void count_request() { handlers_ += handlers_per_request; }
+  /// Counts handlers on the calling thread's loop, if it has one.
+  static void count(size_t handlers) {
+    if (auto* loop = dynamic_cast<io_loop*>(current))
+      loop->handlers_ += handlers;
+  }
 
   void on_late() override { set(duty::serving); }
 
@@ -151,8 +155,11 @@ no_help::~no_help() {
 }
 
 void count_further_request() {
-  if (auto* loop = dynamic_cast<io_loop*>(volunteer::current))
-    loop->count_request();
+  io_loop::count(handlers_per_request);
+}
+
+void count_long_work() {
+  io_loop::count(handlers_to_wait_alone_max + 1);
 }
 
 } // namespace eventd::runtime

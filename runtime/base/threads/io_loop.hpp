@@ -23,6 +23,10 @@ void run_io_loop(boost::asio::io_context& context);
 /// handler that takes several requests calls this for each further one.
 void count_further_request();
 
+/// A handler of long work, such as a replay, calls this. Such work always has a
+/// handler ready, so a worker does the next write instead of waiting for it.
+void count_long_work();
+
 /// While it lives, workers run the actors that this thread makes runnable. Use
 /// it for a message that takes much longer than waking a thread.
 class no_help {

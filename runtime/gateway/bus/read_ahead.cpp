@@ -14,6 +14,8 @@ namespace eventd::runtime {
 
 namespace {
 
+constexpr size_t pieces_ahead_max = 3;
+
 /// Returns the size of the buffers that a piece keeps alive.
 size_t pinned_bytes(const actors::read_result& piece) {
   size_t bytes = 0;
@@ -31,9 +33,11 @@ size_t pinned_bytes(const actors::read_result& piece) {
 
 /// One read in the background. It may outlast its owner.
 struct read_ahead::fetch {
-  fetch(bus& via, actors::read_request what)
-    : request(std::move(what)), changed(via.context()),
-      memory(via.shared().budget(memory_pool::responses)) {}
+  fetch(read_ahead& reader, actors::read_request what)
+    : owner(&reader), request(std::move(what)),
+      erases(reader.bus_.shared().wiring.erases()),
+      changed(reader.bus_.context()),
+      memory(reader.bus_.shared().budget(memory_pool::responses)) {}
 
   /// Prefetching uses only the first eighth of the pool, and is no reason to
   /// report a shortage.
@@ -57,21 +61,24 @@ struct read_ahead::fetch {
       throw;
     }
     finish();
-    if (!*piece || try_hold(pinned_bytes(**piece)))
-      co_await changed.wait_for([this] { return is_dropped; },
+    if (owner && (!*piece || try_hold(pinned_bytes(**piece)))) {
+      owner->extend();
+      co_await changed.wait_for([this] { return owner == nullptr; },
                                 wakeup::clock::now() + lifetime);
+    }
     if (!is_awaited)
       piece.reset();
     memory.set(0);
   }
 
+  read_ahead* owner; ///< Null once it has taken or dropped this piece.
   const actors::read_request request;
+  const uint64_t erases; ///< The node's count when the read began.
   wakeup changed;
   byte_budget::charge memory;
   std::optional<result<actors::read_result>> piece;
   bool is_running = true;
   bool is_awaited = false;
-  bool is_dropped = false;
 };
 
 read_ahead::read_ahead(bus& via, std::string channel,
@@ -80,41 +87,77 @@ read_ahead::read_ahead(bus& via, std::string channel,
   : bus_(via), channel_(std::move(channel)), index_(std::move(index)),
     lifetime_(lifetime) {}
 
+void read_ahead::drop_first() {
+  fetches_.front()->owner = nullptr;
+  fetches_.front()->changed.notify();
+  fetches_.pop_front();
+}
+
 void read_ahead::drop() {
-  if (auto last = std::exchange(fetch_, nullptr)) {
-    last->is_dropped = true;
-    last->changed.notify();
-  }
+  while (!fetches_.empty())
+    drop_first();
+}
+
+bool read_ahead::has_begun(const actors::read_request& request) const {
+  return !fetches_.empty() && fetches_.front()->request.from == request.from
+         && fetches_.front()->request.events_max == request.events_max;
 }
 
 task<result<actors::read_result>>
 read_ahead::read(actors::read_request request) {
   is_slow_ = answered_at_ && wakeup::clock::now() - *answered_at_ > lifetime_;
   std::optional<result<actors::read_result>> piece;
-  if (fetch_ && fetch_->request.from == request.from
-      && fetch_->request.events_max == request.events_max) {
-    fetch_->is_awaited = true;
-    while (fetch_->is_running)
-      co_await fetch_->changed.wait();
-    piece = std::move(fetch_->piece);
+  if (has_begun(request)) {
+    auto& first = *fetches_.front();
+    first.is_awaited = true;
+    while (first.is_running)
+      co_await first.changed.wait();
+    if (first.erases == bus_.shared().wiring.erases())
+      piece = std::move(first.piece);
   }
-  drop();
-  if (!piece)
+  if (piece) {
+    drop_first();
+  } else {
+    drop();
     piece = co_await bus_.read(channel_, std::move(request), index_);
+  }
   answered_at_ = wakeup::clock::now();
   co_return std::move(*piece);
 }
 
-task<> read_ahead::prefetch(actors::read_request request) {
-  drop();
-  auto next = std::make_shared<fetch>(bus_, request);
+void read_ahead::begin(actors::read_request request) {
+  auto next = std::make_shared<fetch>(*this, request);
   if (is_slow_ || !next->try_hold(request.bytes_max))
-    co_return;
-  fetch_ = next;
+    return;
+  fetches_.push_back(next);
   spawn(bus_.context(),
-        next->run(bus_.read(channel_, request, index_), lifetime_), next);
+        next->run(bus_.read(channel_, std::move(request), index_), lifetime_),
+        next);
+}
+
+/// Only the last piece tells where the next begins, so one read runs at a time.
+void read_ahead::extend() {
+  if (!plan_ || fetches_.size() >= pieces_ahead_max)
+    return;
+  const auto& last = *fetches_.back();
+  if (!last.piece || !*last.piece)
+    return;
+  const auto& piece = **last.piece;
+  if (piece.next > last.request.from && piece.next < piece.end)
+    if (auto request = plan_(piece.next))
+      begin(std::move(*request));
+}
+
+task<> read_ahead::prefetch(actors::read_request request) {
+  if (has_begun(request)) {
+    extend();
+  } else {
+    drop();
+    begin(std::move(request));
+  }
   // The CHANNEL usually runs on this thread, but only between two handlers.
-  co_await net::post(bus_.context(), frameless);
+  if (!fetches_.empty())
+    co_await net::post(bus_.context(), frameless);
 }
 
 } // namespace eventd::runtime

@@ -272,6 +272,9 @@ task<bool> http_session::write_owned(std::string bytes) {
   if (speaks_chunked())
     begin_chunk(output_, bytes.size());
   before_send(bytes.size());
+  // The piece may not have fitted into the budget, so it must go at once.
+  if (!socket_->is_open())
+    std::string{}.swap(bytes);
   std::array<net::const_buffer, 3> parts{net::buffer(output_),
                                          net::buffer(bytes), net::buffer(end)};
   // By default, Asio gives the kernel only 64 KiB at a time.

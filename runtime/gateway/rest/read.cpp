@@ -3,9 +3,12 @@
 
 #include <algorithm>
 
+#include <boost/asio/post.hpp>
+
 #include "actors/base/protocol/partition.hpp"
 #include "actors/channel/event_hasher.hpp"
 #include "runtime/base/net/status.hpp"
+#include "runtime/base/threads/io_loop.hpp"
 #include "runtime/gateway/bus/channel_follower.hpp"
 #include "runtime/gateway/bus/event_search.hpp"
 #include "runtime/gateway/bus/read_account.hpp"
@@ -36,6 +39,13 @@ constexpr int64_t page_ms_max = 10'000;
 
 /// A search for the last matches fails with `ec::timeout` after this time.
 constexpr int64_t last_search_ms_max = 25'000;
+
+/// A stream whose client keeps up prefetches pieces of this size. Each piece
+/// costs three wakeups of threads, so larger ones are cheaper.
+constexpr uint64_t streamed_piece_bytes = 2 * limits::read_chunk_bytes_max;
+
+/// After formatting this much, a read lets other requests use the I/O thread.
+constexpr size_t turn_bytes = size_t{64} << 10;
 
 /// Sizes the text in advance. Growing it for each event would copy it often.
 size_t estimated_text_bytes(const actors::read_result& read) {
@@ -88,9 +98,12 @@ private:
                                                  uint64_t left) const;
   std::optional<actors::read_request>
   request_after(const actors::read_result& piece) const;
+  void stay_ahead();
+  bool needs_reservation(size_t bytes) const;
   task<result<bool>> next_piece();
   task<result<bool>> retry_with_memory(size_t bytes);
-  task<bool> take_all(const actors::read_result& read);
+  task<> take_all(const actors::read_result& read);
+  task<bool> take_matches(const actors::read_result& read);
   bool take(const event_batch& batch);
   task<result<void>> fill_page();
   task<result<bool>> wait_for_more(int64_t wait_ms);
@@ -292,6 +305,29 @@ read_job::request_after(const actors::read_result& piece) const {
   return request_at(piece.next, left);
 }
 
+/// Prefetches more for a plain replay. An engine plans its own reads.
+void read_job::stay_ahead() {
+  if (partition_ || query_.limit || !query_.filter.takes_all())
+    return;
+  log_->stay_ahead([this](log_offset from) {
+    auto request = wait_ ? std::nullopt : request_at(from, left_);
+    if (request)
+      request->bytes_max = streamed_piece_bytes;
+    return request;
+  });
+}
+
+/// Whether the text may only grow to this size if the node has the memory.
+bool read_job::needs_reservation(size_t bytes) const {
+  // Live readers have reserved nothing, and all wake at once. With a filter,
+  // they usually keep little of a piece.
+  auto is_live = wait_ || next_ >= end_;
+  auto free_bytes = is_live && query_.filter.takes_all()
+                      ? small_answer_bytes_max
+                      : usual_answer_bytes;
+  return text_.size() > small_answer_bytes_max || bytes > free_bytes;
+}
+
 /// Reads one more piece into `text_`, and returns whether there was one.
 task<result<bool>> read_job::next_piece() {
   lacks_memory_ = false;
@@ -313,8 +349,7 @@ task<result<bool>> read_job::next_piece() {
     co_return page.error();
   }
   if (auto bytes = text_.size() + estimated_text_bytes(*page) / 3 * 4;
-      (text_.size() > small_answer_bytes_max || bytes > usual_answer_bytes)
-      && !session_.try_reserve_answer(bytes)) {
+      needs_reservation(bytes) && !session_.try_reserve_answer(bytes)) {
     page->batches.clear();
     co_return co_await retry_with_memory(bytes);
   }
@@ -322,7 +357,11 @@ task<result<bool>> read_job::next_piece() {
     co_await log_->prefetch(std::move(*following));
   auto moved = page->next > next_;
   auto [first, left] = std::pair{next_, left_};
-  auto is_taken = co_await take_all(*page);
+  auto is_taken = true;
+  if (query_.filter.takes_all())
+    co_await take_all(*page);
+  else
+    is_taken = co_await take_matches(*page);
   if (!is_taken)
     co_return failure{ec::overloaded, "too many costly filters are waiting"};
   if (left_ > 0) // The rest of the piece has only holes.
@@ -348,10 +387,24 @@ task<result<bool>> read_job::retry_with_memory(size_t bytes) {
   co_return co_await next_piece();
 }
 
+task<> read_job::take_all(const actors::read_result& read) {
+  text_.reserve(text_.size() + estimated_text_bytes(read));
+  auto turn_end = text_.size() + turn_bytes;
+  for (const auto& batch : read.batches) {
+    auto step = batch.size() * turn_bytes / (batch.records().size() + 1) + 1;
+    for (size_t i = 0; i < batch.size() && !is_full(); i += step) {
+      if (text_.size() >= turn_end) {
+        count_long_work();
+        co_await net::post(bus_.context(), frameless);
+        turn_end = text_.size() + turn_bytes;
+      }
+      take(batch.slice(i, std::min(i + step, batch.size())));
+    }
+  }
+}
+
 /// Returns false if the filter needs a job, and there is no room for one.
-task<bool> read_job::take_all(const actors::read_result& read) {
-  if (query_.filter.takes_all())
-    text_.reserve(text_.size() + estimated_text_bytes(read));
+task<bool> read_job::take_matches(const actors::read_result& read) {
   filter_.begin_turn();
   for (const auto& batch : read.batches) {
     while (!take(batch)) {
@@ -567,6 +620,7 @@ task<> read_job::stream_lines() {
         : "Eventd-Next-Offset, Eventd-Filter-Errors, Eventd-Filter-Error");
   if (!co_await session_.begin_stream())
     co_return;
+  stay_ahead();
   result<bool> more = true;
   std::string trailer;
   while (more && *more) {

@@ -12,6 +12,19 @@ import { Scene, channelRef, event } from '../support/scene.mjs';
 
 const peakKb = (node) => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${node.child.pid}/status`, 'utf8'))[1]);
 
+test('800 live readers of a large batch take turns with the memory', soakOnly, async (t) => {
+  const at = new Scene(t, await launch(t, ['--memory-bytes-max', String(512 << 20)]));
+  await at.createChannel();
+  const streams = await Promise.all(range(800).map(
+    () => fetch(at.url('channels/c/events?wait=30&limit=500'), { headers: { accept: 'application/x-ndjson' } })));
+  const before = peakKb(at.node);
+  await at.publish(range(500).map((i) => event(i, { data: 'x'.repeat(400) })));
+  for (const lines of await Promise.all(streams.map((x) => x.text())))
+    has(lines.split('\n').length, 501);
+  // Together their texts have 220 MB.
+  has(peakKb(at.node) - before, (kB) => kB < 120_000);
+});
+
 test('600 Triggers pass 1 MB on to Subscriptions that wait, and none keeps a copy in memory', soakOnly, async (t) => {
   const at = new Scene(t, await launch(t));
   const names = range(600).map((i) => `c${i}`);

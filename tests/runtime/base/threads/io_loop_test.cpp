@@ -191,6 +191,20 @@ TEST_CASE_METHOD(loop_fixture,
   CHECK(where != io.get_id());
 }
 
+TEST_CASE_METHOD(loop_fixture, "a write does not wait for long work",
+                 "[schedule]") {
+  std::thread::id where;
+  auto& write = jobs.emplace_back();
+  write.work = [&] { where = std::this_thread::get_id(); };
+  queue->let_block(&write);
+  post([&] {
+    count_long_work();
+    take_requests_for(write);
+  });
+  write.end.wait();
+  CHECK(where != io.get_id());
+}
+
 TEST_CASE("a worker is of use with more cores", "[schedule]") {
   CHECK(run_queue(nullptr, 1).is_worker_of_little_use());
   CHECK_FALSE(run_queue(nullptr, 2).is_worker_of_little_use());

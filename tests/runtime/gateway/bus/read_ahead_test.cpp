@@ -63,6 +63,44 @@ TEST_CASE_METHOD(read_ahead_fixture,
 }
 
 TEST_CASE_METHOD(read_ahead_fixture,
+                 "a piece that was fetched before an erase is read again",
+                 "[bus]") {
+  uint64_t erases = 0;
+  shared.wiring.erases = [&erases] { return erases; };
+  read_ahead reader{bus, "prod/orders", nullptr, 1h};
+  prefetch_and_publish(reader);
+  ++erases;
+  CHECK(events_read(reader) == 2);
+}
+
+TEST_CASE_METHOD(read_ahead_fixture,
+                 "a planned read stays three pieces ahead, up to its end",
+                 "[bus]") {
+  const std::string ids = "abcdef";
+  for (auto id : ids)
+    REQUIRE(publish({id}));
+  auto one_event_at
+    = [](log_offset from) { return actors::read_request{from, 1, 1'000}; };
+  read_ahead reader{bus, "prod/orders", nullptr, 1h};
+  std::vector<uint64_t> planned;
+  reader.stay_ahead([&](log_offset from) {
+    planned.push_back(from.value);
+    return one_event_at(from);
+  });
+  for (uint64_t at = 0; at < ids.size(); ++at) {
+    request = one_event_at(log_offset{at});
+    run(prefetch(reader));
+    auto ahead = std::min(at + 2, ids.size() - 1);
+    run_until([&] { return planned.size() >= ahead; });
+    REQUIRE(run(bus.status_of("prod/orders"))); // The last read has ended, too.
+    CHECK(planned.size() == ahead);
+    CHECK(run(reader.read(request))->batches.at(0)[0].id()[0] == ids[at]);
+  }
+  CHECK(planned == std::vector<uint64_t>{1, 2, 3, 4, 5});
+  wait_for_free_memory();
+}
+
+TEST_CASE_METHOD(read_ahead_fixture,
                  "a slow reader gets a fresh piece, and pins no memory",
                  "[bus]") {
   read_ahead reader{bus, "prod/orders", nullptr, 1ms};
