@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
 #include "actors/base/protocol/partition.hpp"
 #include "storage/model/words.hpp"
@@ -20,6 +21,12 @@ constexpr size_t line_bytes_max = size_t{64} << 20;
 constexpr size_t refusal_bytes_max = size_t{64} << 10;
 
 } // namespace
+
+size_t whole_lines_bytes(std::string_view text) {
+  // `rfind` looks at one byte at a time, and lines can be long.
+  const auto* last = ::memrchr(text.data(), '\n', text.size());
+  return last ? static_cast<const char*>(last) - text.data() + 1 : 0;
+}
 
 std::string event_range::query() const {
   return query_of({{"from", from},
@@ -98,13 +105,11 @@ result<std::string_view> event_stream::next() {
     if (!n)
       return n.error();
     done_ = *n == 0;
-    auto fresh = std::string_view{buffer_}.substr(end_, *n);
-    auto last = fresh.rfind('\n');
-    auto whole = end_ + last + 1;
-    end_ += *n;
-    if (last != std::string_view::npos) {
-      begin_ = whole;
-      return std::string_view{buffer_}.substr(0, whole);
+    auto whole = whole_lines_bytes(std::string_view{buffer_}.substr(end_, *n));
+    auto before = std::exchange(end_, end_ + *n);
+    if (whole > 0) {
+      begin_ = before + whole;
+      return std::string_view{buffer_}.substr(0, begin_);
     }
   }
   if (end_ > 0)

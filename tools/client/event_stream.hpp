@@ -13,6 +13,9 @@
 
 namespace eventd::tools {
 
+/// Returns the length of `text` up to and including its last line feed.
+size_t whole_lines_bytes(std::string_view text);
+
 /// Stands for the sealed log of a channel that has moved into an engine.
 inline constexpr int64_t sealed_log = -1;
 

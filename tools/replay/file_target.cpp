@@ -62,18 +62,36 @@ private:
     return {ec::io_error, path_ + ": " + std::strerror(errno), because{reason}};
   }
 
+  /// Removes what a failed write has left in a file, which then ends before
+  /// `first_open`. A pipe keeps it, and so does a file that has grown since.
+  void take_back() {
+    struct stat now{};
+    auto end = ::lseek(fd_, 0, SEEK_CUR);
+    auto begin = end - static_cast<off_t>(begun_);
+    if (begin >= 0 && ::fstat(fd_, &now) == 0 && now.st_size == end
+        && ::ftruncate(fd_, begin) == 0
+        && ::lseek(fd_, begin, SEEK_SET) == begin)
+      begun_ = 0;
+  }
+
   result<void> write_out() {
-    auto bytes = buffer_.size() + begun_;
-    while (!buffer_.empty()) {
-      auto n = ::write(fd_, buffer_.data(), buffer_.size());
-      if (n < 0 && errno == EINTR)
-        continue;
-      if (n < 0)
-        return wrong();
-      // All at once but where the disk fills up.
-      begun_ += static_cast<size_t>(n);
-      buffer_.erase(0, static_cast<size_t>(n));
+    auto bytes = buffer_.size();
+    while (begun_ < bytes) {
+      auto n = ::write(fd_, buffer_.data() + begun_, bytes - begun_);
+      if (n >= 0) {
+        begun_ += static_cast<size_t>(n);
+      } else if (errno != EINTR) {
+        auto why = wrong();
+        take_back();
+        return why;
+      }
     }
+    buffer_.clear();
+    // The disk begins now, so that the next sync has little left to wait for.
+    // An error shows there, and a pipe just refuses this.
+    if (fd_ != STDOUT_FILENO)
+      ::sync_file_range(fd_, static_cast<off_t>(written_),
+                        static_cast<off_t>(bytes), SYNC_FILE_RANGE_WRITE);
     begun_ = 0;
     written_ += bytes;
     done_.bytes += bytes - waiting_; // Without line feeds.
@@ -90,7 +108,7 @@ private:
   int fd_;
   uint64_t written_;
   uint64_t waiting_ = 0; ///< Events in the buffer.
-  size_t begun_ = 0; ///< Bytes of them that a failed write left in the file.
+  size_t begun_ = 0; ///< Bytes of them that are in the file already.
   std::string buffer_;
 };
 

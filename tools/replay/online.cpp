@@ -187,8 +187,7 @@ private:
 
   static std::string_view last_line(std::string_view lines) {
     lines.remove_suffix(1);
-    auto before = lines.rfind('\n');
-    return before == std::string_view::npos ? lines : lines.substr(before + 1);
+    return lines.substr(tools::whole_lines_bytes(lines));
   }
 
   void note_last(std::string_view lines) {

@@ -301,9 +301,9 @@ private:
   }
 
   void summarize(const counters& all) const {
-    auto seconds = static_cast<double>(display_.elapsed_ms()) / 1'000;
-    auto rate = static_cast<double>(all.events - token_.done.events)
-                / std::max(seconds, 0.001);
+    auto seconds
+      = std::max(static_cast<double>(display_.elapsed_ms()), 1.0) / 1'000;
+    auto rate = static_cast<double>(all.events - token_.done.events) / seconds;
     std::ostringstream text;
     text << "replayed " << events_text(all.events) << ", " << all.bytes
          << " bytes, " << failures() << " failures in " << seconds << " s ("
@@ -432,12 +432,25 @@ private:
         + (is_partial || why.reason == "SinkFailed" ? why.detail
                                                     : tools::one_line(why)));
     if (!typed_.is_dry_run)
-      say(how_to_resume());
+      say(what_next(why));
     if (why.reason == "OutageTooLong" && plan_.what.sink
         && target_->first_open())
       say(std::string{"if the sink fails on that event only, skip it with "}
           + (keeps_token() ? "--max-wait 10s" : "the next offset in --from"));
     return is_partial ? exit_code::partial : tools::exit_code_of(why);
+  }
+
+  /// A replay cannot continue where its events are gone.
+  std::string what_next(const failure& why) const {
+    auto is_deleted
+      = why == ec::not_found && !plan_.what.sink && !plan_.what.into;
+    if (is_deleted || why == ec::epoch_mismatch)
+      return "the remaining events are gone with their channel";
+    if (why != ec::offset_trimmed)
+      return how_to_resume();
+    return "retention has overtaken the replay; a new one with --from earliest "
+           "reads what is left"
+           + with_another_file(typed_);
   }
 
   std::string how_to_resume() const {

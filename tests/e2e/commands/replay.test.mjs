@@ -3,13 +3,15 @@
 
 // The program replay with a real node, and with a stand-in for a failover.
 
+import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
+import { promisify } from 'node:util';
 
 import { startCluster } from '../support/cluster.mjs';
-import { inTime, soakOnly } from '../support/fixture.mjs';
+import { binDir, inTime, soakOnly } from '../support/fixture.mjs';
 import { Inbox, has, pluck, range, sorted, until } from '../support/inbox.mjs';
 import { Scene, channelRef, event, events, onOneNode } from '../support/scene.mjs';
 import { newFolder, replaceFile } from '../support/secured.mjs';
@@ -38,6 +40,20 @@ async function stage(at, count, status = () => 204) {
       { spec: { channel: channelRef('c'), subscriber: { uri: url } } }, { start: 'latest' }),
   };
 }
+
+it('after a failed write, the file ends where the advice continues', async (at) => {
+  const { file } = await stage(at, 0);
+  for (const first of [0, 100, 200])
+    await at.publish(range(100, first).map((id) => event(id, { data: 'x'.repeat(8_000) })));
+  const limited = `trap '' XFSZ; ulimit -f 1500; exec "$@"`;
+  const { stderr } = await promisify(execFile)('bash', ['-c', limited, '-', join(binDir, 'replay'),
+    at.channel, '--server', at.node.url, '--output', file]).catch((failed) => failed);
+  const next = Number(/File too large.*continue with --from \d+:(\d+)/s.exec(stderr)[1]);
+  const lines = readFileSync(file, 'utf8').split('\n');
+  has(lines.pop(), '');
+  has(lines.map((line) => Number(JSON.parse(line).id)), range(next));
+  has(next, (count) => count > 0);
+});
 
 it('--through sends the range, and names the command for its failures', async (at) => {
   const { replay, subscribe, ids } = await stage(at, 6, (id) => id === 4 ? 400 : 204);

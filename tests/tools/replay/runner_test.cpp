@@ -155,6 +155,30 @@ TEST_CASE("a replay goes on where the connection broke, in the same epoch",
   CHECK(server.seen().at(1).find("from=2&to=5&epoch=3") != std::string::npos);
 }
 
+TEST_CASE("a replay whose events are gone does not advise to continue",
+          "[replay][runner]") {
+  auto told_after = [](unsigned status, const std::string& code) {
+    fake_server server{[&](const fake_server::request& x) {
+      if (from_of(x) == 2)
+        return fake_server::reply{
+          fake_server::answer(status, R"({"type":"/errors/)" + code + R"("})")};
+      return fake_server::reply{fake_server::chunked_head(head)
+                                  + fake_server::chunk(events(0, 2)),
+                                true};
+    }};
+    temp_file file;
+    std::ostringstream told;
+    auto* before = std::cerr.rdbuf(told.rdbuf());
+    replay::run(to_file(server, file));
+    std::cerr.rdbuf(before);
+    CHECK_FALSE(told.str().contains("continue with"));
+    return told.str();
+  };
+  CHECK(told_after(410, "offset_trimmed").contains("--from earliest"));
+  CHECK(told_after(410, "epoch_mismatch").contains("gone with their channel"));
+  CHECK(told_after(404, "not_found").contains("gone with their channel"));
+}
+
 TEST_CASE("a replay ends at the end the log had when it began",
           "[replay][runner]") {
   fake_server server{[](const fake_server::request&) {
