@@ -113,6 +113,12 @@ test('tools/bench/payloads measures with and without compression', soakOnly, asy
     { stdout: /no compression \| [1-9].*backlog.*no compression \| \d/s });
 });
 
+test('tools/bench/payloads measures replays, also beside publishers', soakOnly, async () => {
+  const flags = '--only replay replay-beside --servers eventd tool --sizes 8 --seconds 1 --mb 5';
+  has(await run(join(root, 'tools/bench/payloads'), ['--bin', binDir, '--dir', '/var/tmp', ...flags.split(' ')]),
+    { stdout: /replay to a file \| [1-9].*replay-beside.*eventd \| \d/s });
+});
+
 test('the eventd.yaml of the package has every option, with a default that works', async (t) => {
   const eventd = join(binDir, 'eventd');
   const { stdout: config } = await run(join(root, 'tools/debian/default-config'), [eventd]);

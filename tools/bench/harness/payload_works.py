@@ -8,7 +8,10 @@ import http.client
 import json
 import os
 import pathlib
+import re
+import statistics
 import subprocess
+import time
 
 from . import access, peers, servers, webhooks
 from .stage import (Failed, NotInstalled, cpu_s, disk_bytes, free_port,
@@ -16,6 +19,7 @@ from .stage import (Failed, NotInstalled, cpu_s, disk_bytes, free_port,
 from .works import BATCH, CLIENTS, Works
 
 PEERS = ("redis", "nats", "s2")
+TOOLS = ("tool", "tool-null")  # eventd, read with the program replay.
 POOL_BYTES = 12_000_000  # More than any of the servers compresses at once.
 BATCH_BYTES = 800_000    # A request may have 1 MiB.
 BATCH_CLIENTS = 8
@@ -111,7 +115,7 @@ class PayloadWorks(Works):
         server.start().apply([channel])
         return server
 
-    def drive(self, server, *args, tick=lambda: None):
+    def drive(self, server, *args, tick=lambda: None, pause_s=0.25):
         """Runs eventd-bench, and fails if the server takes too much disk."""
         log = server.stage.path / "load.log"
         log.unlink(missing_ok=True)
@@ -122,7 +126,7 @@ class PayloadWorks(Works):
                 raise Failed("the server's files exceed --disk-mb")
             tick()
             with contextlib.suppress(subprocess.TimeoutExpired):
-                load.wait(0.25)
+                load.wait(pause_s)
         lines = log.read_text().splitlines()
         if load.returncode:
             raise Failed(f"eventd-bench: {''.join(lines[-1:])}")
@@ -189,6 +193,9 @@ class PayloadWorks(Works):
             if name in PEERS:
                 line = self.peer(stage, server, "replay", "--events",
                                  load["events"])
+            elif name in TOOLS:
+                line = self.replay_tool(server, "/dev/null" if name != "tool"
+                                        else stage.path / "events.ndjson")
             else:
                 line = self.bench(stage, "replay", "--server", server.url)
             if line["events"] != load["events"]:
@@ -197,6 +204,40 @@ class PayloadWorks(Works):
             return {**line, **cost(server, before, load),
                     "stored": (stored - empty) / load["bytes"],
                     "stored_mb": stored / 1e6}
+
+    def replay_tool(self, server, output):
+        """The time includes the program's start, and its last sync."""
+        log = server.stage.path / "replay.log"
+        begin = time.monotonic()
+        server.stage.start([self.bin / "replay", "bench", "--server",
+                            server.url, "--output", output], log.name).wait()
+        seconds = time.monotonic() - begin
+        summary = re.search(r"replayed (\d+) events", log.read_text())
+        if not summary:
+            raise Failed(f"replay: {log.read_text().strip()}")
+        events = int(summary[1])
+        return {"events": events, "events_per_s": events / seconds}
+
+    def replay_beside(self, name, kb):
+        """One client replays again and again, while others publish small
+        events to another channel."""
+        with self.stage() as stage:
+            server = self.start(stage, name)
+            server.apply([servers.channel("live")])
+            self.fill(server, kb, batched=False)
+            restart_cold(server)
+            load = ["publish", "--server", server.url, "--channel",
+                    "default/live", "--rate", 1_000, *self.times()]
+            quiet = self.drive(server, *load)
+            rates = []
+
+            def replay():
+                line = self.bench(stage, "replay", "--server", server.url)
+                rates.append(line["events_per_s"])
+
+            line = self.drive(server, *load, tick=replay, pause_s=0)
+            return {**line, "quiet_p99_ms": quiet["p99_ms"],
+                    "replayed_per_s": statistics.median(rates)}
 
     def catch_up(self, server, load):
         sink = servers.sink(server.stage, self.bin)
