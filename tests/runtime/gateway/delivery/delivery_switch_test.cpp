@@ -7,6 +7,7 @@
 #include <string>
 
 #include <caf/scoped_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
 #include <catch2/catch_test_macros.hpp>
 
 #include "tests/runtime/node/gateway_fixture.hpp"
