@@ -5717,7 +5717,7 @@ components:
           type: string
           description: >-
             `changing`: a change of its replicas is unfinished. `degraded`: a node is unreachable,
-            or has a fault other than its clock or a cordon.
+            or has a fault other than its clock, an engine or a cordon.
           enum:
             - ok
             - changing
