@@ -31,7 +31,8 @@ failure header_failure(ec code, std::string_view name,
 }
 
 /// Takes what matters for all modes from one header.
-result<void> note_header(const field& x, origin from, envelope& out) {
+[[gnu::flatten]] result<void> note_header(const field& x, origin from,
+                                          envelope& out) {
   if (x.name.empty())
     return {};
   auto is
@@ -139,8 +140,8 @@ std::string_view trace_state(const envelope& in, arena& memory) {
 /// The fields that go on with each event of the message. Of a batch only the
 /// trace does: the others speak of the request, not of one event, and each
 /// event would store them all.
-std::vector<attribute_view> headers_going_on(const envelope& in, mode how,
-                                             arena& memory) {
+[[gnu::flatten]] std::vector<attribute_view>
+headers_going_on(const envelope& in, mode how, arena& memory) {
   std::vector<attribute_view> out;
   auto keep = [&](std::string_view name, std::string_view value) {
     out.push_back({name, value, attribute_type::header, {}});
@@ -222,7 +223,7 @@ result<event_batch> parse(std::span<const field> headers, std::string_view body,
 
 } // namespace
 
-bool is_forwarded_header(std::string_view name) {
+[[gnu::flatten]] bool is_forwarded_header(std::string_view name) {
   return ascii::iequals(name, "x-request-id")
          || ascii::iequals(name, "retry-after")
          || starts_with_lowered(name, "knative-")

@@ -210,8 +210,8 @@ std::string_view find_field(std::span<const cloudevents::field> fields,
   return {};
 }
 
-result<framing> framing_guard(const request_header& header,
-                              const header_bounds& bounds) {
+[[gnu::flatten]] result<framing> framing_guard(const request_header& header,
+                                               const header_bounds& bounds) {
   if (header.bytes > bounds.bytes_max)
     return failure{ec::payload_too_large, "the header is larger than "
                                             + std::to_string(bounds.bytes_max)
